@@ -26,7 +26,7 @@ use crate::sim::play::print::statement_text;
 use crate::sim::search::SearchStatus;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::played_server::PlayedServer;
-use crate::tui::state::{App, LoopRequest, Pane, PendingLogs, Run, Ui};
+use crate::tui::state::{App, LoopRequest, PendingLogs, Run, Ui};
 use crate::tui::toolkit::input::Input;
 use handlers::{diagrams, role_play};
 use ratatui::layout::Position;
@@ -104,11 +104,7 @@ impl App {
             Input::Background { is_light } => self.ui.preferences.heed_background(*is_light),
             Input::Resize | Input::Resumed => {}
         }
-        // The menu of actions pauses the clock for as long as it is open.
-        if self.ui.resumes_after_menu && self.ui.opened_pane() != Some(Pane::Actions) {
-            self.ui.resumes_after_menu = false;
-            self.ui.is_running = self.ui.alarm.is_none();
-        }
+        self.ui.resume_if_menu_closed();
         self.update_log_answers();
         std::mem::take(&mut self.request)
     }
@@ -137,7 +133,7 @@ impl App {
             self.report(outcome);
         }
         if let Some(full) = self.simulation.stop_if_full() {
-            self.ui.is_running = false;
+            self.ui.pause_clock();
             self.warn_memory_full(full);
         }
         self.tell_found();
@@ -242,7 +238,7 @@ impl App {
             StatementOutcome::PlayEnded => self.tell_end(),
             StatementOutcome::Reached => {
                 // Reopen the task, even if it was closed, to show that it is done.
-                self.ui.is_running = false;
+                self.ui.pause_clock();
                 self.ui.text.is_closed = false;
                 self.note_progress();
             }
@@ -252,7 +248,7 @@ impl App {
             }
             StatementOutcome::Be(server) => self.be(server),
             StatementOutcome::SearchEnded(result) => {
-                self.ui.is_running = false;
+                self.ui.pause_clock();
                 if result.status == SearchStatus::Found {
                     self.found = Some(result.to_string());
                 } else {
@@ -269,7 +265,7 @@ impl App {
                 self.ui.say(format!("holds: {}", statement_text(&statement)));
             }
             StatementOutcome::Failed { statement, failure } => {
-                self.ui.is_running = false;
+                self.ui.pause_clock();
                 self.ui.warn(format!("{}: {failure}", statement_text(&statement)));
             }
         }

@@ -131,7 +131,7 @@ pub fn frames_so_far(app: &App, size: (u16, u16)) -> Vec<Picture> {
     app.ui.prompt = None;
     app.ui.status = None;
     app.ui.follow();
-    app.ui.is_running = true;
+    app.ui.start_clock();
     let stride = stops.len().div_ceil(FRAMES_MAX);
     let last_number = stops.len() - 1;
     let mut pictures: Vec<Picture> = Vec::new();

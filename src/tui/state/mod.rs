@@ -4,6 +4,7 @@
 //! are in [`crate::tui::app`]. [`layout`] computes the rectangle of each [`Pane`], and [`prompt`] is the line being typed.
 
 mod app;
+mod clock;
 pub(crate) mod glide;
 mod help_page;
 pub(crate) mod layout;

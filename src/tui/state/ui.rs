@@ -2,6 +2,7 @@
 //!
 //! Nothing here changes the cluster. That happens in [`crate::tui::app`].
 
+use super::clock::MenuPause;
 use super::layout::{Layout, SizeClass};
 use super::line_editor::LineCursor;
 use super::played_server::PlayedServer;
@@ -170,8 +171,6 @@ pub struct Ui {
     pub(crate) size_class: SizeClass,
     /// The last frame had the Store pane, so the logs need no strip for the stores.
     pub(crate) has_store_pane: bool,
-    /// The clock was paused for the action menu, and resumes when the menu closes.
-    pub(crate) resumes_after_menu: bool,
     /// The key that has just raised an alarm, and whether a repeat of it has been ignored since.
     pub(crate) alarm_key: Option<(Key, bool)>,
     /// The presenter view is on.
@@ -216,6 +215,7 @@ pub struct Ui {
     pub follows_newest: bool,
     /// The clock runs: ticks pass without a key being pressed.
     pub is_running: bool,
+    pub(super) menu_pause: MenuPause,
     /// The file that the run was last saved to.
     pub saved_as: Option<String>,
     /// The moment that this file restores.
@@ -249,7 +249,6 @@ impl Default for Ui {
             signs_on_screen: Vec::new(),
             size_class: SizeClass::default(),
             has_store_pane: false,
-            resumes_after_menu: false,
             alarm_key: None,
             presents: false,
             logs_only: false,
@@ -274,6 +273,7 @@ impl Default for Ui {
             follows_leader: true,
             follows_newest: true,
             is_running: false,
+            menu_pause: MenuPause::default(),
             saved_as: None,
             saved_at: None,
             earlier_runs: 0,

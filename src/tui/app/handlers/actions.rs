@@ -100,7 +100,7 @@ impl App {
     /// Starts or pauses the clock. Shows a hint if nothing can happen: no leader, no timers and no messages.
     pub fn run_or_pause(&mut self) {
         self.ui.alarm = None;
-        self.ui.is_running = !self.ui.is_running;
+        self.ui.toggle_clock();
         let view = self.simulation.view();
         let is_stuck = view.leader().is_none()
             && view.flight_count() == 0
@@ -203,7 +203,7 @@ impl App {
             return;
         }
         self.simulation.start_over();
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         self.ui.follow();
         let undo_hint =
             if self.simulation.was_started_over() { ": u goes back to the run before" } else { "" };

@@ -14,7 +14,7 @@ impl App {
     pub fn start_chaos(&mut self) -> Result<(), String> {
         self.check_chaos()?;
         self.simulation.chaos = Some(Chaos::new(self.simulation.view()));
-        self.ui.is_running = true;
+        self.ui.start_clock();
         self.ui.say("chaos is on: space pauses, and :chaos turns it off");
         Ok(())
     }
@@ -73,7 +73,7 @@ impl App {
         if self.ui.alarm.is_some() || self.simulation.has_requested_work() {
             return false;
         }
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         self.let_chaos_act(1) == 0
     }
 }

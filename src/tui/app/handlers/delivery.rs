@@ -39,7 +39,7 @@ impl App {
             return;
         }
         // Pause, or the messages would be gone before the next key.
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         self.ui.follows_leader = false;
         self.ui.receiver = Some(receiver);
     }

@@ -42,7 +42,7 @@ impl App {
     /// In a lecture, starts the clock after an action, because the audience is waiting to see the effect.
     pub fn let_hall_watch(&mut self) {
         if self.ui.room.is_lecture {
-            self.ui.is_running = true;
+            self.ui.start_clock();
         }
     }
 

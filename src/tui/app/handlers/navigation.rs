@@ -60,7 +60,7 @@ impl App {
             input::name(key)
         );
         // Pause, or the message would be gone before the next key.
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         self.ui.is_text_focused = false;
         self.ui.focus_pane(Pane::Network);
         self.put_cursor(Pane::Network, row);

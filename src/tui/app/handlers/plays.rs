@@ -240,7 +240,7 @@ impl App {
 
     /// Pauses the clock, and closes everything but the text.
     pub fn turn_page(&mut self) {
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         self.ui.text.is_closed = false;
         self.ui.text.holds_up = false;
         self.ui.close_overlay();
@@ -402,7 +402,7 @@ impl App {
         self.replace_run(run);
         self.ui.close_overlay();
         self.ui.earlier_runs = self.earlier_runs.len();
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         self.ui.say("back in what was open before");
         true
     }

@@ -83,23 +83,20 @@ impl App {
             self.end_role_play();
             return;
         };
-        let previous = self.ui.played.replace(PlayedServer::new(server));
-        if previous.is_some_and(|played| played.was_running) {
-            self.ui.is_running = true;
-        }
+        self.ui.resume_after_role_play();
+        self.ui.played = Some(PlayedServer::new(server));
         self.ui.selected = server;
     }
 
     /// Ends the role play and shows its summary, or dismisses the summary if it is showing.
     pub(super) fn end_role_play(&mut self) {
         let Some(played) = &mut self.ui.played else { return };
-        played.was_running |= self.ui.is_running;
         let (_, answered) = played.being.score();
         if played.stage != RolePlayStage::Over && answered > 0 {
             played.stage = RolePlayStage::Over;
-            self.ui.is_running = false;
+            self.ui.pause_for_role_play();
         } else {
-            self.ui.is_running = played.was_running;
+            self.ui.resume_after_role_play();
             self.ui.played = None;
         }
     }
@@ -143,8 +140,7 @@ impl App {
         }
         played.stage = RolePlayStage::Asked;
         played.since = self.now;
-        played.was_running = self.ui.is_running;
-        self.ui.is_running = false;
+        self.ui.pause_for_role_play();
         self.ui.close_overlay();
         self.ui.status = None;
         self.ui.zoom = false;
@@ -189,8 +185,7 @@ impl App {
             RolePlayStage::Asked => self.reveal_decision(Reveal::Briefly),
             RolePlayStage::Told { .. } => {
                 played.stage = RolePlayStage::Free;
-                self.ui.is_running |= played.was_running;
-                played.was_running = false;
+                self.ui.resume_after_role_play();
             }
             RolePlayStage::Over => self.end_role_play(),
             RolePlayStage::Free => {}
@@ -202,7 +197,7 @@ impl App {
         let Some(played) = &mut self.ui.played else { return };
         if played.is_played() && played.holds() {
             played.stage = RolePlayStage::Free;
-            played.was_running = false;
+            self.ui.stay_paused_after_role_play();
         } else if played.stage == RolePlayStage::Over {
             self.ui.played = None;
         }

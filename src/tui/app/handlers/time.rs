@@ -27,7 +27,7 @@ impl App {
             }
             return;
         }
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         let result = movement(&mut self.simulation);
         self.report_travel(result);
     }
@@ -117,7 +117,7 @@ impl App {
         let result = self.simulation.pass_ticks(count);
         // Playback of a saved run stops where it was saved.
         if !was_at_end && self.simulation.is_at_end_of_saved() {
-            self.ui.is_running = false;
+            self.ui.pause_clock();
         }
         self.report_travel(result);
     }
@@ -136,7 +136,7 @@ impl App {
     }
 
     pub fn go_to_tick(&mut self, tick: Tick) {
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         let result = self.simulation.go_to_tick(tick);
         self.report_travel(result);
     }
@@ -207,7 +207,7 @@ impl App {
             _ => history.marks().find(|(mark, _)| *mark == name).map(|(_, moment)| moment),
         };
         let moment = target.ok_or_else(|| unknown_moment(name))?;
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         let result = self.simulation.go_to(moment);
         self.report_travel(result);
         Ok(())
@@ -226,7 +226,7 @@ impl App {
     /// Shows the error of a move in time, or else any violations that the move has come across.
     pub fn report_travel(&mut self, result: Result<(), TravelError>) {
         if let Err(error) = result {
-            self.ui.is_running = false;
+            self.ui.pause_clock();
             self.ui.warn(error.to_string());
         } else if let Some(outcome) = self.simulation.take_new_violations() {
             self.report(outcome);

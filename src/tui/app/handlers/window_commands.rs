@@ -93,7 +93,7 @@ impl App {
     fn find(&mut self, condition: &str) -> Result<(), String> {
         self.refuse_while_under_way()?;
         self.simulation.find(condition, DEFAULT_STATE_BUDGET)?;
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         Ok(())
     }
 }

@@ -15,9 +15,11 @@ const STATEMENT_STEPS_MAX: usize = 100;
 
 impl App {
     pub(in crate::tui::app) fn open_actions(&mut self) {
-        // Pause, or the selected message would be gone before an action is chosen.
-        let was_running = std::mem::take(&mut self.ui.is_running);
-        self.ui.resumes_after_menu = was_running && self.view().message_at_hand().is_none();
+        // A user who acts on a single message is stepping by hand, so the clock stays paused after the menu.
+        if self.view().message_at_hand().is_some() {
+            self.ui.pause_clock();
+        }
+        self.ui.pause_for_menu();
         self.ui.open_pane(Pane::Actions);
         let rows = Menu::for_selection(&self.view()).rows;
         let first_possible = rows.iter().position(MenuRow::is_possible);
@@ -97,7 +99,8 @@ impl App {
         if request.outcome.is_some() {
             return words::request_status(&self.view(), request).content.into_owned();
         }
-        let pending = if self.ui.resumes_after_menu { "under way" } else { "space lets time pass" };
+        let pending =
+            if self.ui.resumes_after_menu() { "under way" } else { "space lets time pass" };
         let is_removal =
             matches!(request.what, Request::Members(change) if change.what == ChangeKind::Remove);
         if is_removal && self.simulation.times_left("crash") > 0 {

@@ -2,7 +2,7 @@
 
 use crate::session::Simulation;
 use crate::sim::check::Violation;
-use crate::tui::state::{AlarmOverlay, App, Pane, Ui};
+use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
@@ -13,12 +13,11 @@ const STEP_KEYS: [Key; 2] = [Key::char('s'), Key::char('e')];
 impl App {
     /// Opens the alarm, and pauses until the user has read it.
     pub fn show_alarm(&mut self, violations: Vec<Violation>) {
-        let was_running = std::mem::take(&mut self.ui.is_running);
+        self.ui.pause_for_alarm(violations);
         // The alarm has the details, so leave the footer to its keys.
         self.ui.status = None;
         self.ui.close_overlay();
         *self.ui.pane_scroll_mut(Pane::Alarm) = Scroll::default();
-        self.ui.alarm = Some(AlarmOverlay { broken: violations, was_running });
         let was_warned = false;
         self.ui.alarm_key = match self.last_key() {
             Some(key) if STEP_KEYS.contains(&key) => Some((key, was_warned)),
@@ -53,9 +52,7 @@ impl App {
         self.ui.close_overlay();
         self.ui.text.is_closed = self.ui.alarm.is_none();
         self.ui.text.holds_up = false;
-        if let Some(alarm) = self.ui.alarm.take() {
-            self.ui.is_running = alarm.was_running;
-        }
+        self.ui.resume_after_alarm();
         self.tell_found();
     }
 

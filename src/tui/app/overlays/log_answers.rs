@@ -26,7 +26,7 @@ impl App {
         let given = self.ui.answers.as_deref().and_then(AnswersPane::current_logs);
         let logs = given.cloned().or_else(|| Logs::of(self.simulation.view()));
         let text = logs.as_ref().map(Logs::to_line);
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         let prompt = self.begin_line(LineKind::Logs, "");
         if let Some(text) = text.filter(|text| text.len() <= LINE_MAX) {
             prompt.suggest(&text);

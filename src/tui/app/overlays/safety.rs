@@ -16,7 +16,7 @@ impl App {
         let Some(invariant) = selected_invariant(&self.ui) else {
             return;
         };
-        self.ui.is_running = false;
+        self.ui.pause_clock();
         self.ui.close_overlay();
         self.ui.alarm = None;
         self.found = None;
