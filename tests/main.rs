@@ -40,6 +40,7 @@ mod lessons;
 mod mutations;
 mod node;
 mod old_names;
+mod owners;
 mod plays;
 mod rules;
 #[cfg(unix)]

@@ -2,9 +2,14 @@
 //! `interface.rs` that it is named after. New code must not use them.
 
 use crate::raft::log::Entry;
+use crate::session::Simulation;
 use crate::session::old_names::old_methods;
+use crate::sim::cluster::Action;
 use crate::sim::explain::why::quorum;
+use crate::sim::history::TravelError;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::View;
+use crate::tui::context::keymap::KeyKind;
 use crate::tui::state::App;
 
 pub(super) mod top {
@@ -183,10 +188,64 @@ pub(super) mod window_verbs {
     }
 }
 
+/// Like `old_methods!`, for handlers whose successors return their refusal instead of showing it.
+macro_rules! old_handlers {
+    ($(fn $old:ident(&mut self $(, $name:ident: $Type:ty)*) = $new:ident;)*) => {
+        $(pub fn $old(&mut self $(, $name: $Type)*) {
+            self.attempt(|app| app.$new($($name),*));
+        })*
+    };
+}
+
 #[doc(hidden)]
 impl App {
     old_methods! {
         fn tell_by_hand(&mut self) = show_message_report;
+    }
+
+    old_handlers! {
+        fn begin(&mut self, action: Action) = start_action;
+        fn begin_next_of_play(&mut self) = run_next_statement;
+        fn begin_or_end_load(&mut self) = toggle_load;
+        fn break_or_mend(&mut self) = toggle_selected_rule;
+        fn claim_impossible(&mut self) = claim_task_impossible;
+        fn compare_branch(&mut self) = compare_selected_branch;
+        fn copy_line(&mut self) = copy_replay_command;
+        fn go_on(&mut self, movement: fn(&mut Simulation) -> Result<(), TravelError>, action: Action) = move_forward;
+        fn go_to_branch(&mut self) = go_to_selected_branch;
+        fn next_text(&mut self) = go_to_next_text;
+        fn open_lesson(&mut self) = open_selected_lesson;
+        fn open_rule_play(&mut self) = open_rule_example;
+        fn present(&mut self) = toggle_presenter_view;
+        fn run_help_line(&mut self) = run_selected_help_line;
+        fn search_anew(&mut self) = clear_help_search;
+        fn tick_back(&mut self) = go_back_one_tick;
+        fn travel(&mut self, movement: impl FnOnce(&mut Simulation) -> Result<(), TravelError>) = move_in_time;
+        fn undo(&mut self) = undo_or_leave;
+    }
+
+    pub fn holds_back(&mut self, kind: KeyKind, is_held: bool) -> bool {
+        self.show_if_refused(self.check_not_too_soon(kind, is_held))
+    }
+
+    pub fn is_under_way(&mut self) -> bool {
+        self.show_if_refused(self.check_idle())
+    }
+
+    pub fn may(&mut self, action: &Action) -> bool {
+        let result = self.authorize(action);
+        !self.show_if_refused(result)
+    }
+
+    pub fn say_why_not(&mut self, reason: &str) {
+        self.attempt(|app| Err(app.binding_refusal(reason)));
+    }
+
+    /// Returns whether the result is a refusal.
+    fn show_if_refused(&mut self, result: KeyResult) -> bool {
+        let is_refused = result.is_err();
+        self.attempt(|_| result);
+        is_refused
     }
 }
 

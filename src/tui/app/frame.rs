@@ -7,8 +7,9 @@ use crate::tui::overlays::help;
 use crate::tui::screen::bars::{prompt, status_line};
 use crate::tui::screen::draw::draw;
 use crate::tui::screen::panes::PANES;
+use crate::tui::screen::presenter;
 use crate::tui::state::layout::{Layout, SizeClass};
-use crate::tui::state::{App, Pane, Ui};
+use crate::tui::state::{App, Pane, StatusTopic, Ui};
 use crate::tui::toolkit::print::line;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
@@ -55,6 +56,18 @@ impl App {
             self.clamp_cursors(&layout);
         }
         layout
+    }
+
+    fn remove_outdated_status(&mut self) {
+        let is_outdated = match self.ui.status_topic() {
+            Some(StatusTopic::StillRunning) => !self.simulation.is_busy(),
+            Some(StatusTopic::TooSmallToPresent) => presenter::fits(&self.view(), &self.layout),
+            _ => false,
+        };
+        if is_outdated {
+            self.ui.clear_status();
+        }
+        self.ui.clear_status_if_expired(self.now, self.simulation.view().leader());
     }
 
     /// The cell at which typed text appears, if the frame that was prepared last has a text field.

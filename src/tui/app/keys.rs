@@ -1,7 +1,8 @@
-//! What a key does. [`App::press`] has the stages that a key passes through, in their order.
+//! What a key does. [`App::handle_key`] has the stages that a key passes through, in their order.
 
 use super::bindings::conditions::{ONLY_OWN, shows_answers};
 use super::handlers::delivery::SenderAnswer;
+use super::refusal::KeyResult;
 use crate::raft::ids::NodeId;
 use crate::sim::history::Moment;
 use crate::tui::context::keymap::{self, KeyKind, ResolvedKey};
@@ -43,23 +44,27 @@ struct RunState {
 }
 
 impl App {
-    /// Passes a key through these stages, until one of them uses it up.
     pub(super) fn press(&mut self, key: Key) {
+        self.attempt(|app| app.handle_key(key));
+    }
+
+    /// Passes a key through these stages, until one of them uses it up.
+    fn handle_key(&mut self, key: Key) -> KeyResult {
         // 1. An open prompt takes every character.
         if key.types() && self.ui.prompt.is_some() {
             self.ui.edit(key);
             self.completions_are_stale = true;
-            return;
+            return Ok(());
         }
         let key = self.page_key(key).unwrap_or_else(|| self.plain_form(key));
 
         // 2. After `<` has asked whose message to deliver, the key may be the answer. Any other key closes that question and
         // keeps its usual meaning.
         if let Some(receiver) = self.ui.receiver {
-            self.ui.status = None;
+            self.ui.clear_status();
             if let Some(answer) = SenderAnswer::of(key) {
                 self.answer_with_sender(receiver, answer);
-                return;
+                return Ok(());
             }
             self.ui.receiver = None;
         }
@@ -67,26 +72,23 @@ impl App {
         // 3. The key that raised an alarm cannot dismiss it before the user has had time to read it.
         let previous_key = self.last_key();
         let timing = self.record_press(key);
-        let is_alarm_kept = self.swallow_repeated_alarm_key(key, timing.previous_at);
-        if is_alarm_kept {
-            return;
-        }
+        self.protect_unread_alarm(key, timing.previous_at)?;
 
         // 4. People end a question with Enter, often before they have looked at the answer.
         if key == ENTER && self.enter_ends_question(previous_key) {
-            self.ui.say("these are the answers: arrows choose, Enter opens one");
-            return;
+            return Err("these are the answers: arrows choose, Enter opens one".into());
         }
 
         // 5. The keymap decides.
         match self.meaning_of(key) {
-            KeyMeaning::Run(resolved) => self.press_bound(resolved, timing.is_held),
+            KeyMeaning::Run(resolved) => self.press_bound(resolved, timing.is_held)?,
             KeyMeaning::ProposeMessage { row } => self.propose_message(row, key),
-            KeyMeaning::StopWork(reason) => self.stop_or_refuse(reason),
-            KeyMeaning::Refuse(reason) => self.say_why_not(reason),
+            KeyMeaning::StopWork(reason) => self.stop_or_refuse(reason)?,
+            KeyMeaning::Refuse(reason) => return Err(self.binding_refusal(reason)),
             KeyMeaning::Unbound => self.press_unbound(key),
         }
         self.explain_lone_k(key, previous_key);
+        Ok(())
     }
 
     /// People try `k` to kill a server. A user who moves with `j` and `k` needs no hint.
@@ -161,12 +163,9 @@ impl App {
     }
 
     /// Runs an available key, unless it would skip or answer a question that has only just appeared.
-    fn press_bound(&mut self, (binding, handler): ResolvedKey, is_held: bool) {
-        let is_too_soon = self.holds_back(binding.kind, is_held);
-        if is_too_soon {
-            return;
-        }
-        self.ui.status = None;
+    fn press_bound(&mut self, (binding, handler): ResolvedKey, is_held: bool) -> KeyResult {
+        self.check_not_too_soon(binding.kind, is_held)?;
+        self.ui.clear_status();
         self.ui.has_answered = false;
         // A "press again" warning applies only to the very next key.
         if self.ui.text.warned_of == Some(WarnedKey::PastTask) && binding.kind != KeyKind::GoesOn {
@@ -176,6 +175,7 @@ impl App {
         let focused_before = self.ui.focused_pane();
         self.carry_out((binding, handler));
         self.report_hidden_effect(selected_before, focused_before);
+        Ok(())
     }
 
     /// Runs a key's handler. While a play runs to its next text, the key first skips to that text, which may use it up.
@@ -244,17 +244,9 @@ impl App {
         }
     }
 
-    fn stop_or_refuse(&mut self, reason: &str) {
+    fn stop_or_refuse(&mut self, reason: &str) -> KeyResult {
         let had_work = self.stop();
-        if !had_work {
-            self.say_why_not(reason);
-        }
-    }
-
-    /// Shows why a key is unavailable, with `NODE` replaced by the selected server.
-    pub fn say_why_not(&mut self, reason: &str) {
-        let node = self.ui.selected.to_string();
-        self.ui.say(reason.replace("NODE", &node));
+        if had_work { Ok(()) } else { Err(self.binding_refusal(reason)) }
     }
 
     /// Makes this the last key, and compares it with the one before.

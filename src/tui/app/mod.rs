@@ -1,8 +1,9 @@
 //! What keys do: all methods of [`App`], which turn an input into changes of the UI state and the simulation.
 //!
-//! Begin with `App::press` in [`keys`]. Most keys have a row in [`bindings`], which gives their handler, or the reason why
+//! Begin with `App::handle_key` in [`keys`]. Most keys have a row in [`bindings`], which gives their handler, or the reason why
 //! they are unavailable. The handlers are in [`handlers`], or in [`overlays`] for a list, the help or the alarm. Anything
-//! that only the event loop can do, such as quitting, is returned as a [`LoopRequest`].
+//! that only the event loop can do, such as quitting, is returned as a [`LoopRequest`]. A handler that cannot do its work
+//! returns a [`refusal::KeyRefusal`].
 //!
 //! This file takes an input and runs the pending work. [`frame`] prepares the next frame, and [`recording`] a series of
 //! them.
@@ -14,9 +15,9 @@ mod keys;
 mod overlays;
 mod prompts;
 pub(crate) mod recording;
+pub(crate) mod refusal;
 pub(crate) mod replacing;
 mod saved_focus;
-mod status;
 
 use crate::session::moments::MemoryFull;
 use crate::session::{OpenError, Simulation, StatementOutcome};
@@ -26,7 +27,7 @@ use crate::sim::play::print::statement_text;
 use crate::sim::search::SearchStatus;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::played_server::PlayedServer;
-use crate::tui::state::{App, LoopRequest, PendingLogs, Run, Ui};
+use crate::tui::state::{App, LoopRequest, PendingLogs, Run, StatusTopic, Ui};
 use crate::tui::toolkit::input::Input;
 use handlers::{diagrams, role_play};
 use ratatui::layout::Position;
@@ -49,7 +50,7 @@ impl App {
         if pending_logs.is_none()
             && let Some(warning) = preset_warning(simulation.setup())
         {
-            ui.warn(warning);
+            ui.warn_about(StatusTopic::ImpossibleLogs, warning);
         }
         Self::say_what_is_broken(&simulation, &mut ui);
         let mut app = Self {
@@ -181,7 +182,7 @@ impl App {
     /// Replays some of the backlog from server processes. Returns whether anything changed.
     pub fn follow_servers(&mut self) -> bool {
         if self.simulation.is_live() {
-            self.let_status_expire();
+            self.ui.schedule_status_expiry(self.now, self.simulation.view().leader());
         }
         let moment_before = self.simulation.history().here();
         let notice_before = self.simulation.dropped_steps();

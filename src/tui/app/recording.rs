@@ -129,7 +129,7 @@ pub fn frames_so_far(app: &App, size: (u16, u16)) -> Vec<Picture> {
     app.ui.close_overlay();
     app.ui.alarm = None;
     app.ui.prompt = None;
-    app.ui.status = None;
+    app.ui.clear_status();
     app.ui.follow();
     app.ui.start_clock();
     let stride = stops.len().div_ceil(FRAMES_MAX);

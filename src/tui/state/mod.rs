@@ -2,6 +2,7 @@
 //!
 //! Begin with [`App`], which is a simulation and a [`Ui`]. The type is here so that a key binding can name it; its methods
 //! are in [`crate::tui::app`]. [`layout`] computes the rectangle of each [`Pane`], and [`prompt`] is the line being typed.
+//! [`clock`] starts and pauses the clock, and [`status`] owns the status line.
 
 mod app;
 mod clock;
@@ -18,6 +19,7 @@ pub(crate) mod prompt;
 mod prompt_kind;
 pub(crate) mod released;
 pub(crate) mod rpc;
+mod status;
 pub(crate) mod tick_clock;
 mod ui;
 
@@ -27,8 +29,9 @@ pub(crate) use help_page::HelpPage;
 pub use log_space::LogSpace;
 pub(crate) use mode::{Mode, Modes, modes};
 pub(crate) use pane::Pane;
+pub use status::StatusLine;
+pub(crate) use status::StatusTopic;
+pub(crate) use ui::DiagramChoice;
 pub use ui::{
-    AlarmOverlay, BranchEnd, CauseWalk, OpenOverlay, SERVERS_MAX, StatusLine, Subject, TextState,
-    Ui, WarnedKey,
+    AlarmOverlay, BranchEnd, CauseWalk, OpenOverlay, SERVERS_MAX, Subject, TextState, Ui, WarnedKey,
 };
-pub(crate) use ui::{DiagramChoice, StatusExpiry};

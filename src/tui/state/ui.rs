@@ -9,6 +9,7 @@ use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
 use super::rpc::{PastDelivery, Stepping};
+use super::status::{StatusDetails, StatusLine};
 use super::{HelpPage, LogSpace, Pane, released};
 use crate::raft::ids::{NodeId, Term};
 use crate::session::Page;
@@ -113,15 +114,6 @@ pub struct AlarmOverlay {
     pub was_running: bool,
 }
 
-/// Feedback on the last key.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct StatusLine {
-    /// `s4 is already down: r starts it`.
-    pub text: String,
-    /// An invariant was violated, or something failed.
-    pub is_alarm: bool,
-}
-
 /// Which diagram the user wants to see above Why.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum DiagramChoice {
@@ -130,15 +122,6 @@ pub(crate) enum DiagramChoice {
     Automatic,
     Hidden,
     Shown(Pane),
-}
-
-/// When a status line is out of date.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct StatusExpiry {
-    /// The time by which it has been read, on the window's clock.
-    pub(crate) read_at: u64,
-    /// The leader when it was written. Most of what it can say about the cluster depends on that.
-    pub(crate) leader: Option<NodeId>,
 }
 
 /// The window's state, apart from the simulation.
@@ -225,10 +208,7 @@ pub struct Ui {
     pub walk: Option<CauseWalk>,
     pub filter: FeedFilter,
     pub status: Option<StatusLine>,
-    /// Set once the run has gone on by itself under the status line.
-    pub(crate) status_expiry: Option<StatusExpiry>,
-    /// The status line, if there is one, reports a match of a search. While it does, `n` and `N` continue the search.
-    pub(crate) reports_match: bool,
+    pub(super) status_details: StatusDetails,
 }
 
 impl Default for Ui {
@@ -280,8 +260,7 @@ impl Default for Ui {
             walk: None,
             filter: FeedFilter::Off,
             status: None,
-            status_expiry: None,
-            reports_match: false,
+            status_details: StatusDetails::default(),
         }
     }
 }
@@ -517,18 +496,5 @@ impl Ui {
         } else if self.focus == Pane::Store {
             self.focus = Pane::default();
         }
-    }
-
-    /// Sets the status line.
-    pub fn say(&mut self, text: impl Into<String>) {
-        self.status = Some(StatusLine { text: text.into(), is_alarm: false });
-        self.status_expiry = None;
-        self.reports_match = false;
-    }
-
-    /// Sets the status line to a warning.
-    pub fn warn(&mut self, text: impl Into<String>) {
-        self.status = Some(StatusLine { text: text.into(), is_alarm: true });
-        self.reports_match = false;
     }
 }

@@ -11,7 +11,10 @@
 //! - `.verb(..)` is the statement that does the same at the prompt.
 //! - `.within(..)` names the modes in which the key applies; the default is the panes.
 //! - `.has_priority(..)`: while the condition holds, the row gets its keys even if a higher mode binds them too.
+//! - `.refusal(..)` gives the reason why the key is unavailable, which the footer and the help also use.
 //! - `.keeps_walk()`: the key does not end a walk from event to cause (`[` and `]`), as other keys do.
+//!
+//! A handler that returns a `KeyResult` is bound as `|app| app.attempt(App::handler)`.
 
 use super::answers;
 use super::conditions::{
@@ -20,14 +23,13 @@ use super::conditions::{
     nothing_to_deliver, refuse_if, shows_answers, shows_text_of_play,
 };
 use super::row::{PANES_AND_LISTS, char_key, ctrl_key, digits, named_key, row};
-use crate::session::Simulation;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{Heal, MessageAction, NetworkAction, NodeAction};
 use crate::tui::context::keymap::Label::{Always, Unless};
 use crate::tui::context::keymap::{KeyBinding, KeyGroup, KeyHandler};
 use crate::tui::overlays::lists::{branches, rules, safety};
 use crate::tui::state::prompt::PromptKind;
-use crate::tui::state::{App, HelpPage, LoopRequest, Mode, Pane, modes};
+use crate::tui::state::{App, HelpPage, LoopRequest, Mode, Pane, StatusTopic, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::scroll::Motion;
 
@@ -51,9 +53,11 @@ const ANSWERS: &[(Key, KeyHandler)] = &[
     char_key('D', |app| app.guess(3)),
 ];
 
+const NEXT_TEXT: KeyHandler = |app| app.attempt(App::go_to_next_text);
+
 /// The keys that go on in a play. Many laptops lack `PgDn`, which is what a presentation clicker sends.
 const NEXT: &[(Key, KeyHandler)] =
-    &[char_key('n', App::next_text), named_key(KeyCode::PageDown, App::next_text)];
+    &[char_key('n', NEXT_TEXT), named_key(KeyCode::PageDown, NEXT_TEXT)];
 
 pub static BINDINGS: &[KeyBinding] = &[
     row(
@@ -66,27 +70,23 @@ pub static BINDINGS: &[KeyBinding] = &[
         view.ui.is_running || !(shows_text_of_play(view) || answers::are_presented(view))
     })
     .footer(2),
-    row(
-        KeyGroup::Time,
-        &[char_key('s', |app| app.go_on(Simulation::tick, Action::Tick(1)))],
-        Always("tick"),
-    )
-    .help("advance the clock by one tick; in the past, repeat what came next")
-    .verb("tick")
-    .footer(2),
-    row(KeyGroup::Time, &[char_key('e', App::step_forward)], Always("step"))
+    row(KeyGroup::Time, &[char_key('s', |app| app.attempt(App::advance_one_tick))], Always("tick"))
+        .help("advance the clock by one tick; in the past, repeat what came next")
+        .verb("tick")
+        .footer(2),
+    row(KeyGroup::Time, &[char_key('e', |app| app.attempt(App::step_forward))], Always("step"))
         .help("go on to the next event, such as a delivery or a timeout")
         .verb("step")
         .footer(11),
-    row(KeyGroup::Time, &[char_key('b', App::tick_back)], Always("back"))
+    row(KeyGroup::Time, &[char_key('b', |app| app.attempt(App::go_back_one_tick))], Always("back"))
         .help("go back by one tick; within the first tick, by one action")
         .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
         .footer(9),
-    row(KeyGroup::Time, &[char_key('E', App::step_back)], Always("step back"))
+    row(KeyGroup::Time, &[char_key('E', |app| app.attempt(App::step_back))], Always("step back"))
         .help("go back one step")
         .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
         .footer(21),
-    row(KeyGroup::Time, &[char_key('u', App::undo)], Always("undo"))
+    row(KeyGroup::Time, &[char_key('u', |app| app.attempt(App::undo_or_leave))], Always("undo"))
         .help("undo the last action; at either end of a play, leave it")
         .refusal(|view| {
             refuse_if(
@@ -95,19 +95,15 @@ pub static BINDINGS: &[KeyBinding] = &[
             )
         })
         .footer(11),
-    row(
-        KeyGroup::Time,
-        &[char_key('U', |app| app.travel(|simulation| simulation.redo().map(drop)))],
-        Always("redo"),
-    )
-    .help("redo the action that was undone")
-    .refusal(|view| {
-        refuse_if(
-            !view.simulation.is_in_past(),
-            "there is nothing to redo: this is the newest moment",
-        )
-    })
-    .footer(12),
+    row(KeyGroup::Time, &[char_key('U', |app| app.attempt(App::redo))], Always("redo"))
+        .help("redo the action that was undone")
+        .refusal(|view| {
+            refuse_if(
+                !view.simulation.is_in_past(),
+                "there is nothing to redo: this is the newest moment",
+            )
+        })
+        .footer(12),
     row(KeyGroup::Time, &[char_key('O', App::fork)], Always("without it"))
         .help("in the past: branch off, and leave out what you did next")
         .refusal(|view| {
@@ -155,7 +151,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(23),
     row(
         KeyGroup::Time,
-        &[named_key(KeyCode::End, |app| app.travel(Simulation::return_to_servers))],
+        &[named_key(KeyCode::End, |app| app.attempt(App::return_to_servers))],
         Always("live"),
     )
     .help("with server processes: return to what they do now")
@@ -245,10 +241,14 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("at a task: begin it again")
         .within(modes![Mode::Task])
         .footer(12),
-    row(KeyGroup::Lesson, &[char_key('0', App::claim_impossible)], Always("impossible"))
-        .help("at a task: claim that it cannot be done")
-        .within(modes![Mode::Task])
-        .footer(12),
+    row(
+        KeyGroup::Lesson,
+        &[char_key('0', |app| app.attempt(App::claim_task_impossible))],
+        Always("impossible"),
+    )
+    .help("at a task: claim that it cannot be done")
+    .within(modes![Mode::Task])
+    .footer(12),
     row(KeyGroup::Play, NEXT, Always("next"))
         .spelled("n PgDn")
         .help("go on to the next text (also Right), or return to the play")
@@ -264,20 +264,24 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("go back to the text before (also Left), with the cluster as it was")
     .within(modes![Mode::Play])
     .footer(1),
-    row(KeyGroup::Play, &[named_key(KeyCode::Enter, App::next_text)], Always("next"))
+    row(KeyGroup::Play, &[named_key(KeyCode::Enter, NEXT_TEXT)], Always("next"))
         .help("on a text: go on to the next one")
         .advances_play()
         .within(modes![Mode::Text, Mode::Of(Pane::Be)])
         .footer(25),
-    row(KeyGroup::Play, &[char_key(' ', App::next_text)], Always("next"))
+    row(KeyGroup::Play, &[char_key(' ', NEXT_TEXT)], Always("next"))
         .help("on a text: go on; in a task or a saved run, it runs the clock")
         .advances_play()
         .within(modes![Mode::Play, Mode::Of(Pane::Be)]),
-    row(KeyGroup::Play, &[char_key('.', App::begin_next_of_play)], Always("next line"))
-        .help("run the next statement of the open play")
-        .advances_play()
-        .refusal(no_next_statement)
-        .footer(4),
+    row(
+        KeyGroup::Play,
+        &[char_key('.', |app| app.attempt(App::run_next_statement))],
+        Always("next line"),
+    )
+    .help("run the next statement of the open play")
+    .advances_play()
+    .refusal(no_next_statement)
+    .footer(4),
     row(KeyGroup::Nodes, digits!(select), Always("select"))
         .spelled("1-9")
         .help("select the server with this number")
@@ -306,11 +310,15 @@ pub static BINDINGS: &[KeyBinding] = &[
         .verb("elect s1")
         .refusal(no_election_timer)
         .footer(13),
-    row(KeyGroup::Nodes, &[char_key('<', App::ask_for_sender)], Always("deliver"))
-        .help("deliver a message to the selected server now: the sender's digit chooses")
-        .verb("deliver s3->s2")
-        .refusal(nothing_to_deliver)
-        .footer(13),
+    row(
+        KeyGroup::Nodes,
+        &[char_key('<', |app| app.attempt(App::ask_for_sender))],
+        Always("deliver"),
+    )
+    .help("deliver a message to the selected server now: the sender's digit chooses")
+    .verb("deliver s3->s2")
+    .refusal(nothing_to_deliver)
+    .footer(13),
     row(KeyGroup::Nodes, &[char_key('A', App::open_actions)], Always("actions"))
         .help("list what can be done to the selected server, message or entry")
         .refusal(hidden_in_role_play)
@@ -389,7 +397,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(5),
     row(
         KeyGroup::Clients,
-        &[char_key('a', App::begin_or_end_load)],
+        &[char_key('a', |app| app.attempt(App::toggle_load))],
         Unless("load", |view| view.cluster.load().is_some(), "load off"),
     )
     .help("let a client write all the time, or stop it")
@@ -538,7 +546,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     )
     .spelled("n N")
     .help("after a search: go to the next match, or to the one before")
-    .has_priority(|view| view.ui.reports_match && view.ui.status.is_some())
+    .has_priority(|view| view.ui.status_topic() == Some(StatusTopic::SearchMatch))
     .within(PANES_AND_LISTS)
     .refusal(|view| {
         refuse_if(
@@ -554,10 +562,14 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("close the alarm, and see what follows")
         .within(modes![Mode::Of(Pane::Alarm)])
         .footer(1),
-    row(KeyGroup::Lists, &[named_key(KeyCode::Enter, App::run_chosen_action)], Always("do it"))
-        .help("on an action: do it")
-        .within(modes![Mode::Of(Pane::Actions)])
-        .footer(1),
+    row(
+        KeyGroup::Lists,
+        &[named_key(KeyCode::Enter, |app| app.attempt(App::run_chosen_action))],
+        Always("do it"),
+    )
+    .help("on an action: do it")
+    .within(modes![Mode::Of(Pane::Actions)])
+    .footer(1),
     row(KeyGroup::Lists, &[char_key('A', App::close)], Always("close"))
         .help("close the list of actions")
         .leaves()
@@ -572,10 +584,14 @@ pub static BINDINGS: &[KeyBinding] = &[
     .within(modes![Mode::Of(Pane::Invariants)])
     .refusal(|view| refuse_if(!safety::is_broken(view), "this invariant has held up to now"))
     .footer(1),
-    row(KeyGroup::Lists, &[named_key(KeyCode::Enter, App::open_lesson)], Always("open"))
-        .help("on a lesson, a challenge or a play: open it")
-        .within(modes![Mode::Of(Pane::Lessons)])
-        .footer(1),
+    row(
+        KeyGroup::Lists,
+        &[named_key(KeyCode::Enter, |app| app.attempt(App::open_selected_lesson))],
+        Always("open"),
+    )
+    .help("on a lesson, a challenge or a play: open it")
+    .within(modes![Mode::Of(Pane::Lessons)])
+    .footer(1),
     row(KeyGroup::Lists, &[char_key('u', App::leave_play)], Always("go back"))
         .help("in the list of lessons: go back to what was open before")
         .within(modes![Mode::Of(Pane::Lessons)])
@@ -590,13 +606,17 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("go to the figures of the Raft paper; digits then choose one by its number")
         .within(modes![Mode::Of(Pane::Lessons)])
         .footer(2),
-    row(KeyGroup::Lists, &[named_key(KeyCode::Enter, App::open_rule_play)], Always("example"))
-        .help("on a rule: open a play that shows what goes wrong without it")
-        .within(modes![Mode::Of(Pane::Rules)])
-        .footer(1),
     row(
         KeyGroup::Lists,
-        &[char_key('b', App::break_or_mend)],
+        &[named_key(KeyCode::Enter, |app| app.attempt(App::open_rule_example))],
+        Always("example"),
+    )
+    .help("on a rule: open a play that shows what goes wrong without it")
+    .within(modes![Mode::Of(Pane::Rules)])
+    .footer(1),
+    row(
+        KeyGroup::Lists,
+        &[char_key('b', |app| app.attempt(App::toggle_selected_rule))],
         Unless("switch off", rules::is_off, "switch on"),
     )
     .help("switch the chosen rule off, or on again")
@@ -610,20 +630,28 @@ pub static BINDINGS: &[KeyBinding] = &[
     answers::CHOOSE_LEADER,
     answers::SELECT,
     answers::TOGGLE_HIDDEN,
-    row(KeyGroup::Lists, &[named_key(KeyCode::Enter, App::go_to_branch)], Always("go there"))
-        .help("on a branch: go to its end")
-        .within(modes![Mode::Of(Pane::Branches)])
-        .footer(1),
-    row(KeyGroup::Lists, &[char_key('c', App::compare_branch)], Always("compare"))
-        .help("compare the chosen branch with this moment")
-        .within(modes![Mode::Of(Pane::Branches)])
-        .refusal(|view| {
-            refuse_if(
-                branches::is_at_its_end(view),
-                "you are already at the end of this branch: choose another one",
-            )
-        })
-        .footer(3),
+    row(
+        KeyGroup::Lists,
+        &[named_key(KeyCode::Enter, |app| app.attempt(App::go_to_selected_branch))],
+        Always("go there"),
+    )
+    .help("on a branch: go to its end")
+    .within(modes![Mode::Of(Pane::Branches)])
+    .footer(1),
+    row(
+        KeyGroup::Lists,
+        &[char_key('c', |app| app.attempt(App::compare_selected_branch))],
+        Always("compare"),
+    )
+    .help("compare the chosen branch with this moment")
+    .within(modes![Mode::Of(Pane::Branches)])
+    .refusal(|view| {
+        refuse_if(
+            branches::is_at_its_end(view),
+            "you are already at the end of this branch: choose another one",
+        )
+    })
+    .footer(3),
     row(
         KeyGroup::Help,
         &[char_key('*', App::toggle_all_keys)],
@@ -636,19 +664,31 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("explain the signs on the screen; press again for the keys")
         .within(modes![Mode::Of(Pane::Help)])
         .footer(1),
-    row(KeyGroup::Help, &[char_key('/', App::search_anew)], Always("search"))
-        .help("begin a new search; you can also just start typing")
-        .within(modes![Mode::Of(Pane::Help)])
-        .footer(2),
-    row(KeyGroup::Help, &[ctrl_key('u', App::search_anew)], Always("clear"))
-        .help("clear the search")
-        .within(modes![Mode::Of(Pane::Help)])
-        .refusal(|view| refuse_if(!view.holds_search(), "type to search"))
-        .footer(2),
-    row(KeyGroup::Help, &[named_key(KeyCode::Enter, App::run_help_line)], Always("run"))
-        .help("do what the chosen line says")
-        .within(modes![Mode::Of(Pane::Help)])
-        .footer(1),
+    row(
+        KeyGroup::Help,
+        &[char_key('/', |app| app.attempt(App::clear_help_search))],
+        Always("search"),
+    )
+    .help("begin a new search; you can also just start typing")
+    .within(modes![Mode::Of(Pane::Help)])
+    .footer(2),
+    row(
+        KeyGroup::Help,
+        &[ctrl_key('u', |app| app.attempt(App::clear_help_search))],
+        Always("clear"),
+    )
+    .help("clear the search")
+    .within(modes![Mode::Of(Pane::Help)])
+    .refusal(|view| refuse_if(!view.holds_search(), "type to search"))
+    .footer(2),
+    row(
+        KeyGroup::Help,
+        &[named_key(KeyCode::Enter, |app| app.attempt(App::run_selected_help_line))],
+        Always("run"),
+    )
+    .help("do what the chosen line says")
+    .within(modes![Mode::Of(Pane::Help)])
+    .footer(1),
     row(KeyGroup::Typing, &[named_key(KeyCode::Enter, App::run_line)], Always("run"))
         .help("run the line")
         .within(modes![Mode::Prompt])
@@ -698,9 +738,13 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(KeyGroup::Window, &[char_key('W', App::begin_save)], Always("save"))
         .help("save the run as a play, recording or picture; in a task, your hand-in")
         .keeps_walk(),
-    row(KeyGroup::Window, &[char_key('y', App::copy_line)], Always("copy"))
-        .help("copy the command that opens this moment again")
-        .in_browser("copy a link to this moment"),
+    row(
+        KeyGroup::Window,
+        &[char_key('y', |app| app.attempt(App::copy_replay_command))],
+        Always("copy"),
+    )
+    .help("copy the command that opens this moment again")
+    .in_browser("copy a link to this moment"),
     row(
         KeyGroup::Window,
         &[char_key('?', App::open_help), named_key(KeyCode::Function(1), App::open_help)],
@@ -728,7 +772,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(11),
     row(
         KeyGroup::Window,
-        &[char_key('V', App::present)],
+        &[char_key('V', |app| app.attempt(App::toggle_presenter_view))],
         Unless("presenter", |view| view.ui.presents, "back"),
     )
     .help("show only the essentials, for a projector; press again to return"),

@@ -9,6 +9,7 @@ use crate::sim::cluster::action::{
 use crate::sim::cluster::event::{Fact, Outcome, Refusal};
 use crate::sim::play::print::action_text;
 use crate::sim::play::statement::Instruction;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::overlays::lists::actions::holds_on;
 use crate::tui::state::App;
 
@@ -20,9 +21,6 @@ const NO_TIMERS: &str = "election timers are off: only t starts an election";
 
 pub(super) const NEW_BRANCH: &str = "a new branch begins here: B shows the other one";
 
-pub(in crate::tui::app) const STILL_RUNNING: &str =
-    "the last command is still running: Esc stops it";
-
 impl App {
     /// Performs an action on the cluster. For an action on the selected message, also reports the outcome.
     pub fn act(&mut self, action: Action) {
@@ -32,7 +30,7 @@ impl App {
         if let Some(number) = self.selected_message() {
             self.note_by_hand(number, &action);
         }
-        self.begin(action);
+        self.attempt(|app| app.start_action(action));
     }
 
     /// Performs an action on the selected server.
@@ -111,31 +109,19 @@ impl App {
         }
     }
 
-    /// Whether a command is still running. If so, tells the user.
-    pub fn is_under_way(&mut self) -> bool {
-        let is_under_way = self.simulation.has_requested_work();
-        if is_under_way {
-            self.ui.say(STILL_RUNNING);
-        }
-        is_under_way
-    }
-
     /// Starts an action, unless a command is still running or the task does not allow it.
-    pub fn begin(&mut self, action: Action) {
+    pub(crate) fn start_action(&mut self, action: Action) -> KeyResult {
         // An alarm can stop the run in the middle of a tick, which the user would not think of as a running command.
-        if !self.simulation.ends_tick() && self.simulation.has_requested_work() {
-            self.ui.say(STILL_RUNNING);
-            return;
+        if !self.simulation.ends_tick() {
+            self.check_idle()?;
         }
-        let is_allowed = self.may(&action);
-        if !is_allowed {
-            return;
-        }
+        self.authorize(&action)?;
         if self.would_fork(action.clone()) {
             self.ui.say(NEW_BRANCH);
         }
         self.simulation.begin(action);
         self.let_hall_watch();
+        Ok(())
     }
 
     /// Whether this action would start a new branch, other than by leaving a play's story.
@@ -145,14 +131,11 @@ impl App {
     }
 
     /// Toggles the load, and says so, because it may not be visible on a small screen.
-    pub fn begin_or_end_load(&mut self) {
+    pub(crate) fn toggle_load(&mut self) -> KeyResult {
         self.ui.alarm = None;
         let has_load = self.simulation.view().load().is_some();
         let action = Action::Load(if has_load { None } else { Some(LOAD_INTERVAL_TICKS) });
-        let is_allowed = self.may(&action);
-        if !is_allowed {
-            return;
-        }
+        self.authorize(&action)?;
         if has_load {
             self.ui.say("the client has stopped writing");
         } else {
@@ -160,7 +143,7 @@ impl App {
                 "a client writes every {LOAD_INTERVAL_TICKS} ticks: press a again to stop it"
             ));
         }
-        self.begin(action);
+        self.start_action(action)
     }
 
     /// If a write has just been refused for lack of a leader, says so and suggests a key.

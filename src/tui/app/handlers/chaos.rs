@@ -53,10 +53,9 @@ impl App {
 
         // While the clock runs, Now has the report if it is on the screen, which leaves the key bar visible.
         let is_in_now = self.layout.place(Pane::Now).is_some() && !self.ui.presents;
-        let has_warning = self.ui.status.as_ref().is_some_and(|status| status.is_alarm);
         let needs_status =
             !self.ui.is_running || (!is_in_now && is_readable(self.ui.preferences.speed()));
-        if needs_status && !has_warning {
+        if needs_status && !self.ui.has_warning() {
             self.ui.say(format!("chaos {report}"));
         }
         let last_event = self.simulation.view().last_event();

@@ -2,6 +2,7 @@
 
 use crate::raft::ids::NodeId;
 use crate::sim::explain::election::deliver_oldest;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::screen::network::inbox;
 use crate::tui::state::App;
 use crate::tui::toolkit::input::{Key, KeyCode};
@@ -29,19 +30,17 @@ impl SenderAnswer {
 
 impl App {
     /// Asks for the sender of the message that the selected server gets next.
-    pub(in crate::tui::app) fn ask_for_sender(&mut self) {
+    pub(in crate::tui::app) fn ask_for_sender(&mut self) -> KeyResult {
         let receiver = self.view().selected().id();
         let senders = inbox::senders(self.simulation.view(), receiver);
-        let Some(sender) = senders.iter().next() else { return };
+        let Some(sender) = senders.iter().next() else { return Ok(()) };
         // A task that allows no delivery should say so before the user has chosen.
-        let is_allowed = self.may(&deliver_oldest(sender, receiver));
-        if !is_allowed {
-            return;
-        }
+        self.authorize(&deliver_oldest(sender, receiver))?;
         // Pause, or the messages would be gone before the next key.
         self.ui.pause_clock();
         self.ui.follows_leader = false;
         self.ui.receiver = Some(receiver);
+        Ok(())
     }
 
     /// Delivers the chosen sender's message. The question stays open while there is still a choice to make.

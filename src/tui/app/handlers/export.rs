@@ -8,6 +8,7 @@ use crate::session::saved::saving::{open_at_end, replay_line, replay_statements,
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
 use crate::tui::app::recording::{cast, frames_so_far, picture};
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::words;
 use crate::tui::parsers::path;
 use crate::tui::screen::logs::slide::slide;
@@ -45,16 +46,18 @@ pub enum ExportError {
 
 impl App {
     /// Requests a copy of the command line, or in a web page the link, that opens this moment again.
-    pub fn copy_line(&mut self) {
+    pub(crate) fn copy_replay_command(&mut self) -> KeyResult {
         let replay_text =
             if self.ui.preferences.in_browser { replay_statements } else { replay_line };
         match replay_text(&self.simulation) {
             Some(text) => self.ask_loop(LoopRequest::Copy(text)),
             None if self.has_invisible_text() => {
-                self.ui.say("not copied: this run has invisible characters; W saves it as a play");
+                let reason = "not copied: this run has invisible characters; W saves it as a play";
+                return Err(reason.into());
             }
-            None => self.ui.say("this run is too long for one line: W saves it as a play"),
+            None => return Err("this run is too long for one line: W saves it as a play".into()),
         }
+        Ok(())
     }
 
     /// Whether the run has characters that a command line could not show.
@@ -117,7 +120,7 @@ impl App {
         let palette = self.ui.preferences.theme.palette;
         let mut app = self.clone();
         app.ui.prompt = None;
-        app.ui.status = None;
+        app.ui.clear_status();
         // Ignore this terminal's limits, because the file will be viewed elsewhere.
         let is_ascii = false;
         app.ui.preferences.theme = Theme::new(palette, is_ascii);

@@ -1,27 +1,27 @@
 //! Lectures: switching to the presenter view, and the lecture clock.
 
 use crate::session::course::lecture::chapters;
+use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::screen::presenter;
 use crate::tui::state::{App, LogSpace};
 
 const MICROS_PER_MINUTE: u64 = 60_000_000;
-pub(in crate::tui::app) const TOO_SMALL_TO_PRESENT: &str = "this window is too small to present";
 
 impl App {
     /// Toggles the presenter view.
-    pub fn present(&mut self) {
+    pub(crate) fn toggle_presenter_view(&mut self) -> KeyResult {
         self.ui.zoom = false;
         self.ui.logs_only = false;
         if !presenter::fits(&self.view(), &self.layout) {
             self.ui.presents = false;
-            self.ui.say(TOO_SMALL_TO_PRESENT);
-            return;
+            return Err(KeyRefusal::TooSmallToPresent);
         }
         self.ui.presents = !self.ui.presents;
         if self.ui.presents && !self.ui.preferences.has_presented {
             self.ui.preferences.has_presented = true;
             self.say_how_to_enlarge();
         }
+        Ok(())
     }
 
     /// Turns the presenter view on if the open play is a lecture.

@@ -2,13 +2,13 @@
 //!
 //! The lesson logic is in [`crate::session::course::lesson`].
 
-use super::actions::STILL_RUNNING;
 use crate::session::{LessonProgress, Page, TaskState};
 use crate::sim::cluster::Action;
 use crate::sim::play::lesson::ActionNotAllowed;
 use crate::sim::play::statement::{ANSWER_LETTERS, Instruction, Statement};
 use crate::tui::app::bindings::KEYMAP;
-use crate::tui::context::keymap::KeyKind;
+use crate::tui::app::refusal::{KeyRefusal, KeyResult};
+use crate::tui::context::keymap::{KeyKind, is_menu_only_verb};
 use crate::tui::context::words;
 use crate::tui::screen::presenter;
 use crate::tui::state::layout::below_heading;
@@ -31,14 +31,18 @@ pub(super) fn reword_with_keys(refusal: &ActionNotAllowed) -> ActionNotAllowed {
     let is_too_long =
         matches!(refusal, ActionNotAllowed::Only(allowed) if allowed.len() > LABELLED_KEYS_MAX);
     let with_labels = !is_too_long;
-    match refusal.named(|statement| KEYMAP.key_for(statement, with_labels)) {
-        ActionNotAllowed::Only(allowed) => {
-            let is_statement = |name: &str| name.starts_with(':');
-            let keys: Vec<_> = allowed.iter().filter(|name| !is_statement(name)).cloned().collect();
-            ActionNotAllowed::Only(if keys.is_empty() { allowed } else { keys })
+    let key_for = |statement: &str| KEYMAP.key_for(statement, with_labels);
+    let has_key = |statement: &str| {
+        let verb = statement.split(' ').next().unwrap_or_default();
+        KEYMAP.binding_for_verb(verb).is_some() || (with_labels && is_menu_only_verb(statement))
+    };
+    if let ActionNotAllowed::Only(allowed) = refusal {
+        let with_keys: Vec<_> = allowed.iter().filter(|it| has_key(it)).cloned().collect();
+        if !with_keys.is_empty() {
+            return ActionNotAllowed::Only(with_keys).named(key_for);
         }
-        reworded => reworded,
     }
+    refusal.named(key_for)
 }
 
 impl App {
@@ -64,11 +68,10 @@ impl App {
         self.unsaved_progress = Some((lesson.name, progress));
     }
 
-    /// Stops a key from skipping or answering a question or task that the user cannot have read yet, and says so. Returns
-    /// whether it did.
-    pub fn holds_back(&mut self, kind: KeyKind, is_held: bool) -> bool {
+    /// Refuses a key that would skip or answer a question or task that the user cannot have read yet.
+    pub(crate) fn check_not_too_soon(&self, kind: KeyKind, is_held: bool) -> KeyResult {
         let page = if self.ui.alarm.is_some() { None } else { self.simulation.page() };
-        let Some(warning) = self.warning_for(page) else { return false };
+        let Some(warning) = self.warning_for(page) else { return Ok(()) };
         let is_too_soon = match kind {
             KeyKind::GoesOn => is_held || self.is_page_new(page) || self.needs_second_press(page),
             KeyKind::Answers => match self.shown_role_play() {
@@ -79,12 +82,7 @@ impl App {
             },
             _ => false,
         };
-        if is_too_soon {
-            self.ui.say(warning);
-            self.show_text();
-            self.ui.text.warned_of = Some(WarnedKey::PastTask);
-        }
-        is_too_soon
+        if is_too_soon { Err(KeyRefusal::TooSoon(warning)) } else { Ok(()) }
     }
 
     /// The message for a key that comes too soon, or `None` if no question or task is waiting.
@@ -173,7 +171,7 @@ impl App {
     pub(in crate::tui::app) fn answer_or_skip(&mut self) {
         match self.ui.selected_answer {
             Some(answer) => self.guess(answer),
-            None => self.next_text(),
+            None => self.attempt(Self::go_to_next_text),
         }
     }
 
@@ -196,7 +194,7 @@ impl App {
             self.ui.selected_answer = None;
         } else {
             self.ui.say(format!("your answer is {letter}; n goes on"));
-            self.next_text();
+            self.attempt(Self::go_to_next_text);
             self.ui.has_answered = true;
         }
     }
@@ -248,11 +246,8 @@ impl App {
     }
 
     /// Handles the student's claim that the task is impossible.
-    pub fn claim_impossible(&mut self) {
-        if self.simulation.has_requested_work() {
-            self.ui.say(STILL_RUNNING);
-            return;
-        }
+    pub(crate) fn claim_task_impossible(&mut self) -> KeyResult {
+        self.check_idle()?;
         self.turn_page();
         match self.simulation.claim_impossible() {
             // During an attempt, the text keeps showing what is missing.
@@ -262,19 +257,16 @@ impl App {
             }
             outcome => self.report_travel(outcome.map(|_| ())),
         }
+        Ok(())
     }
 
-    /// Whether the current task, if any, allows an action. If not, tells the user which keys it allows.
-    pub fn may(&mut self, action: &Action) -> bool {
-        let Some(refusal) = self.simulation.refusal(&[], action) else {
-            self.ui.text.refusal = None;
-            return true;
-        };
-        let text = reword_with_keys(&refusal).to_string();
-        // The next key clears the status line, but the task keeps showing the refusal.
-        self.ui.text.refusal = Some(text.clone());
-        self.ui.say(text);
-        false
+    /// Refuses an action that the current task does not allow. An allowed action clears the refusal that the task shows.
+    pub(crate) fn authorize(&mut self, action: &Action) -> KeyResult {
+        if let Some(refusal) = self.simulation.refusal(&[], action) {
+            return Err(KeyRefusal::NotAllowed(reword_with_keys(&refusal).to_string()));
+        }
+        self.ui.text.refusal = None;
+        Ok(())
     }
 
     /// Checks that the current task allows every action on a line.

@@ -176,7 +176,7 @@ impl App {
             Some(key) => Some(vec![key]),
             None => now::keys_at(&self.view(), &self.layout, position),
         };
-        self.ui.status = None;
+        self.ui.clear_status();
         if let Some(keys) = keys {
             for key in keys {
                 self.press(key);

@@ -2,11 +2,11 @@
 //!
 //! The play's own logic and position are in [`crate::session::story::narration`].
 
-use super::actions::STILL_RUNNING;
 use crate::session::{LESSONS, NextText, Page, ShippedPlay, Simulation, TaskState, shipped_play};
 use crate::sim::cluster::Setup;
 use crate::sim::play::names::node_word;
 use crate::tui::app::bindings::conditions::AT_END;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::keymap::KeyKind;
 use crate::tui::context::keymap::solution::solution_keys;
 use crate::tui::state::prompt::PromptKind;
@@ -74,38 +74,36 @@ impl App {
     }
 
     /// Advances to the next text. Work that was waiting for a text to be read resumes first.
-    pub fn next_text(&mut self) {
+    pub(crate) fn go_to_next_text(&mut self) -> KeyResult {
         if self.ui.top_pane() == Some(Pane::Be) {
             self.continue_role_play();
-            return;
+            return Ok(());
         }
         if self.simulation.is_retold() && !self.reads_note() {
             self.step_narration(Direction::Forward);
-            return;
+            return Ok(());
         }
         if self.reads_note() || !self.simulation.has_texts() {
             self.go_on_after_alarm();
-            return;
+            return Ok(());
         }
-        if self.simulation.has_requested_work() {
-            self.ui.say(STILL_RUNNING);
-            return;
-        }
+        self.check_idle()?;
         let is_question_closed =
             self.simulation.page().is_some_and(Page::waits) && self.ui.text.is_closed;
         self.turn_page();
         if is_question_closed {
             self.warn_at_task();
-            return;
+            return Ok(());
         }
         self.start_lecture_clock();
         if matches!(self.simulation.page(), Some(Page::Task(_))) {
             let shows_text_over_own_solution = self.simulation.tell_of_own();
             if shows_text_over_own_solution {
-                return;
+                return Ok(());
             }
         }
         self.run_to_next_text();
+        Ok(())
     }
 
     fn run_to_next_text(&mut self) {
@@ -249,23 +247,22 @@ impl App {
     }
 
     /// Runs the play's next statement. If the user has left the play, returns to it instead.
-    pub fn begin_next_of_play(&mut self) {
+    pub(crate) fn run_next_statement(&mut self) -> KeyResult {
         let alarm = self.ui.alarm.take();
-        if self.simulation.has_requested_work() {
-            // If an alarm interrupted a statement, this key only resumes it.
-            if alarm.is_none() {
-                self.ui.say(STILL_RUNNING);
-            }
-            return;
+        // If an alarm interrupted a statement, this key only resumes it.
+        if alarm.is_some() && self.simulation.has_requested_work() {
+            return Ok(());
         }
+        self.check_idle()?;
         self.turn_page();
         if self.simulation.is_in_play() {
             self.simulation.begin_next_of_play();
-            return;
+            return Ok(());
         }
         let result = self.simulation.back_to_play();
         self.report_travel(result);
         self.ui.say("back in the play, where you left it: . goes on");
+        Ok(())
     }
 
     /// Skips the rest of the animation to the next text.

@@ -51,7 +51,7 @@ impl App {
         reloading::notice(&mut self.simulation, Some(version));
         if result.is_ok() && self.has_own_work() {
             // If an edit was undone, there is nothing to offer, and the last message about the file is out of date.
-            self.ui.status = None;
+            self.ui.clear_status();
             self.offer_reload();
         } else {
             self.reload(result);
@@ -112,7 +112,7 @@ impl App {
             self.open_help_on(&old_ui.opened.typed);
             *self.ui.pane_scroll_mut(Pane::Help) = old_ui.pane_scroll(Pane::Help);
         }
-        if !self.ui.status.as_ref().is_some_and(|status| status.is_alarm) {
+        if !self.ui.has_warning() {
             self.ui.say(message);
         }
     }

@@ -142,7 +142,7 @@ impl App {
         played.since = self.now;
         self.ui.pause_for_role_play();
         self.ui.close_overlay();
-        self.ui.status = None;
+        self.ui.clear_status();
         self.ui.zoom = false;
         self.ui.logs_only = false;
         self.ui.selected_answer = None;

@@ -4,7 +4,7 @@ use crate::tui::feed::filter::contains_ignoring_case;
 use crate::tui::overlays::help_search;
 use crate::tui::overlays::lists::lessons;
 use crate::tui::screen::why;
-use crate::tui::state::{App, Pane};
+use crate::tui::state::{App, Pane, StatusTopic};
 use crate::tui::toolkit::scroll::Extent;
 
 /// A row that matches a search.
@@ -60,8 +60,10 @@ impl App {
                 self.ui.say("found; F follows the newest events again");
             }
             if self.simulation.texts().is_some() {
-                self.ui.say("found; n goes to the next match, until you press another key");
-                self.ui.reports_match = true;
+                self.ui.say_about(
+                    StatusTopic::SearchMatch,
+                    "found; n goes to the next match, until you press another key",
+                );
                 self.ui.is_text_focused = false;
             }
         } else {

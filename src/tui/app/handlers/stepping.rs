@@ -6,18 +6,19 @@ use crate::sim::cluster::event::Cause;
 use crate::sim::explain::rpc::{ObservedStep, RpcReport};
 use crate::sim::history::steps::StepRecord;
 use crate::sim::play::statement::Instruction;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::state::rpc::{PastDelivery, Stepping};
 use crate::tui::state::{App, Pane};
 
 impl App {
-    pub(in crate::tui::app) fn step_forward(&mut self) {
+    pub(in crate::tui::app) fn step_forward(&mut self) -> KeyResult {
         self.expect_step();
-        self.go_on(Simulation::step_forward, Action::Step(1));
+        self.move_forward(Simulation::step_forward, Action::Step(1))
     }
 
-    pub(in crate::tui::app) fn step_back(&mut self) {
+    pub(in crate::tui::app) fn step_back(&mut self) -> KeyResult {
         self.expect_step();
-        self.travel(|simulation| simulation.step_back().map(drop));
+        self.move_in_time(|simulation| simulation.step_back().map(drop))
     }
 
     /// Makes Now show the step that the caller is about to ask for.

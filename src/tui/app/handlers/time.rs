@@ -1,11 +1,12 @@
 //! Time travel: back and forth by ticks, steps and actions, and to a mark or a tick.
 
-use super::actions::{NEW_BRANCH, STILL_RUNNING};
+use super::actions::NEW_BRANCH;
 use crate::raft::ids::Tick;
 use crate::session::Simulation;
 use crate::sim::cluster::Action;
 use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::names::{MOMENTS, is_mark, is_number};
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::words;
 use crate::tui::parsers::moment::{self, Destination};
 use crate::tui::state::App;
@@ -18,37 +19,44 @@ const SCRUB_PRESSES: u64 = 20;
 
 impl App {
     /// Moves in time, by a tick, a step or an action.
-    pub fn travel(&mut self, movement: impl FnOnce(&mut Simulation) -> Result<(), TravelError>) {
+    pub(crate) fn move_in_time(
+        &mut self,
+        movement: impl FnOnce(&mut Simulation) -> Result<(), TravelError>,
+    ) -> KeyResult {
         // A user who acts has read the alarm, and the work that it interrupted resumes by itself.
         let alarm = self.ui.alarm.take();
-        if self.simulation.has_requested_work() {
-            if alarm.is_none() {
-                self.ui.say(STILL_RUNNING);
-            }
-            return;
+        if alarm.is_some() && self.simulation.has_requested_work() {
+            return Ok(());
         }
+        self.check_idle()?;
         self.ui.pause_clock();
         let result = movement(&mut self.simulation);
         self.report_travel(result);
+        Ok(())
     }
 
     /// Moves forward with `movement`, which either retraces the history or performs `action`. Says so if that starts a new
     /// branch.
-    pub fn go_on(
+    pub(crate) fn move_forward(
         &mut self,
         movement: fn(&mut Simulation) -> Result<(), TravelError>,
         action: Action,
-    ) {
+    ) -> KeyResult {
         // An action of chaos counts as a step. A tick still follows it, unless that would dismiss a new alarm.
         let has_chaos_acted = self.let_chaos_step();
         if has_chaos_acted && (matches!(action, Action::Step(_)) || self.ui.alarm.is_some()) {
-            return;
+            return Ok(());
         }
         let will_fork = !self.simulation.goes_on_as_before() && self.would_fork(action);
-        self.travel(movement);
+        self.move_in_time(movement)?;
         if will_fork && self.ui.status.is_none() {
             self.ui.say(NEW_BRANCH);
         }
+        Ok(())
+    }
+
+    pub(in crate::tui::app) fn advance_one_tick(&mut self) -> KeyResult {
+        self.move_forward(Simulation::tick, Action::Tick(1))
     }
 
     /// Starts a new branch here, so that later actions are not repeated.
@@ -58,14 +66,13 @@ impl App {
         self.ui.say("the later actions will not be repeated: B shows them");
     }
 
-    pub fn tick_back(&mut self) {
+    pub(crate) fn go_back_one_tick(&mut self) -> KeyResult {
         let is_in_first_tick = self.simulation.view().now() == Tick(0);
         let task_start = self.simulation.task_start();
         if task_start.is_some_and(|start| self.simulation.history().is_at(start)) {
-            self.ui.say("this is the start of the task: N goes back in the lesson");
-            return;
+            return Err("this is the start of the task: N goes back in the lesson".into());
         }
-        self.travel(|simulation| {
+        self.move_in_time(|simulation| {
             // Within the first tick, going back a tick would return to the start and discard everything.
             if is_in_first_tick {
                 simulation.undo()?;
@@ -77,18 +84,19 @@ impl App {
                 Some(start) if !simulation.history().has_passed(start) => simulation.go_to(start),
                 _ => Ok(()),
             }
-        });
+        })?;
         let is_between_texts = self.simulation.is_lesson() && self.simulation.page().is_none();
         if is_between_texts && self.ui.status.is_none() {
             self.ui.say("you are between two texts of the lesson: n goes on");
         }
+        Ok(())
     }
 
     /// Undoes the last action. At the start of a run or at the end of a play, returns to the earlier run instead.
-    pub fn undo(&mut self) {
+    pub(crate) fn undo_or_leave(&mut self) -> KeyResult {
         if self.has_read_play() {
             self.go_back_to_earlier_run();
-            return;
+            return Ok(());
         }
         let is_idle = !self.simulation.has_requested_work();
         if is_idle && self.simulation.history().is_at_start() {
@@ -96,19 +104,29 @@ impl App {
                 self.ui.say("back in the run before it was started over");
             } else if !self.earlier_runs.is_empty() {
                 self.go_back_to_earlier_run();
-                return;
+                return Ok(());
             }
         }
         let undone = self.simulation.to_undo().unwrap_or_default();
-        self.travel(|simulation| simulation.undo().map(drop));
+        self.move_in_time(|simulation| simulation.undo().map(drop))?;
         if is_idle && !undone.is_empty() && self.ui.status.is_none() {
             self.ui.say(format!("undone: {}", words::escaped(&undone)));
         }
+        Ok(())
+    }
+
+    pub(in crate::tui::app) fn redo(&mut self) -> KeyResult {
+        self.move_in_time(|simulation| simulation.redo().map(drop))
+    }
+
+    /// Returns to the present of the server processes that the window follows.
+    pub(in crate::tui::app) fn return_to_servers(&mut self) -> KeyResult {
+        self.move_in_time(Simulation::return_to_servers)
     }
 
     /// Advances the running clock, unless other work is pending.
     pub fn pass_ticks(&mut self, count: u64) {
-        self.let_status_expire();
+        self.ui.schedule_status_expiry(self.now, self.simulation.view().leader());
         let count = self.let_chaos_act(count);
         if count == 0 {
             return;

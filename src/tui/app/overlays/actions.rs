@@ -4,6 +4,7 @@ use crate::raft::ids::NodeId;
 use crate::raft::node::ChangeKind;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::RequestId;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::words;
 use crate::tui::overlays::lists::actions::{Menu, MenuAction, MenuItem, MenuRow, menu};
 use crate::tui::state::prompt::PromptKind;
@@ -26,14 +27,15 @@ impl App {
         self.ui.pane_scroll_mut(Pane::Actions).cursor = first_possible.unwrap_or(0);
     }
 
-    pub(in crate::tui::app) fn run_chosen_action(&mut self) {
+    pub(in crate::tui::app) fn run_chosen_action(&mut self) -> KeyResult {
         let cursor = self.ui.pane_scroll(Pane::Actions).cursor;
         let rows = Menu::for_selection(&self.view()).rows;
-        let Some(row) = rows.into_iter().nth(cursor) else { return };
+        let Some(row) = rows.into_iter().nth(cursor) else { return Ok(()) };
         match row.obstacle {
-            Some(reason) => self.ui.say(format!("not now: {reason}")),
+            Some(reason) => return Err(format!("not now: {reason}").into()),
             None => self.run_menu_action(row.item.action),
         }
+        Ok(())
     }
 
     /// Runs the menu item that has this key. Returns whether there is one.
@@ -79,7 +81,7 @@ impl App {
             return;
         }
         self.ui.follows_leader = false;
-        self.ui.status = None;
+        self.ui.clear_status();
         let previous_request = self.simulation.view().last_request();
         self.work(STATEMENT_STEPS_MAX);
         // This server exists only if the statement has added one. Otherwise the selection stays.

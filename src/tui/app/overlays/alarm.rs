@@ -2,6 +2,7 @@
 
 use crate::session::Simulation;
 use crate::sim::check::Violation;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key};
 use crate::tui::toolkit::pace::SEEN_MIN;
@@ -15,7 +16,7 @@ impl App {
     pub fn show_alarm(&mut self, violations: Vec<Violation>) {
         self.ui.pause_for_alarm(violations);
         // The alarm has the details, so leave the footer to its keys.
-        self.ui.status = None;
+        self.ui.clear_status();
         self.ui.close_overlay();
         *self.ui.pane_scroll_mut(Pane::Alarm) = Scroll::default();
         let was_warned = false;
@@ -26,25 +27,23 @@ impl App {
     }
 
     /// Stops the key that raised an alarm from closing it unread: on the first repeat, and while repeats come quickly.
-    /// Returns whether the key was swallowed.
-    pub(in crate::tui::app) fn swallow_repeated_alarm_key(
+    pub(in crate::tui::app) fn protect_unread_alarm(
         &mut self,
         key: Key,
         previous_key_time: u64,
-    ) -> bool {
-        let Some((alarm_key, was_warned)) = self.ui.alarm_key.take() else { return false };
+    ) -> KeyResult {
+        let Some((alarm_key, was_warned)) = self.ui.alarm_key.take() else { return Ok(()) };
         if key != alarm_key || self.ui.top_pane() != Some(Pane::Alarm) {
-            return false;
+            return Ok(());
         }
         let is_quick_repeat = self.now < previous_key_time.saturating_add(SEEN_MIN);
         if was_warned && !is_quick_repeat {
-            return false;
+            return Ok(());
         }
         let was_warned = true;
         self.ui.alarm_key = Some((key, was_warned));
         let key_name = input::name(key);
-        self.ui.say(format!("an invariant is violated: read this first, then {key_name} goes on"));
-        true
+        Err(format!("an invariant is violated: read this first, then {key_name} goes on").into())
     }
 
     /// Closes the alarm or the text, and restarts the clock if it was running. After an alarm, the current text reappears.

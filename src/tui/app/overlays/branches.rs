@@ -2,6 +2,7 @@
 
 use crate::sim::explain::reach::Reach;
 use crate::sim::history::{BranchId, History, TravelError};
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::sheet::footer_text_width;
 use crate::tui::overlays::lists::branch_comparison;
 use crate::tui::overlays::lists::branches::{
@@ -36,24 +37,19 @@ impl App {
     }
 
     /// Goes to the end of the branch under the cursor.
-    pub fn go_to_branch(&mut self) {
-        let Some(branch) = selected_branch(&self.view()) else {
-            self.ui.say("choose a branch first");
-            return;
-        };
+    pub(crate) fn go_to_selected_branch(&mut self) -> KeyResult {
+        let branch = selected_branch(&self.view()).ok_or("choose a branch first")?;
         self.ui.close_overlay();
         self.ui.alarm = None;
         let outcome = self.simulation.go_to_branch(branch);
         self.report_travel(outcome);
+        Ok(())
     }
 
     /// Compares the current moment with the branch under the cursor: another branch at the same tick, or the end of the
     /// current one.
-    pub fn compare_branch(&mut self) {
-        let Some(branch) = selected_branch(&self.view()) else {
-            self.ui.say("choose a branch first");
-            return;
-        };
+    pub(crate) fn compare_selected_branch(&mut self) -> KeyResult {
+        let branch = selected_branch(&self.view()).ok_or("choose a branch first")?;
         let footer = match self.layout.reading {
             Some(area) => BranchLayout::new(&self.view(), below_heading(area)).footer,
             None => Rect::ZERO,
@@ -65,13 +61,14 @@ impl App {
             let visible_count = visible_line_count(lines, footer.height);
             if visible_count < lines.len() {
                 lines.drain(..visible_count);
-                return;
+                return Ok(());
             }
         }
         match self.comparison_lines(branch, footer_text_width(footer)) {
             Ok(lines) => self.ui.opened.comparison = Some((branch, lines)),
             Err(error) => self.report_travel(Err(error)),
         }
+        Ok(())
     }
 
     fn comparison_lines(&self, branch: BranchId, width: u16) -> Result<Vec<String>, TravelError> {

@@ -2,6 +2,7 @@
 
 use crate::sim::play::print::statement_text;
 use crate::sim::play::verbs::Verb;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::keymap::legend;
 use crate::tui::overlays::help::matching_items;
 use crate::tui::overlays::help_search::{self, FIRST_LINE, HelpAction, HelpItem, LEGEND_SEARCH};
@@ -107,7 +108,7 @@ impl App {
                 self.ui.search_cursor.apply(edit, search);
             }
         }
-        self.ui.status = None;
+        self.ui.clear_status();
         self.go_to_best_line();
         true
     }
@@ -126,7 +127,7 @@ impl App {
             return;
         }
         self.ui.search_cursor.insert(&line, search);
-        self.ui.status = None;
+        self.ui.clear_status();
         self.go_to_best_line();
     }
 
@@ -154,28 +155,26 @@ impl App {
     }
 
     /// Clears the search.
-    pub fn search_anew(&mut self) {
+    pub(crate) fn clear_help_search(&mut self) -> KeyResult {
         if self.ui.opened.typed.is_empty() {
-            self.ui.say("type to search");
-        } else {
-            self.ui.opened.typed.clear();
-            self.ui.search_cursor = LineCursor::default();
-            self.go_to_best_line();
+            return Err("type to search".into());
         }
+        self.ui.opened.typed.clear();
+        self.ui.search_cursor = LineCursor::default();
+        self.go_to_best_line();
+        Ok(())
     }
 
-    pub fn run_help_line(&mut self) {
+    pub(crate) fn run_selected_help_line(&mut self) -> KeyResult {
         let cursor = self.ui.pane_scroll(Pane::Help).cursor;
-        let Some(item) = matching_items(&self.view()).into_iter().nth(cursor) else {
-            self.ui.say("choose a line first");
-            return;
-        };
+        let item =
+            matching_items(&self.view()).into_iter().nth(cursor).ok_or("choose a line first")?;
         match item.action {
             HelpAction::Key(Ok(resolved_key)) => {
                 self.ui.close_overlay();
                 self.carry_out(resolved_key);
             }
-            HelpAction::Key(Err(reason)) => self.say_why_not(reason),
+            HelpAction::Key(Err(reason)) => return Err(self.binding_refusal(reason)),
             HelpAction::Action(action) => self.run_menu_action(action),
             HelpAction::Verb(verb) => self.run_menu_action(self.action_for_verb(verb)),
             HelpAction::Read(position) => self.read_choice(position),
@@ -184,6 +183,7 @@ impl App {
                 self.open_play(play.name);
             }
         }
+        Ok(())
     }
 
     /// Runs a verb that needs no argument, or only a server. Any other verb opens the prompt.

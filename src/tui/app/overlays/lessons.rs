@@ -4,6 +4,7 @@ use crate::session::course::figures;
 use crate::session::course::progress::OldQuestion;
 use crate::session::{LessonProgress, ShippedPlay, Texts};
 use crate::sim::play::pointing::without_pointing;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::keymap::help::ON_HEADING;
 use crate::tui::overlays::lists::lessons::{
     LessonSelection, chosen, line_of, line_of_figure, numbered,
@@ -82,16 +83,16 @@ impl App {
     }
 
     /// Opens the selection: a play where it was left, or a review question at its moment.
-    pub fn open_lesson(&mut self) {
-        match chosen(&self.ui) {
-            Some(LessonSelection::Play(play)) => self.resume_play(play),
-            Some(LessonSelection::Question(question)) => {
+    pub(crate) fn open_selected_lesson(&mut self) -> KeyResult {
+        match chosen(&self.ui).ok_or(ON_HEADING)? {
+            LessonSelection::Play(play) => self.resume_play(play),
+            LessonSelection::Question(question) => {
                 self.open_play(question.lesson.name);
                 self.simulation.go_on_after(question.statement);
             }
-            Some(LessonSelection::Own) => self.open_new(),
-            None => self.ui.say(ON_HEADING),
+            LessonSelection::Own => self.open_new(),
         }
+        Ok(())
     }
 
     /// Opens a play at the text where it was left.

@@ -3,12 +3,12 @@
 use crate::raft::ids::NodeId;
 use crate::session::{OpenPlay, Simulation};
 use crate::sim::cluster::Setup;
-use crate::sim::explain::logs::{Analysis, Answers, Logs, preset_warning};
+use crate::sim::explain::logs::{Analysis, Answers, Logs};
 use crate::sim::play::parse_play;
 use crate::tui::answers::{AnswersPane, Canvas, Command, Request};
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::prompt::{LINE_MAX, LineKind};
-use crate::tui::state::{App, PendingLogs};
+use crate::tui::state::{App, PendingLogs, StatusTopic};
 
 const COMPUTING: &str = "computing the answers about these logs; Esc stops";
 
@@ -54,7 +54,7 @@ impl App {
         };
         let answers = analysis.finish();
         if opens_run {
-            self.ui.status = None;
+            self.ui.clear_status();
             // Logs that servers cannot hold have no valid play. The answers say why.
             let simulation = open_play_text(&answers.preset_play());
             let nodes = answers.logs().by_server().count() as u64;
@@ -79,8 +79,9 @@ impl App {
         self.pending_logs = None;
         self.simulation.own_logs = Some(answers.logs().clone());
         // A warning about impossible presets would repeat an answer, or give a hidden one away.
-        let warning = preset_warning(self.simulation.setup());
-        self.ui.status.take_if(|status| Some(&status.text) == warning.as_ref());
+        if self.ui.status_topic() == Some(StatusTopic::ImpossibleLogs) {
+            self.ui.clear_status();
+        }
         let pane = AnswersPane::new(answers, self.ui.preferences.hides_log_answers);
         self.ui.answers = Some(Box::new(pane));
         self.update_log_answers();
@@ -124,7 +125,7 @@ impl App {
                 self.switch_to(simulation);
                 self.simulation.own_logs = own_logs;
                 self.ui.plays_answer = true;
-                self.next_text();
+                self.attempt(Self::go_to_next_text);
                 if let Some(server) = selected {
                     self.ui.select(server, self.simulation.view().node_count());
                 }
@@ -149,7 +150,7 @@ impl App {
         }
         self.simulation.stop();
         self.turn_page();
-        self.ui.status = None;
+        self.ui.clear_status();
         if let Err(error) = self.go_to_named("start") {
             self.ui.warn(error);
         }

@@ -2,6 +2,7 @@
 
 use crate::session::shipped_play;
 use crate::sim::cluster::Action;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::keymap::help::ON_HEADING;
 use crate::tui::overlays::lists::rules::{find_line, play_name, selected_rule};
 use crate::tui::state::{App, Pane};
@@ -34,20 +35,10 @@ impl App {
     }
 
     /// Switches the rule under the cursor off, or on again.
-    pub fn break_or_mend(&mut self) {
-        let Some(rule) = selected_rule(&self.ui) else {
-            self.ui.say(ON_HEADING);
-            return;
-        };
+    pub(crate) fn toggle_selected_rule(&mut self) -> KeyResult {
+        let rule = selected_rule(&self.ui).ok_or(ON_HEADING)?;
         let switches_on = !self.simulation.view().rules().is_on(rule);
-        // Both checks tell the user why they refuse.
-        if self.is_under_way() {
-            return;
-        }
-        let action = Action::SetRule(rule, switches_on);
-        if !self.may(&action) {
-            return;
-        }
+        self.check_idle()?;
         let status = if switches_on {
             format!("{rule} is on again")
         } else if shipped_play(&play_name(rule)).is_some() {
@@ -56,18 +47,16 @@ impl App {
             format!("{rule} is off")
         };
         self.ui.say(status);
-        self.begin(action);
+        self.start_action(Action::SetRule(rule, switches_on))
     }
 
     /// Opens the play of the rule under the cursor.
-    pub fn open_rule_play(&mut self) {
-        let Some(rule) = selected_rule(&self.ui) else {
-            self.ui.say(ON_HEADING);
-            return;
-        };
+    pub(crate) fn open_rule_example(&mut self) -> KeyResult {
+        let rule = selected_rule(&self.ui).ok_or(ON_HEADING)?;
         let has_play = self.open_play(&play_name(rule));
         if !has_play {
-            self.ui.say(format!("there is no built-in play for {rule}"));
+            return Err(format!("there is no built-in play for {rule}").into());
         }
+        Ok(())
     }
 }

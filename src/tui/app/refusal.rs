@@ -1,0 +1,74 @@
+//! Refusals of keys. A check or a handler returns a [`KeyRefusal`], and [`App::attempt`] shows it to the user.
+//!
+//! A line of the prompt is refused with a `String` instead, which the prompt shows.
+
+use crate::tui::state::{App, StatusTopic, WarnedKey};
+
+pub(crate) type KeyResult = Result<(), KeyRefusal>;
+
+/// Why a key cannot do its work now. A plain text converts to [`Self::Other`].
+pub(crate) enum KeyRefusal {
+    /// The previous command has not finished.
+    StillRunning,
+    TooSmallToPresent,
+    /// The task does not allow the action.
+    NotAllowed(String),
+    /// The key would skip or answer a question or task that the user cannot have read yet.
+    TooSoon(&'static str),
+    Other(String),
+}
+
+impl From<String> for KeyRefusal {
+    fn from(reason: String) -> Self {
+        Self::Other(reason)
+    }
+}
+
+impl From<&str> for KeyRefusal {
+    fn from(reason: &str) -> Self {
+        Self::Other(reason.to_owned())
+    }
+}
+
+impl App {
+    /// Runs a handler, and shows its refusal if it returns one.
+    pub(crate) fn attempt(&mut self, handler: impl FnOnce(&mut Self) -> KeyResult) {
+        if let Err(refusal) = handler(self) {
+            self.show_refusal(refusal);
+        }
+    }
+
+    fn show_refusal(&mut self, refusal: KeyRefusal) {
+        match refusal {
+            KeyRefusal::StillRunning => {
+                let text = "the last command is still running: Esc stops it";
+                self.ui.say_about(StatusTopic::StillRunning, text);
+            }
+            KeyRefusal::TooSmallToPresent => {
+                let text = "this window is too small to present";
+                self.ui.say_about(StatusTopic::TooSmallToPresent, text);
+            }
+            KeyRefusal::NotAllowed(reason) => {
+                // The next key clears the status line, but the task keeps showing the refusal.
+                self.ui.text.refusal = Some(reason.clone());
+                self.ui.say(reason);
+            }
+            KeyRefusal::TooSoon(warning) => {
+                self.ui.say(warning);
+                self.show_text();
+                self.ui.text.warned_of = Some(WarnedKey::PastTask);
+            }
+            KeyRefusal::Other(reason) => self.ui.say(reason),
+        }
+    }
+
+    /// Turns the reason why a binding is unavailable into a refusal. `NODE` stands for the selected server.
+    pub(crate) fn binding_refusal(&self, reason: &str) -> KeyRefusal {
+        reason.replace("NODE", &self.ui.selected.to_string()).into()
+    }
+
+    /// Refuses while a command is running.
+    pub(crate) fn check_idle(&self) -> KeyResult {
+        if self.simulation.has_requested_work() { Err(KeyRefusal::StillRunning) } else { Ok(()) }
+    }
+}

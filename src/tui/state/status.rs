@@ -1,0 +1,104 @@
+//! The status line. Only this file sets or removes it.
+//!
+//! The next key removes the line. Without a key, it is removed when it may no longer be true, unless it is a warning.
+
+use super::Ui;
+use crate::raft::ids::NodeId;
+use crate::tui::toolkit::pen::columns;
+
+/// The time to notice a status line, and to read each of its columns, in microseconds.
+const NOTICING_TIME: u64 = 2_000_000;
+const READING_TIME_PER_COLUMN: u64 = 50_000;
+
+/// Feedback on the last key.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct StatusLine {
+    /// `s4 is already down: r starts it`.
+    pub text: String,
+    /// An invariant was violated, or something failed.
+    pub is_alarm: bool,
+}
+
+/// Identifies a status line that other code has to recognise.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum StatusTopic {
+    /// A key was refused because a command is still running.
+    StillRunning,
+    TooSmallToPresent,
+    /// A search has found a match. While this line is shown, `n` and `N` continue the search.
+    SearchMatch,
+    /// Raft could not have produced the logs that the run starts with.
+    ImpossibleLogs,
+}
+
+/// The private state of the status line. [`StatusLine`] is a released type, and cannot get more fields.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(super) struct StatusDetails {
+    /// The topic, and the line that it applies to. A program may replace [`Ui::status`] directly.
+    topic: Option<(StatusTopic, StatusLine)>,
+    expiry: Option<StatusExpiry>,
+}
+
+/// When a status line is out of date.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+struct StatusExpiry {
+    /// The time by which it has been read, on the window's clock.
+    read_at: u64,
+    /// The leader when it was written. Most of what it can say about the cluster depends on that.
+    leader: Option<NodeId>,
+}
+
+impl Ui {
+    /// Sets the status line.
+    pub fn say(&mut self, text: impl Into<String>) {
+        self.set_status(StatusLine { text: text.into(), is_alarm: false }, None);
+    }
+
+    /// Sets the status line to a warning.
+    pub fn warn(&mut self, text: impl Into<String>) {
+        self.set_status(StatusLine { text: text.into(), is_alarm: true }, None);
+    }
+
+    pub(crate) fn say_about(&mut self, topic: StatusTopic, text: &str) {
+        self.set_status(StatusLine { text: text.to_owned(), is_alarm: false }, Some(topic));
+    }
+
+    pub(crate) fn warn_about(&mut self, topic: StatusTopic, text: String) {
+        self.set_status(StatusLine { text, is_alarm: true }, Some(topic));
+    }
+
+    fn set_status(&mut self, line: StatusLine, topic: Option<StatusTopic>) {
+        let topic = topic.map(|topic| (topic, line.clone()));
+        self.status_details = StatusDetails { topic, expiry: None };
+        self.status = Some(line);
+    }
+
+    pub(crate) fn clear_status(&mut self) {
+        self.status_details = StatusDetails::default();
+        self.status = None;
+    }
+
+    pub(crate) fn has_warning(&self) -> bool {
+        self.status.as_ref().is_some_and(|status| status.is_alarm)
+    }
+
+    pub(crate) fn status_topic(&self) -> Option<StatusTopic> {
+        let (topic, line) = self.status_details.topic.as_ref()?;
+        (self.status.as_ref() == Some(line)).then_some(*topic)
+    }
+
+    /// Limits the life of the status line, because the run is about to continue without a key.
+    pub(crate) fn schedule_status_expiry(&mut self, now: u64, leader: Option<NodeId>) {
+        let Some(status) = &self.status else { return };
+        let reading_time = READING_TIME_PER_COLUMN * u64::from(columns(&status.text));
+        let read_at = now + NOTICING_TIME + reading_time;
+        self.status_details.expiry.get_or_insert(StatusExpiry { read_at, leader });
+    }
+
+    pub(crate) fn clear_status_if_expired(&mut self, now: u64, leader: Option<NodeId>) {
+        let Some(expiry) = self.status_details.expiry else { return };
+        if (now >= expiry.read_at || leader != expiry.leader) && !self.has_warning() {
+            self.clear_status();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! The clock and the status line each have one file that changes them. Their fields are public, so the compiler cannot
+//! check that.
+
+use crate::play_files::files_below;
+
+#[test]
+fn one_file_starts_and_pauses_the_clock() {
+    assert_eq!(files_that_write("is_running"), ["tui/state/clock.rs"]);
+    assert_eq!(files_that_write("was_running"), ["tui/state/clock.rs"]);
+}
+
+#[test]
+fn one_file_sets_the_status_line() {
+    assert_eq!(files_that_write("status"), ["tui/state/status.rs"]);
+}
+
+#[test]
+fn a_write_is_distinguished_from_a_read() {
+    for code in [
+        "ui.status = None;",
+        "ui.status |= x;",
+        "take(&mut app.ui.status)",
+        "ui\n    .status\n    .take_if(f)",
+    ] {
+        assert!(writes_field("status", code), "{code}");
+    }
+    for code in
+        ["ui.status == None", "&ui.status", "ui.status_details = x;", "f(&mut x, ui.status)"]
+    {
+        assert!(!writes_field("status", code), "{code}");
+    }
+}
+
+/// The paths are relative to `src`.
+fn files_that_write(field: &str) -> Vec<String> {
+    let mut writers = Vec::new();
+    for path in files_below(&["src/tui", "src/cli/commands/window"], "rs") {
+        let code = std::fs::read_to_string(&path).expect("source is text");
+        let path = path.to_string_lossy().replace('\\', "/");
+        let (_, name) = path.rsplit_once("src/").expect("the file is below src");
+        // The window on a trace is a separate type, with private fields of the same names.
+        if writes_field(field, &code) && name != "tui/frontends/trace/mod.rs" {
+            writers.push(name.to_owned());
+        }
+    }
+    writers
+}
+
+/// Whether the code assigns to a field of this name, or borrows it mutably.
+fn writes_field(field: &str, code: &str) -> bool {
+    const WRITES: [&str; 9] =
+        ["= ", "|=", "&=", "^=", ".take", ".replace(", ".insert(", ".get_or_insert", ".as_mut("];
+    let is_in_name = |character: char| character.is_alphanumeric() || character == '_';
+    let code = code.replace('\n', " ");
+    code.match_indices(&format!(".{field}")).any(|(start, access)| {
+        let before = code[..start].trim_end_matches(|c| is_in_name(c) || c == '.');
+        let after = &code[start + access.len()..];
+        let is_changed = WRITES.iter().any(|write| after.trim_start().starts_with(write));
+        !after.starts_with(is_in_name) && (is_changed || before.ends_with("&mut "))
+    })
+}
