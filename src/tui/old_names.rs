@@ -1,16 +1,26 @@
 //! Names that earlier releases gave to public items of the window. Each module below is re-exported by the module of
 //! `interface.rs` that it is named after. New code must not use them.
 
+use crate::raft::ids::NodeId;
 use crate::raft::log::Entry;
+use crate::raft::transport::MessageNumber;
 use crate::session::Simulation;
 use crate::session::old_names::old_methods;
 use crate::sim::cluster::Action;
+use crate::sim::cluster::action::{MessageAction, NodeAction};
+use crate::sim::cluster::event::EventId;
 use crate::sim::explain::why::quorum;
+use crate::sim::follow::News;
 use crate::sim::history::TravelError;
+use crate::sim::play::Statement;
 use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::View;
-use crate::tui::context::keymap::KeyKind;
-use crate::tui::state::App;
+use crate::tui::context::keymap::{KeyKind, ResolvedKey};
+use crate::tui::context::window_verbs::WindowCommand;
+use crate::tui::state::prompt::{Candidate, Prompt};
+use crate::tui::state::{App, LoopRequest, Ui};
+use crate::tui::toolkit::input::Key;
+use ratatui::layout::Position;
 
 pub(super) mod top {
     pub use crate::tui::logo as letters;
@@ -200,7 +210,52 @@ macro_rules! old_handlers {
 #[doc(hidden)]
 impl App {
     old_methods! {
+        fn ask_loop(&mut self, request: LoopRequest) = send_loop_request;
+        fn ask_selected(&mut self) = explain_selection;
+        fn be(&mut self, server: Option<NodeId>) = play_as_server;
+        fn begin_save(&mut self) = prompt_for_save;
+        fn begin_submit(&mut self) = prompt_for_write;
+        fn carry_out(&mut self, key: ResolvedKey) = run_binding;
+        fn close(&mut self) = close_or_cancel;
+        fn deliver_opened(&mut self) = deliver_shown_message;
+        fn file_offers(&self, prompt: &Prompt) -> Vec<Candidate> = file_candidates;
+        fn follow(&mut self) = follow_leader_and_events;
+        fn give_mouse(&mut self) = toggle_mouse_capture;
+        fn go_on_after_alarm(&mut self) = dismiss_and_resume;
+        fn go_on_in_time(&mut self, now: u64) -> bool = continue_role_play_if_due;
+        fn go_to_last_good(&mut self) = go_before_violation;
+        fn guess(&mut self, choice: usize) = answer_question;
+        fn hear_servers(&mut self, activity: News) -> bool = queue_server_activity;
+        fn hint(&mut self) = show_next_hint;
+        fn let_hall_watch(&mut self) = start_clock_in_lecture;
+        fn mark_offers(&self, prompt: &Prompt) -> Vec<Candidate> = mark_candidates;
+        fn name_message(&mut self) = describe_selected_message;
+        fn note_by_hand(&mut self, number: MessageNumber, action: &Action) = prepare_message_report;
+        fn note_progress(&mut self) = record_progress;
+        fn offer_completions(&mut self) = update_completions;
+        fn on_message(&mut self, action: MessageAction) = act_on_message;
+        fn on_node(&mut self, action: NodeAction) = act_on_server;
+        fn open_new(&mut self) = open_new_cluster;
+        fn open_safety(&mut self) = open_invariants;
+        fn put_why_on(&mut self, event: EventId) = select_event;
+        fn reads_note(&self) -> bool = waits_for_reading;
+        fn reads_until(&self) -> Option<u64> = role_play_continues_at;
+        fn refuse_in_task(&self, statements: &[Statement]) -> Result<(), String> = check_task_allows;
+        fn refuse_while_under_way(&self) -> Result<(), String> = check_ready_for_line;
+        fn run_window_verb(&mut self, command: WindowCommand) -> Result<(), String> = run_window_command;
+        fn search_help(&mut self, key: Key) -> bool = edit_help_search;
+        fn select(&mut self, number: u8) = select_server_by_number;
+        fn show_reason(&mut self) = select_deciding_event;
+        fn show_stores(&mut self) = toggle_stores;
+        fn show_text(&mut self) = sync_text;
+        fn stop(&mut self) -> bool = cancel_work;
         fn tell_by_hand(&mut self) = show_message_report;
+        fn tell_end(&mut self) = report_end_of_play;
+        fn tell_found(&mut self) = report_search_result;
+        fn turn_page(&mut self) = pause_for_text;
+        fn usual_name(&self) -> String = default_file_name;
+        fn walk(&mut self, back: bool) = walk_causes;
+        fn wheel(&mut self, up: bool, position: Position) = scroll_with_wheel;
     }
 
     old_handlers! {
@@ -235,6 +290,10 @@ impl App {
     pub fn may(&mut self, action: &Action) -> bool {
         let result = self.authorize(action);
         !self.show_if_refused(result)
+    }
+
+    pub fn say_what_is_broken(simulation: &Simulation, ui: &mut Ui) {
+        Self::warn_of_violation(simulation, ui);
     }
 
     pub fn say_why_not(&mut self, reason: &str) {

@@ -307,7 +307,7 @@ impl App {
 
     /// Moves a pane's cursor to a row.
     pub fn put(&mut self, pane: Pane, row: usize) {
-        self.put_cursor(pane.shown_in(&self.ui), row);
+        self.move_cursor_to_row(pane.shown_in(&self.ui), row);
     }
 }
 

@@ -36,10 +36,10 @@ impl App {
         self.ui.logs_only &= self.ui.presents;
         self.apply_be_statements();
         self.follow_leader();
-        self.offer_completions();
-        self.show_text();
+        self.update_completions();
+        self.sync_text();
         self.update_preview();
-        self.refresh_answers();
+        self.refresh_explanation();
         self.refresh_stepping();
         self.refresh_past_delivery();
         self.update_log_answers();

@@ -56,7 +56,7 @@ impl App {
             self.completions_are_stale = true;
             return Ok(());
         }
-        let key = self.page_key(key).unwrap_or_else(|| self.plain_form(key));
+        let key = self.page_key(key).unwrap_or_else(|| self.normalize_key(key));
 
         // 2. After `<` has asked whose message to deliver, the key may be the answer. Any other key closes that question and
         // keeps its usual meaning.
@@ -105,7 +105,7 @@ impl App {
     }
 
     /// The key that a full-width character stands for. The help's search gets the character itself, unless that is a key there.
-    fn plain_form(&self, key: Key) -> Key {
+    fn normalize_key(&self, key: Key) -> Key {
         let twin = script::key_twin(key);
         let is_text = twin != key
             && self.ui.opened_pane() == Some(Pane::Help)
@@ -173,13 +173,13 @@ impl App {
         }
         let selected_before = self.ui.selected;
         let focused_before = self.ui.focused_pane();
-        self.carry_out((binding, handler));
+        self.run_binding((binding, handler));
         self.report_hidden_effect(selected_before, focused_before);
         Ok(())
     }
 
     /// Runs a key's handler. While a play runs to its next text, the key first skips to that text, which may use it up.
-    pub fn carry_out(&mut self, (binding, handler): ResolvedKey) {
+    pub(crate) fn run_binding(&mut self, (binding, handler): ResolvedKey) {
         let keeps_walk = matches!(
             binding.kind,
             KeyKind::KeepsWalk | KeyKind::OnlyFinishesWay | KeyKind::ChangesNothing
@@ -206,7 +206,7 @@ impl App {
             self.completions_are_stale = true;
             return;
         }
-        let has_edited_search = self.search_help(key);
+        let has_edited_search = self.edit_help_search(key);
         if has_edited_search {
             return;
         }
@@ -245,7 +245,7 @@ impl App {
     }
 
     fn stop_or_refuse(&mut self, reason: &str) -> KeyResult {
-        let had_work = self.stop();
+        let had_work = self.cancel_work();
         if had_work { Ok(()) } else { Err(self.binding_refusal(reason)) }
     }
 

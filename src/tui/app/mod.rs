@@ -52,7 +52,7 @@ impl App {
         {
             ui.warn_about(StatusTopic::ImpossibleLogs, warning);
         }
-        Self::say_what_is_broken(&simulation, &mut ui);
+        Self::warn_of_violation(&simulation, &mut ui);
         let mut app = Self {
             pending_logs,
             simulation,
@@ -67,7 +67,7 @@ impl App {
             layout: Layout::default(),
             request: LoopRequest::Nothing,
         };
-        app.show_text();
+        app.sync_text();
         app.resume_stepping();
         app
     }
@@ -101,7 +101,9 @@ impl App {
             Input::Key(key) => self.press(*key),
             Input::Paste(text) => self.paste(text),
             Input::Click { column, row } => self.click(Position::new(*column, *row)),
-            Input::Wheel { up, column, row } => self.wheel(*up, Position::new(*column, *row)),
+            Input::Wheel { up, column, row } => {
+                self.scroll_with_wheel(*up, Position::new(*column, *row))
+            }
             Input::Background { is_light } => self.ui.preferences.heed_background(*is_light),
             Input::Resize | Input::Resumed => {}
         }
@@ -115,7 +117,7 @@ impl App {
         let is_role_play_waiting = self.ui.played.as_ref().is_some_and(PlayedServer::holds);
         self.simulation.is_opening()
             || self.pending_logs.is_some()
-            || (self.simulation.is_busy() && !self.reads_note() && !is_role_play_waiting)
+            || (self.simulation.is_busy() && !self.waits_for_reading() && !is_role_play_waiting)
     }
 
     /// Runs at most `steps` steps of the pending work, and reports anything notable.
@@ -137,7 +139,7 @@ impl App {
             self.ui.pause_clock();
             self.warn_memory_full(full);
         }
-        self.tell_found();
+        self.report_search_result();
     }
 
     /// Replays at most `steps` more steps of the saved run that is being opened.
@@ -149,7 +151,7 @@ impl App {
                 let lecture = self.ui.lecture;
                 self.ui.restore_focus(&self.simulation.saved_focus, self.now);
                 self.ui.lecture = lecture.or(self.ui.lecture);
-                Self::say_what_is_broken(&self.simulation, &mut self.ui);
+                Self::warn_of_violation(&self.simulation, &mut self.ui);
             }
             Err(OpenError::Full(full)) => self.warn_memory_full(full),
             Err(OpenError::Failed { place, why }) if self.file_to_reload().is_ok() => {
@@ -160,7 +162,7 @@ impl App {
     }
 
     /// Queues new activity of server processes. Returns whether there was anything new.
-    pub fn hear_servers(&mut self, activity: News) -> bool {
+    pub(crate) fn queue_server_activity(&mut self, activity: News) -> bool {
         // The run that follows them may have been set aside for a play.
         let earlier = self.earlier_runs.iter_mut().map(|run| &mut run.simulation);
         for simulation in earlier.chain([&mut self.simulation]) {
@@ -213,7 +215,7 @@ impl App {
     }
 
     /// Reports what a search found, once the run has followed that path and an alarm on it is read.
-    pub fn tell_found(&mut self) {
+    pub(crate) fn report_search_result(&mut self) {
         if !self.simulation.is_busy()
             && self.ui.alarm.is_none()
             && let Some(search_result) = self.found.take()
@@ -236,18 +238,18 @@ impl App {
             StatementOutcome::Broken(violations) => self.show_alarm(violations),
             // Keep the previous message.
             StatementOutcome::PlayEnded if self.ui.status.is_some() => {}
-            StatementOutcome::PlayEnded => self.tell_end(),
+            StatementOutcome::PlayEnded => self.report_end_of_play(),
             StatementOutcome::Reached => {
                 // Reopen the task, even if it was closed, to show that it is done.
                 self.ui.pause_clock();
                 self.ui.text.is_closed = false;
-                self.note_progress();
+                self.record_progress();
             }
             StatementOutcome::Note(_) => {
-                self.turn_page();
+                self.pause_for_text();
                 self.ui.text.holds_up = self.simulation.is_busy();
             }
-            StatementOutcome::Be(server) => self.be(server),
+            StatementOutcome::Be(server) => self.play_as_server(server),
             StatementOutcome::SearchEnded(result) => {
                 self.ui.pause_clock();
                 if result.status == SearchStatus::Found {
@@ -273,12 +275,12 @@ impl App {
     }
 
     /// Sends a request to the event loop.
-    pub fn ask_loop(&mut self, request: LoopRequest) {
+    pub(crate) fn send_loop_request(&mut self, request: LoopRequest) {
         self.request = request;
     }
 
     /// Cancels the work that the user requested. Returns whether there was any.
-    pub fn stop(&mut self) -> bool {
+    pub(crate) fn cancel_work(&mut self) -> bool {
         if self.stop_analysis() {
             return true;
         }
@@ -295,12 +297,12 @@ impl App {
     }
 
     /// Whether an alarm or a `note` is waiting to be read.
-    pub fn reads_note(&self) -> bool {
+    pub(crate) fn waits_for_reading(&self) -> bool {
         self.ui.alarm.is_some() || self.ui.text.holds_up
     }
 
     /// Toggles the clients and the store. Showing them closes any overlay other than a text.
-    pub fn show_stores(&mut self) {
+    pub(crate) fn toggle_stores(&mut self) {
         let had_overlay = self.ui.opened_pane().is_some();
         self.ui.close_overlay();
         self.ui.close_answers();
@@ -319,7 +321,7 @@ impl App {
     }
 
     /// Leaves the mouse to the terminal, or takes it back.
-    pub fn give_mouse(&mut self) {
+    pub(crate) fn toggle_mouse_capture(&mut self) {
         self.ui.preferences.gives_mouse = !self.ui.preferences.gives_mouse;
         let text = if self.ui.preferences.gives_mouse {
             "the mouse now selects text, as in any terminal: M takes it back"
@@ -328,7 +330,7 @@ impl App {
         };
         self.ui.say(text);
         let captures_mouse = !self.ui.preferences.gives_mouse;
-        self.ask_loop(LoopRequest::Mouse(captures_mouse));
+        self.send_loop_request(LoopRequest::Mouse(captures_mouse));
     }
 
     fn toggle_motion(&mut self) {
@@ -351,7 +353,7 @@ impl App {
         let was_on_text = self.ui.is_on_text();
         self.ui.close_answers();
         self.ui.focus_next_pane(&self.layout, back);
-        self.name_message();
+        self.describe_selected_message();
         // The line above the servers has too little room to show that they have the focus.
         if was_on_text && self.ui.status.is_none() {
             let pane = self.ui.focused_pane().name();
@@ -360,7 +362,7 @@ impl App {
     }
 
     /// Makes the window follow the leader and the newest events again.
-    pub fn follow(&mut self) {
+    pub(crate) fn follow_leader_and_events(&mut self) {
         self.ui.follow();
         self.ui.say("following the leader and the newest events");
     }

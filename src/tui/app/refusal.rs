@@ -55,7 +55,7 @@ impl App {
             }
             KeyRefusal::TooSoon(warning) => {
                 self.ui.say(warning);
-                self.show_text();
+                self.sync_text();
                 self.ui.text.warned_of = Some(WarnedKey::PastTask);
             }
             KeyRefusal::Other(reason) => self.ui.say(reason),

@@ -148,7 +148,7 @@ impl<D: Device> Window<D> {
 
     /// Takes in new activity of server processes. Whatever does not fit into this time slice is replayed later.
     pub fn follow_servers(&mut self, activity: News) {
-        let has_changed = self.app.hear_servers(activity);
+        let has_changed = self.app.queue_server_activity(activity);
         if has_changed {
             self.mark_changed();
         }
@@ -207,7 +207,7 @@ impl<D: Device> Window<D> {
 
     /// A turn without input: ends a pause for reading if it is over, then runs the ticks and the work that are due.
     fn advance_time(&mut self, now: u64) {
-        let has_pause_ended = self.app.go_on_in_time(now);
+        let has_pause_ended = self.app.continue_role_play_if_due(now);
         if has_pause_ended {
             self.tick_clock.resume(now);
             self.mark_changed();
@@ -304,7 +304,8 @@ impl<D: Device> Window<D> {
         // A lecture shows the current minute.
         let next_minute =
             self.app.minute_at(now).map(|(_, next_minute_at)| next_minute_at.saturating_sub(now));
-        let end_of_reading = self.app.reads_until().map(|until| until.saturating_sub(now));
+        let end_of_reading =
+            self.app.role_play_continues_at().map(|until| until.saturating_sub(now));
         [next_frame, next_work, next_minute, end_of_reading].into_iter().flatten().min()
     }
 

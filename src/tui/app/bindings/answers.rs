@@ -11,7 +11,7 @@ use crate::tui::toolkit::input::{Key, KeyCode};
 
 pub(super) const ENTER_LOGS: KeyBinding = row(
     KeyGroup::Window,
-    &[char_key('I', App::begin_logs)],
+    &[char_key('I', App::prompt_for_logs)],
     Unless("own logs", |view| view.ui.answers.is_some(), "edit logs"),
 )
 .help("type or paste your own logs, and get the answers to the exam questions")

@@ -1,7 +1,7 @@
 //! Table of all key bindings, in help order.
 //!
 //! To add a key, add a row here. Keys that type text are elsewhere: line editing is in [`crate::tui::state::prompt`], and
-//! help search in `App::search_help`. The longer conditions are in [`super::conditions`]. In a refusal, `NODE` stands for
+//! help search in `App::edit_help_search`. The longer conditions are in [`super::conditions`]. In a refusal, `NODE` stands for
 //! the selected server.
 //!
 //! A row is `row(heading in the help, keys with their handlers, label in the footer)`, and then its options:
@@ -41,16 +41,16 @@ const FORWARD: bool = false;
 const NEWER: bool = true;
 const OLDER: bool = false;
 
-/// The keys that answer a question. `guess` takes the position of the answer, from 0.
+/// The keys that answer a question. `answer_question` takes the position of the answer, from 0.
 const ANSWERS: &[(Key, KeyHandler)] = &[
-    char_key('a', |app| app.guess(0)),
-    char_key('b', |app| app.guess(1)),
-    char_key('c', |app| app.guess(2)),
-    char_key('d', |app| app.guess(3)),
-    char_key('A', |app| app.guess(0)),
-    char_key('B', |app| app.guess(1)),
-    char_key('C', |app| app.guess(2)),
-    char_key('D', |app| app.guess(3)),
+    char_key('a', |app| app.answer_question(0)),
+    char_key('b', |app| app.answer_question(1)),
+    char_key('c', |app| app.answer_question(2)),
+    char_key('d', |app| app.answer_question(3)),
+    char_key('A', |app| app.answer_question(0)),
+    char_key('B', |app| app.answer_question(1)),
+    char_key('C', |app| app.answer_question(2)),
+    char_key('D', |app| app.answer_question(3)),
 ];
 
 const NEXT_TEXT: KeyHandler = |app| app.attempt(App::go_to_next_text);
@@ -209,11 +209,11 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(
         KeyGroup::Lesson,
         &[
-            char_key('w', App::ask_selected),
+            char_key('w', App::explain_selection),
             named_key(KeyCode::Enter, |app| app.ui.open_pane(Pane::Details)),
-            char_key('K', App::show_stores),
-            char_key('[', |app| app.walk(BACKWARD)),
-            char_key(']', |app| app.walk(FORWARD)),
+            char_key('K', App::toggle_stores),
+            char_key('[', |app| app.walk_causes(BACKWARD)),
+            char_key(']', |app| app.walk_causes(FORWARD)),
         ],
         Always("not now"),
     )
@@ -221,7 +221,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("at a question: these keys wait, because they would show the answer")
     .within(modes![Mode::Unanswered])
     .refusal(|_| Some("answer first: press its letter; n skips the question")),
-    row(KeyGroup::Lesson, &[char_key('?', App::hint)], Always("hint"))
+    row(KeyGroup::Lesson, &[char_key('?', App::show_next_hint)], Always("hint"))
         .help("at a task: show the next hint, and after the last one this help")
         .within(modes![Mode::Task])
         .footer(1),
@@ -282,21 +282,29 @@ pub static BINDINGS: &[KeyBinding] = &[
     .advances_play()
     .refusal(no_next_statement)
     .footer(4),
-    row(KeyGroup::Nodes, digits!(select), Always("select"))
+    row(KeyGroup::Nodes, digits!(select_server_by_number), Always("select"))
         .spelled("1-9")
         .help("select the server with this number")
         .within(modes![Mode::Panes, Mode::Of(Pane::Actions)])
         .footer(17),
-    row(KeyGroup::Nodes, &[char_key('x', |app| app.on_node(NodeAction::Crash))], Always("crash"))
-        .help("crash the selected server: it loses its memory and keeps its disk")
-        .verb("crash s1")
-        .refusal(|view| refuse_if(!view.selected().is_up(), "NODE is already down: r starts it"))
-        .footer(8),
-    row(KeyGroup::Nodes, &[char_key('r', |app| app.on_node(NodeAction::Restart))], Always("start"))
-        .help("restart the selected server from its disk")
-        .verb("restart s1")
-        .refusal(|view| refuse_if(view.selected().is_up(), "NODE is up: x crashes it"))
-        .footer(5),
+    row(
+        KeyGroup::Nodes,
+        &[char_key('x', |app| app.act_on_server(NodeAction::Crash))],
+        Always("crash"),
+    )
+    .help("crash the selected server: it loses its memory and keeps its disk")
+    .verb("crash s1")
+    .refusal(|view| refuse_if(!view.selected().is_up(), "NODE is already down: r starts it"))
+    .footer(8),
+    row(
+        KeyGroup::Nodes,
+        &[char_key('r', |app| app.act_on_server(NodeAction::Restart))],
+        Always("start"),
+    )
+    .help("restart the selected server from its disk")
+    .verb("restart s1")
+    .refusal(|view| refuse_if(view.selected().is_up(), "NODE is up: x crashes it"))
+    .footer(5),
     row(
         KeyGroup::Nodes,
         &[char_key('P', App::pause_or_resume)],
@@ -305,11 +313,15 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("pause the selected server's process, or resume it")
     .verb("pause s1, resume s1")
     .refusal(|view| refuse_if(!view.selected().is_up(), DOWN)),
-    row(KeyGroup::Nodes, &[char_key('t', |app| app.on_node(NodeAction::Elect))], Always("elect"))
-        .help("make the selected server's election timer run out now")
-        .verb("elect s1")
-        .refusal(no_election_timer)
-        .footer(13),
+    row(
+        KeyGroup::Nodes,
+        &[char_key('t', |app| app.act_on_server(NodeAction::Elect))],
+        Always("elect"),
+    )
+    .help("make the selected server's election timer run out now")
+    .verb("elect s1")
+    .refusal(no_election_timer)
+    .footer(13),
     row(
         KeyGroup::Nodes,
         &[char_key('<', |app| app.attempt(App::ask_for_sender))],
@@ -323,7 +335,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("list what can be done to the selected server, message or entry")
         .refusal(hidden_in_role_play)
         .footer(6),
-    row(KeyGroup::Network, &[char_key('p', App::begin_split)], Always("split"))
+    row(KeyGroup::Network, &[char_key('p', App::prompt_for_groups)], Always("split"))
         .help("split the network: type the groups, such as 12|345")
         .keeps_walk()
         .verb("partition s1 s2 | s3 s4 s5")
@@ -349,14 +361,18 @@ pub static BINDINGS: &[KeyBinding] = &[
     .verb("heal")
     .refusal(|view| refuse_if(!view.cluster.network().has_cuts(), "no link is cut"))
     .footer(4),
-    row(KeyGroup::Messages, &[named_key(KeyCode::Enter, App::deliver_opened)], Always("deliver"))
-        .help("in the details of a message: deliver it now")
-        .verb("deliver m7")
-        .within(modes![Mode::Message])
-        .footer(1),
     row(
         KeyGroup::Messages,
-        &[char_key('d', |app| app.on_message(MessageAction::Drop))],
+        &[named_key(KeyCode::Enter, App::deliver_shown_message)],
+        Always("deliver"),
+    )
+    .help("in the details of a message: deliver it now")
+    .verb("deliver m7")
+    .within(modes![Mode::Message])
+    .footer(1),
+    row(
+        KeyGroup::Messages,
+        &[char_key('d', |app| app.act_on_message(MessageAction::Drop))],
         Always("drop"),
     )
     .help("drop the selected message: it is lost")
@@ -365,7 +381,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(4),
     row(
         KeyGroup::Messages,
-        &[char_key('D', |app| app.on_message(MessageAction::Duplicate))],
+        &[char_key('D', |app| app.act_on_message(MessageAction::Duplicate))],
         Always("dup"),
     )
     .help("send a second copy of the message")
@@ -383,14 +399,14 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(4),
     row(
         KeyGroup::Messages,
-        &[char_key('>', |app| app.on_message(MessageAction::Delay(1)))],
+        &[char_key('>', |app| app.act_on_message(MessageAction::Delay(1)))],
         Always("delay"),
     )
     .help("delay the message by one tick")
     .verb("delay m7 1")
     .refusal(no_message)
     .footer(4),
-    row(KeyGroup::Clients, &[char_key('c', App::begin_submit)], Always("write"))
+    row(KeyGroup::Clients, &[char_key('c', App::prompt_for_write)], Always("write"))
         .help("set, get or delete a key, at the leader or the selected stale leader")
         .keeps_walk()
         .verb("submit set x 5")
@@ -495,7 +511,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .only_finishes_animation()
     .refusal(no_details_to_open)
     .footer(19),
-    row(KeyGroup::Moving, &[char_key('w', App::ask_selected)], Always("why"))
+    row(KeyGroup::Moving, &[char_key('w', App::explain_selection)], Always("why"))
         .help("explain the selected thing: why it is so, and what is missing")
         .keeps_walk()
         .verb("why")
@@ -503,7 +519,10 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(7),
     row(
         KeyGroup::Moving,
-        &[char_key('[', |app| app.walk(BACKWARD)), char_key(']', |app| app.walk(FORWARD))],
+        &[
+            char_key('[', |app| app.walk_causes(BACKWARD)),
+            char_key(']', |app| app.walk_causes(FORWARD)),
+        ],
         Always("cause"),
     )
     .spelled("[ ]")
@@ -518,7 +537,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("show only events of a server, of a kind, or with a text")
     .keeps_walk()
     .verb("filter s1"),
-    row(KeyGroup::Moving, &[char_key('F', App::follow)], Always("newest"))
+    row(KeyGroup::Moving, &[char_key('F', App::follow_leader_and_events)], Always("newest"))
         .help("follow the leader and the newest events again")
         .refusal(|view| {
             refuse_if(
@@ -554,11 +573,11 @@ pub static BINDINGS: &[KeyBinding] = &[
             "there is no search yet: press /",
         )
     }),
-    row(KeyGroup::Alarm, &[char_key('E', App::go_to_last_good)], Always("last good"))
+    row(KeyGroup::Alarm, &[char_key('E', App::go_before_violation)], Always("last good"))
         .help("go to the moment right before the violation")
         .within(modes![Mode::Of(Pane::Alarm)])
         .footer(1),
-    row(KeyGroup::Alarm, &[named_key(KeyCode::Enter, App::go_on_after_alarm)], Always("go on"))
+    row(KeyGroup::Alarm, &[named_key(KeyCode::Enter, App::dismiss_and_resume)], Always("go on"))
         .help("close the alarm, and see what follows")
         .within(modes![Mode::Of(Pane::Alarm)])
         .footer(1),
@@ -570,13 +589,16 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("on an action: do it")
     .within(modes![Mode::Of(Pane::Actions)])
     .footer(1),
-    row(KeyGroup::Lists, &[char_key('A', App::close)], Always("close"))
+    row(KeyGroup::Lists, &[char_key('A', App::close_or_cancel)], Always("close"))
         .help("close the list of actions")
         .leaves()
         .within(modes![Mode::Of(Pane::Actions)]),
     row(
         KeyGroup::Lists,
-        &[named_key(KeyCode::Enter, App::go_to_last_good), char_key('E', App::go_to_last_good)],
+        &[
+            named_key(KeyCode::Enter, App::go_before_violation),
+            char_key('E', App::go_before_violation),
+        ],
         Always("last good"),
     )
     .spelled("Enter E")
@@ -717,7 +739,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(3),
     answers::ENTER_LOGS,
     answers::RETURN,
-    row(KeyGroup::Window, &[char_key('K', App::show_stores)], Always("stores"))
+    row(KeyGroup::Window, &[char_key('K', App::toggle_stores)], Always("stores"))
         .help("show the whole table of stores and requests; press again to return")
         .refusal(hidden_in_role_play)
         .footer(24),
@@ -729,13 +751,13 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("show the time diagram, then the states of Figure 4, then neither")
     .keeps_walk()
     .footer(14),
-    row(KeyGroup::Window, &[char_key('S', App::open_safety)], Always("invariants"))
+    row(KeyGroup::Window, &[char_key('S', App::open_invariants)], Always("invariants"))
         .help("list the invariants: what must never happen, and what did")
         .verb("safety"),
     row(KeyGroup::Window, &[char_key('!', App::open_rules)], Always("rules"))
         .help("list the rules of Raft, to read them or to switch one off")
         .verb("rules"),
-    row(KeyGroup::Window, &[char_key('W', App::begin_save)], Always("save"))
+    row(KeyGroup::Window, &[char_key('W', App::prompt_for_save)], Always("save"))
         .help("save the run as a play, recording or picture; in a task, your hand-in")
         .keeps_walk(),
     row(
@@ -757,19 +779,26 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(10),
     row(
         KeyGroup::Window,
-        &[char_key('?', App::close), named_key(KeyCode::Function(1), App::close)],
+        &[
+            char_key('?', App::close_or_cancel),
+            named_key(KeyCode::Function(1), App::close_or_cancel),
+        ],
         Always("close"),
     )
     .spelled("? F1")
     .help("close the help; within a search, ? is text")
     .leaves()
     .within(modes![Mode::Of(Pane::Help)]),
-    row(KeyGroup::Window, &[char_key('q', |app| app.ask_loop(LoopRequest::Quit))], Always("quit"))
-        .help("quit")
-        .not_in_browser()
-        .leaves()
-        .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Be)])
-        .footer(11),
+    row(
+        KeyGroup::Window,
+        &[char_key('q', |app| app.send_loop_request(LoopRequest::Quit))],
+        Always("quit"),
+    )
+    .help("quit")
+    .not_in_browser()
+    .leaves()
+    .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Be)])
+    .footer(11),
     row(
         KeyGroup::Window,
         &[char_key('V', |app| app.attempt(App::toggle_presenter_view))],
@@ -788,14 +817,14 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("turn motion between ticks off, or on again"),
     row(
         KeyGroup::Window,
-        &[char_key('M', App::give_mouse)],
+        &[char_key('M', App::toggle_mouse_capture)],
         Unless("free mouse", |view| view.ui.preferences.gives_mouse, "take mouse"),
     )
     .help("give the mouse to the terminal, to select text, or take it back")
     .not_in_browser(),
     row(
         KeyGroup::Window,
-        &[named_key(KeyCode::Esc, App::close)],
+        &[named_key(KeyCode::Esc, App::close_or_cancel)],
         Unless("close", ends_role_play, "end game"),
     )
     .help("close what is open, or cancel what has begun; never quits")
@@ -804,14 +833,18 @@ pub static BINDINGS: &[KeyBinding] = &[
     .within(modes![Mode::Everywhere])
     .refusal(nothing_to_close)
     .footer(2),
-    row(KeyGroup::Window, &[ctrl_key('c', |app| app.ask_loop(LoopRequest::Quit))], Always("quit"))
-        .help("quit, even while you type a line")
-        .not_in_browser()
-        .leaves()
-        .within(modes![Mode::Everywhere]),
     row(
         KeyGroup::Window,
-        &[ctrl_key('z', |app| app.ask_loop(LoopRequest::Suspend))],
+        &[ctrl_key('c', |app| app.send_loop_request(LoopRequest::Quit))],
+        Always("quit"),
+    )
+    .help("quit, even while you type a line")
+    .not_in_browser()
+    .leaves()
+    .within(modes![Mode::Everywhere]),
+    row(
+        KeyGroup::Window,
+        &[ctrl_key('z', |app| app.send_loop_request(LoopRequest::Suspend))],
         Always("suspend"),
     )
     .help("return to the shell for a while; the cluster's clock stops too")
@@ -820,7 +853,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .within(modes![Mode::Everywhere]),
     row(
         KeyGroup::Window,
-        &[ctrl_key('l', |app| app.ask_loop(LoopRequest::Redraw))],
+        &[ctrl_key('l', |app| app.send_loop_request(LoopRequest::Redraw))],
         Always("redraw"),
     )
     .help("draw the whole window again")

@@ -28,13 +28,13 @@ impl App {
         self.ui.alarm = None;
         self.message_report = None;
         if let Some(number) = self.selected_message() {
-            self.note_by_hand(number, &action);
+            self.prepare_message_report(number, &action);
         }
         self.attempt(|app| app.start_action(action));
     }
 
     /// Performs an action on the selected server.
-    pub fn on_node(&mut self, action: NodeAction) {
+    pub(crate) fn act_on_server(&mut self, action: NodeAction) {
         // The user's next key is meant for the same server, even if the leader changes.
         self.ui.follows_leader = false;
         self.act(Action::Node(NodeSelector::These(vec![self.ui.selected]), action));
@@ -42,7 +42,7 @@ impl App {
 
     pub fn pause_or_resume(&mut self) {
         let is_paused = self.view().selected().is_paused();
-        self.on_node(if is_paused { NodeAction::Resume } else { NodeAction::Pause });
+        self.act_on_server(if is_paused { NodeAction::Resume } else { NodeAction::Pause });
     }
 
     pub fn isolate_or_heal(&mut self) {
@@ -57,16 +57,16 @@ impl App {
     }
 
     /// Performs an action on the selected message, if there is one.
-    pub fn on_message(&mut self, action: MessageAction) {
+    pub(crate) fn act_on_message(&mut self, action: MessageAction) {
         if let Some(number) = self.selected_message() {
             self.act(Action::Message(MessageChoice::Number(number), Pick::First, action));
         }
     }
 
     /// Delivers the message whose details are open, and closes them so that the effect is visible.
-    pub fn deliver_opened(&mut self) {
-        self.expect_step();
-        self.on_message(MessageAction::Deliver);
+    pub(crate) fn deliver_shown_message(&mut self) {
+        self.show_next_step();
+        self.act_on_message(MessageAction::Deliver);
         self.ui.close_overlay();
     }
 
@@ -120,7 +120,7 @@ impl App {
             self.ui.say(NEW_BRANCH);
         }
         self.simulation.begin(action);
-        self.let_hall_watch();
+        self.start_clock_in_lecture();
         Ok(())
     }
 

@@ -34,7 +34,7 @@ impl App {
 
     /// Gives chaos its turn before ticks pass. Returns how many of them may pass: none if it has acted, so that the action
     /// gets a frame of its own.
-    pub(super) fn let_chaos_act(&mut self, ticks: u64) -> u64 {
+    pub(super) fn run_chaos_before_ticks(&mut self, ticks: u64) -> u64 {
         // In the past, the clock repeats what chaos did then.
         if self.simulation.is_busy() || self.simulation.goes_on_as_before() {
             return ticks;
@@ -68,11 +68,11 @@ impl App {
     }
 
     /// Gives chaos its turn before a tick or a step by hand. Returns whether it has acted.
-    pub(super) fn let_chaos_step(&mut self) -> bool {
+    pub(super) fn run_chaos_before_step(&mut self) -> bool {
         if self.ui.alarm.is_some() || self.simulation.has_requested_work() {
             return false;
         }
         self.ui.pause_clock();
-        self.let_chaos_act(1) == 0
+        self.run_chaos_before_ticks(1) == 0
     }
 }

@@ -78,7 +78,7 @@ impl App {
         let action = deliver_oldest(sender, receiver);
         let oldest = inbox::on_link(self.simulation.view(), sender, receiver).next();
         let number = oldest.map(|flight| flight.number);
-        self.expect_step();
+        self.show_next_step();
         self.act(action.clone());
         self.ui.follow_newest();
         // `act` has prepared a report on the message under Network's cursor, which need not be this one.
@@ -86,7 +86,7 @@ impl App {
         if let Some(number) = number
             && self.simulation.has_requested_work()
         {
-            self.note_by_hand(number, &action);
+            self.prepare_message_report(number, &action);
         }
     }
 }

@@ -6,14 +6,14 @@ use crate::tui::state::{App, HelpPage, Pane};
 
 impl App {
     /// Handles Esc: closes the topmost thing, or stops the work in progress.
-    pub fn close(&mut self) {
+    pub(crate) fn close_or_cancel(&mut self) {
         if self.ui.prompt.is_some() {
             self.ui.close();
             return;
         }
         let is_searching = self.simulation.finding().is_some() || self.pending_logs.is_some();
         if self.ui.opened_pane().is_none() && is_searching {
-            self.stop();
+            self.cancel_work();
             return;
         }
         match self.ui.top_pane() {
@@ -35,7 +35,7 @@ impl App {
         if has_closed {
             return;
         }
-        let has_stopped = self.stop();
+        let has_stopped = self.cancel_work();
         if has_stopped {
             return;
         }
@@ -49,7 +49,7 @@ impl App {
     fn leave_text(&mut self) {
         let is_running_to_text = matches!(self.simulation.page(), Some(Page::Way(_)));
         if is_running_to_text {
-            self.stop();
+            self.cancel_work();
             return;
         }
         if !self.ui.is_text_focused {

@@ -13,7 +13,7 @@ use crate::tui::toolkit::scroll::Extent;
 
 impl App {
     /// Explains the open alarm, or else the selection in the focused pane.
-    pub fn ask_selected(&mut self) {
+    pub(crate) fn explain_selection(&mut self) {
         let view = self.view();
         let violation = self.ui.alarm.as_ref().and_then(|alarm| alarm.broken.first());
         let subject = if let Some(violation) = violation {
@@ -23,17 +23,17 @@ impl App {
             let selected_subject = pane.unwrap_or(self.ui.focused_pane()).row().why;
             selected_subject(&view)
         };
-        self.open_answers(subject);
+        self.open_explanation(subject);
     }
 
-    pub(super) fn open_answers(&mut self, subject: Subject) {
+    pub(super) fn open_explanation(&mut self, subject: Subject) {
         self.ui.open_pane(Pane::Details);
         self.ui.opened.asked = Some(subject);
-        self.refresh_answers();
+        self.refresh_explanation();
     }
 
     /// Recomputes the answers if the run has moved since they were computed.
-    pub(in crate::tui::app) fn refresh_answers(&mut self) {
+    pub(in crate::tui::app) fn refresh_explanation(&mut self) {
         let here = self.simulation.history().here();
         let opened = &mut self.ui.opened;
         if opened.answered_at != Some(here)
@@ -45,7 +45,7 @@ impl App {
     }
 
     /// Steps to the current event's cause if `back`, or else to its effect.
-    pub fn walk(&mut self, back: bool) {
+    pub(crate) fn walk_causes(&mut self, back: bool) {
         let Some(event) = self.view().event_at_hand() else {
             self.ui.say("nothing has happened yet");
             return;
@@ -122,7 +122,7 @@ impl App {
     }
 
     /// Moves Why's cursor to an event, without starting a walk.
-    pub fn put_why_on(&mut self, event: EventId) {
+    pub(crate) fn select_event(&mut self, event: EventId) {
         let rows = feed_rows_with_pinned(&self.simulation, &self.ui.filter, None, Some(event));
         let row = line_of(event, &rows, self.simulation.feed(), None);
         self.ui.follows_newest = false;
@@ -159,10 +159,10 @@ impl App {
             self.select_node(node);
         }
         if let Some(index) = mentioned.entry {
-            self.put_on_entry(Pane::Logs, index);
+            self.move_cursor_to_entry(Pane::Logs, index);
         }
         if let Some(row) = message_row {
-            self.put_cursor(Pane::Network, row);
+            self.move_cursor_to_row(Pane::Network, row);
         }
     }
 

@@ -50,7 +50,7 @@ impl App {
         let replay_text =
             if self.ui.preferences.in_browser { replay_statements } else { replay_line };
         match replay_text(&self.simulation) {
-            Some(text) => self.ask_loop(LoopRequest::Copy(text)),
+            Some(text) => self.send_loop_request(LoopRequest::Copy(text)),
             None if self.has_invisible_text() => {
                 let reason = "not copied: this run has invisible characters; W saves it as a play";
                 return Err(reason.into());
@@ -79,7 +79,7 @@ impl App {
 
     /// The default file name: the last one used, with the next number if the run has moved on, or else one made from the
     /// run's subject and tick.
-    pub fn usual_name(&self) -> String {
+    pub(crate) fn default_file_name(&self) -> String {
         let simulation = &self.simulation;
         if let Some(name) = &self.ui.saved_as {
             let is_unchanged = self.ui.saved_at == Some(simulation.history().here());
@@ -95,8 +95,8 @@ impl App {
     }
 
     /// Completions for the save prompt, one per file type, with the name that is typed.
-    pub fn file_offers(&self, prompt: &Prompt) -> Vec<Candidate> {
-        let usual_name = self.usual_name();
+    pub(crate) fn file_candidates(&self, prompt: &Prompt) -> Vec<Candidate> {
+        let usual_name = self.default_file_name();
         let typed = &path::unquote(prompt.text());
         let (stem, _) = split_extension(if typed.is_empty() { &usual_name } else { typed });
         let candidate = |(extension, about): (&str, &str)| Candidate {
@@ -172,7 +172,7 @@ impl App {
             saved_text(&self.simulation, title).map_err(|error| error.to_string())?
         };
         let overwrite = self.is_overwrite_confirmed(&name);
-        self.ask_loop(LoopRequest::Save { name, text, over: overwrite });
+        self.send_loop_request(LoopRequest::Save { name, text, over: overwrite });
         Ok(())
     }
 
@@ -185,7 +185,7 @@ impl App {
         let text = text.ok_or("this is too long for a hand-in: R begins the task again")?;
         let overwrite = self.is_overwrite_confirmed(&name);
         student.clone_into(&mut self.ui.preferences.student);
-        self.ask_loop(LoopRequest::Save { name, text, over: overwrite });
+        self.send_loop_request(LoopRequest::Save { name, text, over: overwrite });
         Ok(())
     }
 

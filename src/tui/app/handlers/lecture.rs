@@ -40,7 +40,7 @@ impl App {
     }
 
     /// In a lecture, starts the clock after an action, because the audience is waiting to see the effect.
-    pub fn let_hall_watch(&mut self) {
+    pub(crate) fn start_clock_in_lecture(&mut self) {
         if self.ui.room.is_lecture {
             self.ui.start_clock();
         }

@@ -47,7 +47,7 @@ pub(super) fn reword_with_keys(refusal: &ActionNotAllowed) -> ActionNotAllowed {
 
 impl App {
     /// Records the user's progress in the open lesson.
-    pub fn note_progress(&mut self) {
+    pub(crate) fn record_progress(&mut self) {
         let Some((open, _)) = self.simulation.play() else { return };
         let Some(lesson) = open.shipped else { return };
         let Some(texts) = self.simulation.texts() else { return };
@@ -170,15 +170,15 @@ impl App {
     /// Submits the selected answer. If none is selected, skips the question.
     pub(in crate::tui::app) fn answer_or_skip(&mut self) {
         match self.ui.selected_answer {
-            Some(answer) => self.guess(answer),
+            Some(answer) => self.answer_question(answer),
             None => self.attempt(Self::go_to_next_text),
         }
     }
 
     /// Answers the question with a zero-based choice, and continues.
-    pub fn guess(&mut self, choice: usize) {
+    pub(crate) fn answer_question(&mut self, choice: usize) {
         if self.ui.top_pane() == Some(Pane::Be) {
-            self.choose_as_server(choice);
+            self.answer_as_server(choice);
             return;
         }
         let Some(Page::Question(position)) = self.simulation.page() else { return };
@@ -207,7 +207,7 @@ impl App {
     }
 
     /// Shows the next hint, and the help once all have been shown.
-    pub fn hint(&mut self) {
+    pub(crate) fn show_next_hint(&mut self) {
         let has_hint = self.simulation.next_hint();
         if !has_hint {
             self.open_help();
@@ -224,7 +224,7 @@ impl App {
             "this is the start of the"
         } else {
             match self.simulation.back_to_question() {
-                Ok(true) => self.turn_page(),
+                Ok(true) => self.pause_for_text(),
                 Ok(false) => return false,
                 Err(error) => {
                     self.report_travel(Err(error));
@@ -240,7 +240,7 @@ impl App {
         let next_effect =
             if is_first_question { "starts the lesson again" } else { "goes one further back" };
         self.ui.say(format!("{lead_in} {noun}{branch_hint}; R again {next_effect}"));
-        self.show_text();
+        self.sync_text();
         self.ui.text.warned_of = Some(WarnedKey::Back);
         true
     }
@@ -248,7 +248,7 @@ impl App {
     /// Handles the student's claim that the task is impossible.
     pub(crate) fn claim_task_impossible(&mut self) -> KeyResult {
         self.check_idle()?;
-        self.turn_page();
+        self.pause_for_text();
         match self.simulation.claim_impossible() {
             // During an attempt, the text keeps showing what is missing.
             Ok(Some(actions)) if self.simulation.claim().is_none() => {
@@ -270,7 +270,7 @@ impl App {
     }
 
     /// Checks that the current task allows every action on a line.
-    pub fn refuse_in_task(&self, statements: &[Statement]) -> Result<(), String> {
+    pub(crate) fn check_task_allows(&self, statements: &[Statement]) -> Result<(), String> {
         let mut earlier_actions = Vec::new();
         for statement in statements {
             if let Instruction::Act { action, .. } = &statement.what {
@@ -284,14 +284,14 @@ impl App {
     }
 
     /// Moves Why's cursor to the event that decided the answer.
-    pub fn show_reason(&mut self) {
+    pub(crate) fn select_deciding_event(&mut self) {
         let Some(Page::Reply(answer) | Page::Text(answer)) = self.ui.text.page else {
             return;
         };
         let Some(event) = self.simulation.deciding_event(answer).map(|event| event.id) else {
             return;
         };
-        self.put_why_on(event);
+        self.select_event(event);
         // Make it the last visible row, so that it is right above its reason.
         self.ui.pane_scroll_mut(Pane::Why).top = 0;
         self.ui.text.reason = Some(event);

@@ -12,7 +12,7 @@ use crate::tui::state::{App, MessageReport};
 
 impl App {
     /// Prepares the report on an action that is about to be applied to this message. [`Self::show_message_report`] shows it.
-    pub fn note_by_hand(&mut self, number: MessageNumber, action: &Action) {
+    pub(crate) fn prepare_message_report(&mut self, number: MessageNumber, action: &Action) {
         let Some(flight) = self.simulation.view().message_in_flight(number) else {
             return;
         };
@@ -48,7 +48,7 @@ impl App {
     }
 
     /// Shows the prepared report, if any, on the action that has just finished, together with its effect.
-    pub(in crate::tui) fn show_message_report(&mut self) {
+    pub(crate) fn show_message_report(&mut self) {
         let Some(report) = self.message_report.take() else { return };
         // In an election, the advice on the next move matters more. The Why pane shows the effect anyway.
         if advice(&self.view()).is_some() {

@@ -20,11 +20,11 @@ impl App {
     pub fn move_by(&mut self, motion: Motion) {
         self.move_cursor(motion);
         self.select_what_event_mentions();
-        self.name_message();
+        self.describe_selected_message();
     }
 
     /// Names the message under Network's cursor, which is hard to see where links cross.
-    pub fn name_message(&mut self) {
+    pub(crate) fn describe_selected_message(&mut self) {
         let view = self.view();
         let has_overlay = view.top_pane().is_some_and(|top| top != Pane::Text);
         if has_overlay || view.playing_as.is_some() || self.ui.status.is_some() {
@@ -63,7 +63,7 @@ impl App {
         self.ui.pause_clock();
         self.ui.is_text_focused = false;
         self.ui.focus_pane(Pane::Network);
-        self.put_cursor(Pane::Network, row);
+        self.move_cursor_to_row(Pane::Network, row);
         self.ui.say(text);
     }
 
@@ -153,7 +153,7 @@ impl App {
     }
 
     /// Selects the server with this number, or says that there is none.
-    pub fn select(&mut self, number: u8) {
+    pub(crate) fn select_server_by_number(&mut self, number: u8) {
         let node_count = self.simulation.view().node_count();
         let node = NodeId(u64::from(number));
         if node == self.ui.selected {
@@ -202,10 +202,10 @@ impl App {
             Some(Target::Entry(node, index)) => {
                 self.select_node(node);
                 self.ui.on_entry = true;
-                self.put_on_entry(pane, index);
+                self.move_cursor_to_entry(pane, index);
             }
             Some(Target::Row(row)) if pane == Pane::Help => self.click_help_line(row),
-            Some(Target::Row(row)) => self.put_cursor(pane, row),
+            Some(Target::Row(row)) => self.move_cursor_to_row(pane, row),
             Some(Target::Moment(tick)) => {
                 self.leave_question();
                 self.go_to_tick(tick);
@@ -216,7 +216,7 @@ impl App {
     }
 
     /// Moves a pane's cursor to a row.
-    pub(crate) fn put_cursor(&mut self, pane: Pane, row: usize) {
+    pub(crate) fn move_cursor_to_row(&mut self, pane: Pane, row: usize) {
         let extent = self.view().pane_extent(pane, &self.layout);
         if pane == Pane::Why {
             self.ui.follows_newest = false;
@@ -225,10 +225,10 @@ impl App {
     }
 
     /// Moves a pane's cursor to the log entry with this index.
-    pub(super) fn put_on_entry(&mut self, pane: Pane, index: Index) {
+    pub(super) fn move_cursor_to_entry(&mut self, pane: Pane, index: Index) {
         // Log indexes count from 1, and the cursor from 0.
         let cursor = usize::try_from(index.prev().0).unwrap_or(usize::MAX);
-        self.put_cursor(pane, cursor);
+        self.move_cursor_to_row(pane, cursor);
     }
 
     pub(super) fn select_node(&mut self, node: NodeId) {
@@ -237,7 +237,7 @@ impl App {
     }
 
     /// Scrolls the open overlay, or else the pane under the mouse.
-    pub fn wheel(&mut self, up: bool, position: Position) {
+    pub(crate) fn scroll_with_wheel(&mut self, up: bool, position: Position) {
         if self.ui.pane_in_use().has_place() {
             let hovered = self.layout.pane_at(position).map(|placed| placed.pane);
             let Some(pane) = hovered.filter(|pane| pane.can_have_focus()) else { return };

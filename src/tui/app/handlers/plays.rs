@@ -29,7 +29,7 @@ enum Direction {
 impl App {
     /// Syncs the shown text with the simulation. A text stays only as long as it describes the cluster, or until it is
     /// closed.
-    pub fn show_text(&mut self) {
+    pub(crate) fn sync_text(&mut self) {
         let page = self.simulation.page();
         if page == self.ui.text.page {
             return;
@@ -49,8 +49,8 @@ impl App {
         if previous.reason.is_some() {
             self.ui.follows_newest = true;
         }
-        self.show_reason();
-        self.note_progress();
+        self.select_deciding_event();
+        self.record_progress();
         self.select_server_named_in_text();
     }
 
@@ -79,18 +79,18 @@ impl App {
             self.continue_role_play();
             return Ok(());
         }
-        if self.simulation.is_retold() && !self.reads_note() {
+        if self.simulation.is_retold() && !self.waits_for_reading() {
             self.step_narration(Direction::Forward);
             return Ok(());
         }
-        if self.reads_note() || !self.simulation.has_texts() {
-            self.go_on_after_alarm();
+        if self.waits_for_reading() || !self.simulation.has_texts() {
+            self.dismiss_and_resume();
             return Ok(());
         }
         self.check_idle()?;
         let is_question_closed =
             self.simulation.page().is_some_and(Page::waits) && self.ui.text.is_closed;
-        self.turn_page();
+        self.pause_for_text();
         if is_question_closed {
             self.warn_at_task();
             return Ok(());
@@ -174,7 +174,7 @@ impl App {
     }
 
     /// Reports that the play's last statement has run. Its last text may have come earlier.
-    pub fn tell_end(&mut self) {
+    pub(crate) fn report_end_of_play(&mut self) {
         self.ui.text.ended = Some(self.now);
         self.ui.say(self.end_text());
     }
@@ -185,7 +185,7 @@ impl App {
             None if self.ui.plays_answer => {
                 "this is the end of the play: X returns to the answers".to_owned()
             }
-            None if self.has_read_play() => {
+            None if self.has_finished_play() => {
                 "this is the end of the play: u goes back to your run, L lists more".to_owned()
             }
             None if self.simulation.chapter().is_some() => {
@@ -196,7 +196,7 @@ impl App {
     }
 
     /// Whether a play that replaced another run is at its end, and the user has done nothing since.
-    pub(super) fn has_read_play(&self) -> bool {
+    pub(super) fn has_finished_play(&self) -> bool {
         let simulation = &self.simulation;
         let is_at_end = simulation.is_in_play() && simulation.next_of_play().is_none();
         is_at_end && !simulation.is_retold() && !self.earlier_runs.is_empty()
@@ -216,7 +216,7 @@ impl App {
             return;
         }
         self.leave_question();
-        self.turn_page();
+        self.pause_for_text();
         match self.simulation.previous_text() {
             Ok(true) => {}
             Ok(false) => self.ui.say("this is the first text"),
@@ -226,7 +226,7 @@ impl App {
 
     /// Moves forward or back through the automatic narration of a saved run.
     fn step_narration(&mut self, direction: Direction) {
-        self.turn_page();
+        self.pause_for_text();
         let result = self.simulation.retell(direction == Direction::Back);
         match result {
             Ok(None) => self.ui.say("this is the start of the saved run"),
@@ -237,7 +237,7 @@ impl App {
     }
 
     /// Pauses the clock, and closes everything but the text.
-    pub fn turn_page(&mut self) {
+    pub(crate) fn pause_for_text(&mut self) {
         self.ui.pause_clock();
         self.ui.text.is_closed = false;
         self.ui.text.holds_up = false;
@@ -254,7 +254,7 @@ impl App {
             return Ok(());
         }
         self.check_idle()?;
-        self.turn_page();
+        self.pause_for_text();
         if self.simulation.is_in_play() {
             self.simulation.begin_next_of_play();
             return Ok(());
@@ -319,12 +319,12 @@ impl App {
     }
 
     /// Opens a new cluster with the settings of a new window.
-    pub fn open_new(&mut self) {
+    pub(crate) fn open_new_cluster(&mut self) {
         self.switch_to(Simulation::new(Setup::paper()));
     }
 
     /// Opens a new cluster with a setup that was typed at the prompt.
-    pub(in crate::tui::app) fn open_new_with(&mut self, description: &str, setup: Setup) {
+    pub(in crate::tui::app) fn open_cluster_with(&mut self, description: &str, setup: Setup) {
         self.switch_to(Simulation::new(setup));
         if self.ui.status.is_none() {
             self.ui.say(format!("{description}: u goes back to the run before"));

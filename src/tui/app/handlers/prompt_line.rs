@@ -15,24 +15,24 @@ const FIRST_SUGGESTED_VALUE: u64 = 5;
 impl App {
     /// Opens the prompt with this initial text.
     pub fn open_line(&mut self, kind: PromptKind, text: &str) {
-        self.begin_line(kind.current(), text);
+        self.open_prompt(kind.current(), text);
     }
 
-    pub(in crate::tui::app) fn begin_line(&mut self, kind: LineKind, text: &str) -> &mut Prompt {
+    pub(in crate::tui::app) fn open_prompt(&mut self, kind: LineKind, text: &str) -> &mut Prompt {
         self.completions_are_stale = true;
         self.ui.prompt.insert(Prompt::new(kind, text))
     }
 
     /// Opens the prompt with a suggested write.
-    pub fn begin_submit(&mut self) {
+    pub(crate) fn prompt_for_write(&mut self) {
         // Suggest a new value each time, so that the write is visible in the stores.
         let value = self.simulation.view().last_request().0 + FIRST_SUGGESTED_VALUE;
-        self.begin_line(LineKind::Client, "").suggest(&format!("x={value}"));
+        self.open_prompt(LineKind::Client, "").suggest(&format!("x={value}"));
     }
 
     /// Opens the prompt for groups, with those that Now offers as a suggestion.
-    pub(in crate::tui::app) fn begin_split(&mut self) {
-        self.begin_line(LineKind::Groups, "");
+    pub(in crate::tui::app) fn prompt_for_groups(&mut self) {
+        self.open_prompt(LineKind::Groups, "");
         if self.layout.place(Pane::Now).is_some()
             && let Some(groups) = minority_split(&self.view())
             && let Some(prompt) = &mut self.ui.prompt
@@ -42,11 +42,11 @@ impl App {
     }
 
     /// Asks for a file name or, for a hand-in, for the student's name.
-    pub fn begin_save(&mut self) {
+    pub(crate) fn prompt_for_save(&mut self) {
         if self.simulation.is_judged_task() {
-            self.begin_line(LineKind::Student, &self.ui.preferences.student.clone());
+            self.open_prompt(LineKind::Student, &self.ui.preferences.student.clone());
         } else {
-            self.begin_line(LineKind::Save, &self.usual_name());
+            self.open_prompt(LineKind::Save, &self.default_file_name());
         }
     }
 
@@ -62,7 +62,7 @@ impl App {
     }
 
     /// Recomputes the completions if the line has changed.
-    pub fn offer_completions(&mut self) {
+    pub(crate) fn update_completions(&mut self) {
         if !self.completions_are_stale {
             return;
         }
@@ -70,8 +70,8 @@ impl App {
         let Some(prompt) = &self.ui.prompt else { return };
         let candidates = match prompt.line_kind() {
             LineKind::Command => self.statement_candidates(prompt),
-            LineKind::GoTo => self.mark_offers(prompt),
-            LineKind::Save => self.file_offers(prompt),
+            LineKind::GoTo => self.mark_candidates(prompt),
+            LineKind::Save => self.file_candidates(prompt),
             _ => Vec::new(),
         };
         if let Some(prompt) = &mut self.ui.prompt {
@@ -101,7 +101,7 @@ impl App {
 
     /// Handles Tab in the prompt: inserts the next completion or, for logs, chooses whether their answers are hidden.
     pub fn complete(&mut self) {
-        self.offer_completions();
+        self.update_completions();
         let Some(prompt) = &mut self.ui.prompt else {
             return;
         };
@@ -129,7 +129,7 @@ impl App {
 
     /// Handles Up and Down: goes through the lines typed before or, in a prompt that keeps none, through its candidates.
     pub fn browse_history(&mut self, newer: bool) {
-        self.offer_completions();
+        self.update_completions();
         if let Some(prompt) = &mut self.ui.prompt
             && self.ui.preferences.history(prompt.line_kind()).is_none()
         {
@@ -191,8 +191,8 @@ impl App {
     }
 
     /// Refuses a line while another is running, unless that one is only waiting for a text to be read.
-    pub fn refuse_while_under_way(&self) -> Result<(), String> {
-        if self.simulation.has_requested_work() && !self.reads_note() {
+    pub(crate) fn check_ready_for_line(&self) -> Result<(), String> {
+        if self.simulation.has_requested_work() && !self.waits_for_reading() {
             return Err(
                 "the last statement is still running: Esc closes this line, Esc again stops it"
                     .to_owned(),

@@ -29,27 +29,27 @@ impl App {
     }
 
     pub(in crate::tui::app) fn request_reload(&mut self) -> Result<(), String> {
-        self.ask_loop(LoopRequest::Open(self.file_to_reload()?.to_owned()));
+        self.send_loop_request(LoopRequest::Open(self.file_to_reload()?.to_owned()));
         Ok(())
     }
 
     /// Whether a change of the file can be handled now. A prompt would hide the message, and a running play has no place yet.
-    pub(crate) fn can_notice_file(&self) -> bool {
+    pub(crate) fn can_handle_file_change(&self) -> bool {
         let is_on_its_way =
             self.has_work() && (self.simulation.is_opening() || self.simulation.is_telling());
         self.ui.prompt.is_none() && !is_on_its_way
     }
 
-    pub(crate) fn file_gone(&mut self) {
+    pub(crate) fn on_file_missing(&mut self) {
         reloading::notice(&mut self.simulation, None);
         let (_, name) = self.folder_and_file_name();
         self.ui.warn(format!("not reloaded: {name} is missing, empty or unreadable"));
     }
 
     /// Handles a new version of the file, with the result of loading it.
-    pub(crate) fn file_saved(&mut self, version: Version, result: Result<Simulation, String>) {
+    pub(crate) fn on_file_changed(&mut self, version: Version, result: Result<Simulation, String>) {
         reloading::notice(&mut self.simulation, Some(version));
-        if result.is_ok() && self.has_own_work() {
+        if result.is_ok() && self.has_user_work() {
             // If an edit was undone, there is nothing to offer, and the last message about the file is out of date.
             self.ui.clear_status();
             self.offer_reload();
@@ -68,7 +68,7 @@ impl App {
         }
     }
 
-    fn has_own_work(&self) -> bool {
+    fn has_user_work(&self) -> bool {
         let has_played_server =
             self.ui.played.as_ref().is_some_and(|played| played.being.score().1 > 0);
         has_played_server || reloading::has_own_work(&self.simulation)
@@ -97,7 +97,7 @@ impl App {
         simulation.saved_focus = self.ui.focus_words();
         let old_ui = self.ui.clone();
         let mut message = format!("reloaded {name}");
-        if self.has_own_work() {
+        if self.has_user_work() {
             self.switch_to(simulation);
             message.push_str("; to return to your run, go to the play's start and press u");
         } else {

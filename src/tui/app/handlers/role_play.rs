@@ -43,7 +43,7 @@ fn server_played_after(statements: &[Statement]) -> Option<NodeId> {
 
 impl App {
     /// Starts playing this server, or stops if `None`, and reports the result.
-    pub fn be(&mut self, server: Option<NodeId>) {
+    pub(crate) fn play_as_server(&mut self, server: Option<NodeId>) {
         let was_playing = self.ui.played.is_some();
         match server {
             // Nothing happens by itself in a replay.
@@ -151,7 +151,7 @@ impl App {
     }
 
     /// Answers as the server. The answer does not affect what the real node does.
-    pub(super) fn choose_as_server(&mut self, choice: usize) {
+    pub(super) fn answer_as_server(&mut self, choice: usize) {
         let Some(played) = &mut self.ui.played else { return };
         if let Some(is_right) = played.being.choose(choice) {
             self.reveal_decision(if is_right { Reveal::Briefly } else { Reveal::UntilKey });
@@ -204,7 +204,7 @@ impl App {
     }
 
     /// When the run will continue by itself after an answer, on the window's clock.
-    pub fn reads_until(&self) -> Option<u64> {
+    pub(crate) fn role_play_continues_at(&self) -> Option<u64> {
         match self.ui.played.as_ref()?.stage {
             RolePlayStage::Told { until } => until,
             _ => None,
@@ -212,8 +212,8 @@ impl App {
     }
 
     /// Continues if the answer has been shown for long enough. Returns whether it did.
-    pub fn go_on_in_time(&mut self, now: u64) -> bool {
-        let is_due = self.reads_until().is_some_and(|until| now >= until);
+    pub(crate) fn continue_role_play_if_due(&mut self, now: u64) -> bool {
+        let is_due = self.role_play_continues_at().is_some_and(|until| now >= until);
         if is_due {
             self.continue_role_play();
         }

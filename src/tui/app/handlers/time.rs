@@ -43,7 +43,7 @@ impl App {
         action: Action,
     ) -> KeyResult {
         // An action of chaos counts as a step. A tick still follows it, unless that would dismiss a new alarm.
-        let has_chaos_acted = self.let_chaos_step();
+        let has_chaos_acted = self.run_chaos_before_step();
         if has_chaos_acted && (matches!(action, Action::Step(_)) || self.ui.alarm.is_some()) {
             return Ok(());
         }
@@ -94,7 +94,7 @@ impl App {
 
     /// Undoes the last action. At the start of a run or at the end of a play, returns to the earlier run instead.
     pub(crate) fn undo_or_leave(&mut self) -> KeyResult {
-        if self.has_read_play() {
+        if self.has_finished_play() {
             self.go_back_to_earlier_run();
             return Ok(());
         }
@@ -127,7 +127,7 @@ impl App {
     /// Advances the running clock, unless other work is pending.
     pub fn pass_ticks(&mut self, count: u64) {
         self.ui.schedule_status_expiry(self.now, self.simulation.view().leader());
-        let count = self.let_chaos_act(count);
+        let count = self.run_chaos_before_ticks(count);
         if count == 0 {
             return;
         }
@@ -214,7 +214,7 @@ impl App {
         let is_mark_of_play =
             self.simulation.go_to_mark_of_play(name).map_err(|error| error.to_string())?;
         if is_mark_of_play {
-            self.turn_page();
+            self.pause_for_text();
             return Ok(());
         }
         let history = self.simulation.history();
@@ -232,7 +232,7 @@ impl App {
     }
 
     /// The marks, as completion candidates.
-    pub fn mark_offers(&self, prompt: &Prompt) -> Vec<Candidate> {
+    pub(crate) fn mark_candidates(&self, prompt: &Prompt) -> Vec<Candidate> {
         let candidate = |name: &str| Candidate {
             replaces: 0..prompt.text().len(),
             text: name.to_owned(),

@@ -15,25 +15,25 @@ pub(in crate::tui::app) const ANSWER_FIRST: &str =
 
 impl App {
     /// Executes a window command.
-    pub fn run_window_verb(&mut self, command: WindowCommand) -> Result<(), String> {
-        self.check_allowed(&command)?;
+    pub(crate) fn run_window_command(&mut self, command: WindowCommand) -> Result<(), String> {
+        self.check_command_allowed(&command)?;
         match command {
-            WindowCommand::AskSelected => self.ask_selected(),
-            WindowCommand::AskNode(node) => self.open_answers(Subject::About(node)),
-            WindowCommand::Ask(question) => self.open_answers(Subject::Question(question)),
+            WindowCommand::AskSelected => self.explain_selection(),
+            WindowCommand::AskNode(node) => self.open_explanation(Subject::About(node)),
+            WindowCommand::Ask(question) => self.open_explanation(Subject::Question(question)),
             WindowCommand::AskWrite(text) => self.ask_about_write(&text)?,
             WindowCommand::WhatIf(line) => {
                 self.simulation.parse(&line).map_err(|error| error.fault.to_string())?;
-                self.open_answers(Subject::WhatIf(line));
+                self.open_explanation(Subject::WhatIf(line));
             }
             WindowCommand::Filter(filter) => self.set_filter(filter),
             WindowCommand::Rules => self.open_rules(),
-            WindowCommand::Safety => self.open_safety(),
+            WindowCommand::Safety => self.open_invariants(),
             WindowCommand::Find(condition) => self.find(&condition)?,
             WindowCommand::Help => self.open_help(),
             WindowCommand::Lessons => self.open_lessons(),
-            WindowCommand::New => self.open_new(),
-            WindowCommand::Save(name) if name.is_empty() => self.begin_save(),
+            WindowCommand::New => self.open_new_cluster(),
+            WindowCommand::Save(name) if name.is_empty() => self.prompt_for_save(),
             WindowCommand::Save(name) if self.simulation.is_judged_task() => {
                 self.save_hand_in(&name)?;
             }
@@ -46,7 +46,10 @@ impl App {
     }
 
     /// Refuses a command that would give away an answer, a solution, or what the played server cannot know.
-    pub(in crate::tui::app) fn check_allowed(&self, command: &WindowCommand) -> Result<(), String> {
+    pub(in crate::tui::app) fn check_command_allowed(
+        &self,
+        command: &WindowCommand,
+    ) -> Result<(), String> {
         let page = self.simulation.page();
         if command.asks() && matches!(page, Some(Page::Question(_))) {
             return Err(ANSWER_FIRST.to_owned());
@@ -70,7 +73,7 @@ impl App {
             let write = text.split_whitespace().find(|word| word.contains('=')).unwrap_or(text);
             return Err(format!("no client has asked for {}", write.trim_end_matches('?')));
         };
-        self.open_answers(Subject::Question(WhyQuestion::NotAnswered(request)));
+        self.open_explanation(Subject::Question(WhyQuestion::NotAnswered(request)));
         Ok(())
     }
 
@@ -85,13 +88,13 @@ impl App {
         let built_in = figures::named(&name).map_or(name.as_str(), |play| play.name);
         let is_opened = if may_be_file { false } else { self.open_play(built_in) };
         if !is_opened {
-            self.ask_loop(LoopRequest::Open(name));
+            self.send_loop_request(LoopRequest::Open(name));
         }
     }
 
     /// Starts a search for a condition. Pauses the clock, so that the state it finds stays on the screen.
     fn find(&mut self, condition: &str) -> Result<(), String> {
-        self.refuse_while_under_way()?;
+        self.check_ready_for_line()?;
         self.simulation.find(condition, DEFAULT_STATE_BUDGET)?;
         self.ui.pause_clock();
         Ok(())

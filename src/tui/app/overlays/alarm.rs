@@ -47,16 +47,16 @@ impl App {
     }
 
     /// Closes the alarm or the text, and restarts the clock if it was running. After an alarm, the current text reappears.
-    pub fn go_on_after_alarm(&mut self) {
+    pub(crate) fn dismiss_and_resume(&mut self) {
         self.ui.close_overlay();
         self.ui.text.is_closed = self.ui.alarm.is_none();
         self.ui.text.holds_up = false;
         self.ui.resume_after_alarm();
-        self.tell_found();
+        self.report_search_result();
     }
 
     /// Warns if a run that is being opened already has a violation.
-    pub fn say_what_is_broken(simulation: &Simulation, ui: &mut Ui) {
+    pub(crate) fn warn_of_violation(simulation: &Simulation, ui: &mut Ui) {
         if let Some(violation) = simulation.violations().last() {
             ui.warn(violation.sentence());
         }

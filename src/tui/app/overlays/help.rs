@@ -69,12 +69,12 @@ impl App {
     /// Opens a choice. Any other line is only selected, because running it may change the cluster.
     pub(in crate::tui::app) fn click_help_line(&mut self, line: usize) {
         match matching_items(&self.view()).get(line).and_then(HelpItem::choice) {
-            Some(position) => self.read_choice(position),
+            Some(position) => self.open_help_choice(position),
             None => self.go_to_help_line(line),
         }
     }
 
-    fn read_choice(&mut self, position: usize) {
+    fn open_help_choice(&mut self, position: usize) {
         let (_, line) = help_search::choice_page(&self.ui.opened.typed, position, &self.view());
         self.ui.help_page = HelpPage::Choice(position);
         self.go_to_help_line(line);
@@ -88,7 +88,7 @@ impl App {
     }
 
     /// Types a key into the search if the help is open. Returns whether the key was handled.
-    pub fn search_help(&mut self, key: Key) -> bool {
+    pub(crate) fn edit_help_search(&mut self, key: Key) -> bool {
         if self.ui.opened_pane() != Some(Pane::Help) {
             return false;
         }
@@ -172,12 +172,12 @@ impl App {
         match item.action {
             HelpAction::Key(Ok(resolved_key)) => {
                 self.ui.close_overlay();
-                self.carry_out(resolved_key);
+                self.run_binding(resolved_key);
             }
             HelpAction::Key(Err(reason)) => return Err(self.binding_refusal(reason)),
             HelpAction::Action(action) => self.run_menu_action(action),
             HelpAction::Verb(verb) => self.run_menu_action(self.action_for_verb(verb)),
-            HelpAction::Read(position) => self.read_choice(position),
+            HelpAction::Read(position) => self.open_help_choice(position),
             HelpAction::Open(play) => self.resume_play(play),
             HelpAction::OpenAtStart(play) => {
                 self.open_play(play.name);

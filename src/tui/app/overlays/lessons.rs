@@ -90,7 +90,7 @@ impl App {
                 self.open_play(question.lesson.name);
                 self.simulation.go_on_after(question.statement);
             }
-            LessonSelection::Own => self.open_new(),
+            LessonSelection::Own => self.open_new_cluster(),
         }
         Ok(())
     }

@@ -22,12 +22,12 @@ impl PendingLogs {
 
 impl App {
     /// Opens the prompt for logs, with the current ones as a suggestion.
-    pub(in crate::tui::app) fn begin_logs(&mut self) {
+    pub(in crate::tui::app) fn prompt_for_logs(&mut self) {
         let given = self.ui.answers.as_deref().and_then(AnswersPane::current_logs);
         let logs = given.cloned().or_else(|| Logs::of(self.simulation.view()));
         let text = logs.as_ref().map(Logs::to_line);
         self.ui.pause_clock();
-        let prompt = self.begin_line(LineKind::Logs, "");
+        let prompt = self.open_prompt(LineKind::Logs, "");
         if let Some(text) = text.filter(|text| text.len() <= LINE_MAX) {
             prompt.suggest(&text);
         }
@@ -100,7 +100,7 @@ impl App {
 
     /// Selects a server, both in the window and in the pane.
     pub(in crate::tui::app) fn select_in_answers(&mut self, number: u8) {
-        self.select(number);
+        self.select_server_by_number(number);
         self.send_to_answers(Command::Select(NodeId(number.into())));
     }
 
@@ -149,7 +149,7 @@ impl App {
             self.go_back_to_earlier_run();
         }
         self.simulation.stop();
-        self.turn_page();
+        self.pause_for_text();
         self.ui.clear_status();
         if let Err(error) = self.go_to_named("start") {
             self.ui.warn(error);

@@ -4,7 +4,7 @@ use crate::tui::overlays::lists::safety::selected_invariant;
 use crate::tui::state::{App, Pane};
 
 impl App {
-    pub fn open_safety(&mut self) {
+    pub(crate) fn open_invariants(&mut self) {
         self.ui.open_pane(Pane::Invariants);
         if let Some(violation) = self.simulation.violations().first() {
             self.ui.pane_scroll_mut(Pane::Invariants).cursor = violation.invariant as usize;
@@ -12,7 +12,7 @@ impl App {
     }
 
     /// Goes to the last moment before the selected invariant was violated.
-    pub fn go_to_last_good(&mut self) {
+    pub(crate) fn go_before_violation(&mut self) {
         let Some(invariant) = selected_invariant(&self.ui) else {
             return;
         };

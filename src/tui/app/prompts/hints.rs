@@ -28,7 +28,7 @@ const FOREIGN_COMMANDS: [(&str, &str); 6] = [
 
 impl App {
     /// The refusal of a line such as `kill 2` at the prompt for a client or for groups.
-    pub(super) fn key_instead(&self, line: &str) -> Option<String> {
+    pub(super) fn suggest_key(&self, line: &str) -> Option<String> {
         let verb = client::cluster_verb(line)?;
         let (word, rest) = first_word(line);
         let advice = match (KEYMAP.binding_for_verb(verb), typed_server::parse(rest)) {
@@ -50,7 +50,7 @@ impl App {
     }
 
     /// The refusal of a line such as `delay 3`, whose verb is also the name of a setting.
-    pub(super) fn setting_instead(&self, text: &str, verb: &str) -> Option<String> {
+    pub(super) fn suggest_setting(&self, text: &str, verb: &str) -> Option<String> {
         let (name, value) = setting::parse(text)?.ok()?;
         let is_number =
             value.starts_with(|first: char| first.is_ascii_digit()) && !value.contains('>');

@@ -55,9 +55,9 @@ impl App {
         match plan {
             Plan::Statements(statements) => self.queue_statements(statements),
             Plan::BareVerb(statement) => self.queue_statements(vec![statement]),
-            Plan::Window(command) => self.run_window_verb(command)?,
+            Plan::Window(command) => self.run_window_command(command)?,
             Plan::GoTo(destination) => self.go_to_destination(&destination)?,
-            Plan::NewCluster { description, setup } => self.open_new_with(&description, *setup),
+            Plan::NewCluster { description, setup } => self.open_cluster_with(&description, *setup),
             Plan::Speed(label) => {
                 self.ui.preferences.set_speed(label);
                 self.ui.say(format!("the speed is {label}"));
@@ -67,14 +67,14 @@ impl App {
                 self.ui.preferences.theme.palette = palette;
             }
             Plan::Help(search) => self.open_help_on(&search),
-            Plan::AskForLogs => self.begin_logs(),
+            Plan::AskForLogs => self.prompt_for_logs(),
             Plan::Logs(text) => self.enter_logs(&text)?,
             Plan::Search(query) => self.search_first(&query)?,
             Plan::Mark(name) => self.mark(&name)?,
             Plan::StartChaos => self.start_chaos()?,
             Plan::StopChaos => self.stop_chaos(),
             Plan::Reload => self.request_reload()?,
-            Plan::Quit => self.ask_loop(LoopRequest::Quit),
+            Plan::Quit => self.send_loop_request(LoopRequest::Quit),
         }
         Ok(())
     }
@@ -84,11 +84,11 @@ impl App {
         if self.is_at_role_question()
             && let [Statement { what: Instruction::Be(server), .. }] = statements[..]
         {
-            self.be(server);
+            self.play_as_server(server);
             return;
         }
         self.simulation.queue_all(statements);
-        self.let_hall_watch();
+        self.start_clock_in_lecture();
     }
 
     fn is_at_role_question(&self) -> bool {
@@ -107,14 +107,14 @@ impl App {
         }
         match plan {
             Plan::Statements(_) | Plan::BareVerb(_) => {
-                self.refuse_while_under_way()?;
-                self.refuse_in_task(plan.statements())
+                self.check_ready_for_line()?;
+                self.check_task_allows(plan.statements())
             }
             Plan::GoTo(destination) => {
-                self.refuse_while_under_way()?;
+                self.check_ready_for_line()?;
                 self.check_destination(destination)
             }
-            Plan::Window(command) => self.check_allowed(command),
+            Plan::Window(command) => self.check_command_allowed(command),
             Plan::StartChaos => self.check_chaos(),
             Plan::Reload => self.file_to_reload().map(drop),
             Plan::Mark(name) => check_mark(name),

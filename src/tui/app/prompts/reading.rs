@@ -26,9 +26,9 @@ impl App {
             LineKind::Command => self.read_command(line)?,
             LineKind::Client => self
                 .read_client(line, self.client_target())
-                .map_err(|error| self.key_instead(line).unwrap_or(error))?,
+                .map_err(|error| self.suggest_key(line).unwrap_or(error))?,
             LineKind::Groups => {
-                self.read_groups(line).map_err(|error| self.key_instead(line).unwrap_or(error))?
+                self.read_groups(line).map_err(|error| self.suggest_key(line).unwrap_or(error))?
             }
             LineKind::GoTo => Plan::GoTo(moment::parse(line, self.simulation.view().now(), None)),
             LineKind::Logs => Plan::Logs(line.to_owned()),

@@ -127,7 +127,7 @@ impl App {
         match self.complete_with_server(verb) {
             Some(statement) if first_word(text).1.is_empty() => Ok(Plan::BareVerb(statement)),
             _ => Err(self
-                .setting_instead(text, verb)
+                .suggest_setting(text, verb)
                 .unwrap_or_else(|| self.describe_error(text, verb, error))),
         }
     }

@@ -132,7 +132,7 @@ fn event_loop(
 }
 
 fn watched_file(app: &App) -> Option<&PlayFile> {
-    reloading::file_of(&app.simulation).filter(|_| app.can_notice_file())
+    reloading::file_of(&app.simulation).filter(|_| app.can_handle_file_change())
 }
 
 fn check_watched_file(window: &mut Window<Terminal<'_>>) {
@@ -140,13 +140,13 @@ fn check_watched_file(window: &mut Window<Terminal<'_>>) {
     let terminal = &mut window.device;
     match terminal.watcher.poll(file, terminal.clock.now()) {
         None => {}
-        Some(Change::Gone) => window.change_app(App::file_gone),
+        Some(Change::Gone) => window.change_app(App::on_file_missing),
         Some(Change::Saved(version)) => {
             if terminal.last_written.take() == Some(version) {
                 reloading::notice(&mut window.app.simulation, Some(version));
             } else {
                 let result = terminal.open(&file.path);
-                window.change_app(|app| app.file_saved(version, result));
+                window.change_app(|app| app.on_file_changed(version, result));
             }
         }
     }
