@@ -37,7 +37,7 @@ const TOP_LEVEL: [&str; 7] =
     ["Cargo.toml", "Cargo.lock", "LICENSE", "README.md", "src", "assets", "tests"];
 
 /// The files of the session that add methods to `Simulation`, apart from `old_names.rs`.
-const SIMULATION_FILES_MAX: usize = 22;
+const SIMULATION_FILES_MAX: usize = 14;
 
 /// What explains the cluster shows a `Tally`, and so cannot count the wrong servers.
 #[test]

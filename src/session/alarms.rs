@@ -25,9 +25,11 @@ impl Simulation {
 
     /// Goes to just before the step that violated an invariant, stopping any work in progress. Returns whether it had
     /// been violated.
-    #[doc(hidden)]
-    pub fn go_to_last_good(&mut self, invariant: Invariant) -> Result<bool, TravelError> {
+    pub(crate) fn go_before_violation(
+        &mut self,
+        invariant: Invariant,
+    ) -> Result<bool, TravelError> {
         self.stop_within_tick();
-        self.travel(|simulation| simulation.history.go_before_violation(invariant))
+        self.travel(|history| history.go_before_violation(invariant))
     }
 }

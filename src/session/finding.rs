@@ -82,7 +82,7 @@ impl PathSearch {
     }
 
     /// The result so far.
-    pub fn sought(&self) -> SearchResult {
+    pub(crate) fn result(&self) -> SearchResult {
         SearchResult {
             condition: self.condition(),
             status: self.bfs.status(),
@@ -195,7 +195,7 @@ impl Simulation {
     }
 
     /// The search in progress, if any.
-    pub fn finding(&self) -> Option<&PathSearch> {
+    pub(crate) fn current_search(&self) -> Option<&PathSearch> {
         self.player.search.as_deref()
     }
 
@@ -228,7 +228,7 @@ impl Simulation {
         if search.bfs.work(moves) == SearchStatus::More {
             return None;
         }
-        let result = search.sought();
+        let result = search.result();
         let is_claim = search.is_claim;
         self.player.search = None;
         if is_claim {
@@ -236,8 +236,7 @@ impl Simulation {
             return Some(StatementOutcome::Done);
         }
         if !result.way.is_empty() {
-            self.take_over_from_processes();
-            let has_woken_servers = self.leave_story();
+            let has_woken_servers = self.prepare_own_action();
             for (index, action) in result.way.iter().enumerate() {
                 let joined = has_woken_servers || index > 0;
                 self.player.queue_action(action.clone(), joined);

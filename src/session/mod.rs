@@ -29,8 +29,18 @@
 //! | `course/` | lessons, lectures, role play, grading | `Student` |
 //! | `following/` | keeping up with server processes | `Following` |
 //!
-//! Each folder keeps its state's fields to itself, except `Reports::feed`, `Story::file` and the released `Journal::file`. A new topic
-//! that only reads is a function over `&Simulation`.
+//! Each folder keeps its state's fields to itself, except `Reports::feed`, `Story::file` and the released `Journal::file`.
+//!
+//! A method belongs on `Simulation` only if it changes the session or needs most of its parts. Other queries go on a view,
+//! which borrows the parts that it needs and can change nothing:
+//!
+//! | view | what it answers | what it borrows |
+//! |---|---|---|
+//! | `narrator()` | where this moment lies in the play, and its texts | `Story`, `History`, `Player` |
+//! | `quiz()` | a lesson's questions, and the guesses | the narrator, `Student` |
+//! | `attempt()` | the current task, if any: its state, limits and hints | `Story`, `History`, `Student` |
+//! | `saved_run()` | the pages of a saved run, if one is open | `AutoNarration`, `History` |
+//! | `writes()` | what became of a write, and what its client was told | `History`, `Feed` |
 
 #[doc(hidden)]
 pub mod alarms;

@@ -8,17 +8,14 @@ use crate::raft::ids::Tick;
 use crate::sim::cluster::{Action, EventId};
 use crate::sim::follow;
 use crate::sim::history::travel::Stop;
-use crate::sim::history::tree::PathRecord;
-use crate::sim::history::{BranchId, Moment, Remark, TravelError};
+use crate::sim::history::{BranchId, History, Moment, Remark, TravelError};
 use crate::sim::play::verbs::instruction_text;
 use thiserror::Error;
 
 #[doc(hidden)]
 pub use crate::session::old_names::moments::*;
 
-/// How many records of the history after the present moment are searched for what a person did.
-const AHEAD_MAX: usize = 100;
-/// The most of them that are named.
+/// The most actions ahead that are named.
 const NAMED_MAX: usize = 4;
 
 /// The run has reached its limit on memory.
@@ -36,39 +33,31 @@ impl Simulation {
 
     /// Whether the next tick repeats the known path. In a task it may not: the path can be the solution that was shown,
     /// and would count as the student's own work.
-    #[doc(hidden)]
-    pub fn goes_on_as_before(&self) -> bool {
+    pub(crate) fn replays_known_path(&self) -> bool {
         if !self.is_in_past() {
             return false;
         }
-        if self.goal_index().is_some() && self.story.is_play_ahead(&self.history) {
+        if self.attempt().is_some() && self.narrator().is_play_ahead() {
             return false;
         }
         // An action that was just undone is not repeated, unless it is the play's.
         let is_undone_action_ahead = self.undone_at == Some(self.history.here())
-            && !self.story.is_play_ahead(&self.history)
-            && self.is_action_next();
+            && !self.narrator().is_play_ahead()
+            && self.history.is_action_next();
         !is_undone_action_ahead
-    }
-
-    /// Whether the next known instruction does more than pass time.
-    fn is_action_next(&self) -> bool {
-        let here = self.history.here();
-        let next = self.history.tree().after(here.branch, here.steps);
-        next.is_some_and(|record| !record.asked.passes_time())
     }
 
     /// The person's actions that going forward will replay; `None` if only time passes, or the play or server processes
     /// acted.
     #[doc(hidden)]
     pub fn known_next_actions(&self) -> Option<String> {
-        let is_persons_path = !self.is_in_saved()
-            && !self.story.is_play_ahead(&self.history)
+        let is_persons_path = !self.saved_run().is_some_and(|run| run.is_on_path())
+            && !self.narrator().is_play_ahead()
             && !follow::is_replay(self.view());
-        if !is_persons_path || !self.goes_on_as_before() {
+        if !is_persons_path || !self.replays_known_path() {
             return None;
         }
-        let instructions = self.actions_ahead().filter_map(|record| record.what());
+        let instructions = self.history.actions_ahead().filter_map(|record| record.what());
         let texts: Vec<_> = instructions
             .take(NAMED_MAX)
             .map(|instruction| instruction_text(&instruction))
@@ -77,18 +66,6 @@ impl Simulation {
             return None;
         }
         Some(texts.join("; "))
-    }
-
-    /// The tick of the first of [`Self::known_next_actions`].
-    pub(crate) fn tick_of_next_action(&self) -> Option<Tick> {
-        self.actions_ahead().next().map(|record| record.from.tick)
-    }
-
-    /// The next records of the known path, without those that pass time or that the program inserted.
-    fn actions_ahead(&self) -> impl Iterator<Item = PathRecord<'_>> {
-        let here = self.history.here();
-        let records = self.history.tree().path(here.branch, here.steps, u64::MAX).take(AHEAD_MAX);
-        records.filter(|record| !record.takes_over && !record.asked.passes_time())
     }
 
     /// Starts a new branch here, so that going forward replays nothing.
@@ -115,80 +92,48 @@ impl Simulation {
     }
 
     fn go_forward(&mut self, stop: Stop, action: Action) -> Result<(), TravelError> {
-        if self.goes_on_as_before() {
+        if self.replays_known_path() {
             // If the path has no such stop, this goes to its end.
             self.history.forward(stop)?;
             self.update_after_travel();
         } else {
-            self.begin(action);
+            self.queue_action(action);
         }
         Ok(())
     }
 
     /// Goes back to the end of the previous tick. Returns whether anything lies before the present moment.
     pub fn tick_back(&mut self) -> Result<bool, TravelError> {
-        self.travel(|simulation| simulation.history.back(Stop::TickEnd))
+        self.travel(|history| history.back(Stop::TickEnd))
     }
 
     /// Goes back by one event. Returns whether anything lies before the present moment.
     pub fn step_back(&mut self) -> Result<bool, TravelError> {
-        self.travel(|simulation| {
-            simulation.history.prepare_steps_back()?;
-            simulation.history.back(Stop::Event)
+        self.travel(|history| {
+            history.prepare_steps_back()?;
+            history.back(Stop::Event)
         })
     }
 
     /// Undoes the last action, or at the start the last `start_over`. Returns whether there was one.
     pub fn undo(&mut self) -> Result<bool, TravelError> {
-        let was_undone = self.travel(|simulation| simulation.history.undo())?;
+        let was_undone = self.travel(History::undo)?;
         self.undone_at = Some(self.history.here());
         Ok(was_undone)
     }
 
-    /// The statements that [`Self::undo`] would undo now; `None` at the start.
-    #[doc(hidden)]
-    pub fn to_undo(&self) -> Option<String> {
-        let tree = self.history.tree();
-        let here = self.history.here();
-        let mut record = tree.before(here)?;
-        if record.is_by_tick {
-            return Some("tick".to_owned());
-        }
-        let mut texts = Vec::new();
-        loop {
-            // An interrupted statement is written as far as it got.
-            if !record.takes_over
-                && let Some(instruction) = record.what()
-            {
-                texts.push(instruction_text(&instruction));
-            }
-            match tree.before(Moment { steps: record.start, ..here }) {
-                Some(previous) if record.joined => record = previous,
-                _ => break,
-            }
-        }
-        texts.reverse();
-        Some(texts.join("; "))
-    }
-
-    /// Whether the run was started over, so that [`Self::undo`] at the start returns to the earlier run.
-    #[doc(hidden)]
-    pub fn was_started_over(&self) -> bool {
-        !self.history.started_over_at().is_empty()
-    }
-
     /// Does the next action of the known path again. Returns whether there was one.
     pub fn redo(&mut self) -> Result<bool, TravelError> {
-        self.travel(|simulation| simulation.history.redo())
+        self.travel(History::redo)
     }
 
     pub fn go_to(&mut self, moment: Moment) -> Result<(), TravelError> {
-        self.travel(|simulation| simulation.history.go_to(moment))
+        self.travel(|history| history.go_to(moment))
     }
 
     /// Goes to where the clock showed a tick, on the present path.
     pub fn go_to_tick(&mut self, tick: Tick) -> Result<(), TravelError> {
-        self.travel(|simulation| simulation.history.go_to_tick(tick))
+        self.travel(|history| history.go_to_tick(tick))
     }
 
     /// Goes to the end of a branch.
@@ -207,17 +152,6 @@ impl Simulation {
         self.reports.forget_alarms();
         self.update_after_travel();
         self.story.set_position(0);
-    }
-
-    /// The tick at the end of the current path.
-    #[doc(hidden)]
-    pub fn end_tick(&self) -> Tick {
-        let end = self.history.end_of(self.history.here().branch);
-        let now = self.view().now();
-        match self.history.tree().before(end) {
-            Some(last_record) => last_record.to.tick.max(now),
-            None => now,
-        }
     }
 
     /// Sets the run's limit on memory.
@@ -247,11 +181,11 @@ impl Simulation {
     /// Stops the pending work, lets `go` move through the history, and updates what depends on the moment.
     pub(super) fn travel<T>(
         &mut self,
-        go: impl FnOnce(&mut Self) -> Result<T, TravelError>,
+        go: impl FnOnce(&mut History) -> Result<T, TravelError>,
     ) -> Result<T, TravelError> {
         self.stop();
         self.player.end_auto_ticks();
-        let outcome = go(self)?;
+        let outcome = go(&mut self.history)?;
         self.undone_at = None;
         self.update_after_travel();
         Ok(outcome)
@@ -260,7 +194,7 @@ impl Simulation {
     /// Updates the feed, the play and the task after a move.
     fn update_after_travel(&mut self) {
         self.reports.follow(&self.history);
-        if self.goal_index().is_none() {
+        if self.attempt().is_none() {
             self.story.follow(&self.history);
         }
         self.restore_departure();

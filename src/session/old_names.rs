@@ -1,28 +1,51 @@
 //! Names that earlier releases gave to public items of the session. Each module below is re-exported, hidden, by the
 //! module that it is named after. New code must not use them.
 
-use crate::raft::ids::{Index, Term};
+use crate::raft::ids::{Index, NodeId, Term, Tick};
+use crate::raft::log::LogPosition;
+use crate::raft::node::event::words::Actor;
 use crate::session::course::role_play::scene::StepPreview;
-use crate::session::{OpenError, Simulation, StatementOutcome};
-use crate::sim::cluster::{EventBuffer, PlanStatus};
-use crate::sim::history::TravelError;
+use crate::session::course::{grading, lecture::Chapter};
+use crate::session::feed::branches::{Branches, Dated};
+use crate::session::feed::timeline::{RoleChange, Timeline};
+use crate::session::feed::{Feed, Traffic};
+use crate::session::finding::{PathSearch, SearchResult};
+use crate::session::saved::journal::FileChange;
+use crate::session::story::auto_narration::StoryStop;
+use crate::session::story::surprises::{self, Surprise};
+use crate::session::why::lost_writes::Deletion;
+use crate::session::{
+    ClaimVerdict, NextText, OpenError, Page, Simulation, StatementOutcome, TaskState, Texts,
+};
+use crate::sim::check::{Invariant, Violation};
+use crate::sim::cluster::action::Request;
+use crate::sim::cluster::event::{EventId, RequestId};
+use crate::sim::cluster::{Action, ClusterEvent, EventBuffer, PlanStatus};
+use crate::sim::explain::Facts;
+use crate::sim::explain::why::{Answer, WhyQuestion};
+use crate::sim::follow::News;
+use crate::sim::history::tree::{BranchId, Tree};
+use crate::sim::history::{History, TravelError};
+use crate::sim::play::lesson::{ActionNotAllowed, Task};
 use crate::sim::play::observations::Observations;
 use crate::sim::play::script::Script;
-use crate::sim::play::{Instruction, ParseError, Statement};
+use crate::sim::play::{Instruction, ParseError, Question, Statement};
+use std::sync::Arc;
 
-/// Defines methods that only call their successors. Each row is `fn old(&self, argument: Type) -> Output = new;`.
+/// Defines methods that only call their successors. Each row is `fn old(&self, argument: Type) -> Output = new;`, or
+/// ends in `= new in part;` if the successor is `self.part().new(argument)`.
 macro_rules! old_methods {
-    ($(fn $old:ident $parameters:tt $(-> $Output:ty)? = $new:ident;)*) => {
-        $(old_methods! { @method $old $parameters $(-> $Output)? = $new })*
+    ($(fn $old:ident $parameters:tt $(-> $Output:ty)? = $new:ident $(in $part:ident)?;)*) => {
+        $(old_methods! { @method $old $parameters $(-> $Output)? = $new $(in $part)? })*
     };
-    (@method $old:ident(&self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:ident) => {
+    (@method $old:ident(&self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:ident $(in $part:ident)?) => {
         pub fn $old(&self $(, $name: $Type)*) $(-> $Output)? {
-            self.$new($($name),*)
+            self$(.$part())?.$new($($name),*)
         }
     };
-    (@method $old:ident(&mut self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:ident) => {
+    (@method $old:ident(&mut self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:ident $(in $part:ident)?) => {
         pub fn $old(&mut self $(, $name: $Type)*) $(-> $Output)? {
-            self.$new($($name),*)
+            self$(.$part())?.$new($($name),*)
         }
     };
 }
@@ -105,12 +128,165 @@ pub mod story {
 
 #[doc(hidden)]
 #[allow(non_upper_case_globals, reason = "it was a variant")]
-impl crate::session::Page {
+impl Page {
     pub const Left: Self = Self::LeftStory;
 }
 
 #[doc(hidden)]
 impl Simulation {
+    old_methods! {
+        fn begin(&mut self, action: Action) = queue_action;
+        fn begin_next_of_play(&mut self) -> bool = queue_next_of_play;
+        fn pass_ticks(&mut self, count: u64) -> Result<(), TravelError> = queue_auto_ticks;
+        fn ends_tick(&self) -> bool = is_finishing_tick;
+        fn opening(&self) -> Option<String> = opening_progress;
+        fn finding(&self) -> Option<&PathSearch> = current_search;
+        fn write_down(&mut self) -> Option<FileChange> = take_file_change;
+        fn goes_on_as_before(&self) -> bool = replays_known_path;
+        fn go_to_last_good(&mut self, invariant: Invariant) -> Result<bool, TravelError> = go_before_violation;
+        fn hear_servers(&mut self, news: News) -> bool = receive_server_news;
+        fn follow_servers(&mut self, actions_max: usize) -> Vec<StatementOutcome> = replay_server_actions;
+        fn to_come(&self) -> Option<usize> = server_backlog;
+        fn dropped_steps(&self) -> Option<String> = dropped_steps_notice;
+        fn because(&self, event: &ClusterEvent, reason: impl FnOnce(Actor) -> String) -> String = reason_for;
+        fn why_by(&self, question: WhyQuestion, facts: Facts<'_>) -> Answer = why_from_facts;
+        fn what_if_read(&self, line: &str) -> Result<Vec<Answer>, ParseError> = what_if_line;
+        fn note(&self) -> Option<&str> = page_text;
+        fn has_text(&self) -> bool = is_at_text;
+        fn texts(&self) -> Option<Texts> = text_counts;
+        fn newest_on_way(&self, predicate: impl Fn(&ClusterEvent) -> bool) -> Option<&ClusterEvent> = newest_in_playback;
+        fn next_text(&mut self) -> Result<NextText, TravelError> = play_to_next_text;
+        fn previous_text(&mut self) -> Result<bool, TravelError> = back_to_previous_text;
+        fn go_on_to_text(&mut self, number: usize) = skip_to_text;
+        fn go_on_after(&mut self, index: usize) = play_through;
+        fn retell(&mut self, back: bool) -> Result<Option<NextText>, TravelError> = turn_saved_page;
+        fn next_hint(&mut self) -> bool = reveal_hint;
+        fn refusal(&self, before: &[Action], next: &Action) -> Option<ActionNotAllowed> = task_refusal;
+        fn tell_of_own(&mut self) -> bool = show_text_over_own_solution;
+        fn next_of_play(&self) -> Option<&Statement> = next_statement in narrator;
+        fn is_in_play(&self) -> bool = is_in_play in narrator;
+        fn went_on_otherwise(&self) -> bool = has_diverged in narrator;
+        fn text_at(&self, index: usize) -> Option<&str> = text_at in narrator;
+        fn has_texts(&self) -> bool = has_texts in narrator;
+        fn begins_anew(&self) -> bool = rewinds_before_next_text in narrator;
+        fn marks_of_play(&self) -> impl Iterator<Item = &str> = mark_names in narrator;
+        fn is_telling(&self) -> bool = is_playing in narrator;
+        fn shows_way(&self) -> bool = is_playing_to_text in narrator;
+        fn is_retold(&self) -> bool = is_saved_run in narrator;
+        fn is_lesson(&self) -> bool = is_lesson in narrator;
+        fn chapter(&self) -> Option<Chapter<'_>> = chapter in narrator;
+        fn question(&self, index: usize) -> Option<&Arc<Question>> = question in quiz;
+        fn page_of(&self, index: usize) -> Page = page_of in quiz;
+        fn question_of(&self, answer: usize) -> Option<&Arc<Question>> = question_answered_by in quiz;
+        fn guessed(&self, question: usize) -> Option<usize> = guess_at in quiz;
+        fn answered(&self, answer: usize) -> Option<(&Arc<Question>, usize)> = question_and_guess in quiz;
+        fn asked_long_before(&self, answer: usize) -> Option<&str> = question_reminder in quiz;
+        fn guess_still_open(&self, text: usize) -> Option<usize> = pending_guess in quiz;
+        fn is_first_asked(&self) -> bool = is_first_question_or_task in quiz;
+        fn to_undo(&self) -> Option<String> = undo_text in history;
+        fn was_started_over(&self) -> bool = was_started_over in history;
+        fn end_tick(&self) -> Tick = end_tick in history;
+        fn why_deleted(&self, node: NodeId) -> Option<Deletion> = why_deleted in writes;
+        fn last_write(&self, write: &str) -> Option<RequestId> = last_write in writes;
+        fn promises_of(&self, event: &ClusterEvent) -> Option<String> = promise_text in writes;
+    }
+
+    pub fn task(&self) -> Option<Task<'_>> {
+        Some(self.attempt()?.task)
+    }
+
+    pub fn task_state(&self) -> Option<TaskState> {
+        self.attempt()?.state()
+    }
+
+    pub fn claim(&self) -> Option<&ClaimVerdict> {
+        self.attempt()?.claim_verdict()
+    }
+
+    pub fn solution_to_show(&self) -> Option<String> {
+        self.attempt()?.solution_to_show()
+    }
+
+    pub fn has_solution(&self) -> bool {
+        self.attempt().is_none_or(|attempt| attempt.has_solution())
+    }
+
+    pub fn times_left(&self, verb: &str) -> u64 {
+        self.attempt().map_or(u64::MAX, |attempt| attempt.times_left(verb))
+    }
+
+    pub fn spent(&self) -> Vec<Action> {
+        self.attempt().map(|attempt| attempt.limited_actions()).unwrap_or_default()
+    }
+
+    pub fn hints(&self) -> (Vec<&str>, usize) {
+        self.attempt().map(|attempt| attempt.hints()).unwrap_or_default()
+    }
+
+    pub fn hand_in(&self, student: &str) -> Option<String> {
+        grading::hand_in_text(self, student)
+    }
+
+    pub fn deciding_event(&self, answer: usize) -> Option<&ClusterEvent> {
+        self.quiz().deciding_event(answer, self.feed())
+    }
+
+    pub fn surprise(&self, facts: &Facts<'_>) -> Option<Surprise> {
+        surprises::most_important(self.narrator(), self.feed(), facts)
+    }
+
+    pub fn surprising_noop(&self, facts: &Facts<'_>) -> Option<String> {
+        surprises::noop_explanation(self.narrator(), facts)
+    }
+
+    pub fn told_from(&self) -> Option<Tick> {
+        self.saved_run()?.first_kept_tick()
+    }
+
+    pub fn told_at(&self, page: usize) -> impl Iterator<Item = &StoryStop> {
+        self.saved_run().map(|run| run.stops_on_page(page)).unwrap_or_default().iter()
+    }
+
+    pub fn told_at_end(&self) -> impl Iterator<Item = &StoryStop> {
+        self.saved_run().map(|run| run.stops_at_end()).unwrap_or_default().iter()
+    }
+
+    pub fn is_in_saved(&self) -> bool {
+        self.saved_run().is_some_and(|run| run.is_on_path())
+    }
+
+    pub fn is_at_end_of_saved(&self) -> bool {
+        self.saved_run().is_some_and(|run| run.is_at_end())
+    }
+
+    pub fn is_judged_task(&self) -> bool {
+        self.attempt().is_some_and(|attempt| attempt.is_graded())
+    }
+
+    pub fn is_last_task(&self) -> bool {
+        self.attempt().is_some_and(|attempt| attempt.is_last_task())
+    }
+
+    pub fn is_only_time_missing(&self) -> bool {
+        self.attempt().is_some_and(|attempt| attempt.is_only_time_missing())
+    }
+
+    pub fn is_solved_otherwise(&self) -> bool {
+        self.attempt().is_some_and(|attempt| attempt.differs_from_solution())
+    }
+
+    pub fn is_solved_alike(&self) -> bool {
+        self.attempt().is_some_and(|attempt| attempt.resembles_solution())
+    }
+
+    pub fn is_at_goal(&self) -> bool {
+        self.attempt().is_some_and(|attempt| attempt.is_at_goal())
+    }
+
+    pub fn claims_impossible(&self) -> bool {
+        self.attempt().is_some_and(|attempt| attempt.claims_impossible())
+    }
+
     /// How many steps lead to the play's next text, counted on a copy.
     pub fn steps_to_text(&self) -> u64 {
         const STEPS_AHEAD_MAX: u64 = 100_000;
@@ -118,7 +294,7 @@ impl Simulation {
         let mut buffer = EventBuffer::default();
         let mut script = Script::default();
         let mut steps = 0;
-        for statement in self.statements().iter().skip(self.story.position()) {
+        for statement in self.story.statements().iter().skip(self.story.position()) {
             script.begin(statement, &copy);
             while steps < STEPS_AHEAD_MAX {
                 let status = script.advance(&mut copy, &mut buffer);
@@ -180,6 +356,15 @@ impl Simulation {
 
 #[doc(hidden)]
 impl StepPreview<'_> {
+    old_methods! {
+        fn theirs(&self) -> Term = message_term;
+        fn mine(&self) -> Term = own_term;
+        fn another(&self) -> Option<NodeId> = other_voter;
+        fn asker_ends_at(&self) -> LogPosition = candidate_last_entry;
+        fn claimed(&self) -> Option<Index> = reported_match;
+        fn wanted(&self) -> Option<&Request> = client_request;
+    }
+
     #[deprecated = "`votes` and `copies` count them"]
     pub fn voters(&self) -> usize {
         self.me.members().voters.len()
@@ -189,5 +374,91 @@ impl StepPreview<'_> {
     pub fn counted(&self) -> (Index, Term, usize) {
         let (entry, copies) = self.copies();
         (entry.index, entry.term, copies.counted().len())
+    }
+}
+
+#[doc(hidden)]
+impl Feed {
+    old_methods! {
+        fn gone(&self) -> usize = dropped_count;
+        fn gone_through(&self, tree: &Tree, branch: BranchId) -> usize = dropped_count_on_branch;
+        fn show(&mut self, history: &History, branch: BranchId, last: EventId) = switch_path;
+        fn through(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = &ClusterEvent> = events_on_branch;
+        fn pass_over(&mut self, branch: BranchId, events: &[ClusterEvent]) = observe_unlisted;
+    }
+
+    pub fn observe(&mut self, branch: BranchId, events: &[ClusterEvent], violations: &[Violation]) {
+        self.observe_traffic(Traffic::Pipelined, branch, events, violations);
+    }
+}
+
+#[doc(hidden)]
+impl<T: Dated> Branches<T> {
+    old_methods! {
+        fn gone(&self) -> usize = dropped_count;
+        fn gone_through(&self, tree: &Tree, branch: BranchId) -> usize = dropped_count_on_branch;
+        fn show(&mut self, tree: &Tree, branch: BranchId, last: EventId) = switch_path;
+        fn through(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = &T> = items_on_branch;
+    }
+}
+
+#[doc(hidden)]
+impl Timeline {
+    old_methods! {
+        fn turns(&self) -> impl Iterator<Item = &RoleChange> = role_changes;
+    }
+}
+
+#[doc(hidden)]
+impl PathSearch {
+    old_methods! {
+        fn sought(&self) -> SearchResult = result;
+    }
+}
+
+/// Crate-private names that the window still calls.
+impl Simulation {
+    pub(crate) fn goal_ahead(&self) -> Option<usize> {
+        self.narrator().goal_ahead()
+    }
+
+    pub(crate) fn last_staged_event(&self) -> EventId {
+        self.narrator().last_scripted_event()
+    }
+
+    pub(crate) fn last_setup_event(&self) -> EventId {
+        self.narrator().last_setup_event()
+    }
+
+    pub(crate) fn last_event_of_previous_text(&self) -> EventId {
+        self.narrator().last_event_of_previous_text()
+    }
+
+    pub(crate) fn has_questions(&self) -> bool {
+        self.quiz().has_questions()
+    }
+
+    pub(crate) fn texts_until_answer(&self, text: usize) -> Option<usize> {
+        self.quiz().texts_until_answer(text)
+    }
+
+    pub(crate) fn tick_of_next_action(&self) -> Option<Tick> {
+        self.history().tick_of_next_action()
+    }
+
+    pub(crate) fn task_start(&self) -> Option<crate::sim::history::Moment> {
+        self.attempt().map(|attempt| attempt.start())
+    }
+
+    pub(crate) fn solution_writes(&self) -> Vec<String> {
+        self.attempt().as_ref().map(top::lesson::Attempt::solution_writes).unwrap_or_default()
+    }
+
+    pub(crate) fn is_hand_in(&self) -> bool {
+        self.play().is_some_and(|(open, _)| grading::is_hand_in(&open.play))
+    }
+
+    pub(crate) fn compare_hand_ins(&self, old: &str, new: &str) -> Option<std::cmp::Ordering> {
+        grading::compare_hand_ins(&self.play()?.0.play, old, new)
     }
 }

@@ -32,7 +32,7 @@ pub(super) enum Opening {
     /// A moment of the open play.
     At(At),
     /// The user's place in a play that has been reloaded.
-    Again(Reopening),
+    Reload(Reopening),
     /// A session.
     Session(SessionReplay),
     /// A session of an older version.
@@ -119,18 +119,9 @@ impl Simulation {
     /// Starts going to a moment of the open play; [`Self::continue_opening`] does the work.
     pub fn open_at(&mut self, at: At) {
         // Automatic captions would hide questions and tasks, so a recording that has any gets no captions.
-        let at = if at == At::StartWithStory && self.is_lesson() { At::Start } else { at };
+        let at =
+            if at == At::StartWithStory && self.narrator().is_lesson() { At::Start } else { at };
         self.player.opening = Some(Box::new(Opening::At(at)));
-    }
-
-    /// Starts replaying a session.
-    pub(super) fn open_session(&mut self, replay: SessionReplay) {
-        self.player.opening = Some(Box::new(Opening::Session(replay)));
-    }
-
-    /// Starts replaying a session of an older version.
-    pub(super) fn open_old_session(&mut self, session: OldSession) {
-        self.player.opening = Some(Box::new(Opening::Old(session)));
     }
 
     /// Whether the opening moment has not been reached yet.
@@ -139,10 +130,9 @@ impl Simulation {
     }
 
     /// The progress of the opening: `tick 12000, 3 statements to go`.
-    #[doc(hidden)]
-    pub fn opening(&self) -> Option<String> {
+    pub(crate) fn opening_progress(&self) -> Option<String> {
         let remaining = match &**self.player.opening.as_ref()? {
-            Opening::At(_) | Opening::Again(_) => {
+            Opening::At(_) | Opening::Reload(_) => {
                 self.play().map_or(0, |(open, position)| open.play.statements.len() - position)
             }
             Opening::Session(replay) => replay.lines_left(),
@@ -158,7 +148,7 @@ impl Simulation {
         self.player.is_replaying = matches!(*opening, Opening::Session(_));
         let has_arrived = match &mut *opening {
             Opening::At(at) => self.go_towards(at, steps),
-            Opening::Again(reopening) => reopening.advance(self, steps),
+            Opening::Reload(reopening) => reopening.advance(self, steps),
             Opening::Session(replay) => replay.advance(self, steps),
             Opening::Old(session) => session.advance(self, steps),
         };
@@ -174,7 +164,7 @@ impl Simulation {
             _ => Ok(()),
         };
         // After a reload, the session's file still holds the old version of the play, so it must be written again.
-        if !matches!(*opening, Opening::Again(_)) {
+        if !matches!(*opening, Opening::Reload(_)) {
             self.mark_as_written();
         }
         if let Err(error) = has_arrived {
@@ -220,7 +210,7 @@ impl Simulation {
                 continue;
             }
             if !self.has_reached(at) {
-                let has_next = self.begin_next_of_play();
+                let has_next = self.queue_next_of_play();
                 if has_next {
                     continue;
                 }
@@ -249,9 +239,11 @@ impl Simulation {
             At::Start => true,
             At::End | At::EndWithStory | At::StartWithStory => false,
             At::Tick(tick) => self.view().now() >= *tick,
-            At::Line(line) => self.next_of_play().is_none_or(|next| next.place.line >= *line),
+            At::Line(line) => {
+                self.narrator().next_statement().is_none_or(|next| next.place.line >= *line)
+            }
             At::Mark(name) => {
-                let done = self.statements().get(..self.story.position()).unwrap_or_default();
+                let done = self.story.statements().get(..self.story.position()).unwrap_or_default();
                 done.last().is_some_and(|last| last.what == Instruction::Mark(Arc::clone(name)))
             }
         }

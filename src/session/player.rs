@@ -81,7 +81,7 @@ impl Player {
     }
 
     /// Queues automatic ticks. Consecutive ones are undone together.
-    pub(super) fn pass_ticks(&mut self, count: u64, joined: bool) {
+    pub(super) fn queue_auto_ticks(&mut self, count: u64, joined: bool) {
         let joined = joined || self.was_auto_tick;
         self.was_auto_tick = true;
         self.has_own_work = true;
@@ -157,7 +157,7 @@ impl Player {
     }
 
     /// Whether only the rest of one tick is pending, as after an alarm.
-    pub(super) fn ends_tick(&self) -> bool {
+    pub(super) fn is_finishing_tick(&self) -> bool {
         let is_tick = |queued: &QueuedStatement| {
             matches!(&queued.statement.what, Instruction::Act { action: Action::Tick(1), .. })
         };

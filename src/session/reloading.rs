@@ -60,10 +60,10 @@ pub(crate) fn notice(simulation: &mut Simulation, version: Option<Version>) {
 
 /// Whether the user has added anything to the play's run, on any branch.
 pub(crate) fn has_own_work(simulation: &Simulation) -> bool {
-    let marks: BTreeSet<_> = simulation.marks_of_play().collect();
+    let marks: BTreeSet<_> = simulation.narrator().mark_names().collect();
     let mut remarks = simulation.history.remarks().iter();
     simulation.player.has_own_work
-        || simulation.claims_impossible()
+        || simulation.attempt().is_some_and(|attempt| attempt.claims_impossible())
         || remarks
             .any(|(_, remark)| matches!(remark, Remark::Name(name) if !marks.contains(&**name)))
 }
@@ -75,15 +75,15 @@ pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
     let bookmark = Bookmark::of(old, unit);
     let narrates = unit == Unit::Text
         && matches!(new.player.opening.as_deref(), Some(Opening::At(At::StartWithStory)));
-    let position = if narrates || (is_between_texts && old.next_of_play().is_none()) {
-        new.statements().len()
+    let position = if narrates || (is_between_texts && old.narrator().next_statement().is_none()) {
+        new.story.statements().len()
     } else {
         let (indexes, names) = stops(new, unit);
         indexes[..bookmark.find_in(&names)].last().map_or(0, |index| index + 1)
     };
     copy_guesses(new, old);
     let reopening = Reopening { position, page: narrates.then_some(bookmark), failure: None };
-    new.player.opening = Some(Box::new(Opening::Again(reopening)));
+    new.player.opening = Some(Box::new(Opening::Reload(reopening)));
 }
 
 /// Keeps the guesses at the questions that have not changed.
@@ -91,9 +91,10 @@ fn copy_guesses(new: &mut Simulation, old: &Simulation) {
     let new_indexes = new.story.text_indexes().to_vec();
     let mut candidates = new_indexes.as_slice();
     for &index in old.story.text_indexes() {
-        if let Some(choice) = old.guessed(index)
+        let question = old.quiz().question(index);
+        if let Some(choice) = old.quiz().guess_at(index)
             && let Some(found) =
-                candidates.iter().position(|it| new.question(*it) == old.question(index))
+                candidates.iter().position(|it| new.quiz().question(*it) == question)
         {
             new.guess(candidates[found], choice);
             if old.page().is_some_and(|page| is_answer_to(old, page, index)) {
@@ -105,7 +106,7 @@ fn copy_guesses(new: &mut Simulation, old: &Simulation) {
 }
 
 fn is_answer_to(simulation: &Simulation, page: Page, question: usize) -> bool {
-    matches!(page, Page::Text(index) if asked(simulation.statements(), index) == Some(question))
+    matches!(page, Page::Text(index) if asked(simulation.story.statements(), index) == Some(question))
 }
 
 /// The state of running a reloaded play up to where the user was in its old version.
@@ -128,17 +129,18 @@ impl Reopening {
     ) -> Result<bool, OpenError> {
         let mut budget = steps;
         while budget > 0 {
-            let next = simulation.story.next_statement(simulation.rules());
+            let next = simulation.story.next_statement(simulation.view().rules());
             if simulation.player.is_running() {
                 if let Err(failure) = simulation.work_within_budget(SLICE_STEPS, &mut budget) {
                     self.failure.get_or_insert(failure);
                 }
             } else if next.is_some_and(|(index, _)| index < self.position) {
-                simulation.begin_next_of_play();
+                simulation.queue_next_of_play();
             } else {
                 if let Some(bookmark) = &self.page {
                     simulation.narrate_from_start().map_err(OpenError::Lost)?;
-                    let page = bookmark.find_in(&simulation.narrated_pages());
+                    let keys = simulation.saved_run().map(|run| run.page_keys(simulation.feed()));
+                    let page = bookmark.find_in(&keys.unwrap_or_default());
                     simulation.go_to_narrated_page(page).map_err(OpenError::Lost)?;
                 }
                 return self.failure.take().map_or(Ok(true), Err);
@@ -157,7 +159,7 @@ enum Unit {
 
 /// The play's texts or statements: their indexes, and the words by which they are recognized.
 fn stops(simulation: &Simulation, unit: Unit) -> (Vec<usize>, Vec<String>) {
-    let statements = simulation.statements().iter().enumerate();
+    let statements = simulation.story.statements().iter().enumerate();
     let stop = |(index, statement)| match unit {
         Unit::Text => Some((index, simulation.story.text_under_any_rules(index)?.to_owned())),
         Unit::Statement => Some((index, statement_text(statement))),
@@ -175,9 +177,11 @@ struct Bookmark {
 
 impl Bookmark {
     fn of(simulation: &Simulation, unit: Unit) -> Self {
-        if simulation.is_retold() {
-            let reached = simulation.texts().map_or(0, |texts| texts.told);
-            return Self { stops: simulation.narrated_pages(), reached };
+        if let Some(run) = simulation.saved_run() {
+            return Self {
+                stops: run.page_keys(simulation.feed()),
+                reached: run.page_counts().told,
+            };
         }
         let (indexes, stops) = stops(simulation, unit);
         Self {

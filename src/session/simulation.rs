@@ -1,7 +1,7 @@
 //! The state of a session: a history, an open play, and a queue of work.
 //!
-//! Statements are queued and then run in slices ([`Simulation::work`]), so that a long one never delays a key. `begin`
-//! and `read` only queue. Time travel is in [`super::moments`].
+//! Statements are queued and then run in slices ([`Simulation::work`]), so that a long one never delays a key. The
+//! methods named `queue_*` add work. Time travel is in [`super::moments`].
 
 use super::chaos::{Chaos, ChaosActions};
 use super::course::lesson::Student;
@@ -13,6 +13,8 @@ use super::following::Following;
 use super::player::{PlaybackLimit, Player, QueuedStatement};
 use super::saved::journal::Journal;
 use super::story::Story;
+use super::story::chance::Chance;
+use super::story::narrator::Narrator;
 use crate::raft::ids::NodeId;
 use crate::sim::check::Violation;
 use crate::sim::cluster::event::EventId;
@@ -52,10 +54,8 @@ pub struct Simulation {
     pub(crate) own_logs: Option<Logs>,
     /// The state of the session's file.
     #[doc(hidden)]
-    #[doc(hidden)]
     pub journal: Journal,
     /// The window's focus, saved with the run. Only the window understands it.
-    #[doc(hidden)]
     #[doc(hidden)]
     pub saved_focus: String,
 }
@@ -154,10 +154,8 @@ impl Simulation {
         self.story.play().map(|play| (play, self.story.position()))
     }
 
-    /// The next statement of the open play, skipping those that are only for a different setting of the rules.
-    #[doc(hidden)]
-    pub fn next_of_play(&self) -> Option<&Statement> {
-        self.story.next_statement(self.rules()).map(|(_, next)| next)
+    pub(crate) fn narrator(&self) -> Narrator<'_> {
+        Narrator::new(&self.story, &self.history, &self.player)
     }
 
     /// Whether any work is pending.
@@ -172,17 +170,14 @@ impl Simulation {
     }
 
     /// Whether the pending work is only the rest of one tick.
-    #[doc(hidden)]
-    pub fn ends_tick(&self) -> bool {
-        self.player.ends_tick()
+    pub(crate) fn is_finishing_tick(&self) -> bool {
+        self.player.is_finishing_tick()
     }
 
     /// Queues an action. If it leaves a play's story or a replay of server processes, the settings that let the servers
     /// act on their own are queued first.
-    #[doc(hidden)]
-    pub fn begin(&mut self, action: Action) {
-        self.take_over_from_processes();
-        let has_woken_servers = self.leave_story();
+    pub(crate) fn queue_action(&mut self, action: Action) {
+        let has_woken_servers = self.prepare_own_action();
         self.player.queue_action(action, has_woken_servers);
     }
 
@@ -196,24 +191,21 @@ impl Simulation {
 
     /// Queues automatic ticks, unless other work is pending. Consecutive ones are undone together. In the past, this
     /// replays one tick.
-    #[doc(hidden)]
-    pub fn pass_ticks(&mut self, count: u64) -> Result<(), TravelError> {
+    pub(crate) fn queue_auto_ticks(&mut self, count: u64) -> Result<(), TravelError> {
         if self.is_busy() {
             return Ok(());
         }
-        if self.goes_on_as_before() {
+        if self.replays_known_path() {
             return self.tick();
         }
-        self.take_over_from_processes();
-        let has_woken_servers = self.leave_story();
-        self.player.pass_ticks(count, has_woken_servers);
+        let has_woken_servers = self.prepare_own_action();
+        self.player.queue_auto_ticks(count, has_woken_servers);
         Ok(())
     }
 
     /// Queues the next statement of the open play. Returns whether there is one.
-    #[doc(hidden)]
-    pub fn begin_next_of_play(&mut self) -> bool {
-        let Some((index, statement)) = self.story.next_statement(self.rules()) else {
+    pub(crate) fn queue_next_of_play(&mut self) -> bool {
+        let Some((index, statement)) = self.story.next_statement(self.view().rules()) else {
             return false;
         };
         let statement = statement.clone();
@@ -237,11 +229,8 @@ impl Simulation {
         let first_action = statements.iter().position(|statement| {
             matches!(statement.what, Instruction::Act { .. } | Instruction::Until { .. })
         });
-        let mut has_woken_servers = false;
-        if first_action.is_some() {
-            self.take_over_from_processes();
-            has_woken_servers = self.leave_story();
-        }
+        let has_woken_servers =
+            if first_action.is_some() { self.prepare_own_action() } else { false };
         for (index, statement) in statements.into_iter().enumerate() {
             let joined = has_woken_servers && first_action == Some(index);
             self.player.queue(QueuedStatement { joined, ..QueuedStatement::new(statement) });
@@ -303,7 +292,7 @@ impl Simulation {
             } else if let Some(queued) = self.player.pop_queued() {
                 self.start_statement(queued)
             } else if self.player.playback.is_some() {
-                let has_next = self.begin_next_of_play();
+                let has_next = self.queue_next_of_play();
                 if has_next {
                     continue;
                 }
@@ -332,7 +321,7 @@ impl Simulation {
             StatementOutcome::Failed { .. } => true,
             // A violation that the play's own texts describe is not reported separately.
             StatementOutcome::Broken(violations) => {
-                return !self.story.expects_violations(violations, self.rules());
+                return !self.narrator().expects_violations(violations);
             }
             _ => false,
         };
@@ -375,6 +364,10 @@ impl Simulation {
         } else {
             self.begin_next_instruction(&queued)
         };
+        let has_ended = !matches!(status, Ok(PlanStatus::More));
+        if has_ended && let Some(position) = queued.play_position {
+            self.advance_play(position);
+        }
         match status {
             Ok(PlanStatus::More) => {
                 let is_auto_tick = queued.is_auto_tick;
@@ -385,13 +378,9 @@ impl Simulation {
                 }
                 outcome
             }
-            Ok(PlanStatus::Done) => {
-                self.advance_play(queued.play_position);
-                Some(self.outcome_of(queued))
-            }
+            Ok(PlanStatus::Done) => Some(self.outcome_of(queued)),
             Err(failure) => {
                 self.player.clear_queue();
-                self.advance_play(queued.play_position);
                 Some(StatementOutcome::Failed { statement: queued.statement, failure })
             }
         }
@@ -461,26 +450,22 @@ impl Simulation {
         let is_on_known_path = self.history.has_future();
         let violations_before = self.violations().len();
         let status = self.history.work(&mut self.player.buffer);
+        let events = &self.player.buffer.events;
         if is_on_known_path {
             // On a known path, the feed already has these events.
-            if !self.player.buffer.events.is_empty() {
+            if !events.is_empty() {
                 self.reports.follow(&self.history);
             }
         } else if takes_over {
-            self.reports.feed.pass_over(branch, &self.player.buffer.events);
+            self.reports.feed.observe_unlisted(branch, events);
         } else {
             let violations =
                 &self.history.current_run().checker().violations()[violations_before..];
             let traffic = Traffic::of(self.history.view());
-            self.reports.feed.observe_traffic(
-                traffic,
-                branch,
-                &self.player.buffer.events,
-                violations,
-            );
-            let events = std::mem::take(&mut self.player.buffer.events);
-            self.analyse_election(&events);
-            self.player.buffer.events = events;
+            self.reports.feed.observe_traffic(traffic, branch, events, violations);
+            if let Some(chance) = Chance::of(events, self.narrator(), self.feed()) {
+                self.story.set_chance(chance);
+            }
         }
         self.player.buffer.clear();
         // The instruction may be done. Whether the statement is done too, the next call finds out.

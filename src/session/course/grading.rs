@@ -310,64 +310,51 @@ fn is_part_of_allowed(task: &Task<'_>, action: &Action) -> bool {
     }
 }
 
-#[doc(hidden)]
-impl Simulation {
-    /// Whether the current task is the graded one, the first of its play.
-    pub fn is_judged_task(&self) -> bool {
-        let is_goal = |statement: &Statement| statement.what.is_goal();
-        let goal = self.goal_index();
-        goal.is_some() && goal == self.statements().iter().position(is_goal)
-    }
+/// Whether a play is a student's hand-in.
+pub(crate) fn is_hand_in(play: &Play) -> bool {
+    let statements = &play.statements;
+    statements.iter().any(|statement| is_mark(statement, HAND_IN))
+        && !statements.iter().any(|statement| statement.what.is_goal())
+}
 
-    /// Whether the open play is a student's hand-in.
-    pub(crate) fn is_hand_in(&self) -> bool {
-        let statements = self.statements();
-        statements.iter().any(|statement| is_mark(statement, HAND_IN))
-            && !statements.iter().any(|statement| statement.what.is_goal())
+/// Compares how far two hand-ins have got. Returns `None` unless both are one student's, unedited, and for this
+/// exercise.
+pub(crate) fn compare_hand_ins(exercise: &Play, first: &str, second: &str) -> Option<Ordering> {
+    let identity = identity(exercise);
+    if !checksum::matches(first, &identity) || !checksum::matches(second, &identity) {
+        return None;
     }
+    let first = parse_bytes(first.as_bytes()).ok()?;
+    let second = parse_bytes(second.as_bytes()).ok()?;
+    if first.title != second.title || first.about != second.about {
+        return None;
+    }
+    let exercise = Exercise::of(exercise.clone()).ok()?;
+    Some(exercise.achievement(&first).cmp(&exercise.achievement(&second)))
+}
 
-    /// Compares how far two hand-ins have got. Returns `None` unless both are one student's, unedited, and for the
-    /// open exercise.
-    pub(crate) fn compare_hand_ins(&self, first: &str, second: &str) -> Option<Ordering> {
-        let (open, _) = self.play()?;
-        let identity = identity(&open.play);
-        if !checksum::matches(first, &identity) || !checksum::matches(second, &identity) {
-            return None;
-        }
-        let first = parse_bytes(first.as_bytes()).ok()?;
-        let second = parse_bytes(second.as_bytes()).ok()?;
-        if first.title != second.title || first.about != second.about {
-            return None;
-        }
-        let exercise = Exercise::of(Play::clone(&open.play)).ok()?;
-        Some(exercise.achievement(&first).cmp(&exercise.achievement(&second)))
+/// The current task as this student's hand-in: the exercise's start, and the student's steps. `None` outside a task,
+/// or if it is too long for a play.
+pub(crate) fn hand_in_text(simulation: &Simulation, student: &str) -> Option<String> {
+    let (open, _) = simulation.play()?;
+    let attempt = simulation.attempt()?;
+    let title = open.play.title.as_deref().unwrap_or(&open.name);
+    let mut text = format!("# {}\n", checksum::BLANK);
+    text += &header_text(Some(student), Some(&format!("Handed in for {title}")), &open.play.setup);
+    let before = open.play.statements[..attempt.goal()].iter().map(statement_text);
+    for line in before.chain([String::new(), format!("mark {HAND_IN}")]) {
+        text += &line;
+        text.push('\n');
     }
-
-    /// The current task as this student's hand-in: the exercise's start, and the student's steps. `None` outside a task,
-    /// or if it is too long for a play.
-    pub fn hand_in(&self, student: &str) -> Option<String> {
-        let (open, _) = self.play()?;
-        let goal = self.goal_index()?;
-        let title = open.play.title.as_deref().unwrap_or(&open.name);
-        let mut text = format!("# {}\n", checksum::BLANK);
-        text +=
-            &header_text(Some(student), Some(&format!("Handed in for {title}")), &open.play.setup);
-        let before = open.play.statements[..goal].iter().map(statement_text);
-        for line in before.chain([String::new(), format!("mark {HAND_IN}")]) {
-            text += &line;
-            text.push('\n');
-        }
-        let from = self.story.moment_after(goal).steps;
-        let with_notes = false;
-        let steps = statements_since(self, from, with_notes).ok()?;
-        // After the mark, nothing can be mistaken for the header.
-        for line in steps.iter().skip_while(|line| *line == FIRST_STATEMENT) {
-            text += line;
-            text.push('\n');
-        }
-        if self.claims_impossible() {
-            text.extend(["mark ", IMPOSSIBLE, "\n"]);
-        }
-        (text.len() <= TEXT_BYTES_MAX).then(|| checksum::fill_in(&text, &identity(&open.play)))
+    let with_notes = false;
+    let steps = statements_since(simulation, attempt.start().steps, with_notes).ok()?;
+    // After the mark, nothing can be mistaken for the header.
+    for line in steps.iter().skip_while(|line| *line == FIRST_STATEMENT) {
+        text += line;
+        text.push('\n');
     }
+    if attempt.claims_impossible() {
+        text.extend(["mark ", IMPOSSIBLE, "\n"]);
+    }
+    (text.len() <= TEXT_BYTES_MAX).then(|| checksum::fill_in(&text, &identity(&open.play)))
 }

@@ -1,6 +1,5 @@
 //! The chapters of a lecture, which is a play whose parts are each planned to begin at a certain minute.
 
-use crate::session::simulation::Simulation;
 use crate::sim::play::statement::{Instruction, Play, Statement};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -36,14 +35,4 @@ pub fn line_from(play: &Play, minute: u64) -> Option<u64> {
     let mut rest = play.statements[chapter.place..].iter();
     let text = rest.find(|statement| statement.what.words().is_some())?;
     Some(text.place.line + 1)
-}
-
-#[doc(hidden)]
-impl Simulation {
-    /// The current chapter, if the open play is a lecture. Before it begins, that is the first.
-    pub fn chapter(&self) -> Option<Chapter<'_>> {
-        let chapters = chapters(self.statements());
-        let current = chapters.iter().rfind(|chapter| chapter.place < self.story.position());
-        current.or(chapters.first()).copied()
-    }
 }

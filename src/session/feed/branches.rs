@@ -83,7 +83,7 @@ impl<T: Dated> Branches<T> {
     }
 
     /// Switches to the path that ends on this branch with this event.
-    pub fn show(&mut self, tree: &Tree, branch: BranchId, last: EventId) {
+    pub(crate) fn switch_path(&mut self, tree: &Tree, branch: BranchId, last: EventId) {
         self.path = self.path_to(tree, branch, last);
     }
 
@@ -113,12 +113,12 @@ impl<T: Dated> Branches<T> {
     }
 
     /// How many items of the path were dropped.
-    pub fn gone(&self) -> usize {
+    pub(crate) fn dropped_count(&self) -> usize {
         self.dropped_on(&self.path)
     }
 
     /// The same for the path to the end of a branch.
-    pub fn gone_through(&self, tree: &Tree, branch: BranchId) -> usize {
+    pub(crate) fn dropped_count_on_branch(&self, tree: &Tree, branch: BranchId) -> usize {
         self.dropped_on(&self.path_to(tree, branch, AFTER_ALL_EVENTS))
     }
 
@@ -152,7 +152,11 @@ impl<T: Dated> Branches<T> {
     }
 
     /// The items on the path to the end of a branch, in order.
-    pub fn through(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = &T> {
+    pub(crate) fn items_on_branch(
+        &self,
+        tree: &Tree,
+        branch: BranchId,
+    ) -> impl Iterator<Item = &T> {
         let path = self.path_to(tree, branch, AFTER_ALL_EVENTS);
         path.into_iter().flat_map(|prefix| self.items_of(prefix))
     }

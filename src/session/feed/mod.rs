@@ -102,11 +102,6 @@ impl Dated for ClusterEvent {
 
 impl Feed {
     /// Adds events at the end of a branch. An event that caused one of the violations is kept even if it is routine.
-    pub fn observe(&mut self, branch: BranchId, events: &[ClusterEvent], violations: &[Violation]) {
-        self.observe_traffic(Traffic::Pipelined, branch, events, violations);
-    }
-
-    /// Like [`Self::observe`], for any kind of run.
     pub(super) fn observe_traffic(
         &mut self,
         traffic: Traffic,
@@ -137,8 +132,8 @@ impl Feed {
         !is_routine && !repeats_held_commit(event, self.events.newest_first())
     }
 
-    /// Like [`Self::observe`], but only for the timeline and the lost messages: the feed does not list these events.
-    pub fn pass_over(&mut self, branch: BranchId, events: &[ClusterEvent]) {
+    /// Like [`Self::observe_traffic`], but only for the timeline and the lost messages: the feed does not list these events.
+    pub(crate) fn observe_unlisted(&mut self, branch: BranchId, events: &[ClusterEvent]) {
         self.timeline.observe(branch, events);
         for event in events {
             self.track_message(&event.fact);
@@ -156,9 +151,9 @@ impl Feed {
     }
 
     /// Switches to the path that ends on this branch with this event.
-    pub fn show(&mut self, history: &History, branch: BranchId, last: EventId) {
-        self.events.show(history.tree(), branch, last);
-        self.timeline.show(history.tree(), branch, last);
+    pub(crate) fn switch_path(&mut self, history: &History, branch: BranchId, last: EventId) {
+        self.events.switch_path(history.tree(), branch, last);
+        self.timeline.switch_path(history.tree(), branch, last);
         self.lost.clear();
         self.sent.clear();
         for flight in history.view().messages_in_flight() {
@@ -169,8 +164,12 @@ impl Feed {
     }
 
     /// The events on the path to the end of a branch, in order.
-    pub fn through(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = &ClusterEvent> {
-        self.events.through(tree, branch)
+    pub(crate) fn events_on_branch(
+        &self,
+        tree: &Tree,
+        branch: BranchId,
+    ) -> impl Iterator<Item = &ClusterEvent> {
+        self.events.items_on_branch(tree, branch)
     }
 
     /// Who led when, and what was sent.
@@ -210,8 +209,8 @@ impl Feed {
     }
 
     /// How many events of the path were dropped.
-    pub fn gone(&self) -> usize {
-        self.events.gone()
+    pub(crate) fn dropped_count(&self) -> usize {
+        self.events.dropped_count()
     }
 
     /// The position from which on no event of the path was dropped.
@@ -220,8 +219,8 @@ impl Feed {
     }
 
     /// How many events were dropped on the path to the end of a branch.
-    pub fn gone_through(&self, tree: &Tree, branch: BranchId) -> usize {
-        self.events.gone_through(tree, branch)
+    pub(crate) fn dropped_count_on_branch(&self, tree: &Tree, branch: BranchId) -> usize {
+        self.events.dropped_count_on_branch(tree, branch)
     }
 
     /// The event at this position; 0 is the oldest that is kept.

@@ -37,7 +37,7 @@ impl Reports {
 
     /// Updates the feed after time travel.
     pub(in crate::session) fn follow(&mut self, history: &History) {
-        self.feed.show(history, history.here().branch, history.view().last_event());
+        self.feed.switch_path(history, history.here().branch, history.view().last_event());
     }
 
     pub(in crate::session) fn begin_branch(&mut self, branch: BranchId, after: EventId) {

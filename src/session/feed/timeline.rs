@@ -115,14 +115,14 @@ impl Default for Timeline {
 
 impl Timeline {
     /// Changes of roles and terms, the newest first.
-    pub fn turns(&self) -> impl Iterator<Item = &RoleChange> {
+    pub(crate) fn role_changes(&self) -> impl Iterator<Item = &RoleChange> {
         self.role_changes.newest_first()
     }
 
     /// Each rise of the highest term on the path to the end of a branch.
     pub fn terms(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = (Tick, Term)> {
         let mut highest = Term::ZERO;
-        self.role_changes.through(tree, branch).filter_map(move |change| {
+        self.role_changes.items_on_branch(tree, branch).filter_map(move |change| {
             if change.term <= highest {
                 return None;
             }
@@ -153,9 +153,9 @@ impl Timeline {
         self.marks.begin(branch, fork_event);
     }
 
-    pub(super) fn show(&mut self, tree: &Tree, branch: BranchId, last: EventId) {
-        self.role_changes.show(tree, branch, last);
-        self.marks.show(tree, branch, last);
+    pub(super) fn switch_path(&mut self, tree: &Tree, branch: BranchId, last: EventId) {
+        self.role_changes.switch_path(tree, branch, last);
+        self.marks.switch_path(tree, branch, last);
     }
 }
 

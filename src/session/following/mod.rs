@@ -58,7 +58,11 @@ impl Simulation {
     #[doc(hidden)]
     pub fn join_servers(&mut self, folder: &str) {
         // The person may go back before any news arrives.
-        let end = if self.next_of_play().is_none() { Some(self.history.here()) } else { None };
+        let end = if self.narrator().next_statement().is_none() {
+            Some(self.history.here())
+        } else {
+            None
+        };
         let statements = self.story.statements();
         let kept_bytes =
             statements.iter().map(|statement| instruction_bytes(&statement.what)).sum();
@@ -81,10 +85,9 @@ impl Simulation {
         self.following.as_ref().filter(|following| !following.is_stopped)
     }
 
-    /// Stores the processes' news, and queues their new actions for [`Self::follow_servers`]. Returns whether the screen
+    /// Stores the processes' news, and queues their new actions for [`Self::replay_server_actions`]. Returns whether the screen
     /// changes.
-    #[doc(hidden)]
-    pub fn hear_servers(&mut self, mut news: News) -> bool {
+    pub(crate) fn receive_server_news(&mut self, mut news: News) -> bool {
         let Some(following) = &mut self.following else { return false };
         let has_actions = !news.actions.is_empty();
         following.waiting_bytes += news.actions.iter().map(action_bytes).sum::<u64>();
@@ -102,8 +105,7 @@ impl Simulation {
     }
 
     /// A sentence that says from which tick on the run is kept, if older steps were dropped.
-    #[doc(hidden)]
-    pub fn dropped_steps(&self) -> Option<String> {
+    pub(crate) fn dropped_steps_notice(&self) -> Option<String> {
         let (_, first_run) =
             self.history.keyframes().nearest(Moment::default(), self.history.tree())?;
         let has_start = first_run.view().last_event() == EventId(0);
@@ -123,8 +125,7 @@ impl Simulation {
     }
 
     /// How many of their actions have not been replayed; `None` if no processes are followed.
-    #[doc(hidden)]
-    pub fn to_come(&self) -> Option<usize> {
+    pub(crate) fn server_backlog(&self) -> Option<usize> {
         self.active_following().map(|following| following.waiting.len())
     }
 
@@ -213,7 +214,9 @@ impl Simulation {
             && self.takeover().is_none_or(|takeover| event.id <= takeover.last_event)
         {
             Actor::RealServers
-        } else if event.cause == Cause::Hand && self.is_in_saved_run(event) {
+        } else if event.cause == Cause::Hand
+            && self.saved_run().is_some_and(|run| run.contains(event, self.feed()))
+        {
             Actor::SavedRun
         } else if self.play().is_none() {
             Actor::You
@@ -223,8 +226,11 @@ impl Simulation {
     }
 
     /// Why an event happened: `reason` for its actor, unless chaos or the processes have a reason of their own.
-    #[doc(hidden)]
-    pub fn because(&self, event: &ClusterEvent, reason: impl FnOnce(Actor) -> String) -> String {
+    pub(crate) fn reason_for(
+        &self,
+        event: &ClusterEvent,
+        reason: impl FnOnce(Actor) -> String,
+    ) -> String {
         if self.chaos_actions.is_reason(&self.history, event) {
             return BY_CHAOS.to_owned();
         }
@@ -243,7 +249,7 @@ impl Simulation {
         if self.chaos_actions.origin(&self.history, event).is_some() {
             return BY_CHAOS.to_owned();
         }
-        self.because(event, |actor| since(event.cause, actor))
+        self.reason_for(event, |actor| since(event.cause, actor))
     }
 
     /// An event in words, with the right actor.
@@ -263,18 +269,17 @@ impl Simulation {
             explanation.what.clone_from(&text);
             explanation.brief = text;
         }
-        Explanation { because: self.because(event, |_| explanation.because), ..explanation }
+        Explanation { because: self.reason_for(event, |_| explanation.because), ..explanation }
     }
 
     /// Replays at most this many waiting actions, if the current moment is the end of their run. Returns the alarms.
-    #[doc(hidden)]
-    pub fn follow_servers(&mut self, actions_max: usize) -> Vec<StatementOutcome> {
+    pub(crate) fn replay_server_actions(&mut self, actions_max: usize) -> Vec<StatementOutcome> {
         let mut alarms = Vec::new();
         if self.is_busy() {
             return alarms;
         }
         let here = self.history.here();
-        let has_play_ended = self.next_of_play().is_none();
+        let has_play_ended = self.narrator().next_statement().is_none();
         let Some(following) = self.following.as_mut().filter(|following| !following.is_stopped)
         else {
             return alarms;

@@ -170,11 +170,10 @@ impl StepNumbers {
     }
 }
 
-#[doc(hidden)]
 impl Simulation {
     /// Returns the change to the session's file since the last call, which the caller must write; `None` if there is none,
     /// or nothing was ever done.
-    pub fn write_down(&mut self) -> Option<FileChange> {
+    pub(crate) fn take_file_change(&mut self) -> Option<FileChange> {
         let mut journal = std::mem::take(&mut self.journal);
         let change = journal.next_change(self);
         self.journal = journal;
@@ -184,7 +183,7 @@ impl Simulation {
     /// Notes that the file from which the run was opened already has everything so far.
     pub(in crate::session) fn mark_as_written(&mut self) {
         self.journal.forget();
-        let _ = self.write_down();
+        let _ = self.take_file_change();
         // A run in which nothing was done has no file.
         self.journal.is_from_file = self.journal.written.is_some();
     }

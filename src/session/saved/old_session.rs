@@ -4,11 +4,11 @@
 //! The current path is replayed first, then each other one from its fork. A moment within a statement is recognized by
 //! its fingerprint. [`super::restore`] reads today's sessions.
 
-use super::restore::parse_statements;
+use super::restore::{initial_state, parse_statements};
 use super::session_line::{DATA_PREFIX, FIRST_STATEMENT, SessionLine, number};
 use crate::raft::ids::Tick;
 use crate::session::feed::LostMessage;
-use crate::session::opening::{OpenError, SLICE_STEPS};
+use crate::session::opening::{OpenError, Opening, SLICE_STEPS};
 use crate::session::player::QueuedStatement;
 use crate::session::simulation::Simulation;
 use crate::sim::history::Moment;
@@ -116,65 +116,63 @@ struct LeftAt {
     is_same_run: bool,
 }
 
-impl Simulation {
-    /// Reads an old session, ready to be replayed. `None` if the text is not one.
-    pub(super) fn from_old_session(text: &str) -> Option<Self> {
-        let mut header = String::new();
-        let mut play = String::new();
-        let mut name = None;
-        let mut session = OldSession::default();
-        let mut lines = whole_lines(text);
-        let mut other_paths: VecDeque<OldPath> = VecDeque::new();
-        loop {
-            let line = lines.next()?;
-            let Some(data) = line.strip_prefix(DATA_PREFIX) else {
-                if let SessionLine::PlayLine(line) = SessionLine::read(line) {
-                    play.extend([line, "\n"]);
-                } else if let Some(line) = line.strip_prefix(OTHER_PATH_PREFIX) {
-                    other_paths.back_mut()?.lines.push_back(line.to_owned());
-                } else {
-                    header.extend([line, "\n"]);
-                }
-                continue;
-            };
-            let mut words = data.split(' ');
-            match words.next()? {
-                "done" => break,
-                "play" => name = data.split_once(' ').map(|(_, name)| name.to_owned()),
-                "path" => {
-                    let fork = PathPosition::read(&mut words)?;
-                    other_paths.push_back(OldPath { fork, lines: VecDeque::new() });
-                }
-                "left" => session.started_over_at.push(PathPosition::read(&mut words)?),
-                _ => {}
+/// Reads an old session, ready to be replayed. `None` if the text is not one.
+pub(super) fn read(text: &str) -> Option<Simulation> {
+    let mut header = String::new();
+    let mut play = String::new();
+    let mut name = None;
+    let mut session = OldSession::default();
+    let mut lines = whole_lines(text);
+    let mut other_paths: VecDeque<OldPath> = VecDeque::new();
+    loop {
+        let line = lines.next()?;
+        let Some(data) = line.strip_prefix(DATA_PREFIX) else {
+            if let SessionLine::PlayLine(line) = SessionLine::read(line) {
+                play.extend([line, "\n"]);
+            } else if let Some(line) = line.strip_prefix(OTHER_PATH_PREFIX) {
+                other_paths.back_mut()?.lines.push_back(line.to_owned());
+            } else {
+                header.extend([line, "\n"]);
             }
-        }
-        let mut path = OldPath::default();
-        let mut focus = "";
-        // This line only ends the header.
-        if lines.next()? != FIRST_STATEMENT {
-            return None;
-        }
-        for line in lines {
-            if let SessionLine::Focus(data) = SessionLine::read(line) {
-                focus = data;
-                continue;
+            continue;
+        };
+        let mut words = data.split(' ');
+        match words.next()? {
+            "done" => break,
+            "play" => name = data.split_once(' ').map(|(_, name)| name.to_owned()),
+            "path" => {
+                let fork = PathPosition::read(&mut words)?;
+                other_paths.push_back(OldPath { fork, lines: VecDeque::new() });
             }
-            let is_spot = session.try_add_spot(line).is_some();
-            if !is_spot {
-                path.lines.push_back(line.to_owned());
-            }
+            "left" => session.started_over_at.push(PathPosition::read(&mut words)?),
+            _ => {}
         }
-        let is_remark =
-            |line: &String| ["#", "mark ", "note "].iter().any(|prefix| line.starts_with(prefix));
-        session.is_blank = path.lines.iter().all(is_remark) && !other_paths.is_empty();
-        session.paths = std::iter::once(path).chain(other_paths).collect();
-        let mut simulation = Self::at_start(&header, name, &play)?;
-        focus.clone_into(&mut simulation.saved_focus);
-        session.ends.push(vec![Moment::default()]);
-        simulation.open_old_session(session);
-        Some(simulation)
     }
+    let mut path = OldPath::default();
+    let mut focus = "";
+    // This line only ends the header.
+    if lines.next()? != FIRST_STATEMENT {
+        return None;
+    }
+    for line in lines {
+        if let SessionLine::Focus(data) = SessionLine::read(line) {
+            focus = data;
+            continue;
+        }
+        let is_spot = session.try_add_spot(line).is_some();
+        if !is_spot {
+            path.lines.push_back(line.to_owned());
+        }
+    }
+    let is_remark =
+        |line: &String| ["#", "mark ", "note "].iter().any(|prefix| line.starts_with(prefix));
+    session.is_blank = path.lines.iter().all(is_remark) && !other_paths.is_empty();
+    session.paths = std::iter::once(path).chain(other_paths).collect();
+    let mut simulation = initial_state(&header, name, &play)?;
+    focus.clone_into(&mut simulation.saved_focus);
+    session.ends.push(vec![Moment::default()]);
+    simulation.player.opening = Some(Box::new(Opening::Old(session)));
+    Some(simulation)
 }
 
 /// The lines that end in a newline.
@@ -349,7 +347,7 @@ impl OldSession {
     ) -> Result<(), OpenError> {
         match SessionLine::read(line) {
             SessionLine::Joined => self.is_joined = true,
-            SessionLine::Played(position) => simulation.advance_play(Some(position)),
+            SessionLine::Played(position) => simulation.advance_play(position),
             _ => {
                 let is_spot = self.try_add_spot(line).is_some();
                 if !is_spot {

@@ -3,10 +3,10 @@
 //! [`super::journal`] describes the text. A last line that a killed program left unfinished is skipped.
 
 use super::journal::StepNumbers;
-use super::old_session::whole_lines;
+use super::old_session::{self, whole_lines};
 use super::saving::END_OF_TICK;
 use super::session_line::{FIRST_STATEMENT, Here, SessionLine};
-use crate::session::opening::{OpenError, SLICE_STEPS};
+use crate::session::opening::{OpenError, Opening, SLICE_STEPS};
 use crate::session::player::QueuedStatement;
 use crate::session::simulation::{OpenPlay, Simulation};
 use crate::sim::cluster::Action;
@@ -49,7 +49,7 @@ impl Simulation {
     pub fn from_session(text: &str) -> Option<Self> {
         let text = &*with_lf_line_ends(text);
         if OLD_LINE_PREFIXES.iter().any(|prefix| text.contains(prefix)) {
-            return Self::from_old_session(text);
+            return old_session::read(text);
         }
         let mut lines = whole_lines(text).map(str::trim_ascii_end);
         let mut header = String::new();
@@ -69,27 +69,24 @@ impl Simulation {
         if lines.next()? != FIRST_STATEMENT {
             return None;
         }
-        let mut simulation = Self::at_start(&header, name, &play)?;
+        let mut simulation = initial_state(&header, name, &play)?;
         simulation.own_logs = own_logs.or_else(|| unmarked_own_logs(&simulation));
         let lines: VecDeque<_> = lines.map(str::to_owned).collect();
         let last_line = text.rsplit('\n').next().map(str::trim_ascii_end);
         let unterminated_line = last_line.filter(|line| !line.is_empty()).map(str::to_owned);
-        simulation.open_session(SessionReplay {
-            lines,
-            unterminated_line,
-            ..SessionReplay::default()
-        });
+        let replay = SessionReplay { lines, unterminated_line, ..SessionReplay::default() };
+        simulation.player.opening = Some(Box::new(Opening::Session(replay)));
         Some(simulation)
     }
+}
 
-    /// The initial state of a session: its header's cluster, or the play that was open, with the header's behaviour.
-    pub(super) fn at_start(header: &str, name: Option<String>, play: &str) -> Option<Self> {
-        let setup = parse_play(header).ok()?.setup;
-        let Some(name) = name else { return Some(Self::new(setup)) };
-        let mut play = parse_play(play).ok()?;
-        play.setup.rules = play.setup.rules.with_behaviour(setup.rules.behaviour());
-        Some(Self::open(OpenPlay::from_session(name, play)))
-    }
+/// The initial state of a session: its header's cluster, or the play that was open, with the header's behaviour.
+pub(super) fn initial_state(header: &str, name: Option<String>, play: &str) -> Option<Simulation> {
+    let setup = parse_play(header).ok()?.setup;
+    let Some(name) = name else { return Some(Simulation::new(setup)) };
+    let mut play = parse_play(play).ok()?;
+    play.setup.rules = play.setup.rules.with_behaviour(setup.rules.behaviour());
+    Some(Simulation::open(OpenPlay::from_session(name, play)))
 }
 
 /// The user's logs in a session of version 0.1.7, which has no line for them, only a play of presets with a fixed name.
@@ -141,7 +138,7 @@ impl SessionReplay {
             SessionLine::TakesOver => self.takes_over = true,
             SessionLine::ByChaos => simulation.attribute_to_chaos(self.previous_event),
             SessionLine::Focus(focus) => self.focus = Some(focus.to_owned()),
-            SessionLine::Played(position) => simulation.advance_play(Some(position)),
+            SessionLine::Played(position) => simulation.advance_play(position),
             SessionLine::Mark(name) => simulation.mark(name),
             SessionLine::StartedOver(end) => self.started_over_at.push(end),
             SessionLine::NarratedEnd(end) => self.narrated_end = Some(end),

@@ -179,7 +179,7 @@ pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, SaveErr
     text += &saved_header(Some(title), about, simulation.setup());
     let statements = statements_with_notes(simulation)?;
     let expected = expectations(simulation);
-    let expected_later = alarms_to_come(simulation);
+    let expected_later = alarms_in_rest_of_tick(simulation);
     // One more for `END_OF_TICK`.
     let count = statements.len() + expected.len() + expected_later.len() + 1;
     if count > STATEMENTS_MAX {
@@ -203,7 +203,7 @@ pub fn found_text(simulation: &Simulation, result: &SearchResult) -> Result<Stri
     let mut expected = alarms(simulation.history().current_run());
     expected.retain(|alarm| *alarm != result.condition);
     expected.push(visible(&result.condition).into_owned());
-    with_expectations(text, &expected, &alarms_to_come(simulation))
+    with_expectations(text, &expected, &alarms_in_rest_of_tick(simulation))
 }
 
 /// Appends the expectations for now, and those for the end of the current tick.
@@ -255,7 +255,7 @@ pub(in crate::session) fn statements_since(
     let here = history.here();
     let first_record = history.tree().path(here.branch, steps, here.steps).next();
     let first_tick = first_record.map_or(Tick(0), |record| record.from.tick);
-    let path = history.spell_path_of_play(steps, with_notes, simulation.statements())?;
+    let path = history.spell_path_of_play(steps, with_notes, simulation.story.statements())?;
     Ok(statement_texts(folded(first_tick, path, keep_last)))
 }
 
@@ -294,13 +294,13 @@ pub fn open_at_end(file: &str) -> String {
 /// The command that opens a built-in play at its current position. `None` if the play was left, or is within a line.
 pub fn line_in_play(simulation: &Simulation) -> Option<String> {
     let (open, position) = simulation.play()?;
-    if !simulation.is_in_play() {
+    if !simulation.narrator().is_in_play() {
         return None;
     }
     // A session can have the play as it was in an older version.
     let is_same = |shipped: &&ShippedPlay| shipped.play().as_ref() == Some(&open.play);
     let name = open.shipped.filter(is_same)?.name;
-    let Some(next) = simulation.next_of_play() else {
+    let Some(next) = simulation.narrator().next_statement() else {
         return Some(open_at_end(name));
     };
     let line = next.place.line;
@@ -331,7 +331,7 @@ fn alarms(run: &Run) -> Vec<String> {
 }
 
 /// The alarms raised in the rest of the current tick, which a play that ends here also runs.
-fn alarms_to_come(simulation: &Simulation) -> Vec<String> {
+fn alarms_in_rest_of_tick(simulation: &Simulation) -> Vec<String> {
     let mut copy = simulation.history().current_run().clone();
     // A run that cannot continue raises no more alarms.
     let _ = copy.finish_tick(&mut EventBuffer::default());

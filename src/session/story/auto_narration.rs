@@ -8,11 +8,12 @@ use crate::raft::ids::{NodeId, Term, Tick};
 use crate::raft::node::Event;
 use crate::raft::node::event::CommitCause;
 use crate::raft::text::starts_with_words;
+use crate::session::feed::Feed;
 use crate::session::saved::saving::{FOUND_RUN_PREFIX, SAVED_RUN_PREFIX};
 use crate::session::simulation::Simulation;
 use crate::sim::check::Violation;
 use crate::sim::cluster::event::{Cause, ClusterEvent, EventId, Fact};
-use crate::sim::history::{Moment, Remark, TravelError};
+use crate::sim::history::{History, Moment, Remark, TravelError};
 use std::sync::Arc;
 
 /// This many writes in a row get a page each; the rest share one.
@@ -127,190 +128,129 @@ fn stops_reached(stops: &[StoryStop], last: EventId, steps: u64) -> usize {
     })
 }
 
+impl NarratedStep {
+    fn leading_to(
+        after: Moment,
+        stops: &[StoryStop],
+        history: &History,
+    ) -> Result<Self, TravelError> {
+        let before = Moment { steps: after.steps.saturating_sub(1), ..after };
+        let last_event = history.run_at(before)?.view().last_event();
+        Ok(Self { after, stops_before: stops_reached(stops, last_event, before.steps) })
+    }
+}
+
 impl AutoNarration {
+    /// Finds the pages of the run up to `end`.
+    fn new(history: &History, feed: &Feed, end: Moment) -> Result<Self, TravelError> {
+        let run = history.run_at(end)?;
+        let last_event = run.view().last_event();
+        let tree = history.tree();
+        let mut first_kept_tick = None;
+        if feed.dropped_count_on_branch(tree, end.branch) > 0 {
+            first_kept_tick =
+                feed.events_on_branch(tree, end.branch).next().map(|event| event.tick);
+        }
+        // Each stop is paired with the last event so far, by which it is sorted.
+        let mut dated_stops = Vec::new();
+        let events =
+            feed.events_on_branch(tree, end.branch).take_while(|event| event.id <= last_event);
+        for event in stop_events(events, run.checker().violations()) {
+            dated_stops.push((event, StoryStop::Event(event)));
+        }
+        for (moment, remark) in history.remarks() {
+            if let Remark::Note(text) = remark
+                && moment.steps <= end.steps
+                && tree.passes(end.branch, *moment)
+            {
+                let event = history.run_at(*moment)?.view().last_event();
+                dated_stops.push((event, StoryStop::Note(*moment, Arc::clone(text))));
+            }
+        }
+        dated_stops.sort_by_key(|(event, _)| *event);
+        let stops: Arc<[_]> = dated_stops.into_iter().map(|(_, stop)| stop).collect();
+        let last_step = NarratedStep::leading_to(end, &stops, history)?;
+        let stops_before_end = last_step.stops_before;
+        Ok(Self { end, last_event, stops, first_kept_tick, stops_before_end, last_step })
+    }
+
     /// Whether the last stop is at the end of the run.
     fn ends_with_stop(&self) -> bool {
         self.stops_before_end < self.stops.len()
     }
 }
 
-#[doc(hidden)]
-impl Simulation {
-    /// Prepares the narration up to the current moment, and goes back to the start.
-    pub(in crate::session) fn narrate_from_start(&mut self) -> Result<(), TravelError> {
-        let end = self.history.here();
-        self.prepare_narration(end)?;
-        self.reports.forget_alarms();
-        self.go_to(Moment { steps: 0, ..end })
-    }
+/// A view of a saved run's pages at the history's current moment.
+pub(crate) struct SavedRun<'a> {
+    narration: &'a AutoNarration,
+    history: &'a History,
+}
 
-    /// Prepares the narration of the run up to `end`.
-    pub(in crate::session) fn prepare_narration(&mut self, end: Moment) -> Result<(), TravelError> {
-        let run = self.history.run_at(end)?;
-        let last_event = run.view().last_event();
-        let tree = self.history.tree();
-        let feed = &self.reports.feed;
-        let mut first_kept_tick = None;
-        if feed.gone_through(tree, end.branch) > 0 {
-            first_kept_tick = feed.through(tree, end.branch).next().map(|event| event.tick);
-        }
-        // Each stop is paired with the last event so far, by which it is sorted.
-        let mut dated_stops = Vec::new();
-        let events = feed.through(tree, end.branch).take_while(|event| event.id <= last_event);
-        for event in stop_events(events, run.checker().violations()) {
-            dated_stops.push((event, StoryStop::Event(event)));
-        }
-        for (moment, remark) in self.history.remarks() {
-            if let Remark::Note(text) = remark
-                && moment.steps <= end.steps
-                && tree.passes(end.branch, *moment)
-            {
-                let event = self.history.run_at(*moment)?.view().last_event();
-                dated_stops.push((event, StoryStop::Note(*moment, Arc::clone(text))));
-            }
-        }
-        dated_stops.sort_by_key(|(event, _)| *event);
-        let stops: Arc<[_]> = dated_stops.into_iter().map(|(_, stop)| stop).collect();
-        let previous = Moment { steps: end.steps.saturating_sub(1), ..end };
-        let previous_event = self.history.run_at(previous)?.view().last_event();
-        let stops_before_end = stops_reached(&stops, previous_event, previous.steps);
-        let last_step = NarratedStep { after: end, stops_before: stops_before_end };
-        self.story.narration = Some(AutoNarration {
-            end,
-            last_event,
-            stops,
-            first_kept_tick,
-            stops_before_end,
-            last_step,
-        });
-        Ok(())
-    }
-
-    /// Whether a saved run is open, with automatic narration.
-    pub fn is_retold(&self) -> bool {
-        self.story.narration.is_some()
-    }
-
+impl<'a> SavedRun<'a> {
     /// The tick at which the narration begins, if the run is too long to narrate whole.
-    pub fn told_from(&self) -> Option<Tick> {
-        self.story.narration.as_ref()?.first_kept_tick
+    pub(crate) fn first_kept_tick(&self) -> Option<Tick> {
+        self.narration.first_kept_tick
     }
 
-    /// Whether the present moment lies on the path of the saved run.
-    pub fn is_in_saved(&self) -> bool {
-        self.story.narration.as_ref().is_some_and(|narration| self.is_on_saved_path(narration))
+    /// Whether the current moment lies on the path of the saved run.
+    pub(crate) fn is_on_path(&self) -> bool {
+        let here = self.history.here();
+        let end = self.narration.end;
+        here.steps <= end.steps && self.history.tree().passes(end.branch, here)
     }
 
-    /// Whether the present moment is the end of the saved run.
-    pub fn is_at_end_of_saved(&self) -> bool {
-        self.story.narration.as_ref().is_some_and(|narration| self.history.is_at(narration.end))
+    pub(crate) fn is_at_end(&self) -> bool {
+        self.history.is_at(self.narration.end)
     }
 
     /// Whether an event belongs to the saved run, and not to what the person did afterwards.
-    pub(in crate::session) fn is_in_saved_run(&self, event: &ClusterEvent) -> bool {
-        self.story.narration.as_ref().is_some_and(|narration| {
-            let mut saved = self.reports.feed.through(self.history.tree(), narration.end.branch);
-            event.id <= narration.last_event
-                && (self.is_on_saved_path(narration)
-                    || saved.any(|saved_event| saved_event == event))
-        })
+    pub(in crate::session) fn contains(&self, event: &ClusterEvent, feed: &Feed) -> bool {
+        let mut saved = feed.events_on_branch(self.history.tree(), self.narration.end.branch);
+        event.id <= self.narration.last_event
+            && (self.is_on_path() || saved.any(|saved_event| saved_event == event))
     }
 
-    fn is_on_saved_path(&self, narration: &AutoNarration) -> bool {
-        let here = self.history.here();
-        here.steps <= narration.end.steps && self.history.tree().passes(narration.end.branch, here)
+    fn stops_so_far(&self) -> usize {
+        let last_event = self.history.view().last_event();
+        stops_reached(&self.narration.stops, last_event, self.history.here().steps)
     }
 
-    /// Remembers how many stops lie before the step that led to the present moment.
-    fn remember_stops_before_step(&mut self) -> Result<(), TravelError> {
-        let here = self.history.here();
-        let steps_before = here.steps.saturating_sub(1);
-        let last_event =
-            self.history.run_at(Moment { steps: steps_before, ..here })?.view().last_event();
-        if let Some(narration) = &mut self.story.narration {
-            let stops_before = stops_reached(&narration.stops, last_event, steps_before);
-            narration.last_step = NarratedStep { after: here, stops_before };
-        }
-        Ok(())
-    }
-
-    /// How many stops have been reached.
-    fn stops_so_far(&self, narration: &AutoNarration) -> usize {
-        stops_reached(&narration.stops, self.view().last_event(), self.history.here().steps)
-    }
-
-    /// The page of the saved run at this moment.
-    pub(super) fn saved_run_page(&self) -> Option<Page> {
-        let narration = self.story.narration.as_ref()?;
-        Some(if !self.is_on_saved_path(narration) {
+    pub(super) fn page(&self) -> Page {
+        if !self.is_on_path() {
             Page::LeftStory
-        } else if self.history.is_at(narration.end) {
+        } else if self.is_at_end() {
             Page::SavedEnd
         } else {
-            Page::Saved(self.stops_so_far(narration))
-        })
+            Page::Saved(self.stops_so_far())
+        }
     }
 
     /// The stops on the page with this number, from 1: an event or a note, after any others of the same step.
-    pub fn told_at(&self, page: usize) -> impl Iterator<Item = &StoryStop> {
-        let Some(narration) = &self.story.narration else { return [].iter() };
+    pub(crate) fn stops_on_page(&self, page: usize) -> &'a [StoryStop] {
         let last = page.saturating_sub(1);
-        let NarratedStep { after, stops_before } = narration.last_step;
+        let NarratedStep { after, stops_before } = self.narration.last_step;
         let first = if self.history.is_at(after) { stops_before.min(last) } else { last };
-        narration.stops[first..page].iter()
+        &self.narration.stops[first..page]
     }
 
     /// The stops on the page at the end of the run; none if the last step has no stop.
-    pub fn told_at_end(&self) -> impl Iterator<Item = &StoryStop> {
-        let page = match &self.story.narration {
-            Some(narration) if narration.ends_with_stop() => narration.stops.len(),
-            _ => 0,
-        };
-        self.told_at(page)
+    pub(crate) fn stops_at_end(&self) -> &'a [StoryStop] {
+        let narration = self.narration;
+        if narration.ends_with_stop() { self.stops_on_page(narration.stops.len()) } else { &[] }
     }
 
     /// How many pages there are, and how many have been reached. The end of the run is the last one.
-    pub(super) fn saved_run_texts(&self) -> Option<Texts> {
-        let narration = self.story.narration.as_ref()?;
-        let stop_count = narration.stops.len();
-        let all = if narration.ends_with_stop() { stop_count } else { stop_count + 1 };
-        let shown =
-            if self.history.is_at(narration.end) { all } else { self.stops_so_far(narration) };
-        Some(Texts { told: shown, all })
-    }
-
-    /// Goes to the next page, or with `back` to the one before. From another path it goes to where the saved run was left,
-    /// and from the end to the start. Returns `None` if there is no page before.
-    pub fn retell(&mut self, back: bool) -> Result<Option<NextText>, TravelError> {
-        let Some(narration) = self.story.narration.clone() else { return Ok(None) };
-        let end = narration.end;
-        if !self.is_on_saved_path(&narration) {
-            let shared = self.history.tree().shared(end.branch, self.history.here().branch);
-            self.go_to(Moment { steps: shared.min(end.steps), ..end })?;
-            return Ok(Some(NextText::Back));
-        }
-        let page = self.stops_so_far(&narration);
-        let is_at_end = self.history.is_at(end);
-        if back {
-            if page == 0 && self.history.is_at_start() {
-                return Ok(None);
-            }
-            // An end without a stop is a page of its own, after that of the last stop.
-            let page = if is_at_end && !narration.ends_with_stop() { page + 1 } else { page };
-            self.go_to_page_before(&narration, page)?;
-        } else if is_at_end {
-            self.go_to_page(&narration, 0)?;
-        } else {
-            self.go_to_page(&narration, page + 1)?;
-        }
-        self.remember_stops_before_step()?;
-        Ok(Some(if is_at_end && !back { NextText::End } else { NextText::On }))
+    pub(in crate::session) fn page_counts(&self) -> Texts {
+        let stop_count = self.narration.stops.len();
+        let all = if self.narration.ends_with_stop() { stop_count } else { stop_count + 1 };
+        let shown = if self.is_at_end() { all } else { self.stops_so_far() };
+        Texts { told: shown, all }
     }
 
     /// For each page, words by which it can be recognized in an edited version of the run.
-    pub(in crate::session) fn narrated_pages(&self) -> Vec<String> {
-        let Some(narration) = &self.story.narration else { return Vec::new() };
-        let mut events = self.reports.feed.through(self.history.tree(), narration.end.branch);
+    pub(in crate::session) fn page_keys(&self, feed: &Feed) -> Vec<String> {
+        let narration = self.narration;
+        let mut events = feed.events_on_branch(self.history.tree(), narration.end.branch);
         let mut pages = Vec::new();
         for stop in narration.stops.iter() {
             pages.push(match stop {
@@ -325,6 +265,65 @@ impl Simulation {
             pages.push(String::new());
         }
         pages
+    }
+}
+
+impl Simulation {
+    /// The saved run that is being narrated, if any.
+    pub(crate) fn saved_run(&self) -> Option<SavedRun<'_>> {
+        Some(SavedRun { narration: self.story.narration.as_ref()?, history: &self.history })
+    }
+
+    /// Prepares the narration up to the current moment, and goes back to the start.
+    pub(in crate::session) fn narrate_from_start(&mut self) -> Result<(), TravelError> {
+        let end = self.history.here();
+        self.prepare_narration(end)?;
+        self.reports.forget_alarms();
+        self.go_to(Moment { steps: 0, ..end })
+    }
+
+    /// Prepares the narration of the run up to `end`.
+    pub(in crate::session) fn prepare_narration(&mut self, end: Moment) -> Result<(), TravelError> {
+        self.story.narration = Some(AutoNarration::new(&self.history, self.feed(), end)?);
+        Ok(())
+    }
+
+    /// Remembers how many stops lie before the step that led to the present moment.
+    fn remember_stops_before_step(&mut self) -> Result<(), TravelError> {
+        if let Some(narration) = &mut self.story.narration {
+            let here = self.history.here();
+            narration.last_step = NarratedStep::leading_to(here, &narration.stops, &self.history)?;
+        }
+        Ok(())
+    }
+
+    /// Goes to the next page, or with `back` to the one before. From another path it goes to where the saved run was left,
+    /// and from the end to the start. Returns `None` if there is no page before.
+    pub(crate) fn turn_saved_page(&mut self, back: bool) -> Result<Option<NextText>, TravelError> {
+        let Some(saved_run) = self.saved_run() else { return Ok(None) };
+        let narration = saved_run.narration.clone();
+        let end = narration.end;
+        if !saved_run.is_on_path() {
+            let shared = self.history.tree().shared(end.branch, self.history.here().branch);
+            self.go_to(Moment { steps: shared.min(end.steps), ..end })?;
+            return Ok(Some(NextText::Back));
+        }
+        let page = saved_run.stops_so_far();
+        let is_at_end = saved_run.is_at_end();
+        if back {
+            if page == 0 && self.history.is_at_start() {
+                return Ok(None);
+            }
+            // An end without a stop is a page of its own, after that of the last stop.
+            let page = if is_at_end && !narration.ends_with_stop() { page + 1 } else { page };
+            self.go_to_page_before(&narration, page)?;
+        } else if is_at_end {
+            self.go_to_page(&narration, 0)?;
+        } else {
+            self.go_to_page(&narration, page + 1)?;
+        }
+        self.remember_stops_before_step()?;
+        Ok(Some(if is_at_end && !back { NextText::End } else { NextText::On }))
     }
 
     /// Goes to the page with this number, from 1.
@@ -343,10 +342,10 @@ impl Simulation {
         narration: &AutoNarration,
         page: usize,
     ) -> Result<(), TravelError> {
-        let old_page = self.saved_run_page();
+        let old_page = self.saved_run().map(|run| run.page());
         for earlier in (1..page).rev() {
             self.go_to_page(narration, earlier)?;
-            if self.saved_run_page() != old_page {
+            if self.saved_run().map(|run| run.page()) != old_page {
                 return Ok(());
             }
         }
@@ -362,7 +361,7 @@ impl Simulation {
         match narration.stops.get(page - 1) {
             Some(StoryStop::Note(moment, _)) => self.go_to(Moment { steps: moment.steps, ..end }),
             Some(StoryStop::Event(event)) => {
-                self.travel(|simulation| simulation.history.go_to_event(end.branch, *event))
+                self.travel(|history| history.go_to_event(end.branch, *event))
             }
             None => self.go_to(end),
         }

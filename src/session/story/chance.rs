@@ -3,17 +3,18 @@
 //!
 //! Nothing is guessed: on a copy from just before the election, each other server is made to campaign first.
 
+use super::narrator::Narrator;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::event::CampaignCause;
 use crate::raft::node::event::words::ticks;
 use crate::raft::node::{Event, Role};
-use crate::session::simulation::Simulation;
+use crate::session::feed::Feed;
 use crate::sim::cluster::NORMAL_CLOCK_RATE;
 use crate::sim::cluster::action::{NodeAction, NodeSelector};
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::cluster::{Action, EventBuffer, NodeView};
 use crate::sim::explain::reach::Reach;
-use crate::sim::history::Moment;
+use crate::sim::history::{History, Moment};
 use crate::sim::play::Run;
 use crate::sim::play::statement::Instruction;
 
@@ -22,7 +23,7 @@ const ENTRIES_MAX: u64 = 1000;
 
 /// The explanation of one election, and the moment at which it was won.
 #[derive(Clone, Debug)]
-pub(super) struct Chance {
+pub(in crate::session) struct Chance {
     won_at: Moment,
     text: Option<String>,
 }
@@ -82,88 +83,88 @@ impl Rival {
     }
 }
 
-impl Simulation {
+impl Chance {
     /// Analyses the election, if these events end one after the story was left.
-    pub(in crate::session) fn analyse_election(&mut self, events: &[ClusterEvent]) {
-        let is_election =
-            |event: &&ClusterEvent| matches!(event.fact, Fact::Node(Event::Leader { .. }));
-        let Some(election) = events.iter().rfind(is_election) else { return };
-        if self.story.departure.is_some() && self.went_on_otherwise() {
-            let chance =
-                Chance { won_at: self.history.here(), text: self.explain_election(election) };
-            if let Some(departure) = &mut self.story.departure {
-                departure.chance = Some(chance);
-            }
-        }
-    }
-
-    /// What chance decided in the last election, in one or two sentences; `None` if nothing that matters.
-    pub(super) fn chance_text(&self) -> Option<String> {
-        let chance = self.story.departure.as_ref()?.chance.as_ref()?;
-        if self.history.has_passed(chance.won_at) { chance.text.clone() } else { None }
-    }
-
-    /// The text for [`Self::chance_text`]; `None` if no timeout began the election, or any winner would have done the same.
-    fn explain_election(&self, election: &ClusterEvent) -> Option<String> {
-        let winner = election.node?;
-        let Fact::Node(Event::Leader { term: won_term, .. }) = election.fact else {
-            return None;
-        };
-        let campaign = self.feed().newest_first().find(|event| {
-            event.node == Some(winner)
-                && matches!(event.fact, Fact::Node(Event::Campaign { term, .. }) if term == won_term)
-        })?;
-        let Fact::Node(Event::Campaign { why: CampaignCause::Timeout { .. }, .. }) = campaign.fact
-        else {
-            return None;
-        };
-        let before = self.run_before(campaign.id)?;
-        let view = before.view();
-        // Some clocks may have advanced in this tick already, so the timers are read before it.
-        let events_of_tick = self.feed().newest_first().filter(|event| event.tick == campaign.tick);
-        let oldest_of_tick = events_of_tick.last()?;
-        let run_before_tick = self.run_before(oldest_of_tick.id)?;
-        if view.nodes().any(|node| node.log().last_index().0 > ENTRIES_MAX) {
+    pub(in crate::session) fn of(
+        events: &[ClusterEvent],
+        narrator: Narrator<'_>,
+        feed: &Feed,
+    ) -> Option<Self> {
+        let election =
+            events.iter().rfind(|event| matches!(event.fact, Fact::Node(Event::Leader { .. })))?;
+        if narrator.story.departure.is_none() || !narrator.has_diverged() {
             return None;
         }
-        let winner_ticks = random_ticks_left(view.node(winner)?, &run_before_tick)?;
-        let victory = victory_if_first(&before, winner)?;
-        let mut rivals = Vec::new();
-        for node in view.nodes().filter(|node| node.id() != winner) {
-            if let Some(ticks_left) = random_ticks_left(node, &run_before_tick)
-                && let Some(ticks_later) = ticks_left.checked_sub(winner_ticks)
-                && let Some(victory) = victory_if_first(&before, node.id())
+        let history = narrator.history;
+        Some(Self { won_at: history.here(), text: explain_election(election, history, feed) })
+    }
+
+    /// What chance decided in the election, in one or two sentences; `None` if nothing that matters.
+    pub(super) fn text(&self, history: &History) -> Option<String> {
+        if history.has_passed(self.won_at) { self.text.clone() } else { None }
+    }
+}
+
+/// The text for [`Chance::text`]; `None` if no timeout began the election, or any winner would have done the same.
+fn explain_election(election: &ClusterEvent, history: &History, feed: &Feed) -> Option<String> {
+    let winner = election.node?;
+    let Fact::Node(Event::Leader { term: won_term, .. }) = election.fact else {
+        return None;
+    };
+    let campaign = feed.newest_first().find(|event| {
+        event.node == Some(winner)
+            && matches!(event.fact, Fact::Node(Event::Campaign { term, .. }) if term == won_term)
+    })?;
+    let Fact::Node(Event::Campaign { why: CampaignCause::Timeout { .. }, .. }) = campaign.fact
+    else {
+        return None;
+    };
+    let before = history.run_before(campaign.id)?;
+    let view = before.view();
+    // Some clocks may have advanced in this tick already, so the timers are read before it.
+    let events_of_tick = feed.newest_first().filter(|event| event.tick == campaign.tick);
+    let oldest_of_tick = events_of_tick.last()?;
+    let run_before_tick = history.run_before(oldest_of_tick.id)?;
+    if view.nodes().any(|node| node.log().last_index().0 > ENTRIES_MAX) {
+        return None;
+    }
+    let winner_ticks = random_ticks_left(view.node(winner)?, &run_before_tick)?;
+    let victory = victory_if_first(&before, winner)?;
+    let mut rivals = Vec::new();
+    for node in view.nodes().filter(|node| node.id() != winner) {
+        if let Some(ticks_left) = random_ticks_left(node, &run_before_tick)
+            && let Some(ticks_later) = ticks_left.checked_sub(winner_ticks)
+            && let Some(victory) = victory_if_first(&before, node.id())
+        {
+            rivals.push(Rival { node: node.id(), ticks_later, victory });
+        }
+    }
+    rivals.sort_by_key(|rival| (rival.ticks_later, rival.node));
+    // People assume that an entry on a majority is safe, so its fate matters most.
+    for rival in &rivals {
+        for (index, term) in entries_on_majority(&before) {
+            if let Some(real_fate) = victory.fate_of(index, term)
+                && let Some(rival_fate) = rival.victory.fate_of(index, term)
+                && rival_fate != real_fate
             {
-                rivals.push(Rival { node: node.id(), ticks_later, victory });
+                let fate = match rival_fate {
+                    EntryFate::Committed => "safe",
+                    EntryFate::Replaced => "lost",
+                };
+                let margin = rival.margin_text(winner);
+                return Some(format!(
+                    "{margin}. In the opposite order, entry {index} would be {fate}."
+                ));
             }
         }
-        rivals.sort_by_key(|rival| (rival.ticks_later, rival.node));
-        // People assume that an entry on a majority is safe, so its fate matters most.
-        for rival in &rivals {
-            for (index, term) in entries_on_majority(&before) {
-                if let Some(real_fate) = victory.fate_of(index, term)
-                    && let Some(rival_fate) = rival.victory.fate_of(index, term)
-                    && rival_fate != real_fate
-                {
-                    let fate = match rival_fate {
-                        EntryFate::Committed => "safe",
-                        EntryFate::Replaced => "lost",
-                    };
-                    let margin = rival.margin_text(winner);
-                    return Some(format!(
-                        "{margin}. In the opposite order, entry {index} would be {fate}."
-                    ));
-                }
-            }
-        }
-        // Otherwise, look for a rival that would have kept different entries.
-        let last = view.nodes().map(|node| node.log().last_index()).max()?;
-        let rival = rivals
-            .iter()
-            .find(|rival| rival.victory.terms_through(last) != victory.terms_through(last))?;
-        let count = rivals.len() + 1;
-        Some(format!("{count} of these logs can win. {}.", rival.margin_text(winner)))
     }
+    // Otherwise, look for a rival that would have kept different entries.
+    let last = view.nodes().map(|node| node.log().last_index()).max()?;
+    let rival = rivals
+        .iter()
+        .find(|rival| rival.victory.terms_through(last) != victory.terms_through(last))?;
+    let count = rivals.len() + 1;
+    Some(format!("{count} of these logs can win. {}.", rival.margin_text(winner)))
 }
 
 /// The ticks that a server's election timer had left before this tick; `None` if chance did not decide them.

@@ -4,6 +4,7 @@
 //! purpose. The person's first action ends all that, by ordinary statements. [`super::surprises`] explains what follows.
 
 use super::chance::Chance;
+use super::narrator::Narrator;
 use crate::session::player::QueuedStatement;
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::action::NetworkAction;
@@ -22,25 +23,34 @@ const HEARTBEATS_PER_TIMEOUT: u64 = 3;
 /// The cluster at the moment when the person left the story.
 #[derive(Clone, Debug)]
 pub(super) struct Departure {
-    pub(super) moment: Moment,
+    moment: Moment,
     pub(super) run: Box<Run>,
     /// What chance has decided since.
     pub(super) chance: Option<Chance>,
+}
+
+impl Departure {
+    /// The departure that led to the current moment; `None` unless the person has acted since.
+    pub(super) fn current(narrator: Narrator<'_>) -> Option<&Self> {
+        let departure = narrator.story.departure.as_ref()?;
+        (departure.moment == narrator.fork_moment() && narrator.has_diverged()).then_some(departure)
+    }
 }
 
 #[doc(hidden)]
 impl Simulation {
     /// Whether the person's next action leaves the story. Within a task it does not: there the student is meant to act.
     pub fn would_leave_story(&self) -> bool {
+        let narrator = self.narrator();
         // Somebody who went back a little is still on the play's path.
-        let is_on_path = self.history.is_at(self.story.fork_at(&self.history));
-        let is_in_story = self.has_texts() && is_on_path && !self.player.is_running_play();
+        let is_on_path = self.history.is_at(narrator.fork_moment());
+        let is_in_story = narrator.has_texts() && is_on_path && !self.player.is_running_play();
         // Acting after the end of a saved run continues that run.
         is_in_story
-            && !self.is_retold()
-            && self.goal_index().is_none()
-            && self.goal_ahead().is_none()
-            && self.can_return_to_story()
+            && !narrator.is_saved_run()
+            && self.attempt().is_none()
+            && narrator.goal_ahead().is_none()
+            && narrator.can_return_to_story()
     }
 
     /// A copy of the current run to try an action on. If the action would leave a story or a replay of server processes,
@@ -83,18 +93,25 @@ impl Simulation {
         actions
     }
 
+    /// Prepares for an action of the person, which ends a replay of server processes or a story. Returns whether that
+    /// action is undone together with those before it.
+    pub(in crate::session) fn prepare_own_action(&mut self) -> bool {
+        self.take_over_from_processes();
+        self.leave_story()
+    }
+
     /// Lets the servers act on their own if the person's next action leaves the story. Returns whether that took any
     /// actions, which are then undone together with the person's. Just before a hand-out's task, starts that task instead.
-    pub(in crate::session) fn leave_story(&mut self) -> bool {
-        if let Some(goal) = self.goal_ahead() {
-            self.go_on_after(goal);
+    fn leave_story(&mut self) -> bool {
+        if let Some(goal) = self.narrator().goal_ahead() {
+            self.play_through(goal);
         }
         if !self.would_leave_story() {
             return false;
         }
         let actions = self.actions_to_wake_servers();
         self.story.departure = Some(Departure {
-            moment: self.story.fork_at(&self.history),
+            moment: self.narrator().fork_moment(),
             run: Box::new(self.history.current_run().clone()),
             chance: None,
         });
@@ -112,10 +129,10 @@ impl Simulation {
 
     /// Recomputes, after time travel, the cluster at the moment when the story was left.
     pub(in crate::session) fn restore_departure(&mut self) {
-        let fork = self.story.fork_at(&self.history);
+        let fork = self.narrator().fork_moment();
         let is_known =
             self.story.departure.as_ref().is_some_and(|departure| departure.moment == fork);
-        if !is_known && self.has_texts() && self.went_on_otherwise() {
+        if !is_known && self.narrator().has_texts() && self.narrator().has_diverged() {
             let run = self.history.run_at(fork).ok();
             self.story.departure =
                 run.map(|run| Departure { moment: fork, run: Box::new(run), chance: None });

@@ -7,21 +7,21 @@
 //! *halves*: statements that run only with a rule off, and those that run only with all rules on.
 
 pub mod auto_narration;
-mod chance;
+pub(super) mod chance;
 pub mod leaving;
 pub mod narration;
+pub(super) mod narrator;
 pub(crate) mod scenes;
 pub mod surprises;
 
 use super::reloading::PlayFile;
 use super::simulation::OpenPlay;
 use crate::raft::node::Rules;
-use crate::sim::check::Violation;
 use crate::sim::cluster::event::EventId;
 use crate::sim::history::{History, Moment};
-use crate::sim::play::condition::Condition;
 use crate::sim::play::statement::{Instruction, Play, Statement};
 use auto_narration::AutoNarration;
+use chance::Chance;
 use leaving::Departure;
 use std::sync::Arc;
 
@@ -89,7 +89,7 @@ impl Story {
     }
 
     /// The moment at this position; `None` if the play never got that far.
-    pub(super) fn moment(&self, position: usize) -> Option<Moment> {
+    fn moment(&self, position: usize) -> Option<Moment> {
         self.path.get(position).copied()
     }
 
@@ -99,42 +99,18 @@ impl Story {
     }
 
     /// The last event at this position.
-    pub(super) fn last_event(&self, position: usize) -> EventId {
+    fn last_event(&self, position: usize) -> EventId {
         self.last_events[position.min(self.last_events.len() - 1)]
     }
 
     /// The moment at the current position.
-    pub(super) fn moment_at_position(&self) -> Moment {
+    fn moment_at_position(&self) -> Moment {
         self.path[self.position]
     }
 
-    /// The last moment of the play's own path that lies on the way to the current one.
-    pub(super) fn fork_at(&self, history: &History) -> Moment {
-        let play_moment = self.moment_at_position();
-        let Some(next) = self.moment(self.position + 1) else { return play_moment };
-        let here = history.here();
-        // The person may have left in the middle of the next statement.
-        let shared_steps = history.tree().shared(next.branch, here.branch);
-        let steps = shared_steps.min(next.steps).min(here.steps);
-        if steps > play_moment.steps { Moment { steps, ..next } } else { play_moment }
-    }
-
     /// The furthest position that the play has reached.
-    pub(super) fn furthest(&self) -> usize {
+    fn furthest(&self) -> usize {
         self.path.len() - 1
-    }
-
-    /// Whether the cluster is exactly as the play left it.
-    pub(super) fn is_in_play(&self, history: &History) -> bool {
-        self.play.is_some() && history.is_at(self.moment_at_position())
-    }
-
-    /// Whether the path ahead of the current moment is the play's.
-    pub(super) fn is_play_ahead(&self, history: &History) -> bool {
-        let here = history.here();
-        self.path
-            .iter()
-            .any(|moment| moment.steps > here.steps && history.tree().passes(here.branch, *moment))
     }
 
     /// The next statement and its index, skipping those for the other half of a rule's play.
@@ -147,7 +123,7 @@ impl Story {
     }
 
     /// Notes that the play has reached this position at the history's current moment.
-    pub(super) fn advance(&mut self, position: usize, history: &History) {
+    fn advance(&mut self, position: usize, history: &History) {
         let moment_before = self.moment_at_position();
         if self.moment(position).is_none_or(|moment| !history.is_at(moment)) {
             // The path is new from here on. Statements that were skipped get the moment before them.
@@ -188,7 +164,7 @@ impl Story {
     }
 
     /// The moment after this many of the play's steps.
-    pub(super) fn moment_after_steps(&self, steps: u64) -> Option<Moment> {
+    fn moment_after_steps(&self, steps: u64) -> Option<Moment> {
         let mut remaining = steps;
         for (statement, moments) in
             self.statements()[..self.position].iter().zip(self.path.windows(2))
@@ -205,7 +181,7 @@ impl Story {
     }
 
     /// The indexes of the marks with this name.
-    pub(super) fn marks(&self, name: &str) -> impl DoubleEndedIterator<Item = usize> {
+    fn marks(&self, name: &str) -> impl DoubleEndedIterator<Item = usize> {
         let statements = self.statements().iter().enumerate();
         statements.filter_map(move |(index, statement)| match &statement.what {
             Instruction::Mark(mark) if **mark == *name => Some(index),
@@ -213,11 +189,22 @@ impl Story {
         })
     }
 
-    /// Whether the person has acted, and not only travelled in time, since leaving the play.
-    pub(super) fn went_on_otherwise(&self, history: &History) -> bool {
-        let fork = self.fork_at(history);
-        let next_record = history.tree().after(history.here().branch, fork.steps);
-        next_record.is_some() && !history.is_at(fork)
+    /// The moment of the last `mark` of this name before `position`, if the play got there.
+    fn moment_of_mark(&self, name: &str, position: usize) -> Option<Moment> {
+        let index = self.marks(name).rfind(|index| *index < position)?;
+        self.moment(index + 1)
+    }
+
+    /// Whether the statement at this index is a question or a task.
+    pub(super) fn is_question_or_task(&self, index: usize) -> bool {
+        matches!(self.statements()[index].what, Instruction::Ask(_) | Instruction::Goal(..))
+    }
+
+    /// Keeps the analysis of an election that was won after the story was left.
+    pub(super) fn set_chance(&mut self, chance: Chance) {
+        if let Some(departure) = &mut self.departure {
+            departure.chance = Some(chance);
+        }
     }
 
     /// The indexes of all texts, under any rules.
@@ -225,57 +212,13 @@ impl Story {
         &self.text_indexes
     }
 
-    pub(super) fn text_at(&self, index: usize, rules: Rules) -> Option<&str> {
-        Some(self.statements().get(index)?.what.under(rules)?.words()?)
-    }
-
     pub(super) fn text_under_any_rules(&self, index: usize) -> Option<&str> {
         words_of(self.statements().get(index)?)
-    }
-
-    /// The indexes of the texts before `position`, last first.
-    pub(super) fn texts_before(
-        &self,
-        position: usize,
-        rules: Rules,
-    ) -> impl Iterator<Item = usize> {
-        let (before, _) = self.texts_around(position);
-        before.iter().rev().copied().filter(move |index| self.text_at(*index, rules).is_some())
-    }
-
-    /// The index of the next text.
-    pub(super) fn next_text(&self, rules: Rules) -> Option<usize> {
-        let (_, ahead) = self.texts_around(self.position);
-        ahead.iter().copied().find(|index| self.text_at(*index, rules).is_some())
     }
 
     /// The indexes of the texts before and after `position`. A binary search, since this is needed at every step.
     fn texts_around(&self, position: usize) -> (&[usize], &[usize]) {
         self.text_indexes.split_at(self.text_indexes.partition_point(|index| *index < position))
-    }
-
-    /// Whether the play has an `about` text.
-    pub(super) fn has_introduction(&self) -> bool {
-        self.play().is_some_and(|open| open.play.about.is_some())
-    }
-
-    /// Whether a text is still to come, and the play goes on to expect all these violations.
-    pub(super) fn expects_violations(&self, violations: &[Violation], rules: Rules) -> bool {
-        let mut expected = Vec::new();
-        for statement in self.statements().iter().skip(self.position) {
-            if let Some(
-                Instruction::Expect(condition)
-                | Instruction::Until { condition, .. }
-                | Instruction::Goal(condition, _),
-            ) = statement.what.under(rules)
-            {
-                expected.extend(condition.parts());
-            }
-        }
-        let is_expected = |violation: &Violation| {
-            expected.contains(&&Condition::Violation { invariant: violation.invariant, is: true })
-        };
-        self.next_text(rules).is_some() && violations.iter().all(is_expected)
     }
 }
 

@@ -1,17 +1,14 @@
-//! Narration of the open play: forward to its next text, back to the previous one, and back to the play from another
-//! branch.
+//! Chooses the page to show, and moves through the open play: forward to its next text, back to the previous one, and back
+//! to the play from another branch.
 //!
-//! [`Story`](super::Story) holds the *position*: how many of the play's statements are done. An *index* is that of a
-//! statement. The window decides how fast the steps between two texts are shown.
+//! The window decides how fast the steps between two texts are shown.
 
-use crate::raft::node::Rules;
 use crate::session::player::PlaybackLimit;
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::ClusterEvent;
-use crate::sim::cluster::event::EventId;
 use crate::sim::history::{Moment, Remark, TravelError};
 use crate::sim::play::script::Failure;
-use crate::sim::play::statement::{Instruction, Statement};
+use crate::sim::play::statement::Instruction;
 
 /// The result of asking for the next text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -68,95 +65,107 @@ impl Page {
 #[doc(hidden)]
 impl Simulation {
     /// The text for this moment, from the open play or the person's own `note`.
-    pub fn note(&self) -> Option<&str> {
+    pub(crate) fn page_text(&self) -> Option<&str> {
         if let Some((text, _)) = self.reports.note(&self.history) {
             return Some(text);
         }
         // The same priorities as in `page`.
-        let index = self.text_after_task().or(self.goal_index()).or(self.text_index())?;
-        self.text_at(index)
+        let index = self.student.text_after_task(&self.history).or(self.task_or_text())?;
+        self.narrator().text_at(index)
+    }
+
+    /// The index of the current task's goal, or else of the text that describes this moment.
+    fn task_or_text(&self) -> Option<usize> {
+        self.attempt().map(|attempt| attempt.goal()).or(self.narrator().current_text())
     }
 
     /// The page's text, if it was written about the cluster as it is now. A task's text outlasts that moment.
     pub(crate) fn text_about_now(&self) -> Option<&str> {
         let (index, moment) = match self.page()? {
-            Page::Own(_) => return self.note(),
+            Page::Own(_) => return self.page_text(),
             Page::Text(index) | Page::Question(index) => (index, self.story.moment(index)?),
             Page::Task(index) => (index, self.story.moment_after(index)),
             _ => return None,
         };
-        if self.history.is_at(moment) { self.text_at(index) } else { None }
+        if self.history.is_at(moment) { self.narrator().text_at(index) } else { None }
     }
 
     /// At a question, the text before it, if nothing has happened in between.
     pub(crate) fn text_before_question(&self) -> Option<&str> {
         let Page::Question(index) = self.page()? else { return None };
-        let previous = self.story.texts_before(index, self.rules()).next()?;
+        let previous = self.narrator().texts_before(index).next()?;
         let is_about_now = self.history.is_at(self.story.moment(previous)?);
-        if is_about_now && !self.page_of(previous).waits() { self.text_at(previous) } else { None }
+        let is_plain_text = !self.story.is_question_or_task(previous);
+        if is_about_now && is_plain_text { self.narrator().text_at(previous) } else { None }
     }
 
     /// The page for this moment. A text is shown only while the cluster is as it describes.
     pub fn page(&self) -> Option<Page> {
+        let narrator = self.narrator();
         let note_page = self.reports.note(&self.history).map(|(_, moment)| Page::Own(moment));
-        if let Some(saved_page) = self.saved_run_page() {
-            return Some(note_page.unwrap_or(saved_page));
+        if let Some(saved_run) = self.saved_run() {
+            return Some(note_page.unwrap_or_else(|| saved_run.page()));
         }
-        if self.is_telling() && self.has_texts() {
-            return Some(Page::Way(self.story.next_text(self.rules())));
+        if narrator.is_playing() && narrator.has_texts() {
+            return Some(Page::Way(narrator.next_text()));
         }
         if note_page.is_some() {
             return note_page;
         }
-        if let Some(index) = self.text_after_task() {
+        if let Some(index) = self.student.text_after_task(&self.history) {
             return Some(Page::Text(index));
         }
-        if let Some(goal) = self.goal_index() {
-            return Some(Page::Task(goal));
+        if let Some(attempt) = self.attempt() {
+            return Some(Page::Task(attempt.goal()));
         }
-        if let Some(index) = self.text_index() {
-            return Some(self.page_of(index));
+        if let Some(index) = narrator.current_text() {
+            return Some(self.quiz().page_of(index));
         }
-        if self.is_at_introduction() {
+        if narrator.is_at_introduction() {
             return Some(Page::Introduction);
         }
-        let has_left = self.has_texts() && !self.is_in_play() && !self.player.is_running_play();
-        if has_left && self.can_return_to_story() {
+        let has_left =
+            narrator.has_texts() && !narrator.is_in_play() && !narrator.is_play_pending();
+        if has_left && narrator.can_return_to_story() {
             return Some(Page::LeftStory);
         }
         None
     }
 
-    /// Whether there is a story to return to. A lesson has one even at its end.
-    pub(super) fn can_return_to_story(&self) -> bool {
-        self.is_lesson() || self.next_of_play().is_some()
-    }
-
-    /// The page for the text at this index.
-    pub fn page_of(&self, index: usize) -> Page {
-        match self.statements()[index].what {
-            Instruction::Ask(_) => Page::Question(index),
-            Instruction::Goal(..) => Page::Task(index),
-            _ if self.has_unread_reply(index) => Page::Reply(index),
-            _ => Page::Text(index),
-        }
-    }
-
     /// The current page, or the one that the play is running to, so that the layout need not move when it arrives.
     pub fn page_ahead(&self) -> Option<Page> {
         match self.page()? {
-            Page::Way(next) => next.map(|index| self.page_of(index)),
+            Page::Way(next) => next.map(|index| self.quiz().page_of(index)),
             page => Some(page),
         }
     }
 
     /// Whether the play has a text for this moment.
-    pub fn has_text(&self) -> bool {
+    pub(crate) fn is_at_text(&self) -> bool {
         self.page().is_some_and(|page| !matches!(page, Page::LeftStory | Page::Way(_)))
     }
 
+    /// Whether every server's store is shown below the current text, or the one that the play is about to reach.
+    pub fn shows_stores(&self) -> bool {
+        let Some(Page::Text(index) | Page::Task(index)) = self.page_ahead() else {
+            return false;
+        };
+        matches!(
+            &self.story.statements()[index].what,
+            Instruction::Note(text) | Instruction::Answer(text) | Instruction::Goal(_, text) if text.kv
+        )
+    }
+
+    /// Whether the play goes from the current text to a question without anything happening in between.
+    pub(crate) fn is_question_next(&self) -> bool {
+        let Some(Page::Text(index) | Page::Reply(index)) = self.page_ahead() else { return false };
+        let ahead = self.story.statements()[index..].iter().map(|statement| &statement.what);
+        let mut at_this_moment = ahead.take_while(|instruction| instruction.action().is_none());
+        at_this_moment.any(|instruction| matches!(instruction, Instruction::Ask(_)))
+    }
+
     /// The newest matching event since the play last started running.
-    pub fn newest_on_way(
+    pub(crate) fn newest_in_playback(
         &self,
         predicate: impl Fn(&ClusterEvent) -> bool,
     ) -> Option<&ClusterEvent> {
@@ -165,76 +174,28 @@ impl Simulation {
         since_start.find(|event| predicate(event))
     }
 
-    /// Whether the person has acted, and not only travelled in time, since leaving the play.
-    pub fn went_on_otherwise(&self) -> bool {
-        self.story.went_on_otherwise(&self.history)
-    }
-
-    /// Whether the play goes back to its initial cluster before its next text.
-    pub fn begins_anew(&self) -> bool {
-        let position = self.story.position();
-        let next = self.story.next_text(self.rules()).unwrap_or(position);
-        (position..next).any(|index| match &self.statements()[index].what {
-            Instruction::Back(name) => {
-                self.moment_of_mark(name, index).is_some_and(|moment| moment.steps == 0)
-            }
-            _ => false,
-        })
-    }
-
     /// The count of the open play's texts; `None` if it has none.
-    pub fn texts(&self) -> Option<Texts> {
-        if self.is_retold() {
-            return self.saved_run_texts();
+    pub(crate) fn text_counts(&self) -> Option<Texts> {
+        if let Some(saved_run) = self.saved_run() {
+            return Some(saved_run.page_counts());
         }
-        let all = self.texts_before(usize::MAX).count();
+        let all = self.narrator().texts_before(usize::MAX).count();
         if all == 0 {
             return None;
         }
-        let mut shown = self.texts_before(self.story.position()).count();
-        if self.text_after_task().is_some() {
+        let mut shown = self.narrator().texts_before(self.story.position()).count();
+        if self.student.text_after_task(&self.history).is_some() {
             shown += 1;
         }
         Some(Texts { told: shown, all })
     }
 
-    /// Whether the open play has any text.
-    pub fn has_texts(&self) -> bool {
-        self.story.has_introduction() || self.texts_before(usize::MAX).next().is_some()
-    }
-
-    /// Whether the cluster is exactly as the open play left it.
-    pub fn is_in_play(&self) -> bool {
-        self.story.is_in_play(&self.history)
-    }
-
-    /// The last event of a play that was written for a reader, on the way to this moment. Later events are the person's own.
-    pub(crate) fn last_staged_event(&self) -> EventId {
-        if !self.has_texts() || self.is_retold() {
-            EventId::default()
-        } else if self.is_telling() {
-            self.view().last_event()
-        } else {
-            self.story.last_event(self.story.position())
-        }
-    }
-
-    /// Whether the open play is running.
-    pub fn is_telling(&self) -> bool {
-        self.player.playback.is_some()
-    }
-
-    /// Whether the open play is running to its next text, with every step shown.
-    pub fn shows_way(&self) -> bool {
-        self.player.playback == Some(PlaybackLimit::Text)
-    }
-
     /// Runs the open play to its next text. If the person has left the play, returns to it first.
-    pub fn next_text(&mut self) -> Result<NextText, TravelError> {
-        if !self.has_solution() {
+    pub(crate) fn play_to_next_text(&mut self) -> Result<NextText, TravelError> {
+        if self.attempt().is_some_and(|attempt| !attempt.has_solution()) {
             return Ok(NextText::End);
         }
-        let is_after_own_solution = self.text_after_task().is_some();
+        let is_after_own_solution = self.student.text_after_task(&self.history).is_some();
         match self.page() {
             Some(Page::Reply(answer)) => {
                 self.student.mark_reply_read(answer);
@@ -245,19 +206,19 @@ impl Simulation {
                     return Ok(NextText::End);
                 }
                 self.back_to_play()?;
-                self.go_on_after(index);
+                self.play_through(index);
             }
             // The play continues from its own solution, so that its next text is true.
             Some(Page::Task(_)) => self.back_to_play()?,
-            _ if !self.is_in_play() => {
+            _ if !self.narrator().is_in_play() => {
                 self.back_to_play()?;
-                if self.has_text() {
+                if self.is_at_text() {
                     return Ok(NextText::Back);
                 }
             }
             _ => {}
         }
-        if self.next_of_play().is_none() {
+        if self.narrator().next_statement().is_none() {
             return Ok(NextText::End);
         }
         self.start_playback(PlaybackLimit::Text);
@@ -265,16 +226,16 @@ impl Simulation {
     }
 
     /// Goes back to the previous text and its moment. Returns whether there is one.
-    pub fn previous_text(&mut self) -> Result<bool, TravelError> {
+    pub(crate) fn back_to_previous_text(&mut self) -> Result<bool, TravelError> {
         self.stop();
         self.student.forget_reply();
-        if self.text_after_task().is_some() {
+        if self.student.text_after_task(&self.history).is_some() {
             self.student.hide_text_after_task();
             return Ok(true);
         }
-        let current = self.goal_index().or(self.text_index()).unwrap_or(self.story.position());
-        let previous = self.texts_before(current).next();
-        if previous.is_none() && self.story.position() == 0 && self.is_in_play() {
+        let current = self.task_or_text().unwrap_or(self.story.position());
+        let previous = self.narrator().texts_before(current).next();
+        if previous.is_none() && self.story.position() == 0 && self.narrator().is_in_play() {
             return Ok(false);
         }
         let position_after_previous = previous.map_or(0, |index| index + 1);
@@ -285,23 +246,23 @@ impl Simulation {
     /// Returns to where the open play was left. The person's own actions from there are not replayed.
     pub fn back_to_play(&mut self) -> Result<(), TravelError> {
         self.go_to_position(self.story.position())?;
-        if self.history.has_future() && !self.story.is_play_ahead(&self.history) {
+        if self.history.has_future() && !self.narrator().is_play_ahead() {
             self.fork();
         }
         Ok(())
     }
 
     /// Runs to the text with this number, from 1.
-    pub fn go_on_to_text(&mut self, number: usize) {
-        let mut texts: Vec<_> = self.texts_before(usize::MAX).collect();
+    pub(crate) fn skip_to_text(&mut self, number: usize) {
+        let mut texts: Vec<_> = self.narrator().texts_before(usize::MAX).collect();
         texts.reverse();
         if (1..=texts.len()).contains(&number) {
-            self.go_on_after(texts[number - 1]);
+            self.play_through(texts[number - 1]);
         }
     }
 
     /// Runs until the statement at this index is done, skipping the texts on the way.
-    pub fn go_on_after(&mut self, index: usize) {
+    pub(crate) fn play_through(&mut self, index: usize) {
         self.start_playback(PlaybackLimit::Statements(index + 1));
         self.run_until_idle();
     }
@@ -309,14 +270,6 @@ impl Simulation {
     fn start_playback(&mut self, playback: PlaybackLimit) {
         self.player.playback = Some(playback);
         self.story.playback_start = self.view().last_event();
-    }
-
-    /// The names that the open play gives to moments.
-    pub fn marks_of_play(&self) -> impl Iterator<Item = &str> {
-        self.statements().iter().filter_map(|statement| match &statement.what {
-            Instruction::Mark(name) => Some(&**name),
-            _ => None,
-        })
     }
 
     /// Goes to a `mark` of the open play, even one that lies ahead. Returns whether there is such a mark.
@@ -335,14 +288,8 @@ impl Simulation {
 
     /// Carries out `back NAME`: returns to the play's latest earlier `mark` of that name.
     pub(in crate::session) fn back_to_mark(&mut self, name: &str) -> Result<(), Failure> {
-        let moment = self.moment_of_mark(name, self.story.position());
+        let moment = self.story.moment_of_mark(name, self.story.position());
         self.jump_to(moment.ok_or(Failure::Diverged)?)
-    }
-
-    /// The moment of the last `mark` of this name before `position`, if the play got there.
-    pub(super) fn moment_of_mark(&self, name: &str, position: usize) -> Option<Moment> {
-        let index = self.story.marks(name).rfind(|index| *index < position)?;
-        self.story.moment(index + 1)
     }
 
     /// Carries out `back step N`.
@@ -357,11 +304,8 @@ impl Simulation {
         Ok(())
     }
 
-    /// Notes that this many statements of the play are done. `None`: the statement was not the play's.
-    pub(in crate::session) fn advance_play(&mut self, position: Option<usize>) {
-        let Some(position) = position else {
-            return;
-        };
+    /// Notes that this many statements of the play are done.
+    pub(in crate::session) fn advance_play(&mut self, position: usize) {
         self.story.advance(position, &self.history);
         self.reports.drop_note();
         self.history.remark(Remark::Played(position));
@@ -379,34 +323,5 @@ impl Simulation {
         self.story.set_position(position);
         self.reports.drop_note();
         Ok(())
-    }
-
-    pub(in crate::session) fn statements(&self) -> &[Statement] {
-        self.story.statements()
-    }
-
-    pub(in crate::session) fn rules(&self) -> Rules {
-        self.view().rules()
-    }
-
-    fn is_at_introduction(&self) -> bool {
-        self.story.position() == 0 && self.has_texts() && self.is_in_play()
-    }
-
-    /// The index of the text that describes this moment.
-    fn text_index(&self) -> Option<usize> {
-        let index = self.texts_before(self.story.position()).next()?;
-        let moment = self.story.moment(index)?;
-        if self.is_in_play() && self.history.is_at(moment) { Some(index) } else { None }
-    }
-
-    /// The indexes of the texts before `position`, last first; with `usize::MAX`, of all texts.
-    pub(in crate::session) fn texts_before(&self, position: usize) -> impl Iterator<Item = usize> {
-        self.story.texts_before(position, self.rules())
-    }
-
-    /// The text at this index of the open play.
-    pub fn text_at(&self, index: usize) -> Option<&str> {
-        self.story.text_at(index, self.rules())
     }
 }

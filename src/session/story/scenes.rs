@@ -1,4 +1,4 @@
-//! The way to a play's next text, divided into the scenes that are worth a look. It is worked out on a copy of the run.
+//! The steps up to a play's next text, divided into the scenes that are worth showing. They are found on a copy of the run.
 
 use crate::raft::ids::Tick;
 use crate::raft::transport::MessageNumber;
@@ -9,7 +9,7 @@ use crate::sim::explain::topics::Topics;
 use crate::sim::play::script::Script;
 use crate::sim::play::statement::Instruction;
 
-/// The most steps, and messages in flight at them, that are looked at: a key is waiting. The rest of the way has no scenes.
+/// The most steps, and messages in flight at them, that are examined while a key waits. Later steps have no scenes.
 const EFFORT_MAX: usize = 2000;
 
 /// How far a play has come. It never decreases, not even at a `back`.
@@ -52,19 +52,20 @@ pub(crate) enum SceneKind {
 
 /// The scenes up to the play's next text, in order.
 pub(crate) fn scenes_to_text(simulation: &Simulation) -> Vec<Scene> {
+    let story = &simulation.story;
     let mut run = simulation.history().current_run().clone();
     let mut buffer = EventBuffer::default();
     let mut script = Script::default();
     let mut finder = SceneFinder::new(PlayPoint::of(simulation));
-    let mut statements_done = simulation.story.position();
+    let mut statements_done = story.position();
     let mut effort = 0;
-    for (index, statement) in simulation.statements().iter().enumerate().skip(statements_done) {
+    for (index, statement) in story.statements().iter().enumerate().skip(statements_done) {
         match statement.what.under(run.view().rules()) {
             None => continue,
             Some(instruction) if instruction.describes_goal() => continue,
             Some(instruction) if instruction.words().is_some() => break,
             Some(Instruction::Back(name)) => {
-                let moment = simulation.moment_of_mark(name, index);
+                let moment = story.moment_of_mark(name, index);
                 match moment.map(|moment| simulation.history().run_at(moment)) {
                     Some(Ok(earlier)) => run = earlier,
                     _ => break,
@@ -78,7 +79,7 @@ pub(crate) fn scenes_to_text(simulation: &Simulation) -> Vec<Scene> {
             effort += 1;
             if is_first_step || !view.is_mid_tick() {
                 effort += view.flight_count();
-                finder.pass(PlayPoint::new(statements_done, view), Topics::of(view));
+                finder.move_to(PlayPoint::new(statements_done, view), Topics::of(view));
             }
             is_first_step = false;
             if effort > EFFORT_MAX {
@@ -119,15 +120,16 @@ impl SceneFinder {
         }
     }
 
-    fn pass(&mut self, point: PlayPoint, topics: Topics) {
+    fn move_to(&mut self, point: PlayPoint, topics: Topics) {
         self.point = point;
         self.topics = topics;
     }
 
     fn observe(&mut self, events: &[ClusterEvent], has_begun_tick: bool) {
         let has_fault = events.iter().any(|event| is_fault(&event.fact));
-        let goes_on = has_begun_tick || events.iter().any(|it| matches!(it.fact, Fact::Node(_)));
-        if self.has_new_fault && goes_on && !has_fault {
+        let has_activity =
+            has_begun_tick || events.iter().any(|it| matches!(it.fact, Fact::Node(_)));
+        if self.has_new_fault && has_activity && !has_fault {
             self.has_new_fault = false;
             self.add(SceneKind::Fault);
         }

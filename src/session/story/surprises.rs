@@ -1,12 +1,14 @@
 //! Explanations of surprising states after the story was left. Each is derived from the cluster, so no play needs a text
 //! for it. Throughout, `before` is the run at the moment when the story was left.
 
+use super::leaving::Departure;
+use super::narrator::Narrator;
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::{LogPosition, Payload};
 use crate::raft::node::{Event, Role};
 use crate::raft::text::{join_with, short};
 use crate::raft::transport::{Envelope, Message};
-use crate::session::simulation::Simulation;
+use crate::session::feed::Feed;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{Fact, Outcome};
 use crate::sim::cluster::{ClusterEvent, NodeView};
@@ -40,190 +42,174 @@ impl From<String> for Surprise {
     }
 }
 
-#[doc(hidden)]
-impl Simulation {
-    /// The most important surprise since somebody left the story, if there is one.
-    pub fn surprise(&self, facts: &Facts<'_>) -> Option<Surprise> {
-        let before = self.run_when_story_was_left()?;
-        if let Some(surprise) = self.new_violation(before).or_else(|| no_quorum(facts)) {
-            return Some(surprise);
-        }
-        let text = self
-            .unacknowledged_commit(facts, before)
-            .or_else(|| entry_lost_in_crash(facts, before))
-            // This comes before the next two, which would name an entry by an index that now holds a different one.
-            .or_else(|| self.replaced_writes(facts, before))
-            .or_else(|| self.chance_text())
-            .or_else(|| self.committed_with_noop(facts, before))
-            .or_else(|| stopped_disk(facts))
-            .or_else(|| endless_elections(facts))
-            .or_else(|| first_noop(facts, before))?;
-        Some(Surprise::from(text))
+/// The most important surprise since somebody left the story, if there is one.
+pub(crate) fn most_important(
+    narrator: Narrator<'_>,
+    feed: &Feed,
+    facts: &Facts<'_>,
+) -> Option<Surprise> {
+    let departure = Departure::current(narrator)?;
+    let before = &departure.run;
+    let now = narrator.history.current_run();
+    if let Some(surprise) = new_violation(now, before).or_else(|| no_quorum(facts)) {
+        return Some(surprise);
     }
+    let text = unacknowledged_commit(now, facts, before)
+        .or_else(|| entry_lost_in_crash(facts, before))
+        // This comes before the next two, which would name an entry by an index that now holds a different one.
+        .or_else(|| replaced_writes(now, facts, before))
+        .or_else(|| departure.chance.as_ref()?.text(narrator.history))
+        .or_else(|| committed_with_noop(feed, facts, before))
+        .or_else(|| stopped_disk(facts))
+        .or_else(|| endless_elections(facts))
+        .or_else(|| first_noop(facts, before))?;
+    Some(Surprise::from(text))
+}
 
-    /// An explanation of no-ops, if one has appeared and the story has none. It is shown in addition to any other
-    /// surprise.
-    pub fn surprising_noop(&self, facts: &Facts<'_>) -> Option<String> {
-        first_noop(facts, self.run_when_story_was_left()?)
+/// An explanation of no-ops, if one has appeared and the story has none. It is shown in addition to any other
+/// surprise.
+pub(crate) fn noop_explanation(narrator: Narrator<'_>, facts: &Facts<'_>) -> Option<String> {
+    first_noop(facts, &Departure::current(narrator)?.run)
+}
+
+/// Names the last invariant that was violated since `before`, and the rules that are off. `None` if all are on.
+fn new_violation(now: &Run, before: &Run) -> Option<Surprise> {
+    let old_count = before.checker().violations().len();
+    let violation = now.checker().violations().get(old_count..)?.last()?;
+    let rules: Vec<_> = now.view().rules().off().map(|rule| rule.to_string()).collect();
+    if rules.is_empty() {
+        return None;
     }
+    let verb = if rules.len() > 1 { "are" } else { "is" };
+    Some(Surprise {
+        what: format!(
+            "{} was violated: {} {verb} off.",
+            violation.invariant,
+            join_with("and", rules)
+        ),
+        remedy: Some(Remedy::Rules),
+    })
+}
 
-    /// The run at the moment when the person left the story; `None` unless they have acted since.
-    fn run_when_story_was_left(&self) -> Option<&Run> {
-        let fork = self.story.fork_at(&self.history);
-        let departure = self.story.departure.as_ref()?;
-        if departure.moment == fork && self.went_on_otherwise() {
-            Some(&departure.run)
+/// A write that is committed although its client was never told.
+fn unacknowledged_commit(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<String> {
+    let was_answered_before = |id| {
+        let record = before.requests().iter().find(|record| record.id == id);
+        record.is_some_and(|record| record.outcome.is_some())
+    };
+    // The entry of each such write, and the server that was asked, newest first.
+    let mut writes = now.requests().iter().rev().filter_map(|record| {
+        let position = record.entry?;
+        let server = record.node?;
+        let is_unknown = matches!(record.outcome, Some((Outcome::Unknown(_), _)));
+        let is_committed =
+            facts.committed_entry(position.index).is_some_and(|entry| entry.term == position.term);
+        if is_unknown && is_committed && !was_answered_before(record.id) {
+            Some((position, server))
         } else {
             None
         }
+    });
+    let (LogPosition { index, term }, server) = writes.next()?;
+    // Extend the range backwards while such writes have consecutive indexes.
+    let mut first = index;
+    for (earlier, _) in writes {
+        if earlier.index.next() != first {
+            break;
+        }
+        first = first.prev();
     }
+    let has_entry = |node: NodeView<'_>| node.log().term_at(index) == Some(term);
+    let holders: NodeSet =
+        before.view().nodes().filter(|node| has_entry(*node)).map(NodeView::id).collect();
+    let is_down = facts.view.node(server).is_some_and(|node| !node.is_up());
+    Some(if first < index {
+        format!("Entries {first} to {index} are committed, but their client was never told.")
+    } else if is_down && holders == [server].into_iter().collect() {
+        format!("{server} is down, but its messages had already left: entry {index} is committed.")
+    } else {
+        format!("Entry {index} is committed, but its client was never told.")
+    })
+}
 
-    /// Names the last invariant that was violated since `before`, and the rules that are off. `None` if all are on.
-    fn new_violation(&self, before: &Run) -> Option<Surprise> {
-        let old_count = before.checker().violations().len();
-        let violation = self.violations().get(old_count..)?.last()?;
-        let rules: Vec<_> = self.rules().off().map(|rule| rule.to_string()).collect();
-        if rules.is_empty() {
-            return None;
+/// The writes that can never be committed, because other entries were committed in their place.
+fn replaced_writes(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<String> {
+    let (committed, _) = before.checker().committed(before.view());
+    let is_replaced =
+        |index, term| facts.committed_entry(index).is_some_and(|entry| entry.term != term);
+    // What follows a replaced entry in a log goes with it, if all rules are on.
+    let has_all_rules = now.view().rules().all_hold();
+    // Each server that had a replaced entry, and the index of its first.
+    let mut diverged_logs = Vec::new();
+    for node in before.view().nodes() {
+        let mut uncommitted = node.log().iter_from(committed.next());
+        if let Some(entry) = uncommitted.find(|entry| is_replaced(entry.index, entry.term)) {
+            diverged_logs.push((node, entry.index));
         }
-        let verb = if rules.len() > 1 { "are" } else { "is" };
-        Some(Surprise {
-            what: format!(
-                "{} was violated: {} {verb} off.",
-                violation.invariant,
-                join_with("and", rules)
-            ),
-            remedy: Some(Remedy::Rules),
-        })
     }
+    let mut writes = Vec::new();
+    let mut replaced_indexes = Vec::new();
+    for record in now.requests().iter() {
+        let Some(LogPosition { index, term }) = record.entry else { continue };
+        let Request::Set { key, value } = &record.what else { continue };
+        // An entry that no server still had was already lost before the story was left.
+        let holder = diverged_logs.iter().find(|(node, _)| node.log().term_at(index) == Some(term));
+        let Some(&(_, first_replaced)) = holder else { continue };
+        let is_lost = is_replaced(index, term) || (has_all_rules && index > first_replaced);
+        // With a rule off, a client may hear ok before its entry is committed.
+        let was_acknowledged = matches!(record.outcome, Some((Outcome::Ok, _)));
+        if is_lost && !was_acknowledged {
+            writes.push(format!("{}={}", short(key), short(value)));
+            replaced_indexes.push(index.min(first_replaced));
+        }
+    }
+    let reason = format!("a different entry {} is committed", replaced_indexes.iter().min()?);
+    let subject = match &writes[..] {
+        [write] => {
+            return Some(format!("{write} is lost: {reason}. Its client never got an ok."));
+        }
+        [first, second] => format!("{first} and {second}"),
+        [first, second, third] => format!("{first}, {second} and {third}"),
+        all => format!("{} writes", all.len()),
+    };
+    Some(format!("{subject} are lost: {reason}. No client got an ok."))
+}
 
-    /// A write that is committed although its client was never told.
-    fn unacknowledged_commit(&self, facts: &Facts<'_>, before: &Run) -> Option<String> {
-        let was_answered_before = |id| {
-            let record = before.requests().iter().find(|record| record.id == id);
-            record.is_some_and(|record| record.outcome.is_some())
-        };
-        // The entry of each such write, and the server that was asked, newest first.
-        let mut writes = self.requests().iter().rev().filter_map(|record| {
-            let position = record.entry?;
-            let server = record.node?;
-            let is_unknown = matches!(record.outcome, Some((Outcome::Unknown(_), _)));
-            let is_committed = facts
-                .committed_entry(position.index)
-                .is_some_and(|entry| entry.term == position.term);
-            if is_unknown && is_committed && !was_answered_before(record.id) {
-                Some((position, server))
-            } else {
-                None
-            }
-        });
-        let (LogPosition { index, term }, server) = writes.next()?;
-        // Extend the range backwards while such writes have consecutive indexes.
-        let mut first = index;
-        for (earlier, _) in writes {
-            if earlier.index.next() != first {
-                break;
-            }
-            first = first.prev();
-        }
-        let has_entry = |node: NodeView<'_>| node.log().term_at(index) == Some(term);
-        let holders: NodeSet =
-            before.view().nodes().filter(|node| has_entry(*node)).map(NodeView::id).collect();
-        let is_down = facts.view.node(server).is_some_and(|node| !node.is_up());
-        Some(if first < index {
-            format!("Entries {first} to {index} are committed, but their client was never told.")
-        } else if is_down && holders == [server].into_iter().collect() {
-            format!(
-                "{server} is down, but its messages had already left: entry {index} is committed."
-            )
-        } else {
-            format!("Entry {index} is committed, but its client was never told.")
-        })
+/// Entries from older terms that were committed only together with a new leader's no-op.
+fn committed_with_noop(feed: &Feed, facts: &Facts<'_>, before: &Run) -> Option<String> {
+    let leader = facts.leader?;
+    let log = leader.log();
+    let noop_index = log.first_of_run(log.last_index());
+    let entry = log.entry(noop_index)?;
+    if entry.term != leader.hard_state().term || entry.payload != Payload::Noop {
+        return None;
     }
-
-    /// The writes that can never be committed, because other entries were committed in their place.
-    fn replaced_writes(&self, facts: &Facts<'_>, before: &Run) -> Option<String> {
-        let (committed, _) = before.checker().committed(before.view());
-        let is_replaced =
-            |index, term| facts.committed_entry(index).is_some_and(|entry| entry.term != term);
-        // What follows a replaced entry in a log goes with it, if all rules are on.
-        let has_all_rules = self.rules().all_hold();
-        // Each server that had a replaced entry, and the index of its first.
-        let mut diverged_logs = Vec::new();
-        for node in before.view().nodes() {
-            let mut uncommitted = node.log().iter_from(committed.next());
-            if let Some(entry) = uncommitted.find(|entry| is_replaced(entry.index, entry.term)) {
-                diverged_logs.push((node, entry.index));
-            }
-        }
-        let mut writes = Vec::new();
-        let mut replaced_indexes = Vec::new();
-        for record in self.requests().iter() {
-            let Some(LogPosition { index, term }) = record.entry else { continue };
-            let Request::Set { key, value } = &record.what else { continue };
-            // An entry that no server still had was already lost before the story was left.
-            let holder =
-                diverged_logs.iter().find(|(node, _)| node.log().term_at(index) == Some(term));
-            let Some(&(_, first_replaced)) = holder else { continue };
-            let is_lost = is_replaced(index, term) || (has_all_rules && index > first_replaced);
-            // With a rule off, a client may hear ok before its entry is committed.
-            let was_acknowledged = matches!(record.outcome, Some((Outcome::Ok, _)));
-            if is_lost && !was_acknowledged {
-                writes.push(format!("{}={}", short(key), short(value)));
-                replaced_indexes.push(index.min(first_replaced));
-            }
-        }
-        let reason = format!("a different entry {} is committed", replaced_indexes.iter().min()?);
-        let subject = match &writes[..] {
-            [write] => {
-                return Some(format!("{write} is lost: {reason}. Its client never got an ok."));
-            }
-            [first, second] => format!("{first} and {second}"),
-            [first, second, third] => format!("{first}, {second} and {third}"),
-            all => format!("{} writes", all.len()),
-        };
-        Some(format!("{subject} are lost: {reason}. No client got an ok."))
+    let commit_range = |event: &ClusterEvent| match event.fact {
+        Fact::Node(Event::Commit { from, to, .. }) => Some((from, to)),
+        _ => None,
+    };
+    // Skip back to the leader's commit of its no-op together with earlier entries.
+    let mut events = feed.newest_first();
+    events.find(|event| {
+        let includes_noop = |(from, to)| from < noop_index && noop_index <= to;
+        event.node == Some(leader.id()) && commit_range(event).is_some_and(includes_noop)
+    })?;
+    // Entries that others had committed by then owe nothing to the no-op.
+    let (mut committed, _) = before.checker().committed(before.view());
+    for (_, to) in events.filter_map(commit_range) {
+        committed = committed.max(to);
     }
-
-    /// Entries from older terms that were committed only together with a new leader's no-op.
-    fn committed_with_noop(&self, facts: &Facts<'_>, before: &Run) -> Option<String> {
-        let leader = facts.leader?;
-        let log = leader.log();
-        let noop_index = log.first_of_run(log.last_index());
-        let entry = log.entry(noop_index)?;
-        if entry.term != leader.hard_state().term || entry.payload != Payload::Noop {
-            return None;
-        }
-        let commit_range = |event: &ClusterEvent| match event.fact {
-            Fact::Node(Event::Commit { from, to, .. }) => Some((from, to)),
-            _ => None,
-        };
-        // Skip back to the leader's commit of its no-op together with earlier entries.
-        let mut events = self.feed().newest_first();
-        events.find(|event| {
-            let includes_noop = |(from, to)| from < noop_index && noop_index <= to;
-            event.node == Some(leader.id()) && commit_range(event).is_some_and(includes_noop)
-        })?;
-        // Entries that others had committed by then owe nothing to the no-op.
-        let (mut committed, _) = before.checker().committed(before.view());
-        for (_, to) in events.filter_map(commit_range) {
-            committed = committed.max(to);
-        }
-        let from = committed.next();
-        let to = Index(noop_index.0.checked_sub(1)?);
-        if from > to {
-            return None;
-        }
-        let entries = if from == to {
-            format!("entry {to} is")
-        } else {
-            format!("entries {from} to {to} are")
-        };
-        Some(format!(
-            "{}'s no-op is from its own term. With it, {entries} committed as well (§5.4.2).",
-            leader.id()
-        ))
+    let from = committed.next();
+    let to = Index(noop_index.0.checked_sub(1)?);
+    if from > to {
+        return None;
     }
+    let entries =
+        if from == to { format!("entry {to} is") } else { format!("entries {from} to {to} are") };
+    Some(format!(
+        "{}'s no-op is from its own term. With it, {entries} committed as well (§5.4.2).",
+        leader.id()
+    ))
 }
 
 /// Why no server can become leader, or why the leader can commit nothing, and what helps.

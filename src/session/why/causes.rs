@@ -6,8 +6,6 @@
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::event::{ClusterEvent, EventId};
 use crate::sim::explain::causes::{Origin, may_lead_to, origin};
-use crate::sim::history::Moment;
-use crate::sim::play::Run;
 
 /// The most stretches, each from one keyframe to the next, that are searched for a cause.
 pub const CAUSE_STRETCHES_MAX: usize = 32;
@@ -22,15 +20,6 @@ impl Simulation {
     /// An event of the current path, routine or not; `None` if it has not happened yet.
     pub fn event(&self, id: EventId) -> Option<ClusterEvent> {
         self.history().events_through(id).ok()?.pop()
-    }
-
-    /// The run just before the step in which an event happened.
-    pub(in crate::session) fn run_before(&self, event: EventId) -> Option<Run> {
-        let mut history = self.history.clone();
-        history.go_to_event(history.here().branch, event).ok()?;
-        let after = history.here();
-        let before = Moment { steps: after.steps.checked_sub(1)?, ..after };
-        history.run_at(before).ok()
     }
 
     /// The event that caused this one; `None` if there is none, or it lies too far back.

@@ -42,7 +42,8 @@ pub(in crate::session) fn adapt(
 /// The term that an event's server was in; `None` if that is forgotten.
 fn term_at(event: &ClusterEvent, feed: &Feed, view: ClusterView<'_>) -> Option<Term> {
     let server = event.node?;
-    let mut changes = feed.timeline().turns().filter(|change| change.server == server).peekable();
+    let mut changes =
+        feed.timeline().role_changes().filter(|change| change.server == server).peekable();
     if changes.peek().is_none() {
         return Some(view.node(server)?.hard_state().term);
     }

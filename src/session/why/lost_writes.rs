@@ -3,6 +3,7 @@
 //! A client may rely on "ok", so that reply is called a *promise* here. The answer is read from the run itself, never
 //! argued from the rules, since some may be off.
 
+use super::facts_of;
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, Tick};
 use crate::raft::log::wire::decode_command;
@@ -10,13 +11,15 @@ use crate::raft::log::{LogPosition, Payload};
 use crate::raft::node::Event;
 use crate::raft::node::event::words::entries;
 use crate::raft::transport::{InFlight, Message};
-use crate::session::simulation::Simulation;
+use crate::session::feed::Feed;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{self, Cause, ClusterEvent, Fact, Outcome, RequestId};
 use crate::sim::explain::explain;
 use crate::sim::explain::facts::Facts;
 use crate::sim::explain::why::{Answer, Reason};
+use crate::sim::history::History;
+use crate::sim::play::Run;
 
 /// Entries that a server deleted.
 pub struct Deletion {
@@ -39,15 +42,26 @@ enum ClientState {
 /// The requests of deleted entries are named only if there are at most this many.
 const REQUESTS_NAMED_MAX: usize = 3;
 
-#[doc(hidden)]
-impl Simulation {
+/// A view of the current path that finds out what became of writes.
+pub(crate) struct WriteHistory<'a> {
+    pub(super) history: &'a History,
+    pub(super) feed: &'a Feed,
+    /// Server processes do not record their replies to clients.
+    pub(super) has_replies: bool,
+}
+
+impl WriteHistory<'_> {
+    fn run(&self) -> &Run {
+        self.history.current_run()
+    }
+
     /// Why a server last deleted entries, what they were, and what their clients had been told; `None` if the feed has no
     /// such deletion.
-    pub fn why_deleted(&self, node: NodeId) -> Option<Deletion> {
+    pub(crate) fn why_deleted(&self, node: NodeId) -> Option<Deletion> {
         let is_deletion = |event: &&ClusterEvent| {
             event.node == Some(node) && matches!(event.fact, Fact::Node(Event::Truncated { .. }))
         };
-        let event = self.feed().newest_first().find(is_deletion)?;
+        let event = self.feed.newest_first().find(is_deletion)?;
         let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
         let explanation = explain(event);
         let range = entries(from, last);
@@ -67,7 +81,7 @@ impl Simulation {
             let subject = if from == last { "it was" } else { "they were" };
             answer.reasons.push(Reason::plain(format!("{subject}: {}", requests.join(", "))));
         }
-        answer.reasons.extend(self.promises_of(event).map(Reason::plain));
+        answer.reasons.extend(self.promise_text(event).map(Reason::plain));
         let enters_term = |other: &&ClusterEvent| {
             other.node == Some(node)
                 && matches!(
@@ -75,7 +89,7 @@ impl Simulation {
                     Fact::Node(Event::TermAdopted { .. } | Event::Campaign { .. })
                 )
         };
-        let last_term_change = self.feed().newest_first().find(enters_term);
+        let last_term_change = self.feed.newest_first().find(enters_term);
         let is_recent = last_term_change.is_none_or(|change| change.id < event.id);
         Some(Deletion { answer, is_recent })
     }
@@ -84,11 +98,11 @@ impl Simulation {
     /// was.
     pub(super) fn fate_of_request(&self, facts: &Facts<'_>, request: RequestId) -> Option<String> {
         // What was committed is deleted only where an invariant is violated.
-        if self.following.is_some() || !self.violations().is_empty() {
+        if !self.has_replies || !self.run().checker().violations().is_empty() {
             return None;
         }
-        let record = self.requests().iter().rfind(|record| record.id == request)?;
-        // Only commands go on: a change of the members takes effect as soon as it is in a log.
+        let record = self.run().requests().iter().rfind(|record| record.id == request)?;
+        // This applies only to commands: a change of the members takes effect as soon as it is in a log.
         record.what.as_command()?;
         let LogPosition { index, term } = record.entry?;
         let may_have_entry = |node: NodeView<'_>| {
@@ -101,7 +115,7 @@ impl Simulation {
             }
             _ => false,
         };
-        let view = self.view();
+        let view = self.history.view();
         let is_gone =
             !view.nodes().any(may_have_entry) && !view.messages_in_flight().any(carries_entry);
         if !is_gone || !facts.was_never_committed(LogPosition { index, term }) {
@@ -113,17 +127,18 @@ impl Simulation {
     }
 
     /// The last request that wrote this, such as `x=5`.
-    pub fn last_write(&self, write: &str) -> Option<RequestId> {
+    pub(crate) fn last_write(&self, write: &str) -> Option<RequestId> {
         let is_that_write = |request: &Request| match request.as_command() {
             Some(Command::Set { key, value }) => [key, value].join(&b'=') == write.as_bytes(),
             _ => false,
         };
-        self.requests().iter().rfind(|record| is_that_write(&record.what)).map(|record| record.id)
+        let record = self.run().requests().iter().rfind(|record| is_that_write(&record.what))?;
+        Some(record.id)
     }
 
     /// A request in words: `set x=5 (r2)`.
     fn request_text(&self, request: RequestId) -> Option<String> {
-        self.feed().newest_first().find_map(|event| match &event.fact {
+        self.feed.newest_first().find_map(|event| match &event.fact {
             Fact::Asked { request: id, what, .. } if *id == request => {
                 Some(format!("{} ({request})", event::asked_to(what)))
             }
@@ -133,10 +148,9 @@ impl Simulation {
 
     /// What clients had been told of the entries that an event deleted, in a sentence without its full stop; `None`
     /// where it deleted none.
-    pub fn promises_of(&self, event: &ClusterEvent) -> Option<String> {
+    pub(crate) fn promise_text(&self, event: &ClusterEvent) -> Option<String> {
         let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
-        // Server processes do not record their replies.
-        if self.following.is_some() {
+        if !self.has_replies {
             return None;
         }
         let node = event.node?;
@@ -166,15 +180,15 @@ impl Simulation {
         })
     }
 
-    /// [`Self::promises_of`] for the last deletion that covered this index of a server, with the tick of that deletion.
-    pub(super) fn promises_at_index(&self, node: NodeId, index: Index) -> Option<String> {
+    /// [`Self::promise_text`] for the last deletion that covered this index of a server, with the tick of that deletion.
+    pub(super) fn promise_text_at(&self, node: NodeId, index: Index) -> Option<String> {
         let is_deletion = |event: &&ClusterEvent| {
             event.node == Some(node)
                 && matches!(event.fact, Fact::Node(Event::Truncated { from, last, .. })
                     if (from..=last).contains(&index))
         };
-        let event = self.feed().newest_first().find(is_deletion)?;
-        let promises = self.promises_of(event)?;
+        let event = self.feed.newest_first().find(is_deletion)?;
+        let promises = self.promise_text(event)?;
         let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
         let entries = entries(from, last);
         Some(format!("at tick {}, {node} deleted its {entries}: {promises}", event.tick))
@@ -182,15 +196,16 @@ impl Simulation {
 
     /// What will become of a server's entry when a different one is committed at its index, and what its client was told.
     pub(super) fn fate_of_conflict(&self, node: NodeId, index: Index) -> Option<String> {
-        let facts = self.facts();
+        let facts = facts_of(self.run());
         let entry = facts.view.node(node)?.log().entry(index)?;
-        let has_guarantees = facts.view.rules().all_hold() && self.violations().is_empty();
+        let has_guarantees =
+            facts.view.rules().all_hold() && self.run().checker().violations().is_empty();
         let is_lost = facts.committed_entry(index).is_some() && facts.conflicts(entry);
-        if !has_guarantees || !is_lost || self.following.is_some() {
+        if !has_guarantees || !is_lost || !self.has_replies {
             return None;
         }
         let position = LogPosition { index, term: entry.term };
-        let request = self.requests().iter().rfind(|record| record.entry == Some(position));
+        let request = self.run().requests().iter().rfind(|record| record.entry == Some(position));
         // A rule may have been off when it was answered.
         let was_never_acknowledged =
             request.is_some_and(|record| !matches!(record.outcome, Some((Outcome::Ok, _))));
@@ -205,7 +220,7 @@ impl Simulation {
         from: Index,
         last: Index,
     ) -> Option<Vec<LogPosition>> {
-        let before = self.run_before(event.id)?;
+        let before = self.history.run_before(event.id)?;
         let log = before.view().node(event.node?)?.log();
         let entries = log.iter_from(from).take_while(|entry| entry.index <= last);
         let is_read = |bytes| matches!(decode_command(bytes), Ok(Command::Get { .. }));
@@ -220,7 +235,7 @@ impl Simulation {
     fn requests_for(&self, entry: LogPosition, node: NodeId) -> Vec<RequestId> {
         let mut on_this_node = Vec::new();
         let mut on_other_nodes = Vec::new();
-        for event in self.feed().newest_first() {
+        for event in self.feed.newest_first() {
             if let Fact::Node(Event::Appended { first, last, term, .. }) = event.fact
                 && let Cause::Request(request) = event.cause
                 && term == entry.term
@@ -242,11 +257,11 @@ impl Simulation {
         let requests = self.requests_for(entry, node);
         let [request] = requests[..] else {
             // An entry without a request was in the log from the start.
-            let is_feed_complete = self.feed().gone() == 0;
+            let is_feed_complete = self.feed.dropped_count() == 0;
             let is_preset = requests.is_empty() && is_feed_complete;
             return if is_preset { ClientState::NotAcknowledged } else { ClientState::Unknown };
         };
-        let mut newest_first = self.feed().newest_first();
+        let mut newest_first = self.feed.newest_first();
         let answer = newest_first.find_map(|event| match &event.fact {
             Fact::Answered { request: answered, outcome } if *answered == request => {
                 Some((outcome, event.tick))
@@ -257,7 +272,7 @@ impl Simulation {
             Some((Outcome::Ok | Outcome::Repeated(_), tick)) => {
                 ClientState::Acknowledged(request, tick)
             }
-            None if self.feed().gone() > 0 => ClientState::Unknown,
+            None if self.feed.dropped_count() > 0 => ClientState::Unknown,
             _ => ClientState::NotAcknowledged,
         }
     }

@@ -25,6 +25,7 @@ use crate::sim::play::print::statement_text;
 use crate::sim::play::run::Run;
 use crate::sim::play::script::{Failure, Script};
 use crate::sim::play::statement::{Instruction, Statement};
+use lost_writes::WriteHistory;
 
 /// How many ticks a possible future runs.
 pub const WHAT_IF_TICKS: u64 = 50;
@@ -54,20 +55,25 @@ impl Simulation {
         self.history().current_run().checker().last_won_term()
     }
 
+    pub(crate) fn writes(&self) -> WriteHistory<'_> {
+        let has_replies = self.following.is_none();
+        WriteHistory { history: &self.history, feed: self.feed(), has_replies }
+    }
+
     /// Answers a question about the present.
     pub fn why(&self, question: WhyQuestion) -> Answer {
-        self.why_by(question, self.facts())
+        self.why_from_facts(question, self.facts())
     }
 
     /// Like [`Self::why`], but from the given facts, so that a test can observe which of them the answer uses.
-    #[doc(hidden)]
-    pub fn why_by(&self, question: WhyQuestion, facts: Facts<'_>) -> Answer {
+    pub(crate) fn why_from_facts(&self, question: WhyQuestion, facts: Facts<'_>) -> Answer {
+        let writes = self.writes();
         // A closing sentence on what became of an entry that was, or will be, deleted, and what its client was told.
         let fate_text = match question {
             WhyQuestion::NotCommitted(index, Some(node)) => {
-                self.promises_at_index(node, index).or_else(|| self.fate_of_conflict(node, index))
+                writes.promise_text_at(node, index).or_else(|| writes.fate_of_conflict(node, index))
             }
-            WhyQuestion::NotAnswered(request) => self.fate_of_request(&facts, request),
+            WhyQuestion::NotAnswered(request) => writes.fate_of_request(&facts, request),
             _ => None,
         };
         let answer = answer(question, facts, self.feed());
@@ -95,8 +101,7 @@ impl Simulation {
     }
 
     /// Parses a line, and answers [`Self::what_if`] for each of its statements.
-    #[doc(hidden)]
-    pub fn what_if_read(&self, line: &str) -> Result<Vec<Answer>, ParseError> {
+    pub(crate) fn what_if_line(&self, line: &str) -> Result<Vec<Answer>, ParseError> {
         let statements = self.parse(line)?;
         Ok(statements.iter().map(|statement| self.what_if(statement)).collect())
     }

@@ -24,6 +24,7 @@ pub mod history;
 pub mod keyframes;
 #[doc(hidden)]
 pub mod memory;
+mod queries;
 #[doc(hidden)]
 pub mod spelling;
 pub(crate) mod steps;

@@ -1,17 +1,16 @@
-//! Lessons from the student's side: guesses at `questions`, `tasks` with their hints, and the claim that a task is
-//! `impossible`.
+//! Lessons from the student's side: [`Student`] is the state, `questions` and `tasks` read it, and `commands` changes it.
 //!
 //! [`crate::sim::play::lesson`] decides how the statements of a lesson belong together.
 
-mod impossible;
+mod commands;
 mod questions;
 mod tasks;
 
-pub use impossible::ClaimVerdict;
 pub use questions::last_sentence;
-pub use tasks::TaskState;
+pub(crate) use tasks::Attempt;
+pub use tasks::{ClaimVerdict, TaskState};
 
-use crate::sim::history::Moment;
+use crate::sim::history::{History, Moment};
 use std::collections::BTreeMap;
 
 #[doc(hidden)]
@@ -23,13 +22,13 @@ pub struct Student {
     /// The last guess at each question, by the question's index.
     guesses: BTreeMap<usize, usize>,
     /// The index of an answer, once the student has read the reply to a wrong guess that is shown before it.
-    pub(super) reply_read: Option<usize>,
+    reply_read: Option<usize>,
     /// How many hints are shown for each goal, by its index.
     hints: BTreeMap<usize, usize>,
     /// The moments at which a goal was reached, on any branch.
     goal_moments: Vec<Moment>,
     /// The index of the text after a task, if it is shown over the student's own solution, and the moment it was shown.
-    pub(super) text_after_task: Option<(usize, Moment)>,
+    text_after_task: Option<(usize, Moment)>,
     /// The index of a goal that the student called impossible, and the verdict.
     claim: Option<(usize, ClaimVerdict)>,
 }
@@ -42,6 +41,17 @@ impl Student {
     /// The reply to a wrong guess will be shown again.
     pub(in crate::session) fn forget_reply(&mut self) {
         self.reply_read = None;
+    }
+
+    fn claim_about(&self, goal: usize) -> Option<&ClaimVerdict> {
+        let (claimed_goal, verdict) = self.claim.as_ref()?;
+        (*claimed_goal == goal).then_some(verdict)
+    }
+
+    /// The text shown over the student's own solution, until something else is done.
+    pub(in crate::session) fn text_after_task(&self, history: &History) -> Option<usize> {
+        let (index, moment) = self.text_after_task?;
+        history.is_at(moment).then_some(index)
     }
 
     pub(in crate::session) fn hide_text_after_task(&mut self) {

@@ -3,18 +3,21 @@
 //! A task lasts as long as the current moment lies after its goal. The student's actions are ordinary ones, and each
 //! attempt is a branch.
 
-use super::ClaimVerdict;
+use super::Student;
 use crate::raft::text::visible_bytes;
 use crate::raft::transport::MessageNumber;
-use crate::session::Simulation;
+use crate::session::SearchResult;
+use crate::session::story::Story;
+use crate::session::story::narrator::Narrator;
 use crate::sim::cluster::action::{MessageChoice, NodeSelector, Pick, Request};
 use crate::sim::cluster::{Action, EventBuffer};
-use crate::sim::history::Moment;
+use crate::sim::history::{History, Moment};
 use crate::sim::play::condition::Condition;
 use crate::sim::play::lesson::{self, ActionNotAllowed, Task};
 use crate::sim::play::missed::{may_only_wait, missed};
 use crate::sim::play::print::action_text;
 use crate::sim::play::statement::{Instruction, Statement};
+use crate::sim::search::SearchStatus;
 
 /// Enough ticks for a write to reach every server.
 const LOOK_AHEAD_TICKS: usize = 8;
@@ -37,132 +40,131 @@ pub enum TaskState {
     },
 }
 
-#[doc(hidden)]
-impl Simulation {
-    /// The index of the goal that the student is working on; `None` outside a task.
-    pub(in crate::session) fn goal_index(&self) -> Option<usize> {
-        let goal = self.texts_before(self.story.position()).next()?;
-        let task = lesson::task(self.statements(), goal)?;
-        let has_begun = self.history().has_passed(self.story.moment_after(goal));
+/// The verdict on "it cannot be done".
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ClaimVerdict {
+    /// No solution comes with the task, so the person who grades it decides.
+    Noted,
+    /// It can be done, in this many actions.
+    Wrong(usize),
+    /// It cannot be done with every rule on. With one off, it takes `then` more actions.
+    Right {
+        /// The search that found no path.
+        sought: SearchResult,
+        /// The action of the model solution that switches the rule off.
+        first: Action,
+        /// How many actions follow it.
+        then: usize,
+    },
+}
+
+/// A view of the current task, and of what the student has done in it on the current path.
+pub(crate) struct Attempt<'a> {
+    story: &'a Story,
+    history: &'a History,
+    student: &'a Student,
+    goal: usize,
+    pub(crate) task: Task<'a>,
+    /// The cluster is still as the play left it.
+    is_in_play: bool,
+}
+
+impl<'a> Attempt<'a> {
+    /// `None` outside a task.
+    pub(super) fn current(narrator: Narrator<'a>, student: &'a Student) -> Option<Self> {
+        let Narrator { story, history, .. } = narrator;
+        let goal = narrator.texts_before(story.position()).next()?;
+        let task = lesson::task(story.statements(), goal)?;
+        let has_begun = history.has_passed(story.moment_after(goal));
         let is_students_turn =
-            self.story.position() <= task.solution.start && !self.player.is_running_play();
-        if has_begun && is_students_turn { Some(goal) } else { None }
-    }
-
-    /// The index of a hand-out's goal, if nothing happens between this moment and it. An action here starts that task.
-    pub(crate) fn goal_ahead(&self) -> Option<usize> {
-        use Instruction::{Chapter, Expect, Mark, Note};
-        if !self.is_in_play() || self.player.is_running_play() {
+            story.position() <= task.solution.start && !narrator.is_play_pending();
+        if !has_begun || !is_students_turn {
             return None;
         }
-        let statements = self.statements();
-        let next = (self.story.position()..statements.len()).find(|index| {
-            !matches!(statements[*index].what, Note(_) | Chapter(..) | Mark(_) | Expect(_))
-        })?;
-        lesson::task(statements, next)?.solution.is_empty().then_some(next)
+        Some(Self { story, history, student, goal, task, is_in_play: narrator.is_in_play() })
     }
 
-    /// A copy of the session where the current task was last solved, if the present attempt has no answer.
-    pub(crate) fn earlier_solved_attempt(&self) -> Option<Self> {
-        let goal = self.goal_index()?;
-        if self.moment_of_success().is_some() || self.claims_impossible() {
-            return None;
-        }
-        self.student.goal_moments.iter().rev().find_map(|moment| {
-            let mut attempt = self.clone();
-            attempt.go_to(*moment).ok()?;
-            (attempt.goal_index() == Some(goal) && attempt.is_at_goal()).then_some(attempt)
-        })
+    /// The index of the task's goal among the play's statements.
+    pub(in crate::session) fn goal(&self) -> usize {
+        self.goal
     }
 
-    /// The current task.
-    pub fn task(&self) -> Option<Task<'_>> {
-        lesson::task(self.statements(), self.goal_index()?)
+    /// The moment at which the task began.
+    pub(crate) fn start(&self) -> Moment {
+        self.story.moment_after(self.goal)
     }
 
-    /// The index of the current goal, and its task.
-    pub(super) fn goal_and_task(&self) -> Option<(usize, Task<'_>)> {
-        let goal = self.goal_index()?;
-        Some((goal, lesson::task(self.statements(), goal)?))
+    /// Whether the task comes with a model solution.
+    pub(crate) fn has_solution(&self) -> bool {
+        !self.task.solution.is_empty()
     }
 
-    /// The moment at which the current task began.
-    pub(crate) fn task_start(&self) -> Option<Moment> {
-        Some(self.story.moment_after(self.goal_index()?))
+    /// Whether this is the task that a hand-in is graded on, the first of its play.
+    pub(crate) fn is_graded(&self) -> bool {
+        !self.story.statements()[..self.goal].iter().any(|statement| statement.what.is_goal())
     }
 
-    /// Whether the current task has a model solution; true outside a task.
-    pub fn has_solution(&self) -> bool {
-        self.task().is_none_or(|task| !task.solution.is_empty())
+    /// Whether the goal was reached on this path, even if it no longer holds.
+    pub(crate) fn is_done(&self) -> bool {
+        self.moment_of_success().is_some()
     }
 
     /// Whether the current task is the play's last.
-    pub fn is_last_task(&self) -> bool {
-        let Some(goal) = self.goal_index() else { return false };
+    pub(crate) fn is_last_task(&self) -> bool {
         let mut texts = self.story.text_indexes().iter().copied();
-        texts.rfind(|index| self.statements()[*index].what.is_goal()) == Some(goal)
+        texts.rfind(|index| self.story.statements()[*index].what.is_goal()) == Some(self.goal)
     }
 
-    pub fn task_state(&self) -> Option<TaskState> {
-        let (goal, task) = self.goal_and_task()?;
+    /// How far the student is; `None` if the goal holds, but no step has recorded that yet.
+    pub(crate) fn state(&self) -> Option<TaskState> {
         if let Some(success) = self.moment_of_success() {
-            let actions = count_actions(
-                self.actions_between(self.story.moment_after(goal).steps, success.steps),
-            );
-            let model = if task.solution.is_empty() {
-                actions
-            } else {
-                count_actions(self.solution(&task))
-            };
+            let actions = count_actions(self.actions_until(success));
+            let model = if self.has_solution() { count_actions(self.solution()) } else { actions };
             return Some(TaskState::Done { actions, model });
         }
-        let present = self.history().current_run();
-        let unmet = present.evaluate(task.condition).err()?;
-        if !task.tells_unmet {
+        let present = self.history.current_run();
+        let unmet = present.evaluate(self.task.condition).err()?;
+        if !self.task.tells_unmet {
             return Some(TaskState::NotYet(String::new()));
         }
-        let missing = match lesson::first_unmet_need(self.statements(), goal, present) {
+        let missing = match lesson::first_unmet_need(self.story.statements(), self.goal, present) {
             Some(text) => text.to_owned(),
-            None => unmet.in_task(self.view()),
+            None => unmet.in_task(present.view()),
         };
-        let actions: Vec<_> = self.actions_since(goal).cloned().collect();
+        let actions: Vec<_> = self.actions().cloned().collect();
         if !actions.is_empty()
-            && let Some(reason) = missed(present, &task, &actions)
+            && let Some(reason) = missed(present, &self.task, &actions)
         {
             return Some(TaskState::Missed(reason));
         }
-        let only_time = may_only_wait(&task, &actions, self.view().node_count() as u64);
+        let only_time = may_only_wait(&self.task, &actions, self.node_count());
         Some(if only_time { TaskState::OnlyTime(missing) } else { TaskState::NotYet(missing) })
     }
 
     /// How many more statements with this verb the current task allows; `u64::MAX` if there is no limit.
-    pub fn times_left(&self, verb: &str) -> u64 {
-        let Some(task) = self.task() else { return u64::MAX };
-        task.left(verb, &self.spent(), self.view().node_count() as u64)
+    pub(crate) fn times_left(&self, verb: &str) -> u64 {
+        self.task.left(verb, &self.limited_actions(), self.node_count())
     }
 
     /// The actions that count against the current task's limits. Most tasks have none.
-    pub fn spent(&self) -> Vec<Action> {
-        let Some((goal, task)) = self.goal_and_task() else { return Vec::new() };
-        if task.allowed.iter().all(|allowance| allowance.times.is_none()) {
+    pub(crate) fn limited_actions(&self) -> Vec<Action> {
+        if self.task.allowed.iter().all(|allowance| allowance.times.is_none()) {
             return Vec::new();
         }
-        self.actions_since(goal).filter(|action| !action.passes_time()).cloned().collect()
+        self.actions().filter(|action| !action.passes_time()).cloned().collect()
     }
 
     /// Whether the student has just acted, and the messages in flight will reach the goal by themselves.
-    pub fn is_only_time_missing(&self) -> bool {
-        let Some(task) = self.task() else { return false };
-        let history = self.history();
-        let last_record = history.tree().before(history.here());
-        if self.is_in_play() || last_record.is_none_or(|record| record.asked.passes_time()) {
+    pub(crate) fn is_only_time_missing(&self) -> bool {
+        let last_record = self.history.tree().before(self.history.here());
+        if self.is_in_play || last_record.is_none_or(|record| record.asked.passes_time()) {
             return false;
         }
-        let mut copy = history.current_run().clone();
+        let mut copy = self.history.current_run().clone();
         let tick = Instruction::act(Action::Tick(1));
         for _ in 0..LOOK_AHEAD_TICKS {
             let result = copy.execute(&tick, &mut EventBuffer::default());
-            if result.is_ok() && copy.evaluate(task.condition).is_ok() {
+            if result.is_ok() && copy.evaluate(self.task.condition).is_ok() {
                 return true;
             }
         }
@@ -170,64 +172,36 @@ impl Simulation {
     }
 
     /// The hints shown so far, and how many there are in all.
-    pub fn hints(&self) -> (Vec<&str>, usize) {
-        let Some((goal, task)) = self.goal_and_task() else {
-            return (Vec::new(), 0);
-        };
-        let shown_count = self.student.hints.get(&goal).copied().unwrap_or(0);
-        let mut shown_hints: Vec<&str> = Vec::new();
-        for hint in task.hints.iter().take(shown_count) {
-            shown_hints.push(hint);
-        }
-        (shown_hints, task.hints.len())
-    }
-
-    /// Shows the next hint. Returns whether there was one.
-    pub fn next_hint(&mut self) -> bool {
-        let (shown_hints, hint_count) = self.hints();
-        let has_more = shown_hints.len() < hint_count;
-        if has_more && let Some(goal) = self.goal_index() {
-            *self.student.hints.entry(goal).or_default() += 1;
-        }
-        has_more
+    pub(crate) fn hints(&self) -> (Vec<&'a str>, usize) {
+        let shown_count = self.student.hints.get(&self.goal).copied().unwrap_or(0);
+        let shown_hints = self.task.hints.iter().take(shown_count).copied().map(AsRef::as_ref);
+        (shown_hints.collect(), self.task.hints.len())
     }
 
     /// Why the task does not allow `next`, after the actions `before` it on the same line.
-    pub fn refusal(&self, before: &[Action], next: &Action) -> Option<ActionNotAllowed> {
-        if let Some(goal) = self.goal_ahead() {
-            let task = lesson::task(self.statements(), goal)?;
-            return task.refuses(before, next, self.view().node_count() as u64);
-        }
+    pub(super) fn refusal(&self, before: &[Action], next: &Action) -> Option<ActionNotAllowed> {
         // Once the text after the task has been shown, further actions are no part of the task.
-        if self
-            .student
-            .text_after_task
-            .is_some_and(|(_, shown_at)| self.history().has_passed(shown_at))
-        {
+        let shown_text = self.student.text_after_task;
+        if shown_text.is_some_and(|(_, shown_at)| self.history.has_passed(shown_at)) {
             return None;
         }
-        let (goal, task) = self.goal_and_task()?;
         // A student who rightly called the goal impossible may switch a rule off.
-        if let Some((claimed_goal, ClaimVerdict::Right { .. })) = &self.student.claim
-            && *claimed_goal == goal
-            && matches!(next, Action::SetRule(..))
-        {
+        if self.has_claimed_rightly() && matches!(next, Action::SetRule(..)) {
             return None;
         }
-        let actions: Vec<_> = self.actions_since(goal).chain(before).cloned().collect();
-        task.refuses(&actions, next, self.view().node_count() as u64)
+        let actions: Vec<_> = self.actions().chain(before).cloned().collect();
+        self.task.refuses(&actions, next, self.node_count())
     }
 
     /// Whether the student's actions in the task differ from the model solution.
-    pub fn is_solved_otherwise(&self) -> bool {
-        let Some((goal, task)) = self.goal_and_task() else { return false };
-        let student_actions = comparable_actions(self.actions_since(goal));
+    pub(crate) fn differs_from_solution(&self) -> bool {
+        let student_actions = comparable_actions(self.actions());
         if student_actions.is_empty() {
             return false;
         }
-        let mut model_actions = comparable_actions(self.solution(&task));
+        let mut model_actions = comparable_actions(self.solution());
         // The solution may say `leader` where the student named the server.
-        if let Ok(run) = self.history().run_at(self.story.moment_after(goal))
+        if let Ok(run) = self.history.run_at(self.start())
             && let Some(leader) = run.view().leader()
         {
             for action in &mut model_actions {
@@ -242,10 +216,9 @@ impl Simulation {
     }
 
     /// Whether the student's actions match the model solution, apart from the values written and the server asked.
-    pub fn is_solved_alike(&self) -> bool {
-        let Some((goal, task)) = self.goal_and_task() else { return false };
-        let student_actions = comparable_actions(self.actions_since(goal));
-        let model_actions = comparable_actions(self.solution(&task));
+    pub(crate) fn resembles_solution(&self) -> bool {
+        let student_actions = comparable_actions(self.actions());
+        let model_actions = comparable_actions(self.solution());
         let is_write = |action: &Action| matches!(action, Action::Submit(_, Request::Set { .. }));
         let are_alike =
             |(student, model)| student == model || (is_write(student) && is_write(model));
@@ -253,24 +226,14 @@ impl Simulation {
             && student_actions.iter().zip(&model_actions).all(are_alike)
     }
 
-    /// After a task that was solved in another way, shows the next text over the student's own cluster, if every
-    /// expectation around that text holds there too. Returns whether it does.
-    pub fn tell_of_own(&mut self) -> bool {
-        self.student.text_after_task = match self.fitting_text_after_task() {
-            Some(index) if self.is_solved_otherwise() => Some((index, self.history().here())),
-            _ => None,
-        };
-        self.student.text_after_task.is_some()
-    }
-
     /// The index of the note after the task, if the goal is reached, and the play has expectations around that note which
     /// all hold now.
-    fn fitting_text_after_task(&self) -> Option<usize> {
-        let task_end = self.task()?.solution.end;
+    pub(super) fn fitting_text_after_task(&self) -> Option<usize> {
+        let task_end = self.task.solution.end;
         if !self.is_at_goal() {
             return None;
         }
-        let statements = self.statements();
+        let statements = self.story.statements();
         let text = *self.story.text_indexes().iter().find(|index| **index >= task_end)?;
         if !matches!(statements[text].what, Instruction::Note(_)) {
             return None;
@@ -281,33 +244,25 @@ impl Simulation {
             conditions.push(expected_condition(statement)?);
         }
         conditions.extend(statements[text + 1..].iter().map_while(expected_condition));
-        let present = self.history().current_run();
+        let present = self.history.current_run();
         let all_hold = conditions.iter().all(|condition| present.evaluate(condition).is_ok());
         if all_hold && !conditions.is_empty() { Some(text) } else { None }
     }
 
-    /// The text shown over the student's own solution, until something else is done.
-    pub(in crate::session) fn text_after_task(&self) -> Option<usize> {
-        let (index, moment) = self.student.text_after_task?;
-        if self.history().is_at(moment) { Some(index) } else { None }
-    }
-
     /// The model solution without its waiting; `None` if the student has done exactly that.
-    pub fn solution_to_show(&self) -> Option<String> {
-        let is_done = matches!(self.task_state(), Some(TaskState::Done { .. }));
-        if is_done && !self.is_solved_otherwise() {
+    pub(crate) fn solution_to_show(&self) -> Option<String> {
+        if self.is_done() && !self.differs_from_solution() {
             return None;
         }
-        let actions = self.solution(&self.task()?).filter(|action| !is_waiting(action));
+        let actions = self.solution().filter(|action| !is_waiting(action));
         let text = actions.map(action_text).collect::<Vec<_>>().join("; ");
         if text.is_empty() { None } else { Some(text) }
     }
 
     /// What the model solution writes: `y=6`.
     pub(crate) fn solution_writes(&self) -> Vec<String> {
-        let Some(task) = self.task() else { return Vec::new() };
         let mut writes = Vec::new();
-        for action in comparable_actions(self.solution(&task)) {
+        for action in comparable_actions(self.solution()) {
             if let Action::Submit(_, Request::Set { key, value }) = action {
                 writes.push(format!("{}={}", visible_bytes(&key), visible_bytes(&value)));
             }
@@ -315,52 +270,69 @@ impl Simulation {
         writes
     }
 
-    /// If the goal has just been reached for the first time on this path, records that and returns `true`. Called after
-    /// every step.
-    pub(in crate::session) fn check_goal_reached(&mut self) -> bool {
-        let is_reached = self.moment_of_success().is_none() && self.is_at_goal();
-        if is_reached {
-            self.student.goal_moments.push(self.history().here());
-            self.student.claim.take_if(|(_, claim)| matches!(claim, ClaimVerdict::Wrong(_)));
-        }
-        is_reached
-    }
-
     /// Whether the task's goal holds right now.
-    pub fn is_at_goal(&self) -> bool {
-        self.task()
-            .is_some_and(|task| self.history().current_run().evaluate(task.condition).is_ok())
+    pub(crate) fn is_at_goal(&self) -> bool {
+        self.history.current_run().evaluate(self.task.condition).is_ok()
     }
 
     /// The moment on this path at which the goal was reached.
     fn moment_of_success(&self) -> Option<Moment> {
-        let from = self.story.moment_after(self.goal_index()?);
+        let from = self.start();
         let is_in_this_attempt =
-            |moment: &&Moment| moment.steps >= from.steps && self.history().has_passed(**moment);
+            |moment: &&Moment| moment.steps >= from.steps && self.history.has_passed(**moment);
         self.student.goal_moments.iter().find(is_in_this_attempt).copied()
     }
 
+    /// The verdict on "it cannot be done", until something else is done.
+    pub(crate) fn claim_verdict(&self) -> Option<&'a ClaimVerdict> {
+        self.student.claim_about(self.goal).filter(|_| self.is_in_play)
+    }
+
+    /// Whether a hand-in would say that the task cannot be done.
+    pub(crate) fn claims_impossible(&self) -> bool {
+        self.has_claimed_rightly() || self.claim_verdict().is_some()
+    }
+
+    fn has_claimed_rightly(&self) -> bool {
+        matches!(self.student.claim_about(self.goal), Some(ClaimVerdict::Right { .. }))
+    }
+
+    /// The verdict on "it cannot be done" that follows from a search for the goal.
+    pub(super) fn verdict_from(&self, result: &SearchResult) -> ClaimVerdict {
+        let mut solution = self.solution();
+        match solution.next() {
+            Some(first) if result.status != SearchStatus::Found => ClaimVerdict::Right {
+                sought: result.clone(),
+                first: first.clone(),
+                then: count_actions(solution),
+            },
+            _ => ClaimVerdict::Wrong(result.way.len()),
+        }
+    }
+
+    fn node_count(&self) -> u64 {
+        self.history.view().node_count() as u64
+    }
+
     /// The actions of the model solution.
-    pub(super) fn solution<'a>(
-        &'a self,
-        task: &Task<'_>,
-    ) -> impl Iterator<Item = &'a Action> + use<'a> {
-        let statements = self.statements()[task.solution.clone()].iter();
+    pub(super) fn solution(&self) -> impl Iterator<Item = &Action> {
+        let statements = self.story.statements()[self.task.solution.clone()].iter();
         statements.filter_map(|statement| match &statement.what {
             Instruction::Solve(instruction) => instruction.action(),
             _ => None,
         })
     }
 
-    /// The actions on the current path since the goal at this index was set.
-    fn actions_since(&self, goal: usize) -> impl Iterator<Item = &Action> {
-        self.actions_between(self.story.moment_after(goal).steps, self.history().here().steps)
+    /// The student's actions so far.
+    fn actions(&self) -> impl Iterator<Item = &Action> {
+        self.actions_until(self.history.here())
     }
 
-    /// The actions on the current path between two step counts.
-    fn actions_between(&self, from: u64, to: u64) -> impl Iterator<Item = &Action> {
-        let branch = self.history().here().branch;
-        self.history().tree().path(branch, from, to).filter_map(|record| record.asked.action())
+    /// The student's actions up to a moment of the current path.
+    fn actions_until(&self, end: Moment) -> impl Iterator<Item = &Action> {
+        let branch = self.history.here().branch;
+        let records = self.history.tree().path(branch, self.start().steps, end.steps);
+        records.filter_map(|record| record.asked.action())
     }
 }
 

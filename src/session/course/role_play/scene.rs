@@ -99,27 +99,27 @@ impl<'a> StepPreview<'a> {
     }
 
     /// The message's term; the server's own if none arrives.
-    pub fn theirs(&self) -> Term {
-        self.envelope().map_or(self.mine(), |envelope| envelope.term)
+    pub(crate) fn message_term(&self) -> Term {
+        self.envelope().map_or(self.own_term(), |envelope| envelope.term)
     }
 
     /// The server's own term.
-    pub fn mine(&self) -> Term {
+    pub(crate) fn own_term(&self) -> Term {
         self.me.hard_state().term
     }
 
     /// Whether the message's term is lower than the server's.
     pub fn is_older(&self) -> bool {
-        self.theirs() < self.mine()
+        self.message_term() < self.own_term()
     }
 
     /// Whether the message's term is higher than the server's.
     pub fn is_newer(&self) -> bool {
-        self.theirs() > self.mine()
+        self.message_term() > self.own_term()
     }
 
     /// The first of the other voters.
-    pub fn another(&self) -> Option<NodeId> {
+    pub(crate) fn other_voter(&self) -> Option<NodeId> {
         self.raft.vote_tally().of_others().voters().iter().next()
     }
 
@@ -131,12 +131,12 @@ impl<'a> StepPreview<'a> {
     /// Whether the log of the server that asks for a vote is behind the server's own (§5.4.1).
     pub fn is_behind(&self) -> bool {
         let own_last = self.me.log().last();
-        let candidate_last = self.asker_ends_at();
+        let candidate_last = self.candidate_last_entry();
         candidate_last.recency() < own_last.recency()
     }
 
     /// The end of the log of the server that asks for a vote.
-    pub fn asker_ends_at(&self) -> LogPosition {
+    pub(crate) fn candidate_last_entry(&self) -> LogPosition {
         match self.message() {
             Some(Message::RequestVote(request) | Message::RequestVoteInTransfer(request)) => {
                 request.last
@@ -174,7 +174,7 @@ impl<'a> StepPreview<'a> {
     }
 
     /// The match index that a reply reports.
-    pub fn claimed(&self) -> Option<Index> {
+    pub(crate) fn reported_match(&self) -> Option<Index> {
         match self.message()? {
             Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
                 match reply.outcome {
@@ -222,7 +222,7 @@ impl<'a> StepPreview<'a> {
     }
 
     /// What a client asks for.
-    pub fn wanted(&self) -> Option<&Request> {
+    pub(crate) fn client_request(&self) -> Option<&Request> {
         self.events.iter().find_map(|event| match &event.fact {
             Fact::Asked { what, .. } => Some(what),
             _ => None,
@@ -231,7 +231,7 @@ impl<'a> StepPreview<'a> {
 
     /// Whether a client asks for a change of the store.
     pub fn is_asked_to_write(&self) -> bool {
-        let command = self.wanted().and_then(Request::as_command);
+        let command = self.client_request().and_then(Request::as_command);
         command.is_some_and(|command| !matches!(command, Command::Get { .. }))
     }
 }

@@ -3,8 +3,8 @@
 //! The first row that fits is asked. An answer is right if the real node does just that. A refusal must also give a true
 //! reason, so two refusals can both be right.
 //!
-//! In the rows, `step.mine()` is the server's term, `step.theirs()` the message's term, and `step.from()` its sender.
-//! `step.gets` tests the kind of message that arrives, and `step.does` whether the server responds with an event.
+//! In the rows, `step.gets` tests the kind of message that arrives, `step.from()` is its sender, and `step.does` tests
+//! whether the server responds with an event.
 
 use super::scene::StepPreview;
 use crate::raft::ids::Index;
@@ -60,7 +60,7 @@ pub static ROWS: &[QuestionRow] = &[
         about: "whom to vote for", lesson: "lessons/who-may-win",
         often: |step| Always.when(step.gets(MessageKind::Vote)),
         decided_by: |step| step.first_of(&[VoteGranted, VoteDenied]),
-        said: |step| format!("{} asks for your vote in term {}. {}", step.from(), step.theirs(), candidate_log_text(step)),
+        said: |step| format!("{} asks for your vote in term {}. {}", step.from(), step.message_term(), candidate_log_text(step)),
         choices: &[
             (|step| format!("Vote for {}", step.from()), |step| step.does(VoteGranted)),
             (|_| "No: I have voted in this term".into(), |step| step.does(VoteDenied) && has_voted_for_another(step)),
@@ -72,10 +72,10 @@ pub static ROWS: &[QuestionRow] = &[
         about: "vote requests while there is a leader", lesson: "lessons/asking-first",
         often: |step| AtMost(2).when(step.gets(MessageKind::Vote) && step.is_newer()),
         decided_by: |step| step.first_of(&[RequestIgnored]),
-        said: |step| format!("{} asks for your vote in term {}. {}", step.from(), step.theirs(), leader_contact_text(step)),
+        said: |step| format!("{} asks for your vote in term {}. {}", step.from(), step.message_term(), leader_contact_text(step)),
         choices: &[
             (|step| format!("Vote for {}", step.from()), |_| false),
-            (|step| format!("Enter term {}, and refuse", step.theirs()), |_| false),
+            (|step| format!("Enter term {}, and refuse", step.message_term()), |_| false),
             (|_| "Ignore it: I know of a leader".into(), |_| true),
         ],
     },
@@ -83,13 +83,13 @@ pub static ROWS: &[QuestionRow] = &[
         about: "pre-votes", lesson: "lessons/asking-first",
         often: |step| AtMost(3).when(step.gets(MessageKind::PreVote)),
         decided_by: |step| step.first_of(&[PrevoteGranted, PrevoteDenied]),
-        said: |step| format!("{} asks: would you vote for it in term {}? {}", step.from(), step.theirs().next(), candidate_log_text(step)),
+        said: |step| format!("{} asks: would you vote for it in term {}? {}", step.from(), step.message_term().next(), candidate_log_text(step)),
         choices: &[
             (|_| "Yes".into(), |step| step.does(PrevoteGranted)),
             (|_| "No: I know of a leader".into(), |step| step.does(PrevoteDenied) && step.raft.hears_leader().is_some()),
             (|_| "No: its log is behind mine".into(), |step| step.does(PrevoteDenied) && step.is_behind()),
             (|_| "No: that term has already begun".into(),
-                |step| step.does(PrevoteDenied) && step.theirs().next() <= step.mine()),
+                |step| step.does(PrevoteDenied) && step.message_term().next() <= step.own_term()),
         ],
     },
     QuestionRow {
@@ -102,19 +102,19 @@ pub static ROWS: &[QuestionRow] = &[
         said: |step| {
             let kind = step.message().map(|message| message.kind().name()).unwrap_or_default();
             let role = if step.raft.role() == Role::Leader { "lead" } else { "are a candidate in" };
-            format!("{}'s {kind} is from term {}. You {role} term {}.", step.from(), step.theirs(), step.mine())
+            format!("{}'s {kind} is from term {}. You {role} term {}.", step.from(), step.message_term(), step.own_term())
         },
         choices: &[
-            (|step| format!("Enter term {} as a follower", step.theirs()), |_| true),
+            (|step| format!("Enter term {} as a follower", step.message_term()), |_| true),
             (|_| "Ignore it: my log is longer".into(), |_| false),
-            (|step| format!("Start an election for term {}", step.theirs().next()), |_| false),
+            (|step| format!("Start an election for term {}", step.message_term().next()), |_| false),
         ],
     },
     QuestionRow {
         about: "which heartbeats to reject", lesson: "lessons/log-conflict-repair",
         often: |step| Always.when(step.gets(MessageKind::Heartbeat) && is_unusual_append(step)),
         decided_by: |step| step.first_of(&[AppendRefused, Acknowledged]),
-        said: |step| format!("{}, leader of term {}, sends a heartbeat. {}", step.from(), step.theirs(), prev_entry_text(step)),
+        said: |step| format!("{}, leader of term {}, sends a heartbeat. {}", step.from(), step.message_term(), prev_entry_text(step)),
         choices: &[
             (|_| "Accept it: it fits my log".into(), |step| step.does(Acknowledged)),
             (|_| "Reject it: it does not fit my log".into(), |step| step.does(AppendRefused) && !step.has(step.prev())),
@@ -128,7 +128,7 @@ pub static ROWS: &[QuestionRow] = &[
             limit.when(step.gets(MessageKind::Append))
         },
         decided_by: |step| step.first_of(&[AppendRefused, Truncated, Taken, AlreadyHeld]),
-        said: |step| format!("{}, leader of term {}, sends {}. {}", step.from(), step.theirs(), entries_text(step), prev_entry_text(step)),
+        said: |step| format!("{}, leader of term {}, sends {}. {}", step.from(), step.message_term(), entries_text(step), prev_entry_text(step)),
         choices: &[
             (|_| "Accept: no entry of mine conflicts".into(), |step| step.does(Acknowledged) && !step.does(Truncated)),
             (|_| "Accept, and delete my conflicting entries".into(), |step| step.does(Truncated)),
@@ -141,7 +141,7 @@ pub static ROWS: &[QuestionRow] = &[
         often: |step| Always.when(step.gets(MessageKind::Snapshot)),
         decided_by: |step| step.first_of(&[Installed, SnapshotIgnored]),
         said: |step| format!("{}, leader of term {}, sends a snapshot. It ends at entry {} from term {}.",
-            step.from(), step.theirs(), step.snapshot_end().index, step.snapshot_end().term),
+            step.from(), step.message_term(), step.snapshot_end().index, step.snapshot_end().term),
         choices: &[
             (|_| "Replace my log with it".into(), |step| step.does(Installed)),
             (|_| "Keep my log: I already have those entries".into(), |step| step.does(SnapshotIgnored) && step.has(step.snapshot_end())),
@@ -159,21 +159,21 @@ pub static ROWS: &[QuestionRow] = &[
         decided_by: |step| step.first_of(&[Precampaign, Campaign]),
         said: election_cause_text,
         choices: &[
-            (|step| format!("Start an election for term {}", step.theirs().max(step.mine()).next()),
+            (|step| format!("Start an election for term {}", step.message_term().max(step.own_term()).next()),
                 |step| !step.does(Precampaign)),
             (|step| only_if(step.raft.settings().prevote, "First ask who would vote for me"),
                 |step| step.does(Precampaign)),
             (|_| "Wait for a leader".into(), |_| false),
-            (|step| step.another().map_or(String::new(), |other| format!("Vote for {other}")), |_| false),
+            (|step| step.other_voter().map_or(String::new(), |other| format!("Vote for {other}")), |_| false),
         ],
     },
     QuestionRow {
         about: "when an election is won", lesson: "lessons/more-than-half-of-all",
         often: |step| AtMost(6).when(step.gets(MessageKind::VoteReply) && step.raft.role() == Role::Candidate),
         decided_by: |step| step.first_of(&[Leader, VoteCounted]),
-        said: |step| format!("{} votes for you in term {}. Before that, you had {} votes.", step.from(), step.mine(), step.votes()),
+        said: |step| format!("{} votes for you in term {}. Before that, you had {} votes.", step.from(), step.own_term(), step.votes()),
         choices: &[
-            (|step| format!("Lead term {}", step.mine()), |step| step.does(Leader)),
+            (|step| format!("Lead term {}", step.own_term()), |step| step.does(Leader)),
             (|_| "Wait for more votes".into(), |step| !step.does(Leader)),
         ],
     },
@@ -181,19 +181,19 @@ pub static ROWS: &[QuestionRow] = &[
         about: "pre-votes", lesson: "lessons/asking-first",
         often: |step| AtMost(2).when(step.gets(MessageKind::PreVoteReply)),
         decided_by: |step| step.first_of(&[Campaign, PrevoteCounted]),
-        said: |step| format!("{} would vote for you in term {}. Before that, {} would.", step.from(), step.mine().next(), step.votes()),
+        said: |step| format!("{} would vote for you in term {}. Before that, {} would.", step.from(), step.own_term().next(), step.votes()),
         choices: &[
-            (|step| format!("Start the election for term {}", step.mine().next()), |step| step.does(Campaign)),
+            (|step| format!("Start the election for term {}", step.own_term().next()), |step| step.does(Campaign)),
             (|_| "Wait for more replies".into(), |step| !step.does(Campaign)),
         ],
     },
     QuestionRow {
         about: "what a leader may commit", lesson: "lessons/figure-8",
-        often: |step| AtMost(3).when(step.claimed().is_some()),
+        often: |step| AtMost(3).when(step.reported_match().is_some()),
         decided_by: |step| step.first_of(&[Commit, CommitHeld]),
         said: |step| {
             let (LogPosition { index, term }, copies) = step.copies();
-            let match_index = step.claimed().unwrap_or_default();
+            let match_index = step.reported_match().unwrap_or_default();
             let learner = if copies.voters().contains(step.from()) { "" } else { ", a learner," };
             format!("{}{learner} has your log up to entry {match_index}. Entry {index} is from term {term}, and you now know of {copies} copies.", step.from())
         },
@@ -219,7 +219,7 @@ pub static ROWS: &[QuestionRow] = &[
         about: "when a client may hear ok", lesson: "lessons/when-is-a-write-done",
         often: |step| AtMost(2).when(step.is_asked_to_write()),
         decided_by: |step| step.event(Appended).or(step.answer()),
-        said: |step| step.wanted().map_or(String::new(), |what| format!("A client asks you to {}.", asked_to(what))),
+        said: |step| step.client_request().map_or(String::new(), |what| format!("A client asks you to {}.", asked_to(what))),
         choices: &[
             (|_| "Append it, and say ok now".into(), |_| false),
             // Whether a numbered command is outdated shows only when it is applied.
@@ -278,22 +278,24 @@ fn only_if(applies: bool, text: &str) -> String {
 
 /// Whether an append is more than routine: its sender or term is new, or the last one was rejected.
 fn is_unusual_append(step: &StepPreview<'_>) -> bool {
-    step.raft.leader() != Some(step.from()) || step.theirs() != step.mine() || step.after_rejection
+    step.raft.leader() != Some(step.from())
+        || step.message_term() != step.own_term()
+        || step.after_rejection
 }
 
 /// Whether its vote in the term of the request went to another server.
 fn has_voted_for_another(step: &StepPreview<'_>) -> bool {
     let vote = step.me.hard_state().vote;
-    step.theirs() == step.mine() && vote.is_some_and(|vote| vote != step.from())
+    step.message_term() == step.own_term() && vote.is_some_and(|vote| vote != step.from())
 }
 
 /// Whether the client's request has a serial number.
 fn is_numbered(step: &StepPreview<'_>) -> bool {
-    step.wanted().is_some_and(|request| request.serial().is_some())
+    step.client_request().is_some_and(|request| request.serial().is_some())
 }
 
 fn candidate_log_text(step: &StepPreview<'_>) -> String {
-    let last = step.asker_ends_at();
+    let last = step.candidate_last_entry();
     if last.index == Index::ZERO {
         return "Its log is empty.".to_owned();
     }

@@ -1,0 +1,159 @@
+//! What a student can do in a lesson: guess, ask for a hint, call a task impossible, and go back to a question.
+
+use super::questions::Quiz;
+use super::tasks::{Attempt, ClaimVerdict, count_actions};
+use crate::session::{Page, SearchResult, Simulation};
+use crate::sim::cluster::Action;
+use crate::sim::history::TravelError;
+use crate::sim::play::lesson::{self, ActionNotAllowed};
+use crate::sim::search::Moves;
+
+#[doc(hidden)]
+impl Simulation {
+    pub(crate) fn quiz(&self) -> Quiz<'_> {
+        Quiz { narrator: self.narrator(), student: &self.student }
+    }
+
+    /// The student's attempt at the current task; `None` outside a task.
+    pub(crate) fn attempt(&self) -> Option<Attempt<'_>> {
+        Attempt::current(self.narrator(), &self.student)
+    }
+
+    /// Records a guess, from 0. Returns whether the question has such a choice.
+    pub fn guess(&mut self, question: usize, choice: usize) -> bool {
+        let is_valid =
+            self.quiz().question(question).is_some_and(|question| choice < question.choices.len());
+        if is_valid {
+            self.student.guesses.insert(question, choice);
+        }
+        is_valid
+    }
+
+    /// Restores the guesses of an earlier day, in the order of the questions so far.
+    pub fn restore_guesses(&mut self, guesses: &[Option<usize>]) {
+        let mut questions = self.story.text_indexes().to_vec();
+        questions.retain(|index| {
+            *index < self.story.position() && self.quiz().question(*index).is_some()
+        });
+        for (question, guess) in questions.into_iter().zip(guesses) {
+            if let Some(choice) = guess {
+                self.guess(question, *choice);
+            }
+        }
+    }
+
+    /// Notes that the reply to a guess was read at the question itself, so it is not shown again before the answer.
+    pub fn note_reply_as_read(&mut self, question: usize) {
+        let mut later_indexes = question..self.story.statements().len();
+        self.student.reply_read = later_indexes
+            .find(|index| lesson::asked(self.story.statements(), *index) == Some(question));
+    }
+
+    /// Goes back to the start of the last question or task, or from there to the one before. Returns whether there is
+    /// one.
+    pub fn back_to_question(&mut self) -> Result<bool, TravelError> {
+        let is_at_question = self.page().is_some_and(Page::waits) && self.narrator().is_in_play();
+        let skipped = usize::from(is_at_question);
+        let Some(index) = self.quiz().questions_and_tasks_so_far().nth(skipped) else {
+            return Ok(false);
+        };
+        self.student.forget_reply();
+        self.go_to_position(index + 1)?;
+        // An earlier attempt must not replay by itself.
+        if self.history.has_future() {
+            self.fork();
+        }
+        Ok(true)
+    }
+
+    /// Shows the next hint. Returns whether there was one.
+    pub(crate) fn reveal_hint(&mut self) -> bool {
+        let Some(attempt) = self.attempt() else { return false };
+        let (shown_hints, hint_count) = attempt.hints();
+        let has_more = shown_hints.len() < hint_count;
+        if has_more {
+            self.student.hints.insert(attempt.goal(), shown_hints.len() + 1);
+        }
+        has_more
+    }
+
+    /// Why the current task, or the one that an action would start, does not allow `next` after the actions `before` it on
+    /// the same line.
+    pub(crate) fn task_refusal(
+        &self,
+        before: &[Action],
+        next: &Action,
+    ) -> Option<ActionNotAllowed> {
+        if let Some(goal) = self.narrator().goal_ahead() {
+            let task = lesson::task(self.story.statements(), goal)?;
+            return task.refuses(before, next, self.view().node_count() as u64);
+        }
+        self.attempt()?.refusal(before, next)
+    }
+
+    /// If the goal has just been reached for the first time on this path, records that and returns `true`. Called after
+    /// every step.
+    pub(in crate::session) fn check_goal_reached(&mut self) -> bool {
+        let is_reached =
+            self.attempt().is_some_and(|attempt| !attempt.is_done() && attempt.is_at_goal());
+        if is_reached {
+            self.student.goal_moments.push(self.history.here());
+            self.student.claim.take_if(|(_, claim)| matches!(claim, ClaimVerdict::Wrong(_)));
+        }
+        is_reached
+    }
+
+    /// After a task that was solved in another way, shows the next text over the student's own cluster, if every
+    /// expectation around that text holds there too. Returns whether it does.
+    pub(crate) fn show_text_over_own_solution(&mut self) -> bool {
+        let text = self.attempt().and_then(|attempt| {
+            attempt.fitting_text_after_task().filter(|_| attempt.differs_from_solution())
+        });
+        self.student.text_after_task = text.map(|index| (index, self.history.here()));
+        text.is_some()
+    }
+
+    /// A copy of the session where the current task was last solved, if the present attempt has no answer.
+    pub(crate) fn earlier_solved_attempt(&self) -> Option<Self> {
+        let present = self.attempt()?;
+        if present.is_done() || present.claims_impossible() {
+            return None;
+        }
+        self.student.goal_moments.iter().rev().find_map(|moment| {
+            let mut copy = self.clone();
+            copy.go_to(*moment).ok()?;
+            let earlier = copy.attempt()?;
+            (earlier.goal() == present.goal() && earlier.is_at_goal()).then_some(copy)
+        })
+    }
+
+    /// The student claims that the goal is impossible. Returns the length of the model solution if that disproves it. If
+    /// the solution needs a rule off, a search from the start of the task decides.
+    pub fn claim_impossible(&mut self) -> Result<Option<usize>, TravelError> {
+        let Some(attempt) = self.attempt() else { return Ok(None) };
+        let goal = attempt.goal();
+        let actions = count_actions(attempt.solution());
+        let task = attempt.task;
+        if task.solution.is_empty() {
+            self.back_to_play()?;
+            self.student.claim = Some((goal, ClaimVerdict::Noted));
+            return Ok(None);
+        }
+        if !task.needs_break {
+            self.student.claim = Some((goal, ClaimVerdict::Wrong(actions)));
+            return Ok(Some(actions));
+        }
+        let condition = task.condition.clone();
+        let moves = Moves::by_hand().allowed(|verb| task.allows(verb));
+        self.back_to_play()?;
+        self.check_claim(condition, moves);
+        Ok(None)
+    }
+
+    /// Decides the student's claim by the result of the search.
+    pub(in crate::session) fn judge_claim(&mut self, result: &SearchResult) {
+        if let Some(attempt) = self.attempt() {
+            self.student.claim = Some((attempt.goal(), attempt.verdict_from(result)));
+        }
+    }
+}

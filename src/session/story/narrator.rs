@@ -1,0 +1,231 @@
+//! Where the current moment lies in the open play, and which of the play's texts apply there.
+
+use super::Story;
+use crate::raft::node::Rules;
+use crate::session::course::lecture::{Chapter, chapters};
+use crate::session::player::{PlaybackLimit, Player};
+use crate::sim::check::Violation;
+use crate::sim::cluster::event::EventId;
+use crate::sim::history::{History, Moment};
+use crate::sim::play::condition::Condition;
+use crate::sim::play::lesson;
+use crate::sim::play::statement::{Instruction, Statement};
+
+/// A view of the story at the history's current moment. It knows nothing of the student.
+#[derive(Clone, Copy)]
+pub(crate) struct Narrator<'a> {
+    pub(in crate::session) story: &'a Story,
+    pub(in crate::session) history: &'a History,
+    player: &'a Player,
+}
+
+impl<'a> Narrator<'a> {
+    pub(in crate::session) fn new(
+        story: &'a Story,
+        history: &'a History,
+        player: &'a Player,
+    ) -> Self {
+        Self { story, history, player }
+    }
+
+    fn rules(self) -> Rules {
+        self.history.view().rules()
+    }
+
+    /// The play's next statement that applies under the current rules.
+    pub(crate) fn next_statement(self) -> Option<&'a Statement> {
+        self.story.next_statement(self.rules()).map(|(_, next)| next)
+    }
+
+    /// Whether the play is running, or a single statement of it is queued.
+    pub(in crate::session) fn is_play_pending(self) -> bool {
+        self.player.is_running_play()
+    }
+
+    /// The last moment of the play's own path that lies on the way to the current one.
+    pub(super) fn fork_moment(self) -> Moment {
+        let play_moment = self.story.moment_at_position();
+        let Some(next) = self.story.moment(self.story.position + 1) else { return play_moment };
+        let here = self.history.here();
+        // The person may have left in the middle of the next statement.
+        let shared_steps = self.history.tree().shared(next.branch, here.branch);
+        let steps = shared_steps.min(next.steps).min(here.steps);
+        if steps > play_moment.steps { Moment { steps, ..next } } else { play_moment }
+    }
+
+    /// Whether the cluster is exactly as the play left it.
+    pub(crate) fn is_in_play(self) -> bool {
+        self.story.play.is_some() && self.history.is_at(self.story.moment_at_position())
+    }
+
+    /// Whether the path ahead of the current moment is the play's.
+    pub(in crate::session) fn is_play_ahead(self) -> bool {
+        let here = self.history.here();
+        self.story.path.iter().any(|moment| {
+            moment.steps > here.steps && self.history.tree().passes(here.branch, *moment)
+        })
+    }
+
+    /// Whether the person has acted, and not only travelled in time, since leaving the play.
+    pub(crate) fn has_diverged(self) -> bool {
+        let fork = self.fork_moment();
+        let next_record = self.history.tree().after(self.history.here().branch, fork.steps);
+        next_record.is_some() && !self.history.is_at(fork)
+    }
+
+    /// The text at this index, if it applies under the current rules.
+    pub(crate) fn text_at(self, index: usize) -> Option<&'a str> {
+        Some(self.story.statements().get(index)?.what.under(self.rules())?.words()?)
+    }
+
+    /// The indexes of the texts before `position`, last first; with `usize::MAX`, of all texts.
+    pub(in crate::session) fn texts_before(self, position: usize) -> impl Iterator<Item = usize> {
+        let (before, _) = self.story.texts_around(position);
+        before.iter().rev().copied().filter(move |index| self.text_at(*index).is_some())
+    }
+
+    /// The index of the next text.
+    pub(super) fn next_text(self) -> Option<usize> {
+        let (_, ahead) = self.story.texts_around(self.story.position);
+        ahead.iter().copied().find(|index| self.text_at(*index).is_some())
+    }
+
+    /// Whether a text is still to come, and the play goes on to expect all these violations.
+    pub(in crate::session) fn expects_violations(self, violations: &[Violation]) -> bool {
+        let mut expected = Vec::new();
+        for statement in self.story.statements().iter().skip(self.story.position) {
+            if let Some(
+                Instruction::Expect(condition)
+                | Instruction::Until { condition, .. }
+                | Instruction::Goal(condition, _),
+            ) = statement.what.under(self.rules())
+            {
+                expected.extend(condition.parts());
+            }
+        }
+        let is_expected = |violation: &Violation| {
+            expected.contains(&&Condition::Violation { invariant: violation.invariant, is: true })
+        };
+        self.next_text().is_some() && violations.iter().all(is_expected)
+    }
+
+    /// Whether the open play has any text.
+    pub(crate) fn has_texts(self) -> bool {
+        let has_introduction = self.story.play().is_some_and(|open| open.play.about.is_some());
+        has_introduction || self.texts_before(usize::MAX).next().is_some()
+    }
+
+    /// The index of the text that describes this moment.
+    pub(super) fn current_text(self) -> Option<usize> {
+        let index = self.texts_before(self.story.position).next()?;
+        let moment = self.story.moment(index)?;
+        if self.is_in_play() && self.history.is_at(moment) { Some(index) } else { None }
+    }
+
+    pub(super) fn is_at_introduction(self) -> bool {
+        self.story.position == 0 && self.has_texts() && self.is_in_play()
+    }
+
+    /// Whether there is a story to return to. A lesson has one even at its end.
+    pub(super) fn can_return_to_story(self) -> bool {
+        self.is_lesson() || self.next_statement().is_some()
+    }
+
+    /// Whether the play goes back to its initial cluster before its next text.
+    pub(crate) fn rewinds_before_next_text(self) -> bool {
+        let position = self.story.position;
+        let next = self.next_text().unwrap_or(position);
+        (position..next).any(|index| match &self.story.statements()[index].what {
+            Instruction::Back(name) => {
+                self.story.moment_of_mark(name, index).is_some_and(|moment| moment.steps == 0)
+            }
+            _ => false,
+        })
+    }
+
+    /// The names that the open play gives to moments.
+    pub(crate) fn mark_names(self) -> impl Iterator<Item = &'a str> {
+        self.story.statements().iter().filter_map(|statement| match &statement.what {
+            Instruction::Mark(name) => Some(&**name),
+            _ => None,
+        })
+    }
+
+    /// Whether the open play is running.
+    pub(crate) fn is_playing(self) -> bool {
+        self.player.playback.is_some()
+    }
+
+    /// Whether the open play is running to its next text, with every step shown.
+    pub(crate) fn is_playing_to_text(self) -> bool {
+        self.player.playback == Some(PlaybackLimit::Text)
+    }
+
+    /// Whether a saved run is open, with automatic narration.
+    pub(crate) fn is_saved_run(self) -> bool {
+        self.story.narration.is_some()
+    }
+
+    /// Whether the open play has questions or tasks, so that what comes next must not be given away.
+    pub(crate) fn is_lesson(self) -> bool {
+        self.story.text_indexes().iter().any(|index| self.story.is_question_or_task(*index))
+    }
+
+    /// The current chapter, if the open play is a lecture. Before it begins, that is the first.
+    pub(crate) fn chapter(self) -> Option<Chapter<'a>> {
+        let chapters = chapters(self.story.statements());
+        let current = chapters.iter().rfind(|chapter| chapter.place < self.story.position);
+        current.or(chapters.first()).copied()
+    }
+
+    /// The index of a hand-out's goal, if nothing happens between this moment and it. An action here starts that task.
+    pub(crate) fn goal_ahead(self) -> Option<usize> {
+        use Instruction::{Chapter, Expect, Mark, Note};
+        if !self.is_in_play() || self.is_play_pending() {
+            return None;
+        }
+        let statements = self.story.statements();
+        let next = (self.story.position..statements.len()).find(|index| {
+            !matches!(statements[*index].what, Note(_) | Chapter(..) | Mark(_) | Expect(_))
+        })?;
+        lesson::task(statements, next)?.solution.is_empty().then_some(next)
+    }
+
+    /// The last event of a play that was written for a reader, on the way to this moment. Later events are the person's own.
+    pub(crate) fn last_scripted_event(self) -> EventId {
+        if !self.has_texts() || self.is_saved_run() {
+            EventId::default()
+        } else if self.is_playing() {
+            self.history.view().last_event()
+        } else {
+            self.story.last_event(self.story.position)
+        }
+    }
+
+    /// The last event that only set the scene for a lesson's current text. Outside lessons, every event counts.
+    pub(crate) fn last_setup_event(self) -> EventId {
+        if self.is_lesson() { self.last_event_of_previous_text() } else { EventId::default() }
+    }
+
+    /// The last event before those that the current text, or the coming one, is about.
+    pub(crate) fn last_event_of_previous_text(self) -> EventId {
+        let mut texts = self.texts_before(self.story.position);
+        let Some(current_text) = texts.next() else { return EventId::default() };
+        let is_on_path = |text: &usize| self.history.has_passed(self.story.moment_after(*text));
+        if !is_on_path(&current_text) {
+            return EventId::default();
+        }
+        let current_event = self.story.last_event(current_text + 1);
+        if self.is_playing() {
+            return current_event;
+        }
+        // Several texts may describe the same moment, so look for the last one at an earlier event.
+        for text in texts.take_while(is_on_path) {
+            let event = self.story.last_event(text + 1);
+            if event < current_event {
+                return event;
+            }
+        }
+        current_event
+    }
+}

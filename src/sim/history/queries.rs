@@ -1,0 +1,81 @@
+//! What lies before and after the current moment on its path. Nothing here moves the history.
+
+use super::tree::PathRecord;
+use super::{History, Moment};
+use crate::raft::ids::Tick;
+use crate::sim::cluster::EventId;
+use crate::sim::play::Run;
+use crate::sim::play::verbs::instruction_text;
+
+/// How many records of the history after the present moment are searched for what a person did.
+const AHEAD_MAX: usize = 100;
+
+impl History {
+    /// Whether the next known instruction does more than pass time.
+    pub(crate) fn is_action_next(&self) -> bool {
+        let here = self.here();
+        let next = self.tree().after(here.branch, here.steps);
+        next.is_some_and(|record| !record.asked.passes_time())
+    }
+
+    /// The next records of the known path, without those that pass time or that the program inserted.
+    pub(crate) fn actions_ahead(&self) -> impl Iterator<Item = PathRecord<'_>> {
+        let here = self.here();
+        let records = self.tree().path(here.branch, here.steps, u64::MAX).take(AHEAD_MAX);
+        records.filter(|record| !record.takes_over && !record.asked.passes_time())
+    }
+
+    /// The tick of the first of [`Self::actions_ahead`].
+    pub(crate) fn tick_of_next_action(&self) -> Option<Tick> {
+        self.actions_ahead().next().map(|record| record.from.tick)
+    }
+
+    /// The statements that [`Self::undo`] would undo now; `None` at the start.
+    pub(crate) fn undo_text(&self) -> Option<String> {
+        let tree = self.tree();
+        let here = self.here();
+        let mut record = tree.before(here)?;
+        if record.is_by_tick {
+            return Some("tick".to_owned());
+        }
+        let mut texts = Vec::new();
+        loop {
+            // An interrupted statement is written as far as it got.
+            if !record.takes_over
+                && let Some(instruction) = record.what()
+            {
+                texts.push(instruction_text(&instruction));
+            }
+            match tree.before(Moment { steps: record.start, ..here }) {
+                Some(previous) if record.joined => record = previous,
+                _ => break,
+            }
+        }
+        texts.reverse();
+        Some(texts.join("; "))
+    }
+
+    /// Whether the run was started over, so that [`Self::undo`] at the start returns to the earlier run.
+    pub(crate) fn was_started_over(&self) -> bool {
+        !self.started_over_at().is_empty()
+    }
+
+    /// The tick at the end of the current path.
+    pub(crate) fn end_tick(&self) -> Tick {
+        let end = self.end_of(self.here().branch);
+        let now = self.view().now();
+        match self.tree().before(end) {
+            Some(last_record) => last_record.to.tick.max(now),
+            None => now,
+        }
+    }
+
+    /// The run just before the step in which an event happened.
+    pub(crate) fn run_before(&self, event: EventId) -> Option<Run> {
+        let mut history = self.clone();
+        history.go_to_event(history.here().branch, event).ok()?;
+        let after = history.here();
+        let before = Moment { steps: after.steps.checked_sub(1)?, ..after };
+        history.run_at(before).ok()
+    }
+}
