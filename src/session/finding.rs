@@ -109,7 +109,7 @@ impl PathSearch {
         let mut cluster: Cluster = self.bfs.start().clone();
         let mut buffer = EventBuffer::default();
         let mut path = Vec::new();
-        for next_move in self.bfs.way() {
+        for next_move in self.bfs.path_to_goal() {
             let action = next_move.action(cluster.view());
             cluster
                 .act(&action, &mut buffer)

@@ -12,6 +12,7 @@ use crate::sim::history::travel::Stop;
 use crate::sim::history::{History, TravelError};
 use crate::sim::play::statement::Half;
 use crate::sim::play::{Condition, Instruction, Play, Run, Unmet};
+use crate::sim::search::Move;
 use crate::sim::search::goal::Goal;
 use crate::sim::search::walk::{BreadthFirstSearch, SearchStatus};
 
@@ -346,6 +347,14 @@ impl Play {
 
 #[doc(hidden)]
 impl<G: Goal> BreadthFirstSearch<G> {
+    pub fn made(&self) -> u64 {
+        self.moves_made()
+    }
+
+    pub fn way(&self) -> Vec<Move> {
+        self.path_to_goal()
+    }
+
     #[deprecated = "`status`"]
     pub fn outlook(&self) -> SearchStatus {
         self.status()

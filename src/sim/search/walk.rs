@@ -196,7 +196,7 @@ impl<G: Goal> BreadthFirstSearch<G> {
     }
 
     /// How many moves were made, including those that led to known states.
-    pub fn made(&self) -> u64 {
+    pub(crate) fn moves_made(&self) -> u64 {
         self.moves_made
     }
 
@@ -253,7 +253,7 @@ impl<G: Goal> BreadthFirstSearch<G> {
     }
 
     /// The moves that lead to the goal; empty unless it was found.
-    pub fn way(&self) -> Vec<Move> {
+    pub(crate) fn path_to_goal(&self) -> Vec<Move> {
         if self.status == SearchStatus::Found {
             // The search stops at the goal, so that is the newest state.
             let newest_state = self.parent_links.len();
