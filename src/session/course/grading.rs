@@ -7,8 +7,7 @@
 use super::pipelined;
 use crate::raft::node::event::words;
 use crate::raft::text::checksum;
-use crate::session::saved::saving::statements_since;
-use crate::session::saved::session_line::FIRST_STATEMENT;
+use crate::session::saved::saving::{instructions_since, savable, saved_statement};
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::Setup;
@@ -347,10 +346,11 @@ pub(crate) fn hand_in_text(simulation: &Simulation, student: &str) -> Option<Str
         text.push('\n');
     }
     let with_notes = false;
-    let steps = statements_since(simulation, attempt.start().steps, with_notes).ok()?;
-    // After the mark, nothing can be mistaken for the header.
-    for line in steps.iter().skip_while(|line| *line == FIRST_STATEMENT) {
-        text += line;
+    let instructions = instructions_since(simulation, attempt.start().steps, with_notes).ok()?;
+    let steps = instructions.into_iter().filter_map(savable);
+    // The goal has just reset the counters.
+    for step in steps.skip_while(|step| *step == Instruction::ResetCounters) {
+        text += &saved_statement(&step);
         text.push('\n');
     }
     if attempt.claims_impossible() {

@@ -23,7 +23,7 @@
 
 use super::folding::split_large_count;
 use super::repeating;
-use super::saving::as_statement;
+use super::saving::{savable, saved_statement};
 use super::session_line::{FIRST_STATEMENT, Here, SessionLine};
 use crate::raft::text::visible;
 use crate::session::simulation::Simulation;
@@ -364,6 +364,11 @@ impl SessionWriter {
         let _ = writeln!(self.text, "{line}");
     }
 
+    fn write_statement(&mut self, instruction: Instruction) {
+        let text = savable(instruction).as_ref().map(saved_statement).unwrap_or_default();
+        self.write_line(SessionLine::Statement(&text));
+    }
+
     /// How far the path of a branch is written.
     fn written_steps(&self, branch: BranchId) -> u64 {
         self.ends.get(branch.0).map_or(0, |(steps, _)| *steps)
@@ -393,13 +398,12 @@ impl SessionWriter {
             }
             self.write_jump(*moment, tree);
             match remark {
-                Remark::Name(name) => match as_statement(Instruction::Mark(Arc::clone(name))) {
-                    Some(mark) => self.write_line(SessionLine::Statement(&mark)),
+                Remark::Name(name) => match savable(Instruction::Mark(Arc::clone(name))) {
+                    Some(mark) => self.write_statement(mark),
                     None => self.write_line(SessionLine::Mark(name)),
                 },
                 Remark::Note(text) => {
-                    let note = as_statement(Instruction::Note(Arc::clone(text).into()));
-                    self.write_line(SessionLine::Statement(&note.unwrap_or_default()));
+                    self.write_statement(Instruction::Note(Arc::clone(text).into()));
                 }
                 Remark::Played(position) => self.write_line(SessionLine::Played(*position)),
             }
@@ -423,9 +427,7 @@ impl SessionWriter {
                 if record.takes_over {
                     self.write_line(SessionLine::TakesOver);
                 }
-                self.write_line(SessionLine::Statement(
-                    &as_statement(instruction).unwrap_or_default(),
-                ));
+                self.write_statement(instruction);
             }
         }
         let end = Moment { branch, steps: record.end };
@@ -454,8 +456,7 @@ impl SessionWriter {
                 self.write_line(SessionLine::Joined);
             }
             // How many steps these ticks took is unknown, so they get no numbers.
-            let text = as_statement(Instruction::act(Action::Tick(ticks))).unwrap_or_default();
-            self.write_line(SessionLine::Statement(&text));
+            self.write_statement(Instruction::act(Action::Tick(ticks)));
         }
     }
 }

@@ -11,5 +11,5 @@ pub(super) mod old_session;
 pub mod repeating;
 pub(super) mod restore;
 pub mod saving;
-pub(super) mod session_line;
+mod session_line;
 mod shell;

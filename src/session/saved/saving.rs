@@ -17,10 +17,10 @@ use crate::sim::history::TravelError;
 use crate::sim::play::field::Field;
 use crate::sim::play::log_literal::LogLiteral;
 use crate::sim::play::names::is_mark;
-use crate::sim::play::print::{header_text, saved_header};
+use crate::sim::play::print::{minimal_header_lines, saved_header};
 use crate::sim::play::run::Run;
 use crate::sim::play::statement::{Instruction, STATEMENTS_MAX, TEXT_BYTES_MAX};
-use crate::sim::play::verbs::{Verb, instruction_text, verb_named};
+use crate::sim::play::verbs::{fits_header, instruction_text};
 use thiserror::Error;
 
 pub use super::shell::{in_shell_quotes, shell_word};
@@ -55,7 +55,8 @@ pub fn replay_lines(simulation: &Simulation, columns: usize) -> Option<String> {
 
 /// The statements of [`replay_line`] alone, for a link.
 pub fn replay_statements(simulation: &Simulation) -> Option<String> {
-    let statements = with_header(simulation, statements_without_notes(simulation).ok()?);
+    let mut statements = minimal_header_lines(simulation.setup());
+    statements.extend(statements_without_notes(simulation).ok()?);
     let text = statements.join("; ");
     if is_short_and_printable(&text) { Some(text) } else { None }
 }
@@ -68,21 +69,14 @@ fn command_line(
     if instructions.is_empty() && *simulation.setup() == Setup::paper() {
         return Some("granary-tui".to_owned());
     }
-    let mut statements = with_header(simulation, instructions);
+    let mut statements = minimal_header_lines(simulation.setup());
+    statements.extend(instructions);
     if statements.is_empty() {
         // This is a play's default, but not that of a new window.
         statements.push("set pipeline on".to_owned());
     }
     let line = format!("{COMMAND_PREFIX}{}", in_shell_quotes(&join_wrapped(&statements, columns)));
     if is_short_and_printable(&line) { Some(line) } else { None }
-}
-
-/// The instructions, after the header lines that differ from the default.
-fn with_header(simulation: &Simulation, instructions: Vec<String>) -> Vec<String> {
-    let header = header_text(None, None, simulation.setup());
-    let defaults = ["cluster 5", "seed 1"];
-    let header = header.lines().filter(|line| !defaults.contains(line));
-    header.map(str::to_owned).chain(instructions).collect()
 }
 
 fn is_short_and_printable(text: &str) -> bool {
@@ -233,19 +227,19 @@ fn write_expectations(text: &mut String, conditions: &[String]) {
 }
 
 fn statements_with_notes(simulation: &Simulation) -> Result<Vec<String>, SaveError> {
-    statements_since(simulation, 0, true)
+    instructions_since(simulation, 0, true).map(statement_texts)
 }
 
 fn statements_without_notes(simulation: &Simulation) -> Result<Vec<String>, SaveError> {
-    statements_since(simulation, 0, false)
+    instructions_since(simulation, 0, false).map(statement_texts)
 }
 
-/// The current path after its first `steps` steps as statements, with its notes if `with_notes`.
-pub(in crate::session) fn statements_since(
+/// The current path after its first `steps` steps, folded, with its notes if `with_notes`.
+pub(in crate::session) fn instructions_since(
     simulation: &Simulation,
     steps: u64,
     with_notes: bool,
-) -> Result<Vec<String>, SaveError> {
+) -> Result<Vec<Instruction>, SaveError> {
     if simulation.history().begins_late() {
         return Err(SaveError::WithoutStart);
     }
@@ -256,33 +250,36 @@ pub(in crate::session) fn statements_since(
     let first_record = history.tree().path(here.branch, steps, here.steps).next();
     let first_tick = first_record.map_or(Tick(0), |record| record.from.tick);
     let path = history.spell_path_of_play(steps, with_notes, simulation.story.statements())?;
-    Ok(statement_texts(folded(first_tick, path, keep_last)))
+    Ok(folded(first_tick, path, keep_last))
 }
 
 /// Instructions as the statements of a play after its header.
 fn statement_texts(instructions: Vec<Instruction>) -> Vec<String> {
-    let mut statements: Vec<_> = instructions.into_iter().filter_map(as_statement).collect();
+    let instructions: Vec<_> = instructions.into_iter().filter_map(savable).collect();
+    let mut statements: Vec<_> = instructions.iter().map(saved_statement).collect();
     // A first statement that could belong to the header would be read as part of it. `FIRST_STATEMENT` prevents that,
     // and changes nothing here.
-    if statements.first().is_some_and(|first| fits_header(first)) {
+    if instructions.first().is_some_and(fits_header) {
         statements.insert(0, FIRST_STATEMENT.to_owned());
     }
     statements
 }
 
-fn fits_header(statement: &str) -> bool {
-    let word = statement.split(' ').next();
-    word.and_then(verb_named).is_some_and(Verb::is_header)
-}
-
-/// An instruction as a statement; `None` for a mark whose name the language cannot spell.
-pub(super) fn as_statement(instruction: Instruction) -> Option<String> {
+/// An instruction as it is saved; `None` for a mark whose name the language cannot spell.
+pub(in crate::session) fn savable(instruction: Instruction) -> Option<Instruction> {
     match instruction {
-        Instruction::Act { action: Action::Tick(0), .. } => Some(END_OF_TICK.to_owned()),
         Instruction::Mark(name) if !is_mark(&name) => None,
         // A saved run is not a lesson, so all that remains of a goal is that it resets the counters.
-        Instruction::Goal(..) => as_statement(Instruction::ResetCounters),
-        instruction => Some(instruction_text(&instruction)),
+        Instruction::Goal(..) => Some(Instruction::ResetCounters),
+        instruction => Some(instruction),
+    }
+}
+
+/// The text of a [`savable`] instruction.
+pub(in crate::session) fn saved_statement(instruction: &Instruction) -> String {
+    match instruction {
+        Instruction::Act { action: Action::Tick(0), .. } => END_OF_TICK.to_owned(),
+        instruction => instruction_text(instruction),
     }
 }
 

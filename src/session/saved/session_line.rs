@@ -10,7 +10,7 @@ pub(super) const DATA_PREFIX: &str = "#: ";
 /// The prefix of a line of the open play.
 const PLAY_LINE_PREFIX: &str = "#< ";
 /// The first statement. It changes nothing, but ends the header, which could otherwise claim the next statement.
-pub(in crate::session) const FIRST_STATEMENT: &str = "reset counters";
+pub(super) const FIRST_STATEMENT: &str = "reset counters";
 
 /// One line of a session. Steps are numbered through the whole text, from its first statement.
 #[derive(Clone, Copy, Debug)]

@@ -65,6 +65,28 @@ fn format_header(
     }
     lines.push(format!("cluster {}", setup.nodes));
     lines.push(format!("seed {}", setup.seed));
+    lines.extend(optional_header_lines(setup, has_behaviour_line));
+    lines.join("\n") + "\n"
+}
+
+/// The fewest header lines that describe a setup.
+pub(crate) fn minimal_header_lines(setup: &Setup) -> Vec<String> {
+    let default = Setup::default();
+    let mut lines = Vec::new();
+    if setup.nodes != default.nodes {
+        lines.push(format!("cluster {}", setup.nodes));
+    }
+    if setup.seed != default.seed {
+        lines.push(format!("seed {}", setup.seed));
+    }
+    let has_behaviour_line = setup.rules.behaviour() != Behaviour::LATEST;
+    lines.extend(optional_header_lines(setup, has_behaviour_line));
+    lines
+}
+
+/// The lines after `cluster` and `seed`.
+fn optional_header_lines(setup: &Setup, has_behaviour_line: bool) -> Vec<String> {
+    let mut lines = Vec::new();
     if has_behaviour_line {
         lines.push(format!("behaviour {}", setup.rules.behaviour()));
     }
@@ -83,7 +105,7 @@ fn format_header(
             }
         }
     }
-    lines.join("\n") + "\n"
+    lines
 }
 
 fn preset_text(preset: &Preset) -> String {

@@ -142,6 +142,11 @@ pub fn instruction_text(instruction: &Instruction) -> String {
     verbs().find_map(|verb| verb.write(instruction)).expect("some verb prints every instruction")
 }
 
+/// Whether the parser would take an instruction for part of the header, if it came right after it.
+pub(crate) fn fits_header(instruction: &Instruction) -> bool {
+    verbs().find(|verb| verb.write(instruction).is_some()).is_some_and(Verb::is_header)
+}
+
 const fn verb(
     word: &'static str,
     usage: &'static [&'static str],
