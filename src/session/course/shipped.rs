@@ -158,6 +158,16 @@ pub fn shipped_play(name: &str) -> Option<&'static ShippedPlay> {
     all_shipped().find(|play| play.name == name)
 }
 
+/// The lesson with this number, from 1.
+pub(crate) fn numbered_lesson(number: usize) -> Option<&'static ShippedPlay> {
+    LESSONS.get(number.checked_sub(1)?)
+}
+
+/// The number of the lesson of this name, from 1.
+pub(crate) fn lesson_number(name: &str) -> Option<usize> {
+    LESSONS.iter().position(|lesson| lesson.name == name).map(|index| index + 1)
+}
+
 impl ShippedPlay {
     /// The parsed play. `None` only for a value that a program has built itself, from a text that is not a play.
     pub fn play(&self) -> Option<Play> {
@@ -212,8 +222,8 @@ impl OpenPlay {
 
     fn titled(name: &str, play: Play) -> Self {
         let title = play.title.clone().unwrap_or_else(|| name.to_owned());
-        match LESSONS.iter().position(|lesson| lesson.name == name) {
-            Some(index) => Self::new(format!("{} {title}", index + 1), play),
+        match lesson_number(name) {
+            Some(number) => Self::new(format!("{number} {title}"), play),
             None => Self::new(title, play),
         }
     }

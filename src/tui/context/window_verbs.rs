@@ -6,6 +6,7 @@
 use super::play_titles;
 use crate::raft::ids::{Index, NODES_MAX, NodeId};
 use crate::raft::transport::MessageNumber;
+use crate::session::course::shipped::numbered_lesson;
 use crate::session::{LESSONS, all_shipped};
 use crate::sim::cluster::event::{EVENTS, RequestId};
 use crate::sim::explain::why::WhyQuestion;
@@ -205,8 +206,7 @@ pub(crate) fn nearest_verb(word: &str) -> Option<&'static str> {
 }
 
 fn parse_lesson(number: &str) -> Result<WindowCommand, String> {
-    let lesson =
-        number.parse::<usize>().ok().and_then(|number| LESSONS.get(number.checked_sub(1)?));
+    let lesson = number.parse().ok().and_then(numbered_lesson);
     let lesson = lesson.ok_or_else(|| format!("type a lesson from 1 to {}", LESSONS.len()))?;
     Ok(WindowCommand::Open(lesson.name.to_owned()))
 }

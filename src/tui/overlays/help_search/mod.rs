@@ -18,7 +18,8 @@ mod words;
 use super::lists::actions::MenuAction;
 use crate::raft::text::visible;
 use crate::session::course::figures;
-use crate::session::{LESSONS, ShippedPlay, shipped_play};
+use crate::session::course::shipped::lesson_number;
+use crate::session::{ShippedPlay, shipped_play};
 use crate::sim::play::verbs::Verb;
 use crate::tui::context::View;
 use crate::tui::context::keymap::ResolvedKey;
@@ -240,8 +241,8 @@ fn section_lines(search: &str) -> Vec<HelpItem> {
 
 /// `lesson 7`, `Figure 4` or `the play split-vote`.
 pub(super) fn play_name(play: &ShippedPlay) -> String {
-    if let Some(index) = LESSONS.iter().position(|lesson| lesson.name == play.name) {
-        format!("lesson {}", index + 1)
+    if let Some(number) = lesson_number(play.name) {
+        format!("lesson {number}")
     } else if let Some(number) = figures::number_in(play.name) {
         format!("Figure {number}")
     } else {
