@@ -72,7 +72,7 @@ impl Simulation {
     pub fn fork(&mut self) {
         let branch = self.history.fork();
         let last_event = self.view().last_event();
-        self.reports.begin_branch(branch, last_event);
+        self.reports.feed.begin_branch(branch, last_event);
         self.reports.follow(&self.history);
     }
 
@@ -148,7 +148,7 @@ impl Simulation {
         self.stop();
         self.player.end_auto_ticks();
         let branch = self.history.start_over();
-        self.reports.begin_branch(branch, EventId::default());
+        self.reports.feed.begin_branch(branch, EventId::default());
         self.reports.forget_alarms();
         self.update_after_travel();
         self.story.set_position(0);

@@ -70,7 +70,7 @@ impl QueuedStatement {
 
 impl Player {
     pub(super) fn queue(&mut self, queued: QueuedStatement) {
-        self.was_auto_tick = false;
+        self.was_auto_tick = queued.is_auto_tick;
         self.has_own_work |= queued.play_position.is_none();
         self.queue.push_back(queued);
     }
@@ -83,13 +83,8 @@ impl Player {
     /// Queues automatic ticks. Consecutive ones are undone together.
     pub(super) fn queue_auto_ticks(&mut self, count: u64, joined: bool) {
         let joined = joined || self.was_auto_tick;
-        self.was_auto_tick = true;
-        self.has_own_work = true;
-        self.queue.push_back(QueuedStatement {
-            joined,
-            is_auto_tick: true,
-            ..QueuedStatement::act(Action::Tick(count))
-        });
+        let ticks = QueuedStatement::act(Action::Tick(count));
+        self.queue(QueuedStatement { joined, is_auto_tick: true, ..ticks });
     }
 
     /// Something else was done, so the next automatic ticks are undone separately.
@@ -161,16 +156,15 @@ impl Player {
         let is_tick = |queued: &QueuedStatement| {
             matches!(&queued.statement.what, Instruction::Act { action: Action::Tick(1), .. })
         };
-        let has_other_work =
-            self.search.is_some() || self.opening.is_some() || self.playback.is_some();
-        !has_other_work && self.queue.is_empty() && self.current.as_ref().is_some_and(is_tick)
+        !self.has_long_job() && self.queue.is_empty() && self.current.as_ref().is_some_and(is_tick)
     }
 
     /// Whether the pending work is more than automatic ticks.
     pub(super) fn has_requested_work(&self) -> bool {
-        self.search.is_some()
-            || self.opening.is_some()
-            || self.playback.is_some()
-            || self.statements().any(|queued| !queued.is_auto_tick)
+        self.has_long_job() || self.statements().any(|queued| !queued.is_auto_tick)
+    }
+
+    fn has_long_job(&self) -> bool {
+        self.search.is_some() || self.opening.is_some() || self.playback.is_some()
     }
 }

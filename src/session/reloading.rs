@@ -52,6 +52,7 @@ pub(crate) fn file_of(simulation: &Simulation) -> Option<&PlayFile> {
     simulation.story.file.as_ref()
 }
 
+/// Records the latest version of the file that the user knows of.
 pub(crate) fn notice(simulation: &mut Simulation, version: Option<Version>) {
     if let Some(file) = &mut simulation.story.file {
         file.noticed = version;
@@ -73,16 +74,17 @@ pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
     let is_between_texts = old.page().is_none() && old.story.position() > 0;
     let unit = if is_between_texts { Unit::Statement } else { Unit::Text };
     let bookmark = Bookmark::of(old, unit);
-    let narrates = unit == Unit::Text
+    let is_saved_run = unit == Unit::Text
         && matches!(new.player.opening.as_deref(), Some(Opening::At(At::StartWithStory)));
-    let position = if narrates || (is_between_texts && old.narrator().next_statement().is_none()) {
-        new.story.statements().len()
-    } else {
-        let (indexes, names) = stops(new, unit);
-        indexes[..bookmark.find_in(&names)].last().map_or(0, |index| index + 1)
-    };
+    let position =
+        if is_saved_run || (is_between_texts && old.narrator().next_statement().is_none()) {
+            new.story.statements().len()
+        } else {
+            let (indexes, names) = stops(new, unit);
+            indexes[..bookmark.find_in(&names)].last().map_or(0, |index| index + 1)
+        };
     copy_guesses(new, old);
-    let reopening = Reopening { position, page: narrates.then_some(bookmark), failure: None };
+    let reopening = Reopening { position, page: is_saved_run.then_some(bookmark), failure: None };
     new.player.opening = Some(Box::new(Opening::Reload(reopening)));
 }
 

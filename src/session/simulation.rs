@@ -436,7 +436,7 @@ impl Simulation {
         self.history.begin(instruction, joined)?;
         let branch = self.history.here().branch;
         if self.history.tree().branch_count() > branch_count_before {
-            self.reports.begin_branch(branch, last_event);
+            self.reports.feed.begin_branch(branch, last_event);
         }
         if branch != branch_before {
             self.reports.follow(&self.history);

@@ -109,9 +109,8 @@ impl Feed {
         events: &[ClusterEvent],
         violations: &[Violation],
     ) {
-        self.timeline.observe(branch, events);
+        self.observe_unlisted(branch, events);
         for event in events {
-            self.track_message(&event.fact);
             let is_violation = violations.iter().any(|violation| violation.event == event.id);
             if is_violation || (is_notable(event) && self.is_news(event, traffic)) {
                 self.events.push(branch, event.clone());

@@ -4,8 +4,7 @@
 
 use super::Feed;
 use crate::sim::check::Violation;
-use crate::sim::cluster::event::EventId;
-use crate::sim::history::{BranchId, History, Moment};
+use crate::sim::history::{History, Moment};
 use std::sync::Arc;
 
 /// The most violations that are remembered as reported.
@@ -38,10 +37,6 @@ impl Reports {
     /// Updates the feed after time travel.
     pub(in crate::session) fn follow(&mut self, history: &History) {
         self.feed.switch_path(history, history.here().branch, history.view().last_event());
-    }
-
-    pub(in crate::session) fn begin_branch(&mut self, branch: BranchId, after: EventId) {
-        self.feed.begin_branch(branch, after);
     }
 
     /// Lets every alarm be raised again, for a run that starts over.

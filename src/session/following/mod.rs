@@ -70,7 +70,7 @@ impl Simulation {
         self.following = Some(Following { folder, kept_bytes, end, ..Following::default() });
     }
 
-    /// The folder whose records stand for this run: the person did nothing else, or the start is no longer kept.
+    /// The folder whose records are saved instead of this run, if the person has added nothing, or the start is no longer kept.
     #[doc(hidden)]
     pub fn folder_of_servers(&self) -> Option<&str> {
         let following = self.following.as_ref()?;
@@ -124,7 +124,7 @@ impl Simulation {
         }
     }
 
-    /// How many of their actions have not been replayed; `None` if no processes are followed.
+    /// How many of the processes' actions have not been replayed; `None` if none are followed.
     pub(crate) fn server_backlog(&self) -> Option<usize> {
         self.active_following().map(|following| following.waiting.len())
     }
@@ -150,7 +150,7 @@ impl Simulation {
         end.is_some_and(|end| end != self.history.here())
     }
 
-    /// Goes to the end of their run.
+    /// Goes to the end of the processes' run.
     #[doc(hidden)]
     pub fn return_to_servers(&mut self) -> Result<(), TravelError> {
         match self.following.as_ref().and_then(|following| following.end) {

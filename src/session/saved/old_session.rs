@@ -29,7 +29,7 @@ pub(in crate::session) struct OldSession {
     /// The rest of the current line.
     statements: VecDeque<Statement>,
     /// The moments that the replay has not passed yet.
-    spots: Vec<Spot>,
+    markers: Vec<Marker>,
     started_over_at: Vec<PathPosition>,
     left_at: Option<LeftAt>,
     /// How many statements of the open play had begun when the run was left.
@@ -86,7 +86,7 @@ impl Fingerprint {
 
 /// How a moment is found on the path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum SpotKind {
+enum MarkerKind {
     /// Right after a number of statements.
     After,
     /// Somewhere in the statements that follow, where the fingerprint matches.
@@ -97,12 +97,12 @@ enum SpotKind {
 
 /// A moment to watch for on the current path: a mark, or without a name the moment at which the run was left.
 #[derive(Clone, Debug)]
-struct Spot {
+struct Marker {
     name: Option<Arc<str>>,
-    kind: SpotKind,
+    kind: MarkerKind,
     /// How many statements of the path lie before it.
     statements: usize,
-    /// For [`SpotKind::Begun`], how many steps into the next statement it lies.
+    /// For [`MarkerKind::Begun`], how many steps into the next statement it lies.
     steps: u64,
     fingerprint: Fingerprint,
 }
@@ -159,8 +159,8 @@ pub(super) fn read(text: &str) -> Option<Simulation> {
             focus = data;
             continue;
         }
-        let is_spot = session.try_add_spot(line).is_some();
-        if !is_spot {
+        let is_marker = session.try_add_marker(line).is_some();
+        if !is_marker {
             path.lines.push_back(line.to_owned());
         }
     }
@@ -185,18 +185,18 @@ impl OldSession {
         self.paths.iter().map(|path| path.lines.len()).sum()
     }
 
-    /// If the line locates a moment on the path, adds that to the spots. Returns `None` for any other line.
-    fn try_add_spot(&mut self, line: &str) -> Option<()> {
+    /// If the line locates a moment on the path, adds that to the markers. Returns `None` for any other line.
+    fn try_add_marker(&mut self, line: &str) -> Option<()> {
         let data = line.strip_prefix(DATA_PREFIX)?;
         let mut words = data.split(' ');
         let (name, kind) = match words.next()? {
             "here" => match words.next()? {
-                "behind" => (None, SpotKind::After),
-                "within" => (None, SpotKind::Within),
-                "begun" => (None, SpotKind::Begun),
+                "behind" => (None, MarkerKind::After),
+                "within" => (None, MarkerKind::Within),
+                "begun" => (None, MarkerKind::Begun),
                 _ => return None,
             },
-            "mark" => (Some(words.next()?.into()), SpotKind::Within),
+            "mark" => (Some(words.next()?.into()), MarkerKind::Within),
             _ => return None,
         };
         let statements = number(words.next())?;
@@ -212,7 +212,7 @@ impl OldSession {
             self.position = number(words.next());
             self.lost_count = number(words.next()).unwrap_or_default();
         }
-        self.spots.push(Spot { name, kind, statements, steps, fingerprint });
+        self.markers.push(Marker { name, kind, statements, steps, fingerprint });
         Some(())
     }
 
@@ -224,9 +224,9 @@ impl OldSession {
     ) -> Result<bool, OpenError> {
         let mut budget = steps;
         while budget > 0 {
-            let may_pass_spot = self.visit_spots(simulation);
+            let may_reach_marker = self.visit_markers(simulation);
             if simulation.player.is_running() {
-                let steps_max = if may_pass_spot { 1 } else { SLICE_STEPS };
+                let steps_max = if may_reach_marker { 1 } else { SLICE_STEPS };
                 simulation.work_within_budget(steps_max, &mut budget)?;
                 continue;
             }
@@ -277,39 +277,41 @@ impl OldSession {
         (statements_done, steps_since)
     }
 
-    /// Handles the spots at this moment. Returns whether one may lie within the current statement.
-    fn visit_spots(&mut self, simulation: &mut Simulation) -> bool {
+    /// Handles the markers at this moment. Returns whether one may lie within the current statement.
+    fn visit_markers(&mut self, simulation: &mut Simulation) -> bool {
         if !simulation.player.is_running() {
             self.record_statement_end(simulation);
         }
         let (statements, steps) = self.progress(simulation);
-        let is_here = |spot: &Spot| match spot.kind {
-            SpotKind::After => {
-                !simulation.history.is_busy() && statements == spot.statements && steps == 0
+        let is_here = |marker: &Marker| match marker.kind {
+            MarkerKind::After => {
+                !simulation.history.is_busy() && statements == marker.statements && steps == 0
             }
-            SpotKind::Within => {
-                statements >= spot.statements && Fingerprint::of(simulation) == spot.fingerprint
+            MarkerKind::Within => {
+                statements >= marker.statements && Fingerprint::of(simulation) == marker.fingerprint
             }
-            SpotKind::Begun => statements == spot.statements && steps == spot.steps,
+            MarkerKind::Begun => statements == marker.statements && steps == marker.steps,
         };
-        if self.spots.iter().any(is_here) {
-            let (spots_here, rest): (Vec<_>, Vec<_>) =
-                std::mem::take(&mut self.spots).into_iter().partition(is_here);
-            self.spots = rest;
-            for spot in spots_here {
-                self.visit_spot(simulation, spot);
+        if self.markers.iter().any(is_here) {
+            let (markers_here, rest): (Vec<_>, Vec<_>) =
+                std::mem::take(&mut self.markers).into_iter().partition(is_here);
+            self.markers = rest;
+            for marker in markers_here {
+                self.visit_marker(simulation, marker);
             }
         }
-        self.spots.iter().any(|spot| spot.kind != SpotKind::After && statements >= spot.statements)
+        self.markers
+            .iter()
+            .any(|marker| marker.kind != MarkerKind::After && statements >= marker.statements)
     }
 
-    fn visit_spot(&mut self, simulation: &mut Simulation, spot: Spot) {
-        if let Some(name) = spot.name {
+    fn visit_marker(&mut self, simulation: &mut Simulation, marker: Marker) {
+        if let Some(name) = marker.name {
             simulation.mark(&name);
             return;
         }
-        let is_same_run = Fingerprint::of(simulation) == spot.fingerprint;
-        if spot.kind == SpotKind::Begun {
+        let is_same_run = Fingerprint::of(simulation) == marker.fingerprint;
+        if marker.kind == MarkerKind::Begun {
             // Nothing was done after this.
             simulation.stop_within_tick();
             self.paths[0].lines.clear();
@@ -322,10 +324,10 @@ impl OldSession {
     /// Ends the path whose lines are all done, and goes to the fork of the next one.
     fn begin_next_path(&mut self, simulation: &mut Simulation) -> Result<(), OpenError> {
         let moment = simulation.history.here();
-        // The spot without a name is where the run was left. If it is still here, the replay has diverged and missed it.
+        // The marker without a name is where the run was left. If it is still here, the replay has diverged and missed it.
         // A session that a kill cut short never had one.
-        let is_same_run = self.spots.iter().all(|spot| spot.name.is_some());
-        self.spots.retain(|spot| spot.name.is_some());
+        let is_same_run = self.markers.iter().all(|marker| marker.name.is_some());
+        self.markers.retain(|marker| marker.name.is_some());
         self.left_at.get_or_insert_with(|| LeftAt { moment, lost: VecDeque::new(), is_same_run });
         self.paths.pop_front();
         if let Some(&OldPath { fork, .. }) = self.paths.front()
@@ -349,8 +351,8 @@ impl OldSession {
             SessionLine::Joined => self.is_joined = true,
             SessionLine::Played(position) => simulation.advance_play(position),
             _ => {
-                let is_spot = self.try_add_spot(line).is_some();
-                if !is_spot {
+                let is_marker = self.try_add_marker(line).is_some();
+                if !is_marker {
                     let statements = parse_statements(line, simulation)?;
                     simulation.reserve_names(&statements);
                     self.statements = statements.into();

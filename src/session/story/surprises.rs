@@ -168,8 +168,7 @@ fn replaced_writes(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<String>
         [write] => {
             return Some(format!("{write} is lost: {reason}. Its client never got an ok."));
         }
-        [first, second] => format!("{first} and {second}"),
-        [first, second, third] => format!("{first}, {second} and {third}"),
+        [_, _] | [_, _, _] => join_with("and", &writes),
         all => format!("{} writes", all.len()),
     };
     Some(format!("{subject} are lost: {reason}. No client got an ok."))

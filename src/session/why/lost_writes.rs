@@ -55,14 +55,19 @@ impl WriteHistory<'_> {
         self.history.current_run()
     }
 
+    /// A server's deletions, newest first, each with its first and last index.
+    fn deletions(&self, node: NodeId) -> impl Iterator<Item = (&ClusterEvent, Index, Index)> {
+        let events = self.feed.newest_first().filter(move |event| event.node == Some(node));
+        events.filter_map(|event| match event.fact {
+            Fact::Node(Event::Truncated { from, last, .. }) => Some((event, from, last)),
+            _ => None,
+        })
+    }
+
     /// Why a server last deleted entries, what they were, and what their clients had been told; `None` if the feed has no
     /// such deletion.
     pub(crate) fn why_deleted(&self, node: NodeId) -> Option<Deletion> {
-        let is_deletion = |event: &&ClusterEvent| {
-            event.node == Some(node) && matches!(event.fact, Fact::Node(Event::Truncated { .. }))
-        };
-        let event = self.feed.newest_first().find(is_deletion)?;
-        let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
+        let (event, from, last) = self.deletions(node).next()?;
         let explanation = explain(event);
         let range = entries(from, last);
         let text = format!("at tick {}: {}", event.tick, explanation.because);
@@ -182,14 +187,10 @@ impl WriteHistory<'_> {
 
     /// [`Self::promise_text`] for the last deletion that covered this index of a server, with the tick of that deletion.
     pub(super) fn promise_text_at(&self, node: NodeId, index: Index) -> Option<String> {
-        let is_deletion = |event: &&ClusterEvent| {
-            event.node == Some(node)
-                && matches!(event.fact, Fact::Node(Event::Truncated { from, last, .. })
-                    if (from..=last).contains(&index))
-        };
-        let event = self.feed.newest_first().find(is_deletion)?;
+        let mut deletions = self.deletions(node);
+        let (event, from, last) =
+            deletions.find(|&(_, from, last)| (from..=last).contains(&index))?;
         let promises = self.promise_text(event)?;
-        let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
         let entries = entries(from, last);
         Some(format!("at tick {}, {node} deleted its {entries}: {promises}", event.tick))
     }
