@@ -2,6 +2,7 @@
 //!
 //! A node that is down shows what its disk holds; its volatile state reads as initial values.
 
+use super::action::MessageFilter;
 use super::cluster::Cluster;
 use super::event::{ArmedCrash, EventId, RequestId};
 use super::member::{Process, Running, SimMember};
@@ -146,6 +147,14 @@ impl<'a> ClusterView<'a> {
     /// Every message in flight, in send order.
     pub fn messages_in_flight(self) -> impl DoubleEndedIterator<Item = &'a InFlight> {
         self.cluster.network.flights.iter()
+    }
+
+    /// The matching messages in flight, in send order.
+    pub(crate) fn messages_matching(
+        self,
+        filter: MessageFilter,
+    ) -> impl DoubleEndedIterator<Item = &'a InFlight> {
+        self.messages_in_flight().filter(move |flight| filter.matches_envelope(&flight.envelope))
     }
 
     /// The number of messages in flight.

@@ -11,7 +11,6 @@ use super::print::quoted;
 use super::unmet::{Counted, Unmet};
 use crate::raft::ids::NodeId;
 use crate::raft::node::Role;
-use crate::raft::transport::InFlight;
 use crate::sim::check::{Checker, Violation};
 use crate::sim::cluster::action::{MessageFilter, NodeSelector};
 use crate::sim::cluster::event::Outcome;
@@ -51,7 +50,7 @@ pub fn holds<'a>(
             require(is_expected_outcome(found, expected) == *is_equal, unmet)
         }
         Condition::Inflight(filter, bound) => {
-            let found = matching_flights(view, *filter).count() as u64;
+            let found = view.messages_matching(*filter).count() as u64;
             check_count(Counted::InFlight(*filter), found, *bound)
         }
         Condition::Quiet => {
@@ -182,24 +181,13 @@ fn check_count<'a>(counted: Counted, found: u64, bound: Bound) -> Evaluation<'a>
     require(bound.operator.holds(found, bound.number), unmet)
 }
 
-/// The matching messages in flight, in send order.
-fn matching_flights(
-    view: ClusterView<'_>,
-    filter: MessageFilter,
-) -> impl Iterator<Item = &InFlight> {
-    view.messages_in_flight().filter(move |flight| {
-        let envelope = &flight.envelope;
-        filter.matches(envelope.from, envelope.to, envelope.message.kind())
-    })
-}
-
 fn check_message<'a>(
     filter: MessageFilter,
     field: MessageField,
     comparison: &'a Comparison,
     view: ClusterView<'a>,
 ) -> Evaluation<'a> {
-    let first = matching_flights(view, filter).next();
+    let first = view.messages_matching(filter).next();
     let flight = first.ok_or(Unmet::NoMessage(filter))?;
     let value = FieldValue::of_message(&flight.envelope, field);
     let holds = value.is_some_and(|value| value.meets(comparison));

@@ -10,8 +10,8 @@ use super::lesson::{ALWAYS_ALLOWED, Task};
 use super::run::Run;
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, Term};
-use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
+use crate::raft::log::{Entry, Payload};
 use crate::raft::node::Role;
 use crate::raft::node::event::words::count;
 use crate::raft::text::visible_bytes;
@@ -229,17 +229,20 @@ impl GoalCheck<'_> {
             is_in_snapshot || node.log().term_at(index) == Some(term)
         });
         let is_in_flight =
-            self.view.messages_in_flight().any(|flight| match &flight.envelope.message {
-                Message::AppendEntries(append) => {
-                    append.entries.iter().any(|entry| entry.index == index && entry.term == term)
-                }
-                Message::InstallSnapshot(_) => true,
-                _ => false,
-            });
+            self.may_be_in_flight(|entry| entry.index == index && entry.term == term);
         if is_in_log || is_in_flight || self.may_have_leader(term) {
             return None;
         }
         Some(format!("no server that can still run has entry {index} from term {term}"))
+    }
+
+    /// Whether a message in flight may carry such an entry. Any snapshot may.
+    fn may_be_in_flight(&self, is_wanted: impl Fn(Entry<'_>) -> bool) -> bool {
+        self.view.messages_in_flight().any(|flight| match &flight.envelope.message {
+            Message::AppendEntries(append) => append.entries.iter().any(&is_wanted),
+            Message::InstallSnapshot(_) => true,
+            _ => false,
+        })
     }
 
     /// Whether the term has a leader or a candidate, or a majority can still vote in it.
@@ -256,14 +259,7 @@ impl GoalCheck<'_> {
     /// A reason, if no log, message or store has this value for the key and no client may write it.
     fn why_value_is_lost(&self, key: &[u8], value: &[u8]) -> Option<String> {
         let may_write = self.may_use(&["submit", "load"]) || self.view.load().is_some();
-        let is_in_flight =
-            self.view.messages_in_flight().any(|flight| match &flight.envelope.message {
-                Message::AppendEntries(append) => {
-                    append.entries.iter().any(|entry| sets_value(entry.payload, key, value))
-                }
-                Message::InstallSnapshot(_) => true,
-                _ => false,
-            });
+        let is_in_flight = self.may_be_in_flight(|entry| sets_value(entry.payload, key, value));
         if may_write
             || is_in_flight
             || self.runnable_nodes().any(|node| may_have_value(node, key, value))

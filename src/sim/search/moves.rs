@@ -445,12 +445,8 @@ fn identify_message(number: MessageNumber, view: ClusterView<'_>) -> (MessageCho
         return (MessageChoice::Number(number), Pick::First);
     };
     let filter = MessageFilter::of(&flight.envelope);
-    let is_match = |flight: &&InFlight| {
-        let envelope = &flight.envelope;
-        filter.matches(envelope.from, envelope.to, envelope.message.kind())
-    };
-    let first = view.messages_in_flight().find(is_match).map(|flight| flight.number);
-    let last = view.messages_in_flight().rev().find(is_match).map(|flight| flight.number);
+    let first = view.messages_matching(filter).next().map(|flight| flight.number);
+    let last = view.messages_matching(filter).next_back().map(|flight| flight.number);
     if first == Some(number) {
         (MessageChoice::On(filter), Pick::First)
     } else if last == Some(number) {

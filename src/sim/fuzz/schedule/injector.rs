@@ -5,7 +5,7 @@ use crate::raft::command::Serial;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::{ChangeKind, MemberChange};
 use crate::raft::rng::SeededRng;
-use crate::raft::transport::{InFlight, MessageKind};
+use crate::raft::transport::MessageKind;
 use crate::sim::cluster::NORMAL_CLOCK_RATE;
 use crate::sim::cluster::action::{
     Action, Cut, Damage, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
@@ -170,13 +170,9 @@ impl Injector<'_> {
         let index = usize::try_from(bits % count).expect("it is below a length");
         let flight = view.messages_in_flight().nth(index).expect("the index is below their count");
         let filter = MessageFilter::of(&flight.envelope);
-        let is_match = |flight: &&InFlight| {
-            let envelope = &flight.envelope;
-            filter.matches(envelope.from, envelope.to, envelope.message.kind())
-        };
         // Skip a link and kind that already has a late message. The actions below pick the first or the last match, so
         // they could otherwise delay the same message again and again.
-        let latest_due = view.messages_in_flight().filter(is_match).map(|flight| flight.due).max();
+        let latest_due = view.messages_matching(filter).map(|flight| flight.due).max();
         if latest_due > Some(view.now().plus(LATE_TICKS_MAX)) {
             return;
         }
