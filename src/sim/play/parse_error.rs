@@ -9,8 +9,9 @@ use std::fmt;
 #[doc(hidden)]
 pub use crate::sim::old_names::play_parse_error::*;
 
-/// A parse error. If a text has one, none of it runs.
-#[derive(Clone, PartialEq, Eq, Debug)]
+/// A parse error. If a text has one, none of it runs. It is displayed as `LINE:COLUMN: MESSAGE`.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{place}: {fault}")]
 pub struct ParseError {
     /// The position of the wrong or missing word.
     pub place: SourcePosition,
@@ -80,15 +81,6 @@ impl fmt::Display for ParseErrorKind {
         }
     }
 }
-
-impl fmt::Display for ParseError {
-    /// `LINE:COLUMN: MESSAGE`.
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.place, self.fault)
-    }
-}
-
-impl std::error::Error for ParseError {}
 
 /// The maximum number of characters of a word that an error quotes.
 const QUOTED_CHARS_MAX: usize = 40;
