@@ -9,7 +9,6 @@
 use super::info::InfoSections;
 use super::output::RedisReply;
 use crate::raft::ids::{NodeId, NodeSet};
-use crate::raft::node::Role;
 use crate::serve::peers::links::Links;
 use crate::serve::replica::Replica;
 use crate::serve::socket::host_and_port;
@@ -57,7 +56,7 @@ pub fn redirect(leader: Option<NodeId>, slot: u16, links: &Links) -> RedisReply 
 }
 
 pub fn hello(version: u8, client: usize, replica: &Replica) -> RedisReply {
-    let is_leader = replica.node().role() == Role::Leader;
+    let is_leader = replica.is_leader();
     RedisReply::Map(vec![
         ("server", RedisReply::bulk("granary")),
         ("version", RedisReply::bulk(env!("CARGO_PKG_VERSION"))),

@@ -6,7 +6,6 @@ use crate::sim::cluster::NodeView;
 use crate::tui::context::words::{self, split_in_short, stale_badge};
 use crate::tui::context::{ServerStatus, View};
 use crate::tui::state::layout::SIZE_MIN;
-use crate::tui::state::played_server::RolePlayStage;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -44,7 +43,7 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     draw_clock(view, name_width, &mut pen);
     if let Some(played) = &view.ui.played
-        && played.stage != RolePlayStage::Over
+        && played.is_played()
     {
         let role_play = &played.being;
         let score = match role_play.score() {
