@@ -418,47 +418,7 @@ impl PathSearch {
 
 /// Crate-private names that the window still calls.
 impl Simulation {
-    pub(crate) fn goal_ahead(&self) -> Option<usize> {
-        self.narrator().goal_ahead()
-    }
-
-    pub(crate) fn last_staged_event(&self) -> EventId {
-        self.narrator().last_scripted_event()
-    }
-
     pub(crate) fn last_setup_event(&self) -> EventId {
         self.narrator().last_setup_event()
-    }
-
-    pub(crate) fn last_event_of_previous_text(&self) -> EventId {
-        self.narrator().last_event_of_previous_text()
-    }
-
-    pub(crate) fn has_questions(&self) -> bool {
-        self.quiz().has_questions()
-    }
-
-    pub(crate) fn texts_until_answer(&self, text: usize) -> Option<usize> {
-        self.quiz().texts_until_answer(text)
-    }
-
-    pub(crate) fn tick_of_next_action(&self) -> Option<Tick> {
-        self.history().tick_of_next_action()
-    }
-
-    pub(crate) fn task_start(&self) -> Option<crate::sim::history::Moment> {
-        self.attempt().map(|attempt| attempt.start())
-    }
-
-    pub(crate) fn solution_writes(&self) -> Vec<String> {
-        self.attempt().as_ref().map(top::lesson::Attempt::solution_writes).unwrap_or_default()
-    }
-
-    pub(crate) fn is_hand_in(&self) -> bool {
-        self.play().is_some_and(|(open, _)| grading::is_hand_in(&open.play))
-    }
-
-    pub(crate) fn compare_hand_ins(&self, old: &str, new: &str) -> Option<std::cmp::Ordering> {
-        grading::compare_hand_ins(&self.play()?.0.play, old, new)
     }
 }

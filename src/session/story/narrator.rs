@@ -58,6 +58,11 @@ impl<'a> Narrator<'a> {
         self.story.play.is_some() && self.history.is_at(self.story.moment_at_position())
     }
 
+    /// Whether the play has a next statement, and the cluster is as that statement expects it.
+    pub(crate) fn can_continue(self) -> bool {
+        self.is_in_play() && self.next_statement().is_some()
+    }
+
     /// Whether the path ahead of the current moment is the play's.
     pub(in crate::session) fn is_play_ahead(self) -> bool {
         let here = self.history.here();
@@ -113,6 +118,11 @@ impl<'a> Narrator<'a> {
     pub(crate) fn has_texts(self) -> bool {
         let has_introduction = self.story.play().is_some_and(|open| open.play.about.is_some());
         has_introduction || self.texts_before(usize::MAX).next().is_some()
+    }
+
+    /// Whether there are pages to step through: the play's own texts, or those of a saved run.
+    pub(crate) fn has_pages(self) -> bool {
+        self.has_texts() || self.is_saved_run()
     }
 
     /// The index of the text that describes this moment.

@@ -129,7 +129,7 @@ impl App {
             if is_forward { ui.presents && is_on_last } else { ui.selected_answer.is_none() }
         } else {
             // A stray arrow must not take the user away from their own experiment.
-            let is_reading = ui.is_on_text() || self.simulation.is_in_play();
+            let is_reading = ui.is_on_text() || self.simulation.narrator().is_in_play();
             is_reading
                 && match ui.focused_pane() {
                     Pane::Why => false,

@@ -19,6 +19,7 @@ pub(crate) mod refusal;
 pub(crate) mod replacing;
 mod saved_focus;
 
+use crate::session::course::grading;
 use crate::session::moments::MemoryFull;
 use crate::session::{OpenError, Simulation, StatementOutcome};
 use crate::sim::explain::logs::preset_warning;
@@ -42,7 +43,7 @@ impl App {
         diagrams::show_diagram_of_figure(&simulation, &mut ui);
         ui.restore_focus(&simulation.saved_focus, 0);
         Self::say_how_to_advance_play(&simulation, &mut ui);
-        if simulation.is_hand_in() {
+        if simulation.play().is_some_and(|(open, _)| grading::is_hand_in(&open.play)) {
             ui.warn("a hand-in has no task: to work on it, open the exercise or use --last");
         }
         let pending_logs = PendingLogs::of_saved_run(&simulation);
@@ -86,9 +87,8 @@ impl App {
     /// Explains how to advance a play without texts, which would otherwise look like a new cluster.
     fn say_how_to_advance_play(simulation: &Simulation, ui: &mut Ui) {
         let Some((play, position)) = simulation.play() else { return };
-        let is_at_start = position == 0 && simulation.is_in_play();
-        let has_next = simulation.next_of_play().is_some();
-        if is_at_start && has_next && !simulation.has_texts() && !simulation.is_retold() {
+        let narrator = simulation.narrator();
+        if position == 0 && narrator.can_continue() && !narrator.has_pages() {
             ui.say(format!("{}: press . for its next line; space only lets time run", play.name));
         }
     }
@@ -166,9 +166,9 @@ impl App {
         // The run that follows them may have been set aside for a play.
         let earlier = self.earlier_runs.iter_mut().map(|run| &mut run.simulation);
         for simulation in earlier.chain([&mut self.simulation]) {
-            let follows_servers = simulation.to_come().is_some();
+            let follows_servers = simulation.server_backlog().is_some();
             if follows_servers {
-                return simulation.hear_servers(activity);
+                return simulation.receive_server_news(activity);
             }
         }
         false
@@ -187,11 +187,11 @@ impl App {
             self.ui.schedule_status_expiry(self.now, self.simulation.view().leader());
         }
         let moment_before = self.simulation.history().here();
-        let notice_before = self.simulation.dropped_steps();
-        for alarm in self.simulation.follow_servers(REPLAY_BATCH) {
+        let notice_before = self.simulation.dropped_steps_notice();
+        for alarm in self.simulation.replay_server_actions(REPLAY_BATCH) {
             self.report(alarm);
         }
-        let notice = self.simulation.dropped_steps();
+        let notice = self.simulation.dropped_steps_notice();
         if notice != notice_before
             && let Some(notice) = notice
         {
@@ -284,7 +284,8 @@ impl App {
         if self.stop_analysis() {
             return true;
         }
-        let search_progress = self.simulation.finding().map(|search| search.sought().to_string());
+        let search_progress =
+            self.simulation.current_search().map(|search| search.result().to_string());
         self.found = None;
         if !self.simulation.has_requested_work() {
             return false;

@@ -22,7 +22,8 @@ const TEXT_FRAME_TENTHS: u32 = 45;
 
 /// Renders the current frame. A frame with a text lasts longer. One that has only the logs is cropped to them.
 pub fn picture(app: &mut App, size: (u16, u16)) -> Picture {
-    let tenths = if app.simulation.has_text() { TEXT_FRAME_TENTHS } else { STATEMENT_FRAME_TENTHS };
+    let tenths =
+        if app.simulation.is_at_text() { TEXT_FRAME_TENTHS } else { STATEMENT_FRAME_TENTHS };
     let frame = frame(app, size);
     Picture { frame: if app.view().shows_only_logs() { cropped(&frame) } else { frame }, tenths }
 }
@@ -50,7 +51,7 @@ pub fn frames_to_end(app: &mut App, size: (u16, u16)) -> Vec<Picture> {
     let mut pictures = vec![(0, picture(app, size))];
     let mut next_number = 1;
     let mut stride = 1;
-    while app.simulation.begin_next_of_play() {
+    while app.simulation.queue_next_of_play() {
         app.simulation.run_until_idle();
         let next = picture(app, size);
         if pictures.last().is_some_and(|(_, last)| last.frame == next.frame) {

@@ -2,6 +2,7 @@
 
 use crate::raft::text::checksum::{self, PICTURE, RECORDING};
 use crate::session::Simulation;
+use crate::session::course::grading::compare_hand_ins;
 
 /// Whether `old` is identical to `new`, or both are unedited pictures or unedited recordings.
 ///
@@ -26,7 +27,8 @@ impl Loss {
         if old.is_empty() || is_superseded(old, new) {
             return Self::Nothing;
         }
-        match str::from_utf8(old).ok().and_then(|old| simulation.compare_hand_ins(old, new)) {
+        let Some((open, _)) = simulation.play() else { return Self::OtherFile };
+        match str::from_utf8(old).ok().and_then(|old| compare_hand_ins(&open.play, old, new)) {
             Some(order) if order.is_gt() => Self::Answer,
             Some(_) => Self::Nothing,
             None => Self::OtherFile,

@@ -138,7 +138,7 @@ impl<'a> View<'a> {
         let has_room = self.ui.size_class >= SizeClass::Wide;
         match self.ui.diagram {
             DiagramChoice::Shown(pane) => Some(pane),
-            DiagramChoice::Automatic if has_room && !self.simulation.is_lesson() => {
+            DiagramChoice::Automatic if has_room && !self.simulation.narrator().is_lesson() => {
                 Some(Pane::Time)
             }
             DiagramChoice::Automatic | DiagramChoice::Hidden => None,
@@ -197,7 +197,7 @@ impl<'a> View<'a> {
                     self.top_pane() == Some(Pane::Details) && self.message_at_hand().is_some()
                 }
                 Mode::Text => !self.is_beneath && self.ui.is_on_text(),
-                Mode::Play => self.simulation.has_texts() || self.simulation.is_retold(),
+                Mode::Play => self.simulation.narrator().has_pages(),
                 Mode::Away => self.simulation.is_away_from_servers(),
                 _ => true,
             };
@@ -214,7 +214,7 @@ impl<'a> View<'a> {
             return played.being.question().map(|question| question.choices.len());
         }
         match self.simulation.page()? {
-            Page::Question(index) => Some(self.simulation.question(index)?.choices.len()),
+            Page::Question(index) => Some(self.simulation.quiz().question(index)?.choices.len()),
             _ => None,
         }
     }
@@ -324,7 +324,7 @@ impl<'a> View<'a> {
             && ui.filter == FeedFilter::Off
             && ui.walk.is_none()
             && ui.top_pane().is_none()
-            && self.simulation.last_setup_event() == EventId::default();
+            && self.simulation.narrator().last_setup_event() == EventId::default();
         if shows_only_end
             && ui.text.reason.is_none()
             && let Some(rows) = newest_rows(self.simulation, height.into())
@@ -433,9 +433,20 @@ impl<'a> View<'a> {
         self.selected().id() == node
     }
 
+    /// Whether the current task, if there is one, allows one more statement with this verb.
+    pub(crate) fn task_allows(&self, verb: &str) -> bool {
+        self.simulation.attempt().is_none_or(|attempt| attempt.times_left(verb) > 0)
+    }
+
+    /// Whether the user has gone back in time. Reading a saved run from its start does not count.
+    pub(crate) fn has_gone_back(&self) -> bool {
+        let simulation = self.simulation;
+        simulation.is_in_past() && !simulation.saved_run().is_some_and(|run| run.is_on_path())
+    }
+
     /// Whether there is an earlier run to return to.
     pub fn has_earlier_run(&self) -> bool {
-        self.ui.earlier_runs > 0 || self.simulation.was_started_over()
+        self.ui.earlier_runs > 0 || self.simulation.history().was_started_over()
     }
 
     /// Whether nothing has happened yet, and no play or overlay is open.

@@ -64,5 +64,5 @@ pub(crate) fn count_rejections(feed: &Feed, position: usize) -> Option<Rejection
             count.repeats += usize::from(!is_new && !series.is_stale);
         }
     }
-    if feed.gone() == 0 { Some(count) } else { None }
+    if feed.dropped_count() == 0 { Some(count) } else { None }
 }

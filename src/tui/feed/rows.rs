@@ -107,7 +107,7 @@ fn rows_from(
         folds: Vec::new(),
         series: Vec::new(),
     };
-    let last_staged = simulation.last_staged_event();
+    let last_staged = simulation.narrator().last_scripted_event();
     let is_violation =
         |event: &ClusterEvent| simulation.violations().iter().any(|it| it.event == event.id);
     let is_shown = |event: &&ClusterEvent| {

@@ -34,7 +34,7 @@ pub(crate) struct Transition {
 /// The newest transition. `None` if the feed no longer has it.
 pub(crate) fn last(feed: &Feed) -> Option<Transition> {
     // The timeline reaches further back than the feed, and also covers what a long replay has left out of it.
-    let mut role_changes = feed.timeline().turns();
+    let mut role_changes = feed.timeline().role_changes();
     let last_election =
         role_changes.find(|change| matches!(change.lane, LaneState::Candidate | LaneState::Leads));
     for (age, event) in feed.newest_first().enumerate() {
@@ -45,7 +45,7 @@ pub(crate) fn last(feed: &Feed) -> Option<Transition> {
             return Some(transition);
         }
     }
-    if last_election.is_some() || feed.gone() > 0 {
+    if last_election.is_some() || feed.dropped_count() > 0 {
         return None;
     }
     let sentence = "a server starts as a follower".to_owned();
@@ -111,7 +111,7 @@ fn is_in_figure(event: &ClusterEvent) -> bool {
 /// Whether the event's server was a candidate right before it.
 fn was_candidate(feed: &Feed, age: usize, event: &ClusterEvent) -> bool {
     let mut role_changes =
-        feed.timeline().turns().filter(|change| Some(change.server) == event.node);
+        feed.timeline().role_changes().filter(|change| Some(change.server) == event.node);
     let Some(change) = role_changes.find(|change| is_before(change, event)) else { return false };
     // The timeline does not know of pre-votes, and a pre-candidate counts as a follower.
     let is_own_prevote = |earlier: &ClusterEvent| {

@@ -158,7 +158,7 @@ impl<D: Device> Window<D> {
     /// Replays some of the backlog from server processes.
     pub(super) fn replay_backlog(&mut self) {
         let start = self.device.now();
-        while self.app.simulation.to_come().is_some() {
+        while self.app.simulation.server_backlog().is_some() {
             let has_changed = self.app.follow_servers();
             if !has_changed {
                 break;
@@ -257,7 +257,7 @@ impl<D: Device> Window<D> {
             .is_some_and(|(key, at)| *input == Input::Key(key) && now < at + HELD_MAX);
         let request = self.app.update(input);
         let simulation = &self.app.simulation;
-        if was_animating && simulation.shows_way() {
+        if was_animating && simulation.narrator().is_playing_to_text() {
             return request;
         }
         self.animation = None;
@@ -382,7 +382,7 @@ impl<D: Device> Window<D> {
         if !self.app.has_work() {
             return false;
         }
-        if self.app.simulation.shows_way() {
+        if self.app.simulation.narrator().is_playing_to_text() {
             return self.go_on_to_text(start);
         }
         self.mark_changed();
@@ -406,7 +406,7 @@ impl<D: Device> Window<D> {
             None => app.work(1),
         }
         // After a pause for reading, the rest of the way gets its own time.
-        if !app.has_work() || !app.simulation.shows_way() {
+        if !app.has_work() || !app.simulation.narrator().is_playing_to_text() {
             self.glide = self.animation.take().map(|pacer| pacer.finish(now));
         }
         self.mark_changed();

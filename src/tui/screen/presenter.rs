@@ -83,7 +83,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let (client_line, below) = split_top(below, 1);
     clients::draw(view, client_line, buffer);
     let network_width = network_width(view, layout, below);
-    let text_wants_stores = view.simulation.has_text() && view.simulation.shows_stores();
+    let text_wants_stores = view.simulation.is_at_text() && view.simulation.shows_stores();
     let (pane, width) = if view.ui.stores || text_wants_stores {
         (Pane::Store, network_width.max(STORE_WIDTH))
     } else {
@@ -136,13 +136,14 @@ fn network_width(view: &View<'_>, layout: &Layout, area: Rect) -> u16 {
 fn is_answer_too_long(view: &View<'_>, area: Rect) -> bool {
     let Some(Page::Text(position)) = view.simulation.page() else { return false };
     let line_count = || page_lines(view, area).iter().filter(|line| line.width() > 0).count();
-    view.simulation.question_of(position).is_some() && line_count() > usize::from(area.height)
+    view.simulation.quiz().question_answered_by(position).is_some()
+        && line_count() > usize::from(area.height)
 }
 
 /// Draws a lecture's title and its chapter, as at the foot of a slide.
 fn draw_chapter(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let Some((play, _)) = view.simulation.play() else { return };
-    let Some(chapter) = view.simulation.chapter() else { return };
+    let Some(chapter) = view.simulation.narrator().chapter() else { return };
     let wordings = [
         format!(" {}: {}", play.name, chapter.title),
         format!(" {}", chapter.title),
@@ -162,10 +163,10 @@ fn draw_headline(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         status.push_str("clock running  ");
     } else if view.simulation.page() == Some(Page::Introduction) {
         status.push_str("n: next  ");
-    } else if view.simulation.is_in_past() && !view.simulation.is_in_saved() {
+    } else if view.has_gone_back() {
         let _ = write!(status, "IN PAST: tick {}  ", view.cluster.now());
     }
-    if let Some(texts) = view.simulation.texts() {
+    if let Some(texts) = view.simulation.text_counts() {
         let _ = write!(status, "{} of {} ", texts.told, texts.all);
     }
     let mut status_with_clock = status.clone();
@@ -200,7 +201,7 @@ fn headlines_fit(headlines: &[(String, Style)], status: &str, width: u16) -> boo
 /// flag an overrun.
 fn lecture_clock(view: &View<'_>) -> Option<String> {
     let minute = view.ui.minute?;
-    let chapter = view.simulation.chapter()?;
+    let chapter = view.simulation.narrator().chapter()?;
     let until = chapter.until.map_or(String::new(), |until| until.to_string());
     Some(format!(" {minute} min, plan {}-{until} ", chapter.minute))
 }
@@ -281,7 +282,7 @@ fn fit_lines(mut lines: Vec<Line<'static>>, height: u16) -> Vec<Line<'static>> {
 
 /// The play's text, or else the latest event and its reason.
 fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
-    if view.simulation.has_text() {
+    if view.simulation.is_at_text() {
         return page_lines(view, area);
     }
     let mut lines = Vec::new();
@@ -296,7 +297,7 @@ fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     // During the animation to a text there is time only for decisive events. The text gives the reasons.
     let is_animating = matches!(view.simulation.page(), Some(Page::Way(_)));
     let newest = if is_animating {
-        view.simulation.newest_on_way(|event| is_decisive(event) && view.may_show(event))
+        view.simulation.newest_in_playback(|event| is_decisive(event) && view.may_show(event))
     } else {
         view.simulation
             .feed()

@@ -3,7 +3,7 @@
 //! A refusal returns why the key is unavailable, or `None` if it is available. `NODE` stands for the selected server.
 
 use crate::raft::node::Role;
-use crate::session::{Page, TaskState};
+use crate::session::Page;
 use crate::tui::context::View;
 use crate::tui::state::Pane;
 use crate::tui::state::played_server::PlayedServer;
@@ -52,7 +52,7 @@ pub(in crate::tui::app) fn shows_answers(view: &View<'_>) -> bool {
 }
 
 pub(super) fn is_task_done(view: &View<'_>) -> bool {
-    matches!(view.simulation.task_state(), Some(TaskState::Done { .. }))
+    view.simulation.attempt().is_some_and(|attempt| attempt.is_done())
 }
 
 /// Refuses keys that would show what the played server cannot know.
@@ -95,7 +95,7 @@ pub(super) fn no_election_timer(view: &View<'_>) -> Option<&'static str> {
 }
 
 pub(super) fn no_next_statement(view: &View<'_>) -> Option<&'static str> {
-    if view.simulation.next_of_play().is_some() {
+    if view.simulation.narrator().next_statement().is_some() {
         None
     } else if view.simulation.play().is_some() {
         Some(AT_END)

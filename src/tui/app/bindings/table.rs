@@ -231,8 +231,9 @@ pub static BINDINGS: &[KeyBinding] = &[
         .advances_play()
         .within(modes![Mode::Task])
         .refusal(|view| {
+            let attempt = view.simulation.attempt();
             refuse_if(
-                !view.simulation.has_solution() && !is_task_done(view),
+                attempt.is_some_and(|attempt| !attempt.has_solution() && !attempt.is_done()),
                 "your turn: W saves your hand-in",
             )
         })

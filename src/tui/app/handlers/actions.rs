@@ -112,14 +112,14 @@ impl App {
     /// Starts an action, unless a command is still running or the task does not allow it.
     pub(crate) fn start_action(&mut self, action: Action) -> KeyResult {
         // An alarm can stop the run in the middle of a tick, which the user would not think of as a running command.
-        if !self.simulation.ends_tick() {
+        if !self.simulation.is_finishing_tick() {
             self.check_idle()?;
         }
         self.authorize(&action)?;
         if self.would_fork(action.clone()) {
             self.ui.say(NEW_BRANCH);
         }
-        self.simulation.begin(action);
+        self.simulation.queue_action(action);
         self.start_clock_in_lecture();
         Ok(())
     }
@@ -188,8 +188,8 @@ impl App {
         self.simulation.start_over();
         self.ui.pause_clock();
         self.ui.follow();
-        let undo_hint =
-            if self.simulation.was_started_over() { ": u goes back to the run before" } else { "" };
+        let can_undo = self.simulation.history().was_started_over();
+        let undo_hint = if can_undo { ": u goes back to the run before" } else { "" };
         self.ui.say(format!("started again from the beginning{undo_hint}"));
         self.offer_reload();
     }

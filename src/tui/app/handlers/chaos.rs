@@ -20,7 +20,7 @@ impl App {
     }
 
     pub(in crate::tui::app) fn check_chaos(&self) -> Result<(), String> {
-        let before_task = self.simulation.goal_ahead().map(|_| "just before a task");
+        let before_task = self.simulation.narrator().goal_ahead().map(|_| "just before a task");
         if let Some(reason) = chaos_obstacle(&self.view()).or(before_task) {
             return Err(format!("chaos is not available {reason}"));
         }
@@ -36,7 +36,7 @@ impl App {
     /// gets a frame of its own.
     pub(super) fn run_chaos_before_ticks(&mut self, ticks: u64) -> u64 {
         // In the past, the clock repeats what chaos did then.
-        if self.simulation.is_busy() || self.simulation.goes_on_as_before() {
+        if self.simulation.is_busy() || self.simulation.replays_known_path() {
             return ticks;
         }
         let Some(mut chaos) = self.simulation.chaos.take() else { return ticks };
@@ -59,7 +59,7 @@ impl App {
             self.ui.say(format!("chaos {report}"));
         }
         let last_event = self.simulation.view().last_event();
-        self.simulation.begin(action);
+        self.simulation.queue_action(action);
         self.work(ACTION_STEPS_MAX);
         self.simulation.attribute_to_chaos(last_event);
         chaos.report = Some((report, self.simulation.history().here()));

@@ -11,7 +11,8 @@ impl App {
             self.ui.close();
             return;
         }
-        let is_searching = self.simulation.finding().is_some() || self.pending_logs.is_some();
+        let is_searching =
+            self.simulation.current_search().is_some() || self.pending_logs.is_some();
         if self.ui.opened_pane().is_none() && is_searching {
             self.cancel_work();
             return;

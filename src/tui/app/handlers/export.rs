@@ -4,6 +4,7 @@
 
 use crate::raft::text::visible;
 use crate::session::TaskState;
+use crate::session::course::grading::hand_in_text;
 use crate::session::saved::saving::{open_at_end, replay_line, replay_statements, saved_text};
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
@@ -135,9 +136,14 @@ impl App {
         }
     }
 
+    /// Whether saving now writes a hand-in, and not the run.
+    pub(super) fn saves_hand_in(&self) -> bool {
+        self.simulation.attempt().is_some_and(|attempt| attempt.is_graded())
+    }
+
     /// The file that Enter writes for this input: a path or, during a task, the student's name.
     pub(in crate::tui::app) fn file_to_save(&self, input: &str) -> Result<String, String> {
-        if self.simulation.is_judged_task() { hand_in_file(input) } else { self.export_file(input) }
+        if self.saves_hand_in() { hand_in_file(input) } else { self.export_file(input) }
     }
 
     fn export_file(&self, input: &str) -> Result<String, String> {
@@ -181,7 +187,7 @@ impl App {
         let student = input.trim();
         let name = hand_in_file(student)?;
         let solved = self.simulation.earlier_solved_attempt();
-        let text = solved.as_ref().unwrap_or(&self.simulation).hand_in(student);
+        let text = hand_in_text(solved.as_ref().unwrap_or(&self.simulation), student);
         let text = text.ok_or("this is too long for a hand-in: R begins the task again")?;
         let overwrite = self.is_overwrite_confirmed(&name);
         student.clone_into(&mut self.ui.preferences.student);
@@ -196,11 +202,12 @@ impl App {
 
     /// How far the task has got: `goal reached, 2 actions`.
     fn task_summary(&self) -> Option<String> {
-        Some(match self.simulation.task_state()? {
+        let attempt = self.simulation.attempt()?;
+        Some(match attempt.state()? {
             TaskState::Done { actions, .. } => {
                 format!("goal reached, {}", words::actions(actions))
             }
-            _ if self.simulation.claims_impossible() => "you say that it cannot be done".to_owned(),
+            _ if attempt.claims_impossible() => "you say that it cannot be done".to_owned(),
             _ if self.simulation.earlier_solved_attempt().is_some() => {
                 "your earlier attempt, which reached the goal".to_owned()
             }
@@ -210,7 +217,7 @@ impl App {
 
     /// Reports the result of a save. On failure, reopens the prompt.
     pub fn saved(&mut self, name: &str, result: Result<(), ExportError>) {
-        let is_hand_in = self.simulation.is_judged_task();
+        let is_hand_in = self.saves_hand_in();
         self.completions_are_stale |= result.is_err();
         match result {
             Ok(()) if name.ends_with(PLAY_EXTENSION) => {
@@ -237,7 +244,7 @@ impl App {
     /// Reopens the prompt to ask for confirmation. `objection` follows the file's name in the message.
     pub(crate) fn ask_to_overwrite(&mut self, name: &str, objection: &str) {
         self.completions_are_stale = true;
-        let (prompt, whose) = if self.simulation.is_judged_task() {
+        let (prompt, whose) = if self.saves_hand_in() {
             (self.ui.open_prompt(PromptKind::Student, ""), "your")
         } else {
             (self.ui.open_prompt(PromptKind::Save, &next_name(name)), "its")
@@ -248,7 +255,7 @@ impl App {
 
     /// The status line after a play has been saved.
     fn saved_play_text(&self, name: &str) -> String {
-        if self.simulation.is_judged_task()
+        if self.saves_hand_in()
             && let Some(summary) = self.task_summary()
         {
             format!("saved {name}: {summary}")

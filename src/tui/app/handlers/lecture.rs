@@ -26,7 +26,7 @@ impl App {
 
     /// Turns the presenter view on if the open play is a lecture.
     pub fn present_lecture(&mut self) {
-        if self.simulation.chapter().is_some() {
+        if self.simulation.narrator().chapter().is_some() {
             self.ui.presents = true;
             self.ui.preferences.has_presented = true;
             self.say_how_to_enlarge();
@@ -49,7 +49,7 @@ impl App {
     /// Starts the lecture clock the first time that the lecturer advances.
     pub(super) fn start_lecture_clock(&mut self) {
         if self.ui.lecture.is_none()
-            && let Some(chapter) = self.simulation.chapter()
+            && let Some(chapter) = self.simulation.narrator().chapter()
         {
             self.ui.lecture = Some((self.now, chapter.minute));
         }

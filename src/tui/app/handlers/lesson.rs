@@ -2,6 +2,7 @@
 //!
 //! The lesson logic is in [`crate::session::course::lesson`].
 
+use crate::session::course::lesson::Attempt;
 use crate::session::{LessonProgress, Page, TaskState};
 use crate::sim::cluster::Action;
 use crate::sim::play::lesson::ActionNotAllowed;
@@ -50,17 +51,16 @@ impl App {
     pub(crate) fn record_progress(&mut self) {
         let Some((open, _)) = self.simulation.play() else { return };
         let Some(lesson) = open.shipped else { return };
-        let Some(texts) = self.simulation.texts() else { return };
-        if !self.simulation.is_lesson() || texts.told == 0 {
+        let Some(texts) = self.simulation.text_counts() else { return };
+        if !self.simulation.narrator().is_lesson() || texts.told == 0 {
             return;
         }
-        let task_actions = match self.simulation.task_state() {
-            Some(TaskState::Done { actions, .. }) if self.simulation.is_last_task() => {
-                Some(actions)
-            }
+        let last_task = self.simulation.attempt().filter(Attempt::is_last_task);
+        let task_actions = match last_task.and_then(|attempt| attempt.state()) {
+            Some(TaskState::Done { actions, .. }) => Some(actions),
             _ => None,
         };
-        let guess_at = |question| self.simulation.guessed(question);
+        let guess_at = |question| self.simulation.quiz().guess_at(question);
         let mut progress = LessonProgress::new(&open.play, texts, guess_at, task_actions);
         let role_play_score = self.ui.played.as_ref().map(|played| played.being.score());
         progress.as_server = role_play_score.filter(|(_, answered)| *answered > 0);
@@ -97,8 +97,10 @@ impl App {
         match page? {
             Page::Question(_) if self.ui.presents => Some(AUDIENCE_WARNING),
             Page::Question(_) => Some(QUESTION_WARNING),
-            Page::Task(_) if self.simulation.has_solution() => Some(TASK_WARNING),
-            Page::Task(_) => Some("your turn: W saves your hand-in"),
+            Page::Task(_) => match self.simulation.attempt() {
+                Some(attempt) if !attempt.has_solution() => Some("your turn: W saves your hand-in"),
+                _ => Some(TASK_WARNING),
+            },
             _ => None,
         }
     }
@@ -121,16 +123,16 @@ impl App {
     /// Whether going on would show a task's solution without a warning. That takes two presses, because the same key brought
     /// the user here.
     fn needs_second_press(&self, page: Option<Page>) -> bool {
+        let attempt = self.simulation.attempt();
         let is_unsolved = matches!(page, Some(Page::Task(_)))
-            && self.simulation.has_solution()
-            && !matches!(self.simulation.task_state(), Some(TaskState::Done { .. }));
+            && attempt.is_none_or(|attempt| attempt.has_solution() && !attempt.is_done());
         let was_warned = self.ui.text.warned_of == Some(WarnedKey::PastTask);
         is_unsolved && !self.ui.text.is_closed && !was_warned
     }
 
     /// After a key has reopened a task, warns that pressing it again shows the solution.
     pub(super) fn warn_at_task(&mut self) {
-        if self.simulation.task().is_some() && self.simulation.has_solution() {
+        if self.simulation.attempt().is_some_and(|attempt| attempt.has_solution()) {
             self.ui.say(TASK_WARNING);
             self.ui.text.warned_of = Some(WarnedKey::PastTask);
         }
@@ -183,7 +185,7 @@ impl App {
         }
         let Some(Page::Question(position)) = self.simulation.page() else { return };
         let letter = ANSWER_LETTERS[choice];
-        let question = self.simulation.question(position);
+        let question = self.simulation.quiz().question(position);
         let choice_count = question.map_or(0, |question| question.choices.len());
         let is_wrong = question.is_some_and(|question| question.right != choice);
         let is_accepted = self.simulation.guess(position, choice);
@@ -208,7 +210,7 @@ impl App {
 
     /// Shows the next hint, and the help once all have been shown.
     pub(crate) fn show_next_hint(&mut self) {
-        let has_hint = self.simulation.next_hint();
+        let has_hint = self.simulation.reveal_hint();
         if !has_hint {
             self.open_help();
         }
@@ -216,7 +218,7 @@ impl App {
 
     /// Returns to the last question or task. Returns whether there is one, even if going there failed.
     pub fn back_to_question(&mut self) -> bool {
-        let is_in_play = self.simulation.is_in_play();
+        let is_in_play = self.simulation.narrator().is_in_play();
         let is_at_question = self.simulation.page().is_some_and(Page::waits) && is_in_play;
         let is_second_press = self.ui.text.warned_of == Some(WarnedKey::Back)
             && self.simulation.page() == self.ui.text.page;
@@ -236,7 +238,7 @@ impl App {
         let is_task = matches!(self.simulation.page(), Some(Page::Task(_)));
         let noun = if is_task { "task" } else { "question" };
         let branch_hint = if is_in_play { "" } else { ", B shows what you tried" };
-        let is_first_question = self.simulation.is_first_asked();
+        let is_first_question = self.simulation.quiz().is_first_question_or_task();
         let next_effect =
             if is_first_question { "starts the lesson again" } else { "goes one further back" };
         self.ui.say(format!("{lead_in} {noun}{branch_hint}; R again {next_effect}"));
@@ -249,9 +251,11 @@ impl App {
     pub(crate) fn claim_task_impossible(&mut self) -> KeyResult {
         self.check_idle()?;
         self.pause_for_text();
-        match self.simulation.claim_impossible() {
+        let outcome = self.simulation.claim_impossible();
+        let verdict = self.simulation.attempt().and_then(|attempt| attempt.claim_verdict());
+        match outcome {
             // During an attempt, the text keeps showing what is missing.
-            Ok(Some(actions)) if self.simulation.claim().is_none() => {
+            Ok(Some(actions)) if verdict.is_none() => {
                 let actions = words::actions(actions);
                 self.ui.say(format!("it can be done, in {actions}"));
             }
@@ -262,7 +266,7 @@ impl App {
 
     /// Refuses an action that the current task does not allow. An allowed action clears the refusal that the task shows.
     pub(crate) fn authorize(&mut self, action: &Action) -> KeyResult {
-        if let Some(refusal) = self.simulation.refusal(&[], action) {
+        if let Some(refusal) = self.simulation.task_refusal(&[], action) {
             return Err(KeyRefusal::NotAllowed(reword_with_keys(&refusal).to_string()));
         }
         self.ui.text.refusal = None;
@@ -274,7 +278,7 @@ impl App {
         let mut earlier_actions = Vec::new();
         for statement in statements {
             if let Instruction::Act { action, .. } = &statement.what {
-                if let Some(refusal) = self.simulation.refusal(&earlier_actions, action) {
+                if let Some(refusal) = self.simulation.task_refusal(&earlier_actions, action) {
                     return Err(reword_with_keys(&refusal).to_string());
                 }
                 earlier_actions.push(action.clone());
@@ -288,9 +292,8 @@ impl App {
         let Some(Page::Reply(answer) | Page::Text(answer)) = self.ui.text.page else {
             return;
         };
-        let Some(event) = self.simulation.deciding_event(answer).map(|event| event.id) else {
-            return;
-        };
+        let event = self.simulation.quiz().deciding_event(answer, self.simulation.feed());
+        let Some(event) = event.map(|event| event.id) else { return };
         self.select_event(event);
         // Make it the last visible row, so that it is right above its reason.
         self.ui.pane_scroll_mut(Pane::Why).top = 0;

@@ -2,7 +2,9 @@
 //!
 //! The play's own logic and position are in [`crate::session::story::narration`].
 
-use crate::session::{LESSONS, NextText, Page, ShippedPlay, Simulation, TaskState, shipped_play};
+use crate::session::course::lesson::Attempt;
+use crate::session::course::shipped::{lesson_number, numbered_lesson};
+use crate::session::{NextText, Page, ShippedPlay, Simulation, TaskState, shipped_play};
 use crate::sim::cluster::Setup;
 use crate::sim::play::names::node_word;
 use crate::tui::app::bindings::conditions::AT_END;
@@ -60,11 +62,12 @@ impl App {
             self.ui.text.page,
             Some(Page::Own(_) | Page::LeftStory | Page::Way(_)) | None
         );
-        if !is_text_of_play || self.ui.played.is_some() || self.simulation.is_retold() {
+        let narrator = self.simulation.narrator();
+        if !is_text_of_play || self.ui.played.is_some() || narrator.is_saved_run() {
             return;
         }
-        let Some(text) = self.simulation.note() else { return };
-        let is_lecture = self.simulation.chapter().is_some();
+        let Some(text) = self.simulation.page_text() else { return };
+        let is_lecture = narrator.chapter().is_some();
         // In a lecture, the audience's suggestions are tried on the leader.
         if is_lecture && let Some(leader) = self.simulation.view().leader() {
             self.select_node(leader);
@@ -79,11 +82,11 @@ impl App {
             self.continue_role_play();
             return Ok(());
         }
-        if self.simulation.is_retold() && !self.waits_for_reading() {
+        if self.simulation.narrator().is_saved_run() && !self.waits_for_reading() {
             self.step_narration(Direction::Forward);
             return Ok(());
         }
-        if self.waits_for_reading() || !self.simulation.has_texts() {
+        if self.waits_for_reading() || !self.simulation.narrator().has_texts() {
             self.dismiss_and_resume();
             return Ok(());
         }
@@ -97,7 +100,7 @@ impl App {
         }
         self.start_lecture_clock();
         if matches!(self.simulation.page(), Some(Page::Task(_))) {
-            let shows_text_over_own_solution = self.simulation.tell_of_own();
+            let shows_text_over_own_solution = self.simulation.show_text_over_own_solution();
             if shows_text_over_own_solution {
                 return Ok(());
             }
@@ -107,14 +110,16 @@ impl App {
     }
 
     fn run_to_next_text(&mut self) {
-        let is_solved = matches!(self.simulation.task_state(), Some(TaskState::Done { .. }));
-        let is_solved_differently = self.simulation.is_solved_otherwise();
-        let is_before_first_text = self.simulation.texts().is_some_and(|texts| texts.told == 0)
-            || self.simulation.begins_anew();
+        let attempt = self.simulation.attempt();
+        let is_solved = attempt.as_ref().is_some_and(Attempt::is_done);
+        let is_solved_differently = attempt.as_ref().is_some_and(Attempt::differs_from_solution);
+        let is_before_first_text =
+            self.simulation.text_counts().is_some_and(|texts| texts.told == 0)
+                || self.simulation.narrator().rewinds_before_next_text();
         // Skip the animation before the first text, where it has no context, and if the user has just done the same thing.
         let skips_animation = is_before_first_text || (is_solved && !is_solved_differently);
-        let solution = self.describe_solution(is_solved);
-        match self.simulation.next_text() {
+        let solution = attempt.and_then(|attempt| self.describe_solution(&attempt));
+        match self.simulation.play_to_next_text() {
             Ok(NextText::On) => {
                 if let Some(solution) = solution {
                     self.show_solution(solution, is_solved_differently);
@@ -130,14 +135,14 @@ impl App {
     }
 
     /// A sentence on the play's own solution to the task. `None` if there is none, or if the user did just the same.
-    fn describe_solution(&self, is_solved: bool) -> Option<String> {
-        self.simulation.solution_to_show()?;
+    fn describe_solution(&self, attempt: &Attempt<'_>) -> Option<String> {
+        attempt.solution_to_show()?;
         let keys = solution_keys(&self.simulation)?;
-        if !is_solved {
+        if !attempt.is_done() {
             return Some(format!("One way to do it: press {keys}."));
         }
-        let writes = self.simulation.solution_writes();
-        if self.simulation.is_solved_alike() && !writes.is_empty() {
+        let writes = attempt.solution_writes();
+        if attempt.resembles_solution() && !writes.is_empty() {
             return Some(format!("Solved. The lesson continues with {}.", writes.join(" ")));
         }
         Some(format!("Your way works too. The lesson continues from its own solution: {keys}."))
@@ -159,8 +164,9 @@ impl App {
     fn end_play(&mut self) {
         let ended_at = *self.ui.text.ended.get_or_insert(self.now);
         let has_seen_end = self.now >= ended_at.saturating_add(SEEN_MIN);
-        if !self.simulation.has_solution()
-            && let Some(task_state) = self.simulation.task_state()
+        if let Some(attempt) = self.simulation.attempt()
+            && !attempt.has_solution()
+            && let Some(task_state) = attempt.state()
         {
             self.ui.say(match task_state {
                 TaskState::Done { .. } => "goal reached: W saves your hand-in",
@@ -188,7 +194,7 @@ impl App {
             None if self.has_finished_play() => {
                 "this is the end of the play: u goes back to your run, L lists more".to_owned()
             }
-            None if self.simulation.chapter().is_some() => {
+            None if self.simulation.narrator().chapter().is_some() => {
                 "this is the end of the lecture: N goes back".to_owned()
             }
             None => AT_END.to_owned(),
@@ -197,27 +203,25 @@ impl App {
 
     /// Whether a play that replaced another run is at its end, and the user has done nothing since.
     pub(super) fn has_finished_play(&self) -> bool {
-        let simulation = &self.simulation;
-        let is_at_end = simulation.is_in_play() && simulation.next_of_play().is_none();
-        is_at_end && !simulation.is_retold() && !self.earlier_runs.is_empty()
+        let narrator = self.simulation.narrator();
+        let is_at_end = narrator.is_in_play() && narrator.next_statement().is_none();
+        is_at_end && !narrator.is_saved_run() && !self.earlier_runs.is_empty()
     }
 
     fn next_lesson(&self) -> Option<&'static ShippedPlay> {
         let (open, _) = self.simulation.play()?;
-        let name = open.shipped?.name;
-        let index = LESSONS.iter().position(|lesson| lesson.name == name)?;
-        LESSONS.get(index + 1)
+        numbered_lesson(lesson_number(open.shipped?.name)? + 1)
     }
 
     /// Returns to the previous text, with the cluster as it was then.
     pub fn previous_text(&mut self) {
-        if self.simulation.is_retold() {
+        if self.simulation.narrator().is_saved_run() {
             self.step_narration(Direction::Back);
             return;
         }
         self.leave_question();
         self.pause_for_text();
-        match self.simulation.previous_text() {
+        match self.simulation.back_to_previous_text() {
             Ok(true) => {}
             Ok(false) => self.ui.say("this is the first text"),
             Err(error) => self.report_travel(Err(error)),
@@ -227,7 +231,7 @@ impl App {
     /// Moves forward or back through the automatic narration of a saved run.
     fn step_narration(&mut self, direction: Direction) {
         self.pause_for_text();
-        let result = self.simulation.retell(direction == Direction::Back);
+        let result = self.simulation.turn_saved_page(direction == Direction::Back);
         match result {
             Ok(None) => self.ui.say("this is the start of the saved run"),
             Ok(Some(NextText::Back)) => self.ui.say("back in the saved run"),
@@ -255,8 +259,8 @@ impl App {
         }
         self.check_idle()?;
         self.pause_for_text();
-        if self.simulation.is_in_play() {
-            self.simulation.begin_next_of_play();
+        if self.simulation.narrator().is_in_play() {
+            self.simulation.queue_next_of_play();
             return Ok(());
         }
         let result = self.simulation.back_to_play();
@@ -268,7 +272,7 @@ impl App {
     /// Skips the rest of the animation to the next text.
     fn finish_animation(&mut self) {
         for _ in 0..SKIP_SLICES_MAX {
-            if self.simulation.is_telling() && self.has_work() {
+            if self.simulation.narrator().is_playing() && self.has_work() {
                 self.work(STEPS_PER_SLICE);
             }
         }
@@ -281,7 +285,7 @@ impl App {
         if ignores_animation
             || is_role_play_shown
             || self.ui.alarm.is_some()
-            || !self.simulation.is_telling()
+            || !self.simulation.narrator().is_playing()
         {
             return false;
         }
@@ -295,7 +299,7 @@ impl App {
     pub fn open_play(&mut self, name: &str) -> bool {
         // The lesson list shows numbers, so accept those too.
         let number = name.strip_prefix("lesson ").unwrap_or(name).parse::<usize>().ok();
-        let lesson = number.and_then(|number| LESSONS.get(number.checked_sub(1)?));
+        let lesson = number.and_then(numbered_lesson);
         let Some(play) = lesson.or_else(|| shipped_play(name)).and_then(ShippedPlay::open) else {
             return false;
         };
@@ -375,7 +379,7 @@ impl App {
         }
         // Keep the current run too, if the user did something in it.
         let has_user_actions =
-            !self.simulation.is_in_play() && !self.simulation.history().is_at_start();
+            !self.simulation.narrator().is_in_play() && !self.simulation.history().is_at_start();
         let run_to_keep = if has_user_actions {
             Some(Run { simulation: self.simulation.clone(), ui: self.ui.clone() })
         } else {

@@ -43,7 +43,7 @@ impl App {
 
     /// Asks for a file name or, for a hand-in, for the student's name.
     pub(crate) fn prompt_for_save(&mut self) {
-        if self.simulation.is_judged_task() {
+        if self.saves_hand_in() {
             self.open_prompt(LineKind::Student, &self.ui.preferences.student.clone());
         } else {
             self.open_prompt(LineKind::Save, &self.default_file_name());

@@ -35,8 +35,8 @@ impl App {
 
     /// Whether a change of the file can be handled now. A prompt would hide the message, and a running play has no place yet.
     pub(crate) fn can_handle_file_change(&self) -> bool {
-        let is_on_its_way =
-            self.has_work() && (self.simulation.is_opening() || self.simulation.is_telling());
+        let is_on_its_way = self.has_work()
+            && (self.simulation.is_opening() || self.simulation.narrator().is_playing());
         self.ui.prompt.is_none() && !is_on_its_way
     }
 

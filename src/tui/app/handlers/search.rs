@@ -59,7 +59,7 @@ impl App {
                 self.ui.follows_newest = false;
                 self.ui.say("found; F follows the newest events again");
             }
-            if self.simulation.texts().is_some() {
+            if self.simulation.text_counts().is_some() {
                 self.ui.say_about(
                     StatusTopic::SearchMatch,
                     "found; n goes to the next match, until you press another key",

@@ -40,7 +40,7 @@ impl App {
         let Some(record) = history.tree().before(moment) else { return };
         let Instruction::Act { action, .. } = &**record.asked else { return };
         if matches!(action, Action::Step(_) | Action::Message(_, _, MessageAction::Deliver))
-            && !self.simulation.has_text()
+            && !self.simulation.is_at_text()
         {
             let report = history.latest_step().ok().and_then(|step| self.describe_step(&step));
             let report = report.filter(|report| report.delivered.is_some());

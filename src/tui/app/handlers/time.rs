@@ -47,7 +47,7 @@ impl App {
         if has_chaos_acted && (matches!(action, Action::Step(_)) || self.ui.alarm.is_some()) {
             return Ok(());
         }
-        let will_fork = !self.simulation.goes_on_as_before() && self.would_fork(action);
+        let will_fork = !self.simulation.replays_known_path() && self.would_fork(action);
         self.move_in_time(movement)?;
         if will_fork && self.ui.status.is_none() {
             self.ui.say(NEW_BRANCH);
@@ -68,7 +68,7 @@ impl App {
 
     pub(crate) fn go_back_one_tick(&mut self) -> KeyResult {
         let is_in_first_tick = self.simulation.view().now() == Tick(0);
-        let task_start = self.simulation.task_start();
+        let task_start = self.simulation.attempt().map(|attempt| attempt.start());
         if task_start.is_some_and(|start| self.simulation.history().is_at(start)) {
             return Err("this is the start of the task: N goes back in the lesson".into());
         }
@@ -85,7 +85,8 @@ impl App {
                 _ => Ok(()),
             }
         })?;
-        let is_between_texts = self.simulation.is_lesson() && self.simulation.page().is_none();
+        let is_between_texts =
+            self.simulation.narrator().is_lesson() && self.simulation.page().is_none();
         if is_between_texts && self.ui.status.is_none() {
             self.ui.say("you are between two texts of the lesson: n goes on");
         }
@@ -100,14 +101,14 @@ impl App {
         }
         let is_idle = !self.simulation.has_requested_work();
         if is_idle && self.simulation.history().is_at_start() {
-            if self.simulation.was_started_over() {
+            if self.simulation.history().was_started_over() {
                 self.ui.say("back in the run before it was started over");
             } else if !self.earlier_runs.is_empty() {
                 self.go_back_to_earlier_run();
                 return Ok(());
             }
         }
-        let undone = self.simulation.to_undo().unwrap_or_default();
+        let undone = self.simulation.history().undo_text().unwrap_or_default();
         self.move_in_time(|simulation| simulation.undo().map(drop))?;
         if is_idle && !undone.is_empty() && self.ui.status.is_none() {
             self.ui.say(format!("undone: {}", words::escaped(&undone)));
@@ -131,10 +132,10 @@ impl App {
         if count == 0 {
             return;
         }
-        let was_at_end = self.simulation.is_at_end_of_saved();
-        let result = self.simulation.pass_ticks(count);
+        let was_at_end = self.simulation.saved_run().is_some_and(|run| run.is_at_end());
+        let result = self.simulation.queue_auto_ticks(count);
         // Playback of a saved run stops where it was saved.
-        if !was_at_end && self.simulation.is_at_end_of_saved() {
+        if !was_at_end && self.simulation.saved_run().is_some_and(|run| run.is_at_end()) {
             self.ui.pause_clock();
         }
         self.report_travel(result);
@@ -143,7 +144,7 @@ impl App {
     /// Moves back or forward by a fraction of the whole run, for Left and Right in Why.
     pub fn scrub(&mut self, motion: Motion) {
         let now = self.simulation.view().now().0;
-        let end = self.simulation.end_tick().0;
+        let end = self.simulation.history().end_tick().0;
         let stride = (end / SCRUB_PRESSES).max(1);
         match motion {
             Motion::Left if now == 0 => self.ui.say("this is the start of the run"),
@@ -195,7 +196,7 @@ impl App {
         match destination {
             Destination::Named(name) => self.go_to_mark(name)?,
             Destination::Tick(tick) => {
-                let end = self.simulation.end_tick();
+                let end = self.simulation.history().end_tick();
                 self.go_to_tick(*tick);
                 if end < *tick {
                     self.ui.say(format!("the run ends at tick {end} so far"));
@@ -207,7 +208,7 @@ impl App {
 
     fn mark_names(&self) -> BTreeSet<&str> {
         let marks_of_run = self.simulation.history().marks().map(|(name, _)| name);
-        marks_of_run.chain(self.simulation.marks_of_play()).collect()
+        marks_of_run.chain(self.simulation.narrator().mark_names()).collect()
     }
 
     fn go_to_mark(&mut self, name: &str) -> Result<(), String> {

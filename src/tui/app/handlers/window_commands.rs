@@ -34,7 +34,7 @@ impl App {
             WindowCommand::Lessons => self.open_lessons(),
             WindowCommand::New => self.open_new_cluster(),
             WindowCommand::Save(name) if name.is_empty() => self.prompt_for_save(),
-            WindowCommand::Save(name) if self.simulation.is_judged_task() => {
+            WindowCommand::Save(name) if self.saves_hand_in() => {
                 self.save_hand_in(&name)?;
             }
             WindowCommand::Save(name) => self.save_as(&name)?,
@@ -57,8 +57,8 @@ impl App {
         if command.asks() && self.view().playing_as.is_some() {
             return Err(ONLY_OWN.to_owned());
         }
-        let is_at_task =
-            matches!(page, Some(Page::Task(_))) || self.simulation.goal_ahead().is_some();
+        let is_at_task = matches!(page, Some(Page::Task(_)))
+            || self.simulation.narrator().goal_ahead().is_some();
         if matches!(command, WindowCommand::Find(_)) && is_at_task {
             return Err("in a task you find the path yourself; ? has a hint".to_owned());
         }
@@ -69,7 +69,8 @@ impl App {
     fn ask_about_write(&mut self, text: &str) -> Result<(), String> {
         let words = text.split_whitespace().map(|word| word.trim_end_matches('?'));
         let mut candidates = std::iter::once(text).chain(words);
-        let Some(request) = candidates.find_map(|write| self.simulation.last_write(write)) else {
+        let writes = self.simulation.writes();
+        let Some(request) = candidates.find_map(|write| writes.last_write(write)) else {
             let write = text.split_whitespace().find(|word| word.contains('=')).unwrap_or(text);
             return Err(format!("no client has asked for {}", write.trim_end_matches('?')));
         };

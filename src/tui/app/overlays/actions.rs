@@ -105,7 +105,7 @@ impl App {
             if self.ui.resumes_after_menu() { "under way" } else { "space lets time pass" };
         let is_removal =
             matches!(request.what, Request::Members(change) if change.what == ChangeKind::Remove);
-        if is_removal && self.simulation.times_left("crash") > 0 {
+        if is_removal && self.view().task_allows("crash") {
             format!("{pending}; once it is removed, x shuts it down")
         } else {
             pending.to_owned()

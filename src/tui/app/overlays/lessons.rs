@@ -88,7 +88,7 @@ impl App {
             LessonSelection::Play(play) => self.resume_play(play),
             LessonSelection::Question(question) => {
                 self.open_play(question.lesson.name);
-                self.simulation.go_on_after(question.statement);
+                self.simulation.play_through(question.statement);
             }
             LessonSelection::Own => self.open_new_cluster(),
         }
@@ -107,7 +107,7 @@ impl App {
         if texts_read >= text_count {
             return;
         }
-        self.simulation.go_on_to_text(texts_read);
+        self.simulation.skip_to_text(texts_read);
         self.simulation.restore_guesses(&guesses);
         self.apply_be_statements();
         if let Some(played) = &mut self.ui.played

@@ -20,7 +20,7 @@ impl App {
         self.ui.close_overlay();
         self.ui.alarm = None;
         self.found = None;
-        let outcome = self.simulation.go_to_last_good(invariant).map(|_| ());
+        let outcome = self.simulation.go_before_violation(invariant).map(|_| ());
         self.ui.say(format!("right before {invariant} was violated: e runs that step"));
         self.report_travel(outcome);
     }

@@ -60,7 +60,7 @@ impl App {
     }
 
     fn describe_plan(&self, plan: &Plan) -> String {
-        let end = self.simulation.end_tick();
+        let end = self.simulation.history().end_tick();
         match plan {
             Plan::Statements(_) | Plan::BareVerb(_) => match plan.statements() {
                 [] => "does nothing".to_owned(),

@@ -188,7 +188,7 @@ impl KeyBinding {
     pub(crate) fn is_allowed(&self, view: &View<'_>) -> bool {
         let has_second_label = self.label.at(view) != self.label.usual();
         let verb = if has_second_label { self.verbs().last() } else { self.verbs().next() };
-        verb.is_none_or(|verb| view.simulation.times_left(verb) > 0)
+        verb.is_none_or(|verb| view.task_allows(verb))
     }
 
     fn is_in_mode(&self, view: &View<'_>) -> bool {

@@ -26,7 +26,8 @@ const TICK_KEYS_MAX: usize = 6;
 
 /// The keys that solve the current task from its start: `3 x (crash s3), space (wait)`.
 pub(crate) fn solution_keys(simulation: &Simulation) -> Option<String> {
-    let task = simulation.task()?;
+    let attempt = simulation.attempt()?;
+    let task = &attempt.task;
     let (open, _) = simulation.play()?;
     let mut solution = Vec::new();
     for statement in &open.play.statements[task.solution.clone()] {
@@ -34,9 +35,9 @@ pub(crate) fn solution_keys(simulation: &Simulation) -> Option<String> {
             solution.push(Statement { place: statement.place, what: (**what).clone() });
         }
     }
-    let start = simulation.history().run_at(simulation.task_start()?).ok()?;
+    let start = simulation.history().run_at(attempt.start()).ok()?;
     let all_typed = || solution.iter().map(typed).collect();
-    let mut steps = try_keys(&task, &solution, start).unwrap_or_else(all_typed);
+    let mut steps = try_keys(task, &solution, start).unwrap_or_else(all_typed);
     // A student may switch a rule off only after claiming that the task is impossible.
     if task.needs_break {
         steps.insert(0, "0 (impossible)".to_owned());

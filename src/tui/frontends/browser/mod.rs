@@ -236,7 +236,7 @@ impl<P: WebPage> Device for Browser<P> {
     fn show(&mut self, app: &mut App) -> Result<(), Infallible> {
         self.screen.put_cursor(app.caret());
         self.screen.show(&mut self.page);
-        match app.simulation.write_down() {
+        match app.simulation.take_file_change() {
             Some(FileChange::Whole(text)) => self.page.keep_run(0, &text),
             Some(FileChange::Tail { from, text }) => self.page.keep_run(from, &text),
             None => {}

@@ -148,7 +148,7 @@ fn obstacle_if_down(node: NodeView<'_>) -> Obstacle {
 pub(crate) fn chaos_obstacle(view: &View<'_>) -> Option<&'static str> {
     if view.simulation.folder_of_servers().is_some() || view.is_replay() {
         Some("with server processes")
-    } else if view.simulation.task().is_some() {
+    } else if view.simulation.attempt().is_some() {
         Some("in a task")
     } else if view.hides_answers {
         Some("at a question")
@@ -387,7 +387,7 @@ impl MenuBuilder<'_> {
     ) {
         let item = MenuItem { verb, name: name.to_owned(), about: about.to_owned(), action };
         let cluster_verb = verb.and_then(verb_named).filter(|verb| verb.acts());
-        if cluster_verb.is_none_or(|verb| self.view.simulation.times_left(verb.word) > 0) {
+        if cluster_verb.is_none_or(|verb| self.view.task_allows(verb.word)) {
             self.rows.push(MenuRow { item, obstacle });
         }
     }

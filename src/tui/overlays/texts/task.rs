@@ -1,6 +1,7 @@
 //! The rows below the text of a task: how far the student is, which keys are allowed, and the latest hint.
 
-use crate::session::{ClaimVerdict, Simulation, TaskState};
+use crate::session::course::lesson::Attempt;
+use crate::session::{ClaimVerdict, TaskState};
 use crate::sim::play::print::action_text;
 use crate::tui::context::sheet::SheetRow;
 use crate::tui::context::{View, words};
@@ -12,12 +13,13 @@ const UNLIMITED: u64 = u64::MAX;
 
 pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
     let simulation = view.simulation;
-    let state = simulation.task_state();
+    let Some(attempt) = &simulation.attempt() else { return Vec::new() };
+    let state = attempt.state();
     let is_done = matches!(state, Some(TaskState::Done { .. }));
     let is_still_trying =
-        matches!(state, Some(TaskState::NotYet(_))) && simulation.claim().is_none();
-    let Some(status) = status_text(view, state) else { return Vec::new() };
-    let hint = if is_done { None } else { latest_hint(simulation) };
+        matches!(state, Some(TaskState::NotYet(_))) && attempt.claim_verdict().is_none();
+    let Some(status) = status_text(view, attempt, state) else { return Vec::new() };
+    let hint = if is_done { None } else { latest_hint(attempt) };
     // With many servers, there is no space for both the allowed keys and a hint.
     let shows_options = is_still_trying && hint.is_none();
 
@@ -26,24 +28,22 @@ pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
         && view.ui.status.is_none()
     {
         rows.push(SheetRow::Text(words::sentence(refusal)));
-    } else if shows_options && let Some(keys) = allowed_keys(view) {
+    } else if shows_options && let Some(keys) = allowed_keys(view, attempt) {
         rows.push(SheetRow::Text(keys));
     }
     // Every challenge offers this, including the solvable ones.
-    if shows_options && !simulation.has_questions() {
+    if shows_options && !simulation.quiz().has_questions() {
         rows.push(SheetRow::Text("Think it cannot be done? Press 0.".to_owned()));
     }
     rows.extend(hint.map(SheetRow::Text));
     rows
 }
 
-/// `None` outside a task.
-fn status_text(view: &View<'_>, state: Option<TaskState>) -> Option<String> {
-    let simulation = view.simulation;
-    let text = match (state, simulation.claim()) {
-        (Some(TaskState::Done { actions, model }), _) => done_text(simulation, actions, model),
+fn status_text(view: &View<'_>, attempt: &Attempt<'_>, state: Option<TaskState>) -> Option<String> {
+    let text = match (state, attempt.claim_verdict()) {
+        (Some(TaskState::Done { actions, model }), _) => done_text(attempt, actions, model),
         (_, Some(verdict)) => verdict_text(verdict),
-        (Some(TaskState::NotYet(missing)), None) => not_yet_text(view, &missing),
+        (Some(TaskState::NotYet(missing)), None) => not_yet_text(view, attempt, &missing),
         (Some(TaskState::OnlyTime(missing)), None) => format!(
             "Not yet: {}. You can only wait now, or begin the task again (R).",
             words::escaped(&missing)
@@ -58,14 +58,14 @@ fn status_text(view: &View<'_>, state: Option<TaskState>) -> Option<String> {
 }
 
 /// The student took `action_count` actions, and the model solution takes `model_count`.
-fn done_text(simulation: &Simulation, action_count: usize, model_count: usize) -> String {
+fn done_text(attempt: &Attempt<'_>, action_count: usize, model_count: usize) -> String {
     let actions = words::actions(action_count);
-    let change_remark = if simulation.is_at_goal() { "" } else { " Things have changed since." };
+    let change_remark = if attempt.is_at_goal() { "" } else { " Things have changed since." };
     if model_count < action_count {
         let verb = if model_count == 1 { "is" } else { "are" };
         return format!("Done, in {actions}. {model_count} {verb} enough.{change_remark}");
     }
-    let hand_in_hint = if simulation.has_solution() { "" } else { " W saves your hand-in." };
+    let hand_in_hint = if attempt.has_solution() { "" } else { " W saves your hand-in." };
     format!("Done, in {actions}.{change_remark}{hand_in_hint}")
 }
 
@@ -94,34 +94,33 @@ fn verdict_text(verdict: &ClaimVerdict) -> String {
     }
 }
 
-fn not_yet_text(view: &View<'_>, missing: &str) -> String {
+fn not_yet_text(view: &View<'_>, attempt: &Attempt<'_>, missing: &str) -> String {
     // The reason may reveal what the played server cannot know, such as who leads.
     if view.playing_as.is_some() || missing.is_empty() {
         "Not yet.".to_owned()
-    } else if !view.ui.is_running && view.simulation.is_only_time_missing() {
+    } else if !view.ui.is_running && attempt.is_only_time_missing() {
         "Not yet: this takes time. Press space.".to_owned()
     } else {
         format!("Not yet: {}.", words::escaped(missing))
     }
 }
 
-fn latest_hint(simulation: &Simulation) -> Option<String> {
-    let (revealed, total) = simulation.hints();
+fn latest_hint(attempt: &Attempt<'_>) -> Option<String> {
+    let (revealed, total) = attempt.hints();
     let hint = revealed.last()?;
     Some(format!("Hint {} of {total}: {}", revealed.len(), words::escaped(hint)))
 }
 
 /// Lists what the task still allows, so that the student does not plan on a key that is refused later. `None` if there are
 /// no limits.
-fn allowed_keys(view: &View<'_>) -> Option<String> {
+fn allowed_keys(view: &View<'_>, attempt: &Attempt<'_>) -> Option<String> {
     if view.playing_as.is_some() {
         return None;
     }
-    let task = view.simulation.task()?;
-    let actions_taken = view.simulation.spent();
+    let actions_taken = attempt.limited_actions();
     let node_count = view.cluster.node_count() as u64;
     let mut keys = Vec::new();
-    for allowed in &task.allowed {
+    for allowed in &attempt.task.allowed {
         let prefix = &*allowed.beginning;
         if WAITING_VERBS.contains(&prefix) {
             continue;

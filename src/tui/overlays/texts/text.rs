@@ -8,7 +8,7 @@ use crate::raft::text::join_with;
 use crate::session::course::lesson::last_sentence;
 use crate::session::simulation::OpenPlay;
 use crate::session::story::auto_narration::StoryStop;
-use crate::session::story::surprises::{Remedy, Surprise};
+use crate::session::story::surprises::{self, Remedy, Surprise};
 use crate::session::{Page, Simulation};
 use crate::sim::cluster::event::ClusterEvent;
 use crate::sim::play::pointing::{PointingText, without_pointing};
@@ -80,12 +80,14 @@ pub(in crate::tui::overlays) fn upcoming_sheet(view: &View<'_>) -> Sheet {
 
 fn sheet_with_rows(view: &View<'_>, rows: Vec<SheetRow>) -> Sheet {
     let simulation = view.simulation;
-    let progress = simulation.texts().map(|texts| (texts.told, texts.all));
+    let progress = simulation.text_counts().map(|texts| (texts.told, texts.all));
     let counter = match progress {
         Some((current, total)) if simulation.page() == Some(Page::LeftStory) => {
             format!("left at {current} of {total}")
         }
-        Some((0, total)) if simulation.is_retold() => words::count(total as u64, "event", "events"),
+        Some((0, total)) if simulation.narrator().is_saved_run() => {
+            words::count(total as u64, "event", "events")
+        }
         Some((0, total)) => words::count(total as u64, "text", "texts"),
         Some((current, total)) => format!("{current} of {total}"),
         None => String::new(),
@@ -103,8 +105,8 @@ pub(in crate::tui::overlays) fn page_rows(view: &View<'_>) -> Vec<SheetRow> {
 pub(in crate::tui::overlays) fn vote_rows(view: &View<'_>) -> Option<Vec<SheetRow>> {
     let simulation = view.simulation;
     let Some(Page::Text(position)) = simulation.page() else { return None };
-    let question = simulation.question_of(position)?;
-    let answer = format!("{} {}", view.theme.signs.yes, simulation.text_at(position)?);
+    let question = simulation.quiz().question_answered_by(position)?;
+    let answer = format!("{} {}", view.theme.signs.yes, simulation.narrator().text_at(position)?);
     let mut rows = vec![
         SheetRow::Text(words::escaped(last_sentence(&without_pointing(&question.text)))),
         SheetRow::Pointing {
@@ -131,7 +133,7 @@ fn rows_with_solution(view: &View<'_>, page: Option<Page>) -> Vec<SheetRow> {
     let Some(page) = page else { return Vec::new() };
     let mut rows = Vec::new();
     // Above a further task, it stays only until the student acts.
-    let has_acted = matches!(page, Page::Task(_)) && !view.simulation.is_in_play();
+    let has_acted = matches!(page, Page::Task(_)) && !view.simulation.narrator().is_in_play();
     if let Page::Way(Some(position))
     | Page::Text(position)
     | Page::Question(position)
@@ -158,20 +160,24 @@ fn rows_of_page(view: &View<'_>, page: Page) -> Vec<SheetRow> {
             None => Vec::new(),
         },
         Page::Saved(0) => paragraphs(&saved_run_introduction(simulation)),
-        Page::Saved(stop_count) => story_rows(view, simulation.told_at(stop_count)),
+        Page::Saved(stop_count) => {
+            let stops = simulation.saved_run().map(|run| run.stops_on_page(stop_count));
+            story_rows(view, stops.unwrap_or_default())
+        }
         Page::SavedEnd => {
-            let mut rows = story_rows(view, simulation.told_at_end());
+            let stops = simulation.saved_run().map(|run| run.stops_at_end());
+            let mut rows = story_rows(view, stops.unwrap_or_default());
             let end = "This is where the run ended. Carry on from here, or press n to read it again from the start.";
             rows.extend(paragraphs(end));
             rows
         }
-        Page::Own(_) => pointing_paragraphs(view, simulation.note().unwrap_or_default()),
+        Page::Own(_) => pointing_paragraphs(view, simulation.page_text().unwrap_or_default()),
         Page::Question(position) => question_rows(view, position),
         Page::Reply(position) => wrong_guess_rows(view, position),
         Page::Text(position) => text_rows(view, position),
         Page::Task(position) => {
-            let mut rows =
-                pointing_paragraphs(view, simulation.text_at(position).unwrap_or_default());
+            let text = simulation.narrator().text_at(position).unwrap_or_default();
+            let mut rows = pointing_paragraphs(view, text);
             rows.extend(task::rows(view));
             rows
         }
@@ -189,7 +195,7 @@ fn invitation(open: &OpenPlay) -> &'static str {
 }
 
 fn saved_run_introduction(simulation: &Simulation) -> String {
-    let warning = match simulation.told_from() {
+    let warning = match simulation.saved_run().and_then(|run| run.first_kept_tick()) {
         Some(tick) => {
             format!(" It is too long to show in full, so its events begin at tick {tick}.")
         }
@@ -201,13 +207,14 @@ fn saved_run_introduction(simulation: &Simulation) -> String {
 /// A question and its choices.
 fn question_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     let simulation = view.simulation;
-    let mut rows = pointing_paragraphs(view, simulation.text_at(position).unwrap_or_default());
+    let mut rows =
+        pointing_paragraphs(view, simulation.narrator().text_at(position).unwrap_or_default());
     rows.push(SheetRow::blank());
-    let Some(question) = simulation.question(position) else { return rows };
+    let Some(question) = simulation.quiz().question(position) else { return rows };
     rows.extend(choice_rows(view, question.choices.iter().map(|choice| &*choice.text)));
     // The audience sees the reply to its majority answer at once.
     if view.ui.presents
-        && let Some(guess) = simulation.guessed(position)
+        && let Some(guess) = simulation.quiz().guess_at(position)
         && let Some(choice) = question.choices.get(guess)
     {
         add_refutation(ANSWER_LETTERS[guess], choice, &mut rows);
@@ -231,7 +238,9 @@ pub(super) fn choice_rows<'a>(
 
 /// The reply to a wrong guess, which comes before the answer at this position.
 fn wrong_guess_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
-    let Some((question, guess)) = view.simulation.answered(position) else { return Vec::new() };
+    let Some((question, guess)) = view.simulation.quiz().question_and_guess(position) else {
+        return Vec::new();
+    };
     let choice = &question.choices[guess];
     let mut rows = Vec::new();
     rows.extend(question_reminder(view.simulation, position));
@@ -244,18 +253,19 @@ fn wrong_guess_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
 /// A text of the play, which may be the answer to an earlier question.
 fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     let simulation = view.simulation;
-    let question_and_guess = simulation.answered(position);
+    let question_and_guess = simulation.quiz().question_and_guess(position);
     let guess = question_and_guess.map(|(_, guess)| guess);
     let is_right = question_and_guess.is_some_and(|(question, guess)| question.right == guess);
     // Show every reply: an audience has given every answer, and a reader who skipped may have had any in mind.
-    let shows_all_replies = view.ui.presents || simulation.chapter().is_some() || guess.is_none();
+    let shows_all_replies =
+        view.ui.presents || simulation.narrator().chapter().is_some() || guess.is_none();
 
     let right_mark = if is_right { format!("{} ", view.theme.signs.yes) } else { String::new() };
-    let letter = match simulation.question_of(position) {
+    let letter = match simulation.quiz().question_answered_by(position) {
         Some(question) if shows_all_replies => format!("{}. ", ANSWER_LETTERS[question.right]),
         _ => String::new(),
     };
-    let text = simulation.text_at(position).unwrap_or_default();
+    let text = simulation.narrator().text_at(position).unwrap_or_default();
 
     let mut rows = Vec::new();
     rows.extend(question_reminder(simulation, position));
@@ -276,26 +286,26 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
 fn animation_text(view: &View<'_>) -> String {
     let is_visible =
         |it: &ClusterEvent| is_worth_showing(it) && !is_routine(it) && view.may_show(it);
-    let Some(newest) = view.simulation.newest_on_way(is_visible) else {
+    let Some(newest) = view.simulation.newest_in_playback(is_visible) else {
         return "Watch what happens.".to_owned();
     };
     // A deletion is never the last event of its step, but always the main one.
     let deletion =
-        view.simulation.newest_on_way(|it| is_deletion(view, it) && it.cause == newest.cause);
+        view.simulation.newest_in_playback(|it| is_deletion(view, it) && it.cause == newest.cause);
     let event = deletion.unwrap_or(newest);
     words::sentence(&words::event_sentence(view.simulation, event, Wording::IN_FULL))
 }
 
 /// Repeats the question if its answer, at this position, comes long after it.
 fn question_reminder(simulation: &Simulation, position: usize) -> Option<SheetRow> {
-    let question = simulation.asked_long_before(position)?;
+    let question = simulation.quiz().question_reminder(position)?;
     Some(SheetRow::Text(words::escaped(&without_pointing(question))))
 }
 
 /// Repeats the user's guess if its answer is still to come.
 fn open_guess_reminder(simulation: &Simulation, position: usize) -> Option<SheetRow> {
-    let letter = ANSWER_LETTERS[simulation.guess_still_open(position)?];
-    let when = match simulation.texts_until_answer(position) {
+    let letter = ANSWER_LETTERS[simulation.quiz().pending_guess(position)?];
+    let when = match simulation.quiz().texts_until_answer(position) {
         Some(1) => "next".to_owned(),
         Some(count) => format!("{count} texts later"),
         None => "later".to_owned(),
@@ -305,7 +315,9 @@ fn open_guess_reminder(simulation: &Simulation, position: usize) -> Option<Sheet
 
 /// The replies to the wrong answers, except for the user's guess, whose reply was shown earlier.
 fn reply_rows(simulation: &Simulation, position: usize, guess: Option<usize>) -> Vec<SheetRow> {
-    let Some(question) = simulation.question_of(position) else { return Vec::new() };
+    let Some(question) = simulation.quiz().question_answered_by(position) else {
+        return Vec::new();
+    };
     let mut rows = Vec::new();
     for (index, (letter, choice)) in ANSWER_LETTERS.into_iter().zip(&question.choices).enumerate() {
         if let Some(reply) = &choice.reply
@@ -347,8 +359,8 @@ enum StopText {
 }
 
 /// The events of a saved run with their reasons, and any notes in it.
-fn story_rows<'a>(view: &View<'_>, stops: impl Iterator<Item = &'a StoryStop>) -> Vec<SheetRow> {
-    let mut texts: Vec<_> = stops.filter_map(|stop| stop_text(view, stop)).collect();
+fn story_rows(view: &View<'_>, stops: &[StoryStop]) -> Vec<SheetRow> {
+    let mut texts: Vec<_> = stops.iter().filter_map(|stop| stop_text(view, stop)).collect();
     // One sentence can cover several events.
     texts.dedup();
     let mut rows = Vec::new();
@@ -380,9 +392,10 @@ fn stop_text(view: &View<'_>, stop: &StoryStop) -> Option<StopText> {
 fn left_story_rows(view: &View<'_>) -> Vec<SheetRow> {
     let simulation = view.simulation;
     let settings = view.cluster.setup().node;
-    let situation = if simulation.is_retold() {
+    let narrator = simulation.narrator();
+    let situation = if narrator.is_saved_run() {
         "This is no longer the saved run"
-    } else if !simulation.went_on_otherwise() {
+    } else if !narrator.has_diverged() {
         "You went back in time"
     } else if (settings.noop || view.cluster.setup().is_textbook())
         && settings.election_ticks.is_some()
@@ -397,13 +410,14 @@ fn left_story_rows(view: &View<'_>) -> Vec<SheetRow> {
         "{situation}. Press n to return, or space to {clock_verb} the clock."
     ))];
     if view.playing_as.is_none()
-        && let Some(Surprise { what: surprise, remedy }) = simulation.surprise(&view.facts)
+        && let Some(Surprise { what: surprise, remedy }) =
+            surprises::most_important(narrator, simulation.feed(), &view.facts)
     {
         rows.push(SheetRow::Bright(match remedy {
             Some(remedy) => format!("{surprise} {}", remedy_text(view, remedy)),
             None => surprise.clone(),
         }));
-        if let Some(noop_text) = simulation.surprising_noop(&view.facts)
+        if let Some(noop_text) = surprises::noop_explanation(narrator, &view.facts)
             && noop_text != surprise
         {
             rows.push(SheetRow::Text(noop_text));

@@ -17,8 +17,8 @@ pub(crate) fn advice(view: &View<'_>) -> Option<Advice> {
 fn can_follow_advice(view: &View<'_>) -> bool {
     let simulation = view.simulation;
     // A play has its own story, and in the past the key `s` repeats what the user did next.
-    let has_script = (simulation.is_in_play() && simulation.next_of_play().is_some())
-        || simulation.task().is_some()
+    let has_script = simulation.narrator().can_continue()
+        || simulation.attempt().is_some()
         || simulation.known_next_actions().is_some();
     // With a client that writes all the time, looking ahead would make each key slow.
     let is_busy = view.ui.is_running || simulation.is_busy() || view.cluster.load().is_some();

@@ -3,6 +3,7 @@
 
 use super::{advice, prompt, status_line};
 use crate::raft::transport::MessageKind;
+use crate::session::course::lesson::Attempt;
 use crate::session::{Page, TaskState};
 use crate::sim::cluster::event::MessageSummary;
 use crate::sim::play::lesson::Task;
@@ -154,9 +155,9 @@ fn status(view: &View<'_>) -> Option<StatusLine> {
     if let Some(status) = &view.ui.status {
         return Some(status.clone());
     }
-    let text = match view.simulation.opening() {
+    let text = match view.simulation.opening_progress() {
         Some(progress) => format!("replaying: {progress}; Esc stops here"),
-        None => format!("searching: {}; Esc stops", view.simulation.finding()?),
+        None => format!("searching: {}; Esc stops", view.simulation.current_search()?),
     };
     Some(StatusLine { text, is_alarm: false })
 }
@@ -170,7 +171,7 @@ fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
     let is_free_play = view.top_pane().is_none()
         && view.message_at_hand().is_none()
         && view.playing_as.is_none()
-        && view.simulation.task().is_none()
+        && view.simulation.attempt().is_none()
         && view.open_choices().is_none()
         && !view.ui.has_answered;
     let mut hints = if is_free_play && !is_repeating {
@@ -290,7 +291,7 @@ fn repeat_label(view: &View<'_>) -> Option<String> {
         return None;
     }
     let actions = words::clipped(actions.as_bytes(), STATEMENT_CHARS_MAX);
-    Some(match view.simulation.tick_of_next_action() {
+    Some(match view.simulation.history().tick_of_next_action() {
         Some(tick) if tick > view.cluster.now() => format!("tick (at {tick}: {actions})"),
         _ => format!("repeat: {actions}"),
     })
@@ -313,8 +314,8 @@ fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBindi
         bindings.extend(view.keymap.bindings.iter().filter(explains_violation));
     }
     let shows_text = matches!(view.simulation.page(), Some(Page::Text(_)));
-    if !shows_text && let Some(task) = view.simulation.task() {
-        rank_task_keys(view, &task, &mut bindings);
+    if !shows_text && let Some(attempt) = view.simulation.attempt() {
+        rank_task_keys(view, &attempt, &mut bindings);
     }
     if is_step_urgent(view) {
         put_after_tick(&mut bindings, "e");
@@ -352,9 +353,10 @@ fn put_first(bindings: &mut [&KeyBinding], code: KeyCode) {
 }
 
 /// Keeps the keys that a task allows, and ranks those high that help with it.
-fn rank_task_keys(view: &View<'_>, task: &Task<'_>, bindings: &mut Vec<&'static KeyBinding>) {
+fn rank_task_keys(view: &View<'_>, attempt: &Attempt<'_>, bindings: &mut Vec<&'static KeyBinding>) {
     bindings.retain(|binding| binding.is_allowed(view));
-    let state = view.simulation.task_state();
+    let task = &attempt.task;
+    let state = attempt.state();
     let is_done = matches!(state, Some(TaskState::Done { .. })) && view.open_choices().is_none();
     let is_missed = matches!(state, Some(TaskState::Missed(_)));
     bindings.sort_by_key(|binding| match binding.group {
@@ -451,7 +453,7 @@ fn hint(view: &View<'_>, binding: &'static KeyBinding, repeat_label: Option<&str
         && let Some(label) = repeat_label
     {
         label.to_owned()
-    } else if has_first_key_in(binding, "x") && view.simulation.times_left("restart") == 0 {
+    } else if has_first_key_in(binding, "x") && !view.task_allows("restart") {
         "crash for good".to_owned()
     } else {
         binding.label.at(view).to_owned()

@@ -68,7 +68,7 @@ fn draw_clock(view: &View<'_>, name_width: u16, pen: &mut Pen<'_>) {
         Span::styled(format!(" RUN {} ", view.ui.preferences.speed().label), theme.loud().bold())
     } else if view.simulation.is_live() {
         Span::styled(" LIVE ", theme.loud().bold())
-    } else if view.simulation.is_in_past() && !view.simulation.is_in_saved() {
+    } else if view.has_gone_back() {
         // The run's history continues past this moment.
         Span::styled(" IN PAST", theme.ask())
     } else {
@@ -188,7 +188,7 @@ fn process_status(view: &View<'_>) -> Vec<String> {
         if let Some(tick) = simulation.simulated_from() {
             fields.push(format!("SIMULATED from tick {tick}"));
         }
-        if let Some(count) = simulation.to_come()
+        if let Some(count) = simulation.server_backlog()
             && count > 0
         {
             fields.push(format!("{count} to come"));

@@ -53,7 +53,7 @@ pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid
 
     let anchor = show_cursor(view, style, &mut builder);
     // A play's texts mention its commands, so those matter more than notes.
-    if view.simulation.has_texts() && builder.clone().show_all(Form::Expanded) {
+    if view.simulation.narrator().has_texts() && builder.clone().show_all(Form::Expanded) {
         let entries = view.seen_nodes().flat_map(|node| node.log().iter());
         for entry in entries.filter(|entry| entry.payload != Payload::Noop) {
             builder.show(entry.index, Form::Expanded);

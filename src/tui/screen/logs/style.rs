@@ -84,11 +84,11 @@ impl TableStyle {
         let mut spare_width = width.saturating_sub(servers.width() + play_width);
         // Spare room goes to the tags of a play's texts, unless the store may have to show the keys of preset entries.
         let may_show_presets = play.breaks_rule && !view.cluster.setup().presets.is_empty();
-        if view.simulation.has_texts() && !may_show_presets {
+        if view.simulation.narrator().has_texts() && !may_show_presets {
             spare_width = spare_width.min(STRIP_WIDTH_FOR_TITLE);
         }
         let has_store_pane = if kind == TableKind::Presenter {
-            view.ui.stores || (view.simulation.has_text() && view.simulation.shows_stores())
+            view.ui.stores || (view.simulation.is_at_text() && view.simulation.shows_stores())
         } else {
             view.ui.has_store_pane
         };

@@ -35,7 +35,7 @@ const OFFER_GAP: u16 = 2;
 /// Whether Now is shown. This does not depend on the situation, because Why would move each time that Now appeared.
 pub(super) fn is_wanted(view: &View<'_>) -> bool {
     let is_in_lesson =
-        view.hides_majority() || view.simulation.task().is_some() || view.ui.has_answered;
+        view.hides_majority() || view.simulation.attempt().is_some() || view.ui.has_answered;
     !is_in_lesson
         && (is_readable(view.ui.preferences.speed()) || !view.ui.is_running)
         && (2..=SERVERS_MAX).contains(&(view.cluster.node_count() as u64))

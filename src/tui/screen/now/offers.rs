@@ -51,7 +51,7 @@ impl Offer {
 /// The offers, best first.
 pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
     // Most other offers would leave the play.
-    if view.simulation.is_in_play() && view.simulation.next_of_play().is_some() {
+    if view.simulation.narrator().can_continue() {
         return vec![Offer::new('.', "run the play's next line")];
     }
     let is_voting = view.topics().iter().any(|(_, topic)| topic == Topic::Election);

@@ -102,7 +102,7 @@ fn just_applied_after(view: &View<'_>, node: NodeView<'_>) -> Option<Index> {
         }
         if event.node == Some(node.id())
             && let Fact::Node(Event::Commit { from, .. }) = event.fact
-            && event.id > view.simulation.last_setup_event()
+            && event.id > view.simulation.narrator().last_setup_event()
         {
             return Some(from);
         }

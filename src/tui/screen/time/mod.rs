@@ -170,7 +170,7 @@ impl Canvas<'_> {
         let Self { view, diagram, .. } = *self;
         let row = diagram.row(server);
         // Before the first visible change, the state is that of the last change that has scrolled out.
-        let changes_newest_first = view.simulation.feed().timeline().turns();
+        let changes_newest_first = view.simulation.feed().timeline().role_changes();
         let scrolled_out =
             changes_newest_first.filter(|change| change.server == server).nth(changes.len());
         let (mut state, mut term) = match scrolled_out {

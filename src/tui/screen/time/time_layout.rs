@@ -94,7 +94,7 @@ impl Diagram {
         let timeline = view.simulation.feed().timeline();
         let marks: Vec<_> = timeline.marks().take_while(|mark| mark.tick >= first_tick).collect();
         let changes: Vec<_> =
-            timeline.turns().take_while(|change| change.tick >= first_tick).collect();
+            timeline.role_changes().take_while(|change| change.tick >= first_tick).collect();
         let mut changes = changes.into_iter().rev().peekable();
 
         let mut cursor = Cursor { tick: first_tick, column: 0 };

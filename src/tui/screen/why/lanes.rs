@@ -144,7 +144,7 @@ fn role_symbol(state: LaneState, theme: &Theme) -> char {
 /// A server's state and term right after an event.
 fn state_at(view: &View<'_>, server: NodeId, event: &ClusterEvent) -> (LaneState, Term) {
     // The role changes come newest first.
-    let changes = view.simulation.feed().timeline().turns();
+    let changes = view.simulation.feed().timeline().role_changes();
     let mut initial_term = None;
     for change in changes.filter(|change| change.server == server) {
         if !change.is_after(event.id) {

@@ -57,10 +57,11 @@ enum Step {
 impl Step {
     fn of(view: &View<'_>) -> Self {
         let simulation = view.simulation;
+        let narrator = simulation.narrator();
         let is_at_text =
-            simulation.has_text() && simulation.is_in_play() && !simulation.is_retold();
-        if is_at_text || simulation.shows_way() {
-            return Self::ToText(simulation.last_event_of_previous_text());
+            simulation.is_at_text() && narrator.is_in_play() && !narrator.is_saved_run();
+        if is_at_text || narrator.is_playing_to_text() {
+            return Self::ToText(narrator.last_event_of_previous_text());
         }
         let here = simulation.history().here();
         let Some(record) = simulation.history().tree().before(here) else { return Self::Action };
