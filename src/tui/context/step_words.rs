@@ -44,6 +44,28 @@ pub struct StepWords<'a> {
     clauses: Vec<Clause<'a>>,
 }
 
+/// A reason and its source. They are kept apart, so that the source stays visible if the reason is cut short.
+#[derive(Default)]
+pub(crate) struct CitedReason {
+    text: String,
+    section: Option<&'static str>,
+}
+
+impl CitedReason {
+    fn plain(text: String) -> Self {
+        Self { text, section: None }
+    }
+
+    /// ` (§5.3)`, or nothing.
+    pub(crate) fn citation(&self) -> String {
+        self.section.map_or(String::new(), |section| format!(" ({section})"))
+    }
+
+    pub(crate) fn full_text(&self) -> String {
+        format!("{}{}", self.text, self.citation())
+    }
+}
+
 /// One part of a step.
 struct Clause<'a> {
     event: &'a ClusterEvent,
@@ -100,15 +122,17 @@ impl<'a> StepWords<'a> {
     }
 
     /// The line below the row in Why: the reason, if it adds a fact, or what a rejection leads to.
-    pub(crate) fn second_line(&self) -> Option<String> {
+    pub(crate) fn second_line(&self) -> Option<CitedReason> {
         // An event that is due to a rule being off always shows its reason.
         let Some(main) = self.main_clause().filter(|clause| clause.event.off.is_none()) else {
-            return Some(self.reason());
+            return Some(self.cited_reason());
         };
         let event = main.event;
         if let Some(deletion) = Deletion::by_event(self.view.simulation, event) {
             return Some(self.deletion_reason(event, deletion));
         }
+        let cited =
+            |text| CitedReason { text, section: self.view.simulation.explain(event).section() };
         match event.fact {
             Fact::Node(Event::AppendRefused {
                 from,
@@ -125,47 +149,45 @@ impl<'a> StepWords<'a> {
                     .log_checks()
                     .and_then(|checks| checks.describe_next_attempt(self.view, follower, prev))
                     .or_else(|| describe_back_off(self.view, from, follower, prev.index))?;
-                Some(next_try + &section_suffix(&self.view.simulation.explain(event)))
+                Some(cited(next_try))
             }
             _ if main.refusal.as_ref().is_some_and(|reason| reason.is_complete) => None,
             Fact::Node(Event::Leader { votes, members, .. })
                 if were_all_rules_on(self.view, event) =>
             {
-                Some(format!("because {} of {members} votes is a majority (§5.2)", votes.len()))
+                let text = format!("because {} of {members} votes is a majority", votes.len());
+                Some(CitedReason { text, section: Some("§5.2") })
             }
             Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
             // With a rule off, a reply may not wait for the disk.
             Fact::Written { .. } if were_all_rules_on(self.view, event) => {
                 match disk_write(self.view, self.row) {
-                    Some(DiskWrite { delays_reply: true, due, .. }) => {
-                        Some(format!("and will reply when that is done, at tick {due} or later"))
-                    }
-                    _ => Some(self.reason()),
+                    Some(DiskWrite { delays_reply: true, due, .. }) => Some(CitedReason::plain(
+                        format!("and will reply when that is done, at tick {due} or later"),
+                    )),
+                    _ => Some(self.cited_reason()),
                 }
             }
             // The user already knows who pressed the key.
             _ if reason_only_names_user(self.view, event) => None,
             _ => match main.refusal.as_ref().and_then(|reason| reason.evidence.as_ref()) {
                 // Do not repeat the part of the reason that is in the row.
-                Some(evidence) if self.has_common_reason(main) => Some(format!(
-                    "{evidence}{}",
-                    section_suffix(&self.view.simulation.explain(event))
-                )),
-                _ => Some(self.reason()),
+                Some(evidence) if self.has_common_reason(main) => Some(cited(evidence.clone())),
+                _ => Some(self.cited_reason()),
             },
         }
     }
 
-    fn deletion_reason(&self, event: &ClusterEvent, deletion: Deletion<'_>) -> String {
+    fn deletion_reason(&self, event: &ClusterEvent, deletion: Deletion<'_>) -> CitedReason {
         if !matches!(event.fact, Fact::Node(Event::Truncated { .. })) {
-            return deletion.reason();
+            return CitedReason::plain(deletion.reason());
         }
         if !deletion.was_never_committed() {
-            return self.reason();
+            return self.cited_reason();
         }
         let explanation = self.view.simulation.explain_as(event, self.row.wording());
-        let section = section_suffix(&explanation);
-        format!("{}, and was never committed{section}", explanation.because)
+        let text = format!("{}, and was never committed", explanation.because);
+        CitedReason { text, section: explanation.section() }
     }
 
     /// The clause that the reason is about.
@@ -186,44 +208,48 @@ impl<'a> StepWords<'a> {
 
     /// `because ...`, with the section of the paper.
     pub fn reason(&self) -> String {
+        self.cited_reason().full_text()
+    }
+
+    fn cited_reason(&self) -> CitedReason {
         let Self { view, row, first, .. } = *self;
         if let Some(invariant) = row.alarm {
             let mut violations = view.simulation.violations().iter();
             let violation = violations
                 .find(|violation| violation.event == first.id && violation.invariant == invariant);
-            return violation.map(|violation| format!("because {violation}")).unwrap_or_default();
+            let text = violation.map(|violation| format!("because {violation}"));
+            return CitedReason::plain(text.unwrap_or_default());
         }
         if let Fact::Lost { from, why, .. } = first.fact {
             let to = receivers(view, row, first).into_iter().collect();
             let because = view.simulation.because(first, |actor| why.clause_by(from, to, actor));
             let note =
                 if hides_retries(view, first) { "; lost retries are not listed" } else { "" };
-            return format!("because {because}{note}");
+            return CitedReason::plain(format!("because {because}{note}"));
         }
         let Some(main) = self.main_clause() else {
-            return String::new();
+            return CitedReason::default();
         };
         if !self.has_common_reason(main) {
             let explanation = view.simulation.explain(main.event);
             // The servers' reasons differ, so name the server whose reason this is.
-            let reason = reason_with_section(&explanation);
             let brief = Explanation { what: explanation.brief.clone(), ..explanation };
-            return format!("{} {reason}", brief.sentence());
+            let text = format!("{} {}", brief.sentence(), brief.reason());
+            return CitedReason { text, section: brief.section() };
         }
         let explanation = view.simulation.explain_as(main.event, row.wording());
-        let reason = reason_with_section(&explanation);
+        let section = explanation.section();
         // An answer to a client follows from what comes before it, so it shares that reason.
         let mut later_clauses = self.clauses.iter().filter(|clause| clause.index > main.index);
         if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
-            return reason;
+            return CitedReason { text: explanation.reason(), section };
         }
         // Name the clause, or the reader would attach the reason to the last one. A deletion's reason names its entry.
-        match main.event.fact {
-            Fact::Node(Event::Truncated { .. }) if !explanation.has_although => {
-                format!("{}{}", explanation.because, section_suffix(&explanation))
-            }
-            _ => format!("{} {} {reason}", row.wording().it, main.brief),
-        }
+        let text = match main.event.fact {
+            Fact::Node(Event::Truncated { .. }) if !explanation.has_although => explanation.because,
+            _ => format!("{} {} {}", row.wording().it, main.brief, explanation.reason()),
+        };
+        CitedReason { text, section }
     }
 }
 
@@ -454,15 +480,6 @@ fn shorten_to_fit(clauses: &mut [Clause<'_>], width: u16) {
             clause.text.clone_from(&clause.brief);
         }
     }
-}
-
-/// ` (§5.3)`, or nothing.
-fn section_suffix(explanation: &Explanation) -> String {
-    explanation.section().map_or(String::new(), |section| format!(" ({section})"))
-}
-
-fn reason_with_section(explanation: &Explanation) -> String {
-    explanation.reason() + &section_suffix(explanation)
 }
 
 /// Whether an event removed entries from a log, other than by compaction.

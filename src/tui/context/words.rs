@@ -88,13 +88,15 @@ pub(crate) fn event_sentence(
     explain_with_request_names(simulation, event, wording, clipped_for_line).sentence()
 }
 
-/// A client's request in short form: `x=7`, `x=7 c1:2`, `read x`.
+/// A single request in short form: `x=7`, `x=7 c1:2`, `read x`.
 pub(crate) fn request_in_brief(request: &Request) -> String {
     if let Request::Numbered { serial, what: inner } = request {
         return format!("{} c{}:{}", request_in_brief(inner), serial.client, serial.number);
     }
-    let text = self::request(request);
-    text.strip_prefix("set ").unwrap_or(&text).to_owned()
+    match request.as_command() {
+        Some(command) => command.in_brief(clipped_for_line),
+        None => self::request(request),
+    }
 }
 
 /// A command as a noun. One of several words, such as `del x`, gets quotes, or it would read as part of the sentence.

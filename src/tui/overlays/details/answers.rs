@@ -8,6 +8,7 @@ use crate::session::Simulation;
 use crate::session::why::lost_writes::Deletion;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
+use crate::sim::play::names::node_word;
 use crate::tui::context::View;
 use crate::tui::context::keymap::KeyBinding;
 use crate::tui::context::sheet::{Sheet, SheetRow};
@@ -52,6 +53,7 @@ fn answers_about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
 pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
     let (first, others) = view.ui.opened.answers.split_first()?;
     let mut sheet = Sheet::titled(first.question.clone());
+    // `Answer` is frozen, so only its text can tell what kind of question it answers.
     if first.question.starts_with("why") {
         sheet.group("because");
     }
@@ -104,6 +106,8 @@ fn rule_citation(view: &View<'_>, reason: &Reason) -> String {
 }
 
 /// The keys that perform a statement, if any: `t`, or `3, then t` if another server is selected.
+///
+/// It compares words, because the released `NextStep` and `KeyBinding` both have their statements only as text.
 fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     let words: Vec<_> = statement.split(' ').collect();
     let key = view.keymap.bindings.iter().find(|binding| is_binding_for(binding, &words))?.shown();
@@ -141,5 +145,5 @@ fn server_to_select(words: &[&str], view: &View<'_>) -> Option<NodeId> {
 /// The server that a two-word statement names.
 fn named_server(words: &[&str]) -> Option<NodeId> {
     let [_, name] = words else { return None };
-    name.strip_prefix('s')?.parse().ok().map(NodeId)
+    node_word(name)
 }

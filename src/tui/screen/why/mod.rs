@@ -1,5 +1,5 @@
 //! The Why pane: the event feed, one row per step, newest last. The row under the cursor and the newest deletion of
-//! entries have their reason below them, if it adds a fact. Until the user takes it, the cursor is on the [`main_row`].
+//! entries have their reason below them, if it adds a fact. Until the user moves it, the cursor is on the [`main_row`].
 //!
 //! Rows wrap, and are truncated only if one is too large for the whole pane. Optional [`lanes`] are drawn to their left.
 
@@ -208,8 +208,8 @@ impl<'a> WrappedRow<'a> {
         let mark_width = if has_rule_off(&step) { RULE_OFF_WIDTH + 1 } else { 0 };
         let text_width = area.width.saturating_sub(text_column(view, area.width) + mark_width);
         let step_words = StepWords::of(view, row, &step, text_width);
-        let reason_text =
-            if shows_reason { step_words.second_line().unwrap_or_default() } else { String::new() };
+        let second_line = if shows_reason { step_words.second_line() } else { None };
+        let second_line = second_line.unwrap_or_default();
 
         // What happened has priority over its reason.
         let mut lines = wrap_hanging(&step_words.what, text_width, &" ".repeat(INDENT.into()));
@@ -217,8 +217,8 @@ impl<'a> WrappedRow<'a> {
 
         let reason_width = area.width.saturating_sub(reason_column(view, area.width));
         let reason_lines_max = area.height.saturating_sub(cells(lines.len()));
-        let mut reason = wrap(&reason_text, reason_width);
-        truncate(view, &mut reason, reason_lines_max, reason_width, citation(&reason_text));
+        let mut reason = wrap(&second_line.full_text(), reason_width);
+        truncate(view, &mut reason, reason_lines_max, reason_width, &second_line.citation());
         Some(Self { index, step, lines, reason })
     }
 
@@ -237,14 +237,6 @@ fn reason_column(view: &View<'_>, pane_width: u16) -> u16 {
     let is_indented = pane_width >= WIDTH_FOR_INDENT && lanes::width(view, pane_width).is_none();
     let indent = if is_indented { INDENT } else { 0 };
     tick_column_width(view, pane_width) + 2 + indent
-}
-
-/// The reference in brackets that ends a reason, such as ` (§5.3)`, or else nothing.
-fn citation(reason: &str) -> &str {
-    match reason.rfind(" (") {
-        Some(start) if reason.ends_with(')') => &reason[start..],
-        _ => "",
-    }
 }
 
 /// Keeps the first `lines_max` lines. If any are dropped, the last one ends in an ellipsis and `suffix`, within `width`.
