@@ -181,6 +181,14 @@ impl MessageKind {
     pub fn is_routine(self) -> bool {
         matches!(self, Self::Heartbeat | Self::AppendReply)
     }
+
+    #[cfg(feature = "sim")]
+    pub(crate) fn is_reply(self) -> bool {
+        matches!(
+            self,
+            Self::VoteReply | Self::AppendReply | Self::PreVoteReply | Self::SnapshotReply
+        )
+    }
 }
 
 impl Message {

@@ -33,9 +33,15 @@ pub struct NameId(u16);
 /// All names of a trace, and the commands that were applied.
 #[derive(Debug, Default)]
 pub struct NameTable {
-    texts: Vec<String>,
+    names: Vec<Name>,
     by_digest: BTreeMap<ValueHash, NameId>,
     commands: LookupMap<ValueHash, Box<str>>,
+}
+
+#[derive(Debug)]
+struct Name {
+    in_sentence: String,
+    bare: String,
 }
 
 impl NameTable {
@@ -44,17 +50,20 @@ impl NameTable {
         if let Some(name) = self.by_digest.get(&digest) {
             return Some(*name);
         }
-        let name = NameId(u16::try_from(self.texts.len()).ok()?);
+        let name = NameId(u16::try_from(self.names.len()).ok()?);
         let text = text();
+        // The trace itself may write `server 3`.
+        let bare = text.trim_start_matches("server ").to_owned();
         // A bare number would read like a term or an index.
         let is_number = text.bytes().all(|byte| byte.is_ascii_digit());
-        self.texts.push(if is_number { format!("server {text}") } else { text });
+        let in_sentence = if is_number { format!("server {text}") } else { text };
+        self.names.push(Name { in_sentence, bare });
         self.by_digest.insert(digest, name);
         Some(name)
     }
 
     pub fn is_empty(&self) -> bool {
-        self.texts.is_empty()
+        self.names.is_empty()
     }
 
     pub fn record_command(&mut self, digest: ValueHash, text: impl FnOnce() -> String) {
@@ -75,12 +84,12 @@ impl NameTable {
 
     /// The name as it is shown in a sentence: `n3`, `server 3`.
     pub fn of(&self, name: NameId) -> &str {
-        &self.texts[usize::from(name.0)]
+        &self.names[usize::from(name.0)].in_sentence
     }
 
-    /// The name as the trace writes it.
+    /// The name without the word `server`: `n3`, `3`.
     pub fn bare(&self, name: NameId) -> &str {
-        self.of(name).trim_start_matches("server ")
+        &self.names[usize::from(name.0)].bare
     }
 
     /// `n1, n2 and n3`, or `servers 1 and 2`.

@@ -84,8 +84,11 @@ impl TraceWriter {
             }
             Fact::Delivered { number, from, kind } => {
                 let id = self.messages.get(number.0).map_or(number.0, |message| message.id);
-                let body =
-                    if is_reply(kind) { json!({"in_reply_to": id}) } else { json!({"msg_id": id}) };
+                let body = if kind.is_reply() {
+                    json!({"in_reply_to": id})
+                } else {
+                    json!({"msg_id": id})
+                };
                 lines.push(
                     json!({"raft": "recv", "src": name(from), "dest": name(node), "body": body}),
                 );
@@ -163,7 +166,7 @@ impl TraceWriter {
         view: ClusterView<'_>,
     ) -> Option<Value> {
         let mut body = json!({"type": type_name(message.summary.kind())});
-        if is_reply(message.summary.kind()) {
+        if message.summary.kind().is_reply() {
             let decisions = self.decisions.entry(message.from).or_default();
             let position = decisions.iter().position(|(request, is_yes)| {
                 request.from == to && is_reply_to(&message, request, *is_yes)
@@ -287,10 +290,6 @@ fn type_name(kind: MessageKind) -> &'static str {
         MessageKind::Snapshot => "install_snapshot",
         MessageKind::SnapshotReply => "install_snapshot_reply",
     }
-}
-
-fn is_reply(kind: MessageKind) -> bool {
-    type_name(kind).ends_with("reply")
 }
 
 fn name(node: NodeId) -> Value {

@@ -393,7 +393,7 @@ impl<'a> Script<'a> {
         self.note(&format!(
             "[{follower}] accepts prevLogIndex {}. It {}.",
             steps.agrees_to,
-            steps.describe_changes(&leader.to_string()).replace(", ", " and ")
+            steps.describe_changes(&leader.to_string(), " and ")
         ));
     }
 

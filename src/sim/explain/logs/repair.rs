@@ -194,7 +194,7 @@ impl Answers {
             repair.deletes = indexes(splice.cut_from, last);
             repair.appends = indexes(splice.write_from, leader_last);
         }
-        repair.changes = repair.describe_changes(&self.logs.name(leader));
+        repair.changes = repair.describe_changes(&self.logs.name(leader), ", ");
         Some(repair)
     }
 
@@ -237,10 +237,12 @@ impl Answers {
 }
 
 impl FollowerRepair {
-    pub(super) fn describe_changes(&self, leader: &str) -> String {
+    pub(super) fn describe_changes(&self, leader: &str, separator: &str) -> String {
         let range = |indexes: &[Index]| Some(entries(*indexes.first()?, *indexes.last()?));
         match (range(&self.deletes), range(&self.appends), range(&self.deletes_later)) {
-            (Some(deleted), Some(appended), _) => format!("deletes {deleted}, appends {appended}"),
+            (Some(deleted), Some(appended), _) => {
+                format!("deletes {deleted}{separator}appends {appended}")
+            }
             (_, Some(appended), _) => format!("appends {appended}"),
             (_, _, Some(extra)) => format!("keeps {extra} until {leader} appends a new entry"),
             _ => "changes nothing".to_owned(),

@@ -32,11 +32,6 @@ fn name(kind: MessageKind) -> &'static str {
     }
 }
 
-fn is_reply(kind: MessageKind) -> bool {
-    use MessageKind::{AppendReply, PreVoteReply, SnapshotReply, VoteReply};
-    matches!(kind, VoteReply | AppendReply | PreVoteReply | SnapshotReply)
-}
-
 /// Only the fields that the paper has. The sender stands for `leaderId` and `candidateId`.
 fn arguments(term: Term, summary: MessageSummary) -> Vec<(&'static str, String)> {
     let mut fields = vec![("term", term.to_string())];
@@ -99,7 +94,7 @@ pub(super) fn sent_rows(step: ObservedStep<'_>, sender: NodeId, is_delivery: boo
     for (Outgoing { to, term, summary }, fate) in outgoing(step, sender, is_delivery) {
         let receiver = NodeSet::from_iter([to]);
         let key = (name(summary.kind()), fate);
-        if is_reply(summary.kind()) {
+        if summary.kind().is_reply() {
             let row = RpcRow::new(Importance::Decisive, format!("{sender} → {to}"));
             rows.push(RpcRow { fields: arguments(term, summary), ..row });
             if let Some(clause) = fate_clause(fate, sender, receiver) {

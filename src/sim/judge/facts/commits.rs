@@ -166,8 +166,7 @@ impl TraceFacts {
             self.commits.allow_up_to(index, self.line);
         }
         if index > self.commits.committable {
-            let action = format!("announces #{} as committed", self.numbering.written(index));
-            return Err(self.accuse_of_early_commit(id, term, index, &action));
+            return Err(self.accuse_of_early_commit(id, term, index, None));
         }
         if index > self.commits.announced.index
             && let Some(entry) = self.logs.entry(Position::of_leader(term), index)
@@ -181,17 +180,23 @@ impl TraceFacts {
         Ok(())
     }
 
+    /// The verdict on a leader that commits too early. `applied_index` is the index in the `apply` line that shows the
+    /// commit, or `None` if the leader announces the commit in a request.
     fn accuse_of_early_commit(
         &self,
         id: NameId,
         term: Term,
         index: Index,
-        action: &str,
+        applied_index: Option<Index>,
     ) -> JudgingEnd {
         let server = &self.servers[&id];
         let name = self.names.of(id);
         let holders = self.holders(term, index);
         let written_index = self.numbering.written(index);
+        let action = match applied_index {
+            Some(applied_index) => format!("applies #{applied_index}"),
+            None => format!("announces #{written_index} as committed"),
+        };
         let entry = self.logs.entry(Position::of_leader(term), index).unwrap_or_default();
         // With a majority, the commit can only be too early because the entry is from a lower term.
         let is_from_lower_term = self.is_majority(id, &holders);
@@ -212,7 +217,7 @@ impl TraceFacts {
                 || server.late_confirmation.is_some_and(|late| late.line > leadership.first_line)
         });
         let mut verdict = self
-            .verdict(id, &proved, action)
+            .verdict(id, &proved, &action)
             .violating(Invariant::CommitQuorum)
             .blaming_if(is_from_lower_term, [Rule::CommitOwnTermOnly])
             .blaming_if(is_on_half && !has_suspect_reply, [Rule::Majority])
@@ -238,7 +243,7 @@ impl TraceFacts {
         let verdict = verdict
             .blaming([Rule::MatchStartsUnknown, Rule::Majority, Rule::AliveOrNot])
             .blaming_if(has_led, [Rule::AcksOfThisTerm])
-            .blaming_if(action.starts_with("applies"), [Rule::ApplyOnlyCommitted])
+            .blaming_if(applied_index.is_some(), [Rule::ApplyOnlyCommitted])
             .blaming(self.members_rules());
         let voters_gap = if is_from_lower_term { None } else { self.voters_gap(id, term, holders) };
         let missing_event = if let Some(arrival) = self.arrival_text(&lost_replies, "it") {
@@ -307,15 +312,14 @@ impl TraceFacts {
         index: Index,
         written_index: Index,
     ) -> JudgingEnd {
-        let action = format!("applies #{written_index}");
         if self.leadership_of(id, term).is_some() {
-            return self.accuse_of_early_commit(id, term, index, &action);
+            return self.accuse_of_early_commit(id, term, index, Some(written_index));
         }
         let mut verdict = self
             .verdict(
                 id,
                 &format!("applies #{written_index} before any leader can have committed it"),
-                &action,
+                &format!("applies #{written_index}"),
             )
             .blaming([Rule::ApplyOnlyCommitted, Rule::CommitWithinMatch]);
         if let Some(line) = self.commits.committable_at {
