@@ -1,7 +1,11 @@
-//! Identity checks: whether a peer still has what it promised, and whether a leader contradicts committed entries.
+//! Detects a peer that has lost durable state, and a leader that contradicts committed entries.
 //!
-//! Raft assumes that a disk never goes back in time. A folder that was emptied, or restored from a backup, has
-//! forgotten votes and entries, and a majority that counts it can lose acknowledged writes. Pure: no files, no sockets.
+//! Raft assumes that a server never loses what it has written to disk. A server whose data folder was emptied, or restored
+//! from an old copy, has forgotten votes and entries. A majority that includes it can lose acknowledged writes.
+//!
+//! A *life* is one run of a server process, from its start until it stops. In the handshake, a server sends [`Credentials`]
+//! that list its recent lives. Its peer checks that they include the life that it saw last, and that the server's term and
+//! log have not fallen below a [`Watermark`]. This module does no I/O.
 
 use crate::raft::ids::Index;
 use crate::raft::log::{LogPosition, RaftLog};
@@ -10,50 +14,52 @@ use crate::raft::transport::{AppendEntriesReply, AppendOutcome, Envelope, Messag
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-/// How many of its latest lives a server can prove to descend from.
+/// The most lives that [`Credentials::lineage`] lists.
 pub const LINEAGE_MAX: usize = 64;
 
-/// The identity that a server shows its peers. It stays the same for one life, from a start to the next.
+/// The identity that a server sends in the handshake. It changes only when the server starts.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Credentials {
-    /// A random number, drawn when the folder was created.
+    /// The id of the data folder, chosen at random when the folder was created.
     pub folder: u64,
-    /// How often the server has started from that folder.
+    /// The number of times that the server has started from this folder.
     pub life: u64,
-    /// A random number for each life, the current one first. A restored copy draws different numbers from the original.
+    /// The random ids of the most recent lives, newest first. A copy of the folder lacks the ids of all lives that the
+    /// original began after the copy was made.
     pub lineage: Vec<u64>,
-    /// The term and the last index that this life began with. The first version of the handshake does not have them.
+    /// The term and the last log index at the start of this life. `None` with the first version of the handshake.
     pub began_with: Option<Watermark>,
 }
 
-/// A term and an index that a server's disk can never fall below.
+/// A term and a log index. As a peer's watermark, they are lower bounds on what that peer must have on disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Watermark {
     pub term: u64,
     pub index: u64,
 }
 
-/// The life of a peer that a server met last.
+/// What a server remembers about the last life of a peer that it accepted.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct KnownLife {
     pub folder: u64,
     pub life: u64,
-    /// The random number of that life: see [`Credentials::lineage`].
+    /// The random id of that life, from [`Credentials::lineage`].
     pub draw: u64,
-    /// The peer spoke the first version of the handshake.
+    /// Whether the peer used the first version of the handshake.
     pub is_legacy: bool,
 }
 
-/// The latest lives of a peer, as long as they have only said hello: no vote and no entry here rests on them.
+/// The latest lives of a peer, if they have completed the handshake but sent no promise (see [`is_promise`]). This server
+/// has not relied on them, so it may discard them if they turn out to have run from the wrong folder.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct UnheardLives {
-    /// The life that was met before them.
+    /// The last life that was accepted before them, if any.
     pub before: Option<KnownLife>,
-    /// What the last of them began with.
+    /// The term and the last log index at the start of the newest of them.
     pub began_with: Watermark,
 }
 
-/// Why a server must not take part any more.
+/// How a server has lost durable state. In either case it must no longer take part in the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Amnesia {
@@ -72,8 +78,8 @@ impl Watermark {
         *self = Self { term: self.term.max(other.term), index: self.index.max(other.index) };
     }
 
-    /// The watermark that a message proves for its sender's disk. Entries that are not committed may still be deleted,
-    /// so only committed ones count.
+    /// The lower bounds that a message implies for its sender's disk. `commit` is the receiver's commit index. Only
+    /// committed entries count, because a later leader may replace the others.
     pub fn proved_by(envelope: &Envelope, commit: Index) -> Self {
         let index = match &envelope.message {
             Message::AppendEntries(append) => append.leader_commit,
@@ -94,21 +100,22 @@ impl Credentials {
         KnownLife { folder: self.folder, life: self.life, draw, is_legacy }
     }
 
-    /// Checks that this life descends from the one that was met before, and did not begin below its watermark.
+    /// Checks that this life is `known_life` or a successor of it. A successor must also have started at or above the
+    /// peer's watermark.
     pub fn check(&self, known_life: KnownLife, watermark: Watermark) -> Result<(), Amnesia> {
         let age = self.age_of(known_life)?;
         let has_shrunk = age > 0 && self.began_with.is_some_and(|start| start.is_below(watermark));
         if has_shrunk { Err(Amnesia::OldCopy) } else { Ok(()) }
     }
 
-    /// Whether this life is from the current folder, and the `met` one, from which it does not descend, from an old copy
-    /// or an empty folder. That takes a longer log: a copy has no more entries than the folder had when it went on
-    /// without it.
+    /// Whether to accept this life although [`Self::check`] has failed, because it was `met`, the last accepted life, that
+    /// ran from an old copy or an empty folder. This life must have started with a longer log than `met` did, since a
+    /// longer log is the evidence that its folder is the current one.
     pub fn supersedes(&self, met: KnownLife, unheard: UnheardLives, watermark: Watermark) -> bool {
         let Some(start) = self.began_with else { return false };
         let has_more = start.index > unheard.began_with.index;
         if self.folder != met.folder {
-            // The terms that another folder has heard of say nothing about this one.
+            // The known terms belong to the other folder, so they are no lower bounds for this one.
             return has_more && unheard.before.is_none();
         }
         has_more
@@ -117,10 +124,10 @@ impl Credentials {
             && unheard.before.is_none_or(|before| self.age_of(before).is_ok())
     }
 
-    /// How many lives ago a known life was.
+    /// The number of restarts since a known life. Fails if this life is neither that one nor a successor of it.
     ///
-    /// In a file `server` without a checksum, any one of `folder`, `life` and `draw` may be damaged, on
-    /// either side. A `draw` that is in the lineage proves the descent by itself, whatever the other two say.
+    /// If either side's `server` file has no checksum, one of `folder`, `life` and `draw` may be corrupt. So finding `draw`
+    /// in the lineage is sufficient, even if the other two fields do not match.
     fn age_of(&self, known_life: KnownLife) -> Result<u64, Amnesia> {
         if let Some(age) = self.lineage.iter().position(|draw| is_same_draw(*draw, known_life.draw))
         {
@@ -130,15 +137,16 @@ impl Credentials {
             return Err(Amnesia::LostFolder);
         }
         match self.life.checked_sub(known_life.life) {
-            // The lineage does not reach back that far, so it cannot disprove the descent.
+            // The known life is older than any in the lineage, so it cannot be checked and is accepted.
             Some(age) if age >= self.lineage.len() as u64 => Ok(age),
             _ => Err(Amnesia::OldCopy),
         }
     }
 }
 
-/// Whether a message tells of a vote or of entries that its sender must remember. No election and no commit rests on a
-/// refusal. A read may rest on any `RoundReply`.
+/// Whether the receiver may rely on the sender to remember the state behind this message, such as a vote or entries.
+/// Pre-votes and refusals do not count, because no election or commit depends on them. Every `RoundReply` counts, because a
+/// read may depend on it.
 pub fn is_promise(message: &Message) -> bool {
     match message {
         Message::PreVote(_) | Message::PreVoteReply(_) => false,
@@ -150,8 +158,8 @@ pub fn is_promise(message: &Message) -> bool {
     }
 }
 
-/// Whether two random numbers differ in one digit at most, in decimal or in hexadecimal, as files have them. Chance
-/// does not make two numbers so alike.
+/// Whether two ids of lives are equal, allowing for one corrupt digit. Files store them in decimal or in hexadecimal. Two
+/// independent random ids are practically never this similar.
 fn is_same_draw(a: u64, b: u64) -> bool {
     differing_digits(&format!("{a:020}"), &format!("{b:020}")) <= 1
         || differing_digits(&format!("{a:016x}"), &format!("{b:016x}")) <= 1
@@ -161,8 +169,8 @@ fn differing_digits(a: &str, b: &str) -> usize {
     a.bytes().zip(b.bytes()).filter(|(a, b)| a != b).count()
 }
 
-/// The first entry up to `commit` for which a current leader has a different term from this node. Raft rules that out,
-/// unless a majority has lost part of its logs.
+/// The first index up to `commit` at which a leader's message and this node's log have different terms. Messages from lower
+/// terms are ignored. In Raft this cannot happen unless servers have lost durable state.
 pub fn find_contradiction(node: &RaftNode, commit: Index, envelope: &Envelope) -> Option<Index> {
     if envelope.term < node.hard_state().term {
         return None;
@@ -192,7 +200,7 @@ pub fn find_contradiction(node: &RaftNode, commit: Index, envelope: &Envelope) -
 fn conflicts_with(log: &RaftLog, position: LogPosition) -> bool {
     match log.term_at(position.index) {
         Some(term) => term != position.term,
-        // A snapshot may have replaced the entry, but terms never fall along a log.
+        // If a snapshot covers the entry, its term is unknown, but cannot be higher than the snapshot's last term.
         None => position.index < log.base().index && position.term > log.base().term,
     }
 }
