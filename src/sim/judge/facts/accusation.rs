@@ -1,4 +1,4 @@
-//! An accusation: a verdict with what it rests on. A verdict is either certain, or holds unless a line is missing.
+//! An accusation is a verdict with its assumptions. It is either certain, or holds only if the trace omits no line.
 
 use super::gaps::Gap;
 use super::{JudgingEnd, TraceFacts};
@@ -9,16 +9,16 @@ use crate::sim::judge::report::TraceVerdict;
 #[derive(Clone, Debug)]
 pub struct Accusation {
     pub verdict: TraceVerdict,
-    /// Which line would clear the server; `None` if the lines that are there prove the verdict.
+    /// Describes the missing line that would clear the server. `None` if the verdict is certain.
     pub missing_line: Option<String>,
     /// The verdict holds once all of these are closed.
     pub gaps: Vec<Gap>,
-    /// Set if the trace shows more than the likeliest cause says.
+    /// The specific mistake, if the trace shows one. It is more precise than the verdict's first cause.
     pub mistake: Option<Mistake>,
 }
 
 impl Accusation {
-    /// No message that the trace has left out could clear the server.
+    /// An accusation that holds even if the trace omits lines.
     pub(super) fn certain(verdict: TraceVerdict) -> Self {
         Self { verdict, missing_line: None, gaps: Vec::new(), mistake: None }
     }
@@ -42,7 +42,7 @@ impl From<Accusation> for JudgingEnd {
 }
 
 impl TraceFacts {
-    /// A verdict that rests on the trace not showing an event.
+    /// An accusation that holds only if `event`, which the trace does not show, really did not happen.
     pub(super) fn unless_missing(
         &self,
         verdict: TraceVerdict,
@@ -62,8 +62,9 @@ impl TraceFacts {
         format!("To clear {}, the trace would have to show that {event}", self.names.of(id))
     }
 
-    /// Of some replies that were sent and never arrive, the first few that would make a group a majority.
-    pub(super) fn completing_replies(
+    /// The earliest of these undelivered replies whose senders would make `group` a majority. Empty if even all of them are
+    /// not enough.
+    pub(super) fn replies_for_majority(
         &self,
         id: NameId,
         group: &[NameId],

@@ -26,7 +26,7 @@ pub(super) struct ApplyLine {
 
 #[derive(Debug, Default)]
 pub struct Applies {
-    /// The first line that has each index; one with a command, if there is any.
+    /// For each index, the first `apply` line that shows a command, or else the first `apply` line.
     pub(super) first_lines: BTreeMap<Index, ApplyLine>,
     /// Whether every applied command so far was that of the committed entry at its index; `None` before the first
     /// comparison.
@@ -128,7 +128,8 @@ impl TraceFacts {
             .blaming([Rule::CommitWithinMatch, Rule::ConflictReplaced])
     }
 
-    /// The verdict on two lines with one index. `is_second_right`: its command is the committed one.
+    /// The verdict on two lines that apply different commands at one index. `is_second_right` says that the second has the
+    /// committed command.
     fn accuse_of_two_commands(
         &self,
         first: ApplyLine,
@@ -186,7 +187,8 @@ impl TraceFacts {
         }
     }
 
-    /// An earlier line with a different command at the index of this one, whose command no append has had there.
+    /// The first line that applied a different command at this line's index. `None` if an append has carried this line's
+    /// command at that index.
     pub(super) fn line_with_other_command(&self, applied: ApplyLine) -> Option<ApplyLine> {
         let command = applied.command?;
         let first = *self.applies.first_lines.get(&applied.index)?;

@@ -1,11 +1,12 @@
-//! Odd applies: a note, or only a hint if the run goes on after it. None is a verdict, since a trace may end anywhere.
+//! Unusual applies, which may explain a failed test. Each becomes a note, or only a hint if the run continues after it.
+//! None is a verdict, because a trace may end for any reason.
 
 use super::TraceFacts;
 use crate::sim::judge::mistakes::Mistake;
 use crate::sim::judge::record::Index;
 use crate::sim::judge::report::Note;
 
-/// Most testers stop at an apply that they object to, but that of 2026 goes on for a few entries.
+/// Most testers stop as soon as they reject an apply, but the tester of 2026 continues for a few entries.
 const ENTRIES_AFTER_OBJECTION_MAX: Index = 20;
 
 /// An apply that a correct server may make too, but that may also be why a test has failed.
@@ -44,7 +45,7 @@ impl TraceFacts {
     pub(super) fn record_oddity(&mut self, kind: OddityKind, text: String) {
         let commit_index = self.stalls.commit_index;
         match self.apply_order.oddities.get_mut(&kind) {
-            // A tester that objects names the first.
+            // Keep the first occurrence, because that is the one that a tester reports.
             Some(first) if !first.was_tolerated(kind, commit_index) => {
                 first.note.times += 1;
                 first.commit_index = commit_index;

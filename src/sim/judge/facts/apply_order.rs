@@ -15,7 +15,8 @@ use crate::sim::judge::record::{Applied, Index, NameId, TraceLine};
 use crate::sim::judge::report::TraceVerdict;
 use std::collections::BTreeMap;
 
-/// A line that leaves a state machine at an index. All indexes in this file are as the trace writes them in such lines.
+/// A line, and the state machine's last applied index after it. Unless stated otherwise, the indexes in this file use the
+/// numbering of `apply` lines.
 #[derive(Clone, Copy, Debug)]
 struct Mark {
     index: Index,
@@ -41,29 +42,29 @@ struct Jump {
 /// How far one server has applied since it started.
 #[derive(Clone, Copy, Debug, Default)]
 struct Progress {
-    /// Its `start` line has `next_apply`.
+    /// Whether its `start` line has `next_apply`, which promises an `apply` line for every index.
     is_complete: bool,
     highest: Option<Mark>,
     latest: Option<Mark>,
     /// The index of the latest line that continues what it applied before a restart. A thread of the old process may
     /// write such lines after the new process has started.
     before_restart: Option<Index>,
-    /// How much was committed when it started, counted from 1. A snapshot of its own reaches no further.
+    /// The committable index when it started, counted from 1. Its saved snapshot cannot go beyond that.
     committed_at_start: Index,
     /// The last snapshot that has reached it: its last index, counted from 1, and the line.
     received_snapshot: Option<(Index, TraceLine)>,
     /// The last snapshot that it has applied with an index that is off by one.
-    odd_snapshot: Option<Mark>,
+    misnumbered_snapshot: Option<Mark>,
 }
 
 #[derive(Debug, Default)]
 pub struct ApplyOrder {
     progress: BTreeMap<NameId, Progress>,
-    /// Jumps over indexes that no line has so far, by the first of these that no snapshot can explain.
+    /// The jumps over indexes that no server has applied yet, keyed by the first skipped index that no snapshot can cover.
     jumps: BTreeMap<Index, Jump>,
     /// A server has passed over an entry in mid-run, so this program does not write a line for each.
     leaves_out_entries: bool,
-    /// One of each kind.
+    /// At most one oddity of each kind.
     pub(super) oddities: BTreeMap<OddityKind, Oddity>,
 }
 
@@ -80,7 +81,7 @@ impl TraceFacts {
             before_restart: last_applied.map(|last| last.index).or(progress.before_restart),
             committed_at_start: self.commits.committable,
             received_snapshot: None,
-            odd_snapshot: None,
+            misnumbered_snapshot: None,
         };
     }
 
@@ -110,14 +111,14 @@ impl TraceFacts {
         Ok(())
     }
 
-    /// Without `covers`, only the request that has just brought a snapshot can tell where it ends. Programs differ by
-    /// one in which index they give it there, so this proves nothing.
+    /// Notes a snapshot that is applied with an index one away from that of the request which has just delivered it. This
+    /// is not a verdict, because programs differ by one in how they number snapshots in requests.
     fn watch_snapshot_index(&mut self, id: NameId, mark: Mark) {
         let Some(progress) = self.apply_order.progress.get(&id) else { return };
         let Some((received, line)) = progress.received_snapshot else { return };
         let received = self.as_applied(received);
         if mark.index.abs_diff(received) == 1 && progress.latest.is_none_or(|it| it.line < line) {
-            self.apply_order.progress.entry(id).or_default().odd_snapshot = Some(mark);
+            self.apply_order.progress.entry(id).or_default().misnumbered_snapshot = Some(mark);
             let text = format!(
                 "{} applies a snapshot as #{}, but the one that has just reached it ends at #{received}. If a test \
                  fails, check snapshot-exact",
@@ -129,13 +130,14 @@ impl TraceFacts {
     }
 
     /// Blames first a snapshot that is off by one, if a server acts as if its log reached that index, counted from 1.
-    pub(super) fn blame_odd_snapshot(
+    pub(super) fn blame_misnumbered_snapshot(
         &self,
         verdict: TraceVerdict,
         id: NameId,
         index: Index,
     ) -> TraceVerdict {
-        let mark = self.apply_order.progress.get(&id).and_then(|progress| progress.odd_snapshot);
+        let mark =
+            self.apply_order.progress.get(&id).and_then(|progress| progress.misnumbered_snapshot);
         let Some(mark) = mark.filter(|mark| mark.index == self.as_applied(index)) else {
             return verdict;
         };
@@ -242,7 +244,7 @@ impl TraceFacts {
         // A state machine that is on disk goes on where it was before the restart.
         let kept = before.before_restart.filter(|index| from.is_start() && *index < to.index);
         let reached = kept.unwrap_or(from.index);
-        let first_unexplained = reached.max(self.snapshot_reach(jump, before)) + 1;
+        let first_unexplained = reached.max(self.unlogged_snapshot_max(jump, before)) + 1;
         if first_unexplained < to.index {
             let mut applied = self.applies.first_lines.range(first_unexplained..to.index);
             if let Some((_, skipped)) = applied.next() {
@@ -273,8 +275,8 @@ impl TraceFacts {
         Ok(())
     }
 
-    /// The highest index that a snapshot which no line shows to be applied can have brought a server to.
-    fn snapshot_reach(&self, jump: Jump, before: &Progress) -> Index {
+    /// The highest index that a server can have reached by applying a snapshot without writing a line for it.
+    fn unlogged_snapshot_max(&self, jump: Jump, before: &Progress) -> Index {
         // Programs differ by one in which index they give a snapshot.
         let sent = self.servers[&jump.to.server].sent_snapshot_max.map_or(0, |index| index + 1);
         if !jump.from.is_start() {
@@ -309,12 +311,13 @@ impl TraceFacts {
             && self.logs.base(position.term).is_some_and(|base| base.index + 1 != position.index)
     }
 
-    /// No server has applied what a first apply skips, so only the appends can show that it skips a command.
+    /// Notes a server's first apply if it skips a command. No server has applied the skipped entries, so the evidence has
+    /// to come from appends.
     fn watch_first_apply(&mut self, to: ApplyLine, first_skipped: Index) {
         if !self.has_command(to.index - 1) {
             return;
         }
-        // Only then do the appends and the `apply` lines speak of the same things.
+        // Appends and `apply` lines are comparable only if they have the same command at this index.
         if self.sent_entry(to.index).is_none_or(|entry| Some(entry.command) != to.command) {
             return;
         }
@@ -445,7 +448,8 @@ impl Progress {
         }
     }
 
-    /// Whether a line that does not say so may come from the process before the restart, or go on where that one was.
+    /// Whether an `apply` line continues from where the server was before its restart. The old process may have written it,
+    /// or the state machine may be persistent.
     fn is_from_old_process(&self, index: Index) -> bool {
         let is_next = self.highest.is_some_and(|highest| index <= highest.index + 1);
         !self.is_complete && !is_next && self.before_restart == Some(index - 1)

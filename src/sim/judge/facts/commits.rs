@@ -5,7 +5,7 @@ use super::entry_indexes::MisplacedEntry;
 use super::gaps::Gap;
 use super::leading::{KnownCopy, ObservedLeader};
 use super::logs::Position;
-use super::losses::{STRANGE_LOG_RULES, accuse_about_logs};
+use super::losses::{CORRUPT_LOG_RULES, accuse_about_logs};
 use super::sent_messages::TracedReply;
 use super::server::TermAtLine;
 use super::{CheckResult, JudgingEnd, TraceFacts};
@@ -28,7 +28,7 @@ pub(super) struct SentEntry {
 
 #[derive(Debug, Default)]
 pub struct Commits {
-    /// No entry after this one can be committed, by the replies that have reached leaders.
+    /// The highest index that can be committed, given the replies that have reached leaders.
     pub committable: Index,
     /// The line that last raised `committable`.
     pub committable_at: Option<TraceLine>,
@@ -39,7 +39,7 @@ pub struct Commits {
     announced_by: TermAtLine,
     /// The command of each entry, by index and term, and the first line that sent it.
     commands: BTreeMap<(Index, Term), (ValueHash, TraceLine)>,
-    /// The entries that carried another index when they were first sent.
+    /// The entries whose index field did not match their position in the append that first sent them.
     pub(super) misplaced: BTreeMap<(Index, Term), MisplacedEntry>,
 }
 
@@ -101,25 +101,26 @@ impl TraceFacts {
             leadership.overstated = Some((from, line));
         }
         let is_from_rejection = !reply.success && reply.kind != RequestKind::Snapshot;
-        let has_said_yes = !is_from_rejection;
+        let has_accepted = !is_from_rejection;
         let index = reply.credited_index;
-        let new_copy = KnownCopy { follower: from, index, line, is_from_rejection, has_said_yes };
+        let new_copy = KnownCopy { follower: from, index, line, is_from_rejection, has_accepted };
         match leadership.copies.iter_mut().find(|copy| copy.follower == from) {
             Some(copy) => {
-                let has_said_yes = copy.has_said_yes || has_said_yes;
+                let has_accepted = copy.has_accepted || has_accepted;
                 if index > copy.index
                     || (index == copy.index && copy.is_from_rejection && reply.success)
                 {
                     *copy = new_copy;
                 }
-                copy.has_said_yes = has_said_yes;
+                copy.has_accepted = has_accepted;
             }
             None => leadership.copies.push(new_copy),
         }
         self.count_copies(id, term);
     }
 
-    /// Raises what may be committed: an entry of the leader's own term on a majority, or any entry on all servers.
+    /// Raises the committable index. An entry qualifies if it is from the leader's own term and on a majority, or if it is
+    /// on all voters.
     pub(super) fn count_copies(&mut self, id: NameId, term: Term) {
         let Some(leadership) = self.leadership_of(id, term) else { return };
         let mut highest = self.commits.committable;
@@ -154,7 +155,8 @@ impl TraceFacts {
         followers.chain([leadership.leader]).collect()
     }
 
-    /// Whether a leader may have committed entries out of the trace's sight.
+    /// Whether a server may have committed entries without any message in the trace: its election is not shown, or it may
+    /// be the only voter.
     fn may_commit_unseen(&self, id: NameId, term: Term) -> bool {
         let is_leader = self.leadership_of(id, term).is_some();
         (is_leader && self.logs.base(term).is_none()) || self.servers[&id].may_be_alone(id)
@@ -363,7 +365,7 @@ impl TraceFacts {
                 sent.push((*follower, confirmation.line));
             }
         }
-        self.completing_replies(leadership.leader, &self.holders(term, needed_index), sent)
+        self.replies_for_majority(leadership.leader, &self.holders(term, needed_index), sent)
     }
 
     fn cite_lost_confirmations(
@@ -477,6 +479,6 @@ impl TraceFacts {
             .blaming_if(has_crashed, disk_rules)
             .blaming(self.members_rules())
             .blaming([Rule::TruncateOnlyOnConflict, Rule::LeaderKeepsItsLog])
-            .blaming(STRANGE_LOG_RULES)
+            .blaming(CORRUPT_LOG_RULES)
     }
 }

@@ -3,7 +3,7 @@
 use super::accusation::Accusation;
 use super::gaps::Gap;
 use super::logs::Position;
-use super::losses::STRANGE_LOG_RULES;
+use super::losses::CORRUPT_LOG_RULES;
 use super::sent_messages::{TracedReply, TracedRequest};
 use super::server::{Campaign, TermAtLine, UnansweredRequest, Vote};
 use super::{CheckResult, JudgingEnd, TraceFacts};
@@ -30,8 +30,8 @@ const ELECTION_RULES: [Rule; 4] =
     [Rule::Majority, Rule::VotesOfThisTerm, Rule::VotesCountedOnce, Rule::AliveOrNot];
 
 impl TraceFacts {
-    /// The log that a vote request names. Where appends are numbered differently, the first log that fits only one of
-    /// the two numberings decides.
+    /// The last entry of a candidate's log. If vote requests and appends seem to number entries differently, the first
+    /// request that is plausible in only one of the two numberings decides which one vote requests use.
     pub(super) fn candidate_log(&mut self, id: NameId, index: Index, last_term: Term) -> Position {
         self.numbering.learn_from_vote(index, last_term);
         if last_term > 0
@@ -66,7 +66,7 @@ impl TraceFacts {
             vote_for_rival: None,
         });
         let has_given_up = campaign.vote_for_rival.is_some();
-        // Once the server has moved on, its log may be different from the one that the request was made from.
+        // After a higher term or a leader has reached the server, its log may have changed since it built the request.
         let is_current =
             server.leader_term < term && server.highest_sent.term <= term && last_entry.term < term;
         if !server.is_down && !has_given_up {
@@ -89,7 +89,7 @@ impl TraceFacts {
             let verdict = if is_replaced {
                 // An append cuts a log, but only a restart can bring back the entries that it had before.
                 self.blame_explaining_step(verdict, id, server.floor, |_| false)
-                    .blaming(STRANGE_LOG_RULES)
+                    .blaming(CORRUPT_LOG_RULES)
             } else {
                 verdict
             };
@@ -109,7 +109,7 @@ impl TraceFacts {
             let verdict = verdict
                 .blaming_if(has_lost, ELECTION_RULES)
                 .blaming_if(may_be_self_made, [Rule::OnlyLeaderAppends])
-                .blaming(STRANGE_LOG_RULES)
+                .blaming(CORRUPT_LOG_RULES)
                 .blaming([Rule::LeaderKeepsItsLog]);
             return Err(self.accuse_of_unreceived_entry(verdict, id, last_entry));
         }
@@ -305,7 +305,7 @@ impl TraceFacts {
             .arrival_text(&lost_votes, "it")
             .unwrap_or_else(|| format!("more votes of term {term} reach it"));
         if let Some(vote) = campaign.vote_for_rival {
-            let verdict = self.gave_up_verdict(id, term, campaign, vote, &action);
+            let verdict = self.voted_for_rival_verdict(id, term, campaign, vote, &action);
             return self.unless_missing(verdict, id, &more_votes).into();
         }
         let proved =
@@ -348,8 +348,8 @@ impl TraceFacts {
             .into()
     }
 
-    /// If a server has led before, its loop of heartbeats may have gone on, and read the new term. That is likelier than
-    /// a wrong count if there was no vote to count, or if the server went straight from leading to campaigning.
+    /// A former leader's heartbeat loop may have kept running with the new term. That is likelier than a wrong vote count
+    /// if no vote has arrived, or if the server led the previous term.
     fn blame_earlier_leadership(
         &self,
         verdict: TraceVerdict,
@@ -376,7 +376,7 @@ impl TraceFacts {
     }
 
     /// The verdict on a server that leads a term although it has given its own vote to a rival.
-    fn gave_up_verdict(
+    fn voted_for_rival_verdict(
         &self,
         id: NameId,
         term: Term,
@@ -416,7 +416,7 @@ impl TraceFacts {
                 sent.push((*voter, vote.line));
             }
         }
-        self.completing_replies(id, supporters, sent)
+        self.replies_for_majority(id, supporters, sent)
     }
 
     fn never_asked_verdict(&self, id: NameId, term: Term, action: &str) -> TraceVerdict {

@@ -1,5 +1,5 @@
-//! Entries whose own indexes disagree with their places in an append. A follower may store them by either, so they prove
-//! less about logs than other entries do.
+//! Entries whose index fields disagree with their positions in an append. A follower may store such an entry at either
+//! index, so it proves less about the follower's log.
 
 use super::accusation::Accusation;
 use super::logs::Position;
@@ -9,7 +9,7 @@ use crate::sim::check::Invariant;
 use crate::sim::judge::mistakes::Mistake;
 use crate::sim::judge::record::{Index, NameId, RequestBody, TraceLine};
 
-/// Its indexes are as the trace writes them.
+/// An entry whose index field disagrees with its position. Both indexes are in the trace's numbering.
 #[derive(Clone, Copy, Debug)]
 pub struct MisplacedEntry {
     pub sender: NameId,
@@ -18,8 +18,8 @@ pub struct MisplacedEntry {
 }
 
 impl TraceFacts {
-    /// The last entry of an append by its own index, if that is lower than its place says.
-    pub(super) fn earlier_end(&mut self, body: &RequestBody) -> Option<Position> {
+    /// The last entry of an append according to its index field, if that is lower than its position implies.
+    pub(super) fn end_by_index_field(&mut self, body: &RequestBody) -> Option<Position> {
         let last = body.entries.last()?;
         let own_index = last.index.filter(|index| *index > 0)?;
         let expected_index = body.index? + body.count?;
@@ -30,9 +30,9 @@ impl TraceFacts {
         Some(Position::new(self.numbering.index(own_index), last.term?))
     }
 
-    /// A server sends a different command at a position than `first_line` did. If that line's entry had another index of
-    /// its own, no log need ever have had both commands there.
-    pub(super) fn check_was_in_place(
+    /// Called if a server sends a different command at a position than `first_line` did. If the earlier entry was
+    /// misplaced, this accuses its sender instead, because possibly no log ever had that command at this position.
+    pub(super) fn check_misplaced_entry(
         &self,
         id: NameId,
         position: Position,

@@ -1,11 +1,11 @@
-//! Followers: what a reply proves about its sender: its term, and whether its log fits an append (§5.1, §5.3).
+//! Checks what a reply proves about its sender's term, and whether its log matches an append (§5.1, §5.3).
 
 use super::accusation::Accusation;
 use super::logs::Position;
-use super::losses::STRANGE_LOG_RULES;
+use super::losses::CORRUPT_LOG_RULES;
 use super::rejections::OpenRejection;
 use super::sent_messages::{TracedReply, TracedRequest};
-use super::server::{Floor, KeptTerm, Repeat, Suspect, TermAtLine, UnansweredRequest};
+use super::server::{Floor, Repeat, Suspect, TermAtLine, UnadoptedTerm, UnansweredRequest};
 use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::raft::node::RuleName as Rule;
 use crate::sim::check::Invariant;
@@ -22,11 +22,11 @@ impl TraceFacts {
     ) -> CheckResult {
         let TracedRequest { kind, term, last_index, .. } = received.request;
         let line = self.line;
-        // A snapshot may come in pieces, and a yes to one of them promises nothing.
+        // A snapshot may come in chunks, so a success reply does not prove that it was installed.
         let obeys = reply.success && kind != RequestKind::Snapshot;
         self.check_term(id, received, reply, obeys)?;
         if kind == RequestKind::Snapshot || (kind == RequestKind::Append && obeys) {
-            self.settle_rejection(id, received)?;
+            self.resolve_rejection(id, received)?;
         }
         match kind {
             RequestKind::Snapshot => {
@@ -34,7 +34,7 @@ impl TraceFacts {
             }
             RequestKind::Append if received.request.is_from_later_log(&self.logs) => {
                 let (server, logs) = self.server_and_logs(id);
-                server.allow_for(&received.request, logs);
+                server.raise_upper_bounds(&received.request, logs);
             }
             RequestKind::Vote if obeys => self.check_granted_vote(id, received)?,
             RequestKind::Vote => self.watch_refused_vote(id, received, reply),
@@ -52,7 +52,7 @@ impl TraceFacts {
         if kind.is_from_leader() && (1..term).contains(&reply_term) {
             let request = TermAtLine { term, line: received.line };
             let reply = TermAtLine { term: reply_term, line };
-            server.kept_term = Some(KeptTerm { kind, request, reply });
+            server.unadopted_term = Some(UnadoptedTerm { kind, request, reply });
         }
         Ok(())
     }
@@ -108,12 +108,13 @@ impl TraceFacts {
         Err(Accusation::certain(verdict).into())
     }
 
-    /// A server says yes to an append of a term that it had left, and names its own term. That counts as a no.
-    pub(super) fn record_stale_yes(&mut self, id: NameId, request: &TracedRequest) {
+    /// Records a success reply to an append from a stale term. The reply carries the higher term, so it counts as a
+    /// rejection.
+    pub(super) fn record_stale_success(&mut self, id: NameId, request: &TracedRequest) {
         let term = request.term;
-        self.coverage.has_stale_yes = true;
+        self.coverage.has_stale_success = true;
         if request.has_entries() {
-            self.server(id).stale_yes = Some((self.line, request.max_log));
+            self.server(id).stale_success = Some((self.line, request.max_log));
         }
         self.add_note("stale yes", |facts| {
             format!(
@@ -124,17 +125,17 @@ impl TraceFacts {
         });
     }
 
-    /// If a server did take the entries of a stale append, the damage can show in any later verdict. So that becomes
-    /// the second cause.
-    pub(super) fn suspect_stale_yes(&self, verdict: &mut TraceVerdict) {
+    /// Adds `stale-term-refused` as the second cause if any server has replied with success to a stale append. If that
+    /// server did store the entries, the damage can lead to any later verdict.
+    pub(super) fn add_stale_term_cause(&self, verdict: &mut TraceVerdict) {
         let cause = Rule::StaleTermRefused.into();
-        if self.coverage.has_stale_yes && !verdict.causes.contains(&cause) {
+        if self.coverage.has_stale_success && !verdict.causes.contains(&cause) {
             let after_first_cause = verdict.causes.len().min(1);
             verdict.causes.insert(after_first_cause, cause);
         }
     }
 
-    /// A server says yes to an append or a heartbeat.
+    /// Checks a success reply to an append or a heartbeat, and updates the bounds on the server's log.
     fn check_acceptance(
         &mut self,
         id: NameId,
@@ -188,7 +189,7 @@ impl TraceFacts {
         Ok(())
     }
 
-    /// The log that a yes confirms. That may be less than the append brought.
+    /// The log that a success reply confirms. It may end before the append's last entry.
     fn confirmed_log(&self, id: NameId, request: &TracedRequest, body: &ReplyBody) -> Position {
         let match_index = match body.match_index {
             Some(index) => Some(self.numbering.index(index)),
@@ -211,14 +212,14 @@ impl TraceFacts {
             .verdict(id, proved, &format!("accepts {description}"))
             .citing(request.line, format!("{} sends {description}", self.names.of(request.from)));
         let verdict = self
-            .blame_odd_snapshot(verdict, id, request.named_entry.index)
+            .blame_misnumbered_snapshot(verdict, id, request.named_entry.index)
             .blaming([Rule::EntriesFollowMatch]);
-        let verdict = self.cite_ceiling(verdict, id).blaming(STRANGE_LOG_RULES);
+        let verdict = self.cite_ceiling(verdict, id).blaming(CORRUPT_LOG_RULES);
         self.accuse_of_unreceived_entry(verdict, id, request.named_entry)
     }
 
-    /// Some servers say yes to an append that begins below their commit index, name that index, and store nothing.
-    /// Returns a number in a field of unknown meaning that could be such an index.
+    /// Some servers answer an append that begins below their commit index with success and that index, and store nothing.
+    /// Returns a number from an unrecognised field of the reply that could be such an index.
     fn commit_in_reply(
         &self,
         id: NameId,
@@ -246,7 +247,7 @@ impl TraceFacts {
             && (server.last_narrowing.line > received.line || server.possible_logs().any(conflicts))
     }
 
-    /// A server says no to an append.
+    /// Checks the rejection of an append against the entries that the server must have.
     fn check_rejection(
         &mut self,
         id: NameId,
@@ -264,19 +265,19 @@ impl TraceFacts {
         let is_heartbeat = !received.request.has_entries();
         let always_rejects_heartbeats = is_heartbeat && self.coverage.rejects_all_heartbeats();
         if fits && (always_rejects_heartbeats || self.may_conflict(id, received)) {
-            // It may have cut its log at the conflict, or taken the commit index, and still have said no.
+            // Despite the rejection, it may have truncated its log at the conflict, or adopted the commit index.
             let (server, logs) = self.server_and_logs(id);
-            server.allow_for(&received.request, logs);
+            server.raise_upper_bounds(&received.request, logs);
             if !always_rejects_heartbeats {
                 server.add_suspect(line, Suspect::Rejection(prev.index));
             }
             return Ok(());
         }
-        // No loss can explain a no to a heartbeat that names no entry.
-        self.coverage.has_rejected_fitting_heartbeat |=
+        // A heartbeat without a previous entry matches every log, so a lost entry cannot explain its rejection.
+        self.coverage.has_rejected_matching_heartbeat |=
             fits && is_heartbeat && prev == Position::EMPTY;
         if fits && !may_be_in_snapshot {
-            return self.check_rejected_fit(id, received, body);
+            return self.check_rejected_match(id, received, body);
         }
         let has_higher_term = body.term > Some(term);
         if !has_higher_term {
@@ -295,9 +296,10 @@ impl TraceFacts {
         Ok(())
     }
 
-    /// A server rejects an append that fits its log. Figure 2 has no reason for that, but one such no does no harm.
-    /// It is taken for a lost entry if a hint points back, if a step can have lost it, or if the server insists.
-    fn check_rejected_fit(
+    /// Checks the rejection of an append that matches the server's log. Figure 2 does not provide for that, but a single
+    /// one is harmless. It counts as a lost entry if the reply hints at an earlier index, if an earlier step may have
+    /// deleted the entry, or if it happens again.
+    fn check_rejected_match(
         &mut self,
         id: NameId,
         received: &UnansweredRequest,
@@ -316,7 +318,7 @@ impl TraceFacts {
         if !seems_lost {
             if !is_outdated {
                 self.server(id).tolerated_rejection_at = Some(self.line);
-                self.coverage.has_rejected_fitting_heartbeat |= !received.request.has_entries();
+                self.coverage.has_rejected_matching_heartbeat |= !received.request.has_entries();
             }
             self.add_note("rejects what fits", |facts| {
                 format!(
@@ -341,7 +343,7 @@ impl TraceFacts {
             .any(|(_, suspect)| matches!(suspect, Suspect::Append(_) | Suspect::Snapshot(_)));
         match self.explain_loss(verdict, id, received.floor, prev.index) {
             JudgingEnd::Broken(accusation) if !has_late_request => {
-                self.hold_rejection(OpenRejection { server: id, entry: prev, accusation });
+                self.defer_rejection(OpenRejection { server: id, entry: prev, accusation });
                 Ok(())
             }
             end => Err(end),

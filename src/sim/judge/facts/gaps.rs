@@ -39,7 +39,7 @@ pub struct Coverage {
     pub(super) has_replies_to_leaders: bool,
     pub(super) has_appends: bool,
     has_entries: bool,
-    /// An entry has carried the index that its place in the append gives it, so that field means what it says.
+    /// An entry's index field has matched its position in an append, so that field really is the log index.
     pub(super) has_entry_indexes: bool,
     pub(super) has_members: bool,
     pub(super) has_replies_without_id: bool,
@@ -50,10 +50,10 @@ pub struct Coverage {
     /// A server has accepted an append without entries.
     pub(super) has_accepted_heartbeat: bool,
     /// A server has rejected such an append although it fits its log.
-    pub(super) has_rejected_fitting_heartbeat: bool,
-    /// A server has said yes to an append of a term that it had left.
-    pub(super) has_stale_yes: bool,
-    /// What was not understood. After any of these no server is accused.
+    pub(super) has_rejected_matching_heartbeat: bool,
+    /// A server has replied with success to an append from a stale term.
+    pub(super) has_stale_success: bool,
+    /// The lines that were not understood, each with the reason. No server is accused after any of them.
     pub unclear: Vec<(TraceLine, String)>,
 }
 
@@ -62,9 +62,9 @@ impl Coverage {
         self.after_crash.remove(&id);
     }
 
-    /// Some programs say yes only to entries, and their leaders ignore the replies to heartbeats.
+    /// Some programs report success only for appends with entries, and their leaders ignore the replies to heartbeats.
     pub(super) fn rejects_all_heartbeats(&self) -> bool {
-        self.has_rejected_fitting_heartbeat && !self.has_accepted_heartbeat
+        self.has_rejected_matching_heartbeat && !self.has_accepted_heartbeat
     }
 
     pub(super) fn record_unclear(&mut self, line: TraceLine, why: String) {
@@ -100,7 +100,8 @@ impl TraceFacts {
         }
     }
 
-    /// The gap behind a verdict that a group is no majority, unless the server has named its voters.
+    /// The gap that must be closed before `group` counts as a minority. `None` if a `members` line gives the server's
+    /// voters.
     pub(super) fn voters_gap(&self, id: NameId, term: Term, group: Vec<NameId>) -> Option<Gap> {
         if self.servers[&id].configs.is_empty() { Some(Gap::Voters { term, group }) } else { None }
     }

@@ -3,9 +3,9 @@
 use super::accusation::Accusation;
 use super::entry_indexes::MisplacedEntry;
 use super::logs::Position;
-use super::losses::STRANGE_LOG_RULES;
+use super::losses::CORRUPT_LOG_RULES;
 use super::sent_messages::TracedRequest;
-use super::server::{Floor, KeptTerm};
+use super::server::{Floor, UnadoptedTerm};
 use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::raft::node::RuleName as Rule;
 use crate::sim::check::Invariant;
@@ -20,22 +20,22 @@ pub struct ObservedLeader {
     /// The lines of its first and its latest request.
     pub first_line: TraceLine,
     pub last_line: TraceLine,
-    /// The best reply that has arrived from each follower.
+    /// For each follower, the reply that confirms the most entries among those that have arrived.
     pub copies: Vec<KnownCopy>,
     /// A reply that named a match index beyond what its sender can have.
     pub overstated: Option<(NameId, TraceLine)>,
 }
 
-/// How much of its log a leader may take a follower to have, and the line at which that reply arrived.
+/// The highest match index that a leader may assume for a follower, and the line in which that reply arrived.
 #[derive(Clone, Copy, Debug)]
 pub struct KnownCopy {
     pub follower: NameId,
     pub index: Index,
     pub line: TraceLine,
-    /// The reply is a no, and only a hint in it can stand for that much.
+    /// Whether the reply is a rejection, so that `index` comes only from a hint in it.
     pub is_from_rejection: bool,
-    /// This reply or an earlier one is a yes, if only to a heartbeat.
-    pub has_said_yes: bool,
+    /// Whether any reply that has arrived from this follower was not a rejection. Replies to heartbeats count too.
+    pub has_accepted: bool,
 }
 
 impl TraceFacts {
@@ -73,7 +73,7 @@ impl TraceFacts {
                 let last_index = (index + count).max(0);
                 let last_entry = match body.entries.last().and_then(|entry| entry.term) {
                     Some(last_term) if last_term > 0 => Some(Position::new(last_index, last_term)),
-                    // With no entries, or after one from the leader's own term, it ends in the term that it follows.
+                    // The append ends in prevLogTerm if it has no entries, or if that is the leader's own term.
                     _ if count == 0 || index_term == request.term => {
                         Some(Position::new(last_index, index_term))
                     }
@@ -83,7 +83,7 @@ impl TraceFacts {
                 request.first_index = last_index + 1 - count;
                 request.last_index = last_index;
                 request.min_log =
-                    self.earlier_end(body).or(last_entry).unwrap_or(request.named_entry);
+                    self.end_by_index_field(body).or(last_entry).unwrap_or(request.named_entry);
                 request.max_log =
                     last_entry.unwrap_or_else(|| self.logs.prefix_through(log, last_index));
             }
@@ -153,7 +153,7 @@ impl TraceFacts {
         );
     }
 
-    /// Whether it has won the term, or may have won it out of sight: alone, or before the trace began.
+    /// Whether a server has won a term, or may have won it without messages: as the only voter, or before the trace began.
     fn may_lead(&self, id: NameId, term: Term) -> bool {
         let server = &self.servers[&id];
         let may_predate_trace =
@@ -308,9 +308,9 @@ impl TraceFacts {
             let (first_command, first_line) =
                 self.commits.record_command(position, command, self.line);
             if first_command != command {
-                self.check_was_in_place(id, position, first_line)?;
+                self.check_misplaced_entry(id, position, first_line)?;
                 let verdict = self.changed_command_verdict(id, term, position, first_line);
-                return Err(Accusation::certain(self.blame_strange_log(verdict, id, term)).into());
+                return Err(Accusation::certain(self.blame_corrupt_log(verdict, id, term)).into());
             }
             let written_first_index = body.index.unwrap_or(0) + 1;
             let expected_index = written_first_index + (index - first_index);
@@ -363,7 +363,7 @@ impl TraceFacts {
             let verdict = self.verdict(id, &proved, &format!("{action}, in term {term}"));
             let verdict = self.cite_higher_term(verdict, id, term);
             let verdict =
-                self.blame_strange_log(verdict.blaming([Rule::NewerTermStepsDown]), id, term);
+                self.blame_corrupt_log(verdict.blaming([Rule::NewerTermStepsDown]), id, term);
             return Accusation::certain(verdict).into();
         }
         let contrast = match self.logs.entry(Position::of_leader(term), entry.index) {
@@ -377,7 +377,7 @@ impl TraceFacts {
             self.numbering.entry(entry)
         );
         let mut verdict = self.blame_restart_as_leader(self.verdict(id, &proved, action), id, term);
-        if server.kept_term.is_some_and(|kept| kept.reply.term == term) {
+        if server.unadopted_term.is_some_and(|kept| kept.reply.term == term) {
             verdict = self.cite_higher_term(verdict, id, term).blaming([Rule::NewerTermStepsDown]);
         }
         verdict = verdict.blaming(likeliest_cause);
@@ -391,14 +391,14 @@ impl TraceFacts {
         let verdict = verdict
             .blaming([Rule::LeaderKeepsItsLog])
             .blaming_if(server.leader_term > term, [Rule::NewerTermStepsDown]);
-        Accusation::certain(self.blame_strange_log(verdict, id, term)).into()
+        Accusation::certain(self.blame_corrupt_log(verdict, id, term)).into()
     }
 
     /// Cites the message that should have ended a server's leadership of a term.
     fn cite_higher_term(&self, verdict: TraceVerdict, id: NameId, term: Term) -> TraceVerdict {
         let server = &self.servers[&id];
         let name = self.names.of(id);
-        if let Some(KeptTerm { kind, request, reply }) = server.kept_term
+        if let Some(UnadoptedTerm { kind, request, reply }) = server.unadopted_term
             && reply.term == term
         {
             let noun = if kind == RequestKind::Snapshot { "a snapshot" } else { "an append" };
@@ -425,14 +425,14 @@ impl TraceFacts {
     }
 
     /// Adds the mistakes that give a server a log which no leader ever had.
-    fn blame_strange_log(&self, verdict: TraceVerdict, id: NameId, term: Term) -> TraceVerdict {
+    fn blame_corrupt_log(&self, verdict: TraceVerdict, id: NameId, term: Term) -> TraceVerdict {
         let server = &self.servers[&id];
         let campaign = server.campaigns.get(&term);
         let has_restarted =
             campaign.is_some_and(|campaign| server.restart_after(campaign.line).is_some());
         verdict
             .blaming_if(has_restarted, [Rule::TermSurvivesCrash, Rule::LogSurvivesCrash])
-            .blaming(STRANGE_LOG_RULES)
+            .blaming(CORRUPT_LOG_RULES)
             .blaming([Rule::CampaignRaisesTerm])
     }
 }

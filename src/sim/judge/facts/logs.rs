@@ -1,8 +1,8 @@
-//! Logs: every log of a run, stored as just one position for each leader.
+//! All logs of a run, stored as one position per leader.
 //!
-//! The leader of a term has the log that it named when it asked for votes, its *base*, and after that only entries from
-//! its own term. So the logs form a tree of terms, and a log is known by its last entry. Where a term's base is not
-//! known, as before the trace began, the answers say so.
+//! A leader's log consists of its *base*, which is the log that it had when it asked for votes, followed by entries from
+//! its own term. So the logs form a tree of terms, and the last entry identifies a log. A base is unknown if, for example,
+//! the election precedes the trace. Queries that need it then return `None` or a safe bound.
 
 use crate::sim::judge::recent::LookupMap;
 use crate::sim::judge::record::{Index, Term};

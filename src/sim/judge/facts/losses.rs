@@ -11,7 +11,7 @@ use crate::sim::judge::report::TraceVerdict;
 use std::mem::discriminant;
 
 /// The mistakes that give a server a log which no leader ever had. They can show anywhere, and much later.
-pub(super) const STRANGE_LOG_RULES: [Rule; 5] = [
+pub(super) const CORRUPT_LOG_RULES: [Rule; 5] = [
     Rule::ConflictReplaced,
     Rule::ConflictRemovesSuffix,
     Rule::EntriesFollowMatch,
@@ -90,7 +90,7 @@ impl TraceFacts {
         }
         let blames_no_step = had_cause_already || suspects.is_empty();
         let has_mixed_log = server.had_conflict || self.commits.has_unseen_entries;
-        let may_have_strange_log = floor.had_conflict || (has_mixed_log && blames_no_step);
+        let may_have_corrupt_log = floor.had_conflict || (has_mixed_log && blames_no_step);
         let has_won_since =
             server.campaigns.range(floor.log.term..).any(|(_, campaign)| campaign.has_won);
         let has_led = floor.is_own || (blames_no_step && has_won_since);
@@ -98,13 +98,13 @@ impl TraceFacts {
         verdict = verdict
             .blaming_if(has_no_cause, [Rule::TruncateOnlyOnConflict])
             .blaming_if(has_led, [Rule::LeaderKeepsItsLog])
-            .blaming_if(may_have_strange_log || has_no_cause, STRANGE_LOG_RULES);
+            .blaming_if(may_have_corrupt_log || has_no_cause, CORRUPT_LOG_RULES);
         let lost_entry = self.logs.entry(floor.log, lost_index).unwrap_or(floor.log);
-        if let Some((line, log)) = server.stale_yes
+        if let Some((line, log)) = server.stale_success
             && line > floor.since
             && self.logs.may_diverge(log, lost_entry)
         {
-            verdict = self.blame_stale_yes(verdict, id, line);
+            verdict = self.blame_stale_success(verdict, id, line);
         }
         let entry = self.numbering.entry(lost_entry);
         let event =
@@ -112,8 +112,8 @@ impl TraceFacts {
         accuse_about_logs(self.unless_missing(verdict, id, &event))
     }
 
-    /// Blames first the likeliest step after which a server would have just the log that it acts on, if there is one.
-    /// `explains` tells that for a log which a late request has cut. A restart may lose any part of it.
+    /// Blames the likeliest step, if any, that would leave a server with a log that explains its behaviour. `explains`
+    /// tests a log that a late request has truncated. A restart always qualifies, because it may lose any entries.
     pub(super) fn blame_explaining_step(
         &self,
         verdict: TraceVerdict,
@@ -135,7 +135,7 @@ impl TraceFacts {
             .blaming(rules_behind(suspect).iter().copied().take(1))
     }
 
-    /// Blames first a server's restart, if that is after a line.
+    /// Blames a server's restart, if it happened after the line `after`.
     pub(super) fn blame_restart(
         &self,
         verdict: TraceVerdict,
@@ -168,7 +168,7 @@ impl TraceFacts {
         }
     }
 
-    /// Cites the last append that a server accepted, with the most that it can have.
+    /// Cites the last append that a server accepted, and the most up-to-date log that it can have.
     pub(super) fn cite_ceiling(&self, verdict: TraceVerdict, id: NameId) -> TraceVerdict {
         let server = &self.servers[&id];
         let name = self.names.of(id);
@@ -219,9 +219,14 @@ impl TraceFacts {
         verdict
     }
 
-    /// Blames first a yes to an append of a term that the server had left. It was counted as a no, but the server's
-    /// log looks as if it took the entries.
-    fn blame_stale_yes(&self, verdict: TraceVerdict, id: NameId, line: TraceLine) -> TraceVerdict {
+    /// Makes a success reply to a stale append the first cause. The reply counted as a rejection, but the server's log
+    /// suggests that it stored the entries.
+    fn blame_stale_success(
+        &self,
+        verdict: TraceVerdict,
+        id: NameId,
+        line: TraceLine,
+    ) -> TraceVerdict {
         let text = format!(
             "{} says yes to entries in an append of a term that it has left",
             self.names.of(id)
@@ -238,10 +243,10 @@ impl TraceFacts {
         id: NameId,
         entry: Position,
     ) -> JudgingEnd {
-        if let Some((line, log)) = self.servers[&id].stale_yes
+        if let Some((line, log)) = self.servers[&id].stale_success
             && self.logs.surely_holds(log, entry)
         {
-            verdict = self.blame_stale_yes(verdict, id, line);
+            verdict = self.blame_stale_success(verdict, id, line);
         }
         let campaign = self.servers[&id].campaigns.get(&entry.term);
         let may_be_self_made = !self.winners.contains_key(&entry.term) && campaign.is_some();

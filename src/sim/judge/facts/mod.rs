@@ -1,12 +1,13 @@
 //! The facts that a trace has proved so far, and the first line that contradicts them.
 //!
-//! No Raft runs here to compare with, because every legal choice would be a difference. Three things about threads
-//! shape all checks. A request takes effect at some moment between its `recv` line and its reply. A request that leaves
-//! may have been made long before. A reply that arrives may be read later, or never. Wherever that leaves a doubt, the
-//! server gets the benefit.
+//! The judge does not compare the trace with a reference Raft, because correct implementations differ in many ways. Every
+//! check allows for three effects of threads. A request takes effect at any moment between its `recv` line and its reply. A
+//! request may have been built long before its `send` line. A reply may be handled long after it arrives, or never. If any
+//! such timing makes a line legal, the server is not accused.
 //!
-//! This file routes records. [`elections`], [`leading`], [`following`], [`commits`], [`applies`] and [`apply_order`] have
-//! the checks; [`server`], [`logs`] and [`sent_messages`] hold their data. [`accusation`] says what a verdict rests on.
+//! This file dispatches events. [`elections`], [`leading`], [`following`], [`commits`], [`applies`] and [`apply_order`]
+//! have the checks; [`server`], [`logs`] and [`sent_messages`] hold their data. [`accusation`] records what a verdict
+//! assumes.
 
 pub mod accusation;
 mod applies;
@@ -80,7 +81,7 @@ pub struct TraceFacts {
     runs: Runs,
     open_rejections: Vec<OpenRejection>,
     stalls: Stalls,
-    /// By topic.
+    /// At most one note per topic.
     notes: BTreeMap<&'static str, Note>,
     /// How many requests were sent, without pre-votes.
     requests: u64,
@@ -95,7 +96,7 @@ impl TraceFacts {
             if let Some(earlier) = self.open_rejection() {
                 **accusation = earlier.clone();
             }
-            self.suspect_stale_yes(&mut accusation.verdict);
+            self.add_stale_term_cause(&mut accusation.verdict);
         }
         result
     }
@@ -110,7 +111,7 @@ impl TraceFacts {
                 let is_restart = server.has_restarted();
                 self.coverage.record_start(id);
                 self.start_applying(id, is_restart, next_apply);
-                self.stalls.end_silence(id);
+                self.stalls.reset_unanswered(id);
                 self.watch_start_for_second_run(id, is_restart);
             }
             TraceEvent::Crash { server } => {
@@ -148,10 +149,11 @@ impl TraceFacts {
         Ok(())
     }
 
-    /// A message leaves. It is recorded even if it proves something, since later lines may have to confirm the verdict.
+    /// Handles a `send` line. The message is recorded even if it leads to a verdict, because that verdict may have to wait
+    /// for later lines.
     fn send(&mut self, message: &TracedMessage) -> CheckResult {
         if message.is_reply && self.servers.contains_key(&message.to) {
-            self.stalls.end_silence(message.from);
+            self.stalls.reset_unanswered(message.from);
         }
         let (content, result) = match &message.body {
             Body::Request(body) => {
@@ -292,7 +294,7 @@ impl TraceFacts {
         }
     }
 
-    /// Counts the replies that a `recv` line can mean. Of several replies to one request, the server may have got the best.
+    /// Handles the replies that match a `recv` line. If several do, the server may have received the most favourable one.
     fn receive_replies(&mut self, message: &TracedMessage, matches: &[SentMessage]) {
         let mut best: Option<TracedReply> = None;
         for sent in matches.iter().rev() {
@@ -306,7 +308,8 @@ impl TraceFacts {
         }
     }
 
-    /// `is_newest`: of the replies that look alike, this is the likeliest. The others count too, but are never cited.
+    /// `is_newest` marks the newest, and so likeliest, of the replies that match a `recv` line. The others count towards
+    /// majorities too, but are not blamed for being late, repeated or overstated.
     fn on_reply_arrival(&mut self, id: NameId, from: NameId, reply: &TracedReply, is_newest: bool) {
         let line = self.line;
         let all_requests = self.stalls.all_requests;

@@ -13,7 +13,7 @@ pub struct Numbering {
     /// The index of an empty log in vote requests, and in appends.
     vote_origin: Option<Index>,
     append_origin: Option<Index>,
-    /// The commit index of the first request that has one, as far as that can mean that nothing is committed.
+    /// The first commit index in the trace, capped at the highest value that can mean "nothing is committed".
     first_commit: Option<Index>,
     /// A candidate's log has shown which of the two origins its request counts from.
     pub is_settled: bool,
@@ -59,8 +59,8 @@ impl Numbering {
         Position::new(index - self.vote_origin.unwrap_or(0), term)
     }
 
-    /// Converts a commit index. A program whose first entry is #0 may still begin its commit index at 0, and so count
-    /// entries. One that begins it at 1, while `is_log_empty`, names the entry that it will commit next.
+    /// Converts a commit index. Its initial value shows its meaning. If it starts at 0 although the first entry is #0, it
+    /// counts entries. If it starts at 1 while the log is empty, it is the index of the next entry to commit.
     pub fn commit(&mut self, index: Index, is_log_empty: bool) -> Index {
         let first = *self.first_commit.get_or_insert(index.min(Index::from(is_log_empty)));
         let commit_origin = self.origin().max(first);

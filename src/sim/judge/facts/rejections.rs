@@ -1,4 +1,5 @@
-//! Rejections that look like a lost entry. A busy server says no too, so the verdict waits for what it accepts next.
+//! Rejections that suggest a lost entry. A busy server may also reject a matching append, so the verdict is deferred until
+//! later replies show whether the server still has the entry.
 
 use super::accusation::Accusation;
 use super::logs::Position;
@@ -19,7 +20,8 @@ pub struct OpenRejection {
 }
 
 impl TraceFacts {
-    /// The first such accusation that no line has refuted. It stands if the trace ends, or proves anything else.
+    /// The oldest deferred accusation that no line has refuted. It becomes the verdict if the trace ends, another check
+    /// fails, or [`WAIT_LINES_MAX`] lines pass.
     pub fn open_rejection(&self) -> Option<&Accusation> {
         self.open_rejections.first().map(|rejection| &*rejection.accusation)
     }
@@ -35,14 +37,15 @@ impl TraceFacts {
         }
     }
 
-    pub(super) fn hold_rejection(&mut self, rejection: OpenRejection) {
+    pub(super) fn defer_rejection(&mut self, rejection: OpenRejection) {
         if self.open_rejections.iter().all(|earlier| earlier.server != rejection.server) {
             self.open_rejections.push(rejection);
         }
     }
 
-    /// A server takes an append or a snapshot. If that needs the entry, and nothing has brought it again, it was not lost.
-    pub(super) fn settle_rejection(
+    /// Decides a deferred accusation when its server accepts an append or answers a snapshot. The server is cleared if the
+    /// request requires the entry, and the server cannot have regained that entry since the rejection.
+    pub(super) fn resolve_rejection(
         &mut self,
         id: NameId,
         received: &UnansweredRequest,

@@ -1,4 +1,4 @@
-//! Replies: which request each one answers, whether it says yes, and how much a leader may make of it.
+//! Matches each reply with its request, and determines whether it is a success and how many entries it confirms.
 
 use super::sent_messages::{SentContent, TracedReply, TracedRequest};
 use super::server::{Confirmation, Refusal, Suspect, UnansweredRequest};
@@ -10,8 +10,8 @@ use crate::sim::judge::record::{
 const USE_IDS: &str = "give each request a msg_id, and repeat it in the reply as in_reply_to";
 
 impl TraceFacts {
-    /// A reply leaves. Returns what to record of it, and the result of the checks on its sender. Fails only if the reply
-    /// cannot be read or matched with a request.
+    /// Handles the `send` line of a reply. Returns what to record, and the result of the checks on its sender. Fails only
+    /// if the reply cannot be read or matched with a request.
     pub(super) fn on_reply_sent(
         &mut self,
         message: &TracedMessage,
@@ -55,11 +55,11 @@ impl TraceFacts {
             _ if request.kind == RequestKind::PreVote => Ok(()),
             Some(received) if !server.is_down => self.judge_reply(id, &received, &reply, body),
             _ => {
-                server.allow_for(&request, logs);
+                server.raise_upper_bounds(&request, logs);
                 Ok(())
             }
         };
-        // Without an id, a yes in another term may belong to a request whose arrival is not in the trace.
+        // Without an id, a success reply in a different term may answer a request whose arrival is not in the trace.
         let may_answer_another = message.id.is_none() && success && body.term != Some(request.term);
         if may_answer_another && let Err(JudgingEnd::Broken(accusation)) = &mut result {
             let event = "another request reaches it, which this reply answers";
@@ -68,7 +68,7 @@ impl TraceFacts {
         Ok((SentContent::Reply(reply), result))
     }
 
-    /// The request for a reply that no waiting request matches; `None` if the reply is none of Raft's.
+    /// Finds the request for a reply that matches no unanswered one. `None` if the reply is not a Raft message.
     fn find_sent_request(
         &self,
         key: Option<ValueHash>,
@@ -95,7 +95,7 @@ impl TraceFacts {
         Err(JudgingEnd::Unreadable(why))
     }
 
-    /// A yes to a leader that carries a higher term is a no: it makes the leader step down, so it confirms nothing.
+    /// Decides whether a reply is a success. One with a higher term makes a leader step down, so it counts as a rejection.
     fn interpret(
         &mut self,
         id: NameId,
@@ -103,22 +103,22 @@ impl TraceFacts {
         received: Option<&UnansweredRequest>,
         body: &ReplyBody,
     ) -> TracedReply {
-        let is_yes = body.success == Ok(true);
+        let reports_success = body.success == Ok(true);
         let has_higher_term = request.kind.is_from_leader() && body.term > Some(request.term);
-        if !(is_yes && has_higher_term) {
-            return self.summarize(id, request, body, is_yes);
+        if !(reports_success && has_higher_term) {
+            return self.summarize(id, request, body, reports_success);
         }
         let had_left_term =
             received.is_some_and(|received| received.highest_sent.term > request.term);
         let may_have_taken_entries = if body.match_index == Some(0) {
             false
         } else if had_left_term {
-            self.record_stale_yes(id, request);
+            self.record_stale_success(id, request);
             false
         } else {
             // The server may have taken the entries just before its term rose.
             let (server, logs) = self.server_and_logs(id);
-            server.allow_for(request, logs);
+            server.raise_upper_bounds(request, logs);
             true
         };
         TracedReply { success: false, ..self.summarize(id, request, body, may_have_taken_entries) }
@@ -145,7 +145,7 @@ impl TraceFacts {
             let last = server.unanswered.remove(positions.pop()?);
             for position in positions.into_iter().rev() {
                 let ignored = server.unanswered.remove(position)?;
-                server.allow_for(&ignored.request, &self.logs);
+                server.raise_upper_bounds(&ignored.request, &self.logs);
             }
             return last;
         }
@@ -155,19 +155,20 @@ impl TraceFacts {
         }
         let first = waiting[*positions.first()?];
         let is_like_first = |position: &usize| {
-            !waiting[*position].is_uncertain && waiting[*position].request.is_like(&first.request)
+            !waiting[*position].is_uncertain
+                && waiting[*position].request.has_same_effect(&first.request)
         };
         if positions.iter().all(is_like_first) {
             // The next reply may be the one to the first copy, so that must stay.
             server.unanswered.remove(*positions.last()?);
             return Some(first);
         }
-        self.take_any_request(message.from, &positions, body)
+        self.take_ambiguous_request(message.from, &positions, body)
     }
 
-    /// A reply may answer any of the different requests that wait at these positions, and so may the next replies.
-    /// They all get the benefit of the doubt: they prove nothing about their sender, and confirm the most that they can.
-    fn take_any_request(
+    /// Takes a request for a reply that could answer any of those at `positions`. All of them become uncertain: replies to
+    /// them are not checked, and confirm as much as the longest of these requests in the same term.
+    fn take_ambiguous_request(
         &mut self,
         id: NameId,
         positions: &[usize],
@@ -177,7 +178,7 @@ impl TraceFacts {
         let (server, logs) = self.server_and_logs(id);
         let requests: Vec<_> = positions.iter().map(|at| server.unanswered[*at].request).collect();
         for (position, request) in positions.iter().zip(&requests) {
-            server.allow_for(request, logs);
+            server.raise_upper_bounds(request, logs);
             if request.kind == RequestKind::Append && request.term >= server.highest_sent.term {
                 server.add_suspect(line, Suspect::Append(request.last_index));
             }
@@ -195,7 +196,7 @@ impl TraceFacts {
                 format!("{problem}, so it is not checked; {USE_IDS}")
             });
         } else {
-            // A yes cannot count in two terms at once.
+            // A success reply cannot be credited to two terms at once.
             self.coverage.record_unclear(self.line, format!("{problem}; {USE_IDS}"));
         }
         taken
@@ -243,7 +244,7 @@ impl TraceFacts {
 
     /// The highest index that the leader of a term could read into a reply.
     fn claimed_index(&self, term: Term, body: &ReplyBody) -> Index {
-        // Any number in the reply may tell the leader that the server has more, and the leader may believe what is true.
+        // Any number in the reply could be a match index. The caller limits it to what the server can really have.
         let largest_number = body.hints.map(|hints| hints.max).max(body.match_index);
         let from_numbers =
             largest_number.map_or(0, |number| self.numbering.index(number).max(number));

@@ -1,4 +1,4 @@
-//! Two runs in one file. To the other checks, the second run looks like servers that have forgotten all they promised.
+//! Detects a second run in the same file. The other checks would mistake it for servers that have lost their state.
 
 use super::TraceFacts;
 use super::logs::Position;
@@ -6,7 +6,8 @@ use super::sent_messages::TracedRequest;
 use crate::sim::judge::record::{NameId, RequestKind, Term, TraceLine};
 use std::collections::BTreeSet;
 
-/// This many servers restarting in a row, and then the first election again, may be a second run with fewer servers.
+/// If this many servers restart in a row and the first election is repeated, a second run with fewer servers may have
+/// begun.
 const SMALLEST_CLUSTER: usize = 3;
 
 #[derive(Debug, Default)]
@@ -19,13 +20,13 @@ pub struct Runs {
     restarted_together: BTreeSet<NameId>,
     has_had_leader: bool,
     /// A server that has started since `first_restart` has begun the first election again.
-    has_begun_again: bool,
+    repeats_first_election: bool,
 }
 
 impl TraceFacts {
     /// Whether the next lines may still show that a second run has begun. A verdict waits for that.
     pub fn may_be_second_run(&self) -> bool {
-        self.runs.has_begun_again
+        self.runs.repeats_first_election
     }
 
     pub(super) fn watch_start_for_second_run(&mut self, id: NameId, is_restart: bool) {
@@ -33,7 +34,7 @@ impl TraceFacts {
             self.runs.first_restart.get_or_insert(self.line);
             self.runs.restarted_together.insert(id);
         }
-        if self.have_all_begun_again() {
+        if self.has_cluster_started_over() {
             self.report_second_run();
         }
     }
@@ -43,7 +44,7 @@ impl TraceFacts {
         if request.kind != RequestKind::Vote {
             self.runs.has_had_leader = true;
             self.runs.first_restart = None;
-            self.runs.has_begun_again = false;
+            self.runs.repeats_first_election = false;
             return;
         }
         let campaign = (request.term, request.named_entry);
@@ -55,19 +56,19 @@ impl TraceFacts {
         let has_forgotten = sender.highest_sent.term >= request.term
             && sender.restart_after(sender.highest_sent.line).is_some();
         if repeats_first_campaign && (self.runs.has_had_leader || has_forgotten) {
-            self.runs.has_begun_again |= sender.has_started_since(first_restart);
+            self.runs.repeats_first_election |= sender.has_started_since(first_restart);
             let have_restarted_together =
                 restarts_in_a_row >= self.servers.len().min(SMALLEST_CLUSTER);
-            if self.have_all_begun_again() || have_restarted_together {
+            if self.has_cluster_started_over() || have_restarted_together {
                 self.report_second_run();
             }
         }
     }
 
     /// Whether every server has restarted, and one of them has repeated the first election.
-    fn have_all_begun_again(&self) -> bool {
+    fn has_cluster_started_over(&self) -> bool {
         let Some(first_restart) = self.runs.first_restart else { return false };
-        self.runs.has_begun_again
+        self.runs.repeats_first_election
             && self.servers.values().all(|server| server.has_started_since(first_restart))
     }
 

@@ -1,4 +1,4 @@
-//! The messages that were sent, kept until nothing is likely to name them again.
+//! The messages that were sent, kept for as long as a later line is likely to refer to them.
 
 use super::logs::{Logs, Position};
 use crate::sim::judge::recent::Recent;
@@ -37,8 +37,8 @@ impl TracedRequest {
         self.kind == RequestKind::Append && self.first_index <= self.last_index
     }
 
-    /// Whether a server would do the same for both.
-    pub(super) fn is_like(&self, other: &Self) -> bool {
+    /// Whether both requests have the same effect on their receiver.
+    pub(super) fn has_same_effect(&self, other: &Self) -> bool {
         let effect = |it: &Self| (it.kind, it.term, it.named_entry, it.last_index, it.commit);
         effect(self) == effect(other)
     }
@@ -63,7 +63,7 @@ pub struct TracedReply {
     pub success: bool,
     /// How much of the leader's log it lets the leader count as copied.
     pub credited_index: Index,
-    /// It names a match index beyond its request.
+    /// Whether it reports success with a match index above `credited_index`.
     pub is_overstated: bool,
 }
 
@@ -73,7 +73,7 @@ impl TracedReply {
         self.reply_term.filter(|term| *term > self.term)
     }
 
-    /// Whether both may answer the same request, and `other` gives its receiver nothing more.
+    /// Whether both may answer the same request, and this reply confirms at least as much as `other`.
     pub(super) fn supersedes(&self, other: &Self) -> bool {
         let is_same_request = self.request_line == other.request_line
             || (self.term == other.term && self.kind == other.kind);
@@ -129,7 +129,7 @@ impl SentMessages {
     ) {
         let mut same_id = self.remove(key).unwrap_or_else(|| Vec::with_capacity(1));
         if same_id.len() == SAME_ID_MAX {
-            // Replies without ids look alike, and the one that gives the most may be the oldest.
+            // Replies without ids share a key. Keep the one that confirms the most, even if it is the oldest.
             let is_best = |sent: &SentMessage| {
                 let mut others = same_id.iter().filter(|other| other.line != sent.line);
                 sent.is_reply() && !others.any(|other| other.supersedes(sent))
@@ -145,7 +145,8 @@ impl SentMessages {
         self.in_flight.insert(key, same_id);
     }
 
-    /// The messages that a `recv` line can mean, as they were before it; the likeliest is last.
+    /// Records an arrival. Returns the messages that match the `recv` line, in their previous state, with the likeliest
+    /// last.
     pub fn receive(&mut self, key: ValueHash, digest: Option<ValueHash>) -> Vec<SentMessage> {
         let Some(mut same_id) = self.remove(key) else { return Vec::new() };
         let has_same_digest = digest.is_some() && same_id.iter().any(|sent| sent.digest == digest);

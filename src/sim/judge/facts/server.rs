@@ -1,22 +1,23 @@
-//! A server as the trace proves it: its term, its votes, and two bounds on its log.
+//! What the trace proves about one server: its term, its votes, and two bounds on its log.
 //!
-//! The *floor* is what it must hold: what it confirmed, less whatever a leader that has reached it since does not have.
-//! The *ceiling* is what it may hold: all that reached it and was not replaced.
+//! The *floor* is the log that it must have: the entries that it confirmed, except those that a later leader may have
+//! replaced. The *ceiling* is the set of logs that it may have, given the entries that reached it and were not replaced.
 
 use super::logs::{Logs, Position};
 use super::sent_messages::{TracedReply, TracedRequest};
 use crate::sim::judge::record::{Index, NameId, RequestKind, Term, TraceLine, ValueHash};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-/// How many requests may wait for their replies. An older one counts as one that may take effect at any time.
+/// The most unanswered requests that are tracked. The judge assumes that an older one may take effect at any time.
 const UNANSWERED_MAX: usize = 64;
 /// How many steps that may have deleted entries are remembered.
 const SUSPECTS_MAX: usize = 64;
-/// How many appends that brought entries again are remembered.
+/// The most [`Repeat`]s that are remembered.
 const REPEATS_MAX: usize = 64;
-/// How many different logs a ceiling may have before it bounds nothing.
+/// A ceiling with this many logs is no longer used as a bound.
 const CEILING_MAX: usize = 64;
-/// A `members` line may be written some time before the change counts, so earlier ones count too.
+/// The most sets of voters that are kept. A `members` line may precede the moment at which the change takes effect, so the
+/// previous sets remain valid.
 const CONFIGS_MAX: usize = 3;
 
 /// A term, and the line that showed it.
@@ -36,9 +37,9 @@ pub struct Floor {
     pub proved_log: Position,
     /// The server had it at some moment between `since` and `line`.
     pub since: TraceLine,
-    /// It sent these entries as leader; else it confirmed them.
+    /// Whether the server sent these entries as leader, rather than confirmed them as follower.
     pub is_own: bool,
-    /// It may have had other entries there until then.
+    /// Whether these entries may have replaced conflicting ones.
     pub had_conflict: bool,
 }
 
@@ -48,10 +49,10 @@ pub struct UnansweredRequest {
     pub key: ValueHash,
     pub request: TracedRequest,
     pub line: TraceLine,
-    /// The term and the floor that the server had at least, from the arrival until the reply.
+    /// This term and `floor` are lower bounds on the server's state from the arrival until the reply.
     pub highest_sent: TermAtLine,
     pub floor: Floor,
-    /// It stands for any of several requests, since a reply without an id may have answered this one.
+    /// Whether a reply without an id may already have answered this request, so that a different one is still waiting.
     pub is_uncertain: bool,
 }
 
@@ -112,7 +113,7 @@ impl Repeat {
 #[derive(Clone, Debug)]
 pub struct Campaign {
     pub line: TraceLine,
-    /// The log that it named.
+    /// The last log entry in its vote requests.
     pub last_entry: Position,
     /// The first arrival of each vote.
     pub votes: Vec<(NameId, TraceLine)>,
@@ -133,14 +134,14 @@ pub struct Start {
 
 /// A request of a leader, answered with a lower term.
 #[derive(Clone, Copy, Debug)]
-pub struct KeptTerm {
+pub struct UnadoptedTerm {
     pub kind: RequestKind,
     /// The request's term and its arrival.
     pub request: TermAtLine,
     pub reply: TermAtLine,
 }
 
-/// A reply that says no.
+/// A reply that refuses a vote or rejects an append.
 #[derive(Clone, Copy, Debug)]
 pub struct Refusal {
     pub line: TraceLine,
@@ -166,17 +167,17 @@ pub struct TracedServer {
     /// The highest index of any snapshot that was sent to it.
     pub sent_snapshot_max: Option<Index>,
     /// The last request of a leader that it has answered with a lower term than the request's.
-    pub kept_term: Option<KeptTerm>,
+    pub unadopted_term: Option<UnadoptedTerm>,
     /// The last append that it accepted.
     pub last_accepted: TermAtLine,
     /// The lowest and the highest term in which it has asked or was asked for a vote.
     pub election_terms: Option<(Term, Term)>,
     pub votes: BTreeMap<Term, Vote>,
-    /// The latest `start` line that says `wiped`, and the votes that such restarts have cost it.
+    /// The latest `start` line that says `wiped`, and the votes that the server lost in such restarts.
     pub wiped_at: Option<TraceLine>,
     pub wiped_votes: BTreeMap<Term, Vote>,
     pub campaigns: BTreeMap<Term, Campaign>,
-    /// The last yes that arrived for a request of an earlier term: a vote, and a confirmation.
+    /// The latest granted vote, and the latest successful append reply, that arrived after it had left the request's term.
     pub late_vote: Option<TermAtLine>,
     pub late_confirmation: Option<TermAtLine>,
     pub floor: Floor,
@@ -186,16 +187,17 @@ pub struct TracedServer {
     pub ceiling: Vec<Position>,
     /// When an append last took a log out of the ceiling.
     pub last_narrowing: TermAtLine,
-    /// Its commit index, and so its snapshot, reaches no further.
+    /// An upper bound on its commit index, and so on the last index of its snapshot.
     pub commit_max: Index,
     pub unanswered: VecDeque<UnansweredRequest>,
     pub suspects: VecDeque<(TraceLine, Suspect)>,
     pub repeats: VecDeque<Repeat>,
-    /// The best reply that it has sent to its latest leader.
+    /// Of its replies to the leader with the highest term, the one that confirms the most entries.
     pub best_confirmation: Option<Confirmation>,
-    /// Its latest yes to entries from a term that it had left: the line, and the log that it would have had from them.
-    pub stale_yes: Option<(TraceLine, Position)>,
-    /// The line in which it has rejected an append that fits, and was given the benefit of the doubt.
+    /// Its latest success reply to entries from a stale term: the line, and its log if it did store them.
+    pub stale_success: Option<(TraceLine, Position)>,
+    /// The line in which it rejected an append that matches its log, without being accused. A second such rejection is
+    /// suspicious.
     pub tolerated_rejection_at: Option<TraceLine>,
     /// Its latest sets of voters; none if the trace names none.
     pub configs: Vec<Vec<NameId>>,
@@ -204,7 +206,7 @@ pub struct TracedServer {
     /// An append has replaced entries that it may have had.
     pub had_conflict: bool,
     pub last_refusal: Option<Refusal>,
-    /// How many requests the whole run had when the last message reached it.
+    /// When the last message reached it, measured by the number of requests that all servers had sent until then.
     pub last_contact: u64,
 }
 
@@ -252,13 +254,13 @@ impl TracedServer {
         }
     }
 
-    /// `wiped`: it starts without what it had saved.
+    /// Records a `start` line. If `wiped` is set, the server has lost its persistent state.
     pub fn record_start(&mut self, line: TraceLine, wiped: bool, logs: &Logs) {
         let is_restart = self.start.is_some() || self.is_down || self.first_term.is_some();
         self.start = Some(Start { line, is_restart });
         self.is_down = false;
         while let Some(received) = self.unanswered.pop_front() {
-            self.allow_for(&received.request, logs);
+            self.raise_upper_bounds(&received.request, logs);
         }
         if wiped {
             self.highest_sent = TermAtLine::default();
@@ -334,7 +336,7 @@ impl TracedServer {
         if self.unanswered.len() > UNANSWERED_MAX
             && let Some(received) = self.unanswered.pop_front()
         {
-            self.allow_for(&received.request, logs);
+            self.raise_upper_bounds(&received.request, logs);
         }
     }
 
@@ -346,8 +348,8 @@ impl TracedServer {
         }
     }
 
-    /// Takes the request that a reply answers. Of several copies of a request, a reply may answer the earliest, and so
-    /// may the next reply.
+    /// Takes the request that a reply answers. If it arrived several times, any reply may belong to the first arrival. So
+    /// this returns the first arrival, but removes the last.
     pub fn take_unanswered(&mut self, key: ValueHash) -> Option<UnansweredRequest> {
         let newest = self.unanswered.iter().rposition(|received| received.key == key)?;
         let sent_line = self.unanswered[newest].request.line;
@@ -361,7 +363,7 @@ impl TracedServer {
     }
 
     /// Raises the upper bounds for a request that may have taken effect, or may still do so, without a reply to prove it.
-    pub fn allow_for(&mut self, request: &TracedRequest, logs: &Logs) {
+    pub fn raise_upper_bounds(&mut self, request: &TracedRequest, logs: &Logs) {
         if request.kind.is_from_leader() {
             self.commit_max = self.commit_max.max(request.commit);
             self.raise_ceiling(request.max_log, logs);
@@ -373,7 +375,7 @@ impl TracedServer {
         self.ceiling.len() < CEILING_MAX
     }
 
-    /// From now on it may have this log.
+    /// Adds a log that the server may have from now on.
     pub fn raise_ceiling(&mut self, log: Position, logs: &Logs) {
         if self.has_bounded_ceiling()
             && !self.ceiling.iter().any(|old_log| logs.surely_holds(*old_log, log))
@@ -383,7 +385,7 @@ impl TracedServer {
         }
     }
 
-    /// It has accepted an append of this term, so its log is none of those that lack the append's last entry.
+    /// Removes the logs that an accepted append rules out, which are those without `entry`, the last one that it confirmed.
     pub fn narrow_ceiling(&mut self, entry: Position, accepted: TermAtLine, logs: &Logs) {
         let old_len = self.ceiling.len();
         if self.leader_term <= accepted.term && self.has_bounded_ceiling() {
@@ -407,7 +409,8 @@ impl TracedServer {
             && self.possible_logs().all(|log| logs.lacks(log, entry))
     }
 
-    /// How much of the log of a term's leader it may have; `with_unanswered`: also from requests that have no reply yet.
+    /// The highest index up to which the server may have the log of a term's leader. If `with_unanswered` is set, the
+    /// requests that it has not answered yet count too.
     pub fn max_shared_index(&self, term: Term, with_unanswered: bool, logs: &Logs) -> Index {
         let shared_index = |log| logs.common_prefix(log, Position::of_leader(term)).index;
         let max_index = if with_unanswered {
@@ -422,7 +425,7 @@ impl TracedServer {
         let repeats_last = self.suspects.back().is_some_and(|(_, last)| *last == suspect);
         if repeats_last || self.suspects.len() == SUSPECTS_MAX {
             let duplicate = self.suspects.iter().rposition(|(_, old)| *old == suspect);
-            // A restart explains too much to be forgotten.
+            // Restarts are dropped last, because they can explain the loss of any entry.
             let oldest_non_restart =
                 self.suspects.iter().position(|(_, old)| *old != Suspect::Restart);
             self.suspects.remove(duplicate.or(oldest_non_restart).unwrap_or(0));

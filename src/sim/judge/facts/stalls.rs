@@ -1,4 +1,5 @@
-//! Stalls. Messages do not show timers or locks, so there are facts and hints here, and never a verdict.
+//! Detects runs that stop making progress. Messages do not show timers or locks, so this gives facts and hints, but never a
+//! verdict.
 
 use super::TraceFacts;
 use super::commits::Commits;
@@ -29,9 +30,9 @@ pub struct Stalls {
     commit_line: Option<TraceLine>,
     /// How many requests were sent since then.
     requests: u64,
-    /// Those of them that ask for votes, since a leader last got a yes.
+    /// How many of them were vote or pre-vote requests sent since a leader last received a success reply.
     vote_requests: u64,
-    /// Those of them that reach beyond `commit_index`.
+    /// How many of them cover entries beyond `commit_index`.
     uncommitted_requests: u64,
     /// For each follower, the rejections in a row that its leader has seen.
     rejections: BTreeMap<NameId, RejectionStreak>,
@@ -106,7 +107,7 @@ impl Stalls {
     }
 
     /// A server has replied or started, so its count of unanswered requests begins again.
-    pub(super) fn end_silence(&mut self, id: NameId) {
+    pub(super) fn reset_unanswered(&mut self, id: NameId) {
         if let Some(unanswered) = self.unanswered.get_mut(&id) {
             *unanswered = Unanswered::default();
         }
@@ -124,7 +125,7 @@ impl Stalls {
     }
 }
 
-/// Whether a request is from a leader and brings nothing.
+/// Whether a request is a heartbeat, or an append without entries.
 fn is_heartbeat(request: &TracedRequest) -> bool {
     matches!(request.kind, RequestKind::Append | RequestKind::Heartbeat) && !request.has_entries()
 }
@@ -310,8 +311,8 @@ impl TraceFacts {
         self.silence_notes().iter().any(|note| !note.is_hint)
     }
 
-    /// The highest index that is committed, and the line that shows it. Replies that allow a commit count only until a
-    /// leader speaks again, since it may never have committed.
+    /// The highest committed index, and the line that shows it. If replies allow a higher one, that counts only until any
+    /// leader sends another request, because the leader may never have committed it.
     pub(super) fn last_commit(&self) -> (Index, Option<TraceLine>) {
         let Commits { committable, committable_at, .. } = self.commits;
         let is_recent = committable_at > Some(self.stalls.leader_request_line);
@@ -384,7 +385,7 @@ impl TraceFacts {
             } else {
                 String::new()
             };
-            let confirmations = leadership.copies.iter().filter(|copy| copy.has_said_yes);
+            let confirmations = leadership.copies.iter().filter(|copy| copy.has_accepted);
             let followers: Vec<_> = confirmations.map(|copy| copy.follower).collect();
             let text = format!(
                 "{name} begins to lead term {term}{skipped_text}; it gets confirmations from {}",
