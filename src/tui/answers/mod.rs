@@ -12,8 +12,8 @@ pub(crate) use list::Canvas;
 
 use crate::raft::ids::NodeId;
 use crate::raft::log::LogPosition;
+use crate::sim::cluster::Setup;
 use crate::sim::explain::logs::{Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict};
-use crate::sim::play::parse_play;
 use crate::tui::toolkit::scroll::Scroll;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -78,7 +78,9 @@ pub(crate) struct AnswersPane {
 }
 
 impl AnswersPane {
-    pub(crate) fn new(answers: Answers, hides_answers: bool) -> Self {
+    /// `setup` is that of the run which was started for these logs.
+    pub(crate) fn new(answers: Answers, setup: &Setup, hides_answers: bool) -> Self {
+        let needs_presets = answers.logs().by_server().any(|(_, log)| !log.entries.is_empty());
         let rows = answers.rows();
         let first_winner = rows.iter().find_map(|row| match row.subject {
             Subject::Election(server) if row.verdict == Verdict::Yes => Some(server),
@@ -88,7 +90,7 @@ impl AnswersPane {
             repair: answers.logs().leader().or(first_winner).map(|leader| answers.repair(leader)),
             rows,
             quiz: hides_answers.then(|| Question::ALL.to_vec()),
-            are_logs_loaded: parse_play(&answers.preset_play()).is_ok(),
+            are_logs_loaded: !needs_presets || !setup.presets.is_empty(),
             answers,
             scroll: Scroll::default(),
             server_at_cursor: None,

@@ -82,7 +82,11 @@ impl App {
         if self.ui.status_topic() == Some(StatusTopic::ImpossibleLogs) {
             self.ui.clear_status();
         }
-        let pane = AnswersPane::new(answers, self.ui.preferences.hides_log_answers);
+        let pane = AnswersPane::new(
+            answers,
+            self.simulation.setup(),
+            self.ui.preferences.hides_log_answers,
+        );
         self.ui.answers = Some(Box::new(pane));
         self.update_log_answers();
     }
