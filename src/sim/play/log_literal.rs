@@ -35,7 +35,7 @@ pub enum EntryKind {
 }
 
 impl EntryKind {
-    fn from_payload(payload: Payload<'_>) -> Self {
+    pub(super) fn from_payload(payload: Payload<'_>) -> Self {
         match payload {
             Payload::Noop => Self::Noop,
             Payload::Command(bytes) if bytes.first() == Some(&MEMBERS) => Self::Members,
@@ -43,7 +43,7 @@ impl EntryKind {
         }
     }
 
-    fn suffix(self) -> &'static str {
+    pub(super) fn suffix(self) -> &'static str {
         match self {
             Self::Command => "",
             Self::Noop => "n",

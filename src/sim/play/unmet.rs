@@ -12,7 +12,7 @@ use super::field_value::FieldValue;
 use super::log_literal::{EntryKind, LogLiteral};
 use super::names::Name;
 use super::parse_error::escape_and_truncate;
-use super::print::{comparison_text, event_text, expected_text, node_list_text, traffic_text};
+use super::print::{event_text, expected_text, field_value_text, node_list_text, traffic_text};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::RaftLog;
 use crate::raft::node::Role;
@@ -367,9 +367,8 @@ fn expectation_suffix(comparison: &Comparison) -> String {
             format!(", not {number}")
         }
         Comparison::Number(bound) => format!(", expected {}", bound_in_words(*bound)),
-        Comparison::Value { is: true, .. } => {
-            let expected = comparison_text(comparison);
-            format!(", not {}", shortened(expected.trim_start_matches('=')))
+        Comparison::Value { is: true, value } => {
+            format!(", not {}", shortened(&field_value_text(value)))
         }
     }
 }

@@ -92,7 +92,7 @@ fn test_text(test: &FieldTest) -> String {
     format!("{}{}", test.field, comparison_text(&test.with))
 }
 
-pub(in crate::sim::play) fn comparison_text(comparison: &Comparison) -> String {
+fn comparison_text(comparison: &Comparison) -> String {
     match comparison {
         Comparison::Number(bound) => format!("{}{}", operator_text(*bound), bound.number),
         Comparison::Value { is: is_equal, value } => {
@@ -112,7 +112,7 @@ fn operator_text(bound: Bound) -> &'static str {
     symbol.spelling()
 }
 
-fn field_value_text(value: &Value) -> String {
+pub(in crate::sim::play) fn field_value_text(value: &Value) -> String {
     match value {
         Value::Role(role) => role_word(*role).to_owned(),
         Value::Node(None) | Value::Text(None) => "none".to_owned(),

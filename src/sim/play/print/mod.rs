@@ -6,10 +6,10 @@ mod condition;
 mod words;
 
 pub use condition::condition_text;
-pub(super) use condition::{comparison_text, event_text, expected_text};
+pub(super) use condition::{event_text, expected_text, field_value_text};
 pub use words::{bindings_text, link_text, nodes_text, quoted, traffic_text, value_text};
 
-use super::log_literal::LogLiteral;
+use super::log_literal::EntryKind;
 use super::presets::COMMAND_INDEX_MAX;
 use super::settings::non_default_settings;
 use super::statement::{Instruction, Play, Statement};
@@ -20,7 +20,6 @@ use crate::raft::node::Behaviour;
 use crate::sim::cluster::action::Action;
 use crate::sim::cluster::settings::{Preset, Setup};
 use crate::sim::explain::logs::Assignment;
-use std::borrow::Cow;
 pub(super) use words::{node_list_text, range_text, value_text_quoted_if};
 
 /// The prefix of `about` in a play written by `fuzz`.
@@ -124,13 +123,12 @@ fn preset_text(preset: &Preset) -> String {
 
 /// A preset's log, with the commands that are not made up: `[1 1:x=3 2n]`.
 fn preset_log_text(log: &RaftLog) -> String {
-    let terms = LogLiteral::of(log).to_string();
     let mut words = Vec::new();
-    for (word, entry) in terms.trim_matches(['[', ']']).split(' ').zip(log.iter()) {
+    for entry in log.iter() {
+        let suffix = EntryKind::from_payload(entry.payload).suffix();
         let command = if entry.index.0 <= COMMAND_INDEX_MAX { Assignment::of(entry) } else { None };
-        words.push(
-            command.map_or_else(|| word.into(), |command| Cow::from(format!("{word}:{command}"))),
-        );
+        let command = command.map(|command| format!(":{command}")).unwrap_or_default();
+        words.push(format!("{}{suffix}{command}", entry.term));
     }
     format!("[{}]", words.join(" "))
 }
