@@ -33,19 +33,28 @@ use crate::sim::play::{Instruction, ParseError, Question, Statement};
 use std::sync::Arc;
 
 /// Defines methods that only call their successors. Each row is `fn old(&self, argument: Type) -> Output = new;`, or
-/// ends in `= new in part;` if the successor is `self.part().new(argument)`.
+/// ends in `= new in part;` if the successor is `self.part().new(argument)`. If the part is optional,
+/// `= new in part else value;` gives the result without it.
 macro_rules! old_methods {
-    ($(fn $old:ident $parameters:tt $(-> $Output:ty)? = $new:ident $(in $part:ident)?;)*) => {
-        $(old_methods! { @method $old $parameters $(-> $Output)? = $new $(in $part)? })*
+    ($(fn $old:ident $parameters:tt $(-> $Output:ty)? = $new:ident $(in $part:ident $(else $none:expr)?)?;)*) => {
+        $(old_methods! { @method $old $parameters $(-> $Output)? = $new $(in $part $(else $none)?)? })*
     };
     (@method $old:ident(&self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:ident $(in $part:ident)?) => {
         pub fn $old(&self $(, $name: $Type)*) $(-> $Output)? {
             self$(.$part())?.$new($($name),*)
         }
     };
-    (@method $old:ident(&mut self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:ident $(in $part:ident)?) => {
+    (@method $old:ident(&self $(, $name:ident: $Type:ty)*) -> $Output:ty = $new:ident in $part:ident else $none:expr) => {
+        pub fn $old(&self $(, $name: $Type)*) -> $Output {
+            match self.$part() {
+                Some(part) => part.$new($($name),*),
+                None => $none,
+            }
+        }
+    };
+    (@method $old:ident(&mut self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:ident) => {
         pub fn $old(&mut self $(, $name: $Type)*) $(-> $Output)? {
-            self$(.$part())?.$new($($name),*)
+            self.$new($($name),*)
         }
     };
 }
@@ -189,38 +198,27 @@ impl Simulation {
         fn why_deleted(&self, node: NodeId) -> Option<Deletion> = why_deleted in writes;
         fn last_write(&self, write: &str) -> Option<RequestId> = last_write in writes;
         fn promises_of(&self, event: &ClusterEvent) -> Option<String> = promise_text in writes;
+        fn task_state(&self) -> Option<TaskState> = state in attempt else None;
+        fn claim(&self) -> Option<&ClaimVerdict> = claim_verdict in attempt else None;
+        fn solution_to_show(&self) -> Option<String> = solution_to_show in attempt else None;
+        fn has_solution(&self) -> bool = has_solution in attempt else true;
+        fn times_left(&self, verb: &str) -> u64 = times_left in attempt else u64::MAX;
+        fn spent(&self) -> Vec<Action> = limited_actions in attempt else Vec::new();
+        fn hints(&self) -> (Vec<&str>, usize) = hints in attempt else (Vec::new(), 0);
+        fn is_judged_task(&self) -> bool = is_graded in attempt else false;
+        fn is_last_task(&self) -> bool = is_last_task in attempt else false;
+        fn is_only_time_missing(&self) -> bool = is_only_time_missing in attempt else false;
+        fn is_solved_otherwise(&self) -> bool = differs_from_solution in attempt else false;
+        fn is_solved_alike(&self) -> bool = resembles_solution in attempt else false;
+        fn is_at_goal(&self) -> bool = is_at_goal in attempt else false;
+        fn claims_impossible(&self) -> bool = claims_impossible in attempt else false;
+        fn is_in_saved(&self) -> bool = is_on_path in saved_run else false;
+        fn is_at_end_of_saved(&self) -> bool = is_at_end in saved_run else false;
+        fn told_from(&self) -> Option<Tick> = first_kept_tick in saved_run else None;
     }
 
     pub fn task(&self) -> Option<Task<'_>> {
         Some(self.attempt()?.task)
-    }
-
-    pub fn task_state(&self) -> Option<TaskState> {
-        self.attempt()?.state()
-    }
-
-    pub fn claim(&self) -> Option<&ClaimVerdict> {
-        self.attempt()?.claim_verdict()
-    }
-
-    pub fn solution_to_show(&self) -> Option<String> {
-        self.attempt()?.solution_to_show()
-    }
-
-    pub fn has_solution(&self) -> bool {
-        self.attempt().is_none_or(|attempt| attempt.has_solution())
-    }
-
-    pub fn times_left(&self, verb: &str) -> u64 {
-        self.attempt().map_or(u64::MAX, |attempt| attempt.times_left(verb))
-    }
-
-    pub fn spent(&self) -> Vec<Action> {
-        self.attempt().map(|attempt| attempt.limited_actions()).unwrap_or_default()
-    }
-
-    pub fn hints(&self) -> (Vec<&str>, usize) {
-        self.attempt().map(|attempt| attempt.hints()).unwrap_or_default()
     }
 
     pub fn hand_in(&self, student: &str) -> Option<String> {
@@ -239,52 +237,12 @@ impl Simulation {
         surprises::noop_explanation(self.narrator(), facts)
     }
 
-    pub fn told_from(&self) -> Option<Tick> {
-        self.saved_run()?.first_kept_tick()
-    }
-
     pub fn told_at(&self, page: usize) -> impl Iterator<Item = &StoryStop> {
         self.saved_run().map(|run| run.stops_on_page(page)).unwrap_or_default().iter()
     }
 
     pub fn told_at_end(&self) -> impl Iterator<Item = &StoryStop> {
         self.saved_run().map(|run| run.stops_at_end()).unwrap_or_default().iter()
-    }
-
-    pub fn is_in_saved(&self) -> bool {
-        self.saved_run().is_some_and(|run| run.is_on_path())
-    }
-
-    pub fn is_at_end_of_saved(&self) -> bool {
-        self.saved_run().is_some_and(|run| run.is_at_end())
-    }
-
-    pub fn is_judged_task(&self) -> bool {
-        self.attempt().is_some_and(|attempt| attempt.is_graded())
-    }
-
-    pub fn is_last_task(&self) -> bool {
-        self.attempt().is_some_and(|attempt| attempt.is_last_task())
-    }
-
-    pub fn is_only_time_missing(&self) -> bool {
-        self.attempt().is_some_and(|attempt| attempt.is_only_time_missing())
-    }
-
-    pub fn is_solved_otherwise(&self) -> bool {
-        self.attempt().is_some_and(|attempt| attempt.differs_from_solution())
-    }
-
-    pub fn is_solved_alike(&self) -> bool {
-        self.attempt().is_some_and(|attempt| attempt.resembles_solution())
-    }
-
-    pub fn is_at_goal(&self) -> bool {
-        self.attempt().is_some_and(|attempt| attempt.is_at_goal())
-    }
-
-    pub fn claims_impossible(&self) -> bool {
-        self.attempt().is_some_and(|attempt| attempt.claims_impossible())
     }
 
     /// How many steps lead to the play's next text, counted on a copy.
@@ -413,12 +371,5 @@ impl Timeline {
 impl PathSearch {
     old_methods! {
         fn sought(&self) -> SearchResult = result;
-    }
-}
-
-/// Crate-private names that the window still calls.
-impl Simulation {
-    pub(crate) fn last_setup_event(&self) -> EventId {
-        self.narrator().last_setup_event()
     }
 }

@@ -222,7 +222,7 @@ impl<'a> StepWords<'a> {
         }
         if let Fact::Lost { from, why, .. } = first.fact {
             let to = receivers(view, row, first).into_iter().collect();
-            let because = view.simulation.because(first, |actor| why.clause_by(from, to, actor));
+            let because = view.simulation.reason_for(first, |actor| why.clause_by(from, to, actor));
             let note =
                 if hides_retries(view, first) { "; lost retries are not listed" } else { "" };
             return CitedReason::plain(format!("because {because}{note}"));
@@ -446,7 +446,7 @@ fn recurrence_note(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> Opti
 
 /// Whether a server has changed its role or term since an event, so that its present state says nothing about that event.
 fn has_changed_role(view: &View<'_>, server: NodeId, event: &ClusterEvent) -> bool {
-    let changes = view.simulation.feed().timeline().turns();
+    let changes = view.simulation.feed().timeline().role_changes();
     changes.take_while(|change| change.is_after(event.id)).any(|change| change.server == server)
 }
 

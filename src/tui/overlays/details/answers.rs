@@ -21,7 +21,7 @@ impl Subject {
             Self::About(node) => answers_about(simulation, *node),
             Self::Question(question) => vec![simulation.why(*question)],
             // The line was parsed when it was entered, so no error is expected.
-            Self::WhatIf(line) => simulation.what_if_read(line).unwrap_or_default(),
+            Self::WhatIf(line) => simulation.what_if_line(line).unwrap_or_default(),
             Self::Past(answer) => vec![answer.clone()],
         }
     }
@@ -40,7 +40,7 @@ fn answers_about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
     if refusal.reasons.iter().any(|reason| reason.rule.is_some()) {
         answers.push(refusal);
     }
-    match simulation.why_deleted(node) {
+    match simulation.writes().why_deleted(node) {
         // If the server has just lost entries, that is probably what the user wants to know about.
         Some(Deletion { answer, is_recent: true }) => answers.insert(0, answer),
         Some(Deletion { answer, is_recent: false }) => answers.push(answer),

@@ -73,7 +73,7 @@ fn explain_event(view: &View<'_>, event: &ClusterEvent) -> Answer {
     let simulation = view.simulation;
     let causes = simulation.causes_of(event.id);
     let mut reasons = vec![reason_of(simulation, event)];
-    reasons.extend(simulation.promises_of(event).map(Reason::plain));
+    reasons.extend(simulation.writes().promise_text(event).map(Reason::plain));
     reasons.extend(causes.iter().map(|cause| reason_of(simulation, cause)));
     let question = format!("why did this happen at tick {}?", event.tick);
     let answer = Answer { question, reasons, missing: Vec::new(), next: Vec::new() };
@@ -172,7 +172,7 @@ fn rows(view: &View<'_>, area: Rect) -> Extent {
 
 /// The first row to show. A lesson hides the events before its current text until the user looks for them.
 fn first_row(view: &View<'_>) -> usize {
-    let setup_end = view.simulation.last_setup_event();
+    let setup_end = view.simulation.narrator().last_setup_event();
     if setup_end == EventId::default()
         || view.ui.focused_pane() == Pane::Why
         || view.ui.walk.is_some()
