@@ -3,20 +3,21 @@
 
 use crate::raft::ids::NodeId;
 use crate::raft::log::Entry;
-use crate::raft::transport::MessageNumber;
+use crate::raft::transport::{InFlight, MessageNumber};
 use crate::session::Simulation;
 use crate::session::old_names::old_methods;
-use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::cluster::event::EventId;
+use crate::sim::cluster::{Action, ClusterEvent, NodeView};
 use crate::sim::explain::why::quorum;
 use crate::sim::follow::News;
 use crate::sim::history::TravelError;
 use crate::sim::play::Statement;
 use crate::tui::app::refusal::KeyResult;
-use crate::tui::context::View;
 use crate::tui::context::keymap::{KeyKind, ResolvedKey};
 use crate::tui::context::window_verbs::WindowCommand;
+use crate::tui::context::{ServerStatus, View};
+use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::prompt::{Candidate, Prompt};
 use crate::tui::state::{App, LoopRequest, Ui};
 use crate::tui::toolkit::input::Key;
@@ -309,7 +310,31 @@ impl App {
 }
 
 #[doc(hidden)]
-impl View<'_> {
+impl Ui {
+    old_methods! {
+        fn is_inside(&self) -> bool = has_view_to_leave;
+    }
+}
+
+#[doc(hidden)]
+impl PlayedServer {
+    old_methods! {
+        fn holds(&self) -> bool = pauses_run;
+        fn is_told(&self) -> bool = shows_decision;
+    }
+}
+
+#[doc(hidden)]
+impl<'a> View<'a> {
+    old_methods! {
+        fn beneath(&self) -> View<'a> = without_overlays;
+        fn bookkeeper(&self) -> Option<NodeView<'a>> = shown_leader;
+        fn event_at_hand(&self) -> Option<ClusterEvent> = event_for_walk;
+        fn message_at_hand(&self) -> Option<&'a InFlight> = focused_message;
+        fn spoken_event(&self) -> Option<&'a ClusterEvent> = highlighted_event;
+        fn standing(&self, node: NodeView<'a>) -> ServerStatus = server_status;
+    }
+
     #[deprecated = "`Facts::copies`"]
     #[allow(deprecated)]
     pub fn gathering(&self, entry: Entry<'_>) -> Option<quorum::Quorum> {

@@ -107,7 +107,7 @@ impl App {
         if let Some(played) = &self.ui.played
             && played.is_played()
         {
-            if is_following || played.holds() {
+            if is_following || played.pauses_run() {
                 self.ui.selected = played.being.server;
             }
         } else if is_following && let Some(leader) = self.simulation.view().leader() {

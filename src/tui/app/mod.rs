@@ -114,7 +114,7 @@ impl App {
 
     /// Whether there is work to do now. Work that follows an alarm or a `note` waits until that is read.
     pub fn has_work(&self) -> bool {
-        let is_role_play_waiting = self.ui.played.as_ref().is_some_and(PlayedServer::holds);
+        let is_role_play_waiting = self.ui.played.as_ref().is_some_and(PlayedServer::pauses_run);
         self.simulation.is_opening()
             || self.pending_logs.is_some()
             || (self.simulation.is_busy() && !self.waits_for_reading() && !is_role_play_waiting)

@@ -109,7 +109,7 @@ fn longest_wait(node: NodeView<'_>, timeout: u64) -> u64 {
 /// on its way. The messages of a leader without a majority never end, so [`first_to_run_out`] takes them into account.
 fn waits_for_election(view: &View<'_>) -> bool {
     let cluster = view.cluster;
-    let has_leader = cluster.nodes().any(|node| view.standing(node) == ServerStatus::Leader);
+    let has_leader = cluster.nodes().any(|node| view.server_status(node) == ServerStatus::Leader);
     let may_restart_timer = |flight: &InFlight| {
         let role = |id| cluster.node(id).filter(|node| !node.is_paused())?.role();
         flight.is_deliverable()

@@ -62,7 +62,7 @@ pub struct View<'a> {
     log_checks: OnceCell<Option<LogChecks>>,
     modes: OnceCell<Vec<Mode>>,
     pub(crate) released_modes: OnceCell<Vec<released::Mode>>,
-    /// Set by [`Self::beneath`].
+    /// Set by [`Self::without_overlays`].
     is_beneath: bool,
 }
 
@@ -156,7 +156,7 @@ impl<'a> View<'a> {
 
     /// The view as if no overlay or prompt were open. The help uses it to show what keys would do.
     #[must_use]
-    pub fn beneath(&self) -> View<'a> {
+    pub(crate) fn without_overlays(&self) -> View<'a> {
         View { is_beneath: true, ..View::new(self.simulation, self.ui, self.panes, self.keymap) }
     }
 
@@ -194,7 +194,7 @@ impl<'a> View<'a> {
                 }
                 Mode::Task => matches!(page, Some(Page::Task(_))) && !is_dismissed,
                 Mode::Message => {
-                    self.top_pane() == Some(Pane::Details) && self.message_at_hand().is_some()
+                    self.top_pane() == Some(Pane::Details) && self.focused_message().is_some()
                 }
                 Mode::Text => !self.is_beneath && self.ui.is_on_text(),
                 Mode::Play => self.simulation.narrator().has_pages(),
@@ -284,7 +284,7 @@ impl<'a> View<'a> {
     }
 
     /// The message in flight that keys act on.
-    pub fn message_at_hand(&self) -> Option<&'a InFlight> {
+    pub(crate) fn focused_message(&self) -> Option<&'a InFlight> {
         if self.ui.focused_pane() == Pane::Network { self.selected_message() } else { None }
     }
 
@@ -297,7 +297,7 @@ impl<'a> View<'a> {
     }
 
     /// The event that a cause walk starts or continues from.
-    pub fn event_at_hand(&self) -> Option<ClusterEvent> {
+    pub(crate) fn event_for_walk(&self) -> Option<ClusterEvent> {
         match self.walk_event() {
             Some(event) => Some(event.clone()),
             None => (self.row(self.ui.focused_pane()).event)(self),
@@ -390,7 +390,7 @@ impl<'a> View<'a> {
     }
 
     /// The event whose server, message and entry are highlighted: that of a cause walk, or one that the user has moved to.
-    pub fn spoken_event(&self) -> Option<&'a ClusterEvent> {
+    pub(crate) fn highlighted_event(&self) -> Option<&'a ClusterEvent> {
         if let Some(event) = self.walk_event() {
             return Some(event);
         }
@@ -479,7 +479,7 @@ impl<'a> View<'a> {
     }
 
     /// The status of a server, as all panes show it.
-    pub fn standing(&self, node: NodeView<'a>) -> ServerStatus {
+    pub(crate) fn server_status(&self, node: NodeView<'a>) -> ServerStatus {
         let is_stopped_process = self.is_replay() && (!node.is_up() || node.is_paused());
         match node.role() {
             // A server process that was removed never starts again.
@@ -510,7 +510,7 @@ impl<'a> View<'a> {
 
     /// Whether the server is collecting votes or pre-votes.
     pub fn gathers_votes(&self, node: NodeView<'a>) -> bool {
-        matches!(self.standing(node), ServerStatus::Candidate | ServerStatus::PreCandidate)
+        matches!(self.server_status(node), ServerStatus::Candidate | ServerStatus::PreCandidate)
     }
 
     /// `2 of 5 votes`, or just `2 votes` if the total would give an answer away.
@@ -540,7 +540,7 @@ impl<'a> View<'a> {
 
     /// The leader whose view of its followers is shown: the selected server if it leads, or else the leader of the highest
     /// term.
-    pub fn bookkeeper(&self) -> Option<NodeView<'a>> {
+    pub(crate) fn shown_leader(&self) -> Option<NodeView<'a>> {
         let selected = self.selected();
         let leads = selected.role() == Some(Role::Leader);
         let leader = if leads { Some(selected) } else { self.facts.leader };

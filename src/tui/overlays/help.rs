@@ -92,7 +92,7 @@ fn hit(view: &View<'_>, inner: Rect, position: Position) -> Option<Target> {
 
 /// The lines for the search.
 pub(crate) fn matching_items(view: &View<'_>) -> Vec<HelpItem> {
-    let mut items = help_search::lines(&view.ui.opened.typed, &view.beneath());
+    let mut items = help_search::lines(&view.ui.opened.typed, &view.without_overlays());
     if view.theme.is_ascii() {
         for answer in items.iter_mut().filter_map(|item| item.answer.as_mut()) {
             *answer = view.theme.drawn(&answer.replace('§', "section "));

@@ -218,7 +218,7 @@ fn headlines(view: &View<'_>, length: Length) -> Vec<(String, Style)> {
     let signs = theme.signs;
     let term = |node: NodeView<'_>| node.hard_state().term;
     let mut headlines = Vec::new();
-    for node in view.seen_nodes().filter(|node| view.standing(*node) == ServerStatus::Leader) {
+    for node in view.seen_nodes().filter(|node| view.server_status(*node) == ServerStatus::Leader) {
         let text = format!("{} {} leads term {}", signs.leader, node.id(), term(node));
         headlines.push((text, theme.solid(term(node)).bold()));
     }
@@ -231,7 +231,7 @@ fn headlines(view: &View<'_>, length: Length) -> Vec<(String, Style)> {
     }
     for node in view.seen_nodes() {
         let id = node.id();
-        let text = match view.standing(node) {
+        let text = match view.server_status(node) {
             ServerStatus::Stale => format!("{} {id} is stale", signs.stale),
             ServerStatus::Alone(_) if length == Length::Short => {
                 format!("{} {id} reaches {}", signs.stale, view.facts.reached(node))

@@ -22,7 +22,7 @@ const METER_VOTERS_MAX: usize = 5;
 /// The symbol and label of a server's status.
 pub(super) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
     let signs = view.theme.signs;
-    let (symbol, label) = match view.standing(node) {
+    let (symbol, label) = match view.server_status(node) {
         ServerStatus::Leader => match view.facts.transfer(node) {
             Some((to, ..)) => return (signs.leader, format!("LEADER to {to}")),
             None => (signs.leader, "LEADER"),
@@ -49,7 +49,7 @@ pub(super) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, St
 pub(super) fn style(view: &View<'_>, node: NodeView<'_>) -> Style {
     let theme = view.theme;
     let term = node.hard_state().term;
-    match view.standing(node) {
+    match view.server_status(node) {
         ServerStatus::Leader => theme.solid(term).bold(),
         ServerStatus::Stale | ServerStatus::Alone(_) => theme.tint(term).bold(),
         ServerStatus::Candidate | ServerStatus::PreCandidate => theme.ask(),
@@ -64,7 +64,7 @@ pub(super) fn style(view: &View<'_>, node: NodeView<'_>) -> Style {
 
 /// The style of the badge's symbol. For a leader that cannot commit, only this part is solid.
 pub(super) fn symbol_style(view: &View<'_>, node: NodeView<'_>) -> Style {
-    match view.standing(node) {
+    match view.server_status(node) {
         ServerStatus::Stale | ServerStatus::Alone(_) => {
             view.theme.solid(node.hard_state().term).bold()
         }
@@ -81,7 +81,7 @@ pub(super) fn draw_role(
     has_vote_column: bool,
     pen: &mut Pen<'_>,
 ) {
-    let status = view.standing(node);
+    let status = view.server_status(node);
     let label_style = style_in_table(style(view, node), status, view.theme);
     let symbol_style = style_in_table(symbol_style(view, node), status, view.theme);
     let (symbol, mut label) = symbol_and_label(view, node);
@@ -183,7 +183,7 @@ pub(super) fn draw_timer(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>)
 fn is_removed_unaware(view: &View<'_>, node: NodeView<'_>) -> bool {
     view.playing_as.is_none()
         && view.facts.is_removed(node.id())
-        && view.standing(node) != ServerStatus::Removed
+        && view.server_status(node) != ServerStatus::Removed
 }
 
 /// The leader's nextIndex for a follower whose log is being checked or repaired.
@@ -196,7 +196,7 @@ fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
         let next_index = view.cluster.node(checks.leader)?.next_index(follower.id());
         return checks.has_follower(follower.id()).then_some(next_index);
     }
-    let leader = view.bookkeeper().filter(|leader| leader.id() != follower.id())?;
+    let leader = view.shown_leader().filter(|leader| leader.id() != follower.id())?;
     let progress = leader.progress(follower.id())?;
     if progress.is_probing() && !shows_timers(view) { Some(progress.next_index) } else { None }
 }

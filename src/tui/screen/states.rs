@@ -396,7 +396,7 @@ impl Canvas<'_> {
 /// A server's name, after the symbol of its status where its state alone would mislead.
 fn marked_name(view: &View<'_>, node: NodeView<'_>) -> String {
     let signs = view.theme.signs;
-    let symbol = match view.standing(node) {
+    let symbol = match view.server_status(node) {
         ServerStatus::Stale | ServerStatus::Alone(_) => signs.stale,
         ServerStatus::PreCandidate => signs.timeout,
         ServerStatus::Learner | ServerStatus::Removed | ServerStatus::New => signs.outside,

@@ -40,12 +40,12 @@ impl PlayedServer {
     }
 
     /// Whether the run is paused for a question, its answer or the summary.
-    pub fn holds(&self) -> bool {
+    pub(crate) fn pauses_run(&self) -> bool {
         self.stage != RolePlayStage::Free
     }
 
     /// Whether the server's decision is being shown.
-    pub fn is_told(&self) -> bool {
+    pub(crate) fn shows_decision(&self) -> bool {
         matches!(self.stage, RolePlayStage::Told { .. })
     }
 

@@ -314,7 +314,7 @@ impl Ui {
             Some(pane)
         } else if self.alarm.is_some() {
             Some(Pane::Alarm)
-        } else if self.played.as_ref().is_some_and(PlayedServer::holds) {
+        } else if self.played.as_ref().is_some_and(PlayedServer::pauses_run) {
             Some(Pane::Be)
         } else if self.answers.as_deref().is_some_and(AnswersPane::is_open) {
             Some(Pane::Answers)
@@ -422,7 +422,7 @@ impl Ui {
     }
 
     /// Whether there is a view state for Esc to leave: a selected entry, an earlier event, the zoom or the stores.
-    pub fn is_inside(&self) -> bool {
+    pub(crate) fn has_view_to_leave(&self) -> bool {
         self.on_entry || self.zoom || self.logs_only || self.stores || !self.follows_newest
     }
 

@@ -24,10 +24,10 @@ pub(super) fn refuse_if(condition: bool, reason: &'static str) -> Option<&'stati
 
 /// Whether Esc would end the role play, in which the user decides for one server and sees only what it sees.
 pub(super) fn ends_role_play(view: &View<'_>) -> bool {
-    let is_answer_shown = view.ui.played.as_ref().is_some_and(PlayedServer::is_told);
+    let is_answer_shown = view.ui.played.as_ref().is_some_and(PlayedServer::shows_decision);
     let has_other_thing_to_close = match view.top_pane() {
         Some(top) => top != Pane::Be,
-        None => view.ui.is_inside(),
+        None => view.ui.has_view_to_leave(),
     };
     view.playing_as.is_some() && !is_answer_shown && !has_other_thing_to_close
 }
@@ -61,7 +61,7 @@ pub(super) fn hidden_in_role_play(view: &View<'_>) -> Option<&'static str> {
 }
 
 pub(super) fn no_message(view: &View<'_>) -> Option<&'static str> {
-    refuse_if(view.message_at_hand().is_none(), NO_MESSAGE)
+    refuse_if(view.focused_message().is_none(), NO_MESSAGE)
 }
 
 pub(super) fn nothing_to_deliver(view: &View<'_>) -> Option<&'static str> {
@@ -114,7 +114,7 @@ pub(super) fn no_details_to_open(view: &View<'_>) -> Option<&'static str> {
 pub(super) fn nothing_to_close(view: &View<'_>) -> Option<&'static str> {
     if view.top_pane().is_some()
         || view.is_typing()
-        || view.ui.is_inside()
+        || view.ui.has_view_to_leave()
         || view.ui.played.is_some()
     {
         None

@@ -18,7 +18,7 @@ impl App {
             return;
         }
         match self.ui.top_pane() {
-            Some(Pane::Be) if self.ui.played.as_ref().is_some_and(PlayedServer::is_told) => {
+            Some(Pane::Be) if self.ui.played.as_ref().is_some_and(PlayedServer::shows_decision) => {
                 self.continue_role_play();
             }
             Some(Pane::Be) => self.end_role_play(),

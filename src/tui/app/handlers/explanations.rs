@@ -46,7 +46,7 @@ impl App {
 
     /// Steps to the current event's cause if `back`, or else to its effect.
     pub(crate) fn walk_causes(&mut self, back: bool) {
-        let Some(event) = self.view().event_at_hand() else {
+        let Some(event) = self.view().event_for_walk() else {
             self.ui.say("nothing has happened yet");
             return;
         };
@@ -146,7 +146,7 @@ impl App {
 
     /// Selects, in the other panes, the server, entry and message of the event under Why's cursor.
     pub fn select_what_event_mentions(&mut self) {
-        let Some(event) = self.view().spoken_event() else {
+        let Some(event) = self.view().highlighted_event() else {
             return;
         };
         let mentioned = mentions(event);

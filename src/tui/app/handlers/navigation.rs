@@ -30,7 +30,7 @@ impl App {
         if has_overlay || view.playing_as.is_some() || self.ui.status.is_some() {
             return;
         }
-        if let Some(flight) = view.message_at_hand() {
+        if let Some(flight) = view.focused_message() {
             let message = describe(flight);
             self.ui.say(format!("{message}: Enter twice delivers it, A lists more"));
         }

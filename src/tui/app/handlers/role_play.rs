@@ -195,7 +195,7 @@ impl App {
     /// Drops the open question, answer or summary when the user moves to another moment.
     pub(super) fn leave_question(&mut self) {
         let Some(played) = &mut self.ui.played else { return };
-        if played.is_played() && played.holds() {
+        if played.is_played() && played.pauses_run() {
             played.stage = RolePlayStage::Free;
             self.ui.stay_paused_after_role_play();
         } else if played.stage == RolePlayStage::Over {

@@ -17,7 +17,7 @@ const STATEMENT_STEPS_MAX: usize = 100;
 impl App {
     pub(in crate::tui::app) fn open_actions(&mut self) {
         // A user who acts on a single message is stepping by hand, so the clock stays paused after the menu.
-        if self.view().message_at_hand().is_some() {
+        if self.view().focused_message().is_some() {
             self.ui.pause_clock();
         }
         self.ui.pause_for_menu();

@@ -137,7 +137,10 @@ impl App {
 
     fn go_to_best_line(&mut self) {
         self.ui.help_page = HelpPage::Main;
-        self.go_to_help_line(help_search::best_line(&self.ui.opened.typed, &self.view().beneath()));
+        self.go_to_help_line(help_search::best_line(
+            &self.ui.opened.typed,
+            &self.view().without_overlays(),
+        ));
     }
 
     fn go_to_help_line(&mut self, cursor: usize) {

@@ -92,7 +92,7 @@ impl App {
     }
 
     fn is_at_role_question(&self) -> bool {
-        self.ui.played.as_ref().is_some_and(PlayedServer::holds)
+        self.ui.played.as_ref().is_some_and(PlayedServer::pauses_run)
     }
 
     /// Refuses a plan that is not possible at this moment.

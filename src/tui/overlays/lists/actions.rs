@@ -79,9 +79,9 @@ pub(crate) struct Menu {
 
 impl Menu {
     pub(crate) fn for_selection(view: &View<'_>) -> Self {
-        let mut builder = MenuBuilder { view: &view.beneath(), rows: Vec::new() };
+        let mut builder = MenuBuilder { view: &view.without_overlays(), rows: Vec::new() };
         let node = view.selected();
-        let subject = if let Some(flight) = view.message_at_hand() {
+        let subject = if let Some(flight) = view.focused_message() {
             builder.add_message_rows(flight);
             let envelope = &flight.envelope;
             format!("{} from {} to {}", envelope.message.kind().name(), envelope.from, envelope.to)

@@ -169,7 +169,7 @@ fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
     let repeat_label = repeat_label(view);
     let is_repeating = repeat_label.is_some();
     let is_free_play = view.top_pane().is_none()
-        && view.message_at_hand().is_none()
+        && view.focused_message().is_none()
         && view.playing_as.is_none()
         && view.simulation.attempt().is_none()
         && view.open_choices().is_none()
@@ -321,7 +321,7 @@ fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBindi
         put_after_tick(&mut bindings, "e");
     }
     // Enter is the way to deliver a message in the message list, and to give the selected answer.
-    if (view.message_at_hand().is_some() && !view.ui.is_on_text()) || view.open_choices().is_some()
+    if (view.focused_message().is_some() && !view.ui.is_on_text()) || view.open_choices().is_some()
     {
         put_first(&mut bindings, KeyCode::Enter);
     }
@@ -330,7 +330,7 @@ fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBindi
         bindings.sort_by_key(|binding| binding.rank > TOP_RANK && !has_first_key_in(binding, "I"));
     }
     // In the details, the next thing to do is to close them.
-    if view.top_pane() == Some(Pane::Details) && view.message_at_hand().is_none() {
+    if view.top_pane() == Some(Pane::Details) && view.focused_message().is_none() {
         put_first(&mut bindings, KeyCode::Esc);
     }
     // In the past, first show what `s` repeats, then `O`, which continues without it.

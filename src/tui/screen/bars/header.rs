@@ -128,7 +128,7 @@ pub fn draw_too_small(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 fn leader_field(view: &View<'_>, width: u16) -> Line<'static> {
     let theme = view.theme;
     if let Some(leader) = view.facts.leader
-        && view.standing(leader) == ServerStatus::Leader
+        && view.server_status(leader) == ServerStatus::Leader
     {
         let term = leader.hard_state().term;
         let leaders: NodeSet = view.facts.leaders().map(NodeView::id).collect();
@@ -154,7 +154,7 @@ fn leader_field(view: &View<'_>, width: u16) -> Line<'static> {
     if let Some(leader) = view.facts.leader {
         let id = leader.id();
         let term = leader.hard_state().term;
-        let text = match view.standing(leader) {
+        let text = match view.server_status(leader) {
             ServerStatus::Stale => format!("{id} stale, term {term} "),
             ServerStatus::Paused => format!("{id} is {} ", view.cluster.paused_word()),
             _ => format!("{id} reaches {} ", view.facts.reached(leader)),
@@ -172,7 +172,7 @@ fn leader_field(view: &View<'_>, width: u16) -> Line<'static> {
 fn stale_leader_field(view: &View<'_>) -> Option<Line<'static>> {
     let newest_leader = view.facts.leader.map(NodeView::id);
     let mut others = view.cluster.nodes().filter(|node| Some(node.id()) != newest_leader);
-    let stale = others.find(|node| view.standing(*node) == ServerStatus::Stale)?;
+    let stale = others.find(|node| view.server_status(*node) == ServerStatus::Stale)?;
     let term = stale.hard_state().term;
     let text = format!("{}: stale leader of term {term} ", stale.id());
     Some(stale_badge(view.theme, term, text))

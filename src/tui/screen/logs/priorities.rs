@@ -102,7 +102,7 @@ fn show_cursor(view: &View<'_>, style: &TableStyle, builder: &mut GridBuilder<'_
     let extent = extent(view, style.logs_width(), style.shape);
     let scroll = view.ui.visible_scroll(Pane::Logs, extent);
     // The cursor also follows the event that is selected in Why.
-    if !view.ui.on_entry && view.spoken_event().is_none() {
+    if !view.ui.on_entry && view.highlighted_event().is_none() {
         return view.last_index();
     }
     builder.show(Index(scroll.cursor as u64 + 1), Form::Expanded);

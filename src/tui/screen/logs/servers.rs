@@ -114,7 +114,7 @@ impl ServerColumns {
 
 /// The leader whose nextIndex and matchIndex are shown. They could give away the answer to a question.
 fn shown_leader<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
-    view.bookkeeper().filter(|_| !view.hides_answers || view.playing_as.is_some())
+    view.shown_leader().filter(|_| !view.hides_answers || view.playing_as.is_some())
 }
 
 /// Draws the leader's nextIndex and matchIndex for a follower.

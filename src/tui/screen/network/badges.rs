@@ -34,7 +34,8 @@ pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> (Ring, 
         ring.divide(&regions.groups);
     }
     if has_room {
-        for leader in view.seen_nodes().filter(|node| view.standing(*node) == ServerStatus::Leader)
+        for leader in
+            view.seen_nodes().filter(|node| view.server_status(*node) == ServerStatus::Leader)
         {
             ring.enlarge(leader.id());
         }

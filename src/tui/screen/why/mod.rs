@@ -37,7 +37,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     hit,
     go,
     details: details::event,
-    why: |view| match view.event_at_hand() {
+    why: |view| match view.event_for_walk() {
         Some(event) => Subject::Past(explain_event(view, &event)),
         None => Subject::Question(WhyQuestion::Nothing),
     },
