@@ -327,12 +327,16 @@ impl PlayedServer {
 #[doc(hidden)]
 impl<'a> View<'a> {
     old_methods! {
-        fn beneath(&self) -> View<'a> = without_overlays;
         fn bookkeeper(&self) -> Option<NodeView<'a>> = shown_leader;
         fn event_at_hand(&self) -> Option<ClusterEvent> = event_for_walk;
         fn message_at_hand(&self) -> Option<&'a InFlight> = focused_message;
         fn spoken_event(&self) -> Option<&'a ClusterEvent> = highlighted_event;
         fn standing(&self, node: NodeView<'a>) -> ServerStatus = server_status;
+    }
+
+    #[must_use]
+    pub fn beneath(&self) -> View<'a> {
+        self.without_overlays()
     }
 
     #[deprecated = "`Facts::copies`"]

@@ -102,7 +102,7 @@ impl App {
             Input::Paste(text) => self.paste(text),
             Input::Click { column, row } => self.click(Position::new(*column, *row)),
             Input::Wheel { up, column, row } => {
-                self.scroll_with_wheel(*up, Position::new(*column, *row))
+                self.scroll_with_wheel(*up, Position::new(*column, *row));
             }
             Input::Background { is_light } => self.ui.preferences.heed_background(*is_light),
             Input::Resize | Input::Resumed => {}
