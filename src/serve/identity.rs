@@ -108,14 +108,13 @@ impl Credentials {
         if has_shrunk { Err(Amnesia::OldCopy) } else { Ok(()) }
     }
 
-    /// Whether to accept this life although [`Self::check`] has failed, because it was `met`, the last accepted life, that
-    /// ran from an old copy or an empty folder. This life must have started with a longer log than `met` did, since a
-    /// longer log is the evidence that its folder is the current one.
+    /// Whether this life replaces `met`, the last accepted one, after [`Self::check`] has failed. It must have started with
+    /// a longer log, which shows that `met` ran from an old copy or an empty folder.
     pub fn supersedes(&self, met: KnownLife, unheard: UnheardLives, watermark: Watermark) -> bool {
         let Some(start) = self.began_with else { return false };
         let has_more = start.index > unheard.began_with.index;
         if self.folder != met.folder {
-            // The known terms belong to the other folder, so they are no lower bounds for this one.
+            // The known terms belong to the other folder, so they are not lower bounds for this one.
             return has_more && unheard.before.is_none();
         }
         has_more

@@ -189,7 +189,7 @@ impl Simulation {
     }
 
     /// Starts a search that checks a student's claim that these moves cannot reach a condition.
-    pub(super) fn check_claim(&mut self, condition: Condition, moves: Moves) {
+    pub(super) fn start_claim_search(&mut self, condition: Condition, moves: Moves) {
         let search = PathSearch::new(condition, moves, self, CLAIM_STATES);
         self.player.search = Some(Box::new(PathSearch { is_claim: true, ..search }));
     }
@@ -236,7 +236,7 @@ impl Simulation {
             return Some(StatementOutcome::Done);
         }
         if !result.way.is_empty() {
-            let has_woken_servers = self.prepare_own_action();
+            let has_woken_servers = self.prepare_user_action();
             for (index, action) in result.way.iter().enumerate() {
                 let joined = has_woken_servers || index > 0;
                 self.player.queue_action(action.clone(), joined);

@@ -31,16 +31,16 @@
 //!
 //! Each folder keeps its state's fields to itself, except `Reports::feed`, `Story::file` and the released `Journal::file`.
 //!
-//! A method belongs on `Simulation` only if it changes the session or needs most of its parts. Other queries go on a view,
+//! Commands are methods of `Simulation`. A query about a play, a lesson or a task belongs on a view,
 //! which borrows the parts that it needs and can change nothing:
 //!
 //! | view | what it answers | what it borrows |
 //! |---|---|---|
-//! | `narrator()` | where this moment lies in the play, and its texts | `Story`, `History`, `Player` |
-//! | `quiz()` | a lesson's questions, and the guesses | the narrator, `Student` |
-//! | `attempt()` | the current task, if any: its state, limits and hints | `Story`, `History`, `Student` |
-//! | `saved_run()` | the pages of a saved run, if one is open | `AutoNarration`, `History` |
-//! | `writes()` | what became of a write, and what its client was told | `History`, `Feed` |
+//! | `narrator()` in `story/narrator.rs` | where this moment lies in the play, and its texts | `Story`, `History`, `Player` |
+//! | `quiz()` in `course/lesson/questions.rs` | a lesson's questions, and the guesses | the narrator, `Student` |
+//! | `attempt()` in `course/lesson/tasks.rs` | the current task, if any: its state, limits and hints | `Story`, `History`, `Student` |
+//! | `saved_run()` in `story/auto_narration.rs` | the pages of a saved run, if one is open | `AutoNarration`, `History` |
+//! | `writes()` in `why/lost_writes.rs` | what became of a write, and what its client was told | `History`, `Feed` |
 
 #[doc(hidden)]
 pub mod alarms;

@@ -198,6 +198,6 @@ impl Simulation {
             self.story.follow(&self.history);
         }
         self.restore_departure();
-        self.check_goal_reached();
+        self.record_goal_if_reached();
     }
 }

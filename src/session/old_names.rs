@@ -1,5 +1,6 @@
 //! Names that earlier releases gave to public items of the session. Each module below is re-exported, hidden, by the
-//! module that it is named after. New code must not use them.
+//! module that it is named after. The library must not use them. The command line is another crate, so it does where
+//! the successor is private.
 
 use crate::raft::ids::{Index, NodeId, Term, Tick};
 use crate::raft::log::LogPosition;
@@ -145,7 +146,7 @@ impl Page {
 impl Simulation {
     old_methods! {
         fn begin(&mut self, action: Action) = queue_action;
-        fn begin_next_of_play(&mut self) -> bool = queue_next_of_play;
+        fn begin_next_of_play(&mut self) -> bool = queue_next_statement;
         fn pass_ticks(&mut self, count: u64) -> Result<(), TravelError> = queue_auto_ticks;
         fn ends_tick(&self) -> bool = is_finishing_tick;
         fn opening(&self) -> Option<String> = opening_progress;
@@ -197,7 +198,7 @@ impl Simulation {
         fn end_tick(&self) -> Tick = end_tick in history;
         fn why_deleted(&self, node: NodeId) -> Option<Deletion> = why_deleted in writes;
         fn last_write(&self, write: &str) -> Option<RequestId> = last_write in writes;
-        fn promises_of(&self, event: &ClusterEvent) -> Option<String> = promise_text in writes;
+        fn promises_of(&self, event: &ClusterEvent) -> Option<String> = acknowledgement_text in writes;
         fn task_state(&self) -> Option<TaskState> = state in attempt else None;
         fn claim(&self) -> Option<&ClaimVerdict> = claim_verdict in attempt else None;
         fn solution_to_show(&self) -> Option<String> = solution_to_show in attempt else None;

@@ -210,7 +210,7 @@ impl Simulation {
                 continue;
             }
             if !self.has_reached(at) {
-                let has_next = self.queue_next_of_play();
+                let has_next = self.queue_next_statement();
                 if has_next {
                     continue;
                 }

@@ -24,7 +24,7 @@ pub(super) struct Player {
     /// A session is being replayed: each of its paths is a branch of its own, even if two begin alike.
     pub(super) is_replaying: bool,
     /// A statement that is not of the open play has been queued at some time.
-    pub(super) has_own_work: bool,
+    pub(super) has_user_work: bool,
     /// A buffer for the events of one step, reused.
     pub(super) buffer: EventBuffer,
 }
@@ -71,7 +71,7 @@ impl QueuedStatement {
 impl Player {
     pub(super) fn queue(&mut self, queued: QueuedStatement) {
         self.was_auto_tick = queued.is_auto_tick;
-        self.has_own_work |= queued.play_position.is_none();
+        self.has_user_work |= queued.play_position.is_none();
         self.queue.push_back(queued);
     }
 

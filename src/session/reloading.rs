@@ -60,10 +60,10 @@ pub(crate) fn notice(simulation: &mut Simulation, version: Option<Version>) {
 }
 
 /// Whether the user has added anything to the play's run, on any branch.
-pub(crate) fn has_own_work(simulation: &Simulation) -> bool {
+pub(crate) fn has_user_work(simulation: &Simulation) -> bool {
     let marks: BTreeSet<_> = simulation.narrator().mark_names().collect();
     let mut remarks = simulation.history.remarks().iter();
-    simulation.player.has_own_work
+    simulation.player.has_user_work
         || simulation.attempt().is_some_and(|attempt| attempt.claims_impossible())
         || remarks
             .any(|(_, remark)| matches!(remark, Remark::Name(name) if !marks.contains(&**name)))
@@ -137,7 +137,7 @@ impl Reopening {
                     self.failure.get_or_insert(failure);
                 }
             } else if next.is_some_and(|(index, _)| index < self.position) {
-                simulation.queue_next_of_play();
+                simulation.queue_next_statement();
             } else {
                 if let Some(bookmark) = &self.page {
                     simulation.narrate_from_start().map_err(OpenError::Lost)?;

@@ -177,7 +177,7 @@ impl Simulation {
     /// Queues an action. If it leaves a play's story or a replay of server processes, the settings that let the servers
     /// act on their own are queued first.
     pub(crate) fn queue_action(&mut self, action: Action) {
-        let has_woken_servers = self.prepare_own_action();
+        let has_woken_servers = self.prepare_user_action();
         self.player.queue_action(action, has_woken_servers);
     }
 
@@ -198,13 +198,13 @@ impl Simulation {
         if self.replays_known_path() {
             return self.tick();
         }
-        let has_woken_servers = self.prepare_own_action();
+        let has_woken_servers = self.prepare_user_action();
         self.player.queue_auto_ticks(count, has_woken_servers);
         Ok(())
     }
 
     /// Queues the next statement of the open play. Returns whether there is one.
-    pub(crate) fn queue_next_of_play(&mut self) -> bool {
+    pub(crate) fn queue_next_statement(&mut self) -> bool {
         let Some((index, statement)) = self.story.next_statement(self.view().rules()) else {
             return false;
         };
@@ -230,7 +230,7 @@ impl Simulation {
             matches!(statement.what, Instruction::Act { .. } | Instruction::Until { .. })
         });
         let has_woken_servers =
-            if first_action.is_some() { self.prepare_own_action() } else { false };
+            if first_action.is_some() { self.prepare_user_action() } else { false };
         for (index, statement) in statements.into_iter().enumerate() {
             let joined = has_woken_servers && first_action == Some(index);
             self.player.queue(QueuedStatement { joined, ..QueuedStatement::new(statement) });
@@ -292,7 +292,7 @@ impl Simulation {
             } else if let Some(queued) = self.player.pop_queued() {
                 self.start_statement(queued)
             } else if self.player.playback.is_some() {
-                let has_next = self.queue_next_of_play();
+                let has_next = self.queue_next_statement();
                 if has_next {
                     continue;
                 }
@@ -393,7 +393,7 @@ impl Simulation {
             alarm = self.take_new_violations();
         }
         // Checked even after an alarm, since this records the moment of the goal.
-        let has_reached_goal = self.check_goal_reached();
+        let has_reached_goal = self.record_goal_if_reached();
         if alarm.is_none() && has_reached_goal {
             return Some(StatementOutcome::Reached);
         }

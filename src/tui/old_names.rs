@@ -203,7 +203,7 @@ pub(super) mod window_verbs {
 macro_rules! old_handlers {
     ($(fn $old:ident(&mut self $(, $name:ident: $Type:ty)*) = $new:ident;)*) => {
         $(pub fn $old(&mut self $(, $name: $Type)*) {
-            self.attempt(|app| app.$new($($name),*));
+            self.run_handler(|app| app.$new($($name),*));
         })*
     };
 }
@@ -225,7 +225,6 @@ impl App {
         fn go_on_after_alarm(&mut self) = dismiss_and_resume;
         fn go_on_in_time(&mut self, now: u64) -> bool = continue_role_play_if_due;
         fn go_to_last_good(&mut self) = go_before_violation;
-        fn guess(&mut self, choice: usize) = answer_question;
         fn hear_servers(&mut self, activity: News) -> bool = queue_server_activity;
         fn hint(&mut self) = show_next_hint;
         fn let_hall_watch(&mut self) = start_clock_in_lecture;
@@ -239,23 +238,21 @@ impl App {
         fn open_new(&mut self) = open_new_cluster;
         fn open_safety(&mut self) = open_invariants;
         fn put_why_on(&mut self, event: EventId) = select_event;
-        fn reads_note(&self) -> bool = waits_for_reading;
+        fn reads_note(&self) -> bool = has_unread_alarm_or_note;
         fn reads_until(&self) -> Option<u64> = role_play_continues_at;
         fn refuse_in_task(&self, statements: &[Statement]) -> Result<(), String> = check_task_allows;
         fn refuse_while_under_way(&self) -> Result<(), String> = check_ready_for_line;
         fn run_window_verb(&mut self, command: WindowCommand) -> Result<(), String> = run_window_command;
-        fn search_help(&mut self, key: Key) -> bool = edit_help_search;
-        fn select(&mut self, number: u8) = select_server_by_number;
         fn show_reason(&mut self) = select_deciding_event;
         fn show_stores(&mut self) = toggle_stores;
         fn show_text(&mut self) = sync_text;
+        fn skip_to_text(&mut self, kind: KeyKind) -> bool = skip_animation_for_key;
         fn stop(&mut self) -> bool = cancel_work;
         fn tell_by_hand(&mut self) = show_message_report;
         fn tell_end(&mut self) = report_end_of_play;
         fn tell_found(&mut self) = report_search_result;
         fn turn_page(&mut self) = pause_for_text;
         fn usual_name(&self) -> String = default_file_name;
-        fn walk(&mut self, back: bool) = walk_causes;
         fn wheel(&mut self, up: bool, position: Position) = scroll_with_wheel;
     }
 
@@ -264,20 +261,27 @@ impl App {
         fn begin_next_of_play(&mut self) = run_next_statement;
         fn begin_or_end_load(&mut self) = toggle_load;
         fn break_or_mend(&mut self) = toggle_selected_rule;
+        fn choose_lesson(&mut self, digit: u8) = type_lesson_digit;
         fn claim_impossible(&mut self) = claim_task_impossible;
         fn compare_branch(&mut self) = compare_selected_branch;
         fn copy_line(&mut self) = copy_replay_command;
         fn go_on(&mut self, movement: fn(&mut Simulation) -> Result<(), TravelError>, action: Action) = move_forward;
         fn go_to_branch(&mut self) = go_to_selected_branch;
+        fn guess(&mut self, choice: usize) = answer_question;
         fn next_text(&mut self) = go_to_next_text;
         fn open_lesson(&mut self) = open_selected_lesson;
         fn open_rule_play(&mut self) = open_rule_example;
+        fn paste(&mut self, text: &str) = paste_text;
         fn present(&mut self) = toggle_presenter_view;
+        fn previous_text(&mut self) = go_to_previous_text;
         fn run_help_line(&mut self) = run_selected_help_line;
+        fn search_again(&mut self, back: bool) = repeat_search;
         fn search_anew(&mut self) = clear_help_search;
+        fn select(&mut self, number: u8) = select_server_by_number;
         fn tick_back(&mut self) = go_back_one_tick;
         fn travel(&mut self, movement: impl FnOnce(&mut Simulation) -> Result<(), TravelError>) = move_in_time;
-        fn undo(&mut self) = undo_or_leave;
+        fn undo(&mut self) = undo_or_leave_play;
+        fn walk(&mut self, back: bool) = walk_causes;
     }
 
     pub fn holds_back(&mut self, kind: KeyKind, is_held: bool) -> bool {
@@ -289,7 +293,7 @@ impl App {
     }
 
     pub fn may(&mut self, action: &Action) -> bool {
-        let result = self.authorize(action);
+        let result = self.admit_action(action);
         !self.show_if_refused(result)
     }
 
@@ -298,13 +302,17 @@ impl App {
     }
 
     pub fn say_why_not(&mut self, reason: &str) {
-        self.attempt(|app| Err(app.binding_refusal(reason)));
+        self.run_handler(|app| Err(app.binding_refusal(reason)));
+    }
+
+    pub fn search_help(&mut self, key: Key) -> bool {
+        self.edit_help_search(key).unwrap_or_else(|refusal| self.show_if_refused(Err(refusal)))
     }
 
     /// Returns whether the result is a refusal.
     fn show_if_refused(&mut self, result: KeyResult) -> bool {
         let is_refused = result.is_err();
-        self.attempt(|_| result);
+        self.run_handler(|_| result);
         is_refused
     }
 }

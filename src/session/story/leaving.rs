@@ -95,7 +95,7 @@ impl Simulation {
 
     /// Prepares for an action of the person, which ends a replay of server processes or a story. Returns whether that
     /// action is undone together with those before it.
-    pub(in crate::session) fn prepare_own_action(&mut self) -> bool {
+    pub(in crate::session) fn prepare_user_action(&mut self) -> bool {
         self.take_over_from_processes();
         self.leave_story()
     }

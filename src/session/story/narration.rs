@@ -70,17 +70,17 @@ impl Simulation {
             return Some(text);
         }
         // The same priorities as in `page`.
-        let index = self.student.text_after_task(&self.history).or(self.task_or_text())?;
+        let index = self.student.text_after_task(&self.history).or(self.current_text_index())?;
         self.narrator().text_at(index)
     }
 
     /// The index of the current task's goal, or else of the text that describes this moment.
-    fn task_or_text(&self) -> Option<usize> {
+    fn current_text_index(&self) -> Option<usize> {
         self.attempt().map(|attempt| attempt.goal()).or(self.narrator().current_text())
     }
 
     /// The page's text, if it was written about the cluster as it is now. A task's text outlasts that moment.
-    pub(crate) fn text_about_now(&self) -> Option<&str> {
+    pub(crate) fn text_for_current_moment(&self) -> Option<&str> {
         let (index, moment) = match self.page()? {
             Page::Own(_) => return self.page_text(),
             Page::Text(index) | Page::Question(index) => (index, self.story.moment(index)?),
@@ -124,8 +124,7 @@ impl Simulation {
         if narrator.is_at_introduction() {
             return Some(Page::Introduction);
         }
-        let has_left =
-            narrator.has_texts() && !narrator.is_in_play() && !narrator.is_play_pending();
+        let has_left = narrator.has_texts() && !narrator.is_in_play() && !narrator.has_play_work();
         if has_left && narrator.can_return_to_story() {
             return Some(Page::LeftStory);
         }
@@ -233,7 +232,7 @@ impl Simulation {
             self.student.hide_text_after_task();
             return Ok(true);
         }
-        let current = self.task_or_text().unwrap_or(self.story.position());
+        let current = self.current_text_index().unwrap_or(self.story.position());
         let previous = self.narrator().texts_before(current).next();
         if previous.is_none() && self.story.position() == 0 && self.narrator().is_in_play() {
             return Ok(false);

@@ -38,7 +38,7 @@ impl<'a> Narrator<'a> {
     }
 
     /// Whether the play is running, or a single statement of it is queued.
-    pub(in crate::session) fn is_play_pending(self) -> bool {
+    pub(in crate::session) fn has_play_work(self) -> bool {
         self.player.is_running_play()
     }
 
@@ -191,7 +191,7 @@ impl<'a> Narrator<'a> {
     /// The index of a hand-out's goal, if nothing happens between this moment and it. An action here starts that task.
     pub(crate) fn goal_ahead(self) -> Option<usize> {
         use Instruction::{Chapter, Expect, Mark, Note};
-        if !self.is_in_play() || self.is_play_pending() {
+        if !self.is_in_play() || self.has_play_work() {
             return None;
         }
         let statements = self.story.statements();

@@ -46,7 +46,7 @@ const REQUESTS_NAMED_MAX: usize = 3;
 pub(crate) struct WriteHistory<'a> {
     pub(super) history: &'a History,
     pub(super) feed: &'a Feed,
-    /// Server processes do not record their replies to clients.
+    /// Whether replies to clients are recorded. Server processes do not record them.
     pub(super) has_replies: bool,
 }
 
@@ -86,7 +86,7 @@ impl WriteHistory<'_> {
             let subject = if from == last { "it was" } else { "they were" };
             answer.reasons.push(Reason::plain(format!("{subject}: {}", requests.join(", "))));
         }
-        answer.reasons.extend(self.promise_text(event).map(Reason::plain));
+        answer.reasons.extend(self.acknowledgement_text(event).map(Reason::plain));
         let enters_term = |other: &&ClusterEvent| {
             other.node == Some(node)
                 && matches!(
@@ -153,7 +153,7 @@ impl WriteHistory<'_> {
 
     /// What clients had been told of the entries that an event deleted, in a sentence without its full stop; `None`
     /// where it deleted none.
-    pub(crate) fn promise_text(&self, event: &ClusterEvent) -> Option<String> {
+    pub(crate) fn acknowledgement_text(&self, event: &ClusterEvent) -> Option<String> {
         let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
         if !self.has_replies {
             return None;
@@ -185,12 +185,12 @@ impl WriteHistory<'_> {
         })
     }
 
-    /// [`Self::promise_text`] for the last deletion that covered this index of a server, with the tick of that deletion.
+    /// [`Self::acknowledgement_text`] for the last deletion that covered this index of a server, with the tick of that deletion.
     pub(super) fn promise_text_at(&self, node: NodeId, index: Index) -> Option<String> {
         let mut deletions = self.deletions(node);
         let (event, from, last) =
             deletions.find(|&(_, from, last)| (from..=last).contains(&index))?;
-        let promises = self.promise_text(event)?;
+        let promises = self.acknowledgement_text(event)?;
         let entries = entries(from, last);
         Some(format!("at tick {}, {node} deleted its {entries}: {promises}", event.tick))
     }

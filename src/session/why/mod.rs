@@ -47,7 +47,7 @@ impl Simulation {
     }
 
     /// The election of the highest term, while it has a candidate and has had no leader.
-    pub(crate) fn open_election(&self) -> Option<Election<'_>> {
+    pub(crate) fn undecided_election(&self) -> Option<Election<'_>> {
         Election::open(self.history().current_run().view(), self.last_won_term())
     }
 

@@ -1,6 +1,6 @@
 //! The Answers pane, which shows the answers to the exam questions about the user's own logs.
 //!
-//! [`AnswersPane`] is a component: it owns its state, decides what its keys do and whether it is open, and draws itself.
+//! [`AnswersPane`] owns its state, decides what its keys do and whether it is open, and draws itself.
 //! It knows nothing about the rest of the window, so it returns a [`Request`] for anything that affects the run.
 //! Read [`commands`] for the keys, and [`list`] for the drawing.
 
@@ -80,7 +80,6 @@ pub(crate) struct AnswersPane {
 impl AnswersPane {
     /// `setup` is that of the run which was started for these logs.
     pub(crate) fn new(answers: Answers, setup: &Setup, hides_answers: bool) -> Self {
-        let needs_presets = answers.logs().by_server().any(|(_, log)| !log.entries.is_empty());
         let rows = answers.rows();
         let first_winner = rows.iter().find_map(|row| match row.subject {
             Subject::Election(server) if row.verdict == Verdict::Yes => Some(server),
@@ -90,7 +89,8 @@ impl AnswersPane {
             repair: answers.logs().leader().or(first_winner).map(|leader| answers.repair(leader)),
             rows,
             quiz: hides_answers.then(|| Question::ALL.to_vec()),
-            are_logs_loaded: !needs_presets || !setup.presets.is_empty(),
+            // Servers can hold all logs that can occur, and some others.
+            are_logs_loaded: answers.occurs() == Verdict::Yes || !setup.presets.is_empty(),
             answers,
             scroll: Scroll::default(),
             server_at_cursor: None,

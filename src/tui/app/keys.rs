@@ -45,7 +45,7 @@ struct RunState {
 
 impl App {
     pub(super) fn press(&mut self, key: Key) {
-        self.attempt(|app| app.handle_key(key));
+        self.run_handler(|app| app.handle_key(key));
     }
 
     /// Passes a key through these stages, until one of them uses it up.
@@ -75,7 +75,7 @@ impl App {
         self.protect_unread_alarm(key, timing.previous_at)?;
 
         // 4. People end a question with Enter, often before they have looked at the answer.
-        if key == ENTER && self.enter_ends_question(previous_key) {
+        if key == ENTER && self.is_enter_after_help_query(previous_key) {
             return Err("these are the answers: arrows choose, Enter opens one".into());
         }
 
@@ -85,14 +85,14 @@ impl App {
             KeyMeaning::ProposeMessage { row } => self.propose_message(row, key),
             KeyMeaning::StopWork(reason) => self.stop_or_refuse(reason)?,
             KeyMeaning::Refuse(reason) => return Err(self.binding_refusal(reason)),
-            KeyMeaning::Unbound => self.press_unbound(key),
+            KeyMeaning::Unbound => self.press_unbound(key)?,
         }
-        self.explain_lone_k(key, previous_key);
+        self.suggest_crash_key(key, previous_key);
         Ok(())
     }
 
     /// People try `k` to kill a server. A user who moves with `j` and `k` needs no hint.
-    fn explain_lone_k(&mut self, key: Key, previous_key: Option<Key>) {
+    fn suggest_crash_key(&mut self, key: Key, previous_key: Option<Key>) {
         let is_moving = previous_key
             .is_some_and(|key| matches!(key.code, KeyCode::Char('h' | 'j' | 'k' | 'l')));
         if key == Key::char('k')
@@ -187,7 +187,7 @@ impl App {
         if !keeps_walk {
             self.end_walk();
         }
-        let is_used_up = self.skip_to_text(binding.kind);
+        let is_used_up = self.skip_animation_for_key(binding.kind);
         if is_used_up {
             return;
         }
@@ -200,26 +200,26 @@ impl App {
     }
 
     /// Offers a key without a binding to the prompt, the help's search and the menu of actions, in this order.
-    fn press_unbound(&mut self, key: Key) {
+    fn press_unbound(&mut self, key: Key) -> KeyResult {
         let has_edited_prompt = self.ui.edit(key);
         if has_edited_prompt {
             self.completions_are_stale = true;
-            return;
+            return Ok(());
         }
-        let has_edited_search = self.edit_help_search(key);
+        let has_edited_search = self.edit_help_search(key)?;
         if has_edited_search {
-            return;
+            return Ok(());
         }
         let has_run_action = self.run_action_by_key(key);
         if has_run_action {
-            return;
+            return Ok(());
         }
         if let Some(prompt) = &mut self.ui.prompt {
             prompt.fail(format!("{} does nothing while you type", input::name(key)));
         } else if self.view().holds_search() {
-            self.ui.say(format!("{} does nothing while you type", input::name(key)));
+            return Err(format!("{} does nothing while you type", input::name(key)).into());
         } else if script::writes_foreign_letter(key) {
-            self.ui.say(script::NEEDS_LATIN);
+            return Err(script::NEEDS_LATIN.into());
         } else if key.alt
             && matches!(
                 key.code,
@@ -235,13 +235,15 @@ impl App {
                 keymap::topmost_binding(Key::char(capital.to_ascii_lowercase()), &self.view())
         {
             let letter = capital.to_ascii_lowercase();
-            self.ui.say(format!(
+            return Err(format!(
                 "{capital} does nothing here; is Caps Lock on? Lower-case {letter} is \"{}\"",
                 binding.label.usual()
-            ));
+            )
+            .into());
         } else {
-            self.ui.say(format!("{} does nothing here: ? lists the keys", input::name(key)));
+            return Err(format!("{} does nothing here: ? lists the keys", input::name(key)).into());
         }
+        Ok(())
     }
 
     fn stop_or_refuse(&mut self, reason: &str) -> KeyResult {

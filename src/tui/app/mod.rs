@@ -99,7 +99,7 @@ impl App {
         self.refresh_stepping();
         match input {
             Input::Key(key) => self.press(*key),
-            Input::Paste(text) => self.paste(text),
+            Input::Paste(text) => self.run_handler(|app| app.paste_text(text)),
             Input::Click { column, row } => self.click(Position::new(*column, *row)),
             Input::Wheel { up, column, row } => {
                 self.scroll_with_wheel(*up, Position::new(*column, *row));
@@ -117,7 +117,9 @@ impl App {
         let is_role_play_waiting = self.ui.played.as_ref().is_some_and(PlayedServer::pauses_run);
         self.simulation.is_opening()
             || self.pending_logs.is_some()
-            || (self.simulation.is_busy() && !self.waits_for_reading() && !is_role_play_waiting)
+            || (self.simulation.is_busy()
+                && !self.has_unread_alarm_or_note()
+                && !is_role_play_waiting)
     }
 
     /// Runs at most `steps` steps of the pending work, and reports anything notable.
@@ -298,7 +300,7 @@ impl App {
     }
 
     /// Whether an alarm or a `note` is waiting to be read.
-    pub(crate) fn waits_for_reading(&self) -> bool {
+    pub(crate) fn has_unread_alarm_or_note(&self) -> bool {
         self.ui.alarm.is_some() || self.ui.text.holds_up
     }
 

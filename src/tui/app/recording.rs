@@ -51,7 +51,7 @@ pub fn frames_to_end(app: &mut App, size: (u16, u16)) -> Vec<Picture> {
     let mut pictures = vec![(0, picture(app, size))];
     let mut next_number = 1;
     let mut stride = 1;
-    while app.simulation.queue_next_of_play() {
+    while app.simulation.queue_next_statement() {
         app.simulation.run_until_idle();
         let next = picture(app, size);
         if pictures.last().is_some_and(|(_, last)| last.frame == next.frame) {

@@ -1,4 +1,4 @@
-//! Refusals of keys. A check or a handler returns a [`KeyRefusal`], and [`App::attempt`] shows it to the user.
+//! Refusals of keys. A check or a handler returns a [`KeyRefusal`], and [`App::run_handler`] shows it to the user.
 //!
 //! A line of the prompt is refused with a `String` instead, which the prompt shows.
 
@@ -32,7 +32,7 @@ impl From<&str> for KeyRefusal {
 
 impl App {
     /// Runs a handler, and shows its refusal if it returns one.
-    pub(crate) fn attempt(&mut self, handler: impl FnOnce(&mut Self) -> KeyResult) {
+    pub(crate) fn run_handler(&mut self, handler: impl FnOnce(&mut Self) -> KeyResult) {
         if let Err(refusal) = handler(self) {
             self.show_refusal(refusal);
         }

@@ -63,7 +63,7 @@ pub struct View<'a> {
     modes: OnceCell<Vec<Mode>>,
     pub(crate) released_modes: OnceCell<Vec<released::Mode>>,
     /// Set by [`Self::without_overlays`].
-    is_beneath: bool,
+    ignores_overlays: bool,
 }
 
 /// A server's status, as all panes show it.
@@ -124,7 +124,7 @@ impl<'a> View<'a> {
             log_checks: OnceCell::new(),
             modes: OnceCell::new(),
             released_modes: OnceCell::new(),
-            is_beneath: false,
+            ignores_overlays: false,
         }
     }
 
@@ -157,16 +157,19 @@ impl<'a> View<'a> {
     /// The view as if no overlay or prompt were open. The help uses it to show what keys would do.
     #[must_use]
     pub(crate) fn without_overlays(&self) -> View<'a> {
-        View { is_beneath: true, ..View::new(self.simulation, self.ui, self.panes, self.keymap) }
+        View {
+            ignores_overlays: true,
+            ..View::new(self.simulation, self.ui, self.panes, self.keymap)
+        }
     }
 
     /// The overlay in the reading column.
     pub(crate) fn top_pane(&self) -> Option<Pane> {
-        if self.is_beneath { None } else { self.ui.top_pane() }
+        if self.ignores_overlays { None } else { self.ui.top_pane() }
     }
 
     pub fn is_typing(&self) -> bool {
-        self.ui.prompt.is_some() && !self.is_beneath
+        self.ui.prompt.is_some() && !self.ignores_overlays
     }
 
     /// Whether the help's search holds text. Every character is then part of it, and none is a key.
@@ -196,7 +199,7 @@ impl<'a> View<'a> {
                 Mode::Message => {
                     self.top_pane() == Some(Pane::Details) && self.focused_message().is_some()
                 }
-                Mode::Text => !self.is_beneath && self.ui.is_on_text(),
+                Mode::Text => !self.ignores_overlays && self.ui.is_on_text(),
                 Mode::Play => self.simulation.narrator().has_pages(),
                 Mode::Away => self.simulation.is_away_from_servers(),
                 _ => true,
@@ -260,7 +263,7 @@ impl<'a> View<'a> {
 
     /// The term whose vote is split, unless that would give an answer away.
     pub(crate) fn split_vote(&self) -> Option<Term> {
-        let election = self.simulation.open_election()?;
+        let election = self.simulation.undecided_election()?;
         if !self.hides_answers && election.is_split() { Some(election.term) } else { None }
     }
 
@@ -351,7 +354,7 @@ impl<'a> View<'a> {
     /// The text that points into the logs: one that is on the screen, while the cluster is still as it describes.
     pub(crate) fn pointing_text(&self) -> Option<&'a str> {
         let is_text_shown = self.ui.top_pane() == Some(Pane::Text) && !self.shows_only_logs();
-        if is_text_shown { self.simulation.text_about_now() } else { None }
+        if is_text_shown { self.simulation.text_for_current_moment() } else { None }
     }
 
     /// What that text points at. A question that points at nothing keeps the entries of the text before it underlined.

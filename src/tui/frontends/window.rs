@@ -383,7 +383,7 @@ impl<D: Device> Window<D> {
             return false;
         }
         if self.app.simulation.narrator().is_playing_to_text() {
-            return self.go_on_to_text(start);
+            return self.animate_to_text(start);
         }
         self.mark_changed();
         let steps = self.step_batch.of(SLICE_STEPS_MAX);
@@ -393,7 +393,7 @@ impl<D: Device> Window<D> {
     }
 
     /// Does one step of the way to a play's next text, unless a scene is being shown. Returns whether anything changed.
-    fn go_on_to_text(&mut self, now: u64) -> bool {
+    fn animate_to_text(&mut self, now: u64) -> bool {
         let app = &mut self.app;
         let pacer = self
             .animation

@@ -44,13 +44,13 @@ impl Ui {
     }
 
     /// Opens an alarm, and pauses the clock.
-    pub(crate) fn pause_for_alarm(&mut self, violations: Vec<Violation>) {
+    pub(crate) fn open_alarm_and_pause(&mut self, violations: Vec<Violation>) {
         self.alarm = Some(AlarmOverlay { broken: violations, was_running: self.is_running });
         self.pause_clock();
     }
 
     /// Closes the alarm, and restores the clock. Closing an alarm in any other way leaves the clock paused.
-    pub(crate) fn resume_after_alarm(&mut self) {
+    pub(crate) fn close_alarm_and_resume(&mut self) {
         if let Some(alarm) = self.alarm.take() {
             self.is_running = alarm.was_running;
         }

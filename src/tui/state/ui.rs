@@ -187,7 +187,8 @@ pub struct Ui {
     /// Violations that the user has not dismissed yet.
     pub alarm: Option<AlarmOverlay>,
     pub opened: OpenOverlay,
-    /// The overlay that a key has opened. Programs see its released counterpart in [`OpenOverlay::pane`].
+    /// The overlay that a key has opened. Programs see its released counterpart in [`OpenOverlay::pane`], whose type
+    /// cannot name a new overlay.
     overlay: Option<Pane>,
     /// The cursor of the help's search, whose text is [`OpenOverlay::typed`].
     pub(crate) search_cursor: LineCursor,

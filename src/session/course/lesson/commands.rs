@@ -93,7 +93,7 @@ impl Simulation {
 
     /// If the goal has just been reached for the first time on this path, records that and returns `true`. Called after
     /// every step.
-    pub(in crate::session) fn check_goal_reached(&mut self) -> bool {
+    pub(in crate::session) fn record_goal_if_reached(&mut self) -> bool {
         let is_reached =
             self.attempt().is_some_and(|attempt| !attempt.is_done() && attempt.is_at_goal());
         if is_reached {
@@ -146,7 +146,7 @@ impl Simulation {
         let condition = task.condition.clone();
         let moves = Moves::by_hand().allowed(|verb| task.allows(verb));
         self.back_to_play()?;
-        self.check_claim(condition, moves);
+        self.start_claim_search(condition, moves);
         Ok(None)
     }
 

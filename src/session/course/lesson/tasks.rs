@@ -76,8 +76,7 @@ impl<'a> Attempt<'a> {
         let goal = narrator.texts_before(story.position()).next()?;
         let task = lesson::task(story.statements(), goal)?;
         let has_begun = history.has_passed(story.moment_after(goal));
-        let is_students_turn =
-            story.position() <= task.solution.start && !narrator.is_play_pending();
+        let is_students_turn = story.position() <= task.solution.start && !narrator.has_play_work();
         if !has_begun || !is_students_turn {
             return None;
         }

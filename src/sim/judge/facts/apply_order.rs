@@ -129,7 +129,7 @@ impl TraceFacts {
         }
     }
 
-    /// Blames first a snapshot that is off by one, if a server acts as if its log reached that index, counted from 1.
+    /// Names as the first cause a snapshot that is off by one, if a server acts as if its log reached that index, counted from 1.
     pub(super) fn blame_misnumbered_snapshot(
         &self,
         verdict: TraceVerdict,

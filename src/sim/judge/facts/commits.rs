@@ -435,7 +435,7 @@ impl TraceFacts {
         Err(accuse_about_logs(Accusation::certain(self.blame_lost_commit(verdict))))
     }
 
-    /// Blames first a server that had confirmed an index to the leader of `held.term`, lost its disk, and then voted for
+    /// Names as the first cause a server that had confirmed an index to the leader of `held.term`, lost its disk, and then voted for
     /// the leader of `term`.
     pub(super) fn blame_wiped_holder(
         &self,

@@ -247,7 +247,7 @@ impl TraceFacts {
         Accusation::certain(verdict).into()
     }
 
-    /// Blames first a server that has voted in a term, lost its disk, and voted for another candidate.
+    /// Names as the first cause a server that has voted in a term, lost its disk, and voted for another candidate.
     fn blame_wiped_vote(&self, verdict: TraceVerdict, term: Term) -> TraceVerdict {
         for (&voter, server) in &self.servers {
             if let Some(first) = server.wiped_votes.get(&term)

@@ -14,7 +14,7 @@
 //! - `.refusal(..)` gives the reason why the key is unavailable, which the footer and the help also use.
 //! - `.keeps_walk()`: the key does not end a walk from event to cause (`[` and `]`), as other keys do.
 //!
-//! A handler that returns a `KeyResult` is bound as `|app| app.attempt(App::handler)`.
+//! A handler that returns a `KeyResult` is bound as `|app| app.run_handler(App::handler)`.
 
 use super::answers;
 use super::conditions::{
@@ -41,19 +41,27 @@ const FORWARD: bool = false;
 const NEWER: bool = true;
 const OLDER: bool = false;
 
-/// The keys that answer a question. `answer_question` takes the position of the answer, from 0.
+/// The handler that gives the answer at this position, from 0.
+fn answer<const POSITION: usize>(app: &mut App) {
+    app.run_handler(|app| app.answer_question(POSITION));
+}
+
+/// The keys that answer a question.
 const ANSWERS: &[(Key, KeyHandler)] = &[
-    char_key('a', |app| app.answer_question(0)),
-    char_key('b', |app| app.answer_question(1)),
-    char_key('c', |app| app.answer_question(2)),
-    char_key('d', |app| app.answer_question(3)),
-    char_key('A', |app| app.answer_question(0)),
-    char_key('B', |app| app.answer_question(1)),
-    char_key('C', |app| app.answer_question(2)),
-    char_key('D', |app| app.answer_question(3)),
+    char_key('a', answer::<0>),
+    char_key('b', answer::<1>),
+    char_key('c', answer::<2>),
+    char_key('d', answer::<3>),
+    char_key('A', answer::<0>),
+    char_key('B', answer::<1>),
+    char_key('C', answer::<2>),
+    char_key('D', answer::<3>),
 ];
 
-const NEXT_TEXT: KeyHandler = |app| app.attempt(App::go_to_next_text);
+const TO_CAUSE: KeyHandler = |app| app.run_handler(|app| app.walk_causes(BACKWARD));
+const TO_EFFECT: KeyHandler = |app| app.run_handler(|app| app.walk_causes(FORWARD));
+const PREVIOUS_TEXT: KeyHandler = |app| app.run_handler(App::go_to_previous_text);
+const NEXT_TEXT: KeyHandler = |app| app.run_handler(App::go_to_next_text);
 
 /// The keys that go on in a play. Many laptops lack `PgDn`, which is what a presentation clicker sends.
 const NEXT: &[(Key, KeyHandler)] =
@@ -70,32 +78,48 @@ pub static BINDINGS: &[KeyBinding] = &[
         view.ui.is_running || !(shows_text_of_play(view) || answers::are_presented(view))
     })
     .footer(2),
-    row(KeyGroup::Time, &[char_key('s', |app| app.attempt(App::advance_one_tick))], Always("tick"))
-        .help("advance the clock by one tick; in the past, repeat what came next")
-        .verb("tick")
-        .footer(2),
-    row(KeyGroup::Time, &[char_key('e', |app| app.attempt(App::step_forward))], Always("step"))
+    row(
+        KeyGroup::Time,
+        &[char_key('s', |app| app.run_handler(App::advance_one_tick))],
+        Always("tick"),
+    )
+    .help("advance the clock by one tick; in the past, repeat what came next")
+    .verb("tick")
+    .footer(2),
+    row(KeyGroup::Time, &[char_key('e', |app| app.run_handler(App::step_forward))], Always("step"))
         .help("go on to the next event, such as a delivery or a timeout")
         .verb("step")
         .footer(11),
-    row(KeyGroup::Time, &[char_key('b', |app| app.attempt(App::go_back_one_tick))], Always("back"))
-        .help("go back by one tick; within the first tick, by one action")
-        .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
-        .footer(9),
-    row(KeyGroup::Time, &[char_key('E', |app| app.attempt(App::step_back))], Always("step back"))
-        .help("go back one step")
-        .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
-        .footer(21),
-    row(KeyGroup::Time, &[char_key('u', |app| app.attempt(App::undo_or_leave))], Always("undo"))
-        .help("undo the last action; at either end of a play, leave it")
-        .refusal(|view| {
-            refuse_if(
-                view.simulation.history().is_at_start() && !view.has_earlier_run(),
-                "there is nothing to undo",
-            )
-        })
-        .footer(11),
-    row(KeyGroup::Time, &[char_key('U', |app| app.attempt(App::redo))], Always("redo"))
+    row(
+        KeyGroup::Time,
+        &[char_key('b', |app| app.run_handler(App::go_back_one_tick))],
+        Always("back"),
+    )
+    .help("go back by one tick; within the first tick, by one action")
+    .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
+    .footer(9),
+    row(
+        KeyGroup::Time,
+        &[char_key('E', |app| app.run_handler(App::step_back))],
+        Always("step back"),
+    )
+    .help("go back one step")
+    .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
+    .footer(21),
+    row(
+        KeyGroup::Time,
+        &[char_key('u', |app| app.run_handler(App::undo_or_leave_play))],
+        Always("undo"),
+    )
+    .help("undo the last action; at either end of a play, leave it")
+    .refusal(|view| {
+        refuse_if(
+            view.simulation.history().is_at_start() && !view.has_earlier_run(),
+            "there is nothing to undo",
+        )
+    })
+    .footer(11),
+    row(KeyGroup::Time, &[char_key('U', |app| app.run_handler(App::redo))], Always("redo"))
         .help("redo the action that was undone")
         .refusal(|view| {
             refuse_if(
@@ -151,7 +175,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(23),
     row(
         KeyGroup::Time,
-        &[named_key(KeyCode::End, |app| app.attempt(App::return_to_servers))],
+        &[named_key(KeyCode::End, |app| app.run_handler(App::return_to_servers))],
         Always("live"),
     )
     .help("with server processes: return to what they do now")
@@ -191,29 +215,37 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("at a question: select an answer")
     .within(modes![Mode::Question])
     .footer(1),
-    row(KeyGroup::Lesson, &[named_key(KeyCode::Enter, App::answer_or_skip)], Always("confirm"))
-        .help("at a question: give the selected answer")
-        .answers()
-        .within(modes![Mode::Question])
-        .refusal(|view| {
-            refuse_if(
-                view.ui.selected_answer.is_none(),
-                "answer first: press a letter, or select with the arrows; n skips",
-            )
-        })
-        .footer(1),
-    row(KeyGroup::Lesson, &[char_key(' ', App::answer_or_skip)], Always("next"))
-        .help("at a question: give the selected answer, or else skip")
-        .advances_play()
-        .within(modes![Mode::Question]),
+    row(
+        KeyGroup::Lesson,
+        &[named_key(KeyCode::Enter, |app| app.run_handler(App::answer_or_skip))],
+        Always("confirm"),
+    )
+    .help("at a question: give the selected answer")
+    .answers()
+    .within(modes![Mode::Question])
+    .refusal(|view| {
+        refuse_if(
+            view.ui.selected_answer.is_none(),
+            "answer first: press a letter, or select with the arrows; n skips",
+        )
+    })
+    .footer(1),
+    row(
+        KeyGroup::Lesson,
+        &[char_key(' ', |app| app.run_handler(App::answer_or_skip))],
+        Always("next"),
+    )
+    .help("at a question: give the selected answer, or else skip")
+    .advances_play()
+    .within(modes![Mode::Question]),
     row(
         KeyGroup::Lesson,
         &[
             char_key('w', App::explain_selection),
             named_key(KeyCode::Enter, |app| app.ui.open_pane(Pane::Details)),
             char_key('K', App::toggle_stores),
-            char_key('[', |app| app.walk_causes(BACKWARD)),
-            char_key(']', |app| app.walk_causes(FORWARD)),
+            char_key('[', TO_CAUSE),
+            char_key(']', TO_EFFECT),
         ],
         Always("not now"),
     )
@@ -244,7 +276,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(12),
     row(
         KeyGroup::Lesson,
-        &[char_key('0', |app| app.attempt(App::claim_task_impossible))],
+        &[char_key('0', |app| app.run_handler(App::claim_task_impossible))],
         Always("impossible"),
     )
     .help("at a task: claim that it cannot be done")
@@ -258,7 +290,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(1),
     row(
         KeyGroup::Play,
-        &[char_key('N', App::previous_text), named_key(KeyCode::PageUp, App::previous_text)],
+        &[char_key('N', PREVIOUS_TEXT), named_key(KeyCode::PageUp, PREVIOUS_TEXT)],
         Always("back"),
     )
     .spelled("N PgUp")
@@ -276,7 +308,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .within(modes![Mode::Play, Mode::Of(Pane::Be)]),
     row(
         KeyGroup::Play,
-        &[char_key('.', |app| app.attempt(App::run_next_statement))],
+        &[char_key('.', |app| app.run_handler(App::run_next_statement))],
         Always("next line"),
     )
     .help("run the next statement of the open play")
@@ -325,7 +357,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(13),
     row(
         KeyGroup::Nodes,
-        &[char_key('<', |app| app.attempt(App::ask_for_sender))],
+        &[char_key('<', |app| app.run_handler(App::ask_for_sender))],
         Always("deliver"),
     )
     .help("deliver a message to the selected server now: the sender's digit chooses")
@@ -414,7 +446,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(5),
     row(
         KeyGroup::Clients,
-        &[char_key('a', |app| app.attempt(App::toggle_load))],
+        &[char_key('a', |app| app.run_handler(App::toggle_load))],
         Unless("load", |view| view.cluster.load().is_some(), "load off"),
     )
     .help("let a client write all the time, or stop it")
@@ -518,18 +550,11 @@ pub static BINDINGS: &[KeyBinding] = &[
         .verb("why")
         .refusal(hidden_in_role_play)
         .footer(7),
-    row(
-        KeyGroup::Moving,
-        &[
-            char_key('[', |app| app.walk_causes(BACKWARD)),
-            char_key(']', |app| app.walk_causes(FORWARD)),
-        ],
-        Always("cause"),
-    )
-    .spelled("[ ]")
-    .help("go from the selected event to its cause, or to what it led to")
-    .keeps_walk()
-    .refusal(hidden_in_role_play),
+    row(KeyGroup::Moving, &[char_key('[', TO_CAUSE), char_key(']', TO_EFFECT)], Always("cause"))
+        .spelled("[ ]")
+        .help("go from the selected event to its cause, or to what it led to")
+        .keeps_walk()
+        .refusal(hidden_in_role_play),
     row(
         KeyGroup::Moving,
         &[char_key('f', |app| app.open_line(PromptKind::Verb, "filter "))],
@@ -559,8 +584,8 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(
         KeyGroup::Moving,
         &[
-            char_key('n', |app| app.search_again(FORWARD)),
-            char_key('N', |app| app.search_again(BACKWARD)),
+            char_key('n', |app| app.run_handler(|app| app.repeat_search(FORWARD))),
+            char_key('N', |app| app.run_handler(|app| app.repeat_search(BACKWARD))),
         ],
         Always("next match"),
     )
@@ -584,7 +609,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(1),
     row(
         KeyGroup::Lists,
-        &[named_key(KeyCode::Enter, |app| app.attempt(App::run_chosen_action))],
+        &[named_key(KeyCode::Enter, |app| app.run_handler(App::run_chosen_action))],
         Always("do it"),
     )
     .help("on an action: do it")
@@ -609,7 +634,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(1),
     row(
         KeyGroup::Lists,
-        &[named_key(KeyCode::Enter, |app| app.attempt(App::open_selected_lesson))],
+        &[named_key(KeyCode::Enter, |app| app.run_handler(App::open_selected_lesson))],
         Always("open"),
     )
     .help("on a lesson, a challenge or a play: open it")
@@ -620,7 +645,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .within(modes![Mode::Of(Pane::Lessons)])
         .refusal(|view| refuse_if(view.ui.earlier_runs == 0, "nothing was open before this"))
         .footer(2),
-    row(KeyGroup::Lists, digits!(choose_lesson), Always("choose"))
+    row(KeyGroup::Lists, digits!(type_lesson_digit), Always("choose"))
         .spelled("0-9")
         .help("choose the lesson with this number, of one digit or two")
         .within(modes![Mode::Of(Pane::Lessons)])
@@ -631,7 +656,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(2),
     row(
         KeyGroup::Lists,
-        &[named_key(KeyCode::Enter, |app| app.attempt(App::open_rule_example))],
+        &[named_key(KeyCode::Enter, |app| app.run_handler(App::open_rule_example))],
         Always("example"),
     )
     .help("on a rule: open a play that shows what goes wrong without it")
@@ -639,7 +664,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(1),
     row(
         KeyGroup::Lists,
-        &[char_key('b', |app| app.attempt(App::toggle_selected_rule))],
+        &[char_key('b', |app| app.run_handler(App::toggle_selected_rule))],
         Unless("switch off", rules::is_off, "switch on"),
     )
     .help("switch the chosen rule off, or on again")
@@ -655,7 +680,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     answers::TOGGLE_HIDDEN,
     row(
         KeyGroup::Lists,
-        &[named_key(KeyCode::Enter, |app| app.attempt(App::go_to_selected_branch))],
+        &[named_key(KeyCode::Enter, |app| app.run_handler(App::go_to_selected_branch))],
         Always("go there"),
     )
     .help("on a branch: go to its end")
@@ -663,7 +688,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(1),
     row(
         KeyGroup::Lists,
-        &[char_key('c', |app| app.attempt(App::compare_selected_branch))],
+        &[char_key('c', |app| app.run_handler(App::compare_selected_branch))],
         Always("compare"),
     )
     .help("compare the chosen branch with this moment")
@@ -689,7 +714,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(1),
     row(
         KeyGroup::Help,
-        &[char_key('/', |app| app.attempt(App::clear_help_search))],
+        &[char_key('/', |app| app.run_handler(App::clear_help_search))],
         Always("search"),
     )
     .help("begin a new search; you can also just start typing")
@@ -697,7 +722,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(2),
     row(
         KeyGroup::Help,
-        &[ctrl_key('u', |app| app.attempt(App::clear_help_search))],
+        &[ctrl_key('u', |app| app.run_handler(App::clear_help_search))],
         Always("clear"),
     )
     .help("clear the search")
@@ -706,7 +731,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(2),
     row(
         KeyGroup::Help,
-        &[named_key(KeyCode::Enter, |app| app.attempt(App::run_selected_help_line))],
+        &[named_key(KeyCode::Enter, |app| app.run_handler(App::run_selected_help_line))],
         Always("run"),
     )
     .help("do what the chosen line says")
@@ -763,7 +788,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .keeps_walk(),
     row(
         KeyGroup::Window,
-        &[char_key('y', |app| app.attempt(App::copy_replay_command))],
+        &[char_key('y', |app| app.run_handler(App::copy_replay_command))],
         Always("copy"),
     )
     .help("copy the command that opens this moment again")
@@ -802,7 +827,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(11),
     row(
         KeyGroup::Window,
-        &[char_key('V', |app| app.attempt(App::toggle_presenter_view))],
+        &[char_key('V', |app| app.run_handler(App::toggle_presenter_view))],
         Unless("presenter", |view| view.ui.presents, "back"),
     )
     .help("show only the essentials, for a projector; press again to return"),

@@ -30,7 +30,7 @@ impl App {
         if let Some(number) = self.selected_message() {
             self.prepare_message_report(number, &action);
         }
-        self.attempt(|app| app.start_action(action));
+        self.run_handler(|app| app.start_action(action));
     }
 
     /// Performs an action on the selected server.
@@ -65,7 +65,7 @@ impl App {
 
     /// Delivers the message whose details are open, and closes them so that the effect is visible.
     pub(crate) fn deliver_shown_message(&mut self) {
-        self.show_next_step();
+        self.prepare_step_report();
         self.act_on_message(MessageAction::Deliver);
         self.ui.close_overlay();
     }
@@ -115,7 +115,7 @@ impl App {
         if !self.simulation.is_finishing_tick() {
             self.check_idle()?;
         }
-        self.authorize(&action)?;
+        self.admit_action(&action)?;
         if self.would_fork(action.clone()) {
             self.ui.say(NEW_BRANCH);
         }
@@ -135,7 +135,7 @@ impl App {
         self.ui.alarm = None;
         let has_load = self.simulation.view().load().is_some();
         let action = Action::Load(if has_load { None } else { Some(LOAD_INTERVAL_TICKS) });
-        self.authorize(&action)?;
+        self.admit_action(&action)?;
         if has_load {
             self.ui.say("the client has stopped writing");
         } else {

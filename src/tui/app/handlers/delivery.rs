@@ -35,7 +35,7 @@ impl App {
         let senders = inbox::senders(self.simulation.view(), receiver);
         let Some(sender) = senders.iter().next() else { return Ok(()) };
         // A task that allows no delivery should say so before the user has chosen.
-        self.authorize(&deliver_oldest(sender, receiver))?;
+        self.admit_action(&deliver_oldest(sender, receiver))?;
         // Pause, or the messages would be gone before the next key.
         self.ui.pause_clock();
         self.ui.follows_leader = false;
@@ -78,7 +78,7 @@ impl App {
         let action = deliver_oldest(sender, receiver);
         let oldest = inbox::on_link(self.simulation.view(), sender, receiver).next();
         let number = oldest.map(|flight| flight.number);
-        self.show_next_step();
+        self.prepare_step_report();
         self.act(action.clone());
         self.ui.follow_newest();
         // `act` has prepared a report on the message under Network's cursor, which need not be this one.

@@ -4,6 +4,7 @@ use crate::session::feed::is_notable;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::mentions::mentions;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::words;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, feed_rows, feed_rows_with_pinned, line_of};
@@ -45,46 +46,37 @@ impl App {
     }
 
     /// Steps to the current event's cause if `back`, or else to its effect.
-    pub(crate) fn walk_causes(&mut self, back: bool) {
-        let Some(event) = self.view().event_for_walk() else {
-            self.ui.say("nothing has happened yet");
-            return;
-        };
+    pub(crate) fn walk_causes(&mut self, back: bool) -> KeyResult {
+        let event = self.view().event_for_walk().ok_or("nothing has happened yet")?;
         let trail = self.ui.walk.take().map(|walk| walk.trail).unwrap_or_default();
         let mut walk = CauseWalk { event, trail };
-        if back {
-            self.step_to_cause(&mut walk);
-        } else {
-            self.step_to_effect(&mut walk);
-        }
+        let result =
+            if back { self.step_to_cause(&mut walk) } else { self.step_to_effect(&mut walk) };
         self.show_walk(walk);
+        result
     }
 
-    fn step_to_cause(&mut self, walk: &mut CauseWalk) {
+    fn step_to_cause(&mut self, walk: &mut CauseWalk) -> KeyResult {
         let Some(cause) = self.simulation.cause_of(walk.event.id) else {
-            self.ui.say(format!(
-                "this has no earlier cause: {}",
-                origin(&self.simulation, &walk.event)
-            ));
-            return;
+            let origin = origin(&self.simulation, &walk.event);
+            return Err(format!("this has no earlier cause: {origin}").into());
         };
         walk.trail.push(walk.event.id);
         self.say_event(&cause);
         walk.event = cause;
+        Ok(())
     }
 
     /// Retraces the last step to a cause, or else steps to the first effect.
-    fn step_to_effect(&mut self, walk: &mut CauseWalk) {
+    fn step_to_effect(&mut self, walk: &mut CauseWalk) -> KeyResult {
         let effect = match walk.trail.pop() {
             Some(id) => self.simulation.event(id),
             None => self.first_effect(&walk.event),
         };
-        let Some(effect) = effect else {
-            self.ui.say("nothing has followed from this yet");
-            return;
-        };
+        let effect = effect.ok_or("nothing has followed from this yet")?;
         self.say_event(&effect);
         walk.event = effect;
+        Ok(())
     }
 
     fn say_event(&mut self, event: &ClusterEvent) {
@@ -156,7 +148,7 @@ impl App {
             .flights_by_arrival(0)
             .position(|flight| Some(flight.number) == mentioned.message);
         if let Some(node) = mentioned.node {
-            self.select_node(node);
+            self.select_server(node);
         }
         if let Some(index) = mentioned.entry {
             self.move_cursor_to_entry(Pane::Logs, index);

@@ -97,9 +97,9 @@ impl App {
 
     /// Completions for the save prompt, one per file type, with the name that is typed.
     pub(crate) fn file_candidates(&self, prompt: &Prompt) -> Vec<Candidate> {
-        let usual_name = self.default_file_name();
+        let default_name = self.default_file_name();
         let typed = &path::unquote(prompt.text());
-        let (stem, _) = split_extension(if typed.is_empty() { &usual_name } else { typed });
+        let (stem, _) = split_extension(if typed.is_empty() { &default_name } else { typed });
         let candidate = |(extension, about): (&str, &str)| Candidate {
             replaces: 0..prompt.text().len(),
             text: format!("{stem}{extension}"),

@@ -9,7 +9,7 @@ use crate::sim::play::lesson::ActionNotAllowed;
 use crate::sim::play::statement::{ANSWER_LETTERS, Instruction, Statement};
 use crate::tui::app::bindings::KEYMAP;
 use crate::tui::app::refusal::{KeyRefusal, KeyResult};
-use crate::tui::context::keymap::{KeyKind, is_menu_only_verb};
+use crate::tui::context::keymap::KeyKind;
 use crate::tui::context::words;
 use crate::tui::screen::presenter;
 use crate::tui::state::layout::below_heading;
@@ -32,18 +32,21 @@ pub(super) fn reword_with_keys(refusal: &ActionNotAllowed) -> ActionNotAllowed {
     let is_too_long =
         matches!(refusal, ActionNotAllowed::Only(allowed) if allowed.len() > LABELLED_KEYS_MAX);
     let with_labels = !is_too_long;
-    let key_for = |statement: &str| KEYMAP.key_for(statement, with_labels);
-    let has_key = |statement: &str| {
-        let verb = statement.split(' ').next().unwrap_or_default();
-        KEYMAP.binding_for_verb(verb).is_some() || (with_labels && is_menu_only_verb(statement))
-    };
     if let ActionNotAllowed::Only(allowed) = refusal {
-        let with_keys: Vec<_> = allowed.iter().filter(|it| has_key(it)).cloned().collect();
-        if !with_keys.is_empty() {
-            return ActionNotAllowed::Only(with_keys).named(key_for);
+        let keys = allowed.iter().filter_map(|statement| KEYMAP.find_key(statement, with_labels));
+        let keys: Vec<_> = keys.map(Into::into).collect();
+        if !keys.is_empty() {
+            return ActionNotAllowed::Only(keys);
         }
     }
-    refusal.named(key_for)
+    refusal.named(|statement| KEYMAP.key_for(statement, with_labels))
+}
+
+/// The refusal of an answer that the question does not have.
+pub(super) fn no_such_answer(choice: usize, choice_count: usize) -> KeyRefusal {
+    let letter = ANSWER_LETTERS[choice];
+    let last_letter = ANSWER_LETTERS[choice_count.saturating_sub(1)];
+    format!("there is no answer {letter}: press A to {last_letter}").into()
 }
 
 impl App {
@@ -170,42 +173,36 @@ impl App {
     }
 
     /// Submits the selected answer. If none is selected, skips the question.
-    pub(in crate::tui::app) fn answer_or_skip(&mut self) {
+    pub(in crate::tui::app) fn answer_or_skip(&mut self) -> KeyResult {
         match self.ui.selected_answer {
             Some(answer) => self.answer_question(answer),
-            None => self.attempt(Self::go_to_next_text),
+            None => self.go_to_next_text(),
         }
     }
 
     /// Answers the question with a zero-based choice, and continues.
-    pub(crate) fn answer_question(&mut self, choice: usize) {
+    pub(crate) fn answer_question(&mut self, choice: usize) -> KeyResult {
         if self.ui.top_pane() == Some(Pane::Be) {
-            self.answer_as_server(choice);
-            return;
+            return self.answer_as_server(choice);
         }
-        let Some(Page::Question(position)) = self.simulation.page() else { return };
+        let Some(Page::Question(position)) = self.simulation.page() else { return Ok(()) };
         let letter = ANSWER_LETTERS[choice];
         let question = self.simulation.quiz().question(position);
         let choice_count = question.map_or(0, |question| question.choices.len());
         let is_wrong = question.is_some_and(|question| question.right != choice);
         let is_accepted = self.simulation.guess(position, choice);
         if !is_accepted {
-            self.say_no_such_answer(choice, choice_count);
-        } else if self.ui.presents && is_wrong {
+            return Err(no_such_answer(choice, choice_count));
+        }
+        if self.ui.presents && is_wrong {
             self.simulation.note_reply_as_read(position);
             self.ui.selected_answer = None;
         } else {
             self.ui.say(format!("your answer is {letter}; n goes on"));
-            self.attempt(Self::go_to_next_text);
+            self.run_handler(Self::go_to_next_text);
             self.ui.has_answered = true;
         }
-    }
-
-    /// Tells the user which answers exist, after they chose one that does not.
-    pub(super) fn say_no_such_answer(&mut self, choice: usize, choice_count: usize) {
-        let letter = ANSWER_LETTERS[choice];
-        let last_letter = ANSWER_LETTERS[choice_count.saturating_sub(1)];
-        self.ui.say(format!("there is no answer {letter}: press A to {last_letter}"));
+        Ok(())
     }
 
     /// Shows the next hint, and the help once all have been shown.
@@ -265,7 +262,7 @@ impl App {
     }
 
     /// Refuses an action that the current task does not allow. An allowed action clears the refusal that the task shows.
-    pub(crate) fn authorize(&mut self, action: &Action) -> KeyResult {
+    pub(crate) fn admit_action(&mut self, action: &Action) -> KeyResult {
         if let Some(refusal) = self.simulation.task_refusal(&[], action) {
             return Err(KeyRefusal::NotAllowed(reword_with_keys(&refusal).to_string()));
         }

@@ -3,6 +3,7 @@
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::NodeView;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::words;
 use crate::tui::context::{Target, keymap};
 use crate::tui::screen::{now, panes};
@@ -153,7 +154,7 @@ impl App {
     }
 
     /// Selects the server with this number, or says that there is none.
-    pub(crate) fn select_server_by_number(&mut self, number: u8) {
+    pub(crate) fn select_server_by_number(&mut self, number: u8) -> KeyResult {
         let node_count = self.simulation.view().node_count();
         let node = NodeId(u64::from(number));
         if node == self.ui.selected {
@@ -164,9 +165,10 @@ impl App {
             self.ui.is_text_focused = false;
             // Make Enter open that server, not a row of another pane.
             self.ui.focus_pane(Pane::Logs);
+            Ok(())
         } else {
             let servers = words::count(node_count as u64, "server", "servers");
-            self.ui.say(format!("there is no {node}: the cluster has {servers}"));
+            Err(format!("there is no {node}: the cluster has {servers}").into())
         }
     }
 
@@ -195,12 +197,12 @@ impl App {
         }
         match target {
             Some(Target::Server(node)) => {
-                self.select_node(node);
+                self.select_server(node);
                 self.ui.focus_pane(Pane::Logs);
                 self.ui.on_entry = false;
             }
             Some(Target::Entry(node, index)) => {
-                self.select_node(node);
+                self.select_server(node);
                 self.ui.on_entry = true;
                 self.move_cursor_to_entry(pane, index);
             }
@@ -231,7 +233,7 @@ impl App {
         self.move_cursor_to_row(pane, cursor);
     }
 
-    pub(super) fn select_node(&mut self, node: NodeId) {
+    pub(in crate::tui::app) fn select_server(&mut self, node: NodeId) {
         let node_count = self.simulation.view().node_count();
         self.ui.select(node, node_count);
     }

@@ -70,9 +70,9 @@ impl App {
         let is_lecture = narrator.chapter().is_some();
         // In a lecture, the audience's suggestions are tried on the leader.
         if is_lecture && let Some(leader) = self.simulation.view().leader() {
-            self.select_node(leader);
+            self.select_server(leader);
         } else if let Some(node) = text.split(|c: char| !c.is_alphanumeric()).find_map(node_word) {
-            self.select_node(node);
+            self.select_server(node);
         }
     }
 
@@ -82,11 +82,11 @@ impl App {
             self.continue_role_play();
             return Ok(());
         }
-        if self.simulation.narrator().is_saved_run() && !self.waits_for_reading() {
+        if self.simulation.narrator().is_saved_run() && !self.has_unread_alarm_or_note() {
             self.step_narration(Direction::Forward);
             return Ok(());
         }
-        if self.waits_for_reading() || !self.simulation.narrator().has_texts() {
+        if self.has_unread_alarm_or_note() || !self.simulation.narrator().has_texts() {
             self.dismiss_and_resume();
             return Ok(());
         }
@@ -105,11 +105,11 @@ impl App {
                 return Ok(());
             }
         }
-        self.run_to_next_text();
+        self.start_playback();
         Ok(())
     }
 
-    fn run_to_next_text(&mut self) {
+    fn start_playback(&mut self) {
         let attempt = self.simulation.attempt();
         let is_solved = attempt.as_ref().is_some_and(Attempt::is_done);
         let is_solved_differently = attempt.as_ref().is_some_and(Attempt::differs_from_solution);
@@ -214,18 +214,19 @@ impl App {
     }
 
     /// Returns to the previous text, with the cluster as it was then.
-    pub fn previous_text(&mut self) {
+    pub(crate) fn go_to_previous_text(&mut self) -> KeyResult {
         if self.simulation.narrator().is_saved_run() {
             self.step_narration(Direction::Back);
-            return;
+            return Ok(());
         }
         self.leave_question();
         self.pause_for_text();
         match self.simulation.back_to_previous_text() {
             Ok(true) => {}
-            Ok(false) => self.ui.say("this is the first text"),
+            Ok(false) => return Err("this is the first text".into()),
             Err(error) => self.report_travel(Err(error)),
         }
+        Ok(())
     }
 
     /// Moves forward or back through the automatic narration of a saved run.
@@ -260,7 +261,7 @@ impl App {
         self.check_idle()?;
         self.pause_for_text();
         if self.simulation.narrator().is_in_play() {
-            self.simulation.queue_next_of_play();
+            self.simulation.queue_next_statement();
             return Ok(());
         }
         let result = self.simulation.back_to_play();
@@ -279,7 +280,7 @@ impl App {
     }
 
     /// During the animation to a text, skips to the text. Returns whether that consumes the key.
-    pub fn skip_to_text(&mut self, kind: KeyKind) -> bool {
+    pub(crate) fn skip_animation_for_key(&mut self, kind: KeyKind) -> bool {
         let ignores_animation = matches!(kind, KeyKind::Leaves | KeyKind::ChangesNothing);
         let is_role_play_shown = self.ui.top_pane() == Some(Pane::Be);
         if ignores_animation
@@ -337,7 +338,7 @@ impl App {
 
     /// Sets the current run aside, and opens this one.
     pub(in crate::tui::app) fn switch_to(&mut self, simulation: Simulation) {
-        let previous = self.replace_with(simulation);
+        let previous = self.replace_simulation(simulation);
         self.earlier_runs.push(previous);
         let excess = self.earlier_runs.len().saturating_sub(EARLIER_RUNS_MAX);
         self.earlier_runs.drain(..excess);
@@ -345,7 +346,7 @@ impl App {
     }
 
     /// Opens a simulation in place of the current run, and returns that run.
-    pub(super) fn replace_with(&mut self, simulation: Simulation) -> Run {
+    pub(super) fn replace_simulation(&mut self, simulation: Simulation) -> Run {
         // Set up the new run's UI state exactly as in a new window.
         let Self { simulation, ui, pending_logs, .. } = Self::new(simulation);
         self.simulation.stop();

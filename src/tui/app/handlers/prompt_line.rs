@@ -4,6 +4,7 @@
 use crate::session::Simulation;
 use crate::sim::play::completion::Completion;
 use crate::tui::app::prompts::Plan;
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::window_verbs;
 use crate::tui::screen::now::offers::minority_split;
 use crate::tui::state::prompt::{Candidate, LineKind, Prompt, PromptKind};
@@ -50,15 +51,18 @@ impl App {
         }
     }
 
-    pub fn paste(&mut self, text: &str) {
+    pub(crate) fn paste_text(&mut self, text: &str) -> KeyResult {
         if let Some(prompt) = &mut self.ui.prompt {
             prompt.paste(text);
             self.completions_are_stale = true;
         } else if self.ui.opened_pane() == Some(Pane::Help) {
-            self.paste_into_search(text);
+            self.paste_into_search(text)?;
         } else {
-            self.ui.say("to paste, first press : for a command, c for a write, or I for logs");
+            return Err(
+                "to paste, first press : for a command, c for a write, or I for logs".into()
+            );
         }
+        Ok(())
     }
 
     /// Recomputes the completions if the line has changed.
@@ -192,7 +196,7 @@ impl App {
 
     /// Refuses a line while another is running, unless that one is only waiting for a text to be read.
     pub(crate) fn check_ready_for_line(&self) -> Result<(), String> {
-        if self.simulation.has_requested_work() && !self.waits_for_reading() {
+        if self.simulation.has_requested_work() && !self.has_unread_alarm_or_note() {
             return Err(
                 "the last statement is still running: Esc closes this line, Esc again stops it"
                     .to_owned(),

@@ -35,9 +35,9 @@ impl App {
 
     /// Whether a change of the file can be handled now. A prompt would hide the message, and a running play has no place yet.
     pub(crate) fn can_handle_file_change(&self) -> bool {
-        let is_on_its_way = self.has_work()
+        let is_replaying = self.has_work()
             && (self.simulation.is_opening() || self.simulation.narrator().is_playing());
-        self.ui.prompt.is_none() && !is_on_its_way
+        self.ui.prompt.is_none() && !is_replaying
     }
 
     pub(crate) fn on_file_missing(&mut self) {
@@ -71,7 +71,7 @@ impl App {
     fn has_user_work(&self) -> bool {
         let has_played_server =
             self.ui.played.as_ref().is_some_and(|played| played.being.score().1 > 0);
-        has_played_server || reloading::has_own_work(&self.simulation)
+        has_played_server || reloading::has_user_work(&self.simulation)
     }
 
     /// Opens the play's new version at the same place. A run with work of the user's is set aside.
@@ -103,7 +103,7 @@ impl App {
         } else {
             // Otherwise every save would push an older session out of the reach of `--last`.
             simulation.journal.file = self.simulation.journal.file;
-            self.replace_with(simulation);
+            self.replace_simulation(simulation);
         }
         self.ui.lecture = old_ui.lecture;
         self.ui.zoom = old_ui.zoom;

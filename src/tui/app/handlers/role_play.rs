@@ -2,10 +2,12 @@
 //!
 //! The questions come from [`crate::session::course::role_play`].
 
+use super::lesson::no_such_answer;
 use crate::raft::ids::NodeId;
 use crate::session::{Simulation, StatementOutcome};
 use crate::sim::follow::is_replay;
 use crate::sim::play::statement::{Instruction, Statement};
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::scroll::Scroll;
@@ -151,13 +153,14 @@ impl App {
     }
 
     /// Answers as the server. The answer does not affect what the real node does.
-    pub(super) fn answer_as_server(&mut self, choice: usize) {
-        let Some(played) = &mut self.ui.played else { return };
+    pub(super) fn answer_as_server(&mut self, choice: usize) -> KeyResult {
+        let Some(played) = &mut self.ui.played else { return Ok(()) };
         if let Some(is_right) = played.being.choose(choice) {
             self.reveal_decision(if is_right { Reveal::Briefly } else { Reveal::UntilKey });
+            Ok(())
         } else {
             let choice_count = played.being.question().map_or(0, |question| question.choices.len());
-            self.say_no_such_answer(choice, choice_count);
+            Err(no_such_answer(choice, choice_count))
         }
     }
 

@@ -1,5 +1,6 @@
 //! Text search in a pane or a list: the keys `/`, `n` and `N`.
 
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::feed::filter::contains_ignoring_case;
 use crate::tui::overlays::help_search;
 use crate::tui::overlays::lists::lessons;
@@ -39,12 +40,11 @@ impl App {
     }
 
     /// Repeats the last search, backwards if `back`.
-    pub fn search_again(&mut self, back: bool) {
+    pub(crate) fn repeat_search(&mut self, back: bool) -> KeyResult {
         let query = self.ui.preferences.searched.lines().last().cloned().unwrap_or_default();
-        match self.search(&query, back) {
-            Ok(()) => self.select_what_event_mentions(),
-            Err(error) => self.ui.say(error),
-        }
+        self.search(&query, back)?;
+        self.select_what_event_mentions();
+        Ok(())
     }
 
     /// Moves the cursor to the next match: an earlier row in Why, a later one elsewhere. `back` reverses the direction.

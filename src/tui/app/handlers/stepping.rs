@@ -12,17 +12,17 @@ use crate::tui::state::{App, Pane};
 
 impl App {
     pub(in crate::tui::app) fn step_forward(&mut self) -> KeyResult {
-        self.show_next_step();
+        self.prepare_step_report();
         self.move_forward(Simulation::step_forward, Action::Step(1))
     }
 
     pub(in crate::tui::app) fn step_back(&mut self) -> KeyResult {
-        self.show_next_step();
+        self.prepare_step_report();
         self.move_in_time(|simulation| simulation.step_back().map(drop))
     }
 
     /// Makes Now show the step that the caller is about to ask for.
-    pub(super) fn show_next_step(&mut self) {
+    pub(super) fn prepare_step_report(&mut self) {
         // The key will be refused, or only lets the interrupted work go on.
         if self.simulation.has_requested_work() {
             return;

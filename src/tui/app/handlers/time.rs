@@ -94,7 +94,7 @@ impl App {
     }
 
     /// Undoes the last action. At the start of a run or at the end of a play, returns to the earlier run instead.
-    pub(crate) fn undo_or_leave(&mut self) -> KeyResult {
+    pub(crate) fn undo_or_leave_play(&mut self) -> KeyResult {
         if self.has_finished_play() {
             self.go_back_to_earlier_run();
             return Ok(());

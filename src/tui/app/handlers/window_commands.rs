@@ -38,7 +38,7 @@ impl App {
                 self.save_hand_in(&name)?;
             }
             WindowCommand::Save(name) => self.save_as(&name)?,
-            WindowCommand::Load => self.attempt(Self::toggle_load),
+            WindowCommand::Load => self.run_handler(Self::toggle_load),
             WindowCommand::Open(name) if name.is_empty() => self.open_lessons(),
             WindowCommand::Open(name) => self.open_by_name(self.expand_home(&name)),
         }

@@ -58,7 +58,7 @@ impl App {
         self.ui.close_overlay();
         match action {
             MenuAction::Press(key) => self.press(key),
-            MenuAction::Run(statement) => self.run_for_user(&statement),
+            MenuAction::Run(statement) => self.run_handler(|app| app.run_and_echo(&statement)),
             MenuAction::OpenPrompt(prefix, example) => {
                 self.open_line(PromptKind::Verb, &prefix);
                 if let Some(prompt) = &mut self.ui.prompt {
@@ -69,16 +69,13 @@ impl App {
     }
 
     /// Runs a statement for the user and echoes it, so that they can learn it. Selects the new server if it adds one.
-    fn run_for_user(&mut self, statement: &str) {
+    fn run_and_echo(&mut self, statement: &str) -> KeyResult {
         let old_node_count = self.simulation.view().node_count();
-        if let Err(error) = self.run_statements(statement) {
-            self.ui.say(error);
-            return;
-        }
+        self.run_statements(statement)?;
         self.ui.alarm = None;
         // A command of the window queues nothing, and gives its own report.
         if !self.simulation.has_requested_work() && self.ui.status.is_some() {
-            return;
+            return Ok(());
         }
         self.ui.follows_leader = false;
         self.ui.clear_status();
@@ -90,6 +87,7 @@ impl App {
             let outcome = self.menu_outcome_text(previous_request);
             self.ui.say(format!("{statement}: {outcome}"));
         }
+        Ok(())
     }
 
     /// What became of a statement that has just run. `previous_request` is the newest request from before it.

@@ -14,7 +14,7 @@ const STEP_KEYS: [Key; 2] = [Key::char('s'), Key::char('e')];
 impl App {
     /// Opens the alarm, and pauses until the user has read it.
     pub fn show_alarm(&mut self, violations: Vec<Violation>) {
-        self.ui.pause_for_alarm(violations);
+        self.ui.open_alarm_and_pause(violations);
         // The alarm has the details, so leave the footer to its keys.
         self.ui.clear_status();
         self.ui.close_overlay();
@@ -51,7 +51,7 @@ impl App {
         self.ui.close_overlay();
         self.ui.text.is_closed = self.ui.alarm.is_none();
         self.ui.text.holds_up = false;
-        self.ui.resume_after_alarm();
+        self.ui.close_alarm_and_resume();
         self.report_search_result();
     }
 

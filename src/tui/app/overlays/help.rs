@@ -2,7 +2,7 @@
 
 use crate::sim::play::print::statement_text;
 use crate::sim::play::verbs::Verb;
-use crate::tui::app::refusal::KeyResult;
+use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::context::keymap::legend;
 use crate::tui::overlays::help::matching_items;
 use crate::tui::overlays::help_search::{self, FIRST_LINE, HelpAction, HelpItem, LEGEND_SEARCH};
@@ -88,33 +88,32 @@ impl App {
     }
 
     /// Types a key into the search if the help is open. Returns whether the key was handled.
-    pub(crate) fn edit_help_search(&mut self, key: Key) -> bool {
+    pub(crate) fn edit_help_search(&mut self, key: Key) -> Result<bool, KeyRefusal> {
         if self.ui.opened_pane() != Some(Pane::Help) {
-            return false;
+            return Ok(false);
         }
         let search = &mut self.ui.opened.typed;
         match key.code {
             KeyCode::Char(_) if key.types() && search.chars().count() >= SEARCH_CHARS_MAX => {
-                self.say_search_is_too_long();
-                return true;
+                return Err(search_too_long());
             }
             KeyCode::Char(character) if key.types() => {
                 self.ui.search_cursor.insert(character.encode_utf8(&mut [0; 4]), search);
             }
             _ => {
                 let Some(edit) = Edit::of_key(key).filter(|_| !search.is_empty()) else {
-                    return false;
+                    return Ok(false);
                 };
                 self.ui.search_cursor.apply(edit, search);
             }
         }
         self.ui.clear_status();
         self.go_to_best_line();
-        true
+        Ok(true)
     }
 
     /// Adds a pasted text to the search, as one line. Text from a PDF can have line breaks and ligatures.
-    pub(in crate::tui::app) fn paste_into_search(&mut self, text: &str) {
+    pub(in crate::tui::app) fn paste_into_search(&mut self, text: &str) -> KeyResult {
         let search = &mut self.ui.opened.typed;
         let words: Vec<_> = text.split_whitespace().take(SEARCH_CHARS_MAX).collect();
         let line = words
@@ -123,16 +122,12 @@ impl App {
             .replace('\u{fb01}', "fi")
             .replace('\u{fb02}', "fl");
         if search.chars().count() + line.chars().count() > SEARCH_CHARS_MAX {
-            self.say_search_is_too_long();
-            return;
+            return Err(search_too_long());
         }
         self.ui.search_cursor.insert(&line, search);
         self.ui.clear_status();
         self.go_to_best_line();
-    }
-
-    fn say_search_is_too_long(&mut self) {
-        self.ui.say(format!("too long: a search has at most {SEARCH_CHARS_MAX} characters"));
+        Ok(())
     }
 
     fn go_to_best_line(&mut self) {
@@ -148,7 +143,7 @@ impl App {
     }
 
     /// Whether Enter, right after `previous_key`, only ends a question. It must not take the answer off the screen.
-    pub(in crate::tui::app) fn enter_ends_question(&self, previous_key: Option<Key>) -> bool {
+    pub(in crate::tui::app) fn is_enter_after_help_query(&self, previous_key: Option<Key>) -> bool {
         let has_just_typed =
             previous_key.is_some_and(|key| key.types() || key.code == KeyCode::Backspace);
         has_just_typed
@@ -201,4 +196,8 @@ impl App {
         let prefix = if verb.is_statement() { "" } else { "new " };
         MenuAction::OpenPrompt(format!("{prefix}{word} "), String::new())
     }
+}
+
+fn search_too_long() -> KeyRefusal {
+    format!("too long: a search has at most {SEARCH_CHARS_MAX} characters").into()
 }

@@ -43,7 +43,7 @@ impl App {
     }
 
     /// Selects the figure whose number is `earlier_digits` followed by `digit`, or else `digit` alone.
-    fn choose_figure(&mut self, earlier_digits: &str, digit: u8) {
+    fn choose_figure(&mut self, earlier_digits: &str, digit: u8) -> KeyResult {
         for number in [format!("{earlier_digits}{digit}"), digit.to_string()] {
             if let Ok(figure) = number.parse()
                 && let Some(line) = line_of_figure(figure, &self.ui)
@@ -51,21 +51,20 @@ impl App {
                 self.ui.say(format!("Enter opens Figure {number}"));
                 self.ui.pane_scroll_mut(Pane::Lessons).cursor = line;
                 self.ui.opened.typed = format!("{FIGURE_PREFIX}{number}");
-                return;
+                return Ok(());
             }
         }
-        self.ui.say(format!("there is no Figure {digit}"));
+        Err(format!("there is no Figure {digit}").into())
     }
 
     /// Selects a lesson by number, one digit at a time: `1` selects lesson 1, and a following `2` lesson 12.
-    pub fn choose_lesson(&mut self, digit: u8) {
+    pub(crate) fn type_lesson_digit(&mut self, digit: u8) -> KeyResult {
         let typed = self.ui.opened.typed.clone();
         if let Some(LessonSelection::Play(play)) = chosen(&self.ui)
             && figures::is_figure(play)
             && let Some(earlier_digits) = typed.strip_prefix(FIGURE_PREFIX)
         {
-            self.choose_figure(earlier_digits, digit);
-            return;
+            return self.choose_figure(earlier_digits, digit);
         }
         // The earlier digits count only while the cursor is still on their lesson.
         let cursor = self.ui.pane_scroll(Pane::Lessons).cursor;
@@ -76,10 +75,10 @@ impl App {
                 self.ui.say(format!("Enter opens lesson {number}"));
                 self.ui.pane_scroll_mut(Pane::Lessons).cursor = line;
                 self.ui.opened.typed = number;
-                return;
+                return Ok(());
             }
         }
-        self.ui.say(format!("there is no lesson {digit}"));
+        Err(format!("there is no lesson {digit}").into())
     }
 
     /// Opens the selection: a play where it was left, or a review question at its moment.

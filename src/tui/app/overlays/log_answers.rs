@@ -6,6 +6,7 @@ use crate::sim::cluster::Setup;
 use crate::sim::explain::logs::{Analysis, Answers, Logs};
 use crate::sim::play::parse_play;
 use crate::tui::answers::{AnswersPane, Canvas, Command, Request};
+use crate::tui::app::refusal::KeyResult;
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::prompt::{LINE_MAX, LineKind};
 use crate::tui::state::{App, PendingLogs, StatusTopic};
@@ -103,9 +104,10 @@ impl App {
     }
 
     /// Selects a server, both in the window and in the pane.
-    pub(in crate::tui::app) fn select_in_answers(&mut self, number: u8) {
-        self.select_server_by_number(number);
+    pub(in crate::tui::app) fn select_in_answers(&mut self, number: u8) -> KeyResult {
+        self.select_server_by_number(number)?;
         self.send_to_answers(Command::Select(NodeId(number.into())));
+        Ok(())
     }
 
     /// Passes a command to the pane, and does what the pane requests in return.
@@ -129,7 +131,7 @@ impl App {
                 self.switch_to(simulation);
                 self.simulation.own_logs = own_logs;
                 self.ui.plays_answer = true;
-                self.attempt(Self::go_to_next_text);
+                self.run_handler(Self::go_to_next_text);
                 if let Some(server) = selected {
                     self.ui.select(server, self.simulation.view().node_count());
                 }

@@ -39,6 +39,8 @@ impl App {
         let rule = selected_rule(&self.ui).ok_or(ON_HEADING)?;
         let switches_on = !self.simulation.view().rules().is_on(rule);
         self.check_idle()?;
+        let action = Action::SetRule(rule, switches_on);
+        self.admit_action(&action)?;
         let status = if switches_on {
             format!("{rule} is on again")
         } else if shipped_play(&play_name(rule)).is_some() {
@@ -47,7 +49,7 @@ impl App {
             format!("{rule} is off")
         };
         self.ui.say(status);
-        self.start_action(Action::SetRule(rule, switches_on))
+        self.start_action(action)
     }
 
     /// Opens the play of the rule under the cursor.

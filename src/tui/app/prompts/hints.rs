@@ -33,7 +33,10 @@ impl App {
         let (word, rest) = first_word(line);
         let advice = match (KEYMAP.binding_for_verb(verb), typed_server::parse(rest)) {
             (None, _) => {
-                format!("type :{}", self.without_one_word(line).unwrap_or(format!("{verb} {rest}")))
+                format!(
+                    "type :{}",
+                    self.without_filler_word(line).unwrap_or(format!("{verb} {rest}"))
+                )
             }
             (Some(key), Some(RequestTarget::Node(server)))
                 if self.check_server(server).is_ok()
@@ -74,7 +77,7 @@ impl App {
     pub(super) fn describe_error(&self, text: &str, verb: &str, error: ParseError) -> String {
         let (word, rest) = first_word(text);
         let has_hint = matches!(error.fault, ParseErrorKind::Unexpected { hint: Some(_), .. });
-        if !has_hint && let Some(statement) = self.without_one_word(text) {
+        if !has_hint && let Some(statement) = self.without_filler_word(text) {
             return format!("did you mean `{statement}`?");
         }
         let Some(verb) = verb_named(verb).filter(|verb| verb.word != "cluster") else {
@@ -123,7 +126,7 @@ impl App {
     }
 
     /// The statement that is left if a filler is taken out of a short line, as in `crash the leader`.
-    fn without_one_word(&self, text: &str) -> Option<String> {
+    fn without_filler_word(&self, text: &str) -> Option<String> {
         const WORDS_MAX: usize = 6;
         let words: Vec<_> = text.split_whitespace().collect();
         if words.len() > WORDS_MAX || self.simulation.parse_typed(text).is_ok() {

@@ -31,7 +31,7 @@ impl App {
             [part] => {
                 return self
                     .read_shorthand(part)
-                    .map_err(|error| self.advise_on_wish(part).unwrap_or(error));
+                    .map_err(|error| self.suggest_command(part).unwrap_or(error));
             }
             _ => {}
         }

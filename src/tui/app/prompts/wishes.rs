@@ -20,7 +20,7 @@ const DELAY_FILLER: &str = "down link messages between and by tick ticks ms";
 
 impl App {
     /// What to type instead of a line that was refused. `None` if its meaning is not clear.
-    pub(super) fn advise_on_wish(&self, line: &str) -> Option<String> {
+    pub(super) fn suggest_command(&self, line: &str) -> Option<String> {
         let (verb, rest) = first_word(line);
         if is_one_of(verb, TIME_VERBS) {
             return self.advise_on_time(rest);

@@ -225,12 +225,16 @@ impl Keymap {
 
     /// The key for a statement's verb, optionally with its label: `t elect`. Falls back to the statement itself: `:flush`.
     pub(crate) fn key_for(&self, statement: &str, with_label: bool) -> String {
-        let verb = statement.split(' ').next().unwrap_or_default();
-        match self.binding_for_verb(verb) {
-            Some(row) if with_label => format!("{} {}", row.shown(), row.label.usual()),
-            Some(row) => row.shown(),
-            None if with_label && is_menu_only_verb(statement) => format!("A {statement}"),
-            None => format!(":{statement}"),
+        self.find_key(statement, with_label).unwrap_or_else(|| format!(":{statement}"))
+    }
+
+    /// Like [`Self::key_for`], but returns `None` if the statement has to be typed.
+    pub(crate) fn find_key(&self, statement: &str, with_label: bool) -> Option<String> {
+        match self.binding_for_verb(statement.split(' ').next()?) {
+            Some(row) if with_label => Some(format!("{} {}", row.shown(), row.label.usual())),
+            Some(row) => Some(row.shown()),
+            None if with_label && is_menu_only_verb(statement) => Some(format!("A {statement}")),
+            None => None,
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use crate::session::course::figures;
 use crate::session::course::progress::OldQuestion;
+use crate::session::course::shipped::lesson_number;
 use crate::session::{CHALLENGES, ShippedPlay, Texts};
 use crate::tui::context::play_titles::{GROUPS, ListedPlay, title_of};
 use crate::tui::context::sheet::{ListLayout, Sheet, SheetRow};
@@ -157,9 +158,11 @@ pub fn line_of(open_play: Option<&ShippedPlay>, ui: &Ui) -> usize {
     (start..lines.len()).chain(0..start).find(is_unfinished).unwrap_or(start)
 }
 
-/// The line of the lesson whose title starts with this number.
+/// The line of the lesson with this number. Leading zeros are not accepted.
 pub fn numbered(number: &str, ui: &Ui) -> Option<usize> {
-    find_line(ui, |listed| listed.title.split(' ').next() == Some(number))
+    find_line(ui, |listed| {
+        lesson_number(listed.play.name).is_some_and(|it| it.to_string() == number)
+    })
 }
 
 pub(crate) fn line_of_figure(number: u8, ui: &Ui) -> Option<usize> {

@@ -11,7 +11,11 @@ const STEP_HINT: &str = " `e` step";
 
 /// The advice for this moment, if the user is free to follow it.
 pub(crate) fn advice(view: &View<'_>) -> Option<Advice> {
-    if can_follow_advice(view) { election::advice(view.simulation.open_election()?) } else { None }
+    if can_follow_advice(view) {
+        election::advice(view.simulation.undecided_election()?)
+    } else {
+        None
+    }
 }
 
 fn can_follow_advice(view: &View<'_>) -> bool {
@@ -76,7 +80,7 @@ pub(super) fn text(view: &View<'_>, width: u16) -> Option<String> {
         return None;
     }
     let fits = |text: &String| columns(&text.replace('`', "")) < width;
-    let election = view.simulation.open_election()?;
+    let election = view.simulation.undecided_election()?;
     match election::advice(election) {
         Some(advice) => wordings(advice).into_iter().map(|text| text + STEP_HINT).find(fits),
         None => votes_in_flight(view, election).map(|text| text + STEP_HINT).filter(fits),

@@ -378,8 +378,8 @@ fn rank_election_keys(view: &View<'_>, bindings: &mut Vec<&'static KeyBinding>) 
     // Without a leader, a write is refused, and an election is the thing to do.
     if view.facts.leader.is_none()
         && !view.is_start()
-        && let Some(write_index) = index_of_label(bindings, "write")
-        && let Some(elect_index) = index_of_label(bindings, "elect")
+        && let Some(write_index) = index_of_key(bindings, "c")
+        && let Some(elect_index) = index_of_key(bindings, "t")
     {
         let elect = bindings.remove(elect_index);
         bindings.insert(write_index, elect);
@@ -391,13 +391,13 @@ fn rank_election_keys(view: &View<'_>, bindings: &mut Vec<&'static KeyBinding>) 
 
 /// Moves the binding of a key forward, to right after that of `s`.
 fn put_after_tick(bindings: &mut [&KeyBinding], key: &str) {
-    if let Some(tick_index) = index_of_label(bindings, "tick") {
+    if let Some(tick_index) = index_of_key(bindings, "s") {
         bindings[tick_index + 1..].sort_by_key(|binding| !has_first_key_in(binding, key));
     }
 }
 
-fn index_of_label(bindings: &[&KeyBinding], label: &str) -> Option<usize> {
-    bindings.iter().position(|binding| binding.label.usual() == label)
+fn index_of_key(bindings: &[&KeyBinding], key: &str) -> Option<usize> {
+    bindings.iter().position(|binding| has_first_key_in(binding, key))
 }
 
 /// Whether a rejection, or a message that is not routine, is in flight to the selected server.

@@ -13,7 +13,7 @@ const EVENTS_SEARCHED_MAX: usize = 256;
 
 /// The wordings of each server's note, longest first.
 pub(super) fn note_wordings(view: &View<'_>) -> Vec<(NodeId, Vec<String>)> {
-    let Some(election) = view.simulation.open_election() else { return Vec::new() };
+    let Some(election) = view.simulation.undecided_election() else { return Vec::new() };
     let newest_first = view.simulation.feed().newest_first().take(EVENTS_SEARCHED_MAX);
     let refusals: Vec<_> = newest_first
         .filter_map(|event| match event.fact {

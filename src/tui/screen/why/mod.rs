@@ -73,7 +73,7 @@ fn explain_event(view: &View<'_>, event: &ClusterEvent) -> Answer {
     let simulation = view.simulation;
     let causes = simulation.causes_of(event.id);
     let mut reasons = vec![reason_of(simulation, event)];
-    reasons.extend(simulation.writes().promise_text(event).map(Reason::plain));
+    reasons.extend(simulation.writes().acknowledgement_text(event).map(Reason::plain));
     reasons.extend(causes.iter().map(|cause| reason_of(simulation, cause)));
     let question = format!("why did this happen at tick {}?", event.tick);
     let answer = Answer { question, reasons, missing: Vec::new(), next: Vec::new() };
