@@ -230,7 +230,6 @@ impl App {
         fn let_hall_watch(&mut self) = start_clock_in_lecture;
         fn mark_offers(&self, prompt: &Prompt) -> Vec<Candidate> = mark_candidates;
         fn name_message(&mut self) = describe_selected_message;
-        fn note_by_hand(&mut self, number: MessageNumber, action: &Action) = prepare_message_report;
         fn note_progress(&mut self) = record_progress;
         fn offer_completions(&mut self) = update_completions;
         fn on_message(&mut self, action: MessageAction) = act_on_message;
@@ -268,6 +267,7 @@ impl App {
         fn go_on(&mut self, movement: fn(&mut Simulation) -> Result<(), TravelError>, action: Action) = move_forward;
         fn go_to_branch(&mut self) = go_to_selected_branch;
         fn guess(&mut self, choice: usize) = answer_question;
+        fn hold_or_release(&mut self) = toggle_hold;
         fn next_text(&mut self) = go_to_next_text;
         fn open_lesson(&mut self) = open_selected_lesson;
         fn open_rule_play(&mut self) = open_rule_example;
@@ -295,6 +295,12 @@ impl App {
     pub fn may(&mut self, action: &Action) -> bool {
         let result = self.admit_action(action);
         !self.show_if_refused(result)
+    }
+
+    pub fn note_by_hand(&mut self, number: MessageNumber, action: &Action) {
+        if let Some(report) = self.report_on_message(number, action) {
+            self.message_report = Some(report);
+        }
     }
 
     pub fn say_what_is_broken(simulation: &Simulation, ui: &mut Ui) {

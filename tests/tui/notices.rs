@@ -59,3 +59,30 @@ fn a_preset_vote_for_a_log_that_is_behind_gets_a_warning() {
                     preset s3 s4 s5 term=2 vote=s3 log=[1 1]";
     assert_eq!(TestWindow::playing(possible).answer(), "");
 }
+
+#[test]
+fn an_action_that_the_task_refuses_is_not_reported_as_done() {
+    let task = "cluster 3\nelect s2\ngoal leader s3 \"Make s3 lead.\"\nallow elect settle\n";
+    for keys in ["d", "D", ">", "o", "Enter Enter"] {
+        let mut window = TestWindow::playing(task);
+        // The first `d` only selects a message.
+        window.keys("n d").keys(keys);
+        assert_eq!(window.answer(), "only this is allowed here: t elect", "{keys}");
+        assert_eq!(window.keys("s").answer(), "", "{keys}");
+    }
+}
+
+#[test]
+fn an_action_that_is_refused_during_a_long_command_is_not_reported_as_done() {
+    for keys in ["d", "o", "3 < 2"] {
+        let mut window = after(4, "set election off; hold s2->*; elect s2");
+        window.keys("d : tick 500").begin("Enter", 1);
+        for key in keys.split(' ') {
+            window.begin(key, 1);
+        }
+        assert_eq!(window.answer(), "the last command is still running: Esc stops it", "{keys}");
+        window.work_off();
+        window.layout();
+        assert_eq!(window.answer(), "", "{keys}");
+    }
+}

@@ -423,7 +423,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(4),
     row(
         KeyGroup::Messages,
-        &[char_key('o', App::hold_or_release)],
+        &[char_key('o', |app| app.run_handler(App::toggle_hold))],
         Unless("hold", |view| view.selected_message().is_some_and(|flight| flight.held), "release"),
     )
     .help("hold messages of this kind on this link, or release them")

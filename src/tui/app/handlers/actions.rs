@@ -24,13 +24,22 @@ pub(super) const NEW_BRANCH: &str = "a new branch begins here: B shows the other
 impl App {
     /// Performs an action on the cluster. For an action on the selected message, also reports the outcome.
     pub fn act(&mut self, action: Action) {
+        self.run_handler(|app| app.start_with_report(action, app.selected_message()));
+    }
+
+    /// Starts an action, and prepares a report on what it does to this message. A refused action gets no report.
+    pub(super) fn start_with_report(
+        &mut self,
+        action: Action,
+        message: Option<MessageNumber>,
+    ) -> KeyResult {
         // A user who acts has read the alarm.
         self.ui.alarm = None;
         self.message_report = None;
-        if let Some(number) = self.selected_message() {
-            self.prepare_message_report(number, &action);
-        }
-        self.run_handler(|app| app.start_action(action));
+        let report = message.and_then(|number| self.report_on_message(number, &action));
+        self.start_action(action)?;
+        self.message_report = report;
+        Ok(())
     }
 
     /// Performs an action on the selected server.
@@ -71,28 +80,29 @@ impl App {
     }
 
     /// Holds messages like the selected one, or ends the narrowest hold on it.
-    pub fn hold_or_release(&mut self) {
+    pub(crate) fn toggle_hold(&mut self) -> KeyResult {
         let view = self.view();
-        let Some(flight) = view.selected_message() else { return };
+        let Some(flight) = view.selected_message() else { return Ok(()) };
+        let message = Some(flight.number);
         let envelope = &flight.envelope;
         let link = Link { from: Some(envelope.from), to: Some(envelope.to) };
         let filter = MessageFilter { link, kind: Some(envelope.message.kind()) };
         let holds = holds_on(view.cluster, flight);
         let Some(hold) = holds.first().copied() else {
-            self.act(Action::Network(NetworkAction::Hold(filter)));
-            return;
+            return self.start_with_report(Action::Network(NetworkAction::Hold(filter)), message);
         };
         let release = Action::Network(NetworkAction::Release(Some(hold)));
         let statement = action_text(&release);
-        self.act(release);
+        self.start_with_report(release, message)?;
         // The usual report would not say that other messages go too, or that this one stays.
         let is_still_held = holds.len() > 1;
         let releases_others = hold != filter;
-        if (releases_others || is_still_held) && self.ui.text.refusal.is_none() {
+        if releases_others || is_still_held {
             let remark = if is_still_held { "; another hold still has this message" } else { "" };
             self.message_report = None;
             self.ui.say(format!("{statement}: done{remark}"));
         }
+        Ok(())
     }
 
     /// Starts or pauses the clock. Shows a hint if nothing can happen: no leader, no timers and no messages.

@@ -79,14 +79,7 @@ impl App {
         let oldest = inbox::on_link(self.simulation.view(), sender, receiver).next();
         let number = oldest.map(|flight| flight.number);
         self.prepare_step_report();
-        self.act(action.clone());
+        self.run_handler(|app| app.start_with_report(action, number));
         self.ui.follow_newest();
-        // `act` has prepared a report on the message under Network's cursor, which need not be this one.
-        self.message_report = None;
-        if let Some(number) = number
-            && self.simulation.has_requested_work()
-        {
-            self.prepare_message_report(number, &action);
-        }
     }
 }

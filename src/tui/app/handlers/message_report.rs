@@ -11,11 +11,13 @@ use crate::tui::screen::bars::advice::advice;
 use crate::tui::state::{App, MessageReport};
 
 impl App {
-    /// Prepares the report on an action that is about to be applied to this message. [`Self::show_message_report`] shows it.
-    pub(crate) fn prepare_message_report(&mut self, number: MessageNumber, action: &Action) {
-        let Some(flight) = self.simulation.view().message_in_flight(number) else {
-            return;
-        };
+    /// The report on an action that is about to be applied to this message. `None` if the action is of another kind.
+    pub(crate) fn report_on_message(
+        &self,
+        number: MessageNumber,
+        action: &Action,
+    ) -> Option<MessageReport> {
+        let flight = self.simulation.view().message_in_flight(number)?;
         let envelope = &flight.envelope;
         let kind = envelope.message.kind().name();
         let message = format!("the {kind} from {} to {}", envelope.from, envelope.to);
@@ -37,14 +39,14 @@ impl App {
                 )
             }
             Action::Network(NetworkAction::Release(_)) => "released the held messages".to_owned(),
-            _ => return,
+            _ => return None,
         };
         let is_delivery = matches!(action, Action::Message(.., MessageAction::Deliver));
-        self.message_report = Some(MessageReport {
+        Some(MessageReport {
             text,
             delivered: if is_delivery { Some(number) } else { None },
             last_event: self.simulation.feed().newest().map(|event| event.id),
-        });
+        })
     }
 
     /// Shows the prepared report, if any, on the action that has just finished, together with its effect.
