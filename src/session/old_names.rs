@@ -1,6 +1,6 @@
 //! Names that earlier releases gave to public items of the session. Each module below is re-exported, hidden, by the
-//! module that it is named after. The library must not use them. The command line is another crate, so it does where
-//! the successor is private.
+//! module that it is named after. The library must not use them. The binary is a separate crate, so it may call an old
+//! name whose replacement is private to the library.
 
 use crate::raft::ids::{Index, NodeId, Term, Tick};
 use crate::raft::log::LogPosition;

@@ -186,13 +186,13 @@ impl WriteHistory<'_> {
     }
 
     /// [`Self::acknowledgement_text`] for the last deletion that covered this index of a server, with the tick of that deletion.
-    pub(super) fn promise_text_at(&self, node: NodeId, index: Index) -> Option<String> {
+    pub(super) fn acknowledgement_text_at(&self, node: NodeId, index: Index) -> Option<String> {
         let mut deletions = self.deletions(node);
         let (event, from, last) =
             deletions.find(|&(_, from, last)| (from..=last).contains(&index))?;
-        let promises = self.acknowledgement_text(event)?;
+        let acknowledgement = self.acknowledgement_text(event)?;
         let entries = entries(from, last);
-        Some(format!("at tick {}, {node} deleted its {entries}: {promises}", event.tick))
+        Some(format!("at tick {}, {node} deleted its {entries}: {acknowledgement}", event.tick))
     }
 
     /// What will become of a server's entry when a different one is committed at its index, and what its client was told.

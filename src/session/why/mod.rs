@@ -70,9 +70,9 @@ impl Simulation {
         let writes = self.writes();
         // A closing sentence on what became of an entry that was, or will be, deleted, and what its client was told.
         let fate_text = match question {
-            WhyQuestion::NotCommitted(index, Some(node)) => {
-                writes.promise_text_at(node, index).or_else(|| writes.fate_of_conflict(node, index))
-            }
+            WhyQuestion::NotCommitted(index, Some(node)) => writes
+                .acknowledgement_text_at(node, index)
+                .or_else(|| writes.fate_of_conflict(node, index)),
             WhyQuestion::NotAnswered(request) => writes.fate_of_request(&facts, request),
             _ => None,
         };
