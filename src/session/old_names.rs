@@ -148,7 +148,6 @@ impl Simulation {
         fn begin(&mut self, action: Action) = queue_action;
         fn begin_next_of_play(&mut self) -> bool = queue_next_statement;
         fn pass_ticks(&mut self, count: u64) -> Result<(), TravelError> = queue_auto_ticks;
-        fn ends_tick(&self) -> bool = is_finishing_tick;
         fn opening(&self) -> Option<String> = opening_progress;
         fn finding(&self) -> Option<&PathSearch> = current_search;
         fn write_down(&mut self) -> Option<FileChange> = take_file_change;
@@ -216,6 +215,10 @@ impl Simulation {
         fn is_in_saved(&self) -> bool = is_on_path in saved_run else false;
         fn is_at_end_of_saved(&self) -> bool = is_at_end in saved_run else false;
         fn told_from(&self) -> Option<Tick> = first_kept_tick in saved_run else None;
+    }
+
+    pub fn ends_tick(&self) -> bool {
+        self.player.only_pending_action() == Some(&Action::Tick(1))
     }
 
     pub fn task(&self) -> Option<Task<'_>> {

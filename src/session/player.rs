@@ -151,12 +151,10 @@ impl Player {
         self.playback.is_some() || self.statements().any(|queued| queued.play_position.is_some())
     }
 
-    /// Whether only the rest of one tick is pending, as after an alarm.
-    pub(super) fn is_finishing_tick(&self) -> bool {
-        let is_tick = |queued: &QueuedStatement| {
-            matches!(&queued.statement.what, Instruction::Act { action: Action::Tick(1), .. })
-        };
-        !self.has_long_job() && self.queue.is_empty() && self.current.as_ref().is_some_and(is_tick)
+    /// The action that has begun, if no other work is pending.
+    pub(super) fn only_pending_action(&self) -> Option<&Action> {
+        let Instruction::Act { action, .. } = &self.current()?.what else { return None };
+        (self.queue.is_empty() && !self.has_long_job()).then_some(action)
     }
 
     /// Whether the pending work is more than automatic ticks.

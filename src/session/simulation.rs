@@ -17,6 +17,7 @@ use super::story::chance::Chance;
 use super::story::narrator::Narrator;
 use crate::raft::ids::NodeId;
 use crate::sim::check::Violation;
+use crate::sim::cluster::action::NodeAction;
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{Action, ClusterView, NoEffect, PlanStatus, Setup};
 use crate::sim::explain::logs::Logs;
@@ -169,9 +170,15 @@ impl Simulation {
         self.player.has_requested_work()
     }
 
-    /// Whether the pending work is only the rest of one tick.
-    pub(crate) fn is_finishing_tick(&self) -> bool {
-        self.player.is_finishing_tick()
+    /// Whether the pending work is only the rest of one short action, such as a tick, a step or a delivery.
+    pub(crate) fn is_finishing_short_action(&self) -> bool {
+        self.player.only_pending_action().is_some_and(|action| match action {
+            Action::Tick(count)
+            | Action::Step(count)
+            | Action::Node(_, NodeAction::Tick(count)) => *count <= 1,
+            Action::Flush | Action::Settle => false,
+            _ => true,
+        })
     }
 
     /// Queues an action. If it leaves a play's story or a replay of server processes, the settings that let the servers

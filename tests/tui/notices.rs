@@ -86,3 +86,46 @@ fn an_action_that_is_refused_during_a_long_command_is_not_reported_as_done() {
         assert_eq!(window.answer(), "", "{keys}");
     }
 }
+
+/// Two candidates ask for votes, and any of their requests to each other raises an alarm.
+fn before_second_vote() -> TestWindow {
+    after(4, "break one-vote-per-term; elect s1; elect s2")
+}
+
+#[test]
+fn an_action_takes_effect_after_an_alarm_from_a_step_or_a_delivery() {
+    for keys in ["e", "2 < 1"] {
+        let mut window = before_second_vote();
+        window.keys(keys).sees("✗ VIOLATED").keys("4 i");
+        assert!(window.view().network().has_cuts(), "{keys}");
+    }
+}
+
+#[test]
+fn a_rule_can_be_switched_on_during_the_alarm_that_it_caused() {
+    for keys in ["s", "e", "2 < 1"] {
+        let mut window = before_second_vote();
+        window.keys(keys).sees("✗ VIOLATED").keys("! b");
+        assert_eq!(window.answer(), "one-vote-per-term is on again", "{keys}");
+        window.misses("1 rule off");
+    }
+}
+
+#[test]
+fn a_delivery_after_an_alarm_is_reported_with_its_effect() {
+    let mut window = before_second_vote();
+    window.keys("e").sees("✗ VIOLATED").keys("4 < 2");
+    assert!(window.answer().contains("s4 votes for s2"), "{}", window.answer());
+}
+
+#[test]
+fn a_message_that_arrives_in_the_rest_of_the_tick_is_not_reported_as_dropped() {
+    let mut window = before_second_vote();
+    window.keys("s").sees("✗ VIOLATED").keys("d").begin("d", 1);
+    while window.app.has_work() {
+        window.app.work(1);
+        assert!(!window.answer().contains("dropped"), "{}", window.answer());
+    }
+    assert!(window.answer().contains("is not in flight"), "{}", window.answer());
+    assert_eq!(window.line("crash s4").answer(), "");
+}

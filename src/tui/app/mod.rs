@@ -107,6 +107,7 @@ impl App {
             Input::Background { is_light } => self.ui.preferences.heed_background(*is_light),
             Input::Resize | Input::Resumed => {}
         }
+        self.discard_unused_message_report();
         self.ui.resume_if_menu_closed();
         self.update_log_answers();
         std::mem::take(&mut self.request)
@@ -141,6 +142,7 @@ impl App {
             self.ui.pause_clock();
             self.warn_memory_full(full);
         }
+        self.discard_unused_message_report();
         self.report_search_result();
     }
 
@@ -230,7 +232,10 @@ impl App {
     pub fn report(&mut self, outcome: StatementOutcome) {
         match outcome {
             StatementOutcome::Done => {
-                self.show_message_report();
+                // The action that the report describes may still be in the queue.
+                if !self.simulation.has_requested_work() {
+                    self.show_message_report();
+                }
                 self.say_no_leader();
             }
             StatementOutcome::Idle(reasons) => {

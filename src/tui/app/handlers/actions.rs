@@ -35,7 +35,6 @@ impl App {
     ) -> KeyResult {
         // A user who acts has read the alarm.
         self.ui.alarm = None;
-        self.message_report = None;
         let report = message.and_then(|number| self.report_on_message(number, &action));
         self.start_action(action)?;
         self.message_report = report;
@@ -121,14 +120,13 @@ impl App {
 
     /// Starts an action, unless a command is still running or the task does not allow it.
     pub(crate) fn start_action(&mut self, action: Action) -> KeyResult {
-        // An alarm can stop the run in the middle of a tick, which the user would not think of as a running command.
-        if !self.simulation.is_finishing_tick() {
-            self.check_idle()?;
-        }
+        self.check_ready_for_action()?;
         self.admit_action(&action)?;
         if self.would_fork(action.clone()) {
             self.ui.say(NEW_BRANCH);
         }
+        // A report on an earlier action would replace the feedback on this one.
+        self.message_report = None;
         self.simulation.queue_action(action);
         self.start_clock_in_lecture();
         Ok(())

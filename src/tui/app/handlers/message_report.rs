@@ -49,6 +49,13 @@ impl App {
         })
     }
 
+    /// Discards the prepared report if its action has failed, had no effect or was cancelled.
+    pub(in crate::tui::app) fn discard_unused_message_report(&mut self) {
+        if !self.simulation.has_requested_work() {
+            self.message_report = None;
+        }
+    }
+
     /// Shows the prepared report, if any, on the action that has just finished, together with its effect.
     pub(crate) fn show_message_report(&mut self) {
         let Some(report) = self.message_report.take() else { return };
