@@ -177,7 +177,14 @@ impl Simulation {
             | Action::Step(count)
             | Action::Node(_, NodeAction::Tick(count)) => *count <= 1,
             Action::Flush | Action::Settle => false,
-            _ => true,
+            Action::Node(..)
+            | Action::Message(..)
+            | Action::Network(_)
+            | Action::Isolate(_)
+            | Action::Submit(..)
+            | Action::Load(_)
+            | Action::Set(_)
+            | Action::SetRule(..) => true,
         })
     }
 

@@ -87,7 +87,7 @@ fn an_action_that_is_refused_during_a_long_command_is_not_reported_as_done() {
     }
 }
 
-/// Two candidates ask for votes, and any of their requests to each other raises an alarm.
+/// Two candidates ask for votes. Delivering either one's request to the other raises an alarm.
 fn before_second_vote() -> TestWindow {
     after(4, "break one-vote-per-term; elect s1; elect s2")
 }
@@ -102,13 +102,10 @@ fn an_action_takes_effect_after_an_alarm_from_a_step_or_a_delivery() {
 }
 
 #[test]
-fn a_rule_can_be_switched_on_during_the_alarm_that_it_caused() {
-    for keys in ["s", "e", "2 < 1"] {
-        let mut window = before_second_vote();
-        window.keys(keys).sees("✗ VIOLATED").keys("! b");
-        assert_eq!(window.answer(), "one-vote-per-term is on again", "{keys}");
-        window.misses("1 rule off");
-    }
+fn a_delivery_is_not_reported_after_a_later_command() {
+    let mut window = before_second_vote();
+    window.keys("2 < 1").sees("✗ VIOLATED").line("crash s3; crash s4");
+    assert_eq!(window.answer(), "");
 }
 
 #[test]

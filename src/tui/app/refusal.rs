@@ -67,12 +67,6 @@ impl App {
         reason.replace("NODE", &self.ui.selected.to_string()).into()
     }
 
-    /// Like [`Self::check_idle`], but lets an action wait for a short one that an alarm has interrupted. The user does not
-    /// think of that as a running command.
-    pub(crate) fn check_ready_for_action(&self) -> KeyResult {
-        if self.simulation.is_finishing_short_action() { Ok(()) } else { self.check_idle() }
-    }
-
     /// Refuses while a command is running.
     pub(crate) fn check_idle(&self) -> KeyResult {
         if self.simulation.has_requested_work() { Err(KeyRefusal::StillRunning) } else { Ok(()) }

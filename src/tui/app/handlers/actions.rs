@@ -35,6 +35,7 @@ impl App {
     ) -> KeyResult {
         // A user who acts has read the alarm.
         self.ui.alarm = None;
+        self.message_report = None;
         let report = message.and_then(|number| self.report_on_message(number, &action));
         self.start_action(action)?;
         self.message_report = report;
@@ -120,13 +121,14 @@ impl App {
 
     /// Starts an action, unless a command is still running or the task does not allow it.
     pub(crate) fn start_action(&mut self, action: Action) -> KeyResult {
-        self.check_ready_for_action()?;
+        // An alarm can interrupt a tick, a step or a delivery, which the user would not think of as a running command.
+        if !self.simulation.is_finishing_short_action() {
+            self.check_idle()?;
+        }
         self.admit_action(&action)?;
         if self.would_fork(action.clone()) {
             self.ui.say(NEW_BRANCH);
         }
-        // A report on an earlier action would replace the feedback on this one.
-        self.message_report = None;
         self.simulation.queue_action(action);
         self.start_clock_in_lecture();
         Ok(())
@@ -151,7 +153,7 @@ impl App {
                 "a client writes every {LOAD_INTERVAL_TICKS} ticks: press a again to stop it"
             ));
         }
-        self.start_action(action)
+        self.start_with_report(action, None)
     }
 
     /// If a write has just been refused for lack of a leader, says so and suggests a key.

@@ -38,7 +38,7 @@ impl App {
     pub(crate) fn toggle_selected_rule(&mut self) -> KeyResult {
         let rule = selected_rule(&self.ui).ok_or(ON_HEADING)?;
         let switches_on = !self.simulation.view().rules().is_on(rule);
-        self.check_ready_for_action()?;
+        self.check_idle()?;
         let action = Action::SetRule(rule, switches_on);
         self.admit_action(&action)?;
         let status = if switches_on {
@@ -49,8 +49,6 @@ impl App {
             format!("{rule} is off")
         };
         self.ui.say(status);
-        // No work is done while an alarm is open.
-        self.ui.alarm = None;
         self.start_action(action)
     }
 

@@ -87,6 +87,8 @@ impl App {
             self.play_as_server(server);
             return;
         }
+        // A report on an interrupted action would appear only after these statements.
+        self.message_report = None;
         self.simulation.queue_all(statements);
         self.start_clock_in_lecture();
     }
