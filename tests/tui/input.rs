@@ -88,7 +88,6 @@ fn sequences() -> Vec<(&'static [u8], Input)> {
         (b"\x1b[1;5C", Input::Key(Key { code: KeyCode::Right, ctrl: true, alt: false })),
         (b"\x1b[1;3D", Input::Key(Key { code: KeyCode::Left, ctrl: false, alt: true })),
         // rxvt, and PuTTY in its rxvt mode.
-        (b"\x1bOw", plain(KeyCode::End)),
         (b"\x1b[7$", plain(KeyCode::Home)),
         (b"\x1b[3$", plain(KeyCode::Delete)),
         (b"\x1b[23$", plain(KeyCode::Function(11))),
@@ -129,6 +128,15 @@ fn no_sequence_swallows_the_key_after_it() {
     assert_eq!(decode(b"\x1bOk\x1bOm"), [letter('+'), letter('-')]);
     // Here `$` is not the end: these are replies to a query for a mode.
     assert_eq!(decode(b"\x1b[4;2$y\x1b[?2026;2$yq"), [letter('q')]);
+}
+
+#[test]
+fn the_keypad_and_the_arrows_work_in_application_mode() {
+    let characters = "pqrstuvwxyjklmnoX".bytes().zip("0123456789*+,-./=".chars().map(letter));
+    let named = [KeyCode::Enter, KeyCode::Up, KeyCode::Down, KeyCode::Right, KeyCode::Left];
+    for (final_byte, input) in characters.chain("MABCD".bytes().zip(named.map(plain))) {
+        assert_eq!(decode(&[0x1b, b'O', final_byte]), [input]);
+    }
 }
 
 #[test]

@@ -217,9 +217,9 @@ fn is_sequence_tail(bytes: &[u8]) -> bool {
         [b'[', b'[', last] => matches!(last, b'A'..=b'E'),
         // A parameter, a mouse report, the device attributes, or a key such as an arrow.
         [b'[', next, ..] => matches!(next, b'0'..=b'9' | b'<' | b'?' | b'A'..=b'Z' | b'a'..=b'd'),
-        // An arrow, Home, End, or F1 to F4, with or without modifiers.
+        // An arrow, Home, End, F1 to F4 or a key of the keypad, with or without modifiers.
         [b'O', last] | [b'O', b'0'..=b'9', .., last] => {
-            matches!(last, b'A'..=b'H' | b'P'..=b'S' | b'a'..=b'd' | b'w')
+            matches!(last, b'A'..=b'H' | b'M' | b'P'..=b'S' | b'X' | b'a'..=b'd' | b'j'..=b'y')
         }
         // The report of the background colour, which starts with `11;`.
         [b']', next, ..] => *next == b'1',

@@ -7,11 +7,11 @@ use super::{Input, Key, KeyCode};
 /// Interprets `ESC O X`.
 pub fn ss3(final_byte: u8) -> Option<Input> {
     let (code, modifiers) = match final_byte {
-        // rxvt's arrows with Ctrl, and its End.
+        // rxvt's arrows with Ctrl.
         b'a'..=b'd' => (key_by_final_byte(final_byte.to_ascii_uppercase())?, NO_MODIFIERS + CTRL),
-        b'w' => (KeyCode::End, NO_MODIFIERS),
-        // The keypad's `*+,-./`.
-        b'j'..=b'o' => (KeyCode::Char(char::from(final_byte - b'j' + b'*')), NO_MODIFIERS),
+        // The keypad in application mode: `*+,-./` and the digits, in the order of ASCII, and `=`.
+        b'j'..=b'y' => (KeyCode::Char(char::from(final_byte - b'j' + b'*')), NO_MODIFIERS),
+        b'X' => (KeyCode::Char('='), NO_MODIFIERS),
         _ => (key_by_final_byte(final_byte)?, NO_MODIFIERS),
     };
     Some(with_modifiers(code, modifiers))
