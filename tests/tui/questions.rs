@@ -9,6 +9,9 @@ use granary::tui::search_help;
 
 const ANSWERS: &str = include_str!("../../assets/answers.txt");
 
+/// The heading of an answer that is not certain.
+const GUESS: &str = "Closest match (a guess)";
+
 /// Questions that `assets/answers.txt` does not have in these words, each with a part of the title of its answer.
 const QUESTIONS: [(&str, &str); 69] = [
     ("what does the next column mean", "columns"),
@@ -146,11 +149,11 @@ fn a_search_never_ends_with_nothing() {
 
 #[test]
 fn the_help_says_when_no_answer_fits() {
-    asking("does it work with a screen reader").sees("Is it one of these?");
+    asking("does it work with a screen reader").sees(GUESS);
     asking("can the leader use a gpu").sees("No answer mentions \"gpu\"");
     asking("how does a lagging follower catch up")
         .sees("The leader finds the last entry")
-        .misses("one of these");
+        .misses(GUESS);
 }
 
 #[test]
@@ -287,14 +290,55 @@ fn an_unsure_help_has_five_choices_that_open_and_close() {
     for (width, height) in [(60, 20), (80, 24), (200, 60)] {
         let mut window =
             asking("can I get the marks of my class as a spreadsheet").sized(width, height);
-        let shown = window.sees("Is it one of these?").shown();
-        let choices = shown.lines().skip(3).take_while(|line| !line.trim().is_empty());
-        assert_eq!(choices.count(), 5, "{shown}");
-        let third = chosen(window.keys("Down Down"));
-        window.keys("Enter").misses("one of these").sees("Esc goes back to the choices");
+        let shown = window.sees(GUESS).shown();
+        let others = shown.lines().skip_while(|line| !line.contains("Or is it one of these?"));
+        assert_eq!(
+            others
+                .skip(1)
+                .take_while(|line| line.starts_with("   "))
+                .filter(|line| !line.trim().is_empty())
+                .count(),
+            4,
+            "{shown}"
+        );
+        let third = chosen(window.keys("Down Down Down"));
+        window.keys("Enter").misses(GUESS).sees("Esc goes back to the choices");
         assert_eq!(chosen(window.keys("Esc")), third);
         window.click_on("Grade a folder").sees("granary-tui grade");
-        window.keys("s").sees("one of these").keys("Esc").misses("Help");
+        window.keys("s").sees(GUESS).keys("Esc").misses("Help");
+    }
+}
+
+#[test]
+fn an_unsure_help_shows_the_start_of_its_best_answer_above_the_other_choices() {
+    for (question, start) in [
+        ("how do I enter the logs from my homework", "type or paste them"),
+        ("what if two servers disagree", "Each append names the entry"),
+    ] {
+        for (width, height) in [(60, 20), (80, 24), (120, 30)] {
+            asking(question).sized(width, height).sees(GUESS).sees(start).sees("Or is it one of");
+        }
+        let printed = search_help(question, 80).join("\n");
+        let places = [GUESS, "  -1  ", start, "  -2  ", "  -5  "].map(|text| printed.find(text));
+        assert!(places[0] == Some(0) && places.is_sorted(), "{printed}");
+        let whole = search_help(&format!("{question} -1"), 80).join("\n");
+        assert!(whole.contains(start) && !whole.contains(GUESS), "{whole}");
+    }
+}
+
+#[test]
+fn a_guess_leaves_room_for_all_choices_in_a_small_window() {
+    for (question, _) in
+        include_str!("questions.txt").lines().filter_map(|it| it.split_once(" => "))
+    {
+        let printed = search_help(question, 1000);
+        if printed.first().is_some_and(|heading| heading.contains(GUESS)) {
+            let last = printed.iter().rev().find_map(|line| line.strip_prefix("  -"));
+            let title: String = last.expect("there is a choice").chars().skip(3).take(40).collect();
+            let mut window = TestWindow::of(5);
+            window.keys("?").give(&Input::Paste(question.to_owned()));
+            window.sees(GUESS).sees(&title);
+        }
     }
 }
 
@@ -306,8 +350,8 @@ fn an_answer_and_a_section_with_the_same_title_take_one_choice() {
 
 #[test]
 fn an_answer_is_not_certain_if_its_phrasings_lack_a_word() {
-    asking("log is slow").sees("Is it one of these?");
-    asking("no timeout").sees("Is it one of these?");
+    asking("log is slow").sees(GUESS);
+    asking("no timeout").sees(GUESS);
 }
 
 #[test]

@@ -87,6 +87,7 @@ fn push_item(item: &HelpItem, width: u16, lines: &mut Vec<String>) {
         }
         _ => String::new(),
     };
+    let number = item.choice().map(|position| format!("{INDENT}-{}  ", position + 1));
     match (&item.line, &item.answer) {
         (HelpLine::Group(title), _) => push_heading(title, lines),
         (HelpLine::Key { about, .. }, Some(_)) if about.is_empty() => {
@@ -95,15 +96,15 @@ fn push_item(item: &HelpItem, width: u16, lines: &mut Vec<String>) {
             lines.extend(item.has_gap_below.then(String::new));
         }
         (HelpLine::Key { about, .. }, Some(answer)) => {
-            push(INDENT, about);
-            push(&INDENT.repeat(2), &format!("{answer}{command}"));
+            push(number.as_deref().unwrap_or(INDENT), about);
+            push(
+                &INDENT.repeat(if number.is_some() { 4 } else { 2 }),
+                &format!("{answer}{command}"),
+            );
             lines.push(String::new());
         }
         (HelpLine::Key { keys, about, .. }, None) => {
-            let margin = match item.choice() {
-                Some(position) => format!("{INDENT}-{}  ", position + 1),
-                None => format!("{keys:>0$}  ", KEYS_WIDTH.into()),
-            };
+            let margin = number.unwrap_or_else(|| format!("{keys:>0$}  ", KEYS_WIDTH.into()));
             push(&margin, &format!("{about}{command}"));
         }
     }

@@ -237,7 +237,7 @@ fn describe(view: &View<'_>, item: &HelpItem) -> String {
         (_, HelpAction::OpenAtStart(play)) => {
             format!("Enter opens {}. {escape}", help_search::play_name(play))
         }
-        (_, HelpAction::Read(_)) => format!("Enter or a click shows it. {escape}"),
+        (_, HelpAction::Read(_)) => format!("Enter or a click shows all of it. {escape}"),
         _ if item.answer.is_some() => escape.to_owned(),
         (HelpLine::Key { keys, about, .. }, _) => view.theme.drawn(&format!("{keys}  {about}")),
         (HelpLine::Group(name), _) => name.clone(),
@@ -265,11 +265,11 @@ fn draw_item(view: &View<'_>, item: &HelpItem, is_selected: bool, pen: &mut Pen<
             pen.left(name, width - 1, theme.label().bold().patch(background));
         }
         HelpLine::Key { about, .. } if about.is_empty() => {}
-        HelpLine::Key { about, .. } if item.choice().is_some() => {
-            pen.left(&format!("  {about}"), width - 1, theme.loud().patch(background));
-        }
         HelpLine::Key { about, .. } if item.answer.is_some() => {
             pen.left(about, width - 1, theme.loud().bold().patch(background));
+        }
+        HelpLine::Key { about, .. } if item.choice().is_some() => {
+            pen.left(&format!("  {about}"), width - 1, theme.loud().patch(background));
         }
         HelpLine::Key { keys, about, active, .. } => {
             let keys = &theme.drawn(keys);

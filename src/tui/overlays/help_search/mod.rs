@@ -1,7 +1,8 @@
 //! Help contents and search. The help starts with the essential keys. A search lists explanations first, and then controls.
 //!
 //! [`ranking`] chooses among the [`answers`] and the manual's [`sections`], by an [`index`] of their [`words`] and by the
-//! question's [`intent`]. Only a certain answer is shown in full. Anything else is a one-line choice, which the user can open.
+//! question's [`intent`]. Only a certain answer is shown in full. Without one, the start of the best is shown as a guess.
+//! Anything else is a one-line choice, which the user can open.
 //! [`controls`] has the keys, actions, statements, settings and plays.
 //! [`printed_help`](crate::tui::frontends::printed_help) writes the same lines for the command line.
 
@@ -26,7 +27,7 @@ use crate::tui::context::keymap::ResolvedKey;
 use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, legend_rows};
 use crate::tui::state::HelpPage;
 use crate::tui::toolkit::input::script;
-use crate::tui::toolkit::wrap::wrap_beside;
+use crate::tui::toolkit::wrap::{wrap, wrap_beside};
 use paper_terms::{SECTIONS, TERMS, TermSearch};
 use ranking::{Results, Topic};
 
@@ -34,6 +35,9 @@ use ranking::{Results, Topic};
 const QUESTION_WORDS_MIN: usize = 4;
 /// If more lines than this contain a question's words, they match by accident. A line must then contain the whole question.
 const QUESTION_CONTROLS_MAX: usize = 4;
+
+/// The longest text of a guess, in columns. The other choices still fit below it in the smallest window.
+const GUESS_COLUMNS_MAX: u16 = 240;
 
 /// Where the cursor starts: every list begins with a heading.
 pub(crate) const FIRST_LINE: usize = 1;
@@ -116,11 +120,7 @@ pub(crate) fn matching_lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> 
         controls = controls::matching(&[&search], beneath);
     }
     if lines.is_empty() && certain.is_empty() {
-        let title = match ranking::unknown_word(&search) {
-            Some(word) => format!("No answer mentions \"{}\". Is it one of these?", visible(word)),
-            None => "Is it one of these?".to_owned(),
-        };
-        lines.extend(titled(&title, choice_lines(&choices)));
+        lines.extend(guess_lines(&search, &choices, beneath));
         lines.extend(controls);
         return lines;
     }
@@ -130,6 +130,38 @@ pub(crate) fn matching_lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> 
     let rest = if is_question(&search) { [related, controls] } else { [controls, related] };
     lines.extend(rest.into_iter().flatten());
     lines
+}
+
+/// The start of the first choice, marked as a guess, and then the other choices.
+fn guess_lines(search: &str, choices: &[Topic], view: &View<'_>) -> Vec<HelpItem> {
+    let Some(&best) = choices.first() else { return Vec::new() };
+    let mut title = "Closest match (a guess)".to_owned();
+    if let Some(word) = ranking::unknown_word(search) {
+        title = format!("{title}. No answer mentions \"{}\".", visible(word));
+    }
+    let mut others = choice_lines(choices);
+    let start = start_of(best, view.ui.preferences.in_browser);
+    let guess = HelpItem { answer: Some(start), has_gap_below: true, ..others.remove(0) };
+    [titled(&title, vec![guess]), titled("Or is it one of these?", others)].concat()
+}
+
+/// The start of an answer, or of the passage of a section that matches best. Dots mark what is left out.
+fn start_of(topic: Topic, in_browser: bool) -> String {
+    let (text, has_more) = match topic {
+        Topic::Answer { answer, .. } => (answer.text(in_browser).to_owned(), false),
+        Topic::Section { section, passage } => {
+            let dots = if passage > 0 { "... " } else { "" };
+            let rest = &section.passages[passage..];
+            let texts: Vec<_> = rest.iter().map(|passage| passage.text.trim()).collect();
+            // The lines of an example cannot be joined to a paragraph.
+            let count = 1 + rest[1..].iter().take_while(|next| !next.is_example).count();
+            (format!("{dots}{}", texts[..count].join(" ")), count < rest.len())
+        }
+    };
+    match &wrap(&text, GUESS_COLUMNS_MAX)[..] {
+        [start, rest @ ..] if has_more || !rest.is_empty() => format!("{start} ..."),
+        _ => text,
+    }
 }
 
 fn choice_lines(choices: &[Topic]) -> Vec<HelpItem> {
