@@ -4,6 +4,7 @@
 
 use super::simulation::{Simulation, StatementOutcome};
 use crate::sim::check::{Invariant, Violation};
+use crate::sim::cluster::{Action, EventBuffer, PlanStatus};
 use crate::sim::history::TravelError;
 
 impl Simulation {
@@ -21,6 +22,26 @@ impl Simulation {
             return None;
         }
         Some(StatementOutcome::Broken(violations))
+    }
+
+    /// Whether the pending work can go on after an alarm. A play can, and so can a `flush` or `settle` in a task, which
+    /// would otherwise count as many actions.
+    pub(crate) fn outlasts_alarm(&self) -> bool {
+        let is_flush =
+            matches!(self.player.only_pending_action(), Some(Action::Flush | Action::Settle));
+        self.player.is_running_play() || (is_flush && self.attempt().is_some())
+    }
+
+    /// Ends the pending statements at the step of an alarm. Returns whether a part of a typed line did not run.
+    pub(crate) fn stop_at_alarm(&mut self) -> bool {
+        let next_step = self.history.current_run().clone().advance(&mut EventBuffer::default());
+        if self.history.is_busy() && next_step == Ok(PlanStatus::Done) {
+            // The instruction has no steps left. One call records it as complete, and another ends its statement.
+            self.work(2);
+        }
+        let is_cut_short = self.player.statements().any(|queued| queued.is_typed);
+        self.stop_within_tick();
+        is_cut_short
     }
 
     /// Goes to just before the step that violated an invariant, stopping any work in progress. Returns whether it had

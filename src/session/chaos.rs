@@ -1,7 +1,7 @@
 //! Chaos: random faults and requests, one at a time and slowly enough to follow.
 //!
 //! It only chooses ordinary actions, so time travel and replays need to know nothing of it. Its choices depend on the
-//! run's seed and on the cluster, but not on the speed of the clock. Unlike [`crate::sim::fuzz`], it is not looking for bugs.
+//! run's seed and on the cluster, but not on how time is made to pass. Unlike [`crate::sim::fuzz`], it is not looking for bugs.
 
 use crate::raft::ids::{NodeId, NodeSet, Tick};
 use crate::raft::node::Role;
@@ -68,6 +68,16 @@ pub(crate) struct Chaos {
     pub(crate) report: Option<(String, Moment)>,
 }
 
+/// An action of chaos that is in progress, between two ticks of a statement.
+#[derive(Clone, Debug)]
+pub(super) struct Interruption {
+    pub(super) report: String,
+    /// The last event before the action.
+    pub(super) previous_event: EventId,
+    /// The time that is still to pass after it.
+    pub(super) rest: Option<Action>,
+}
+
 /// The actions that chaos has performed, so that the user is not blamed for them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ChaosActions {
@@ -119,15 +129,10 @@ impl Chaos {
         }
     }
 
-    /// How many ticks may pass before [`Self::next_action`] has to be called again.
-    pub(crate) fn idle_ticks(&self, now: Tick) -> u64 {
-        self.next_check.0.saturating_sub(now.0).max(1)
-    }
-
     /// Returns the action to perform now, if it is time for one.
     pub(crate) fn next_action(&mut self, facts: &Facts<'_>) -> Option<Choice> {
         let now = facts.view.now();
-        let has_gone_back = now < self.acted_at || self.idle_ticks(now) > REST_TICKS;
+        let has_gone_back = now < self.acted_at || now.plus(REST_TICKS) < self.next_check;
         if has_gone_back {
             *self = Self::new(facts.view);
         }

@@ -1,6 +1,7 @@
 //! The queue of pending work: statements, a running play, a search, an opening. All of it can be dropped at any step,
 //! since finished work is in the history.
 
+use super::chaos::Interruption;
 use super::finding::PathSearch;
 use super::opening::Opening;
 use crate::sim::cluster::{Action, EventBuffer};
@@ -15,6 +16,10 @@ pub(super) struct Player {
     current: Option<QueuedStatement>,
     /// The instructions of the current statement.
     pub(super) script: Script,
+    /// The path's step count when the current statement began.
+    pub(super) statement_start: u64,
+    /// Set while an action of chaos interrupts the current statement.
+    pub(super) interruption: Option<Interruption>,
     /// Set while the open play is running.
     pub(super) playback: Option<PlaybackLimit>,
     /// The last instruction was an automatic tick.
@@ -40,11 +45,14 @@ pub(super) enum PlaybackLimit {
 
 /// A queued statement.
 #[derive(Clone, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "the flags are set independently")]
 pub(super) struct QueuedStatement {
     pub(super) statement: Statement,
     /// It is undone together with the one before.
     pub(super) joined: bool,
     pub(super) is_auto_tick: bool,
+    /// The user typed it at the prompt.
+    pub(super) is_typed: bool,
     /// The program inserted it, to let the servers act on their own after a story or a replay. Its events stay out of
     /// the feed.
     pub(super) takes_over: bool,
@@ -58,6 +66,7 @@ impl QueuedStatement {
             statement,
             joined: false,
             is_auto_tick: false,
+            is_typed: false,
             takes_over: false,
             play_position: None,
         }
@@ -115,6 +124,7 @@ impl Player {
     pub(super) fn drop_statements(&mut self) {
         self.queue.clear();
         self.current = None;
+        self.interruption = None;
         self.playback = None;
         self.was_auto_tick = false;
     }
@@ -133,7 +143,7 @@ impl Player {
     }
 
     /// The current statement and the queued ones.
-    fn statements(&self) -> impl Iterator<Item = &QueuedStatement> {
+    pub(super) fn statements(&self) -> impl Iterator<Item = &QueuedStatement> {
         self.current.iter().chain(&self.queue)
     }
 

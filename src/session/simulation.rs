@@ -3,7 +3,7 @@
 //! Statements are queued and then run in slices ([`Simulation::work`]), so that a long one never delays a key. The
 //! methods named `queue_*` add work. Time travel is in [`super::moments`].
 
-use super::chaos::{Chaos, ChaosActions};
+use super::chaos::{Chaos, ChaosActions, Interruption};
 use super::course::lesson::Student;
 use super::course::shipped::ShippedPlay;
 use super::feed::reports::Reports;
@@ -17,7 +17,6 @@ use super::story::chance::Chance;
 use super::story::narrator::Narrator;
 use crate::raft::ids::NodeId;
 use crate::sim::check::Violation;
-use crate::sim::cluster::action::NodeAction;
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{Action, ClusterView, NoEffect, PlanStatus, Setup};
 use crate::sim::explain::logs::Logs;
@@ -170,24 +169,6 @@ impl Simulation {
         self.player.has_requested_work()
     }
 
-    /// Whether the pending work is only the rest of one short action, such as a tick, a step or a delivery.
-    pub(crate) fn is_finishing_short_action(&self) -> bool {
-        self.player.only_pending_action().is_some_and(|action| match action {
-            Action::Tick(count)
-            | Action::Step(count)
-            | Action::Node(_, NodeAction::Tick(count)) => *count <= 1,
-            Action::Flush | Action::Settle => false,
-            Action::Node(..)
-            | Action::Message(..)
-            | Action::Network(_)
-            | Action::Isolate(_)
-            | Action::Submit(..)
-            | Action::Load(_)
-            | Action::Set(_)
-            | Action::SetRule(..) => true,
-        })
-    }
-
     /// Queues an action. If it leaves a play's story or a replay of server processes, the settings that let the servers
     /// act on their own are queued first.
     pub(crate) fn queue_action(&mut self, action: Action) {
@@ -195,8 +176,40 @@ impl Simulation {
         self.player.queue_action(action, has_woken_servers);
     }
 
+    /// Whether the next step begins a tick that is not a play's.
+    pub(crate) fn is_before_own_tick(&self) -> bool {
+        self.history.is_busy()
+            && !self.player.is_running_play()
+            && self.history.current_run().rest_from_next_tick().is_some()
+    }
+
+    /// Gives chaos its turn before a tick. Its action interrupts the current statement, and is undone together with it.
+    pub(crate) fn let_chaos_act(&mut self) {
+        let Some(mut chaos) = self.chaos.take() else { return };
+        let choice = chaos.next_action(&self.facts());
+        self.chaos = Some(chaos);
+        let Some((action, report)) = choice else { return };
+        let Some(current) = self.player.statements().next() else { return };
+        let has_begun = self.history.here().steps > self.player.statement_start;
+        let joined = !current.is_auto_tick && (current.joined || has_begun);
+        let rest = match self.history.current_run().rest_from_next_tick() {
+            // Automatic ticks end here, so that the action gets a frame of its own.
+            _ if current.is_auto_tick => None,
+            // The action counts as a step.
+            Some(Action::Step(count)) => (count > 1).then(|| Action::Step(count - 1)),
+            ticks => ticks,
+        };
+        let previous_event = self.view().last_event();
+        self.history.stop();
+        self.player.end_auto_ticks();
+        self.reports.feed.begin_action();
+        self.begin_instruction(Instruction::act(action), joined)
+            .expect("chaos names only servers that exist");
+        self.player.interruption = Some(Interruption { report, previous_event, rest });
+    }
+
     /// Notes that chaos chose the action that has just ended. `previous` is the last event before it.
-    pub(crate) fn attribute_to_chaos(&mut self, previous: EventId) {
+    pub(super) fn attribute_to_chaos(&mut self, previous: EventId) {
         let events = self.feed().newest_first().map(|event| event.id);
         if let Some(first) = events.take_while(|id| *id > previous).last() {
             self.chaos_actions.record(&self.history, first..=self.view().last_event());
@@ -239,6 +252,12 @@ impl Simulation {
     /// Queues statements, like those of a line.
     #[doc(hidden)]
     pub fn queue_all(&mut self, statements: Vec<Statement>) {
+        let is_typed = false;
+        self.queue_statements(statements, is_typed);
+    }
+
+    /// Queues statements. Unlike in a play, a typed `until` ignores the events before it.
+    pub(crate) fn queue_statements(&mut self, statements: Vec<Statement>, is_typed: bool) {
         self.names.take_from(&statements);
         let first_action = statements.iter().position(|statement| {
             matches!(statement.what, Instruction::Act { .. } | Instruction::Until { .. })
@@ -247,7 +266,11 @@ impl Simulation {
             if first_action.is_some() { self.prepare_user_action() } else { false };
         for (index, statement) in statements.into_iter().enumerate() {
             let joined = has_woken_servers && first_action == Some(index);
-            self.player.queue(QueuedStatement { joined, ..QueuedStatement::new(statement) });
+            self.player.queue(QueuedStatement {
+                joined,
+                is_typed,
+                ..QueuedStatement::new(statement)
+            });
         }
     }
 
@@ -363,6 +386,10 @@ impl Simulation {
     fn start_statement(&mut self, mut queued: QueuedStatement) -> Option<StatementOutcome> {
         self.reports.feed.begin_action();
         self.player.script.begin(&queued.statement, self.history.current_run());
+        self.player.statement_start = self.history.here().steps;
+        if queued.is_typed {
+            self.player.script.ignore_earlier_events(self.history.current_run());
+        }
         // A statement that depends on the rules is replaced by the instruction that it holds.
         if let Some(instruction) = queued.statement.what.under(self.view().rules()) {
             queued.statement.what = instruction.clone();
@@ -416,6 +443,13 @@ impl Simulation {
 
     /// Begins the statement's next instruction.
     fn begin_next_instruction(&mut self, queued: &QueuedStatement) -> Result<PlanStatus, Failure> {
+        if let Some(Interruption { rest: Some(rest), .. }) = self.player.interruption.take() {
+            self.reports.feed.begin_action();
+            let joined = true;
+            return self
+                .begin_instruction(Instruction::act(rest), joined)
+                .map(|()| PlanStatus::More);
+        }
         match self.player.script.next(self.history.current_run())? {
             ScriptStep::Do { instruction, joined } => {
                 self.begin_instruction(instruction, joined || queued.joined)?;
@@ -465,6 +499,7 @@ impl Simulation {
         let violations_before = self.violations().len();
         let status = self.history.work(&mut self.player.buffer);
         let events = &self.player.buffer.events;
+        self.player.script.observe(events);
         if is_on_known_path {
             // On a known path, the feed already has these events.
             if !events.is_empty() {
@@ -482,6 +517,13 @@ impl Simulation {
             }
         }
         self.player.buffer.clear();
+        if let Some(Interruption { report, previous_event, .. }) = self.player.interruption.clone()
+        {
+            self.attribute_to_chaos(previous_event);
+            if let Some(chaos) = &mut self.chaos {
+                chaos.report = Some((report, self.history.here()));
+            }
+        }
         // The instruction may be done. Whether the statement is done too, the next call finds out.
         status.map(|_| PlanStatus::More)
     }

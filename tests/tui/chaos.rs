@@ -1,11 +1,12 @@
 //! Chaos: what it does, at what pace, and how it gets along with the user.
 
 use crate::tui::live::{LiveWindow, SECOND};
+use crate::tui::typed_commands::{assert_is_reproduced, write_session};
 use crate::tui::window::TestWindow;
 use granary::cluster::Setup;
 use granary::cluster::event::Cause;
 use granary::play::parse_play;
-use granary::session::saved::journal::{FileChange, whole_text};
+use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::play_text;
 use granary::session::{At, OpenPlay, Simulation};
 
@@ -191,11 +192,7 @@ fn a_restored_session_tells_its_actions_from_those_of_the_user() {
             assert!(causes.iter().all(|[cause, _]| cause == "chaos caused it"), "{causes:?}");
             window.keys("u u u").line("crash all");
         }
-        match window.app.simulation.write_down() {
-            Some(FileChange::Whole(text)) => file = text,
-            Some(FileChange::Tail { from, text }) => file.replace_range(from.., &text),
-            None => {}
-        }
+        write_session(&mut window, &mut file);
     }
     let expected = authors(&window.app.simulation);
     for author in ["you asked for it", "chaos caused it"] {
@@ -226,4 +223,50 @@ fn it_acts_and_says_so_while_the_user_steps() {
             assert_eq!(window.view().trace_hash(), running.view().trace_hash());
         }
     }
+}
+
+#[test]
+fn the_run_is_the_same_however_time_passes() {
+    let lines = ["tick 300", "tick 7; tick 293", "step 900; tick", "until leaders > 7 max 300"];
+    for (nodes, seed) in [(3, 1), (5, 2), (6, 9)] {
+        for way in lines.into_iter().chain(["e"]) {
+            let mut window = chaos(nodes, seed);
+            if way == "e" {
+                window.hold("e", 400, 10).keys("s");
+            } else {
+                window.line(way);
+            }
+            let mut running = chaos(nodes, seed);
+            run_to(&mut running, window.view().now().0, 16);
+            assert!(running.view().last_request().0 > 0, "{way}");
+            assert_eq!(window.view().trace_hash(), running.view().trace_hash(), "{way}");
+            assert_is_reproduced(&window, None);
+        }
+    }
+}
+
+#[test]
+fn a_typed_command_is_undone_together_with_its_faults() {
+    let mut window = chaos(5, 1).sized(120, 40);
+    let mut file = String::new();
+    window.keys("space").line("tick 40");
+    let before = window.view().trace_hash();
+    window.keys(": until event crashed").begin("Enter", 1);
+    while window.app.has_work() {
+        window.app.work(50);
+        write_session(&mut window, &mut file);
+    }
+    window.sees("because chaos caused it");
+    assert_is_reproduced(&window, Some(&file));
+    let after = window.view().trace_hash();
+    assert_eq!(window.keys("u").view().trace_hash(), before);
+    assert_eq!(window.keys("U").view().trace_hash(), after);
+}
+
+#[test]
+fn it_leaves_plays_alone_and_commands_in_which_no_time_passes() {
+    let mut window = TestWindow::playing("cluster 3; tick 300; note \"The end.\"");
+    window.app.start_chaos().expect("chaos is available");
+    window.keys("n").sees("The end.").line("repeat 20: settle");
+    assert_eq!((window.view().now().0, window.view().last_request().0), (300, 0));
 }

@@ -41,6 +41,7 @@ mod store;
 mod store_positions;
 mod text_drawing;
 mod textbook;
+mod typed_commands;
 mod usability;
 mod walkthroughs;
 mod why;

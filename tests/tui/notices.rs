@@ -116,13 +116,10 @@ fn a_delivery_after_an_alarm_is_reported_with_its_effect() {
 }
 
 #[test]
-fn a_message_that_arrives_in_the_rest_of_the_tick_is_not_reported_as_dropped() {
+fn a_message_can_be_dropped_before_the_rest_of_the_tick_delivers_it() {
     let mut window = before_second_vote();
-    window.keys("s").sees("✗ VIOLATED").keys("d").begin("d", 1);
-    while window.app.has_work() {
-        window.app.work(1);
-        assert!(!window.answer().contains("dropped"), "{}", window.answer());
-    }
-    assert!(window.answer().contains("is not in flight"), "{}", window.answer());
+    let in_flight = window.keys("s").sees("✗ VIOLATED").view().flight_count();
+    assert!(window.keys("d d").answer().starts_with("dropped"), "{}", window.answer());
+    assert_eq!(window.view().flight_count(), in_flight - 1);
     assert_eq!(window.line("crash s4").answer(), "");
 }

@@ -324,10 +324,12 @@ fn why_on_a_deleted_entry_says_what_its_client_was_told() {
     assert!(told.contains("s1 deleted its #2") && told.contains(kept), "{told}");
 
     let mut window = TestWindow::of(3);
-    window.line("break answer-when-committed").line(write).line("tick 9");
-    while window.app.ui.alarm.is_some() {
-        window.keys("Enter");
+    window.line("break answer-when-committed");
+    // An alarm would end the rest of a line.
+    for statement in write.split(';').chain(["tick"; 9]) {
+        window.line(statement);
     }
+    window.app.ui.alarm = None;
     window.keys("/ deletes Enter w");
     let told = answers(&window);
     assert!(told.contains("the client of r1 was told ok at tick 0"), "{told}");

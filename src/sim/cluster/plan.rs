@@ -146,6 +146,15 @@ impl Plan {
         self.last.as_ref()
     }
 
+    /// The rest of a plan that lets time pass, as an action for a cluster between two ticks. `None` if nothing is left.
+    pub(crate) fn time_left(&self) -> Option<Action> {
+        match self.remaining {
+            Remaining::Ticks { ticks_left: ticks @ 1.. } => Some(Action::Tick(ticks)),
+            Remaining::Events { events_left: events @ 1.., .. } => Some(Action::Step(events)),
+            _ => None,
+        }
+    }
+
     /// Whether the plan is known to be finished. Some plans find out only on the next [`Self::advance`].
     pub fn is_done(&self, cluster: &Cluster) -> bool {
         match &self.remaining {

@@ -41,10 +41,9 @@ impl History {
         let mut texts = Vec::new();
         loop {
             // An interrupted statement is written as far as it got.
-            if !record.takes_over
-                && let Some(instruction) = record.what()
-            {
-                texts.push(instruction_text(&instruction));
+            if !record.takes_over {
+                let instructions = self.spell(here.branch, &record).ok()?;
+                texts.extend(instructions.iter().rev().map(instruction_text));
             }
             match tree.before(Moment { steps: record.start, ..here }) {
                 Some(previous) if record.joined => record = previous,

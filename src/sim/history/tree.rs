@@ -400,6 +400,10 @@ impl Tree {
         let branch = &mut self.branches[branch.0];
         let start = branch.start_of_newest().steps;
         branch.records.pop_if(|last| last.end == start);
+        // An unfinished tick must not be merged with whole ones, which are saved as `repeat N: tick`.
+        if let Some(last) = branch.records.last_mut() {
+            last.is_by_tick &= !last.is_mid_tick;
+        }
     }
 }
 

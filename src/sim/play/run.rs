@@ -153,6 +153,11 @@ impl Run {
         }
     }
 
+    /// The rest of the current instruction, if its next step begins a tick.
+    pub(crate) fn rest_from_next_tick(&self) -> Option<Action> {
+        self.active.as_ref()?.plan.time_left().filter(|_| !self.cluster.is_mid_tick())
+    }
+
     /// Runs an instruction to completion.
     pub fn execute(
         &mut self,

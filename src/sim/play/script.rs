@@ -7,13 +7,15 @@
 //! A statement that takes several calls keeps its intermediate state in `StatementState`, which [`Script::next`] handles.
 
 use super::condition::Condition;
+use super::evaluate;
+use super::observations::Observations;
 use super::parse_error::escape_and_truncate;
 use super::print::statement_text;
 use super::run::Run;
 use super::statement::{Instruction, Statement};
 use crate::raft::node::event::words::ticks;
 use crate::sim::check::{Invariant, Violation};
-use crate::sim::cluster::{Action, ActionError, EventBuffer, PlanStatus};
+use crate::sim::cluster::{Action, ActionError, ClusterEvent, EventBuffer, PlanStatus};
 use std::sync::Arc;
 use thiserror::Error;
 
@@ -26,6 +28,8 @@ pub struct Script {
     state: StatementState,
     /// The violations that a successful expectation has named.
     expected_violations: Vec<Invariant>,
+    /// The events since the statement began, if it ignores earlier ones. The run keeps those for `expect` and for a goal.
+    new_events: Option<Observations>,
 }
 
 /// The unfinished part of a statement.
@@ -103,6 +107,20 @@ impl Script {
             Some(instruction) => StatementState::NotStarted(instruction.clone()),
             None => StatementState::Finished,
         };
+        self.new_events = None;
+    }
+
+    /// Makes an `until` that has just begun wait for events that are passed to [`Self::observe`].
+    pub(crate) fn ignore_earlier_events(&mut self, run: &Run) {
+        if let StatementState::NotStarted(Instruction::Until { .. }) = self.state {
+            self.new_events.insert(run.observations().clone()).forget_events();
+        }
+    }
+
+    pub(crate) fn observe(&mut self, events: &[ClusterEvent]) {
+        if let Some(new_events) = &mut self.new_events {
+            new_events.observe(events);
+        }
     }
 
     /// The statement's next requirement. The caller must have completed the previous one.
@@ -170,7 +188,9 @@ impl Script {
         ticks_left: u64,
         run: &Run,
     ) -> Result<ScriptStep, Failure> {
-        let Err(unmet) = run.evaluate(&condition) else {
+        let observations = self.new_events.as_ref().unwrap_or(run.observations());
+        let Err(unmet) = evaluate::holds(&condition, run.view(), observations, run.checker())
+        else {
             self.name_violations(&condition);
             return Ok(ScriptStep::Done);
         };

@@ -133,10 +133,13 @@ impl App {
             self.continue_analysis();
             return;
         }
-        if self.has_work()
-            && let Some(outcome) = self.work_until_question(steps)
-        {
-            self.report(outcome);
+        if self.has_work() {
+            let start = self.simulation.history().here();
+            let outcome = self.work_until_question(steps);
+            self.report_chaos_since(start);
+            if let Some(outcome) = outcome {
+                self.report(outcome);
+            }
         }
         if let Some(full) = self.simulation.stop_if_full() {
             self.ui.pause_clock();
@@ -242,7 +245,7 @@ impl App {
                 let reasons: Vec<_> = reasons.iter().map(ToString::to_string).collect();
                 self.ui.say(format!("no effect: {}", reasons.join(", ")));
             }
-            StatementOutcome::Broken(violations) => self.show_alarm(violations),
+            StatementOutcome::Broken(violations) => self.raise_alarm(violations),
             // Keep the previous message.
             StatementOutcome::PlayEnded if self.ui.status.is_some() => {}
             StatementOutcome::PlayEnded => self.report_end_of_play(),

@@ -32,11 +32,11 @@ fn one_leader() -> TestWindow {
     window
 }
 
-/// Closes alarms until the statement has finished, and returns how many there were.
+/// Flushes again after each alarm, and returns how many there were.
 fn close_alarms(window: &mut TestWindow) -> usize {
     let mut rang = 0;
     while overlay(window) == Some(Pane::Alarm) {
-        window.keys("Enter");
+        window.keys("Enter").line("flush");
         rang += 1;
     }
     rang
@@ -53,8 +53,7 @@ fn a_violation_pauses_once_and_names_the_server_the_tick_and_the_rule() {
             assert!(shown.contains(word), "{word} at {size:?}:\n{}", window.shown());
         }
     }
-    // The running statement waits for the user, and then finishes.
-    assert!(window.app.simulation.is_busy() && !window.app.has_work());
+    assert!(!window.app.simulation.is_busy(), "the alarm has ended the statement");
     assert_eq!(close_alarms(&mut window), 2, "it was elected, and it commits");
     assert!(!window.app.simulation.is_busy());
     window.line("settle").line("tick 20");
@@ -174,6 +173,7 @@ fn copies_are_counted_by_content_when_index_and_term_are_ambiguous() {
         "submit s1 set x 1",
         "submit s3 set x 3",
         "settle",
+        "settle",
     ] {
         window.line(line);
         close_alarms(&mut window);
@@ -196,13 +196,13 @@ fn a_run_with_violations_is_saved_as_a_play_that_expects_them() {
     };
     assert!(holds(&window).contains("expect violation elected-by-quorum"));
     while overlay(&window).is_some() {
-        window.keys("Enter");
+        window.keys("Enter").line("flush");
         holds(&window);
     }
     window.line("elect s3").line("flush");
     while overlay(&window).is_some() {
         holds(&window);
-        window.keys("Enter");
+        window.keys("Enter").line("flush");
     }
     let text = holds(&window);
     assert!(text.contains("expect violation election-safety"), "{text}");

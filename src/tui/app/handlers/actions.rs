@@ -16,6 +16,9 @@ use crate::tui::state::App;
 /// Ticks between the writes of the client that the load key starts.
 const LOAD_INTERVAL_TICKS: u64 = 5;
 
+/// The most steps that a statement runs before its result is reported.
+pub(in crate::tui::app) const STATEMENT_STEPS_MAX: usize = 100;
+
 /// The hint for an idle cluster after `set election off`.
 const NO_TIMERS: &str = "election timers are off: only t starts an election";
 
@@ -33,8 +36,6 @@ impl App {
         action: Action,
         message: Option<MessageNumber>,
     ) -> KeyResult {
-        // A user who acts has read the alarm.
-        self.ui.alarm = None;
         self.message_report = None;
         let report = message.and_then(|number| self.report_on_message(number, &action));
         self.start_action(action)?;
@@ -100,7 +101,10 @@ impl App {
         if releases_others || is_still_held {
             let remark = if is_still_held { "; another hold still has this message" } else { "" };
             self.message_report = None;
-            self.ui.say(format!("{statement}: done{remark}"));
+            self.work(STATEMENT_STEPS_MAX);
+            if !self.simulation.has_requested_work() && self.ui.alarm.is_none() {
+                self.ui.say(format!("{statement}: done{remark}"));
+            }
         }
         Ok(())
     }
@@ -121,10 +125,8 @@ impl App {
 
     /// Starts an action, unless a command is still running or the task does not allow it.
     pub(crate) fn start_action(&mut self, action: Action) -> KeyResult {
-        // An alarm can interrupt a tick, a step or a delivery, which the user would not think of as a running command.
-        if !self.simulation.is_finishing_short_action() {
-            self.check_idle()?;
-        }
+        self.close_alarm_to_act();
+        self.check_idle()?;
         self.admit_action(&action)?;
         if self.would_fork(action.clone()) {
             self.ui.say(NEW_BRANCH);
@@ -142,7 +144,6 @@ impl App {
 
     /// Toggles the load, and says so, because it may not be visible on a small screen.
     pub(crate) fn toggle_load(&mut self) -> KeyResult {
-        self.ui.alarm = None;
         let has_load = self.simulation.view().load().is_some();
         let action = Action::Load(if has_load { None } else { Some(LOAD_INTERVAL_TICKS) });
         self.admit_action(&action)?;

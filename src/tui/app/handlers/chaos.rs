@@ -1,12 +1,10 @@
-//! Starts and stops [`Chaos`], and performs its actions as time passes.
+//! Starts and stops [`Chaos`], and gives it its turn before each tick.
 
 use crate::session::chaos::Chaos;
+use crate::sim::history::Moment;
 use crate::tui::overlays::lists::actions::chaos_obstacle;
 use crate::tui::state::tick_clock::is_readable;
 use crate::tui::state::{App, Pane};
-
-/// More steps than any action of chaos takes.
-const ACTION_STEPS_MAX: usize = 100;
 
 impl App {
     /// Starts the clock, with random faults and requests. The error says why that is not possible now.
@@ -32,47 +30,30 @@ impl App {
         self.ui.say("chaos is off");
     }
 
-    /// Gives chaos its turn before ticks pass. Returns how many of them may pass: none if it has acted, so that the action
-    /// gets a frame of its own.
-    pub(super) fn run_chaos_before_ticks(&mut self, ticks: u64) -> u64 {
-        // In the past, the clock repeats what chaos did then.
-        if self.simulation.is_busy() || self.simulation.replays_known_path() {
-            return ticks;
+    /// Gives chaos its turn if a tick is about to begin, whether for the clock, a key or a command.
+    pub(super) fn run_chaos_before_tick(&mut self) {
+        if self.simulation.chaos.is_none() || !self.simulation.is_before_own_tick() {
+            return;
         }
-        let Some(mut chaos) = self.simulation.chaos.take() else { return ticks };
         if let Some(reason) = chaos_obstacle(&self.view()) {
+            self.simulation.chaos = None;
             self.ui.say(format!("chaos is off: it is not available {reason}"));
-            return ticks;
         }
-        let choice = chaos.next_action(&self.simulation.facts());
-        let Some((action, report)) = choice else {
-            let idle_ticks = chaos.idle_ticks(self.simulation.view().now());
-            self.simulation.chaos = Some(chaos);
-            return ticks.min(idle_ticks);
-        };
+        self.simulation.let_chaos_act();
+    }
 
+    /// Says what chaos has done since this moment, if anything.
+    pub(in crate::tui::app) fn report_chaos_since(&mut self, since: Moment) {
+        let Some(Chaos { report: Some((report, moment)), .. }) = &self.simulation.chaos else {
+            return;
+        };
+        let is_new = moment.steps > since.steps && self.simulation.history().has_passed(*moment);
         // While the clock runs, Now has the report if it is on the screen, which leaves the key bar visible.
         let is_in_now = self.layout.place(Pane::Now).is_some() && !self.ui.presents;
         let needs_status =
             !self.ui.is_running || (!is_in_now && is_readable(self.ui.preferences.speed()));
-        if needs_status && !self.ui.has_warning() {
+        if is_new && needs_status && !self.ui.has_warning() {
             self.ui.say(format!("chaos {report}"));
         }
-        let last_event = self.simulation.view().last_event();
-        self.simulation.queue_action(action);
-        self.work(ACTION_STEPS_MAX);
-        self.simulation.attribute_to_chaos(last_event);
-        chaos.report = Some((report, self.simulation.history().here()));
-        self.simulation.chaos = Some(chaos);
-        0
-    }
-
-    /// Gives chaos its turn before a tick or a step by hand. Returns whether it has acted.
-    pub(super) fn run_chaos_before_step(&mut self) -> bool {
-        if self.ui.alarm.is_some() || self.simulation.has_requested_work() {
-            return false;
-        }
-        self.ui.pause_clock();
-        self.run_chaos_before_ticks(1) == 0
     }
 }

@@ -103,12 +103,16 @@ impl App {
         }
     }
 
-    /// Runs at most `steps` steps, and stops before one in which the played server has a choice.
+    /// Runs at most `steps` steps, with the actions of chaos, and stops before one in which the played server has a
+    /// choice.
     pub(in crate::tui::app) fn work_until_question(
         &mut self,
         steps: usize,
     ) -> Option<StatementOutcome> {
-        if self.ui.played.is_none() && self.ui.be_read_up_to.is_none() {
+        if self.ui.played.is_none()
+            && self.ui.be_read_up_to.is_none()
+            && self.simulation.chaos.is_none()
+        {
             return self.simulation.work(steps);
         }
         for _ in 0..steps {
@@ -116,6 +120,7 @@ impl App {
             if !self.has_work() {
                 return None;
             }
+            self.run_chaos_before_tick();
             let has_question = self.open_question_if_any();
             if has_question {
                 return None;

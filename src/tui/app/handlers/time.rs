@@ -23,11 +23,7 @@ impl App {
         &mut self,
         movement: impl FnOnce(&mut Simulation) -> Result<(), TravelError>,
     ) -> KeyResult {
-        // A user who acts has read the alarm, and the work that it interrupted resumes by itself.
-        let alarm = self.ui.alarm.take();
-        if alarm.is_some() && self.simulation.has_requested_work() {
-            return Ok(());
-        }
+        self.close_alarm_to_act();
         self.check_idle()?;
         self.ui.pause_clock();
         let result = movement(&mut self.simulation);
@@ -42,9 +38,8 @@ impl App {
         movement: fn(&mut Simulation) -> Result<(), TravelError>,
         action: Action,
     ) -> KeyResult {
-        // An action of chaos counts as a step. A tick still follows it, unless that would dismiss a new alarm.
-        let has_chaos_acted = self.run_chaos_before_step();
-        if has_chaos_acted && (matches!(action, Action::Step(_)) || self.ui.alarm.is_some()) {
+        // The work that waits for an alarm resumes by itself.
+        if self.simulation.has_requested_work() && self.ui.alarm.take().is_some() {
             return Ok(());
         }
         let will_fork = !self.simulation.replays_known_path() && self.would_fork(action);
@@ -56,6 +51,14 @@ impl App {
     }
 
     pub(in crate::tui::app) fn advance_one_tick(&mut self) -> KeyResult {
+        let simulation = &self.simulation;
+        let has_stopped = !simulation.is_busy() && !simulation.is_in_past();
+        if self.ui.alarm.is_some() && has_stopped && simulation.view().is_mid_tick() {
+            // Only the tick that the alarm has interrupted is finished.
+            self.ui.alarm = None;
+            self.simulation.queue_action(Action::Tick(0));
+            return Ok(());
+        }
         self.move_forward(Simulation::tick, Action::Tick(1))
     }
 
@@ -128,7 +131,6 @@ impl App {
     /// Advances the running clock, unless other work is pending.
     pub fn pass_ticks(&mut self, count: u64) {
         self.ui.schedule_status_expiry(self.now, self.simulation.view().leader());
-        let count = self.run_chaos_before_ticks(count);
         if count == 0 {
             return;
         }

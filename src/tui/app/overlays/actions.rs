@@ -4,15 +4,13 @@ use crate::raft::ids::NodeId;
 use crate::raft::node::ChangeKind;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::RequestId;
-use crate::tui::app::refusal::KeyResult;
+use crate::tui::app::handlers::actions::STATEMENT_STEPS_MAX;
+use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::context::words;
 use crate::tui::overlays::lists::actions::{Menu, MenuAction, MenuItem, MenuRow, menu};
 use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::input::Key;
-
-/// The most steps that a menu statement runs before its result is reported.
-const STATEMENT_STEPS_MAX: usize = 100;
 
 impl App {
     pub(in crate::tui::app) fn open_actions(&mut self) {
@@ -71,7 +69,10 @@ impl App {
     /// Runs a statement for the user and echoes it, so that they can learn it. Selects the new server if it adds one.
     fn run_and_echo(&mut self, statement: &str) -> KeyResult {
         let old_node_count = self.simulation.view().node_count();
-        self.run_statements(statement)?;
+        self.run_statements(statement).map_err(|reason| match self.check_ready_for_line() {
+            Ok(()) => reason.into(),
+            Err(_) => KeyRefusal::StillRunning,
+        })?;
         self.ui.alarm = None;
         // A command of the window queues nothing, and gives its own report.
         if !self.simulation.has_requested_work() && self.ui.status.is_some() {

@@ -12,6 +12,23 @@ use crate::tui::toolkit::scroll::Scroll;
 const STEP_KEYS: [Key; 2] = [Key::char('s'), Key::char('e')];
 
 impl App {
+    /// Opens the alarm, and ends the command that caused it. A play and the path of a search only wait.
+    pub(in crate::tui::app) fn raise_alarm(&mut self, violations: Vec<Violation>) {
+        let only_waits = self.simulation.outlasts_alarm() || self.found.is_some();
+        if !only_waits {
+            self.simulation.stop_at_alarm();
+        }
+        self.show_alarm(violations);
+    }
+
+    /// Closes the alarm, and drops the work that waits for it, so that an action applies to what the user sees.
+    pub(in crate::tui::app) fn close_alarm_to_act(&mut self) {
+        if self.ui.alarm.take().is_some() {
+            self.found = None;
+            self.simulation.stop_at_alarm();
+        }
+    }
+
     /// Opens the alarm, and pauses until the user has read it.
     pub fn show_alarm(&mut self, violations: Vec<Violation>) {
         self.ui.open_alarm_and_pause(violations);

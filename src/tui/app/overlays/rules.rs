@@ -38,6 +38,7 @@ impl App {
     pub(crate) fn toggle_selected_rule(&mut self) -> KeyResult {
         let rule = selected_rule(&self.ui).ok_or(ON_HEADING)?;
         let switches_on = !self.simulation.view().rules().is_on(rule);
+        self.close_alarm_to_act();
         self.check_idle()?;
         let action = Action::SetRule(rule, switches_on);
         self.admit_action(&action)?;

@@ -87,9 +87,9 @@ impl App {
             self.play_as_server(server);
             return;
         }
-        // A report on an interrupted action would appear only after these statements.
-        self.message_report = None;
-        self.simulation.queue_all(statements);
+        self.close_alarm_to_act();
+        let is_typed = true;
+        self.simulation.queue_statements(statements, is_typed);
         self.start_clock_in_lecture();
     }
 
