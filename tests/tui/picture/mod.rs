@@ -4,6 +4,7 @@ mod captions;
 mod deletions;
 mod entries;
 mod focus;
+mod idle_time;
 mod messages;
 mod motion;
 mod now;

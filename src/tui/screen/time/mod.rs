@@ -2,6 +2,7 @@
 //!
 //! [`Diagram`] computes the positions.
 
+mod idle;
 mod time_layout;
 
 use super::role;
@@ -23,7 +24,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use std::collections::BTreeMap;
 use std::ops::Range;
-use time_layout::{Diagram, NAMES_WIDTH, NAMES_WIDTH_WITH_CLIENTS};
+use time_layout::{CompressedStretch, Diagram, NAMES_WIDTH, NAMES_WIDTH_WITH_CLIENTS};
 
 pub(crate) const PANE: PaneRow =
     PaneRow { pane: Pane::Time, name: "Time", title, draw, hit, ..PLAIN };
@@ -35,6 +36,8 @@ const WIDTH_MIN: u16 = NAMES_WIDTH + 8;
 const HEIGHT_MIN: u16 = 3;
 /// The ticks from one label of the axis to the next.
 const TICK_LABEL_INTERVAL: u64 = 5;
+/// The usual sign for a break in an axis. It crosses each lane in a compressed stretch.
+const BREAK_SIGN: char = '/';
 
 fn title(view: &View<'_>, width: u16) -> Heading {
     let mut heading = Heading::counting(view.theme, "v: States");
@@ -64,11 +67,7 @@ fn legend(theme: &Theme) -> Line<'static> {
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
     let diagram = Diagram::of(view, area);
     let column = i32::from(position.x.checked_sub(diagram.lanes.x)?);
-    if column > diagram.now {
-        return None;
-    }
-    let (tick, _) = diagram.tick_columns.iter().rfind(|(_, start)| **start <= column)?;
-    Some(Target::Moment(*tick))
+    diagram.tick_at(column).map(Target::Moment)
 }
 
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
@@ -160,6 +159,11 @@ impl Canvas<'_> {
             None => node.hard_state().term,
         };
         self.draw_roles(server, &changes, first_term);
+        for stretch in &self.diagram.compressed {
+            let middle = stretch.middle();
+            let row = self.diagram.row(server);
+            self.draw_horizontal(middle - 1..middle + 1, row, BREAK_SIGN, self.view.theme.label());
+        }
         self.draw_timer(node);
         self.draw_role_changes(server, &changes);
         self.draw_commits_and_restarts(server, &changes, first_term);
@@ -346,6 +350,21 @@ impl Canvas<'_> {
         }
         self.draw_vertical(diagram.now, theme.signs.upright, '|', theme.loud());
 
+        for stretch @ CompressedStretch { ticks, columns: span } in diagram.compressed.iter().rev()
+        {
+            // The scale resumes at this tick, which may be far from a regular label.
+            if ticks.end != now.0 {
+                axis.write_centred(span.end, &ticks.end.to_string(), theme.label(), self.buffer);
+            }
+            let count = ticks.end - ticks.start;
+            let sign = BREAK_SIGN.to_string().repeat(2);
+            // The first wording that fits leaves no room for the others.
+            for text in [format!("{count} ticks, compressed"), format!("{count} ticks"), sign] {
+                if usize::from(columns(&text)) < span.len() {
+                    axis.write_centred(stretch.middle(), &text, theme.label(), self.buffer);
+                }
+            }
+        }
         let past = diagram.tick_columns.iter().map(|(tick, column)| (*tick, *column));
         let future = (1..u64::from(diagram.lanes.width))
             .map(|ticks| (Tick(now.0 + ticks), diagram.column_ahead(ticks)));

@@ -1,8 +1,10 @@
 //! Layout of the time diagram: the row of each server, and the column of each tick, role change and mark.
 //!
 //! Each tick has a column. A message that arrives in the tick in which it was sent starts a new column, so that events
-//! within a single tick can be followed too. [The pane](super) uses it for drawing and for clicks.
+//! within a single tick can be followed too. The ticks of an [`idle`] stretch may share columns. [The pane](super) uses
+//! the layout for drawing and for clicks.
 
+use super::idle;
 use crate::raft::ids::{NodeId, Tick};
 use crate::raft::transport::MessageNumber;
 use crate::session::feed::timeline::{Mark, MarkKind, RoleChange};
@@ -10,6 +12,7 @@ use crate::tui::context::View;
 use crate::tui::toolkit::pen::cells;
 use ratatui::layout::Rect;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 /// Width of the server names before the lanes.
 pub(super) const NAMES_WIDTH: u16 = 6;
@@ -33,18 +36,36 @@ pub(super) struct Diagram {
     tick_width: i32,
     /// The column of the present. The future is to its right.
     pub(super) now: i32,
-    /// The first column of each tick, up to now.
+    /// The first column of each tick up to now, except for the compressed ones.
     pub(super) tick_columns: BTreeMap<Tick, i32>,
+    pub(super) compressed: Vec<CompressedStretch>,
     /// The role changes with their columns, oldest first.
     pub(super) role_changes: Vec<(i32, RoleChange)>,
     /// The marks with their columns, oldest first.
     pub(super) marks: Vec<(i32, Mark)>,
 }
 
+/// Idle ticks that share too few columns to have one each.
+pub(super) struct CompressedStretch {
+    pub(super) ticks: Range<u64>,
+    pub(super) columns: Range<i32>,
+}
+
+impl CompressedStretch {
+    /// The middle of its visible part, so that its sign stays in view for as long as the stretch does.
+    pub(super) fn middle(&self) -> i32 {
+        self.columns.start.max(0).midpoint(self.columns.end)
+    }
+}
+
 /// The tick and the column that have been reached while columns are assigned.
 struct Cursor {
     tick: Tick,
     column: i32,
+    /// The stretches that are still to be compressed, newest first.
+    stretches: Vec<Range<u64>>,
+    /// The columns that each of them gets.
+    stretch_width: i32,
 }
 
 impl Diagram {
@@ -77,19 +98,42 @@ impl Diagram {
             tick_width,
             now: 0,
             tick_columns: BTreeMap::new(),
+            compressed: Vec::new(),
             role_changes: Vec::new(),
             marks: Vec::new(),
         };
-        let visible_ticks =
-            u64::from(diagram.lanes.width) / u64::from(tick_width.unsigned_abs()) + 1;
-        let first_tick = Tick(view.cluster.now().0.saturating_sub(visible_ticks));
-        diagram.assign_columns(view, first_tick);
+        let election = idle::last_election(view);
+        let stretches = idle::stretches(view, election, diagram.visible_ticks());
+        // The tightest layout shows how much room is left for the idle stretches.
+        diagram.assign_columns(view, stretches.clone(), idle::LENGTH_MIN);
+        let spare_ticks = diagram.spare_ticks(election);
+        if spare_ticks > 0 && !stretches.is_empty() {
+            let length_max = idle::length_max(&stretches, spare_ticks);
+            diagram.assign_columns(view, stretches, length_max);
+        }
         diagram.scroll_to_now();
         diagram
     }
 
-    /// Assigns a column to every tick, role change and mark up to now. `first_tick` gets column 0.
-    fn assign_columns(&mut self, view: &View<'_>, first_tick: Tick) {
+    fn visible_ticks(&self) -> u64 {
+        u64::from(self.lanes.width) / u64::from(self.tick_width.unsigned_abs()) + 1
+    }
+
+    /// Assigns a column to every tick, role change and mark that may be visible. No idle stretch gets more columns than
+    /// `length_max` ordinary ticks.
+    fn assign_columns(&mut self, view: &View<'_>, mut stretches: Vec<Range<u64>>, length_max: u64) {
+        self.tick_columns.clear();
+        self.compressed.clear();
+        self.role_changes.clear();
+        self.marks.clear();
+        stretches.retain(|stretch| stretch.end - stretch.start > length_max);
+        let saved_ticks: u64 = stretches.iter().map(|it| it.end - it.start - length_max).sum();
+        let mut first_tick =
+            Tick(view.cluster.now().0.saturating_sub(self.visible_ticks() + saved_ticks));
+        if let Some(oldest) = stretches.last() {
+            first_tick = first_tick.min(Tick(oldest.start - 1));
+        }
+
         // The timeline lists the newest first.
         let timeline = view.simulation.feed().timeline();
         let marks: Vec<_> = timeline.marks().take_while(|mark| mark.tick >= first_tick).collect();
@@ -97,7 +141,8 @@ impl Diagram {
             timeline.role_changes().take_while(|change| change.tick >= first_tick).collect();
         let mut changes = changes.into_iter().rev().peekable();
 
-        let mut cursor = Cursor { tick: first_tick, column: 0 };
+        let stretch_width = self.width_of(length_max);
+        let mut cursor = Cursor { tick: first_tick, column: 0, stretches, stretch_width };
         let mut send_columns: BTreeMap<MessageNumber, i32> = BTreeMap::new();
         self.tick_columns.insert(first_tick, 0);
         for mark in marks.into_iter().rev() {
@@ -130,15 +175,34 @@ impl Diagram {
         while cursor.tick < tick {
             cursor.tick = Tick(cursor.tick.0 + 1);
             cursor.column += self.tick_width;
+            if let Some(ticks) = cursor.stretches.pop_if(|stretch| stretch.start == cursor.tick.0) {
+                let columns = cursor.column..cursor.column + cursor.stretch_width;
+                cursor.tick = Tick(ticks.end);
+                cursor.column = columns.end;
+                self.compressed.push(CompressedStretch { ticks, columns });
+            }
             self.tick_columns.insert(cursor.tick, cursor.column);
         }
     }
 
-    /// The line for now moves right until it reaches three quarters of the width. After that, the diagram scrolls left.
+    /// The line for now moves right until it reaches this column. After that, the diagram scrolls left.
+    fn past_width(&self) -> i32 {
+        i32::from(self.lanes.width) * 3 / 4
+    }
+
+    /// How many more ticks would fit before `tick`, and the one before it, scrolled out.
+    fn spare_ticks(&self, tick: Tick) -> u64 {
+        let Some(column) = self.tick_columns.get(&tick) else { return 0 };
+        let spare_width = self.past_width() - (self.now - column) - self.tick_width;
+        u64::try_from(spare_width / self.tick_width).unwrap_or(0)
+    }
+
     fn scroll_to_now(&mut self) {
-        let three_quarters = i32::from(self.lanes.width) * 3 / 4;
-        let shift = (self.now - three_quarters).max(0);
+        let shift = (self.now - self.past_width()).max(0);
         self.now -= shift;
+        for CompressedStretch { columns, .. } in &mut self.compressed {
+            *columns = columns.start - shift..columns.end - shift;
+        }
         for column in self.tick_columns.values_mut() {
             *column -= shift;
         }
@@ -161,7 +225,23 @@ impl Diagram {
 
     /// The column where the tick `ticks` from now begins.
     pub(super) fn column_ahead(&self, ticks: u64) -> i32 {
-        let ticks = i32::try_from(ticks).unwrap_or(i32::MAX).min(TICKS_AHEAD_MAX);
-        self.now.saturating_add(ticks * self.tick_width)
+        self.now.saturating_add(self.width_of(ticks))
+    }
+
+    fn width_of(&self, ticks: u64) -> i32 {
+        i32::try_from(ticks).unwrap_or(i32::MAX).min(TICKS_AHEAD_MAX) * self.tick_width
+    }
+
+    /// The tick at a column, or `None` in the future. The ticks of a compressed stretch are spread evenly over it.
+    pub(super) fn tick_at(&self, column: i32) -> Option<Tick> {
+        if let Some(CompressedStretch { ticks, columns }) =
+            self.compressed.iter().find(|stretch| stretch.columns.contains(&column))
+        {
+            let offset = u64::from(column.abs_diff(columns.start));
+            let width = u64::from(columns.end.abs_diff(columns.start));
+            return Some(Tick(ticks.start + (ticks.end - ticks.start) * offset / width));
+        }
+        let (tick, _) = self.tick_columns.iter().rfind(|(_, start)| **start <= column)?;
+        (column <= self.now).then_some(*tick)
     }
 }
