@@ -244,7 +244,8 @@ fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
     go_to("and yet s1", &mut window);
     window.sees("33 of 44").sees("C  ✓ Yes.").keys("x 5 r").pass(60);
     window.sees("s5 leads").sees("x=2 is lost");
-    assert!(!window.row("s2").contains("x=2"), "{}", window.shown());
+    let row = window.row("s2");
+    assert!(!row.replace("✗ x=2 deleted", "").contains("x=2"), "{}", window.shown());
 }
 
 #[test]

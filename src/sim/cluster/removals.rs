@@ -21,6 +21,8 @@ pub(crate) struct Removal {
     pub(crate) tick: Tick,
     /// The server's term right afterwards.
     pub(crate) term: Term,
+    /// The end of its log right afterwards.
+    pub(crate) log_end: LogPosition,
     pub(crate) cause: RemovalCause,
     /// Never empty.
     pub(crate) entries: RaftLog,
@@ -45,7 +47,7 @@ pub(crate) enum RemovalCause {
 pub(crate) struct Removals {
     latest: VecDeque<Arc<Removal>>,
     /// The last index of the latest snapshot that a disk did not keep, and when that happened.
-    pub(crate) lost_snapshot: Option<(Index, Tick)>,
+    pub(crate) lost_snapshot: Option<(Index, Tick, EventId)>,
 }
 
 impl Removals {
@@ -97,7 +99,7 @@ impl SimMember {
         };
         if new_log.last_index() < old_log.base().index {
             let removals = Arc::make_mut(self.removals.get_or_insert_default());
-            removals.lost_snapshot = Some((old_log.base().index, env.recorder.now()));
+            removals.lost_snapshot = Some((old_log.base().index, env.recorder.now(), event));
         }
         let entries = old_log.slice(last_kept.next(), u64::MAX, usize::MAX);
         self.keep_removed(&entries, cause, event, env);
@@ -122,6 +124,7 @@ impl SimMember {
             event,
             tick: env.recorder.now(),
             term: self.process.hard_state().term,
+            log_end: log.last(),
             cause,
             entries: entries_gone,
         };

@@ -2,22 +2,23 @@
 //!
 //! Everything is derived from the current moment of the run, so stepping back and printing a frame show the same thing.
 
-use super::View;
 use super::store_keys::partition_point;
 use super::words::{as_noun, entries, first_that_fits, is_made_up, payload_in_brief, sentence};
-use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::ids::{Index, NodeId, Term, Tick};
 use crate::raft::log::{Entry, Payload, RaftLog};
 use crate::raft::node::Event;
 use crate::raft::text::join_with;
 use crate::session::Simulation;
-use crate::sim::cluster::event::{EventId, Fact};
+use crate::sim::cluster::event::{Cause, EventId, Fact, Loss};
 use crate::sim::cluster::removals::{Removal, RemovalCause};
 use crate::sim::cluster::{ClusterEvent, NodeView};
+use crate::tui::context::{ServerStatus, View};
 use crate::tui::feed::rows::leaves_client;
 use std::cmp::Reverse;
 
-/// Deleted entries stay on the screen for this many ticks, which is at least four seconds at `x1`.
-const SHOWN_TICKS: u64 = 16;
+/// Deleted entries stay on the screen until the next action, or until their log changes again. Under load both happen at
+/// once, so they stay for at least this many ticks, which is four seconds at `x1`.
+const FRESH_TICKS: u64 = 16;
 /// After this many later events, a deletion is no longer the latest news.
 const LATER_EVENTS_MAX: usize = 200;
 /// The most entries that are searched for commands to name.
@@ -136,8 +137,8 @@ impl<'a> Deletion<'a> {
         }
     }
 
-    /// Whether no request, election, crash, restart or network change has happened since the deletion.
-    pub(crate) fn is_latest_news(&self) -> bool {
+    /// Whether there has been no action and no election since the deletion.
+    fn is_latest_news(&self) -> bool {
         // A leader that steps down and deletes in one step then leaves any number of clients unanswered.
         let events = self.simulation.feed().newest_first().filter(|event| !leaves_client(event));
         let newest_first = events.take(LATER_EVENTS_MAX);
@@ -189,24 +190,49 @@ fn name_commands(
 }
 
 fn starts_story(event: &ClusterEvent) -> bool {
-    event.fact.is_crash()
-        || matches!(
-            event.fact,
-            Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. })
-                | Fact::Asked { .. }
-                | Fact::Restarted { .. }
-                | Fact::Partitioned { .. }
-                | Fact::Isolated { .. }
-                | Fact::WasCut(_)
-                | Fact::Healed(_)
+    is_action(event)
+        || matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))
+}
+
+/// Whether an event is something that a user, a play or a client did to the cluster. Delivering a message only lets it go on.
+fn is_action(event: &ClusterEvent) -> bool {
+    match event.fact {
+        Fact::Node(
+            Event::Campaign { .. } | Event::Precampaign { .. } | Event::Compacted { .. },
         )
+        | Fact::Copied { .. }
+        | Fact::Delayed { .. } => event.cause == Cause::Hand,
+        Fact::Lost { why, .. } => why == Loss::Dropped,
+        Fact::Node(_)
+        | Fact::Sent { .. }
+        | Fact::Delivered { .. }
+        | Fact::Written { .. }
+        | Fact::Durable { .. }
+        | Fact::Answered { .. }
+        | Fact::Repeated(_)
+        | Fact::TailCut { .. }
+        | Fact::DamageFound { .. } => false,
+        _ => true,
+    }
+}
+
+/// The newest event that is an action. An event that the feed has dropped may have been one.
+pub(super) fn last_action(simulation: &Simulation) -> EventId {
+    let feed = simulation.feed();
+    let mut unbroken = feed.newest_first().take(feed.len() - feed.unbroken_from());
+    let oldest_known = feed.get(feed.unbroken_from()).filter(|_| feed.dropped_count() > 0);
+    let event = unbroken.find(|event| is_action(event)).or(oldest_known);
+    event.map(|event| event.id).unwrap_or_default()
 }
 
 impl<'a> View<'a> {
     /// The entries that are drawn as deleted from a server's log.
     pub(crate) fn deletion(&self, node: NodeView<'a>) -> Option<Deletion<'a>> {
         let removal = node.removals()?.newest()?;
-        if self.cluster.now() >= removal.tick.plus(SHOWN_TICKS) || !self.sees(node.id()) {
+        let is_fresh = self.is_fresh(removal.tick);
+        let is_undisturbed =
+            || node.log().last() == removal.log_end && self.last_action() <= removal.event;
+        if !self.sees(node.id()) || !(is_fresh || is_undisturbed()) {
             return None;
         }
         let deletion = Deletion::new(self.simulation, node.id(), removal)?;
@@ -218,8 +244,17 @@ impl<'a> View<'a> {
             node.log().term_at(deletion.first.index) == Some(deletion.first.term)
         };
         // In many plays the clock never advances, so a new term ends the display too.
-        let is_recent = node.hard_state().term == removal.term || deletion.is_latest_news();
+        let is_recent =
+            node.hard_state().term == removal.term || is_undisturbed() || deletion.is_latest_news();
         if is_recent && !is_back { Some(deletion) } else { None }
+    }
+
+    fn is_fresh(&self, tick: Tick) -> bool {
+        self.cluster.now() < tick.plus(FRESH_TICKS)
+    }
+
+    pub(crate) fn has_fresh_deletion(&self) -> bool {
+        self.deletions().any(|deletion| self.is_fresh(deletion.removal.tick))
     }
 
     /// All deletions that are drawn, in server order.
@@ -231,6 +266,10 @@ impl<'a> View<'a> {
     /// Servers that deleted the same entries share a sentence.
     pub(crate) fn deletion_sentences(&self) -> Vec<String> {
         let mut deletions: Vec<_> = self.deletions().filter(Deletion::is_latest_news).collect();
+        // A cluster without a working leader is the more important news.
+        if self.facts.leader.is_none_or(|it| self.server_status(it) != ServerStatus::Leader) {
+            deletions.retain(|deletion| self.is_fresh(deletion.removal.tick));
+        }
         deletions.sort_by_key(|deletion| Reverse(deletion.event()));
         let mut sentences = Vec::new();
         while let Some(&newest) = deletions.first() {
@@ -267,8 +306,8 @@ impl<'a> View<'a> {
 
     /// The last index of a snapshot that a server has just lost, until it has a log again.
     pub(crate) fn lost_snapshot(&self, node: NodeView<'_>) -> Option<Index> {
-        let (last, tick) = node.removals()?.lost_snapshot?;
-        (self.cluster.now() < tick.plus(SHOWN_TICKS) && node.log().last_index() == Index::ZERO)
-            .then_some(last)
+        let (last, tick, event) = node.removals()?.lost_snapshot?;
+        let is_recent = self.is_fresh(tick) || self.last_action() <= event;
+        (is_recent && node.log().last_index() == Index::ZERO).then_some(last)
     }
 }

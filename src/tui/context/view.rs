@@ -7,7 +7,7 @@ use super::keymap::Keymap;
 use super::log_check::LogChecks;
 use super::step_words::{events_of, is_deletion};
 use super::timers::TimerRace;
-use super::{PaneRow, words};
+use super::{PaneRow, deletions, words};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
 use crate::raft::transport::InFlight;
@@ -58,6 +58,7 @@ pub struct View<'a> {
     rows: OnceCell<Vec<FeedRow>>,
     timers: OnceCell<TimerRace>,
     topics: OnceCell<Topics>,
+    last_action: OnceCell<EventId>,
     pointers: OnceCell<Vec<Pointer>>,
     log_checks: OnceCell<Option<LogChecks>>,
     modes: OnceCell<Vec<Mode>>,
@@ -120,6 +121,7 @@ impl<'a> View<'a> {
             rows: OnceCell::new(),
             timers: OnceCell::new(),
             topics: OnceCell::new(),
+            last_action: OnceCell::new(),
             pointers: OnceCell::new(),
             log_checks: OnceCell::new(),
             modes: OnceCell::new(),
@@ -344,6 +346,11 @@ impl<'a> View<'a> {
     /// The messages in flight that matter.
     pub(crate) fn topics(&self) -> &Topics {
         self.topics.get_or_init(|| Topics::of(self.cluster))
+    }
+
+    /// The newest event that is an action on the cluster.
+    pub(super) fn last_action(&self) -> EventId {
+        *self.last_action.get_or_init(|| deletions::last_action(self.simulation))
     }
 
     /// The election timers.

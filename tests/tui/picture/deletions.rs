@@ -52,11 +52,60 @@ fn a_deletion_is_labelled_at_every_size_in_every_view_and_without_colours() {
 }
 
 #[test]
-fn a_deletion_stays_for_sixteen_ticks_and_returns_after_stepping_back() {
-    let mut window = repaired().sized(120, 40);
-    window.line("tick 15").sees("s1 deleted these").keys("s").misses("s1 deleted these");
-    window.keys("b").sees("s1 deleted these");
+fn a_deletion_and_its_sentence_stay_until_the_next_action() {
+    for action in ["crash s3", "submit colour=blue", "pause s3", "set loss 1", "elect s3"] {
+        let mut window = repaired().sized(120, 40);
+        window.line("tick 2000").sees("s1 deleted these").sees("s1 deleted x=5 and y=6 (#2-3).");
+        window.line(action).misses("s1 deleted these").misses("s1 deleted x=5");
+        window.keys("u").sees("s1 deleted these").sees("s1 deleted x=5 and y=6 (#2-3).");
+        window.keys("V").sees("s1 deleted x=5 and y=6 (#2-3).");
+    }
+}
+
+#[test]
+fn under_load_a_deletion_stays_for_sixteen_ticks_and_returns_after_stepping_back() {
+    let mut window = repaired().sized(200, 40);
+    window.line("load 5; tick 15").sees("s1 deleted").keys("s").misses("s1 deleted");
+    window.keys("b").sees("s1 deleted");
     assert!(!line_below(window.keys(&"b ".repeat(16)), "s1").contains('✗'), "{}", window.shown());
+}
+
+#[test]
+fn a_loss_stays_until_its_server_restarts() {
+    let mut window = after(3, "elect s1; settle; submit x=5; settle; wipe s2").sized(120, 40);
+    window.line("tick 100").sees("s2 lost these");
+    window.line("restart s2; tick 100").misses("s2 lost");
+}
+
+#[test]
+fn a_deletion_goes_when_its_log_changes_again() {
+    // The leader's entries do not fit into one append.
+    let mut window = after(3, &format!("{CONFLICT}; repeat 300: submit s2 n=$i")).sized(200, 40);
+    window.line(REPAIR).sees("s1 deleted").line("tick 100").misses("s1 deleted");
+}
+
+#[test]
+fn an_old_loss_does_not_hide_that_the_cluster_has_no_leader() {
+    let crashes = "elect s1; settle; crash s2 s3; set sync 5; submit x=5; crash s1";
+    let mut window = after(3, crashes).sized(120, 40);
+    window.sees("s1 lost x=5").line("tick 100");
+    window.sees("s1 lost this").misses("s1 lost x=5").sees("There is no leader.");
+}
+
+#[test]
+fn an_old_deletion_shares_now_with_a_write_that_cannot_be_committed() {
+    let mut window = TestWindow::playing(
+        "cluster 3; set noop off; preset s1 s2 term=3 log=[1 3]; preset s3 term=3 log=[1 2:a=1]",
+    );
+    window.line("elect s1; tick 100").sees("s3 deleted a=1 (#2). s1 leads, but cannot commit #1-2");
+}
+
+#[test]
+fn an_election_takes_the_place_of_the_sentence_but_not_of_the_entries() {
+    let conflict = "elect s1; settle; isolate s1; submit s1 x=5; elect s2; settle; isolate s5";
+    let mut window = after(5, conflict).sized(120, 40);
+    window.line("heal s1; cut s5 s1; until event truncated s1; tick 500");
+    window.sees("s1 deleted this").misses("s1 deleted x=5");
 }
 
 #[test]

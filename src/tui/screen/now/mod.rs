@@ -2,15 +2,13 @@
 //! single events, whereas Now summarises the current state.
 //!
 //! [`crate::sim::explain::situation`] determines the situation, [`sentences`] describes it, and [`offers`] chooses the keys. A
-//! deletion that has just happened takes the place of those sentences. While the user steps, [`rpc`] fills the pane instead.
+//! deletion that is the latest news takes the place of those sentences. While the user steps, [`rpc`] fills the pane instead.
 
 pub(crate) mod offers;
 mod rpc;
 mod sentences;
 
-use crate::sim::cluster::event::Fact;
 use crate::sim::explain::situation::Situation;
-use crate::tui::context::step_words::is_deletion;
 use crate::tui::context::{PLAIN, PaneRow, View};
 use crate::tui::state::layout::Layout;
 use crate::tui::state::tick_clock::is_readable;
@@ -71,11 +69,8 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let theme = view.theme;
     let situation = situation(view);
-    let mut sentences = view.deletion_sentences();
-    if sentences.is_empty() || has_newer_fault(view) {
-        sentences = situation.map(|it| sentences::of(view, it)).unwrap_or_default();
-    }
-    for (row, line) in (0..).zip(lines(&sentences, area)) {
+    let sentences = all_sentences(view, situation, area);
+    for (row, line) in (0..).zip(lines(&sentences[..fitting_count(&sentences, area)], area)) {
         Pen::on(buffer, area, row, theme).skip(1).text(&line, theme.loud());
     }
     let mut pen = Pen::on(buffer, area, area.height - 1, theme);
@@ -92,6 +87,21 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
+/// The sentences about a deletion, or else about the situation. After its first seconds, a deletion shares the pane with a
+/// situation that is not at rest, and gives way if there is no room for both.
+fn all_sentences<'a>(view: &View<'a>, situation: Option<Situation<'a>>, area: Rect) -> Vec<String> {
+    let mut deletion = view.deletion_sentences();
+    let current = situation.map(|it| sentences::of(view, it)).unwrap_or_default();
+    let is_at_rest =
+        matches!(situation, None | Some(Situation::Led { .. } | Situation::Repaired(_)));
+    if !deletion.is_empty() && (is_at_rest || view.has_fresh_deletion()) {
+        return deletion;
+    }
+    deletion.truncate(1);
+    let both: Vec<_> = deletion.iter().chain(&current).cloned().collect();
+    if fitting_count(&both, area) > deletion.len() { both } else { current }
+}
+
 /// What chaos did last. While it is at work, this takes the place of the offers.
 fn chaos_report<'a>(view: &View<'a>) -> Option<&'a str> {
     let (report, moment) = view.simulation.chaos.as_ref()?.report.as_ref()?;
@@ -99,30 +109,15 @@ fn chaos_report<'a>(view: &View<'a>) -> Option<&'a str> {
     (view.ui.is_running && is_current).then_some(report)
 }
 
-/// Whether a setting has changed, or a fault has begun, since the last deletion.
-fn has_newer_fault(view: &View<'_>) -> bool {
-    let mut since =
-        view.simulation.feed().newest_first().take_while(|event| !is_deletion(view, event));
-    since.any(|event| {
-        matches!(
-            event.fact,
-            Fact::Paused
-                | Fact::ClockSet { .. }
-                | Fact::TimeoutSet { .. }
-                | Fact::SyncSwitched { on: false }
-                | Fact::CrashArmed(_)
-                | Fact::Held(_)
-                | Fact::Losing(_)
-                | Fact::Set(_)
-        )
-    })
+/// How many whole sentences fit. A sentence is never clipped, because that could change its meaning.
+fn fitting_count(sentences: &[String], area: Rect) -> usize {
+    let height = usize::from(area.height.saturating_sub(1));
+    let fits = |count: &usize| lines(&sentences[..*count], area).len() <= height;
+    (1..=sentences.len()).rev().find(fits).unwrap_or(0)
 }
 
-/// Wraps as many whole sentences as fit. A sentence is never clipped, because that could change its meaning.
 fn lines(sentences: &[String], area: Rect) -> Vec<String> {
-    let wrapped = |count: usize| wrap(&sentences[..count].join(" "), area.width - 1);
-    let fits = |lines: &Vec<String>| lines.len() <= usize::from(area.height.saturating_sub(1));
-    (1..=sentences.len()).rev().map(wrapped).find(fits).unwrap_or_default()
+    wrap(&sentences.join(" "), area.width - 1)
 }
 
 /// The offers that fit into the line, each with its columns.
