@@ -93,7 +93,15 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     for pane_place in &layout.places {
         if pane_place.pane == Pane::Logs {
             let is_focused = shows_focus(view.ui, Pane::Logs);
-            logs::draw_panes(view, pane_place.area, layout.client_line(), is_focused, buffer);
+            let listed = store::requests::listed(view, layout.inner(Pane::Store));
+            logs::draw_panes(
+                view,
+                pane_place.area,
+                layout.client_line(),
+                &listed,
+                is_focused,
+                buffer,
+            );
         } else {
             draw_fixed_pane(view, pane_place, buffer);
         }

@@ -5,7 +5,7 @@
 
 use super::bars::footer;
 use super::logs::{self, TableKind, clients};
-use super::now;
+use super::{now, store};
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
 use crate::session::Page;
@@ -81,7 +81,6 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let (logs_area, below) = split_top(rest, logs_height(lines_per_server));
     logs::draw_untitled(view, TableKind::Presenter, logs_area, buffer);
     let (client_line, below) = split_top(below, 1);
-    clients::draw(view, client_line, buffer);
     let network_width = network_width(view, layout, below);
     let text_wants_stores = view.simulation.is_at_text() && view.simulation.shows_stores();
     let (pane, width) = if view.ui.stores || text_wants_stores {
@@ -90,9 +89,14 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         (Pane::Network, network_width)
     };
     let (left, right) = split_left(below, width);
+    let draw_pane = |area: Rect, buffer: &mut Buffer| {
+        (pane.row().draw)(view, area, buffer);
+        let store_area = if pane == Pane::Store { area } else { Rect::ZERO };
+        clients::draw(view, &store::requests::listed(view, store_area), client_line, buffer);
+    };
     // Completions replace the text.
     if view.ui.prompt.is_some() {
-        (pane.row().draw)(view, left, buffer);
+        draw_pane(left, buffer);
         return;
     }
 
@@ -106,8 +110,9 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let mut text = inside_margins(right);
     if is_answer_too_long(view, text) {
         text = inside_margins(below);
+        clients::draw(view, &[], client_line, buffer);
     } else {
-        (pane.row().draw)(view, left, buffer);
+        draw_pane(left, buffer);
     }
     let lines = fit_lines(text_lines(view, text), text.height);
     // A blank line sets the text off from the client's, if there is one to spare.

@@ -9,6 +9,7 @@ mod messages;
 mod motion;
 mod now;
 mod numbers;
+mod once;
 mod pace;
 mod pointing;
 mod regions;

@@ -2,7 +2,7 @@
 
 use crate::session::{Page, RequestRecord};
 use crate::sim::cluster::action::Request;
-use crate::sim::cluster::event::Outcome;
+use crate::sim::cluster::event::{Outcome, RequestId};
 use crate::tui::context::{View, words};
 use crate::tui::toolkit::pen::{Pen, columns};
 use ratatui::buffer::Buffer;
@@ -52,9 +52,16 @@ fn is_recently_answered(view: &View<'_>, record: &RequestRecord) -> bool {
     answer_tick.0 + ANSWER_TICKS > view.cluster.now().0
 }
 
-pub(in crate::tui::screen) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+/// Draws the line. It leaves out the requests that are `listed` in Clients.
+pub(in crate::tui::screen) fn draw(
+    view: &View<'_>,
+    listed: &[RequestId],
+    area: Rect,
+    buffer: &mut Buffer,
+) {
     let theme = view.theme;
     let mut records = visible_requests(view);
+    records.retain(|record| !listed.contains(&record.id));
     // What an earlier client heard would be taken for the answer to the question.
     if matches!(view.simulation.page(), Some(Page::Question(_))) {
         records.retain(|record| matches!(record.outcome, None | Some((Outcome::Unknown(_), _))));
@@ -65,7 +72,8 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buf
     let mut pen = Pen::on(buffer, area, 0, theme);
     pen.skip(1).text("client", theme.label()).skip(2);
     // The pending requests that have not been drawn are counted at the end of the line.
-    let pending = view.simulation.requests().iter().filter(|record| record.outcome.is_none());
+    let unlisted = view.simulation.requests().iter().filter(|record| !listed.contains(&record.id));
+    let pending = unlisted.filter(|record| record.outcome.is_none());
     let mut undrawn_count = if view.playing_as.is_some() { 0 } else { pending.count() };
     let mut free_width = pen.room();
     let mut shown = Vec::new();

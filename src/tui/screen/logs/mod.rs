@@ -28,7 +28,7 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::Event;
 use crate::session::RequestRecord;
 use crate::sim::cluster::NodeView;
-use crate::sim::cluster::event::{Fact, Outcome};
+use crate::sim::cluster::event::{Fact, Outcome, RequestId};
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::context::{PLAIN, PaneRow, Target, View, newest_or, words};
 use crate::tui::overlays::details;
@@ -168,6 +168,7 @@ pub(super) fn draw_panes(
     view: &View<'_>,
     area: Rect,
     line_below: Option<Rect>,
+    listed_requests: &[RequestId],
     is_focused: bool,
     buffer: &mut Buffer,
 ) {
@@ -193,7 +194,7 @@ pub(super) fn draw_panes(
     log_heading::draw_titles(view, &table, is_focused, title_line, caption_line, buffer);
     draw_edges(view, &table, area, buffer);
     if let Some(line) = line_below.filter(|_| caption_line.is_none()) {
-        clients::draw(view, line, buffer);
+        clients::draw(view, listed_requests, line, buffer);
     }
     if view.is_start() && view.last_index() == Index::ZERO {
         let [_, logs, _] = table.split(below_heading(inner));

@@ -1,5 +1,6 @@
-//! The Store pane: the [`table`] of all keys and, if there is room or the user asks for them, the latest requests.
+//! The Store pane: the [`table`] of all keys and, if there is room or the user asks for them, the latest [`requests`].
 
+pub(super) mod requests;
 mod table;
 pub(super) mod values;
 
@@ -39,12 +40,8 @@ pub(crate) const PANE: PaneRow = PaneRow {
     ..PLAIN
 };
 
-/// From this width on, the pane uses its longer wordings.
-const WIDTH_FOR_LONG_WORDING: u16 = 45;
 /// From this height on, the pane lists the requests without being asked.
 const HEIGHT_FOR_REQUESTS: u16 = 20;
-/// The most rows for the status of one request.
-const STATUS_HEIGHT_MAX: usize = 3;
 /// The keys that have priority over the requests.
 const KEY_ROWS_MIN: u16 = 4;
 
@@ -144,7 +141,7 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
 
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let (table, requests) = split(view, area);
-    draw_requests(view, requests, buffer);
+    requests::draw(view, requests, buffer);
     let note = match page(view, area) {
         Ok(page) => {
             Table { view, page: &page, area: table }.draw(buffer);
@@ -158,51 +155,5 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     Table { view, page: &Page::default(), area: header }.draw(buffer);
     for (row, line) in (0..rest.height).zip(wrap(note, rest.width.saturating_sub(1))) {
         Pen::on(buffer, rest, row, view.theme).skip(1).text(&line, view.theme.faint());
-    }
-}
-
-/// Draws the newest requests, below a line that counts those that wait.
-fn draw_requests(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
-    let theme = view.theme;
-    let requests = view.simulation.requests();
-    let waiting_count = requests.iter().filter(|record| record.outcome.is_none()).count();
-    let is_focused = false;
-    Heading::counting(theme, format!("{waiting_count} waiting"))
-        .draw("Clients", is_focused, theme, area, buffer);
-    let (_, area) = split_top(area, 1);
-    let hidden_count = requests.iter().len().saturating_sub(usize::from(area.height));
-    let records = || requests.iter().skip(hidden_count);
-    let widest = records().map(|record| columns(&words::request_in_brief(&record.what))).max();
-    let request_width = widest.unwrap_or(0).min(area.width / 3);
-    let is_wide = area.width >= WIDTH_FOR_LONG_WORDING;
-    let server_prefix = if is_wide { "at " } else { "" };
-    let server_width = columns(server_prefix) + 3;
-    let server_x = request_width + 2;
-    let mut shown = Vec::new();
-    let mut free_height = usize::from(area.height);
-    for record in records().rev() {
-        // In a narrow pane, the reason why no server was asked takes the server's columns.
-        let status_x = server_x + if record.node.is_some() || is_wide { server_width } else { 0 };
-        let status = words::request_status(view, record);
-        let mut lines = wrap(&status.content, area.width.saturating_sub(status_x));
-        // The pen cuts a long value, and a status that has no room to wrap.
-        if lines.len() > STATUS_HEIGHT_MAX.min(free_height) {
-            lines = vec![status.content.into_owned()];
-        }
-        let Some(rest) = free_height.checked_sub(lines.len()) else { break };
-        free_height = rest;
-        shown.push((record, status_x, lines, status.style));
-    }
-    let mut row = 0;
-    for (record, status_x, lines, style) in shown.into_iter().rev() {
-        let mut pen = Pen::on(buffer, area, row, theme);
-        pen.skip(1).left(&words::request_in_brief(&record.what), request_width, theme.text());
-        if let Some(node) = record.node {
-            pen.go_to(server_x).text(&format!("{server_prefix}{node}"), theme.label());
-        }
-        for line in lines {
-            Pen::on(buffer, area, row, theme).go_to(status_x).text(&line, style);
-            row += 1;
-        }
     }
 }

@@ -20,8 +20,12 @@ pub(super) const FIRST_COLUMN: u16 = 6;
 /// The width of one lane in a pane of this width. `None` if no lanes are shown.
 pub(super) fn width(view: &View<'_>, pane_width: u16) -> Option<u16> {
     let is_zoomed = view.ui.zoom && view.ui.focused_pane() == Pane::Why;
-    let has_room = view.ui.size_class == SizeClass::Full && view.shows_diagram();
-    if !is_zoomed && !has_room {
+    // Time has the same lanes. A lesson has neither, unless the user asks for a diagram.
+    let is_wanted = match view.diagram() {
+        Some(diagram) => diagram != Pane::Time,
+        None => !view.simulation.narrator().is_lesson(),
+    };
+    if !(is_zoomed || (is_wanted && view.ui.size_class == SizeClass::Full)) {
         return None;
     }
     let node_count = view.cluster.node_count();
