@@ -141,7 +141,7 @@ fn every_lesson_and_challenge_can_be_read_to_its_end_and_back() {
             assert_eq!(page_state(&window), *before, "{}", play.name);
         }
         window.keys("PgUp");
-        assert_eq!(window.answer(), "this is the first text", "{}", play.name);
+        assert_eq!(window.answer(), "this is the first page", "{}", play.name);
     }
 }
 
@@ -311,7 +311,7 @@ fn a_quickly_repeated_key_skips_no_question_or_task() {
     window.keys("PgDn").hold("PgDn", 2, 300).sees("Make s2 lead.").sees("Not yet: ");
     assert_eq!(window.answer(), "your turn: press n again to see how it is done");
     window.keys("PgDn").sees("s2 leads.");
-    reads(&mut window, "One way to do it: press 2 t (elect s2), space (wait). s2 leads.");
+    reads(&mut window, "One way to do it: press 2 then t (elect s2), space (wait). s2 leads.");
 }
 
 #[test]
@@ -452,7 +452,7 @@ fn after_an_alternative_solution_the_lesson_continues_from_its_own() {
         .sees("s2 leads.");
     reads(
         &mut window,
-        "Your way works too. The lesson continues from its own solution: 2 t (elect s2), space (wait).",
+        "Your way works too. The lesson continues from its own solution: 2 then t (elect s2), space (wait).",
     );
     assert_eq!(window.answer(), "B lists the branches: your own path is there");
     assert!(window.view().nodes().all(NodeView::is_up));
@@ -527,7 +527,11 @@ fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
     window.misses("Once more").keys("Esc");
     // A day later.
     window.app.ui.preferences.course.is_old = true;
-    window.keys("L g Down").sees("Once more").sees("Which server will be the first").keys("Enter");
+    window
+        .keys("L g Down Down")
+        .sees("Once more")
+        .sees("Which server will be the first")
+        .keys("Enter");
     window.sees("2 First election").sees("its timer has the fewest ticks left").keys("b");
     let line = "▌ 2 First election";
     window.keys("L").misses("Once more").sees(line).keys("Enter").sees("resumed at ");

@@ -59,9 +59,9 @@ fn every_answer_can_be_reached_at_every_size() {
 }
 
 #[test]
-fn welcome_and_the_list_of_lessons_offer_the_key() {
+fn the_help_and_the_list_of_lessons_offer_the_key() {
     let mut window = TestWindow::of(5).sized(80, 24);
-    window.sees("type in your own logs").sees("random faults");
+    window.keys("?").sees("enter your own logs").keys("Esc");
     window.keys("L").sees("I own logs").keys("I").sees("Type the term of each entry");
 }
 

@@ -99,7 +99,7 @@ fn a_leader_that_reaches_no_majority_is_marked() {
         window.sees("s1 leads term 1");
         window.line(line);
         window.sees("☆ s1 reaches ").misses("s1 leads");
-        assert!(window.row("s1").contains("☆ leader "), "after {line}");
+        assert!(window.row("s1").contains("☆ leads "), "after {line}");
     }
     for line in ["isolate s5", "crash s2 s3", "cut s1 s2; cut s1->s3", "hold s1->*"] {
         let mut window = after(5, "elect s1; settle");

@@ -37,9 +37,13 @@ fn only_a_new_window_is_reopened_without_arguments() {
 }
 
 #[test]
-fn the_welcome_text_offers_textbook_until_it_is_chosen() {
+fn the_help_offers_textbook_and_the_welcome_text_confirms_it() {
     let mut window = TestWindow::of(5);
-    window.sees("type textbook").line("textbook").sees("follow Figure 2").misses("type textbook");
+    window
+        .keys("?")
+        .click_on(":textbook")
+        .keys("Enter Enter")
+        .sees("these servers follow Figure 2");
 }
 
 #[test]

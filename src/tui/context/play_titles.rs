@@ -40,7 +40,11 @@ pub(crate) fn plays_with_titles()
     plays().map(|listed| (listed.play, &*listed.title, &*listed.about))
 }
 
+pub(crate) fn named(name: &str) -> Option<&'static ListedPlay> {
+    plays().find(|listed| listed.play.name == name)
+}
+
 /// The title of the play with this name.
 pub fn title_of(name: &str) -> Option<String> {
-    plays().find(|listed| listed.play.name == name).map(|listed| listed.title.clone())
+    named(name).map(|listed| listed.title.clone())
 }

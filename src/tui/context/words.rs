@@ -425,3 +425,18 @@ pub fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
     let texts: Vec<String> = groups.iter().map(digits).collect();
     texts.join(&theme.signs.split.to_string())
 }
+
+/// Keys that are pressed one after another: `2 then c`.
+pub(crate) fn key_sequence<T: ToString>(keys: impl IntoIterator<Item = T>) -> String {
+    keys.into_iter().map(|key| key.to_string()).collect::<Vec<_>>().join(" then ")
+}
+
+/// The digit that selects a server, or `None` if it is already selected.
+pub(crate) fn selecting_digit(view: &View<'_>, server: NodeId) -> Option<String> {
+    (!view.is_selected(server)).then(|| server.0.to_string())
+}
+
+/// The keys that apply a key to a server: `2 then c`, or only `c` if that server is selected.
+pub(crate) fn keys_on(view: &View<'_>, server: NodeId, key: &str) -> String {
+    key_sequence(selecting_digit(view, server).as_deref().into_iter().chain([key]))
+}

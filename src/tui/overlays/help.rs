@@ -19,10 +19,12 @@ use ratatui::text::{Line, Span};
 const FOOTER_HEIGHT: u16 = 3;
 /// Width of the key column, which is right-aligned.
 const KEYS_WIDTH: u16 = 7;
+/// The same among the essential keys, which include `:textbook`.
+const ESSENTIAL_KEYS_WIDTH: u16 = 9;
 /// From this width on, a list has two columns, each with room for any key's description.
 const TWO_COLUMNS_WIDTH_MIN: u16 = 180;
 /// The least and the greatest width of a column of the essential keys.
-const ESSENTIALS_WIDTH_MIN: u16 = 38;
+const ESSENTIALS_WIDTH_MIN: u16 = 40;
 const ESSENTIALS_WIDTH_MAX: u16 = 46;
 /// Longer lines of an answer would be hard to read.
 const TEXT_WIDTH_MAX: u16 = 96;
@@ -275,7 +277,8 @@ fn draw_item(view: &View<'_>, item: &HelpItem, is_selected: bool, pen: &mut Pen<
             let keys = &theme.drawn(keys);
             let keys_style = if *active { theme.loud() } else { theme.label() };
             let text_style = if *active { theme.text() } else { theme.label() };
-            pen.right(keys, columns(keys).max(KEYS_WIDTH), keys_style.bold().patch(background));
+            let width_min = if shows_essentials(view) { ESSENTIAL_KEYS_WIDTH } else { KEYS_WIDTH };
+            pen.right(keys, columns(keys).max(width_min), keys_style.bold().patch(background));
             pen.repeat(' ', 2, background);
             // A final `(:statement)` appears only in the description at the bottom.
             let sentence = about.split(" (:").next().unwrap_or_default();

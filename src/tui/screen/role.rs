@@ -29,7 +29,7 @@ pub(super) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, St
         },
         ServerStatus::Stale => (signs.stale, "stale leader"),
         ServerStatus::Alone(_) => {
-            return (signs.stale, format!("leader {:#}", view.facts.reached(node)));
+            return (signs.stale, format!("leads {}", view.facts.reached(node)));
         }
         ServerStatus::Candidate => (signs.candidate, "CANDIDATE"),
         ServerStatus::PreCandidate => (signs.timeout, "PRECANDIDATE"),

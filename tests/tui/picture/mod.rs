@@ -17,3 +17,4 @@ mod signs;
 mod timers;
 mod under_chaos;
 mod votes;
+mod words;

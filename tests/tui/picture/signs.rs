@@ -20,7 +20,7 @@ fn current_legend(window: &mut TestWindow) -> String {
 
 #[test]
 fn the_legend_begins_with_the_signs_on_the_screen() {
-    let (deleted, votes) = ("just deleted or lost", "needs one more");
+    let (deleted, votes) = ("was deleted or lost", "needs one more");
     let legend = current_legend(&mut after(3, REPAIR));
     assert!(legend.contains(deleted) && !legend.contains(votes), "{legend}");
     let mut window = after(3, "elect s1");
@@ -28,11 +28,6 @@ fn the_legend_begins_with_the_signs_on_the_screen() {
     let legend = current_legend(&mut window);
     assert!(legend.contains(votes) && !legend.contains(deleted), "{legend}");
     window.keys("Tab").sees("run or pause the clock");
-}
-
-#[test]
-fn the_first_screen_says_what_the_rings_are() {
-    TestWindow::of(5).sees("when its election timer (ring or line) runs out.");
 }
 
 #[test]

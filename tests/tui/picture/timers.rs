@@ -17,7 +17,7 @@ fn the_ring_that_runs_out_first_has_its_number() {
     let mut window = TestWindow::of(5);
     window.pass(8);
     assert_eq!(numbers(&mut window), [7, 4, 6, 7, 8]);
-    window.sees("┌ 4 ━━━┓").sees("│ ● s2 │").sees("s2 is first: its timer runs out in 4 ticks");
+    window.sees("┌ 4 ━━━┓").sees("│ ● s2 │").sees("s2 will be first, in 4 ticks");
     window.pass(4);
     window.sees("s2 starts an election").misses("Welcome").misses("┌ 2 ");
 }
@@ -99,10 +99,7 @@ fn no_ring_is_first_at_a_question() {
 #[test]
 fn with_less_room_a_timer_is_a_line_or_a_number() {
     TestWindow::of(5).sized(60, 20).misses("┌").sees("━━━ 12");
-    TestWindow::of(7)
-        .misses("┌")
-        .sees("━━━╸ 11")
-        .sees("s6 and s7 are first: their timers run out in 11 ticks");
+    TestWindow::of(7).misses("┌").sees("━━━╸ 11").sees("s6 and s7 will be first, in 11 ticks");
     let mut window = TestWindow::of(5);
     window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
     window.sees("==== 12");

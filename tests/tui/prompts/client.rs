@@ -89,8 +89,8 @@ fn other_commands_are_refused_with_what_to_type() {
     assert_refused(
         "c",
         &[
-            ("kill 2", "press Esc, then 2 x"),
-            ("crash s2", "press Esc, then 2 x"),
+            ("kill 2", "press Esc, then 2 then x"),
+            ("crash s2", "press Esc, then 2 then x"),
             ("put x", "set x VALUE"),
             ("x=", "a value is missing"),
             ("heal", "press Esc, then H"),

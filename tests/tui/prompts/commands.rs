@@ -188,7 +188,7 @@ fn a_line_with_one_word_too_many_gets_the_line_without_it() {
             ("sudo restart 2", "did you mean `restart s2`?"),
             ("cut s1 from s3", "did you mean `cut s1 s3`?"),
             ("message loss 15%", "did you mean `set loss 15`?"),
-            ("unplug s4", "then 4 A"),
+            ("unplug s4", "then 4 then A"),
         ],
     );
     elected(3).keys(": save as notes").sees("saves notes.play");
@@ -260,7 +260,11 @@ fn a_wish_in_everyday_words_gets_a_line_that_runs() {
         assert_eq!(follow_advice(setup, line, "").join(", "), offers, "{line}");
     }
     assert_refused(":", &[("reboot s8", "there is no s8"), ("make s1 leader", "already")]);
-    elected(5).line("show log s2").sees("Esc, then 2 Enter").keys("Esc 2 Enter").sees("votedFor");
+    elected(5)
+        .line("show log s2")
+        .sees("Esc, then 2 then Enter")
+        .keys("Esc 2 Enter")
+        .sees("votedFor");
 }
 
 #[test]

@@ -43,7 +43,7 @@ fn a_split_that_cuts_nothing_or_is_ambiguous_is_refused() {
             ("1, 2 and 3", "put | between"),
             ("1-s99999999999", "there is no s6"),
             ("heal", "press Esc, then H"),
-            ("isolate 3", "press Esc, then 3 i"),
+            ("isolate 3", "press Esc, then 3 then i"),
         ],
     );
     assert_refused(":", &[("partition s1 s2 s3 s4 s5", "at least two groups")]);

@@ -591,7 +591,7 @@ fn the_text_after_a_task_keeps_the_students_cluster_if_it_is_true_of_it() {
         window.keys("PgUp H").line("until leaders = 1").keys("PgDn");
         reads(
             &mut window,
-            "The lesson continues from its own solution: 2 i (isolate leader), space (wait).",
+            "The lesson continues from its own solution: 2 then i (isolate leader), space (wait).",
         );
     }
 }

@@ -29,7 +29,7 @@ fn follow(window: &mut TestWindow, solution: &str) {
         }
     };
     for step in steps.unwrap_or(solution).split(", ") {
-        let keys = step.split(" (").next().unwrap_or(step);
+        let keys = &step.split(" (").next().unwrap_or(step).replace(" then ", " ");
         if let Some(tick) = keys.strip_prefix("space at tick ") {
             while window.view().now().0 < tick.parse().expect("a tick") {
                 assert!(window.app.ui.is_running);
@@ -44,6 +44,11 @@ fn follow(window: &mut TestWindow, solution: &str) {
                 false
             }));
             window.keys("Enter");
+        } else if let Some(count) = keys.strip_prefix("s ").and_then(|it| it.strip_suffix(" times"))
+        {
+            for _ in 0..count.parse().expect("a count") {
+                close_alarms(window.keys("s"));
+            }
         } else if let Some(line) = keys.strip_prefix(':') {
             window.line(line.strip_suffix(" Enter").expect("a line ends with Enter"));
         } else if let Some((keys, typed)) = keys.split_once("p ") {
@@ -116,16 +121,16 @@ fn a_teachers_solution_is_shown_as_keys_too() {
     for (task, solution) in [
         (
             "goal s2 role=down and s1 kv.x=1 \"Go.\"\nsolve: submit set x 1\nsolve: settle\nsolve: crash s2",
-            "c x=1 Enter (write), s s (wait), 2 x (crash s2)",
+            "c then x=1 then Enter (write), s 2 times (wait), 2 then x (crash s2)",
         ),
         (
             "goal leaders >= 2 \"Go.\"\nsolve: partition s1 | s2 s3\nsolve: elect s3\nsolve: flush",
-            "p 1|23 Enter (split), 3 t (elect s3), space (wait)",
+            "p then 1|23 then Enter (split), 3 then t (elect s3), space (wait)",
         ),
         // The task allows only this form of the statement, which the key `c` does not produce.
         (
             "goal s1 len=2 \"Go.\"\nallow \"submit s1\"\nsolve: submit s1 set x 1",
-            ":submit s1 set x 1 Enter",
+            ":submit s1 set x 1 then Enter",
         ),
     ] {
         let play =
@@ -144,6 +149,6 @@ fn keys_that_would_miss_the_goal_are_not_shown() {
         solve: submit set x 1\nsolve: flush\nsolve: crash s3\nnote \"End.\"\n";
     let mut window = TestWindow::playing(play);
     let solution = ask_for_solution(window.keys("PgDn"));
-    assert!(solution.contains(":flush Enter"), "{solution}");
+    assert!(solution.contains(":flush then Enter"), "{solution}");
     assert_solves(window.keys("R"), &solution);
 }

@@ -163,7 +163,7 @@ fn a_guess_is_told_when_its_answer_comes() {
             window.keys("PgDn");
         }
     }
-    window.keys("b").sees("The answer comes 2 texts later.");
+    window.keys("b").sees("The answer comes 2 pages later.");
     window.keys("PgDn PgDn").sees("The same on all five: s1 decides");
 }
 

@@ -198,6 +198,6 @@ fn the_arrows_alone_go_through_the_lecture_and_back() {
     window.app.present_lecture();
     let has_ended = (0..400).any(|_| window.keys("Right").answer().contains("end of the lecture"));
     assert!(has_ended, "{}", window.shown());
-    let is_back = (0..400).any(|_| window.keys("Left").answer() == "this is the first text");
+    let is_back = (0..400).any(|_| window.keys("Left").answer() == "this is the first page");
     assert!(is_back, "{}", window.shown());
 }

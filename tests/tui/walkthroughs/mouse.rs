@@ -91,6 +91,5 @@ fn a_click_on_an_answer_chooses_it() {
 #[test]
 fn a_click_on_a_key_in_the_welcome_text_presses_it() {
     let mut window = TestWindow::of(5);
-    window.click_on("pass one tick");
-    assert_eq!(window.view().now().0, 1);
+    window.click_on("start one yourself").sees("s1 starts an election");
 }

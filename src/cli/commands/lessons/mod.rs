@@ -28,7 +28,7 @@ const LECTURE: &str = include_str!("../../../../assets/lecture.txt");
 pub struct LessonsArgs {
     /// Print the guide for lecturers: a lecture of 45 minutes, and every question with its answer
     ///
-    /// With the name of a lesson or challenge, such as figure-8, your own file, or `all`: each of its texts, what to say to
+    /// With the name of a lesson or challenge, such as figure-8, your own file, or `all`: each of its pages, what to say to
     /// a wrong answer, and why the right one is right.
     #[arg(long, value_name = "LESSON", num_args = 0..=1, default_missing_value = PLAN)]
     guide: Option<String>,
@@ -71,7 +71,7 @@ pub const PLAN: &str = "plan";
 const ALL: &str = "all";
 
 /// For [`PLAN`], prints the lecture's plan and every question with its answer. For a lesson, a challenge or [`ALL`], prints
-/// every text with its answers, hints and solution.
+/// every page with its answers, hints and solution.
 pub fn print_guide(name: &str) -> Result<u8> {
     let mut out = Output::with_pager();
     if [PLAN, "lecture"].contains(&name) {

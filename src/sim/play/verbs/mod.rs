@@ -47,7 +47,7 @@ pub const GROUPS: &[Group] = &[
     Group { title: "Clients", verbs: clients::VERBS },
     Group { title: "Rules", verbs: rules::VERBS },
     Group { title: "Checking", verbs: checking::VERBS },
-    Group { title: "Texts", verbs: texts::VERBS },
+    Group { title: "Pages", verbs: texts::VERBS },
     Group { title: "Lessons", verbs: lessons::VERBS },
 ];
 

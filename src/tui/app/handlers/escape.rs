@@ -79,7 +79,7 @@ impl App {
         self.ui.text.is_closed = true;
         self.ui.text.holds_up = false;
         if self.ui.text.page.is_some_and(Page::waits) {
-            self.ui.say("n opens the text again");
+            self.ui.say("n opens the page again");
         }
     }
 }

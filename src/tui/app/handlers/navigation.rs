@@ -149,7 +149,7 @@ impl App {
         let has_moved = self.ui.pane_scroll_mut(pane).go(motion, extent);
         if !has_moved {
             let verb = if self.ui.pane_scroll(pane).cursor == 0 { "begins" } else { "ends" };
-            self.ui.say(format!("the text {verb} here: Tab goes to the panes"));
+            self.ui.say(format!("the page {verb} here: Tab goes to the panes"));
         }
     }
 

@@ -223,7 +223,7 @@ impl App {
         self.pause_for_text();
         match self.simulation.back_to_previous_text() {
             Ok(true) => {}
-            Ok(false) => return Err("this is the first text".into()),
+            Ok(false) => return Err("this is the first page".into()),
             Err(error) => self.report_travel(Err(error)),
         }
         Ok(())

@@ -91,7 +91,7 @@ impl App {
         let is_between_texts =
             self.simulation.narrator().is_lesson() && self.simulation.page().is_none();
         if is_between_texts && self.ui.status.is_none() {
-            self.ui.say("you are between two texts of the lesson: n goes on");
+            self.ui.say("you are between two pages of the lesson: n goes on");
         }
         Ok(())
     }

@@ -13,6 +13,7 @@ use crate::sim::play::{ParseError, typed_server};
 use crate::tui::app::bindings::KEYMAP;
 use crate::tui::context::keymap::help;
 use crate::tui::context::window_verbs;
+use crate::tui::context::words::keys_on;
 use crate::tui::parsers::{client, first_word, is_one_of, setting};
 use crate::tui::state::App;
 
@@ -42,7 +43,7 @@ impl App {
                 if self.check_server(server).is_ok()
                     && self.complete_with_server(verb).is_some() =>
             {
-                format!("{} {}", server.0, key.shown())
+                keys_on(&self.view(), server, &key.shown())
             }
             (Some(key), _) => key.shown(),
         };
@@ -178,8 +179,8 @@ impl App {
                 key.sentence
             )),
             (None, Some(server)) => Some(format!(
-                "`{word}` is not a command: press Esc, then {} A to list what can be done to {server}",
-                server.0
+                "`{word}` is not a command: press Esc, then {} to list what can be done to {server}",
+                keys_on(&view, server, "A")
             )),
             (None, None) => window_verbs::why_no_verb(text, view.cluster.node_count()),
         }

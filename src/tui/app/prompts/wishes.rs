@@ -3,6 +3,7 @@
 use crate::raft::ids::NodeId;
 use crate::sim::cluster::NodeView;
 use crate::sim::play::typed_server;
+use crate::tui::context::words::keys_on;
 use crate::tui::parsers::{first_word, is_one_of};
 use crate::tui::state::App;
 
@@ -61,7 +62,8 @@ impl App {
                 format!("did you mean `{crash}restart {server}`?")
             }
             [server] if is_one_of(verb, INSPECTION_VERBS) => {
-                format!("press Esc, then {} Enter for the details of {server}", server.0)
+                let keys = keys_on(&self.view(), server, "Enter");
+                format!("press Esc, then {keys} for the details of {server}")
             }
             [server] if is_delay => advise_on_delay(&format!("*->{server}")),
             [from, to] if is_delay && from != to => advise_on_delay(&format!("{from}->{to}")),

@@ -24,7 +24,8 @@ const WAIT_TICKS_MAX: u64 = 500;
 /// A longer wait is left to the running clock.
 const TICK_KEYS_MAX: usize = 6;
 
-/// The keys that solve the current task from its start: `3 x (crash s3), space (wait)`.
+/// The keys that solve the current task from its start: `3 then x (crash s3), space (wait)`. They always select a
+/// server, because the selection may be different by the time that the student tries them.
 pub(crate) fn solution_keys(simulation: &Simulation) -> Option<String> {
     let attempt = simulation.attempt()?;
     let task = &attempt.task;
@@ -46,7 +47,7 @@ pub(crate) fn solution_keys(simulation: &Simulation) -> Option<String> {
 }
 
 fn typed(statement: &Statement) -> String {
-    format!(":{} Enter", statement_text(statement))
+    format!(":{} then Enter", statement_text(statement))
 }
 
 /// The keys for each statement, if they reach the goal.
@@ -130,7 +131,8 @@ fn is_idle_traffic(envelope: &Envelope, view: ClusterView<'_>) -> bool {
 fn wait_keys(from: u64, to: u64) -> Option<String> {
     match usize::try_from(to - from).ok()? {
         0 => None,
-        count @ 1..=TICK_KEYS_MAX => Some(format!("{}(wait)", "s ".repeat(count))),
+        1 => Some("s (wait)".to_owned()),
+        count @ 2..=TICK_KEYS_MAX => Some(format!("s {count} times (wait)")),
         _ => Some(format!("space (wait), space at tick {to} (pause)")),
     }
 }
@@ -143,8 +145,9 @@ fn keys_for(action: &Action, view: ClusterView<'_>) -> Option<(String, Action)> 
             NodeSelector::Leader => vec![view.leader()?],
             NodeSelector::All | NodeSelector::Live => return None,
         };
-        let keys: Vec<_> = servers.iter().map(|server| format!("{} {key}", server.0)).collect();
-        Some(format!("{} ({})", keys.join(" "), action_text(action)))
+        let keys: Vec<_> =
+            servers.iter().map(|server| format!("{} then {key}", server.0)).collect();
+        Some(format!("{} ({})", keys.join(", "), action_text(action)))
     };
     let keys = match action {
         Action::Node(servers, NodeAction::Elect) => on_each(servers, "t")?,
@@ -153,19 +156,19 @@ fn keys_for(action: &Action, view: ClusterView<'_>) -> Option<(String, Action)> 
         Action::Node(servers, NodeAction::Pause | NodeAction::Resume) => on_each(servers, "P")?,
         Action::Node(NodeSelector::These(servers), NodeAction::Snapshot(None)) => {
             let [server] = servers[..] else { return None };
-            format!("{} A and choose \"take a snapshot\"", server.0)
+            format!("{} then A and choose \"take a snapshot\"", server.0)
         }
         Action::Isolate(servers) => on_each(servers, "i")?,
         Action::Network(NetworkAction::Heal(Heal::Everything)) => "H (heal)".to_owned(),
         Action::Network(NetworkAction::Partition(groups)) => {
             let digits = |group: &Vec<NodeId>| group.iter().map(|id| id.0.to_string()).collect();
             let groups: Vec<String> = groups.iter().map(digits).collect();
-            format!("p {} Enter (split)", groups.join("|"))
+            format!("p then {} then Enter (split)", groups.join("|"))
         }
         Action::Submit(target, request) => request_keys(*target, request, view)?,
         Action::Message(MessageChoice::On(filter), Pick::First, MessageAction::Deliver) => {
             let (from, to) = filter.link.from.zip(filter.link.to)?;
-            let keys = format!("{} < {} ({to} hears {from})", to.0, from.0);
+            let keys = format!("{} then < then {} ({to} hears {from})", to.0, from.0);
             return Some((keys, deliver_oldest(from, to)));
         }
         // The first press selects the newest append to the selected server, and the second acts on it.
@@ -173,7 +176,7 @@ fn keys_for(action: &Action, view: ClusterView<'_>) -> Option<(String, Action)> 
             if filter.kind == Some(MessageKind::Append) =>
         {
             let to = filter.link.to?;
-            let keys = format!("{} D D (copy an append to {to})", to.0);
+            let keys = format!("{} then D then D (copy an append to {to})", to.0);
             return Some((keys, Action::Message(*choice, Pick::Last, MessageAction::Duplicate)));
         }
         _ => return None,
@@ -193,18 +196,18 @@ fn request_keys(target: RequestTarget, request: &Request, view: ClusterView<'_>)
             ChangeKind::Remove => "remove it",
             ChangeKind::Learner | ChangeKind::Add => return None,
         };
-        return Some(format!("{} A and choose \"{menu_line}\"", change.node.0));
+        return Some(format!("{} then A and choose \"{menu_line}\"", change.node.0));
     }
     let Command::Set { key, value } = request.as_command()? else { return None };
     let entry = format!("{}={}", plain_word(key)?, plain_word(value)?);
     let serial = request.serial().map(|serial| format!(" c{}:{}", serial.client, serial.number));
-    let write = format!("c {entry}{} Enter (write)", serial.unwrap_or_default());
+    let write = format!("c then {entry}{} then Enter (write)", serial.unwrap_or_default());
     // The key writes to a leader, and the selection matters only if there are several.
     let leaders = || view.nodes().filter(|node| node.role() == Some(Role::Leader));
     match leaders().count() {
         _ if leaders().all(|leader| leader.id() != server) => None,
         1 => Some(write),
-        _ => Some(format!("{} {write}", server.0)),
+        _ => Some(format!("{} then {write}", server.0)),
     }
 }
 

@@ -18,7 +18,7 @@ const MARGINS_WITH_BAR: u16 = 4;
 /// Width of an answer's letter, including the spaces around it.
 const LETTER_WIDTH: u16 = 4;
 /// Width of a key's name, including the spaces around it.
-const KEY_WIDTH: usize = 9;
+const KEY_WIDTH: u16 = 9;
 /// Width of a fact's name, including its indent.
 const FACT_NAME_WIDTH: u16 = 17;
 const FACT_VALUE_WIDTH: u16 = 7;
@@ -121,7 +121,7 @@ impl<'a> RowFormatter<'a> {
             SheetRow::Line(line) => vec![line.clone()],
             SheetRow::Rpc(row) => rpc_lines(row, theme, self.text_width),
             SheetRow::KeyHint { key, label, is_next } => {
-                vec![key_line(theme, *key, label, *is_next)]
+                key_lines(theme, *key, label, *is_next, self.width)
             }
             SheetRow::Item { sign, name, remark, is_wrong } => {
                 vec![self.item_line(sign, name, remark, *is_wrong)]
@@ -215,17 +215,23 @@ fn with_letter(letter: char, letter_style: Style, lines: Vec<Line<'static>>) -> 
     indented
 }
 
-/// ` space  watch it happen`
-fn key_line(theme: &Theme, key: Key, label: &str, is_next: bool) -> Line<'static> {
-    let keycap = format!(" {} ", input::name(key));
-    let gap = " ".repeat(KEY_WIDTH.saturating_sub(keycap.len()));
+/// ` space  watch the election`. The label may reach into the right margin before it wraps.
+fn key_lines(
+    theme: &Theme,
+    key: Key,
+    label: &str,
+    is_next: bool,
+    width: u16,
+) -> Vec<Line<'static>> {
     let key_style = if is_next { theme.ask() } else { keycap_style(theme) };
     let label_style = if is_next { theme.loud() } else { theme.text() };
-    Line::from(vec![
-        Span::styled(keycap, key_style),
-        Span::raw(gap),
-        Span::styled(label.to_owned(), label_style),
-    ])
+    let mut keycap = Some(Span::styled(format!(" {} ", input::name(key)), key_style));
+    let line = |text| {
+        let keycap = keycap.take().unwrap_or_default();
+        let gap = " ".repeat(usize::from(KEY_WIDTH).saturating_sub(keycap.width()));
+        Line::from(vec![keycap, Span::raw(gap), Span::styled(text, label_style)])
+    };
+    wrap(label, width.saturating_sub(KEY_WIDTH + 1)).into_iter().map(line).collect()
 }
 
 /// `  currentTerm    2      latest term seen`

@@ -9,9 +9,9 @@ use crate::session::why::lost_writes::Deletion;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
 use crate::sim::play::names::node_word;
-use crate::tui::context::View;
 use crate::tui::context::keymap::KeyBinding;
 use crate::tui::context::sheet::{Sheet, SheetRow};
+use crate::tui::context::{View, words};
 use crate::tui::state::{Mode, Subject};
 
 impl Subject {
@@ -105,7 +105,7 @@ fn rule_citation(view: &View<'_>, reason: &Reason) -> String {
     }
 }
 
-/// The keys that perform a statement, if any: `t`, or `3, then t` if another server is selected.
+/// The keys that perform a statement, if any: `t`, or `3 then t` if another server is selected.
 ///
 /// It compares words, because the released `NextStep` and `KeyBinding` both have their statements only as text.
 fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
@@ -113,7 +113,7 @@ fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     let key = view.keymap.bindings.iter().find(|binding| is_binding_for(binding, &words))?.shown();
     match server_to_select(&words, view) {
         None => Some(key),
-        Some(NodeId(digit @ 1..=9)) => Some(format!("{digit}, then {key}")),
+        Some(server @ NodeId(1..=9)) => Some(words::keys_on(view, server, &key)),
         Some(_) => None,
     }
 }

@@ -14,48 +14,50 @@ use crate::tui::toolkit::input::Key;
 use std::borrow::Cow;
 use std::sync::LazyLock;
 
-/// The essential keys by group. Each description fits half of 80 columns.
-const ESSENTIAL_KEYS: [(&str, &[(char, &str)]); 4] = [
+/// The essential keys and commands by group. Each description fits half of 80 columns.
+const ESSENTIAL_KEYS: [(&str, &[(&str, &str)]); 4] = [
     (
         "Time",
         &[
-            (' ', "run or pause the clock"),
-            ('s', "advance by one tick"),
-            ('e', "go on to the next event"),
-            ('b', "go back by one tick"),
-            ('u', "undo the last action"),
+            (" ", "run or pause the clock"),
+            ("s", "advance by one tick"),
+            ("e", "go on to the next event"),
+            ("b", "go back by one tick"),
+            ("u", "undo the last action"),
         ],
     ),
     (
         "Servers",
         &[
-            ('1', "select a server"),
-            ('x', "crash the selected server"),
-            ('r', "restart it"),
-            ('t', "make it start an election"),
-            ('<', "deliver a message to it"),
-            ('A', "list more actions"),
+            ("1", "select a server"),
+            ("x", "crash the selected server"),
+            ("r", "restart it"),
+            ("t", "make it start an election"),
+            ("<", "deliver a message to it"),
+            ("A", "list more actions"),
+            (":chaos", "cause random faults"),
         ],
     ),
     (
         "Network and clients",
         &[
-            ('c', "set, get or delete: x=5"),
-            ('K', "show every server's store"),
-            ('p', "split the network: 12|345"),
-            ('i', "cut off the selected server"),
-            ('H', "heal the network"),
+            ("c", "set, get or delete: x=5"),
+            ("K", "show every server's store"),
+            ("p", "split the network: 12|345"),
+            ("i", "cut off the selected server"),
+            ("H", "heal the network"),
         ],
     ),
     (
         "Help and lessons",
         &[
-            ('w', "ask why this is so"),
-            ('L', "list the lessons"),
-            ('n', "go on in a lesson; N: back"),
-            ('I', "enter your own logs"),
-            ('W', "save the run"),
-            ('q', "quit (press Esc first)"),
+            ("w", "ask why this is so"),
+            ("L", "list the lessons"),
+            ("n", "go on in a lesson; N: back"),
+            ("I", "enter your own logs"),
+            (":textbook", "follow only Figure 2"),
+            ("W", "save the run"),
+            ("q", "quit (press Esc first)"),
         ],
     ),
 ];
@@ -73,8 +75,14 @@ pub(super) fn prepare() {
 }
 
 pub(super) fn essential_keys(beneath: &View<'_>) -> Vec<HelpItem> {
-    let line = |&(key, about): &(char, &str)| {
-        help::row_for_key(Key::char(key), about, beneath).map(HelpItem::from)
+    let line = |&(keys, about): &(&str, &str)| match keys.strip_prefix(':') {
+        Some(command) => {
+            let action = MenuAction::OpenPrompt(command.to_owned(), String::new());
+            Some(HelpItem::new(keys, "", about.to_owned(), HelpAction::Action(action)))
+        }
+        None => {
+            help::row_for_key(Key::char(keys.chars().next()?), about, beneath).map(HelpItem::from)
+        }
     };
     let groups = ESSENTIAL_KEYS.iter();
     groups.flat_map(|(title, keys)| titled(title, keys.iter().filter_map(line).collect())).collect()
@@ -129,7 +137,7 @@ fn has_keywords(text: &str, keywords: &[(&str, Cow<'_, str>)]) -> bool {
 pub(super) fn figure_lines(number: u8) -> Vec<HelpItem> {
     let Some(figure) = figures::numbered(number) else {
         let about =
-            format!("The Raft paper has Figures 1 to {}: L and then f lists them", figures::COUNT);
+            format!("The Raft paper has Figures 1 to {}: L then f lists them", figures::COUNT);
         return vec![
             HelpItem::heading("In the Raft paper"),
             HelpItem::new("", "", about, NOTHING_TO_OPEN),

@@ -69,7 +69,7 @@ pub(super) const TERMS: &[PaperTerm] = &[
     term("leader election, leader change, first-come-first-served", "a candidate wins with the votes of a majority", "lessons/first-election"),
     term("heartbeat interval", "the time between a leader's appends when it has nothing to send", "lessons/time"),
     term("election timeout, randomized timeout, randomization, randomness", "the random time that a server waits for a leader", "lessons/time"),
-    term("split vote, tie", "no candidate can win the term. To make one, press 1 t 3 t 5 t and read the last line", "split-vote"),
+    term("split vote, tie", "no candidate can win the term. To make one, press 1 then t, 3 then t, 5 then t, and read the last line", "split-vote"),
     term("consistency check, log inconsistency, conflicting entry, overwrite", "a follower accepts entries only if it has the one before them", "figure-7"),
     term("election restriction, up-to-date", "a server votes only for a log that is not behind its own", "lessons/who-may-win"),
     term("safety argument, safety proof, voter", "any two majorities share a server, which protects committed entries", "figure-9"),

@@ -4,7 +4,7 @@ use crate::session::course::figures;
 use crate::session::course::progress::OldQuestion;
 use crate::session::course::shipped::lesson_number;
 use crate::session::{CHALLENGES, ShippedPlay, Texts};
-use crate::tui::context::play_titles::{GROUPS, ListedPlay, title_of};
+use crate::tui::context::play_titles::{self, GROUPS, ListedPlay, title_of};
 use crate::tui::context::sheet::{ListLayout, Sheet, SheetRow};
 use crate::tui::context::{PLAIN, PaneRow, View};
 use crate::tui::state::{Mode, Pane, Ui, modes};
@@ -19,13 +19,18 @@ pub(crate) const PANE: PaneRow = PaneRow {
     ..PLAIN
 };
 
-/// The first entry of the list: a cluster without a play.
+/// The welcome text promises a log repair, so this play is also at the top of the list.
+const REPAIR_PLAY: &str = "log-conflict-repair";
+const REPAIR: &str = "See a log repaired";
+
+/// The entry for a cluster without a play.
 const NEW_CLUSTER: &str = "A cluster of your own";
 const ABOUT_NEW_CLUSTER: &str =
     "Five servers, and nothing has happened yet. Enter opens it; u goes back to this run.";
 
 enum ListLine<'a> {
     NewCluster,
+    Repair(&'static ListedPlay),
     Heading(&'static str),
     /// A question that the user once answered wrongly, and its text.
     Review(OldQuestion, &'a str),
@@ -34,6 +39,7 @@ enum ListLine<'a> {
 
 fn lines(ui: &Ui) -> Vec<ListLine<'_>> {
     let mut lines = vec![ListLine::NewCluster];
+    lines.extend(play_titles::named(REPAIR_PLAY).map(ListLine::Repair));
     let review_questions = &ui.preferences.course.once_more;
     if !review_questions.is_empty() {
         lines.push(ListLine::Heading("Once more"));
@@ -55,13 +61,14 @@ fn sheet(view: &View<'_>) -> Sheet {
     let lines = lines(view.ui);
     let rows = lines.iter().map(|line| match line {
         ListLine::NewCluster => item_row(NEW_CLUSTER, String::new()),
+        ListLine::Repair(_) => item_row(REPAIR, String::new()),
         ListLine::Heading(name) => SheetRow::Group((*name).to_owned()),
         ListLine::Review(_, text) => item_row(text, String::new()),
         ListLine::Play(listed) => item_row(&listed.title, progress_text(view, listed)),
     });
     let description = match lines.get(view.ui.pane_scroll(Pane::Lessons).cursor) {
         Some(ListLine::NewCluster) => ABOUT_NEW_CLUSTER.to_owned(),
-        Some(ListLine::Play(listed)) => listed.about.clone(),
+        Some(ListLine::Play(listed) | ListLine::Repair(listed)) => listed.about.clone(),
         Some(ListLine::Review(question, text)) => {
             let lesson = title_of(question.lesson.name).unwrap_or_default();
             format!("You gave a wrong answer here, in lesson {lesson}. Enter asks again: {text}")
@@ -84,6 +91,7 @@ fn item_row(name: &str, remark: String) -> SheetRow {
 fn searchable_texts(ui: &Ui) -> Vec<String> {
     let searchable_text = |line: ListLine<'_>| match line {
         ListLine::NewCluster => format!("{NEW_CLUSTER} {ABOUT_NEW_CLUSTER} free play"),
+        ListLine::Repair(_) => REPAIR.to_owned(),
         // A heading has no action, so it never matches.
         ListLine::Heading(_) => String::new(),
         ListLine::Review(_, text) => text.to_owned(),
@@ -142,7 +150,9 @@ pub fn chosen(ui: &Ui) -> Option<LessonSelection> {
         ListLine::NewCluster => Some(LessonSelection::Own),
         ListLine::Heading(_) => None,
         ListLine::Review(question, _) => Some(LessonSelection::Question(*question)),
-        ListLine::Play(listed) => Some(LessonSelection::Play(listed.play)),
+        ListLine::Play(listed) | ListLine::Repair(listed) => {
+            Some(LessonSelection::Play(listed.play))
+        }
     }
 }
 
@@ -151,7 +161,7 @@ pub fn line_of(open_play: Option<&ShippedPlay>, ui: &Ui) -> usize {
     let start = find_line(ui, |listed| Some(listed.play) == open_play).unwrap_or(0);
     let lines = lines(ui);
     let is_unfinished = |line: &usize| match &lines[*line] {
-        ListLine::NewCluster | ListLine::Heading(_) => false,
+        ListLine::NewCluster | ListLine::Repair(_) | ListLine::Heading(_) => false,
         ListLine::Review(..) => true,
         ListLine::Play(listed) => !is_done(ui, listed),
     };

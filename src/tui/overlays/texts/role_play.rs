@@ -41,10 +41,10 @@ pub(in crate::tui::overlays) fn between_questions(view: &View<'_>) -> Option<She
     let label = "see all servers again";
     rows.push(SheetRow::KeyHint { key: Key::plain(KeyCode::Esc), label, is_next: false });
     if let Some(peer) = view.cluster.nodes().map(NodeView::id).find(|id| *id != server) {
-        let digit = peer.0;
+        let keys = words::keys_on(view, peer, "x");
         rows.push(SheetRow::blank());
         rows.push(SheetRow::Text(format!(
-            "If nothing happens for a while, press a to start a client, or {digit} and then x to crash {peer}."
+            "If nothing happens for a while, press a to start a client, or {keys} to crash {peer}."
         )));
     }
     Some(sheet_with_rows(server, rows))

@@ -10,6 +10,7 @@ use crate::session::simulation::OpenPlay;
 use crate::session::story::auto_narration::StoryStop;
 use crate::session::story::surprises::{self, Remedy, Surprise};
 use crate::session::{Page, Simulation};
+use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::ClusterEvent;
 use crate::sim::play::pointing::{PointingText, without_pointing};
 use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
@@ -18,54 +19,61 @@ use crate::tui::context::step_words::{self, is_deletion, is_worth_showing};
 use crate::tui::context::{PLAIN, PaneRow, View, words};
 use crate::tui::feed::digest::is_routine;
 use crate::tui::state::Pane;
+use crate::tui::state::layout::SizeClass;
 use crate::tui::toolkit::input::Key;
 
 pub(crate) const PANE: PaneRow =
     PaneRow { pane: Pane::Text, name: "Text", sheet: Some(sheet), ..PLAIN };
 
-const WELCOME_KEYS: [(char, &str); 9] = [
-    (' ', "watch it happen"),
-    ('L', "learn Raft, step by step"),
-    ('I', "type in your own logs"),
-    ('s', "pass one tick"),
-    ('t', "start an election by hand"),
-    ('c', "write a value, once there is a leader"),
-    ('x', "crash the selected server"),
-    ('p', "split the network"),
-    (':', "type chaos to watch random faults"),
-];
-
 /// The welcome text: which server will start the first election, and which keys to try.
 pub fn welcome(view: &View<'_>) -> Sheet {
-    let greeting = "There is no leader yet. A server asks for votes when its election timer \
-                    (ring or line) runs out.";
-    let mut rows = vec![SheetRow::Bright(greeting.to_owned())];
-    let ticks_left = |node| view.facts.runs_out_in(node);
-    if let Some(shortest) = view.cluster.nodes().filter_map(ticks_left).min() {
-        let first = view.cluster.nodes().filter(|node| ticks_left(*node) == Some(shortest));
-        let first: Vec<_> = first.map(|node| node.id().to_string()).collect();
-        let claim = if first.len() == 1 {
-            "is first: its timer runs"
-        } else {
-            "are first: their timers run"
-        };
-        let ticks = words::count(shortest, "tick", "ticks");
-        rows.push(SheetRow::Bold(format!("{} {claim} out in {ticks}", join_with("and", &first))));
-    }
-    let is_textbook = view.cluster.setup().is_textbook();
+    let prediction = first_timeout(view);
+    let has_timers = prediction.is_some();
+    let explanation =
+        if has_timers { explain_timers(view) } else { "No election timer runs.".to_owned() };
+    let mut rows = vec![SheetRow::Bright(format!("There is no leader yet. {explanation}"))];
+    rows.extend(prediction.map(SheetRow::Bold));
     // While the clock runs, the timers are the thing to watch.
     if !view.ui.is_running {
-        rows.push(SheetRow::blank());
-        for (key, label) in WELCOME_KEYS {
-            rows.push(SheetRow::KeyHint { key: Key::char(key), label, is_next: key == ' ' });
-        }
-        if !is_textbook {
-            let label = "type textbook to follow only Figure 2";
-            rows.push(SheetRow::KeyHint { key: Key::char(':'), label, is_next: false });
+        let election_keys: &[_] = if has_timers {
+            &[(' ', "watch the election"), ('t', "start one yourself, and step with e")]
+        } else {
+            &[('t', "start an election"), ('e', "step through it")]
+        };
+        let other_keys =
+            [('L', "learn Raft, or see a log repaired"), ('?', "all keys, or ask a question")];
+        for (index, &(key, label)) in election_keys.iter().chain(&other_keys).enumerate() {
+            rows.push(SheetRow::blank());
+            rows.push(SheetRow::KeyHint { key: Key::char(key), label, is_next: index == 0 });
         }
     }
+    let is_textbook = view.cluster.setup().is_textbook();
     let title = if is_textbook { "Welcome: these servers follow Figure 2" } else { "Welcome" };
     Sheet { rows, ..Sheet::titled(title) }
+}
+
+fn explain_timers(view: &View<'_>) -> String {
+    // The smallest windows have no Network, and so no bars.
+    let timers = if view.ui.size_class == SizeClass::Tiny {
+        "Each server has an election timer."
+    } else {
+        "Each bar is an election timer."
+    };
+    let effect = if view.cluster.setup().node.prevote {
+        "its server asks whether it could win"
+    } else {
+        "an election begins"
+    };
+    format!("{timers} When one runs out, {effect}.")
+}
+
+/// Names the servers whose timers run out first. `None` if no timer runs.
+fn first_timeout(view: &View<'_>) -> Option<String> {
+    let ticks_left = |node| view.facts.runs_out_in(node);
+    let shortest = view.cluster.nodes().filter_map(ticks_left).min()?;
+    let first = view.cluster.nodes().filter(|node| ticks_left(*node) == Some(shortest));
+    let names = join_with("and", first.map(NodeView::id));
+    Some(format!("{names} will be first, in {}.", words::count(shortest, "tick", "ticks")))
 }
 
 /// The current text, under the play's title.
@@ -88,7 +96,7 @@ fn sheet_with_rows(view: &View<'_>, rows: Vec<SheetRow>) -> Sheet {
         Some((0, total)) if simulation.narrator().is_saved_run() => {
             words::count(total as u64, "event", "events")
         }
-        Some((0, total)) => words::count(total as u64, "text", "texts"),
+        Some((0, total)) => words::count(total as u64, "page", "pages"),
         Some((current, total)) => format!("{current} of {total}"),
         None => String::new(),
     };
@@ -307,7 +315,7 @@ fn open_guess_reminder(simulation: &Simulation, position: usize) -> Option<Sheet
     let letter = ANSWER_LETTERS[simulation.quiz().pending_guess(position)?];
     let when = match simulation.quiz().texts_until_answer(position) {
         Some(1) => "next".to_owned(),
-        Some(count) => format!("{count} texts later"),
+        Some(count) => format!("{count} pages later"),
         None => "later".to_owned(),
     };
     Some(SheetRow::Text(format!("You chose {letter}. The answer comes {when}.")))
