@@ -7,7 +7,7 @@
 //! The `tempfile` crate makes every path absolute, so it is not used here.
 
 use std::env;
-use std::fs::{self, File, OpenOptions};
+use std::fs::{self, File, Metadata, OpenOptions};
 use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
@@ -67,7 +67,7 @@ pub(crate) fn create_unused(
     is_private: bool,
 ) -> io::Result<(File, PathBuf)> {
     let mut options = OpenOptions::new();
-    options.write(true).create_new(true);
+    options.read(true).write(true).create_new(true);
     if is_private {
         #[cfg(unix)]
         std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
@@ -123,8 +123,26 @@ fn keep_beside(path: &Path, sibling: &Path) -> io::Result<PathBuf> {
         copied.and_then(|_| copy.sync_all()).inspect_err(|_| {
             let _ = fs::remove_file(&kept);
         })?;
+        sync_name(&kept);
     }
     Ok(kept)
+}
+
+/// Gives a file the owner and the group of the one that it replaces, as far as the user may.
+#[cfg(unix)]
+pub(crate) fn keep_owner(file: &File, replaced: &Metadata) {
+    use std::os::unix::fs::{MetadataExt, fchown};
+    // A user may be allowed to set the group, but not the owner.
+    let _ = fchown(file, None, Some(replaced.gid()));
+    let _ = fchown(file, Some(replaced.uid()), None);
+}
+
+#[cfg(not(unix))]
+pub(crate) fn keep_owner(_: &File, _: &Metadata) {}
+
+/// Makes a file's new name survive a power cut, where the system lets the user open and sync its folder.
+pub(crate) fn sync_name(path: &Path) {
+    let _ = File::open(folder_of(path)).and_then(|folder| folder.sync_all());
 }
 
 /// The folder that holds a file, which is `.` for a bare name.

@@ -226,3 +226,12 @@ fn json_has_a_key_that_is_not_text_beside_one_that_looks_like_its_escape() {
     assert_says(&cluster, "granary-tui run --json --state granary", 0, state);
     assert_says(&cluster, "granary-tui wal --json granary/s1/log", 0, r#""key_hex":"ff""#);
 }
+
+#[test]
+fn a_backup_keeps_the_owner_and_group_of_the_one_that_it_replaces() {
+    let (cluster, _) = small_backup();
+    // Only root may give a file away.
+    let script = "owner() { ls -n a | awk '{ print $3, $4 }'; }; granary-tui backup a; chown 1234:5678 a; \
+                  before=$(owner); granary-tui backup a && test \"$(owner)\" = \"$before\"";
+    assert_says(&cluster, script, 0, "1 key");
+}

@@ -166,6 +166,13 @@ impl Sink<'_> {
                 kept_message = user_files::keep_unless(path, |old| {
                     Decoder::open(old).is_ok_and(|(_, earlier)| head.supersedes(&earlier))
                 })?;
+                // Only an earlier backup counts: another user could leave an empty file here, to be given the data.
+                if kept_message.is_none()
+                    && let Ok(earlier) = path.metadata()
+                    && earlier.len() > 0
+                {
+                    user_files::keep_owner(&file.file, &earlier);
+                }
                 file.rename_to(path).map_err(|error| match &kept_message {
                     Some(message) => anyhow!("{}; {message}", error.root_cause()),
                     None => error,
