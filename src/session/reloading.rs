@@ -6,7 +6,7 @@ use super::opening::{At, OpenError, Opening, SLICE_STEPS};
 use super::saved::journal::MAGIC;
 use super::simulation::Simulation;
 use super::story::narration::Page;
-use crate::sim::history::Remark;
+use crate::sim::history::{Moment, Remark};
 use crate::sim::play::lesson::asked;
 use crate::sim::play::print::statement_text;
 use std::collections::{BTreeMap, BTreeSet};
@@ -29,6 +29,16 @@ pub(crate) struct PlayFile {
     pub(crate) opened: Version,
     /// The latest version that the user knows of; `None` for a missing or empty file.
     pub(crate) noticed: Option<Version>,
+    longer_version: Option<LongerVersion>,
+}
+
+/// The version that was open before the file became shorter. The file may be only half written, so the next reload starts
+/// from the user's place in this version, unless they have moved.
+#[derive(Clone, Debug)]
+struct LongerVersion {
+    simulation: Box<Simulation>,
+    /// Where the reload put the user instead.
+    substitute: (Moment, Option<Page>),
 }
 
 impl PlayFile {
@@ -43,8 +53,8 @@ pub fn watch(simulation: &mut Simulation, path: String, text: &[u8]) {
     // Another window may still be writing a session.
     if !text.starts_with(MAGIC.as_bytes()) {
         let opened = Version::of(text);
-        simulation.story.file =
-            Some(PlayFile { path, opened, noticed: (!text.is_empty()).then_some(opened) });
+        let noticed = (!text.is_empty()).then_some(opened);
+        simulation.story.file = Some(PlayFile { path, opened, noticed, longer_version: None });
     }
 }
 
@@ -71,20 +81,36 @@ pub(crate) fn has_user_work(simulation: &Simulation) -> bool {
 
 /// Makes a newly loaded play open where the user is in its old version.
 pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
+    let old = match file_of(old).and_then(|file| file.longer_version.as_ref()) {
+        Some(longer) if longer.substitute == (old.history.here(), old.page()) => &longer.simulation,
+        _ => old,
+    };
     let is_between_texts = old.page().is_none() && old.story.position() > 0;
     let unit = if is_between_texts { Unit::Statement } else { Unit::Text };
     let bookmark = Bookmark::of(old, unit);
     let is_saved_run = unit == Unit::Text
         && matches!(new.player.opening.as_deref(), Some(Opening::At(At::StartWithStory)));
+    let (indexes, names) = stops(new, unit);
     let position =
         if is_saved_run || (is_between_texts && old.narrator().next_statement().is_none()) {
             new.story.statements().len()
         } else {
-            let (indexes, names) = stops(new, unit);
             indexes[..bookmark.find_in(&names)].last().map_or(0, |index| index + 1)
         };
     copy_guesses(new, old);
-    let reopening = Reopening { position, page: is_saved_run.then_some(bookmark), failure: None };
+    let is_shorter = if is_saved_run {
+        new.story.statements().len() < old.story.statements().len()
+    } else {
+        names.len() < bookmark.stops.len()
+    };
+    let longer_version = is_shorter.then(|| {
+        let mut version = Box::new(old.clone());
+        // Its file could hold a still earlier version.
+        version.story.file = None;
+        version
+    });
+    let page = is_saved_run.then_some(bookmark);
+    let reopening = Reopening { position, page, longer_version, failure: None };
     new.player.opening = Some(Box::new(Opening::Reload(reopening)));
 }
 
@@ -118,6 +144,7 @@ pub(super) struct Reopening {
     position: usize,
     /// For a saved run: the page of its narration to go back to then.
     page: Option<Bookmark>,
+    longer_version: Option<Box<Simulation>>,
     /// The first statement that failed. The play goes on, so that its author does not lose their place.
     failure: Option<OpenError>,
 }
@@ -144,6 +171,12 @@ impl Reopening {
                     let keys = simulation.saved_run().map(|run| run.page_keys(simulation.feed()));
                     let page = bookmark.find_in(&keys.unwrap_or_default());
                     simulation.go_to_narrated_page(page).map_err(OpenError::Lost)?;
+                }
+                let substitute = (simulation.history.here(), simulation.page());
+                if let Some(file) = &mut simulation.story.file {
+                    let version = self.longer_version.take();
+                    file.longer_version =
+                        version.map(|simulation| LongerVersion { simulation, substitute });
                 }
                 return self.failure.take().map_or(Ok(true), Err);
             }

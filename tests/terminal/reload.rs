@@ -175,3 +175,18 @@ fn the_header_marks_an_old_version_until_it_is_replaced() {
     desk.press(":tick 17\r").sees(&["tick   17"]).save(PLAY).sees(&["type :reload"]);
     desk.press(":tick\r").sees(&["tick   18", "OLD VERSION"]);
 }
+
+#[test]
+fn the_place_outlasts_a_half_written_file_until_the_user_moves() {
+    let up_to = |word| PLAY.split_once(word).expect("the play has it").0;
+    let mut desk = Desk::open(PLAY, &["--at", "end"]);
+    desk.save(up_to("elect")).sees(&["Ash.", "1 of 1"]);
+    desk.save(up_to("submit")).sees(&["Birch.", "2 of 2"]);
+    desk.save(&PLAY.replace("Cedar", "Cherry")).sees(&["Cherry.", "3 of 3"]);
+    desk.save(up_to("submit")).sees(&["Birch.", "2 of 2"]).press("N").sees(&["Ash."]);
+    desk.save(PLAY).sees(&["Ash.", "1 of 3"]);
+
+    let mut desk = Desk::open("tick 3\ntick 4\ntick 5\n", &["--at", "line 3"]);
+    desk.sees(&["tick    7"]).save("tick 3\n").sees(&["tick    3"]);
+    desk.save("tick 3\ntick 4\ntick 5\n").sees(&["tick    7"]);
+}
