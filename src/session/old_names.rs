@@ -226,7 +226,7 @@ impl Simulation {
     }
 
     pub fn hand_in(&self, student: &str) -> Option<String> {
-        grading::hand_in_text(self, student)
+        grading::hand_in_text(self, Some(student))
     }
 
     pub fn deciding_event(&self, answer: usize) -> Option<&ClusterEvent> {

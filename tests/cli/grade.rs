@@ -348,3 +348,137 @@ fn long_paths_and_wide_characters_are_aligned() {
                     1 of 2 reached\n";
     assert_eq!(grade(&[&class.word("")]).out, expected);
 }
+
+/// Saved with `W` in version 0.1.9, for the first exercise of the next test.
+const EARLIER_CLAIM: &str = "# granary-crc32:e51c056a\ntitle \"Ada\"\nabout \"Handed in for Part 1\"\n\
+                             cluster 4\nseed 1\n\nmark hand-in\nmark impossible\n";
+
+/// The first line that `grade` prints for a hand-in, with single spaces.
+fn grade_line(exercise: &str, hand_in: &str) -> String {
+    let folder = Folder::with(&[("e.play", exercise.as_bytes()), ("a.play", hand_in.as_bytes())]);
+    let ran = run(&["grade", &folder.word("e.play"), &folder.word("a.play")]);
+    squeezed_lines(&ran.out).into_iter().next().unwrap_or(ran.err)
+}
+
+#[test]
+fn an_earlier_claim_counts_only_if_its_title_or_its_checksum_fits() {
+    let first = "title \"Part 1\"\ncluster 4\ngoal violation election-safety \"Elect two.\"\n\
+                 allow elect flush\nsolve: break one-vote-per-term\nsolve: elect s1 s2\nsolve: flush\n";
+    let retitled = first.replace("Part 1", "Part 2");
+    let reworded = first.replace("Elect two", "Make two lead");
+    for exercise in [first, &retitled, &reworded] {
+        for claim in [EARLIER_CLAIM, &EARLIER_CLAIM.replace('\n', "\r\n")] {
+            assert_eq!(grade_line(exercise, claim), "reached Ada a.play 0 actions");
+        }
+    }
+    for (from, to) in [("election-safety", "vote-once"), ("cluster 4", "cluster 3")] {
+        let line = grade_line(&retitled.replace(from, to), EARLIER_CLAIM);
+        assert!(line.starts_with("not reached") && line.ends_with("for \"Part 1\""), "{line}");
+    }
+    let line = grade_line(&first.replace("cluster 4", "cluster 3"), EARLIER_CLAIM);
+    assert!(line.starts_with("not reached") && line.contains("does not begin like"), "{line}");
+}
+
+#[test]
+fn earlier_steps_keep_their_grade_under_a_new_title_and_name_their_exercise() {
+    let earlier = |steps| format!("about \"Handed in for Week 3\"\n{}", hand_in("Ada", steps));
+    let remark = "it was handed in for \"Week 3\"";
+    for (steps, grade) in [
+        (SOLVED, "reached Ada a.play 2 actions"),
+        ("", "not reached Ada a.play nothing was done"),
+        ("crash s1\n", "not allowed Ada a.play crash s1"),
+    ] {
+        assert_eq!(grade_line(EXERCISE, &earlier(steps)), format!("{grade}; {remark}"));
+    }
+    let other = earlier("crash s1\n").replace("seed 8", "seed 9");
+    assert_eq!(grade_line(EXERCISE, &other), format!("not reached Ada a.play {remark}"));
+}
+
+#[test]
+fn gradescopes_metadata_is_not_a_student() {
+    let right = hand_in("Ada", SOLVED);
+    let names = ["submission_17", "submission_metadata.yml"];
+    let export = Folder::with(&[("submission_17/a.play", right.as_bytes()), (names[1], b"---\n")]);
+    for words in [vec![export.word("")], names.map(|name| export.word(name)).to_vec()] {
+        let ran = grade(&words.iter().map(String::as_str).collect::<Vec<_>>());
+        assert_eq!((ran.code, ran.out.lines().last()), (0, Some("1 of 1 reached")), "{}", ran.out);
+    }
+}
+
+#[test]
+fn csv_has_a_row_per_hand_in_and_per_folder_without_one() {
+    let (zoe, li) = (hand_in(r#"Zoë \"Z\", Jr."#, SOLVED), hand_in("李明", "crash s1\n"));
+    let class = Folder::with(&[
+        ("Zoë_41_assignsubmission_file/a.play", zoe.as_bytes()),
+        ("Zoë_41_assignsubmission_file/report.pdf", b"%PDF"),
+        ("Eli_42_assignsubmission_file/a.zip", b"PK"),
+        ("li_7_93_a.play", li.as_bytes()),
+        ("ray_8_94_a.play", b""),
+    ]);
+    let ran = grade(&["--csv", &class.word("")]);
+    let expected = [
+        "\u{feff}student,verdict,actions,why,same_as,remark,file,path",
+        "李明,not allowed,,crash s1,,,li_7_93_a.play,li_7_93_a.play",
+        ",unreadable,,this file is empty,,,ray_8_94_a.play,ray_8_94_a.play",
+        "\"Zoë \"\"Z\"\", Jr.\",reached,2,,,,Zoë_41_assignsubmission_file/a.play,\
+         Zoë_41_assignsubmission_file/a.play",
+        ",unreadable,,\"this folder has no hand-in (a.zip: this is an archive; unpack it first)\",,,\
+         Eli_42_assignsubmission_file/,Eli_42_assignsubmission_file",
+        "",
+    ];
+    assert_eq!(ran.out.matches(&class.word("")).count(), 4, "{}", ran.out);
+    let relative = ran.out.replace(&class.word(""), "").replace('\\', "/");
+    assert_eq!(relative, expected.join("\r\n"));
+    assert!(ran.code == 1 && ran.err.contains("report.pdf"), "{}", ran.err);
+    assert_eq!(grade(&["--csv", "--json", &class.word("")]).code, 2);
+}
+
+#[test]
+fn a_spreadsheet_takes_no_name_for_a_formula_or_a_number() {
+    for (name, cell) in [
+        ("=1+1", "'=1+1"),
+        ("+A1", "'+A1"),
+        ("-A1", "'-A1"),
+        ("@Ada", "'@Ada"),
+        (" =A1", "' =A1"),
+        ("=SUM(1,2)", "\"'=SUM(1,2)\""),
+        ("\t=A1", "\\t=A1"),
+        ("007", "'007"),
+        ("3-4", "'3-4"),
+        ("Ada-Lou 2", "Ada-Lou 2"),
+    ] {
+        let class = Folder::with(&[("=a.play", hand_in(name, SOLVED).as_bytes())]);
+        let out = grade(&["--csv", &class.word("")]).out;
+        assert!(out.contains(&format!("\r\n{cell},reached,2,,,,'=a.play,")), "{out}");
+    }
+}
+
+#[test]
+fn a_folder_that_is_too_deep_is_refused_and_the_others_are_graded() {
+    let right = hand_in("Ada", SOLVED);
+    let [deepest, too_deep] =
+        [("a/", 64), ("b/", 65)].map(|(name, depth)| name.repeat(depth) + "x.play");
+    let class = Folder::with(&[(&deepest, right.as_bytes()), (&too_deep, right.as_bytes())]);
+    let ran = grade(&[&class.word("")]);
+    assert_eq!((ran.code, ran.out.lines().last()), (1, Some("1 of 2 reached")), "{}", ran.out);
+    assert!(ran.out.contains("more than 64 levels deep"), "{}", ran.out);
+}
+
+#[test]
+fn an_exercise_that_takes_too_long_to_grade_is_not_handed_out() {
+    let folder = Folder::with(&[("e.play", b"tick 150000\ngoal s2 role=down \"Crash s2.\"\n")]);
+    let ran = run(&["plays", "--hand-out", &folder.word("e.play")]);
+    assert!(ran.code == 2 && ran.err.contains("takes too long"), "{}", ran.err);
+}
+
+#[test]
+fn a_stored_hand_in_is_recognized_by_the_fingerprint_of_its_task() {
+    let note = "note \"The student's steps follow, for task c54faa82.\"\nmark hand-in";
+    let steps = hand_in("Ada", SOLVED).replace("mark hand-in", note);
+    let stored = format!("about \"Handed in for Week 3\"\n{steps}");
+    assert_eq!(grade_line(EXERCISE, &stored), "reached Ada a.play 2 actions");
+    assert_eq!(
+        grade_line(&EXERCISE.replace(" and s3 commit>=3", ""), &stored),
+        "reached Ada a.play 2 actions; it was handed in for \"Week 3\""
+    );
+}

@@ -324,7 +324,7 @@ fn the_window_asks_unless_a_file_is_empty_or_an_earlier_picture() {
 }
 
 #[test]
-fn the_window_asks_before_a_hand_in_replaces_a_solved_one_or_another_file() {
+fn a_hand_in_replaces_a_solved_one_only_on_request_and_never_another_file() {
     let folder =
         Folder::with(&[("task.play", include_bytes!("../cli/exercises/higher-term.play"))]);
     let hand_in = || std::fs::read_to_string(folder.path("ada.play")).expect("the file exists");
@@ -351,7 +351,7 @@ fn the_window_asks_before_a_hand_in_replaces_a_solved_one_or_another_file() {
     let for_another_task = hand_in().replace("seed 8", "seed 9");
     std::fs::write(folder.path("ada.play"), &for_another_task).expect("it can be changed");
     pty.press("W\r");
-    pty.wait_for("ada.play already exists");
+    pty.wait_for("saved ada-a-new-leader");
     assert_eq!(hand_in(), for_another_task);
 }
 
@@ -374,11 +374,11 @@ fn a_hand_in_replaces_only_an_unedited_one_for_the_same_task_that_is_no_better()
     };
     save("a.play", "crash s1; elect s2", "saved ada-king.play");
     let solved = save("a.play", "elect s2", "saved ada-king.play");
-    assert_eq!(save("b.play", "elect s3", "already exists"), solved);
+    assert_eq!(save("b.play", "elect s3", "saved ada-king-week-3.play"), solved);
     assert_eq!(save("a.play", "crash s1; elect s2", "has a better answer"), solved);
     let annotated = format!("{solved}# Two of three votes are enough.\n");
     std::fs::write(&file, &annotated).expect("it can be changed");
-    assert_eq!(save("a.play", "elect s2", "already exists"), annotated);
+    assert_eq!(save("a.play", "elect s2", "saved ada-king-week-3-2.play"), annotated);
 }
 
 #[test]

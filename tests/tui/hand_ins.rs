@@ -30,7 +30,11 @@ fn hand_in(window: &mut TestWindow, student: &str) -> String {
 }
 
 fn verdict(hand_in: &str) -> Judgement {
-    let exercise = Exercise::of(parse_play(HAND_OUT).expect("it is a play"));
+    verdict_in(HAND_OUT, hand_in)
+}
+
+fn verdict_in(exercise: &str, hand_in: &str) -> Judgement {
+    let exercise = Exercise::of(parse_play(exercise).expect("it is a play"));
     exercise.expect("it has a goal").grade(&parse_play(hand_in).expect("it is a play")).outcome
 }
 
@@ -68,4 +72,116 @@ fn acting_at_the_note_before_the_task_starts_it_with_its_limits() {
 fn a_reopened_hand_in_says_where_the_task_is() {
     let text = hand_in(TestWindow::playing(HAND_OUT).keys("n n 5 t"), "Ada");
     TestWindow::playing(&text).sees("a hand-in has no task").sees("--last");
+}
+
+#[test]
+fn a_hand_in_is_never_named_like_a_device_of_windows() {
+    let mut window = TestWindow::playing(&format!("title \"Week 3\"\n{HAND_OUT}"));
+    let mut file_of = |student| match type_line(window.keys("n n W"), student) {
+        LoopRequest::Save { name, .. } => name,
+        request => panic!("{request:?}"),
+    };
+    for student in ["Con", "PRN", "aux.", " Nul", "Com1", "COM9", "lpt0", "Lpt²"] {
+        let stem = student.trim_matches([' ', '.']).to_lowercase();
+        assert_eq!(file_of(student), format!("{stem}-week-3.play"));
+    }
+    assert_eq!(
+        ["Conny", "Con Li", "Com10"].map(file_of),
+        ["conny.play", "con-li.play", "com10.play"]
+    );
+}
+
+#[test]
+fn saving_warns_if_grade_would_not_accept_a_goal_that_was_reached() {
+    let mut window = TestWindow::playing("cluster 5\ngoal s2 role=down \"Crash s2.\"\n");
+    window.keys("n").line("tick 150000").line("crash s2").sees("Done, in 1 action");
+    hand_in(&mut window, "Ada");
+    window.sees("will not pass").sees("it takes too long").misses("goal reached");
+    hand_in(window.keys("R").line("crash s2"), "Ada");
+    window.sees("saved ada.play: goal reached, 1 action");
+}
+
+#[test]
+fn what_is_done_after_the_goal_does_not_spoil_the_hand_in() {
+    let lesson = "cluster 3\ngoal leader \"Elect one.\"\nallow elect settle\nsolve: elect s1\n\
+                  solve: settle\nnote \"One leads.\"\nexpect leader\n";
+    let mut window = TestWindow::playing(lesson);
+    window.keys("n").line("elect s2; settle").keys("n").sees("One leads.").line("crash s3");
+    assert_eq!(verdict_in(lesson, &hand_in(&mut window, "Ada")), Judgement::Reached(2));
+    window.sees("saved ada.play: goal reached, 2 actions");
+}
+
+#[test]
+fn a_task_refuses_to_reset_its_counters_as_grade_does() {
+    TestWindow::playing(HAND_OUT).keys("n n").line("reset counters").sees("not allowed here");
+}
+
+#[test]
+fn a_moment_named_impossible_is_not_a_claim() {
+    let mut window = TestWindow::playing(HAND_OUT);
+    let text = hand_in(window.keys("n n").line("mark impossible"), "Ada");
+    assert_eq!(verdict(&text), Judgement::NotReached("nothing was done".to_owned()));
+}
+
+#[test]
+fn a_task_that_allows_breaking_a_rule_is_solved_by_doing_so() {
+    let hand_out = "cluster 3\ngoal violation vote-once \"Vote twice.\"\nallow break elect flush\n";
+    let steps = ["break one-vote-per-term", "elect s1 s2", "flush"];
+    let mut window = TestWindow::playing(hand_out);
+    let text = hand_in(window.keys("n").line(&steps.join("; ")), "Ada");
+    let exercise = format!("{hand_out}solve: {}\n", steps.join("\nsolve: "));
+    assert_eq!(verdict_in(&exercise, &text), Judgement::Reached(3));
+}
+
+#[test]
+fn a_command_copied_in_a_task_says_that_it_lacks_the_task() {
+    let mut window = TestWindow::playing(HAND_OUT);
+    let LoopRequest::Copy(command) = window.keys("n n 5 t").press(Key::char('y')) else {
+        panic!("nothing is copied");
+    };
+    window.app.copied(&command, Ok(()));
+    window.sees("without the task");
+}
+
+/// An exercise whose goal cannot be reached, as students get it.
+const IMPOSSIBLE: &str = "title \"Part 1\"\ncluster 3\nnote \"No leader.\"\n\
+                          goal violation election-safety \"Elect two.\"\nallow elect flush\n";
+const PROOF: &str = "solve: break one-vote-per-term\nsolve: elect s1 s2\nsolve: flush\n";
+
+#[test]
+fn a_claim_counts_only_for_its_own_task_however_that_is_worded() {
+    let claim = hand_in(TestWindow::playing(IMPOSSIBLE).keys("n n 0"), "Ada");
+    let edited = |from, to| verdict_in(&(IMPOSSIBLE.replace(from, to) + PROOF), &claim);
+    for (from, to) in [
+        ("Part 1", "Homework 1"),
+        ("title \"Part 1\"\n", "# No title.\n"),
+        ("\n", "\r\n"),
+        ("note \"No leader.\"", "mark begin\nexpect no leader"),
+        ("Elect two.", "Make two lead."),
+        ("elect flush", "flush elect\nhint \"Count the votes.\""),
+    ] {
+        assert_eq!(edited(from, to), Judgement::Reached(0), "{to}");
+    }
+    for (from, to) in [
+        ("election-safety", "vote-once"),
+        ("cluster 3", "cluster 5"),
+        ("note", "tick\nnote"),
+        ("elect flush", "elect flush crash"),
+    ] {
+        let expected = "it was handed in for another version of \"Part 1\"".to_owned();
+        assert_eq!(edited(from, to), Judgement::NotReached(expected), "{to}");
+    }
+}
+
+#[test]
+fn steps_for_another_exercise_do_not_look_like_cheating() {
+    let mut window = TestWindow::playing(&format!("title \"Part 1\"\n{HAND_OUT}"));
+    solve(window.keys("n n"));
+    let text = hand_in(&mut window, "Ada");
+    let second = format!("title \"Part 2\"\n{}", HAND_OUT.replace("allow elect", "allow isolate"));
+    let expected = Judgement::NotReached("it was handed in for \"Part 1\"".to_owned());
+    assert_eq!(verdict_in(&second, &text), expected);
+    let cheated = text.replace("elect s5", "crash s2");
+    let retitled = format!("title \"Part 2\"\n{HAND_OUT}");
+    assert_eq!(verdict_in(&retitled, &cheated), Judgement::NotAllowed("crash s2".to_owned()));
 }

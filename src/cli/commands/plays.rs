@@ -79,6 +79,9 @@ fn print_exercise(file: &OsStr) -> Result<u8> {
     if let Verdict::Failed { place: position, failure } = verdict {
         bail!("{name}:{position}: {failure}");
     }
+    if play.statements.iter().any(|statement| statement.what.is_goal()) {
+        Exercise::of(play.clone()).map_err(|reason| anyhow!("{name}: {reason}"))?;
+    }
     if let Some(objection) = objection_to_solution(&play) {
         bail!("{name}: {objection}");
     }

@@ -2,7 +2,10 @@
 //!
 //! A hand-in is a play. Only its title, which names the student, and the steps below `mark hand-in` count. They replace
 //! the model solution, so a hand-in cannot change the exercise's start, its limits or its goal. The exception is a
-//! built-in lesson, which is run with the hand-in's value of `pipeline`.
+//! built-in lesson, which is run with the hand-in's value of `pipeline`. A claim that the task is impossible counts only
+//! for the exercise that it was made in, which `origin` decides.
+
+mod origin;
 
 use super::pipelined;
 use crate::raft::node::event::words;
@@ -10,7 +13,6 @@ use crate::raft::text::checksum;
 use crate::session::saved::saving::{instructions_since, savable, saved_statement};
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::Action;
-use crate::sim::cluster::Setup;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::play::lesson::{Task, task};
 use crate::sim::play::names::Name;
@@ -18,6 +20,7 @@ use crate::sim::play::print::{header_text, statement_text};
 use crate::sim::play::runner::{NoObserver, Observer, Verdict, run_play, run_play_quoting};
 use crate::sim::play::statement::{Instruction, SourcePosition, Statement, TEXT_BYTES_MAX};
 use crate::sim::play::{Play, parse_bytes};
+use origin::{ABOUT_PREFIX, Origin, fingerprint, text_without_title};
 use std::cmp::{Ordering, Reverse};
 use std::fmt;
 
@@ -146,8 +149,7 @@ impl Exercise {
             }
         }
         steps.retain(is_step);
-        let claims_impossible = false;
-        match self.judge(&steps.iter().collect::<Vec<_>>(), claims_impossible) {
+        match self.replay(&steps.iter().collect::<Vec<_>>()) {
             Judgement::NotAllowed(step) => Some(format!("the task does not allow `{step}`")),
             Judgement::NotReached(why) if !steps.is_empty() => Some(why),
             _ => None,
@@ -155,32 +157,44 @@ impl Exercise {
     }
 
     pub fn grade(&self, hand_in: &Play) -> Grade {
+        self.grade_with_remark(hand_in, "").0
+    }
+
+    /// Grades a hand-in that was parsed from `text`. If it is for another exercise, the remark says for which. A
+    /// judgement with a reason has the remark in it too.
+    pub fn grade_with_remark(&self, hand_in: &Play, text: &str) -> (Grade, Option<String>) {
         if let Some(pipelined) = &self.pipelined
             && hand_in.setup.rules.is_pipelining()
         {
-            return pipelined.grade(hand_in);
+            return pipelined.grade_with_remark(hand_in, text);
         }
         let student = hand_in.title.clone();
         let statements = &hand_in.statements;
         let Some(mark_index) = statements.iter().position(|statement| is_mark(statement, HAND_IN))
         else {
             let why = "it has no line `mark hand-in`: save it with W during the task";
-            return Grade {
-                student,
-                outcome: Judgement::Unreadable(why.to_owned()),
-                steps: Vec::new(),
-            };
+            let outcome = Judgement::Unreadable(why.to_owned());
+            return (Grade { student, outcome, steps: Vec::new() }, None);
         };
         let after_mark = &statements[mark_index + 1..];
         let steps: Vec<_> = after_mark.iter().filter(|statement| is_step(statement)).collect();
         let claims_impossible = after_mark.iter().any(|statement| is_mark(statement, IMPOSSIBLE));
-        let outcome = match self.judge(&steps, claims_impossible) {
-            Judgement::NotReached(why) if !self.begins_like(hand_in, mark_index) => {
-                Judgement::NotReached(format!("{why}; the file does not begin like the exercise"))
+        let (origin, remark) = self.origin(hand_in, mark_index, text);
+        let mut outcome = self.judge(&steps, claims_impossible, origin);
+        match (&mut outcome, &remark) {
+            (Judgement::Reached(_), _) => {}
+            (_, Some(remark)) if origin == Origin::OtherExercise => {
+                outcome = Judgement::NotReached(remark.clone());
             }
-            outcome => outcome,
-        };
-        Grade { student, outcome, steps: steps.into_iter().map(statement_text).collect() }
+            (Judgement::NotReached(why) | Judgement::NotAllowed(why), Some(remark)) => {
+                why.extend(["; ", remark]);
+            }
+            (Judgement::NotReached(why), None) if !self.begins_like(hand_in, mark_index) => {
+                why.push_str("; the file does not begin like the exercise");
+            }
+            _ => {}
+        }
+        (Grade { student, outcome, steps: steps.into_iter().map(statement_text).collect() }, remark)
     }
 
     fn achievement(&self, hand_in: &Play) -> Achievement {
@@ -193,24 +207,30 @@ impl Exercise {
         }
     }
 
+    fn judge(&self, steps: &[&Statement], claims_impossible: bool, origin: Origin) -> Judgement {
+        // A goal that needs a rule switched off is impossible, and the right answer is to say so.
+        let is_impossible =
+            task(&self.play.statements, self.goal).is_some_and(|task| task.needs_break);
+        if claims_impossible && is_impossible && origin == Origin::ThisExercise {
+            return Judgement::Reached(0);
+        }
+        let why = match self.replay(steps) {
+            // Even such a task may allow `break`.
+            reached @ Judgement::Reached(_) => return reached,
+            _ if claims_impossible && (is_impossible || steps.is_empty()) => {
+                "says that it cannot be done"
+            }
+            _ if is_impossible => "the task is impossible; press 0 in the task to say so",
+            judgement => return judgement,
+        };
+        Judgement::NotReached(why.to_owned())
+    }
+
     /// Checks that the steps are allowed, and runs them in place of the model solution.
-    fn judge(&self, steps: &[&Statement], claims_impossible: bool) -> Judgement {
+    fn replay(&self, steps: &[&Statement]) -> Judgement {
         let Some(task) = task(&self.play.statements, self.goal) else {
             return Judgement::NotReached(String::new());
         };
-        // A goal that needs a rule switched off is impossible, and the right answer is to say so.
-        if task.needs_break {
-            return if claims_impossible {
-                Judgement::Reached(0)
-            } else {
-                Judgement::NotReached(
-                    "the task is impossible; press 0 in the task to say so".to_owned(),
-                )
-            };
-        }
-        if claims_impossible && steps.is_empty() {
-            return Judgement::NotReached("says that it cannot be done".to_owned());
-        }
         let mut earlier_actions = Vec::new();
         for step in steps {
             let is_allowed = match &step.what {
@@ -255,29 +275,6 @@ impl Exercise {
         let before_goal = &self.play.statements[..self.goal];
         name.is_some() && before_goal.iter().any(|statement| statement.what.name() == name)
     }
-
-    /// Whether the file begins like the exercise. That does not affect the grade, but shows that somebody changed it.
-    /// Texts and expectations do not count: they may have been reworded since the student got the exercise.
-    fn begins_like(&self, hand_in: &Play, mark_index: usize) -> bool {
-        let is_narration = |instruction: &Instruction| {
-            instruction.words().is_some() || matches!(instruction, Instruction::Expect(_))
-        };
-        let instructions = |statements: &[Statement]| -> Vec<_> {
-            let all = statements.iter().map(|statement| &statement.what);
-            all.filter(|instruction| !is_narration(instruction)).cloned().collect()
-        };
-        // The student's session may be from an earlier release.
-        let rules = hand_in.setup.rules.with_behaviour(self.play.setup.rules.behaviour());
-        Setup { rules, ..hand_in.setup.clone() } == self.play.setup
-            && instructions(&hand_in.statements[..mark_index])
-                == instructions(&self.play.statements[..self.goal])
-    }
-}
-
-/// What tells one exercise from another. A hand-in does not repeat the goal or its limits, so its checksum covers this too.
-fn identity(exercise: &Play) -> String {
-    let statements: Vec<_> = exercise.statements.iter().map(statement_text).collect();
-    header_text(None, None, &exercise.setup) + &statements.join("\n")
 }
 
 fn is_mark(statement: &Statement, name: &str) -> bool {
@@ -318,36 +315,70 @@ pub(crate) fn is_hand_in(play: &Play) -> bool {
 
 /// Compares how far two hand-ins have got. Returns `None` unless both are one student's, unedited, and for this
 /// exercise.
-pub(crate) fn compare_hand_ins(exercise: &Play, first: &str, second: &str) -> Option<Ordering> {
-    let identity = identity(exercise);
-    if !checksum::matches(first, &identity) || !checksum::matches(second, &identity) {
+pub(crate) fn compare_hand_ins(play: &Play, first: &str, second: &str) -> Option<Ordering> {
+    let exercise = Exercise::of(play.clone()).ok()?;
+    let contexts =
+        [fingerprint(play, exercise.goal), text_without_title(&play.setup, &play.statements)];
+    let parse_if_unedited = |text: &str| {
+        let is_unedited = contexts.iter().any(|context| checksum::matches(text, context));
+        if is_unedited { parse_bytes(text.as_bytes()).ok() } else { None }
+    };
+    let first = parse_if_unedited(first)?;
+    let second = parse_if_unedited(second)?;
+    if first.title.is_none() || first.title != second.title {
         return None;
     }
-    let first = parse_bytes(first.as_bytes()).ok()?;
-    let second = parse_bytes(second.as_bytes()).ok()?;
-    if first.title != second.title || first.about != second.about {
-        return None;
-    }
-    let exercise = Exercise::of(exercise.clone()).ok()?;
     Some(exercise.achievement(&first).cmp(&exercise.achievement(&second)))
+}
+
+/// The hand-in to save for the current task, as [`hand_in_text`] makes it. If it is for an attempt that has reached the
+/// goal, it comes with its grade. That is the present attempt, or else the latest that passes.
+pub(crate) fn best_hand_in(
+    simulation: &Simulation,
+    student: Option<&str>,
+) -> Option<(String, Option<Judgement>)> {
+    let (open, _) = simulation.play()?;
+    let attempt = simulation.attempt()?;
+    let present = hand_in_text(simulation, student);
+    if attempt.claims_impossible() {
+        return Some((present?, None));
+    }
+    let exercise = Exercise::of(open.play.clone());
+    let earlier = simulation.solved_attempts().filter_map(|solved| hand_in_text(&solved, student));
+    let mut first_failure = None;
+    for text in present.clone().filter(|_| attempt.is_done()).into_iter().chain(earlier) {
+        let judgement = match (&exercise, parse_bytes(text.as_bytes())) {
+            (Ok(exercise), Ok(hand_in)) => exercise.grade(&hand_in).outcome,
+            (Err(reason), _) => Judgement::Unreadable(reason.clone()),
+            (_, Err(error)) => Judgement::Unreadable(error.fault.to_string()),
+        };
+        if matches!(judgement, Judgement::Reached(_)) {
+            return Some((text, Some(judgement)));
+        }
+        first_failure.get_or_insert((text, Some(judgement)));
+    }
+    first_failure.or(present.map(|text| (text, None)))
 }
 
 /// The current task as this student's hand-in: the exercise's start, and the student's steps. `None` outside a task,
 /// or if it is too long for a play.
-pub(crate) fn hand_in_text(simulation: &Simulation, student: &str) -> Option<String> {
+pub(crate) fn hand_in_text(simulation: &Simulation, student: Option<&str>) -> Option<String> {
     let (open, _) = simulation.play()?;
     let attempt = simulation.attempt()?;
     let title = open.play.title.as_deref().unwrap_or(&open.name);
+    let fingerprint = fingerprint(&open.play, attempt.goal());
     let mut text = format!("# {}\n", checksum::BLANK);
-    text += &header_text(Some(student), Some(&format!("Handed in for {title}")), &open.play.setup);
+    text += &header_text(student, Some(&format!("{ABOUT_PREFIX}{title}")), &open.play.setup);
     let before = open.play.statements[..attempt.goal()].iter().map(statement_text);
-    for line in before.chain([String::new(), format!("mark {HAND_IN}")]) {
+    for line in before.chain([format!("\nnote \"{fingerprint}\"\nmark {HAND_IN}")]) {
         text += &line;
         text.push('\n');
     }
     let with_notes = false;
     let instructions = instructions_since(simulation, attempt.start().steps, with_notes).ok()?;
-    let steps = instructions.into_iter().filter_map(savable);
+    // A student's own name for a moment must not read as a claim.
+    let is_claim = |step: &Instruction| *step == Instruction::Mark(IMPOSSIBLE.into());
+    let steps = instructions.into_iter().filter_map(savable).filter(|step| !is_claim(step));
     // The goal has just reset the counters.
     for step in steps.skip_while(|step| *step == Instruction::ResetCounters) {
         text += &saved_statement(&step);
@@ -356,5 +387,5 @@ pub(crate) fn hand_in_text(simulation: &Simulation, student: &str) -> Option<Str
     if attempt.claims_impossible() {
         text.extend(["mark ", IMPOSSIBLE, "\n"]);
     }
-    (text.len() <= TEXT_BYTES_MAX).then(|| checksum::fill_in(&text, &identity(&open.play)))
+    (text.len() <= TEXT_BYTES_MAX).then(|| checksum::fill_in(&text, &fingerprint))
 }

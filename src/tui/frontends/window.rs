@@ -321,27 +321,32 @@ impl<D: Device> Window<D> {
                 // The user may be at either clipboard: a tmux session that began locally can be attached from elsewhere.
                 let result = self.device.copy(line);
                 if self.device.copy_surely(line) {
-                    self.app.ui.say(format!("copied: {line}"));
+                    self.app.ui.say(format!("copied{}: {line}", self.app.limit_of_copy()));
                 } else {
                     self.app.copied(line, result);
                 }
             }
-            LoopRequest::Save { name, text, over } => {
-                let old = if *over { None } else { self.device.existing_file(name) };
-                let loss = old.map(|old| Loss::of_replacing(&old, text, &self.app.simulation));
-                if loss == Some(Loss::Answer) {
-                    self.app.ask_to_overwrite(name, "has a better answer");
-                } else {
-                    let result =
-                        self.device.write(name, text, *over || loss == Some(Loss::Nothing));
-                    self.app.saved(name, result);
-                }
-            }
+            LoopRequest::Save { name, text, over } => self.save(name, text, *over),
             LoopRequest::Open(name) => {
                 let result = self.device.open(name);
                 self.app.opened(name, result);
             }
             LoopRequest::Nothing | LoopRequest::Quit => {}
+        }
+    }
+
+    /// Writes a file. Unless the user has confirmed it, that replaces only a file whose loss costs them nothing.
+    fn save(&mut self, name: &str, text: &str, is_confirmed: bool) {
+        let old = if is_confirmed { None } else { self.device.existing_file(name) };
+        let loss = old.map(|old| Loss::of_replacing(&old, text, &self.app.simulation));
+        if loss == Some(Loss::Answer) {
+            self.app.ask_to_overwrite(name, "has a better answer");
+            return;
+        }
+        let result = self.device.write(name, text, is_confirmed || loss == Some(Loss::Nothing));
+        match self.app.ui.hand_in.as_ref().and_then(|hand_in| hand_in.name_after(name)) {
+            Some(next) if result == Err(ExportError::Exists) => self.save(&next, text, false),
+            _ => self.app.saved(name, result),
         }
     }
 

@@ -42,3 +42,12 @@ pub(crate) fn expand_home(path: &str, home: Option<&str>) -> String {
         _ => path.to_owned(),
     }
 }
+
+/// Whether Windows takes this file for a device, as it does `con.play`. Neither the folder nor the extensions matter.
+pub(crate) fn is_windows_device(path: &str) -> bool {
+    let name = path.rsplit(is_separator).next().unwrap_or_default();
+    let stem = name.split('.').next().unwrap_or_default().trim_end().to_ascii_lowercase();
+    let is_port_number = |last: char| last.is_ascii_digit() || "¹²³".contains(last);
+    matches!(stem.as_str(), "con" | "prn" | "aux" | "nul" | "conin$" | "conout$")
+        || matches!(stem.strip_suffix(is_port_number), Some("com" | "lpt"))
+}

@@ -31,7 +31,7 @@ pub(crate) use mode::{Mode, Modes, modes};
 pub(crate) use pane::Pane;
 pub use status::StatusLine;
 pub(crate) use status::StatusTopic;
-pub(crate) use ui::DiagramChoice;
 pub use ui::{
     AlarmOverlay, BranchEnd, CauseWalk, OpenOverlay, SERVERS_MAX, Subject, TextState, Ui, WarnedKey,
 };
+pub(crate) use ui::{DiagramChoice, PendingHandIn};

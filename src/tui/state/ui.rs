@@ -13,6 +13,7 @@ use super::status::{StatusDetails, StatusLine};
 use super::{HelpPage, LogSpace, Pane, released};
 use crate::raft::ids::{NodeId, Term};
 use crate::session::Page;
+use crate::session::course::grading::Judgement;
 use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
@@ -204,12 +205,30 @@ pub struct Ui {
     pub saved_as: Option<String>,
     /// The moment that this file restores.
     pub saved_at: Option<Moment>,
+    pub(crate) hand_in: Option<PendingHandIn>,
     /// The number of runs that were set aside to open another, and that the user can return to.
     pub earlier_runs: usize,
     pub walk: Option<CauseWalk>,
     pub filter: FeedFilter,
     pub status: Option<StatusLine>,
     pub(super) status_details: StatusDetails,
+}
+
+/// A hand-in that the event loop is about to write.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct PendingHandIn {
+    /// What the student has typed.
+    pub(crate) input: String,
+    /// The files to try, in order. There is at least one.
+    pub(crate) names: Vec<String>,
+    /// Its grade, if it holds an attempt that has reached the goal.
+    pub(crate) judgement: Option<Judgement>,
+}
+
+impl PendingHandIn {
+    pub(crate) fn name_after(&self, taken: &str) -> Option<String> {
+        self.names.iter().skip_while(|name| *name != taken).nth(1).cloned()
+    }
 }
 
 impl Default for Ui {
@@ -257,6 +276,7 @@ impl Default for Ui {
             menu_pause: MenuPause::default(),
             saved_as: None,
             saved_at: None,
+            hand_in: None,
             earlier_runs: 0,
             walk: None,
             filter: FeedFilter::Off,

@@ -11,6 +11,11 @@ use std::path::{Path, PathBuf};
 
 const ARCHIVE_EXTENSIONS: [&str; 8] = ["zip", "tar", "gz", "tgz", "bz2", "xz", "7z", "rar"];
 const NO_HAND_IN: &str = "this folder has no hand-in";
+const NOT_UTF8: &str = "this is not UTF-8: save the file as UTF-8 text";
+/// The most levels of subfolders that are read. The system's work for each folder grows faster than its depth.
+const DEPTH_MAX: usize = 64;
+/// The list of students in an export of Gradescope.
+const GRADESCOPE_METADATA: &str = "submission_metadata.yml";
 
 /// A student's file or folder, with its grade.
 pub struct Entry {
@@ -19,6 +24,14 @@ pub struct Entry {
     pub name: String,
     pub grade: Grade,
     pub kind: Kind,
+    /// Which exercise the hand-in is for, if that is another one.
+    pub remark: Option<String>,
+}
+
+impl Entry {
+    fn unreadable(path: &Path, name: String, kind: Kind, reason: impl Into<String>) -> Self {
+        Self { path: path.to_owned(), name, grade: unreadable(reason), kind, remark: None }
+    }
 }
 
 /// What an entry has turned out to be.
@@ -59,8 +72,9 @@ impl<'a> Class<'a> {
     /// extension: mail programs and editors change them.
     pub fn add(&mut self, path: &Path) {
         if !path.is_dir() {
-            let (kind, grade) = self.grade(path);
-            self.hand_ins.push(Entry { path: path.to_owned(), name: file_name(path), grade, kind });
+            if !path.ends_with(GRADESCOPE_METADATA) {
+                self.hand_ins.push(self.grade(path, file_name(path)));
+            }
             return;
         }
         let name = format!("{}/", file_name(path));
@@ -71,10 +85,10 @@ impl<'a> Class<'a> {
         self.root = real_path(path);
         self.visited.clear();
         for file in files {
-            self.hand_ins.push(self.grade_entry(file, ""));
+            self.hand_ins.push(self.grade_entry(&file, ""));
         }
         for folder in folders {
-            self.add_subfolder(folder, "");
+            self.add_subfolder(&folder, "", 1);
         }
     }
 
@@ -88,28 +102,34 @@ impl<'a> Class<'a> {
         listing.ok()
     }
 
-    fn add_subfolder(&mut self, path: PathBuf, parent_name: &str) {
-        let name = format!("{parent_name}{}/", file_name(&path));
-        let target = real_path(&path);
+    fn add_subfolder(&mut self, path: &Path, parent_name: &str, depth: usize) {
+        let name = format!("{parent_name}{}/", file_name(path));
+        if depth > DEPTH_MAX {
+            let reason =
+                format!("this folder is more than {DEPTH_MAX} levels deep, so it is not read");
+            self.hand_ins.push(folder_without_hand_in(path, name, &reason));
+            return;
+        }
+        let target = real_path(path);
         let leads_back = target.starts_with(&self.root) || self.root.starts_with(&target);
         if (path.is_symlink() && leads_back) || self.visited.contains(&target) {
-            let grade = unreadable("following this link would read files twice");
-            self.skipped.push(Entry { path, name, grade, kind: Kind::Unopened });
+            let reason = "following this link would read files twice";
+            self.skipped.push(Entry::unreadable(path, name, Kind::Unopened, reason));
             return;
         }
         self.visited.insert(target);
-        let Some(Listing { folders, files }) = self.open_folder(&path, &name) else { return };
+        let Some(Listing { folders, files }) = self.open_folder(path, &name) else { return };
         let hand_ins_before = self.hand_ins.len();
         let skipped_before = self.skipped.len();
         for path in files {
-            let file = self.grade_entry(path, &name);
+            let file = self.grade_entry(&path, &name);
             match reason_to_skip(&file) {
                 Some(reason) => self.skipped.push(Entry { grade: unreadable(reason), ..file }),
                 None => self.hand_ins.push(file),
             }
         }
         for folder in folders {
-            self.add_subfolder(folder, &name);
+            self.add_subfolder(&folder, &name, depth + 1);
         }
         if self.hand_ins.len() == hand_ins_before {
             // The folder probably stands for one student, so its contents become part of its entry.
@@ -118,61 +138,61 @@ impl<'a> Class<'a> {
                 let why = entry.grade.outcome.to_string();
                 reason.extend([" (", &entry.name[name.len()..], ": ", &why, ")"]);
             }
-            self.skipped.push(folder_without_hand_in(&path, name, &reason));
+            self.skipped.push(folder_without_hand_in(path, name, &reason));
         }
     }
 
-    fn grade_entry(&self, path: PathBuf, folder_name: &str) -> Entry {
-        let (kind, grade) = match path.metadata() {
-            Ok(metadata) if metadata.is_file() => self.grade(&path),
+    fn grade_entry(&self, path: &Path, folder_name: &str) -> Entry {
+        let name = format!("{folder_name}{}", file_name(path));
+        let reason = match path.metadata() {
+            Ok(metadata) if metadata.is_file() => return self.grade(path, name),
             // Reading a pipe could wait forever.
-            Ok(_) => (Kind::Unopened, unreadable("this is not a regular file")),
-            Err(error) => (Kind::Unopened, unreadable(format!("cannot be opened: {error}"))),
+            Ok(_) => "this is not a regular file".to_owned(),
+            Err(error) => format!("cannot be opened: {error}"),
         };
-        Entry { name: format!("{folder_name}{}", file_name(&path)), path, grade, kind }
+        Entry::unreadable(path, name, Kind::Unopened, reason)
     }
 
-    fn grade(&self, path: &Path) -> (Kind, Grade) {
-        let (kind, grade) = match sources::read_bytes(path.as_os_str()) {
+    fn grade(&self, path: &Path, name: String) -> Entry {
+        let entry = match sources::read_bytes(path.as_os_str()) {
             Ok(bytes) if bytes.is_empty() => {
-                return (Kind::OtherFile, unreadable("this file is empty"));
+                return Entry::unreadable(path, name, Kind::OtherFile, "this file is empty");
             }
-            Ok(bytes) => self.grade_text(&bytes),
+            Ok(bytes) => self.grade_text(path, name, &bytes),
             Err(error) => {
                 let kind = if error.is::<io::Error>() { Kind::Unopened } else { Kind::OtherFile };
-                (kind, unreadable(format!("{error:#}")))
+                Entry::unreadable(path, name, kind, format!("{error:#}"))
             }
         };
-        if is_archive(path) && matches!(grade.outcome, Judgement::Unreadable(_)) {
-            return (Kind::Unopened, unreadable("this is an archive; unpack it first"));
+        if is_archive(path) && matches!(entry.grade.outcome, Judgement::Unreadable(_)) {
+            let reason = "this is an archive; unpack it first";
+            return Entry::unreadable(path, entry.name, Kind::Unopened, reason);
         }
-        (kind, grade)
+        entry
     }
 
     /// Bytes that are not UTF-8 are tolerated outside the steps, as in a name that an editor has saved in Windows-1252.
-    fn grade_text(&self, bytes: &[u8]) -> (Kind, Grade) {
+    fn grade_text(&self, path: &Path, name: String, bytes: &[u8]) -> Entry {
         let text = String::from_utf8_lossy(bytes);
         let kind = if text.contains("mark hand-in") { Kind::HandIn } else { Kind::OtherFile };
-        let not_utf8 = str::from_utf8(bytes)
-            .err()
-            .map(|_| unreadable("this is not UTF-8: save the file as UTF-8 text"));
+        let is_utf8 = str::from_utf8(bytes).is_ok();
         let play = match parse_bytes(text.as_bytes()) {
             Ok(play) => play,
             // For a letter or a picture, a syntax error would not help.
             Err(error) if error.place == SourcePosition::START => {
                 let reason = "this is not a play; students save one by pressing W during the task";
-                return (kind, unreadable(reason));
+                return Entry::unreadable(path, name, kind, reason);
             }
-            Err(error) => return (kind, not_utf8.unwrap_or_else(|| unreadable(error.to_string()))),
+            Err(error) if is_utf8 => return Entry::unreadable(path, name, kind, error.to_string()),
+            Err(_) => return Entry::unreadable(path, name, kind, NOT_UTF8),
         };
-        let grade = self.exercise.grade(&play);
-        let is_garbled = grade.steps.iter().any(|step| step.contains(char::REPLACEMENT_CHARACTER));
-        let has_goal = play.statements.iter().any(|statement| statement.what.is_goal());
-        match not_utf8 {
-            Some(refusal) if is_garbled => (kind, refusal),
-            _ if has_goal => (Kind::Exercise, grade),
-            _ => (kind, grade),
+        let (grade, remark) = self.exercise.grade_with_remark(&play, &text);
+        if !is_utf8 && grade.steps.iter().any(|step| step.contains(char::REPLACEMENT_CHARACTER)) {
+            return Entry::unreadable(path, name, kind, NOT_UTF8);
         }
+        let has_goal = play.statements.iter().any(|statement| statement.what.is_goal());
+        let kind = if has_goal { Kind::Exercise } else { kind };
+        Entry { path: path.to_owned(), name, grade, kind, remark }
     }
 }
 
@@ -186,7 +206,8 @@ fn list(folder: &Path) -> io::Result<Listing> {
     let mut paths = Vec::new();
     for entry in folder.read_dir()? {
         let name = entry?.file_name();
-        if !name.as_encoded_bytes().starts_with(b".") && !sources::is_system_file(&name) {
+        let is_hidden = name.as_encoded_bytes().starts_with(b".");
+        if !is_hidden && !sources::is_system_file(&name) && name != GRADESCOPE_METADATA {
             paths.push(folder.join(name));
         }
     }
@@ -230,10 +251,5 @@ fn unreadable(reason: impl Into<String>) -> Grade {
 }
 
 fn folder_without_hand_in(path: &Path, name: String, reason: &str) -> Entry {
-    Entry {
-        path: path.to_owned(),
-        name,
-        grade: unreadable(reason),
-        kind: Kind::FolderWithoutHandIn,
-    }
+    Entry::unreadable(path, name, Kind::FolderWithoutHandIn, reason)
 }

@@ -1,6 +1,7 @@
 //! The `grade` command: prints a verdict for each student's hand-in. `granary::session::course::grading` decides it.
 
 mod class;
+mod csv;
 
 use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::json::{Record, records};
@@ -9,6 +10,7 @@ use crate::cli::sources::{self, NamedPlay};
 use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use class::{Class, Entry, Kind};
+use csv::text_cell;
 use granary::session::course::grading::{Exercise, Grade, Judgement};
 use granary::text::visible;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,13 +21,16 @@ use unicode_width::UnicodeWidthStr;
 records! {
     "grade", "The result of a hand-in: reached, not reached, not allowed or unreadable, with the number of actions or the \
         reason. `same_as` is an earlier file with the same steps. `path` includes the folder that you named. A folder \
-        without a hand-in is unreadable; if it is a subfolder, `skipped` is true and it does not change the exit code.",
+        without a hand-in is unreadable; if it is a subfolder, `skipped` is true and it does not change the exit code. \
+        `remark` names the exercise that a hand-in is for, if that is another one.",
     struct GradeLine<'a> {
         file: &'a str, student: Option<&'a str>, verdict: &'a str, actions: Option<usize>, why: Option<String>,
-        same_as: Option<&'a String>, path: String, skipped: bool,
+        same_as: Option<&'a String>, path: String, skipped: bool, remark: Option<&'a str>,
     }
 }
 
+/// Without the byte order mark, Excel does not read the file as UTF-8.
+const CSV_HEADER: &str = "\u{feff}student,verdict,actions,why,same_as,remark,file,path\r\n";
 /// The width of the verdict column.
 const VERDICT_COLUMNS: usize = 11;
 /// Longer names of students and files are not aligned.
@@ -38,7 +43,7 @@ pub struct GradeArgs {
     pub exercise: OsString,
     /// Files that students saved with W during the task, or folders of them
     ///
-    /// Subfolders are read too. Their other files are listed as skipped, which does not change the exit code.
+    /// Subfolders are read too, to a depth of 64. Their other files are listed as skipped, which does not change the exit code.
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
     pub files: Vec<OsString>,
     /// Print a JSON line per file
@@ -46,6 +51,9 @@ pub struct GradeArgs {
     /// Its fields are listed below.
     #[arg(long)]
     pub json: bool,
+    /// Print the grades as CSV, for a spreadsheet
+    #[arg(long, conflicts_with = "json")]
+    pub csv: bool,
 }
 
 pub fn run(args: &GradeArgs) -> Result<u8> {
@@ -74,6 +82,10 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
     let student_width = column_width(hand_ins.iter().map(|hand_in| student_name(&hand_in.grade)));
     let file_width = column_width(hand_ins.iter().map(|hand_in| &hand_in.name));
     let mut out = Output::open();
+    if args.csv {
+        out.write_raw(CSV_HEADER.as_bytes());
+    }
+    let is_for_programs = args.json || args.csv;
     let mut first_file_by_steps = BTreeMap::new();
     let mut reached_count = 0;
     for entry @ Entry { name: file_name, grade, .. } in &hand_ins {
@@ -85,23 +97,27 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
         if same_as.is_none() && !grade.steps.is_empty() {
             first_file_by_steps.insert(&grade.steps, file_name);
         }
-        if args.json {
-            out.json(&GradeLine { same_as, ..record(entry) }.to_json(None));
+        if is_for_programs {
+            print_record(&GradeLine { same_as, ..record(entry) }, args, &mut out);
             continue;
         }
         let verdict = grade.outcome.word();
         let student = padded(&student_name(grade), student_width);
         let file_name = padded(file_name, file_width);
-        let suffix = same_as.map(|earlier| format!(", as {earlier}")).unwrap_or_default();
+        let mut suffix = same_as.map(|earlier| format!(", as {earlier}")).unwrap_or_default();
+        // The reasons for the other verdicts include the remark.
+        if let (Judgement::Reached(_), Some(remark)) = (&grade.outcome, &entry.remark) {
+            suffix.extend(["; ", remark]);
+        }
         out.line(&format!(
             "{verdict:VERDICT_COLUMNS$}  {student}  {file_name}  {}{suffix}",
             grade.outcome
         ));
     }
     for entry in &skipped {
-        print_skipped(entry, args.json, &mut out);
+        print_skipped(entry, args, &mut out);
     }
-    if !args.json {
+    if !is_for_programs {
         let suffix =
             if skipped.is_empty() { String::new() } else { format!(", {} skipped", skipped.len()) };
         out.line(&format!("{reached_count} of {} reached{suffix}", hand_ins.len()));
@@ -123,13 +139,35 @@ fn padded(text: &str, width: usize) -> String {
     format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
 }
 
-/// In JSON, only a folder gets a record, since it may stand for a student. Its verdict is one that all readers know.
-fn print_skipped(entry: &Entry, as_json: bool, out: &mut Output) {
+fn csv_row(line: &GradeLine<'_>) -> String {
+    let cells = [
+        text_cell(line.student.unwrap_or_default()),
+        text_cell(line.verdict),
+        line.actions.map(|actions| actions.to_string()).unwrap_or_default(),
+        text_cell(line.why.as_deref().unwrap_or_default()),
+        text_cell(line.same_as.map_or("", String::as_str)),
+        text_cell(line.remark.unwrap_or_default()),
+        text_cell(line.file),
+        text_cell(&line.path),
+    ];
+    cells.join(",") + "\r\n"
+}
+
+fn print_record(line: &GradeLine<'_>, args: &GradeArgs, out: &mut Output) {
+    if args.csv {
+        out.write_raw(csv_row(line).as_bytes());
+    } else {
+        out.json(&line.to_json(None));
+    }
+}
+
+/// In JSON and CSV, only a folder gets a record, since it may stand for a student. Its verdict is one that all readers know.
+fn print_skipped(entry: &Entry, args: &GradeArgs, out: &mut Output) {
     let line = format!("{}: {}", entry.name, entry.grade.outcome);
-    if !as_json {
+    if !args.json && !args.csv {
         out.line(&format!("{:VERDICT_COLUMNS$}  {line}", "skipped"));
     } else if entry.kind == Kind::FolderWithoutHandIn {
-        out.json(&GradeLine { skipped: true, ..record(entry) }.to_json(None));
+        print_record(&GradeLine { skipped: true, ..record(entry) }, args, out);
     } else {
         output::print_error(&format!("skipped {line}"));
     }
@@ -139,7 +177,7 @@ fn student_name(grade: &Grade) -> String {
     grade.student.as_deref().map_or("?".into(), |name| visible(name).into_owned())
 }
 
-fn record(Entry { name: file, path, grade, .. }: &Entry) -> GradeLine<'_> {
+fn record(Entry { name: file, path, grade, remark, .. }: &Entry) -> GradeLine<'_> {
     let (actions, why) = match &grade.outcome {
         Judgement::Reached(actions) => (Some(*actions), None),
         outcome => (None, Some(outcome.to_string())),
@@ -147,5 +185,6 @@ fn record(Entry { name: file, path, grade, .. }: &Entry) -> GradeLine<'_> {
     let student = grade.student.as_deref();
     let verdict = grade.outcome.word();
     let path = sources::display_name(path.as_os_str());
-    GradeLine { file, student, verdict, actions, why, same_as: None, path, skipped: false }
+    let remark = remark.as_deref();
+    GradeLine { file, student, verdict, actions, why, same_as: None, path, skipped: false, remark }
 }

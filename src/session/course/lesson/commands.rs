@@ -4,7 +4,7 @@ use super::questions::Quiz;
 use super::tasks::{Attempt, ClaimVerdict, count_actions};
 use crate::session::{Page, SearchResult, Simulation};
 use crate::sim::cluster::Action;
-use crate::sim::history::TravelError;
+use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::lesson::{self, ActionNotAllowed};
 use crate::sim::search::Moves;
 
@@ -113,17 +113,19 @@ impl Simulation {
         text.is_some()
     }
 
-    /// A copy of the session where the current task was last solved, if the present attempt has no answer.
-    pub(crate) fn earlier_solved_attempt(&self) -> Option<Self> {
-        let present = self.attempt()?;
-        if present.is_done() || present.claims_impossible() {
-            return None;
-        }
-        self.student.goal_moments.iter().rev().find_map(|moment| {
+    /// A copy of the session for each time that the current task was solved, the latest first. Each is at the end of the
+    /// action that reached the goal, because a part of a `settle` would be saved and counted as many actions.
+    pub(in crate::session) fn solved_attempts(&self) -> impl Iterator<Item = Self> {
+        self.student.goal_moments.iter().rev().filter_map(|moment| {
             let mut copy = self.clone();
             copy.go_to(*moment).ok()?;
-            let earlier = copy.attempt()?;
-            (earlier.goal() == present.goal() && earlier.is_at_goal()).then_some(copy)
+            let solved = copy.attempt()?;
+            if solved.goal() != self.attempt()?.goal() || !solved.is_at_goal() {
+                return None;
+            }
+            let steps = self.history.tree().before(*moment)?.end;
+            copy.go_to(Moment { steps, ..*moment }).ok()?;
+            Some(copy)
         })
     }
 
@@ -148,6 +150,15 @@ impl Simulation {
         self.back_to_play()?;
         self.start_claim_search(condition, moves);
         Ok(None)
+    }
+
+    /// Gives a restored session its claim again. A copy makes it, because a claim returns to the start of the task.
+    pub(in crate::session) fn restore_claim(&mut self) -> Result<(), TravelError> {
+        let mut copy = self.clone();
+        copy.claim_impossible()?;
+        copy.run_until_idle();
+        self.student.claim = copy.student.claim;
+        Ok(())
     }
 
     /// Decides the student's claim by the result of the search.

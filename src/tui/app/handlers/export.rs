@@ -2,18 +2,16 @@
 //!
 //! This module only builds text and requests. Their results come back through [`App::saved`] and [`App::copied`].
 
+use super::hand_in::is_file_name;
 use crate::raft::text::visible;
-use crate::session::TaskState;
-use crate::session::course::grading::hand_in_text;
 use crate::session::saved::saving::{open_at_end, replay_line, replay_statements, saved_text};
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
 use crate::tui::app::recording::{cast, frames_so_far, picture};
 use crate::tui::app::refusal::KeyResult;
-use crate::tui::context::words;
 use crate::tui::parsers::path;
 use crate::tui::screen::logs::slide::slide;
-use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
+use crate::tui::state::prompt::{Candidate, LineKind, Prompt};
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
 use crate::tui::toolkit::theme::{Palette, Theme};
@@ -21,7 +19,7 @@ use std::path::is_separator;
 
 /// The separator before the tick in a file name.
 const TICK_SEPARATOR: &str = "-tick-";
-const PLAY_EXTENSION: &str = ".play";
+pub(super) const PLAY_EXTENSION: &str = ".play";
 const PICTURE_EXTENSION: &str = ".svg";
 const LOGS_PICTURE_EXTENSION: &str = ".logs.svg";
 const RECORDING_EXTENSION: &str = ".cast";
@@ -69,13 +67,19 @@ impl App {
 
     /// Reports the result of a copy. A terminal never confirms that it accepted the text.
     pub fn copied(&mut self, text: &str, result: Result<(), String>) {
+        let limit = self.limit_of_copy();
         match result {
             Ok(()) if self.ui.preferences.in_browser => {
-                self.ui.say("copied: a link to this moment");
+                self.ui.say(format!("copied: a link to this moment{limit}"));
             }
-            Ok(()) => self.ui.say(format!("copied if your terminal allows it: {text}")),
+            Ok(()) => self.ui.say(format!("copied if your terminal allows it{limit}: {text}")),
             Err(error) => self.ui.warn(format!("not copied: {error}")),
         }
+    }
+
+    /// The words that say what a copied command does not restore, if anything.
+    pub(crate) fn limit_of_copy(&self) -> &'static str {
+        if self.simulation.attempt().is_some() { ", without the task" } else { "" }
     }
 
     /// The default file name: the last one used, with the next number if the run has moved on, or else one made from the
@@ -136,22 +140,15 @@ impl App {
         }
     }
 
-    /// Whether saving now writes a hand-in, and not the run.
-    pub(super) fn saves_hand_in(&self) -> bool {
-        self.simulation.attempt().is_some_and(|attempt| attempt.is_graded())
-    }
-
-    /// The file that Enter writes for this input: a path or, during a task, the student's name.
-    pub(in crate::tui::app) fn file_to_save(&self, input: &str) -> Result<String, String> {
-        if self.saves_hand_in() { hand_in_file(input) } else { self.export_file(input) }
-    }
-
-    fn export_file(&self, input: &str) -> Result<String, String> {
+    pub(super) fn export_file(&self, input: &str) -> Result<String, String> {
         let input = &self.expand_home(&path::unquote(input));
-        if input.is_empty() || input.ends_with(is_separator) {
+        let (stem, extension) = split_extension(input);
+        if stem.is_empty() || stem.ends_with(is_separator) {
             return Err("a file needs a name, such as run.play".to_owned());
         }
-        let (stem, extension) = split_extension(input);
+        if cfg!(windows) && path::is_windows_device(stem) {
+            return Err("Windows reserves this name for a device: choose another".to_owned());
+        }
         if OTHER_PICTURE_EXTENSIONS.contains(&extension) {
             return Err(format!("pictures are saved only as SVG: type {stem}{PICTURE_EXTENSION}"));
         }
@@ -178,88 +175,57 @@ impl App {
             saved_text(&self.simulation, title).map_err(|error| error.to_string())?
         };
         let overwrite = self.is_overwrite_confirmed(&name);
-        self.send_loop_request(LoopRequest::Save { name, text, over: overwrite });
-        Ok(())
-    }
-
-    /// Requests that the student's own steps in the task be written to a file named after the student.
-    pub fn save_hand_in(&mut self, input: &str) -> Result<(), String> {
-        let student = input.trim();
-        let name = hand_in_file(student)?;
-        let solved = self.simulation.earlier_solved_attempt();
-        let text = hand_in_text(solved.as_ref().unwrap_or(&self.simulation), student);
-        let text = text.ok_or("this is too long for a hand-in: R begins the task again")?;
-        let overwrite = self.is_overwrite_confirmed(&name);
-        student.clone_into(&mut self.ui.preferences.student);
+        self.ui.hand_in = None;
         self.send_loop_request(LoopRequest::Save { name, text, over: overwrite });
         Ok(())
     }
 
     /// Whether the user has typed this name again after being told that the file exists.
-    fn is_overwrite_confirmed(&self, name: &str) -> bool {
+    pub(super) fn is_overwrite_confirmed(&self, name: &str) -> bool {
         self.ui.prompt.as_ref().is_some_and(|prompt| prompt.may_write_over.as_deref() == Some(name))
-    }
-
-    /// How far the task has got: `goal reached, 2 actions`.
-    fn task_summary(&self) -> Option<String> {
-        let attempt = self.simulation.attempt()?;
-        Some(match attempt.state()? {
-            TaskState::Done { actions, .. } => {
-                format!("goal reached, {}", words::actions(actions))
-            }
-            _ if attempt.claims_impossible() => "you say that it cannot be done".to_owned(),
-            _ if self.simulation.earlier_solved_attempt().is_some() => {
-                "your earlier attempt, which reached the goal".to_owned()
-            }
-            _ => "the goal is not reached yet".to_owned(),
-        })
     }
 
     /// Reports the result of a save. On failure, reopens the prompt.
     pub fn saved(&mut self, name: &str, result: Result<(), ExportError>) {
-        let is_hand_in = self.saves_hand_in();
-        self.completions_are_stale |= result.is_err();
         match result {
             Ok(()) if name.ends_with(PLAY_EXTENSION) => {
-                self.ui.say(self.saved_play_text(name));
                 self.ui.saved_as = Some(name.to_owned());
-                // A hand-in holds only the student's own steps, not the whole run.
-                self.ui.saved_at =
-                    if is_hand_in { None } else { Some(self.simulation.history().here()) };
+                if let Some(hand_in) = self.ui.hand_in.take() {
+                    self.report_hand_in(name, &hand_in);
+                    // A hand-in holds only the student's own steps, not the whole run.
+                    self.ui.saved_at = None;
+                } else {
+                    self.ui.say(self.saved_play_text(name));
+                    self.ui.saved_at = Some(self.simulation.history().here());
+                }
             }
             Ok(()) => self.ui.say(format!("saved as {name}")),
             Err(ExportError::Exists) => self.ask_to_overwrite(name, "already exists"),
             Err(ExportError::Failed(error)) => {
-                let prompt = if is_hand_in {
-                    let student = self.ui.preferences.student.clone();
-                    self.ui.open_prompt(PromptKind::Student, &student)
-                } else {
-                    self.ui.open_prompt(PromptKind::Save, name)
-                };
-                prompt.fail(format!("cannot write {name}: {error}"));
+                let input = self.ui.hand_in.take().map_or(name.to_owned(), |hand_in| hand_in.input);
+                self.open_save_prompt(&input).fail(format!("cannot write {name}: {error}"));
             }
         }
     }
 
     /// Reopens the prompt to ask for confirmation. `objection` follows the file's name in the message.
     pub(crate) fn ask_to_overwrite(&mut self, name: &str, objection: &str) {
-        self.completions_are_stale = true;
-        let (prompt, whose) = if self.saves_hand_in() {
-            (self.ui.open_prompt(PromptKind::Student, ""), "your")
-        } else {
-            (self.ui.open_prompt(PromptKind::Save, &next_name(name)), "its")
+        let (prompt, whose) = match self.ui.hand_in.take() {
+            Some(hand_in) if !is_file_name(&hand_in.input) => (self.open_save_prompt(""), "your"),
+            _ => (self.open_save_prompt(&next_name(name)), "its"),
         };
         prompt.may_write_over = Some(name.to_owned());
         prompt.fail(format!("{name} {objection}: type {whose} name again to overwrite it"));
     }
 
-    /// The status line after a play has been saved.
+    fn open_save_prompt(&mut self, text: &str) -> &mut Prompt {
+        let kind = if self.saves_hand_in() { LineKind::Student } else { LineKind::Save };
+        self.open_prompt(kind, text)
+    }
+
+    /// The status line after a run has been saved as a play.
     fn saved_play_text(&self, name: &str) -> String {
-        if self.saves_hand_in()
-            && let Some(summary) = self.task_summary()
-        {
-            format!("saved {name}: {summary}")
-        } else if self.simulation.play().is_some_and(|(open, _)| is_hand_out(&open.play)) {
+        if self.simulation.play().is_some_and(|(open, _)| is_hand_out(&open.play)) {
             format!("saved {name}, but it is not a hand-in: press n to reach the task")
         } else if self.ui.preferences.in_browser {
             format!("saved as {name}; to open it, drop it on this page")
@@ -277,28 +243,25 @@ fn is_hand_out(play: &Play) -> bool {
     first_task.is_some_and(|task| task.solution.is_empty())
 }
 
-fn hand_in_file(student: &str) -> Result<String, String> {
-    let name = slug(student);
-    if name.is_empty() {
-        return Err("type your name, so that the file can be identified as yours".to_owned());
-    }
-    Ok(name + PLAY_EXTENSION)
-}
-
-/// Splits a file name into its stem and the longest known extension, in lower case. A name without one is that of a play.
-fn split_extension(name: &str) -> (&str, &'static str) {
+/// The longest extension of a play, a picture or a recording that the name has, in lower case.
+pub(super) fn known_extension(name: &str) -> Option<&'static str> {
     let supported = FILE_TYPES.into_iter().map(|(extension, _)| extension);
     let known = supported.chain(OTHER_PICTURE_EXTENSIONS).chain(OTHER_RECORDING_EXTENSIONS);
     let lower_case = name.to_ascii_lowercase();
     let matching = known.filter(|extension| lower_case.ends_with(extension));
-    match matching.max_by_key(|extension| extension.len()) {
+    matching.max_by_key(|extension| extension.len())
+}
+
+/// Splits a file name into its stem and its known extension. A name without one is that of a play.
+fn split_extension(name: &str) -> (&str, &'static str) {
+    match known_extension(name) {
         Some(extension) => (&name[..name.len() - extension.len()], extension),
         None => (name, PLAY_EXTENSION),
     }
 }
 
 /// Turns text into part of a file name: `Two leaders` becomes `two-leaders`.
-fn slug(text: &str) -> String {
+pub(super) fn slug(text: &str) -> String {
     let words = text.split(|c: char| !c.is_alphanumeric());
     let words: Vec<_> = words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect();
     words.join("-")

@@ -273,7 +273,13 @@ impl App {
     /// Checks that the current task allows every action on a line.
     pub(crate) fn check_task_allows(&self, statements: &[Statement]) -> Result<(), String> {
         let mut earlier_actions = Vec::new();
+        let is_in_task = self.simulation.attempt().is_some()
+            || self.simulation.narrator().goal_ahead().is_some();
         for statement in statements {
+            // A goal may count messages, so `grade` refuses this too.
+            if is_in_task && statement.what == Instruction::ResetCounters {
+                return Err(ActionNotAllowed::NotNamed("reset counters".into()).to_string());
+            }
             if let Instruction::Act { action, .. } = &statement.what {
                 if let Some(refusal) = self.simulation.task_refusal(&earlier_actions, action) {
                     return Err(reword_with_keys(&refusal).to_string());

@@ -7,6 +7,7 @@ pub(super) mod diagrams;
 mod escape;
 mod explanations;
 pub(crate) mod export;
+mod hand_in;
 pub(super) mod lecture;
 mod lesson;
 mod message_report;

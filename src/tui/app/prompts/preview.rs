@@ -101,9 +101,7 @@ impl App {
             }
             WindowCommand::Save(name) if name.is_empty() => "asks for a name to save under",
             WindowCommand::Save(name) => {
-                return self
-                    .file_to_save(name)
-                    .map_or_else(|refusal| refusal, |file| format!("saves {file}"));
+                return self.describe_saving(name).unwrap_or_else(|refusal| refusal);
             }
             WindowCommand::Open(name) if !name.is_empty() => {
                 return format!("opens {}", self.expand_home(name));

@@ -35,7 +35,7 @@ impl App {
             LineKind::Search => Plan::Search(line.to_owned()),
             LineKind::Mark => Plan::Mark(line.trim().to_owned()),
             LineKind::Save | LineKind::Student => {
-                self.file_to_save(line)?;
+                self.describe_saving(line)?;
                 return Ok(Plan::Window(WindowCommand::Save(line.to_owned())));
             }
         };
