@@ -240,3 +240,47 @@ fn only_old_sessions_are_deleted_from_their_folder() {
     assert!(foreign.iter().all(|(name, _)| folder.join(name).exists()));
     assert_eq!(fs::read_dir(&folder).expect("it is there").count(), 20 + foreign.len());
 }
+
+/// Makes this many sessions in one window.
+fn make_sessions(state: &Path, count: usize) {
+    let mut pty = open(state, &[]);
+    for number in 1..=count {
+        pty.press(&format!(":new\r:tick {number}\r"));
+        pty.wait_for_frame(&format!("tick {number:4}"));
+    }
+    pty.press("q");
+    pty.end();
+}
+
+#[test]
+fn the_sessions_of_open_windows_are_kept_and_those_of_killed_ones_grow_old() {
+    let state = tempfile::tempdir().expect("there is room for a folder");
+    let is_kept = |ticks: u64| {
+        let files = fs::read_dir(state.path().join("granary")).expect("it is there").flatten();
+        let mut texts = files.filter_map(|file| fs::read_to_string(file.path()).ok());
+        texts.any(|text| text.contains(&format!("\ntick {ticks}\n")))
+    };
+    let at_tick = |ticks: u64| {
+        let mut pty = open(state.path(), &[]);
+        pty.press(&format!(":tick {ticks}\r"));
+        pty.wait_for_frame(&format!("tick  {ticks}"));
+        pty
+    };
+    at_tick(101).kill();
+    let resumed = open(state.path(), &["--last"]);
+    at_tick(102).kill();
+    let mut first = at_tick(103);
+    let mut set_aside = at_tick(104);
+    set_aside.press(":new\r");
+    set_aside.wait_for_frame("tick    0");
+    make_sessions(state.path(), 35);
+    assert_eq!([101, 102, 103, 104].map(is_kept), [true, false, true, true]);
+    assert_eq!(fs::read_dir(state.path().join("granary")).expect("it is there").count(), 20 + 3);
+
+    first.press("q");
+    first.end();
+    open(state.path(), &["--last"]).wait_for("tick  103");
+    resumed.kill();
+    make_sessions(state.path(), 1);
+    assert_eq!([101, 103, 104].map(is_kept), [false, true, true]);
+}

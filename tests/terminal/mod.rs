@@ -2,6 +2,7 @@
 
 mod background;
 mod export;
+mod hand_ins;
 mod journal;
 #[cfg(target_os = "linux")]
 mod life;

@@ -339,6 +339,9 @@ impl SessionWriter {
         if let Some(end) = simulation.story.narrated_end() {
             self.write_line(SessionLine::NarratedEnd(self.step_number(end, tree)));
         }
+        if simulation.attempt().is_some_and(|attempt| attempt.claims_impossible()) {
+            self.write_line(SessionLine::Impossible);
+        }
         let position = simulation.story.position();
         let lost_count = simulation.feed().lost().len();
         let line = if is_unfinished {

@@ -39,6 +39,7 @@ pub(in crate::session) struct SessionReplay {
     started_over_at: Vec<u64>,
     /// The last step of a narrated saved run.
     narrated_end: Option<u64>,
+    claims_impossible: bool,
     here: Option<Here>,
     focus: Option<String>,
 }
@@ -142,6 +143,7 @@ impl SessionReplay {
             SessionLine::Mark(name) => simulation.mark(name),
             SessionLine::StartedOver(end) => self.started_over_at.push(end),
             SessionLine::NarratedEnd(end) => self.narrated_end = Some(end),
+            SessionLine::Impossible => self.claims_impossible = true,
             SessionLine::Here(here) => self.here = Some(here),
             SessionLine::BackTo(step) => {
                 let moment = self.numbers.moment(step).ok_or(OpenError::Otherwise)?;
@@ -210,6 +212,9 @@ impl SessionReplay {
         simulation.history.put_started_over_at(ends.collect());
         simulation.story.set_position(here.position);
         simulation.restore_departure();
+        if self.claims_impossible {
+            simulation.restore_claim().map_err(OpenError::Lost)?;
+        }
         if let Some(end) = self.narrated_end.and_then(|end| self.numbers.moment(end)) {
             simulation.prepare_narration(end).map_err(OpenError::Lost)?;
         }

@@ -11,6 +11,7 @@ use crate::raft::ids::Tick;
 use crate::raft::text::visible;
 use crate::session::course::shipped::ShippedPlay;
 use crate::session::finding::SearchResult;
+use crate::session::reloading::has_user_work;
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::{Action, EventBuffer, NodeView, Setup};
 use crate::sim::history::TravelError;
@@ -288,10 +289,16 @@ pub fn open_at_end(file: &str) -> String {
     format!("granary-tui {} --at end", shell_word(file))
 }
 
-/// The command that opens a built-in play at its current position. `None` if the play was left, or is within a line.
+/// Whether the open play has a task. Only a session restores that, since other saved runs hold no goal.
+pub fn has_task(simulation: &Simulation) -> bool {
+    simulation.story.statements().iter().any(|statement| statement.what.is_goal())
+}
+
+/// The command that opens a built-in play at its current position. `None` if the play was left, or is within a line, or
+/// if the command would drop the user's attempts at a task.
 pub fn line_in_play(simulation: &Simulation) -> Option<String> {
     let (open, position) = simulation.play()?;
-    if !simulation.narrator().is_in_play() {
+    if !simulation.narrator().is_in_play() || (has_task(simulation) && has_user_work(simulation)) {
         return None;
     }
     // A session can have the play as it was in an older version.

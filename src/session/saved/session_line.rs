@@ -40,6 +40,8 @@ pub(super) enum SessionLine<'a> {
     StartedOver(u64),
     /// A narrated saved run ends with this step.
     NarratedEnd(u64),
+    /// The student says that the current task cannot be done.
+    Impossible,
     Here(Here),
     /// The window's focus.
     Focus(&'a str),
@@ -87,6 +89,7 @@ impl fmt::Display for SessionLine<'_> {
             Self::Played(position) => write!(f, "{DATA_PREFIX}played {position}"),
             Self::StartedOver(step) => write!(f, "{DATA_PREFIX}left {step}"),
             Self::NarratedEnd(step) => write!(f, "{DATA_PREFIX}retold {step}"),
+            Self::Impossible => write!(f, "{DATA_PREFIX}impossible"),
             Self::Here(Here { step, end_step, hash, position, lost_count }) => {
                 write!(f, "{DATA_PREFIX}here {step} {end_step} {hash:016x} {position} {lost_count}")
             }
@@ -128,6 +131,7 @@ impl<'a> SessionLine<'a> {
             "played" => Self::Played(number(words.next())?),
             "left" => Self::StartedOver(number(words.next())?),
             "retold" => Self::NarratedEnd(number(words.next())?),
+            "impossible" => Self::Impossible,
             "here" => Self::Here(Here {
                 step: number(words.next())?,
                 end_step: number(words.next())?,

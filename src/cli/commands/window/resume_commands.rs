@@ -3,10 +3,13 @@
 use crate::cli::os;
 use crate::cli::output::{self, Output};
 use granary::session::Simulation;
-use granary::session::saved::saving::{line_in_play, open_at_end, replay_lines, shell_word};
+use granary::session::saved::saving::{
+    has_task, line_in_play, open_at_end, replay_lines, shell_word,
+};
 use granary::tui::terminal::{self, RunFiles};
 use granary::tui::update::App;
 use std::io::{self, IsTerminal};
+use std::path::Path;
 
 /// Prints a command for each earlier run in which the user did something, and then for the current run. On a terminal, a
 /// heading says which run each command opens.
@@ -18,6 +21,10 @@ pub fn print(app: App, run_files: &mut RunFiles) {
     let mut runs = app.into_runs().enumerate().peekable();
     while let Some((position, (mut simulation, file))) = runs.next() {
         let is_current = runs.peek().is_none();
+        // The file of an earlier run may have just been written, but `--last` must open the current one.
+        if is_current {
+            run_files.make_newest(&simulation);
+        }
         simulation.stop();
         // A user who reset the run and did nothing since wants the run from before the reset.
         let was_reset = simulation.history().is_at_start() && simulation.undo().unwrap_or(false);
@@ -55,7 +62,7 @@ pub fn print(app: App, run_files: &mut RunFiles) {
     }
 }
 
-/// The command that reopens a run. If the run is too long for a command line, the command names its session file.
+/// The command that reopens a run. If a command line cannot hold the run or its task, the command names its session file.
 fn command(
     simulation: &mut Simulation,
     saved_as: Option<&str>,
@@ -63,6 +70,12 @@ fn command(
     run_files: &mut RunFiles,
 ) -> Option<String> {
     let open = |path: &str| format!("granary-tui {}", shell_word(path));
+    if has_task(simulation)
+        && line_in_play(simulation).is_none()
+        && let Some(path) = run_files.file_of(simulation).and_then(Path::to_str)
+    {
+        return Some(open(path));
+    }
     simulation
         .folder_of_servers()
         .map(open)

@@ -81,7 +81,15 @@ pub fn run(
     if reason != ExitReason::Ended(Termination::Panic) {
         window.device.files.run_files.write_now(&mut window.app.simulation);
     }
+    for run in open_runs(&window.app) {
+        window.device.files.run_files.make_newest(run);
+    }
     (window.app, reason)
+}
+
+/// The runs that were set aside, and then the current one.
+fn open_runs(app: &App) -> Vec<&Simulation> {
+    app.earlier_runs.iter().map(|run| &run.simulation).chain([&app.simulation]).collect()
 }
 
 fn event_loop(
@@ -181,6 +189,7 @@ impl Device for Terminal<'_> {
         if app.view().top_pane() == Some(Pane::Help) {
             prepare_help_search();
         }
+        self.files.run_files.close_all_but(&open_runs(app));
         self.screen.put_cursor(app.caret());
         self.screen.show(|| self.files.run_files.write(&mut app.simulation))
     }

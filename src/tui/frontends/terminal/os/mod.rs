@@ -18,7 +18,9 @@ pub(super) use system::{
 pub use system::{SIGHUP, has_a_shell_that_waits, stop_the_job};
 
 // Files.
-pub(super) use system::{FORBIDDEN_IN_NAMES, HOME, below_home, create_private_folder, is_deleted};
+pub(super) use system::{
+    FORBIDDEN_IN_NAMES, HOME, below_home, create_private_folder, is_deleted, is_in_use, mark_in_use,
+};
 
 /// What the system tells a window apart from its input.
 #[derive(Clone, Copy, Debug)]

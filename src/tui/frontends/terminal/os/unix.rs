@@ -3,6 +3,8 @@
 use super::Notice;
 use crate::tui::frontends::terminal::clipboard::pipe_into;
 use crate::tui::toolkit::terminal_info::TerminalInfo;
+use rustix::fs::{FlockOperation, flock};
+use rustix::io::Errno;
 use rustix::process::{Signal, getpid, getsid, kill_current_process_group, kill_process};
 use rustix::termios::{
     Action, InputModes, LocalModes, OptionalActions, OutputModes, QueueSelector, tcflow, tcflush,
@@ -134,6 +136,18 @@ pub(crate) fn create_private_folder(path: &Path) -> io::Result<()> {
 
 pub(crate) fn is_deleted(file: &File, _: &Path) -> io::Result<bool> {
     Ok(file.metadata()?.nlink() == 0)
+}
+
+/// Makes [`is_in_use`] true until the file is closed, however the process ends. A file system may not support that.
+pub(crate) fn mark_in_use(file: &File) {
+    let _ = flock(file, FlockOperation::NonBlockingLockShared);
+}
+
+pub(crate) fn is_in_use(path: &Path) -> bool {
+    // On NFS, an exclusive lock needs write access.
+    let file = File::options().read(true).write(true).open(path);
+    let lock = |file| flock(file, FlockOperation::NonBlockingLockExclusive);
+    file.is_ok_and(|file| lock(file) == Err(Errno::WOULDBLOCK))
 }
 
 /// Returns whether the desktop's clipboard has taken the text.

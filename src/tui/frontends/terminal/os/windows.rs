@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use std::fs::{self, File};
 use std::io::{self, IsTerminal, Read, Write};
 use std::ops::Range;
+use std::os::windows::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::atomic::AtomicBool;
@@ -233,4 +234,13 @@ pub(crate) fn create_private_folder(path: &Path) -> io::Result<()> {
 #[expect(clippy::unnecessary_wraps, reason = "it can fail on Unix")]
 pub(crate) fn is_deleted(_: &File, path: &Path) -> io::Result<bool> {
     Ok(!path.exists())
+}
+
+/// Windows knows which files are open.
+pub(crate) fn mark_in_use(_: &File) {}
+
+pub(crate) fn is_in_use(path: &Path) -> bool {
+    const ERROR_SHARING_VIOLATION: i32 = 32;
+    let unshared = File::options().read(true).share_mode(0).open(path);
+    unshared.is_err_and(|error| error.raw_os_error() == Some(ERROR_SHARING_VIOLATION))
 }
