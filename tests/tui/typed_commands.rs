@@ -10,6 +10,7 @@ use granary::session::saved::saving::play_text;
 use granary::session::{At, OpenPlay, Simulation};
 
 const ALARM: &str = "✗ VIOLATED";
+const ENDED_EARLY: &str = "Your command has ended early.";
 
 /// s3 gets two requests for its vote, and grants both. That happens in the fourth tick.
 const SECOND_VOTE: &str = "set delay 4; break one-vote-per-term; elect s1; elect s2; \
@@ -85,6 +86,14 @@ fn closing_an_alarm_does_not_resume_the_command() {
         window.keys(close).misses(ALARM);
         assert_eq!(window.app.simulation.history().here(), moment, "{keys}");
     }
+}
+
+#[test]
+fn the_alarm_says_if_a_part_of_a_typed_command_did_not_run() {
+    at_alarm(": tick 9 Enter").sized(80, 24).sees(ENDED_EARLY);
+    at_alarm(": deliver *->s3 all; crash s4 Enter").sees(ENDED_EARLY);
+    at_alarm(": deliver *->s3 all Enter").misses(ENDED_EARLY);
+    at_alarm("s s s s").misses(ENDED_EARLY);
 }
 
 #[test]
@@ -169,6 +178,20 @@ fn a_flush_in_a_task_can_go_on_after_an_alarm_and_stays_one_action() {
 }
 
 #[test]
+fn a_refusal_because_of_a_running_command_ends_with_that_command() {
+    for keys in ["A", ":"] {
+        let mut window = after(3, "tick 30").sized(120, 40);
+        window.keys(": tick 90000").begin("Enter", 1).begin(keys, 1);
+        let typed = if keys == "A" { "Down Down Down Down Down Enter" } else { "h e a l Enter" };
+        for key in typed.split(' ') {
+            window.begin(key, 1);
+        }
+        window.sees("still running").work_off();
+        window.misses("still running");
+    }
+}
+
+#[test]
 fn a_typed_until_waits_for_the_next_event() {
     for line in [
         "until event campaign",
@@ -195,4 +218,18 @@ fn a_typed_until_leaves_earlier_events_to_expect_and_to_plays() {
 
     let mut window = TestWindow::playing("elect s1; settle; until event campaign; note \"Done.\"");
     assert_eq!(window.keys("n").sees("Done.").view().now().0, 0);
+}
+
+#[test]
+fn the_preview_of_until_says_whether_it_will_wait() {
+    for (condition, preview) in [
+        ("event campaign", "Only new events count"),
+        ("leader and event campaign s1", "Only new events count"),
+        ("leader", "It already holds, so it does not wait."),
+        ("sent > 2 and safe", "`reset counters` counts from now"),
+        ("rejected > 0", "Ticks until the condition holds"),
+    ] {
+        let mut window = after(3, "elect s1; settle").sized(200, 30);
+        window.keys(&format!(": until {condition} max 50")).sees(preview);
+    }
 }

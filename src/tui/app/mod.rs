@@ -28,7 +28,7 @@ use crate::sim::play::print::statement_text;
 use crate::sim::search::SearchStatus;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::played_server::PlayedServer;
-use crate::tui::state::{App, LoopRequest, PendingLogs, Run, StatusTopic, Ui};
+use crate::tui::state::{App, LoopRequest, Pane, PendingLogs, Run, StatusTopic, Ui};
 use crate::tui::toolkit::input::Input;
 use handlers::{diagrams, role_play};
 use ratatui::layout::Position;
@@ -319,6 +319,11 @@ impl App {
         self.ui.close_answers();
         self.ui.is_text_focused = false;
         self.ui.show_stores(!self.ui.stores || had_overlay);
+        let size = (self.layout.area.width, self.layout.area.height);
+        let is_hidden = self.ui.stores && self.view().arrange(size).place(Pane::Store).is_none();
+        if is_hidden && self.ui.alarm.is_some() {
+            self.ui.say("Store has no room until you close the alarm");
+        }
     }
 
     fn toggle_zoom(&mut self) {

@@ -157,6 +157,8 @@ pub struct Ui {
     pub(crate) has_store_pane: bool,
     /// The key that has just raised an alarm, and whether a repeat of it has been ignored since.
     pub(crate) alarm_key: Option<(Key, bool)>,
+    /// The last alarm came before the end of a typed line.
+    pub(crate) has_alarm_ended_command: bool,
     /// The presenter view is on.
     pub presents: bool,
     /// The presenter view is reduced to the logs.
@@ -250,6 +252,7 @@ impl Default for Ui {
             size_class: SizeClass::default(),
             has_store_pane: false,
             alarm_key: None,
+            has_alarm_ended_command: false,
             presents: false,
             logs_only: false,
             lecture: None,

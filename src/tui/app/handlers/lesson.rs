@@ -246,6 +246,7 @@ impl App {
 
     /// Handles the student's claim that the task is impossible.
     pub(crate) fn claim_task_impossible(&mut self) -> KeyResult {
+        self.close_alarm_to_act();
         self.check_idle()?;
         self.pause_for_text();
         let outcome = self.simulation.claim_impossible();

@@ -13,6 +13,9 @@ use crate::tui::state::{App, Pane};
 /// Added to the number of the last request to get the suggested value, so that the first suggestion is `x=5`.
 const FIRST_SUGGESTED_VALUE: u64 = 5;
 
+const STILL_RUNNING: &str =
+    "the last statement is still running: Esc closes this line, Esc again stops it";
+
 impl App {
     /// Opens the prompt with this initial text.
     pub fn open_line(&mut self, kind: PromptKind, text: &str) {
@@ -88,6 +91,9 @@ impl App {
         let preview = self.ui.prompt.as_ref().map(|prompt| self.preview(prompt));
         if let (Some(prompt), Some(preview)) = (&mut self.ui.prompt, preview) {
             prompt.preview = preview;
+            if prompt.error() == STILL_RUNNING && !self.simulation.has_requested_work() {
+                prompt.fail("");
+            }
         }
     }
 
@@ -197,10 +203,7 @@ impl App {
     /// Refuses a line while another is running, unless that one is only waiting for a text to be read.
     pub(crate) fn check_ready_for_line(&self) -> Result<(), String> {
         if self.simulation.has_requested_work() && !self.has_unread_alarm_or_note() {
-            return Err(
-                "the last statement is still running: Esc closes this line, Esc again stops it"
-                    .to_owned(),
-            );
+            return Err(STILL_RUNNING.to_owned());
         }
         Ok(())
     }

@@ -97,6 +97,7 @@ impl App {
     fn find(&mut self, condition: &str) -> Result<(), String> {
         self.check_ready_for_line()?;
         self.simulation.find(condition, DEFAULT_STATE_BUDGET)?;
+        self.close_alarm_to_act();
         self.ui.pause_clock();
         Ok(())
     }

@@ -15,9 +15,7 @@ impl App {
     /// Opens the alarm, and ends the command that caused it. A play and the path of a search only wait.
     pub(in crate::tui::app) fn raise_alarm(&mut self, violations: Vec<Violation>) {
         let only_waits = self.simulation.outlasts_alarm() || self.found.is_some();
-        if !only_waits {
-            self.simulation.stop_at_alarm();
-        }
+        self.ui.has_alarm_ended_command = !only_waits && self.simulation.stop_at_alarm();
         self.show_alarm(violations);
     }
 

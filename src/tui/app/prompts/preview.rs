@@ -6,10 +6,11 @@ use crate::raft::node::event::words::nodes;
 use crate::raft::text::{join_with, short};
 use crate::sim::cluster::action::{NetworkAction, NodeAction, Request, RequestTarget};
 use crate::sim::cluster::{Action, NodeView};
+use crate::sim::play::condition::Condition;
 use crate::sim::play::print::statement_text;
 use crate::sim::play::settings::SETTINGS;
 use crate::sim::play::verbs::{request_text, verb_named};
-use crate::sim::play::{Statement, typed_server};
+use crate::sim::play::{Instruction, Statement, typed_server};
 use crate::tui::context::window_verbs::WindowCommand;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::parsers::moment::Destination;
@@ -148,8 +149,24 @@ impl App {
                         Some(setting) if verb == "set" => setting.sentence,
                         _ => verb_named(verb).map_or("", |verb| verb.sentence),
                     };
-                format!("runs `{text}`. {description}")
+                let remark = self.remark_on_until(&statement.what);
+                format!("runs `{text}`. {}", remark.unwrap_or(description))
             }
+        }
+    }
+
+    /// What the past means for an `until`, if anything.
+    fn remark_on_until(&self, instruction: &Instruction) -> Option<&'static str> {
+        let Instruction::Until { condition, .. } = instruction else { return None };
+        let is_counter = |part| matches!(part, &Condition::Sent(..) | &Condition::Rejected(..));
+        if condition.asks_for_event() {
+            Some("Only new events count: it ticks until the next one.")
+        } else if self.simulation.history().current_run().evaluate(condition).is_err() {
+            None
+        } else if condition.parts().iter().any(is_counter) {
+            Some("It already holds; `reset counters` counts from now.")
+        } else {
+            Some("It already holds, so it does not wait.")
         }
     }
 

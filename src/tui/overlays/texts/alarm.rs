@@ -28,6 +28,9 @@ pub(in crate::tui::overlays) fn sheet(view: &View<'_>) -> Sheet {
     for violation in violations {
         sheet.rows.push(SheetRow::Bright(violation.sentence()));
     }
+    if view.ui.has_alarm_ended_command {
+        sheet.text("Your command has ended early.");
+    }
     // One fault often causes several violations in a row, but we do not know that the first one caused this one.
     if let Some(earliest) = view.simulation.violations().first()
         && !violations.contains(earliest)
