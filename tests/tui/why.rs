@@ -3,7 +3,6 @@
 use crate::tui::window::TestWindow;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::Fact;
-use granary::explain::{explain, explain_as};
 use granary::ids::NodeId;
 use granary::play::verbs::verbs;
 use granary::tui::input::{Key, KeyCode};
@@ -183,7 +182,7 @@ fn an_election_is_attributed_to_a_timeout_the_user_or_a_transfer() {
         assert!(answers(&window).contains("you made its election timer run out"));
         window.keys("Esc F");
         window.line("settle").line("transfer leader s3").line("until event campaign s3");
-        window.sees("s3 starts an election").sees("is handing its leadership to it");
+        window.sees("s3 starts an election").sees("has told it to take over");
     }
 }
 
@@ -207,14 +206,14 @@ fn the_reason_below_a_row_belongs_to_an_event_that_the_row_names() {
             let words = StepWords::of(&view, row, &step, room);
             let reason = words.reason();
             let is_said = |event: &&ClusterEvent| {
-                let explained = explain(event);
+                let explained = view.simulation.explain(event);
                 let begin: String = explained.what.split(' ').take(1).collect();
                 if let Fact::Lost { from, why, .. } = event.fact {
                     let to = receivers(&view, row, event).into_iter().collect();
                     return reason.contains(&why.clause(from, to));
                 }
                 // For several servers, the reason begins with "they" or "their".
-                let of_all = explain_as(event, row.wording()).because;
+                let of_all = view.simulation.explain_as(event, row.wording()).because;
                 let because = if row.others.is_empty() || reason.contains(&of_all) {
                     &*of_all
                 } else {

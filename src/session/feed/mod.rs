@@ -232,6 +232,21 @@ impl Feed {
         self.events.newest_first()
     }
 
+    /// The events before this one, the newest first, as far back as none was dropped.
+    pub(crate) fn unbroken_before(&self, id: EventId) -> impl Iterator<Item = &ClusterEvent> {
+        // A filter explains every event of the feed, so the position is found by bisection.
+        let mut undecided = 0..self.len();
+        while !undecided.is_empty() {
+            let middle = undecided.start.midpoint(undecided.end);
+            if self.get(middle).is_some_and(|event| event.id < id) {
+                undecided.start = middle + 1;
+            } else {
+                undecided.end = middle;
+            }
+        }
+        (self.unbroken_from()..undecided.start).rev().filter_map(|position| self.get(position))
+    }
+
     pub fn newest(&self) -> Option<&ClusterEvent> {
         self.get(self.len().checked_sub(1)?)
     }

@@ -262,7 +262,7 @@ impl Simulation {
     pub fn explain_as(&self, event: &ClusterEvent, wording: Wording) -> Explanation {
         let actor = self.actor(event);
         let mut explanation = explain_as(event, wording.by(actor));
-        circumstances::adapt(&mut explanation, event, self.feed(), self.view());
+        circumstances::adapt(&mut explanation, event, wording, self.feed(), self.view());
         if actor == Actor::RealServers
             && let Some(text) = follow::news::describe_event(event)
         {

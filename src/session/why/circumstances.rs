@@ -1,21 +1,30 @@
-//! What an event's explanation needs to know, but the event does not carry: the leader's term, and the settings.
+//! What an event's explanation needs to know, but the event does not carry: the leader's term, an earlier vote, and the
+//! settings.
 
 use crate::raft::ids::Term;
+use crate::raft::log::HardState;
+use crate::raft::node::event::Wording;
 use crate::raft::node::settings::Backtrack;
 use crate::raft::node::{Event, RuleName};
 use crate::session::feed::Feed;
-use crate::sim::cluster::ClusterView;
 use crate::sim::cluster::event::{ClusterEvent, Fact};
+use crate::sim::cluster::{ClusterView, Preset};
 use crate::sim::explain::Explanation;
 
 /// Adapts the explanation of an event to the run that `feed` and `view` describe.
 pub(in crate::session) fn adapt(
     explanation: &mut Explanation,
     event: &ClusterEvent,
+    wording: Wording,
     feed: &Feed,
     view: ClusterView<'_>,
 ) {
     match event.fact {
+        Fact::Node(Event::VoteGranted { to, .. }) if Some(to) != event.node => {
+            if let Some(before) = hard_state_before(event, feed, view) {
+                explanation.allow_for_earlier_vote(event, before, wording);
+            }
+        }
         Fact::Node(Event::CommitHeld { .. }) => {
             if was_on(RuleName::CommitOwnTermOnly, event, feed, view)
                 && let Some(term) = term_at(event, feed, view)
@@ -48,6 +57,30 @@ fn term_at(event: &ClusterEvent, feed: &Feed, view: ClusterView<'_>) -> Option<T
         return Some(view.node(server)?.hard_state().term);
     }
     changes.find(|change| !change.is_after(event.id)).map(|change| change.term)
+}
+
+/// The term and vote of an event's server just before it; `None` if they are forgotten.
+fn hard_state_before(
+    event: &ClusterEvent,
+    feed: &Feed,
+    view: ClusterView<'_>,
+) -> Option<HardState> {
+    let earlier_events =
+        feed.unbroken_before(event.id).filter(|earlier| earlier.node == event.node);
+    for earlier in earlier_events {
+        match earlier.fact {
+            Fact::Node(Event::VoteGranted { to, term, .. }) => {
+                return Some(HardState { term, vote: Some(to) });
+            }
+            Fact::Node(Event::TermAdopted { to, .. }) => {
+                return Some(HardState { term: to, vote: None });
+            }
+            Fact::Restarted { hard_state, .. } => return Some(hard_state),
+            _ => {}
+        }
+    }
+    let preset = view.setup().presets.iter().rfind(|preset| Some(preset.node) == event.node);
+    (feed.dropped_count() == 0).then(|| preset.map(Preset::hard_state).unwrap_or_default())
 }
 
 /// Whether a rule was on at an event.

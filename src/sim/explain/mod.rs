@@ -40,9 +40,11 @@ pub(crate) mod topics;
 pub mod why;
 
 use crate::raft::ids::NodeId;
-use crate::raft::node::event::words::{Sentence, Wording};
+use crate::raft::log::HardState;
+use crate::raft::node::Event;
+use crate::raft::node::event::words::{Sentence, Wording, compared_as};
 use crate::raft::node::rules::{Rule, RuleName};
-use crate::sim::cluster::event::ClusterEvent;
+use crate::sim::cluster::event::{ClusterEvent, Fact};
 use std::fmt;
 
 pub use facts::Facts;
@@ -89,6 +91,38 @@ impl Explanation {
     pub fn reason(&self) -> String {
         if self.has_although { self.because.clone() } else { format!("because {}", self.because) }
     }
+
+    /// Says whether a vote for another server is new or repeated, which the event does not carry. `before` is the voter's
+    /// term and vote before the request arrived.
+    pub(crate) fn allow_for_earlier_vote(
+        &mut self,
+        event: &ClusterEvent,
+        before: HardState,
+        wording: Wording,
+    ) {
+        if let Fact::Node(Event::VoteGranted { to, term, mine, theirs }) = event.fact
+            && Some(to) != event.node
+            && event.off.is_none()
+        {
+            let vote = if before == (HardState { term, vote: Some(to) }) {
+                format!("{} had already voted for {to}", wording.it)
+            } else {
+                wording.of("it was free to vote", "they were free to vote").to_owned()
+            };
+            self.because = format!("{vote}, and {}", compared_as(to, theirs, mine, wording));
+        }
+    }
+}
+
+/// Whether an event says that a reply is not used. If that reply has changed its receiver's term, a description of the
+/// step leaves this event out: the change is the reply's effect.
+pub(crate) fn dismisses_reply(event: &ClusterEvent) -> bool {
+    matches!(
+        event.fact,
+        Fact::Node(
+            Event::AckIgnored { .. } | Event::VoteIgnored { .. } | Event::PrevoteIgnored { .. }
+        )
+    )
 }
 
 impl fmt::Display for Explanation {
@@ -105,7 +139,7 @@ impl fmt::Display for Explanation {
 /// Explains an event. Client data is escaped and truncated.
 ///
 /// It knows only the event. `Simulation::explain` also knows the run, and so can say that more copies would not commit an
-/// entry from an earlier term.
+/// entry from an earlier term, or that a vote is repeated.
 pub fn explain(event: &ClusterEvent) -> Explanation {
     explain_as(event, Wording::ONE)
 }

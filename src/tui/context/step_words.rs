@@ -15,7 +15,7 @@ use crate::raft::text::join_with;
 use crate::session::feed::retries::is_lasting_loss;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, EventId, Fact, Outcome};
-use crate::sim::explain::Explanation;
+use crate::sim::explain::{Explanation, dismisses_reply};
 use crate::tui::feed::digest::{has_event, is_rejection};
 use crate::tui::feed::disk_write::DiskWrite;
 use crate::tui::feed::filter::FeedFilter;
@@ -131,6 +131,11 @@ impl<'a> StepWords<'a> {
         if let Some(deletion) = Deletion::by_event(self.view.simulation, event) {
             return Some(self.deletion_reason(event, deletion));
         }
+        if let Fact::Written { .. } = event.fact
+            && let Some(server) = self.stopped_writer()
+        {
+            return Some(CitedReason::plain(format!("but {server}'s disk does not sync")));
+        }
         let cited =
             |text| CitedReason { text, section: self.view.simulation.explain(event).section() };
         match event.fact {
@@ -176,6 +181,18 @@ impl<'a> StepWords<'a> {
                 _ => Some(self.cited_reason()),
             },
         }
+    }
+
+    /// One of the row's servers whose writes wait for a disk that does not sync.
+    fn stopped_writer(&self) -> Option<NodeId> {
+        let others = self.row.others.iter().filter_map(|it| self.view.simulation.feed().get(*it));
+        let mut servers = std::iter::once(self.first).chain(others).filter_map(|event| event.node);
+        servers.find(|id| {
+            self.view
+                .cluster
+                .node(*id)
+                .is_some_and(|node| !node.syncs() && node.saves_pending() > 0)
+        })
     }
 
     fn deletion_reason(&self, event: &ClusterEvent, deletion: Deletion<'_>) -> CitedReason {
@@ -324,6 +341,7 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
     let accepts_entries = step_has(|event| matches!(event, Event::Taken { .. }));
     clauses.retain(|clause| match clause.event.fact {
         _ if clause.event.off.is_some() => true,
+        _ if dismisses_reply(clause.event) => !adopts_term,
         Fact::Node(Event::CommitHeld { .. }) => !appends,
         Fact::Node(Event::ReadProved { .. }) => !answers_client,
         Fact::Node(Event::VoteCounted { .. }) => !wins,

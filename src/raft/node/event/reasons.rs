@@ -183,9 +183,7 @@ impl AckIgnoreReason {
             Self::NewerTerm => format!("the reply is from a higher term, {term}"),
             Self::NotLeading => wording.of("it does not lead", "they do not lead").to_owned(),
             Self::Known => format!("{from} acknowledges nothing new"),
-            Self::Overtaken => {
-                format!("{from} rejects an append that seems to be out of date")
-            }
+            Self::Overtaken => format!("{from}'s rejection seems to be out of date"),
             Self::Installing => {
                 format!("it has sent {from} a snapshot, and is still waiting for the reply to that")
             }

@@ -4,7 +4,7 @@ use super::words::{
     Sentence, Wording, against, compared_as, count, entries, nodes, read_proof_clause, sentence,
     up_to,
 };
-use super::{CampaignDenial, Event};
+use super::{AckIgnoreReason, CampaignDenial, Event, PrevoteIgnoreReason, VoteIgnoreReason};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
 use crate::raft::node::quorum::Quorum;
@@ -57,9 +57,9 @@ impl Event {
             )
             .and(&format!("in term {term}")),
             Self::VoteGranted { to, term, mine, theirs } => {
-                // Not "has not voted": a request can come twice, and with a rule off a vote can be forgotten.
-                let was_free = wording.of("it was free to vote", "they were free to vote");
-                let because = format!("{was_free}, and {}", compared_as(to, theirs, mine, wording));
+                // The event does not say whether the vote is new, or repeats one for the same candidate.
+                let logs = compared_as(to, theirs, mine, wording);
+                let because = format!("{its} votedFor named no other server, and {logs}");
                 sentence(format!("vote{s} for {to}"), because).and(&format!("in term {term}"))
             }
             Self::VoteDenied { to, term, why } => {
@@ -89,12 +89,14 @@ impl Event {
                 format!("{has} {} of {members} votes", votes.len()),
                 format!("{} voted for it in term {term}; it needs {needed}", nodes(votes)),
             ),
+            // The refusal may answer a request from an earlier term, and the same voter may have granted the current one.
             Self::VoteWithheld { from, term } => sentence(
-                format!("{does} not get {from}'s vote"),
-                format!("{from} refused it in term {term}"),
+                format!("get{s} a refusal from {from}"),
+                format!("{from}'s reply, sent in term {term}, grants no vote"),
             ),
             Self::VoteIgnored { from, term, why } => {
-                sentence(format!("ignore{s} the vote reply"), why.clause(from, term, wording))
+                let verb = dismisses(why == VoteIgnoreReason::NotCampaigning, wording);
+                sentence(format!("{verb} the vote reply"), why.clause(from, term, wording))
                     .and(&format!("from {from}"))
             }
             Self::Leader { term, votes, needed, members, .. } => sentence(
@@ -185,12 +187,25 @@ impl Event {
                 format!("{peer} acknowledged {}; the value was {from}", up_to(to)),
             ),
             Self::AckIgnored { from, term, why } => {
-                sentence(format!("learn{s} nothing"), why.clause(from, term, wording))
-                    .and(&format!("from {from}'s append reply"))
+                // The reply may be to a snapshot. One from the current term can still confirm a read or move `nextIndex` on.
+                let what = match why {
+                    AckIgnoreReason::Known => format!("keep{s} {its} matchIndex for {from}"),
+                    AckIgnoreReason::Overtaken | AckIgnoreReason::Installing => {
+                        format!("keep{s} {its} nextIndex for {from}")
+                    }
+                    _ => format!(
+                        "{} {from}'s reply",
+                        dismisses(why == AckIgnoreReason::NotLeading, wording)
+                    ),
+                };
+                sentence(what, why.clause(from, term, wording))
             }
             Self::BackedOff { peer, from: old_next, to, conflict_term } => {
                 let prev = old_next.prev();
-                let mut because = if conflict_term == Term::ZERO {
+                let mut because = if conflict_term == Term::ZERO && to >= prev {
+                    // The rejection of an append from an earlier term looks the same as that of a log one entry too short.
+                    format!("{peer} rejected prevLogIndex {prev}")
+                } else if conflict_term == Term::ZERO {
                     format!("{peer} replied that it has no #{prev}")
                 } else {
                     format!(
@@ -243,7 +258,7 @@ impl Event {
             Self::PrevoteGranted { to, term, mine, theirs } => sentence(
                 format!("would vote for {to}"),
                 format!(
-                    "{it} {has} not heard from a leader lately, and {}",
+                    "{it} know{s} of no active leader, and {}",
                     compared_as(to, theirs, mine, wording)
                 ),
             )
@@ -260,13 +275,13 @@ impl Event {
                 },
             ),
             Self::PrevoteWithheld { from, term } => sentence(
-                format!("would not get {from}'s vote"),
-                format!("{from} would refuse it in term {term}"),
+                format!("get{s} a refusal from {from}"),
+                format!("{from}'s reply grants no pre-vote for term {term}"),
             ),
-            Self::PrevoteIgnored { from, term, why } => sentence(
-                format!("ignore{s} {from}'s pre-vote reply"),
-                why.clause(from, term, wording),
-            ),
+            Self::PrevoteIgnored { from, term, why } => {
+                let verb = dismisses(why == PrevoteIgnoreReason::NotAsking, wording);
+                sentence(format!("{verb} {from}'s pre-vote reply"), why.clause(from, term, wording))
+            }
             Self::RequestIgnored { from, heard: contact, .. } => {
                 sentence(format!("ignore{s} {from}'s vote request"), contact.clause(me, wording))
             }
@@ -327,4 +342,10 @@ impl Event {
             ),
         }
     }
+}
+
+/// The verb for a reply that is not used. If that is due to the server's role, the reply's own term may have just ended
+/// that role, and then it was not ignored.
+fn dismisses(is_due_to_role: bool, Wording { s, does, .. }: Wording) -> String {
+    if is_due_to_role { format!("{does} not count") } else { format!("ignore{s}") }
 }

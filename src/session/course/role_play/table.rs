@@ -15,6 +15,7 @@ use crate::raft::node::event::EventKind::{
     RequestIgnored, SnapshotIgnored, SnapshotSent, SteppedDown, Taken, Truncated, VoteCounted,
     VoteDenied, VoteGranted,
 };
+use crate::raft::node::event::Wording;
 use crate::raft::node::event::words::ticks;
 use crate::raft::node::rules::prevote::LeaderContact;
 use crate::raft::node::{Event, Role, RuleName};
@@ -256,6 +257,7 @@ impl QuestionRow {
         if step.cluster.rules().is_on(RuleName::CommitOwnTermOnly) {
             explanation.allow_for_leader_term(deciding_event, step.me.hard_state().term);
         }
+        explanation.allow_for_earlier_vote(deciding_event, step.me.hard_state(), Wording::ONE);
         let mut sentences = vec![format!("{explanation}.")];
         if matches!(deciding_event.fact, Fact::Node(Event::Appended { .. })) {
             // The event does not say this, so the rule does.

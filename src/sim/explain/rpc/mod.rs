@@ -142,7 +142,14 @@ struct Delivery<'a> {
 impl Delivery<'_> {
     fn rows(&self) -> Vec<RpcRow> {
         let mut rows = Vec::from(messages::received_rows(self.envelope));
-        rows.extend(self.term_row());
+        let adoption = self.decisions().find(|(it, _)| matches!(it, Event::TermAdopted { .. }));
+        // A reply from a higher term has no other effect.
+        if let Some((_, event)) = adoption.filter(|_| self.envelope.message.kind().is_reply()) {
+            rows.extend(self.term_row(Importance::Decisive));
+            rows.push(self.step.reason(event));
+            return rows;
+        }
+        rows.extend(self.term_row(Importance::Change));
         let steps = match &self.envelope.message {
             Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {
                 requests::append_entries(self, append)
@@ -164,7 +171,7 @@ impl Delivery<'_> {
     }
 
     /// What happens before the numbered steps: a higher term is adopted, or a candidate finds the leader of its own.
-    fn term_row(&self) -> Option<RpcRow> {
+    fn term_row(&self, importance: Importance) -> Option<RpcRow> {
         let receiver = self.envelope.to;
         let text = self.find(|event| match event {
             Event::TermAdopted { from, to, .. } => {
@@ -183,7 +190,7 @@ impl Delivery<'_> {
             }
             _ => None,
         })?;
-        Some(RpcRow::new(Importance::Change, text))
+        Some(RpcRow::new(importance, text))
     }
 
     /// The receiver's vote once it has dealt with the message's term. No event reports that a vote is cleared.

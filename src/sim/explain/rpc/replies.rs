@@ -86,7 +86,9 @@ pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
                 rows.push(change("commitIndex", from, to));
                 rows.push(explained(delivery, event));
             }
-            Event::CommitHeld { .. } | Event::SteppedDown { why: StepDown::Removed, .. } => {
+            Event::CommitHeld { .. }
+            | Event::ReadProved { .. }
+            | Event::SteppedDown { why: StepDown::Removed, .. } => {
                 rows.push(explained(delivery, event));
             }
             _ => {}

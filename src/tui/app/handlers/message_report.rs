@@ -6,7 +6,7 @@ use crate::raft::transport::MessageNumber;
 use crate::session::feed::Feed;
 use crate::sim::cluster::action::{Action, MessageAction, NetworkAction};
 use crate::sim::cluster::event::{Cause, EventId};
-use crate::sim::explain::explain;
+use crate::sim::explain::{dismisses_reply, explain};
 use crate::tui::screen::bars::advice::advice;
 use crate::tui::state::{App, MessageReport};
 
@@ -75,8 +75,10 @@ impl App {
 
 /// Describes the last notable event that a message caused, among those newer than `after`.
 fn describe_effect(feed: &Feed, number: MessageNumber, after: Option<EventId>) -> String {
-    let mut new_events = feed.newest_first().take_while(|event| Some(event.id) > after);
-    match new_events.find(|event| event.cause == Cause::Message(number)) {
+    let new_events = feed.newest_first().take_while(|event| Some(event.id) > after);
+    let effects = new_events.filter(|event| event.cause == Cause::Message(number));
+    // A reply that is not used may still have changed a term.
+    match effects.min_by_key(|event| dismisses_reply(event)) {
         Some(event) => explain(event).sentence(),
         None => "nothing notable followed".to_owned(),
     }

@@ -41,7 +41,8 @@ impl CampaignCause {
                 format!("{its} election timer{plural} ran out after {after} without a leader")
             }
             Self::Asked => format!("{} made {its} election timer{plural} run out", actor.name()),
-            Self::Transfer { from } => format!("{from} is handing its leadership to it"),
+            // The request may be late, and the transfer over by now.
+            Self::Transfer { from } => format!("{from} has told it to take over"),
             Self::Prevote { votes, needed } => {
                 format!("{} would vote for it, and it needs {needed}", nodes(votes))
             }
