@@ -46,4 +46,4 @@ mod usability;
 mod walkthroughs;
 mod why;
 mod why_counts;
-mod window;
+pub mod window;

@@ -33,7 +33,8 @@ pub enum Claim {
     Reached(Tally),
     /// The best reach of any server that could lead.
     BestReach(Tally),
-    /// Whether nothing new can be committed until a fault is repaired. If false, and there is no leader, one will be elected.
+    /// Whether nothing new can be committed until a fault is repaired. If false, a server that could lead reaches a
+    /// majority. That does not promise that waiting brings a leader.
     NoQuorum(bool),
     /// A leader's voters that are in a higher term.
     InHigherTerm(Tally),

@@ -418,7 +418,13 @@ fn standings(view: ClusterView<'_>) -> Vec<Standing> {
 fn transition(simulation: &mut Simulation, step: &Action, coverage: &mut Coverage) -> Verdict {
     let before = standings(simulation.view());
     let frame_before = Frame::of(simulation);
+    let last_event = simulation.view().last_event();
     act(simulation, step);
+    let has_prevote = simulation
+        .feed()
+        .newest_first()
+        .take_while(|event| event.id > last_event)
+        .any(|event| matches!(event.fact, Fact::Node(Event::Precampaign { .. })));
     let after = standings(simulation.view());
     let frame = Frame::of(simulation);
     votes_in_flight(&frame, simulation.view(), coverage)?;
@@ -432,7 +438,9 @@ fn transition(simulation: &mut Simulation, step: &Action, coverage: &mut Coverag
             Err("a new election need not change the state")
         }
         [] => Ok((frame_before.lit_arrow(), frame_before.caption())),
-        [(id, (before, after))] => arrow(before, after).map(|it| (Some(it), format!("s{id} "))),
+        [(id, (before, after))] => {
+            arrow(before, after, has_prevote).map(|it| (Some(it), format!("s{id} ")))
+        }
         _ => Err("several servers changed in one step"),
     };
     match expected {
@@ -446,13 +454,16 @@ fn transition(simulation: &mut Simulation, step: &Action, coverage: &mut Coverag
     Ok(())
 }
 
-/// The last arrow on a server's way from one standing to another, or why that cannot be told.
-fn arrow(before: Standing, after: Standing) -> Result<Arrow, &'static str> {
+/// The last arrow on a server's way from one standing to another, or why that cannot be told. A pre-vote leads through
+/// the follower state, and a server that needs no other vote passes through it within one step.
+fn arrow(before: Standing, after: Standing, has_prevote: bool) -> Result<Arrow, &'static str> {
     let next_term = before.election.map(Term::next);
     match (before.role, after.role) {
         (_, None) => Err("it crashed within the step"),
         (_, Some(Role::Leader)) => Ok(Arrow::Wins),
-        (Some(Role::Candidate), Some(Role::Candidate)) if after.election == next_term => {
+        (Some(Role::Candidate), Some(Role::Candidate))
+            if after.election == next_term && !has_prevote =>
+        {
             Ok(Arrow::CampaignsAgain)
         }
         (_, Some(Role::Candidate)) => Ok(Arrow::Campaigns),

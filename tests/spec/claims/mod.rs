@@ -4,7 +4,8 @@
 //!
 //! A few times per run, every question is asked and the window is drawn. [`judge`] checks each [`Claim`] about the
 //! present, [`predictions`] checks each one about the future by running on, and [`texts`] checks that every count on
-//! screen has a claim. `GRANARY_CLAIMS=0..20000 cargo test spec::claims::random` runs more seeds.
+//! screen has a claim. [`waiting`] tries what answers say that time will bring, and [`reasons`] checks why a delivery is
+//! said to have had its effect. `GRANARY_CLAIMS=0..20000 cargo test spec::claims::random` runs more seeds.
 //!
 //! A claim that cannot be judged is counted as waived, in [`coverage`], and each kind must be judged in most of its
 //! cases. With `-- --nocapture`, the test prints the share for each kind.
@@ -21,9 +22,11 @@ mod ordinary_runs;
 mod pane_text;
 mod picture;
 mod predictions;
+mod reasons;
 mod repair;
 mod texts;
 mod truth;
+mod waiting;
 
 use super::state::Verdict;
 use crate::effort::short_or_long;
@@ -45,8 +48,10 @@ use truth::Truth;
 const SEEDS: Range<u64> = 0..200;
 /// Seeds that are always run. In 15152, an event repeats one whose row in the feed was merged into another. In 120,
 /// a paused leader has replies waiting. In 281, a candidate's disk does not sync while `ack-after-sync` is off. In 27,
-/// a candidate crashes while it asks again. The flag says whether the run pipelines.
-const RARE_SEEDS: [(u64, bool); 4] = [(27, false), (120, true), (281, true), (15152, true)];
+/// a candidate crashes while it asks again. In 520, a pre-vote begins and ends in one step. In 636, the only server's disk
+/// does not sync. The flag says whether the run pipelines.
+const RARE_SEEDS: [(u64, bool); 6] =
+    [(27, false), (120, true), (281, true), (520, true), (636, false), (15152, true)];
 /// Ticks of faults per run.
 const TICKS: u64 = 300;
 /// How often per run everything is checked.
@@ -64,6 +69,8 @@ const PICTURES: &[(&[&str], PictureJudge)] = &[
     (&[now::NOW], now::check),
     (picture::KINDS, picture::check),
     (repair::KINDS, repair::check),
+    // `ordinary_runs` demands that each of its kinds is judged.
+    (&[], waiting::check),
 ];
 
 /// The seeds that `GRANARY_CLAIMS` asks for, or else these.

@@ -7,6 +7,7 @@ use super::coverage::Coverage;
 use super::deletions;
 use super::pane_text::numbers;
 use super::truth::{Truth, image};
+use super::waiting;
 use crate::tui::frame_text::{blank, now_lines};
 use granary::cluster::{
     Action, ClusterView, EventBuffer, NetworkSettings, NodeView, PlanStatus, Setup,
@@ -29,6 +30,11 @@ const STEP_OFFER: &str = "offer to step";
 pub fn kinds() -> impl Iterator<Item = &'static str> {
     let patterns = SENTENCES.iter().map(|(pattern, _)| *pattern);
     patterns.chain([ELECTION_OFFER, HEAL_OFFER, STEP_OFFER])
+}
+
+/// The further kinds that it counts in an election that has stalled.
+pub fn stall_kinds() -> impl Iterator<Item = &'static str> {
+    STALL_SENTENCES.iter().map(|(pattern, _)| *pattern)
 }
 
 /// Whether a sentence is true. It gets the numbers of the whole text up to its own end.
@@ -70,7 +76,13 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("sN has restarted, and its store comes from its snapshot", |m, n| {
         m.has_restarted(n[0]) && m.s(n[0]).applied == m.s(n[0]).memory.covered
     }),
-    ("It has yet to learn what is committed", |m, n| m.s(n[0]).commit < m.truth.committed_index()),
+    ("It has yet to learn what is committed", |m, n| {
+        let has_learnt = |spec: &Spec| spec.servers[&n[0]].commit > m.s(n[0]).commit;
+        let has_new_leader =
+            |spec: &Spec| leaders(spec).any(|s| m.leaders().all(|old| s.term() > old.term()));
+        m.s(n[0]).commit < m.truth.committed_index()
+            && m.comes("tick 150", |spec| has_learnt(spec) || has_new_leader(spec))
+    }),
     ("The vote is split: no server can win term N", |m, n| {
         !m.comes("heal; restart all; tick 30", |spec| leaders(spec).any(|s| s.term() == n[0]))
     }),
@@ -109,9 +121,8 @@ const SENTENCES: &[(&str, Judge)] = &[
     }),
     ("A new election needs a timer to run out", |m, _| {
         let has_begun = |s: &Server| s.role == Role::Candidate && s.term() > m.s(s.id).term();
-        !m.comes("clock all 0; tick 30", |spec| {
-            spec.servers.values().filter(|s| s.up).any(has_begun)
-        })
+        let has_election = |spec: &Spec| spec.servers.values().filter(|s| s.up).any(has_begun);
+        !m.comes("clock all 0; tick 30", has_election) && m.comes("tick 200", has_election)
     }),
     ("sN asks for votes", |m, n| m.is_candidate(n[0]) && m.is_asking(n[0])),
     ("sN asks for pre-votes", |m, n| m.s(n[0]).role == Role::PreCandidate && m.is_asking(n[0])),
@@ -239,6 +250,28 @@ const SENTENCES: &[(&str, Judge)] = &[
     }),
     ("There is no leader", |m, _| m.leaders().count() == 0),
 ];
+
+const STALL_SENTENCES: &[(&str, Judge)] = &[
+    ("sN's vote does not reach sN, so sN keeps asking", keeps_asking),
+    ("sN's disk does not sync, so sN keeps asking", |m, n| {
+        m.s(n[0]).disk.stopped && keeps_asking(m, n)
+    }),
+    ("That restarts sN's timer", |m, n| {
+        let left = |spec: &Spec| spec.servers[&n[0]].timer.map_or(0, |(left, _)| left);
+        let mut previous = m.truth.spec.clone();
+        let is_restarted = |spec: &Spec| {
+            let has_changed = left(spec) > left(&previous);
+            previous = spec.clone();
+            has_changed
+        };
+        n[0] == n[n.len() - 1] && m.comes("tick 60", is_restarted)
+    }),
+    ("No leader is in sight", |m, _| !m.comes("tick 30", |spec| leaders(spec).count() > 0)),
+];
+
+fn keeps_asking(m: &Moment<'_>, n: &[u64]) -> bool {
+    m.is_candidate(n[1]) && waiting::is_kept_waiting(m.run.view(), NodeId(n[1]), NodeId(n[0]))
+}
 
 fn is_too_slow(m: &Moment<'_>, n: &[u64]) -> bool {
     let view = m.run.view();
@@ -562,7 +595,7 @@ pub fn check(
     let mut numbers_so_far = Vec::new();
     for sentence in text.trim().split_terminator('.').map(str::trim) {
         let pattern = pattern_of(sentence);
-        let known = SENTENCES.iter().find(|(known, _)| *known == pattern);
+        let known = SENTENCES.iter().chain(STALL_SENTENCES).find(|(known, _)| *known == pattern);
         let (_, is_true) = known.ok_or(format!("`{sentence}` has no judge"))?;
         numbers_so_far.extend(numbers(sentence));
         if truth.follows {

@@ -5,7 +5,7 @@ use super::coverage::Coverage;
 use super::now::actions;
 use super::repair::finish;
 use super::truth::Truth;
-use super::{clients, now};
+use super::{PictureJudge, clients, now, waiting};
 use crate::effort::short_or_long;
 use granary::play::{Instruction, Run, parse_play};
 use granary::session::Simulation;
@@ -77,6 +77,20 @@ const RARE_WITHOUT_PIPELINING: &[&str] = &[
     "restart all; elect A; settle; crash A; elect B; elect THIRD; deliver THIRD->*; tick; tick",
 ];
 
+/// Moves after which a candidate's requests arrive, but too few replies do. `CUT_OTHERS` cuts the links from
+/// `REST` to `A`.
+const STALLS: &[&str] = &[
+    "heal; restart all; crash leader; restart all; cut B->A; CUT_OTHERS; elect A; tick 30",
+    "heal; restart all; crash leader; restart all; sync all off; sync A on; elect A; tick 30",
+    "crash leader; cut B->A; sync THIRD off; elect A; tick 9",
+    "lose *->A vote-reply; elect A; tick 9",
+    "isolate A; sync B off; submit set x V",
+    "isolate A; transfer leader A",
+    "clock A 0; elect A",
+    "heal; keep; sync all on; clock all 1; restart all; tick 20",
+    "step; step; step",
+];
+
 /// Faults with which most sentences would be false, each with its end.
 const FAULTS: &[(&str, &str)] = &[
     ("cut A->B", "heal"),
@@ -109,11 +123,24 @@ fn random_line(rng: &mut Xoshiro256PlusPlus, size: usize, moves: &[&str]) -> Str
     let a = servers.remove(rng.random_range(0..size));
     let b = servers.remove(rng.random_range(0..size - 1));
     let value = rng.random_range(0..1000).to_string();
-    let line = line.replace("THIRD", &servers[0]);
+    let cuts: Vec<_> = servers.iter().map(|server| format!("cut {server}->A")).collect();
+    let line = line.replace("THIRD", &servers[0]).replace("CUT_OTHERS", &cuts.join("; "));
     line.replace("REST", &servers.join(" ")).replace('A', &a).replace('B', &b).replace('V', &value)
 }
 
 fn judge_run(seed: u64, header: &str, moves: &[&str], coverage: &mut Coverage) -> Verdict {
+    judge_lines(seed, header, moves, 30, &[now::check, clients::check], coverage)
+}
+
+/// Runs this many random lines, and calls the judges after each action.
+fn judge_lines(
+    seed: u64,
+    header: &str,
+    moves: &[&str],
+    line_count: usize,
+    judges: &[PictureJudge],
+    coverage: &mut Coverage,
+) -> Verdict {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
     let size = rng.random_range(3..=7);
     let mut lines = vec![format!("cluster {size}; seed {seed}; {header}")];
@@ -124,7 +151,7 @@ fn judge_run(seed: u64, header: &str, moves: &[&str], coverage: &mut Coverage) -
     let mut run = Run::new(setup.clone());
     let mut simulation = Simulation::new(setup);
     let mut truth = Truth::new(run.view());
-    for _ in 0..30 {
+    for _ in 0..line_count {
         for action in actions(&simulation, &random_line(&mut rng, size, moves)) {
             if run.begin(&Instruction::act(action.clone())).is_err() {
                 continue;
@@ -134,9 +161,10 @@ fn judge_run(seed: u64, header: &str, moves: &[&str], coverage: &mut Coverage) -
             simulation.begin(action);
             simulation.run_until_idle();
             truth.look(&run);
-            now::check(&simulation, &run, &truth, coverage)
-                .and_then(|()| clients::check(&simulation, &run, &truth, coverage))
-                .map_err(|why| format!("seed {seed}: {why}, after {}", lines.join("; ")))?;
+            for judge in judges {
+                judge(&simulation, &run, &truth, coverage)
+                    .map_err(|why| format!("seed {seed}: {why}, after {}", lines.join("; ")))?;
+            }
         }
     }
     Ok(())
@@ -163,6 +191,23 @@ fn now_and_the_client_line_are_true_in_random_runs() {
     println!("{coverage}");
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
     let kinds = now::kinds().chain([clients::STUCK, clients::WAITS, clients::COMMITTED]);
+    let missing: Vec<_> = kinds.filter(|kind| !coverage.has_judged(kind)).collect();
+    assert!(missing.is_empty(), "never judged: {missing:?}");
+}
+
+#[test]
+fn waiting_is_promised_only_if_it_helps_with_one_way_cuts_and_stopped_disks() {
+    let mut coverage = Coverage::default();
+    let mut wrong = Vec::new();
+    for seed in super::seeds_or(short_or_long(0..12, 0..100)) {
+        for header in [PIPELINED, if seed % 3 == 0 { TEXTBOOK } else { PAPER }] {
+            let judges = [now::check, waiting::check];
+            wrong.extend(judge_lines(seed, header, STALLS, 5, &judges, &mut coverage).err());
+        }
+    }
+    println!("{coverage}");
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    let kinds = waiting::kinds().chain(now::stall_kinds());
     let missing: Vec<_> = kinds.filter(|kind| !coverage.has_judged(kind)).collect();
     assert!(missing.is_empty(), "never judged: {missing:?}");
 }

@@ -3,9 +3,10 @@
 use super::super::ids::Ids;
 use super::coverage::Judgement;
 use super::coverage::Ruling::{Judged, Waived};
+use super::waiting::is_win;
 use granary::cluster::action::{
-    Action, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick, Request,
-    RequestTarget,
+    Action, Cut, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
+    NodeSelector, Pick, Request, RequestTarget,
 };
 use granary::cluster::event::{Loss, Setting};
 use granary::cluster::{Cluster, ClusterEvent, EventBuffer, Fact, NodeView};
@@ -221,8 +222,26 @@ pub fn gets_a_leader(run: &Run) -> Judgement {
         done(&mut copy, &Action::Network(NetworkAction::Keep(Some(*lost))));
     }
     for node in view.nodes() {
-        done(&mut copy, &on(node.id(), NodeAction::Sync(true)));
+        // A candidate may lack nothing but its own vote on its disk.
+        if done(&mut copy, &on(node.id(), NodeAction::Sync(true))).iter().any(is_win) {
+            return Ok(Judged);
+        }
         done(&mut copy, &on(node.id(), NodeAction::Clock(1000)));
+    }
+    // Without pipelining, a candidate that is heard but hears nothing can keep the others from timing out for ever. The
+    // answers say so, and `waiting` judges that. A link that works in one direction is no part of any quorum.
+    if !view.rules().is_pipelining() {
+        let ids = || view.nodes().map(NodeView::id);
+        for (from, to) in ids().flat_map(|from| ids().map(move |to| (from, to))) {
+            let is_lost = |lost: &MessageFilter| {
+                lost.kind.is_none() && lost.matches(from, to, MessageKind::VoteReply)
+            };
+            if from != to
+                && (view.network().is_cut(from, to) || view.network().losses().any(is_lost))
+            {
+                done(&mut copy, &Action::Network(NetworkAction::Cut(Cut::Between(from, to))));
+            }
+        }
     }
     for setting in [
         Setting::Loss(0),
@@ -234,8 +253,7 @@ pub fn gets_a_leader(run: &Run) -> Judgement {
     }
     let is_settled = |_| {
         let happened = done(&mut copy, &Action::Tick(10));
-        happened.iter().any(|event| matches!(event.fact, Fact::Node(Event::Leader { .. })))
-            || Facts::of(copy.view(), Committed::default()).has_no_quorum()
+        happened.iter().any(is_win) || Facts::of(copy.view(), Committed::default()).has_no_quorum()
     };
     demand!((0..200).any(is_settled), "no leader is elected");
     Ok(Judged)

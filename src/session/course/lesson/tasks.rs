@@ -10,7 +10,7 @@ use crate::session::SearchResult;
 use crate::session::story::Story;
 use crate::session::story::narrator::Narrator;
 use crate::sim::cluster::action::{MessageChoice, NodeSelector, Pick, Request};
-use crate::sim::cluster::{Action, EventBuffer};
+use crate::sim::cluster::{Action, EventBuffer, PlanStatus};
 use crate::sim::history::{History, Moment};
 use crate::sim::play::condition::Condition;
 use crate::sim::play::lesson::{self, ActionNotAllowed, Task};
@@ -20,7 +20,9 @@ use crate::sim::play::statement::{Instruction, Statement};
 use crate::sim::search::SearchStatus;
 
 /// Enough ticks for a write to reach every server.
-const LOOK_AHEAD_TICKS: usize = 8;
+const LOOK_AHEAD_TICKS: u64 = 8;
+/// Every frame looks ahead, so that has to stay cheap.
+const LOOK_AHEAD_STEPS_MAX: usize = 2_000;
 
 /// How far the student is with the current task.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -159,15 +161,24 @@ impl<'a> Attempt<'a> {
         if self.is_in_play || last_record.is_none_or(|record| record.asked.passes_time()) {
             return false;
         }
+        self.is_reached_by_waiting(LOOK_AHEAD_TICKS) == Some(true)
+    }
+
+    /// Whether a copy of the run reaches the goal if this many ticks pass; `None` if it takes too many steps to find out.
+    pub(crate) fn is_reached_by_waiting(&self, ticks: u64) -> Option<bool> {
         let mut copy = self.history.current_run().clone();
-        let tick = Instruction::act(Action::Tick(1));
-        for _ in 0..LOOK_AHEAD_TICKS {
-            let result = copy.execute(&tick, &mut EventBuffer::default());
-            if result.is_ok() && copy.evaluate(self.task.condition).is_ok() {
-                return true;
+        copy.stop();
+        copy.begin(&Instruction::act(Action::Tick(ticks))).ok()?;
+        let mut buffer = EventBuffer::default();
+        for _ in 0..LOOK_AHEAD_STEPS_MAX {
+            let status = copy.advance(&mut buffer).ok()?;
+            let is_reached = copy.evaluate(self.task.condition).is_ok();
+            if is_reached || status == PlanStatus::Done {
+                return Some(is_reached);
             }
+            buffer.clear();
         }
-        false
+        None
     }
 
     /// The hints shown so far, and how many there are in all.

@@ -13,7 +13,7 @@ use crate::sim::cluster::action::{
     Heal, MessageAction, MessageChoice, NetworkAction, NodeAction, NodeSelector, Pick, Request,
     RequestTarget,
 };
-use crate::sim::cluster::event::Fact;
+use crate::sim::cluster::event::{Fact, RequestId};
 use crate::sim::cluster::{Action, ClusterEvent, ClusterView, EventBuffer, NodeView};
 use crate::sim::explain::claim::Claim;
 use crate::sim::explain::explain;
@@ -22,10 +22,12 @@ use std::cmp::Reverse;
 
 /// The horizon in multiples of the longest election timeout; more than one, since the first election may fail.
 const HORIZON_TIMEOUTS: u64 = 3;
-const HORIZON_TICKS_MIN: u64 = 30;
+pub(super) const HORIZON_TICKS_MIN: u64 = 30;
 const HORIZON_TICKS_MAX: u64 = 200;
 /// The work budget for one answer, in node ticks and deliveries.
 const WORK_MAX: u64 = 20_000;
+/// The work budget for checking what waiting alone brings. A frame may spend it too.
+const WAITING_WORK_MAX: u64 = 4_000;
 /// The maximum number of alternative statements recommended for one goal.
 const ADVICE_MAX: usize = 3;
 
@@ -65,12 +67,28 @@ impl Prediction {
             after: self.ticks_ahead,
             sentence: sentence.clone(),
         });
-        if self.ticks_ahead == 0 {
-            format!("{sentence} at once")
-        } else {
-            format!("{sentence} in {}", ticks(self.ticks_ahead))
+        format!("{sentence} {}", self.when())
+    }
+
+    /// `in 3 ticks`, or `at once`.
+    pub(super) fn when(&self) -> String {
+        match self.ticks_ahead {
+            0 => "at once".to_owned(),
+            ticks_ahead => format!("in {}", ticks(ticks_ahead)),
         }
     }
+}
+
+/// The first wanted event if only time passes. Without one, the error is the number of ticks that were searched.
+///
+/// Every sentence that promises something for waiting asks this first. It has a budget of its own, so that it takes
+/// nothing from an answer's advice.
+pub(crate) fn wait_for(
+    view: ClusterView<'_>,
+    is_wanted: impl FnMut(&ClusterEvent, ClusterView<'_>) -> bool,
+) -> Result<Prediction, u64> {
+    let lookahead = Lookahead { work_left: Cell::new(WAITING_WORK_MAX), ..Lookahead::new(view) };
+    lookahead.predict_within(u64::MAX, &[], is_wanted).ok_or(lookahead.ticks_covered.get())
 }
 
 impl Suggestion {
@@ -231,7 +249,7 @@ impl<'a> Lookahead<'a> {
         &self,
         ticks_max: u64,
         suggestions: &[&Suggestion],
-        is_wanted: EventFilter<'_>,
+        mut is_wanted: impl FnMut(&ClusterEvent, ClusterView<'_>) -> bool,
     ) -> Option<Prediction> {
         let mut fork = self.view.fork();
         let mut buffer = EventBuffer::default();
@@ -298,6 +316,11 @@ pub(crate) fn is_delivery(
     message: MessageNumber,
 ) -> impl Fn(&ClusterEvent, ClusterView<'_>) -> bool {
     move |event, _| matches!(event.fact, Fact::Delivered { number, .. } if number == message)
+}
+
+/// Matches the answer to a request.
+pub(crate) fn is_answer(id: RequestId) -> impl Fn(&ClusterEvent, ClusterView<'_>) -> bool {
+    move |event, _| matches!(event.fact, Fact::Answered { request, .. } if request == id)
 }
 
 /// An `elect` for each running server that is not a leader, the most up-to-date log first.

@@ -5,6 +5,7 @@
 
 use super::ahead::{Suggestion, election_suggestions, is_event};
 use super::messages::describe_first_flight;
+use super::outlook::add_wait_for_leader;
 use super::{Answer, AnswerContext, loss};
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::Entry;
@@ -116,6 +117,7 @@ fn explain_no_leader(
     }
     answer.add_missing("a leader");
     add_no_majority(cx, answer);
+    add_wait_for_leader(cx, answer);
 }
 
 /// What a leader lacks to commit its next entry itself, whatever other servers know of that entry.

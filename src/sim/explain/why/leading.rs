@@ -6,6 +6,7 @@
 
 use super::ahead::{Suggestion, election_suggestions, is_event};
 use super::messages::describe_first_flight;
+use super::outlook::describe_timer;
 use super::{Answer, AnswerContext};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::HardState;
@@ -18,7 +19,7 @@ use crate::sim::cluster::event::Fact;
 use crate::sim::explain::claim::Claim;
 use crate::sim::explain::election::voters_to_ask_again;
 use crate::sim::explain::explain;
-use crate::sim::explain::server_status::{MemberStatus, TimerStatus};
+use crate::sim::explain::server_status::MemberStatus;
 
 /// Explains why a server is not the leader, or else why it is.
 pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
@@ -210,16 +211,13 @@ fn explain_candidate(
     for voter in silent_voters {
         answer.add_reason(describe_missing_vote(cx, node, voter));
     }
-    if !voters_to_ask_again(node).is_empty() {
+    if node.syncs() && node.clock_rate() > 0 && !voters_to_ask_again(node).is_empty() {
         answer.add_reason(format!(
             "{candidate} repeats its unanswered requests after each heartbeat interval (§5.1)"
         ));
     }
 
-    answer.add_reason(match cx.facts.timer(node) {
-        timer @ TimerStatus::RunsOut { .. } => format!("{timer}; then it tries again"),
-        timer => timer.to_string(),
-    });
+    answer.add_reason(describe_timer(cx, node, "; then it tries again"));
     !refusals.is_empty()
 }
 
@@ -315,7 +313,7 @@ pub(super) fn vote_reason(voter: NodeId, event: &Event, wording: Wording) -> Str
 fn describe_missing_vote(cx: &AnswerContext<'_>, candidate: NodeView<'_>, voter: NodeId) -> String {
     let id = candidate.id();
     if voter == id {
-        return "its own vote counts once it is on its disk".to_owned();
+        return format!("its own vote counts once it is on {}", its_disk(candidate));
     }
     let term = candidate.hard_state().term;
     let is_prevote = candidate.role() == Some(Role::PreCandidate);
@@ -337,18 +335,25 @@ fn describe_missing_vote(cx: &AnswerContext<'_>, candidate: NodeView<'_>, voter:
         && voter_node.hard_state() == (HardState { term, vote: Some(id) })
     {
         return if voter_node.messages_waiting() > 0 {
-            format!("{voter} voted for {id}, but {voter}'s messages are waiting for its disk")
+            format!(
+                "{voter} voted for {id}, but {voter}'s messages are waiting for {}",
+                its_disk(voter_node)
+            )
         } else {
             format!("{voter} voted for {id}, but its reply never arrived")
         };
     }
     if candidate.messages_waiting() > 0 {
-        return format!("{id}'s messages are waiting for its disk");
+        return format!("{id}'s messages are waiting for {}", its_disk(candidate));
     }
     match cx.facts.out_of_reach(id, voter) {
         Some(obstacle) => obstacle,
         None => format!("no vote has come from {voter}, and none is in flight"),
     }
+}
+
+fn its_disk(node: NodeView<'_>) -> &'static str {
+    if node.syncs() { "its disk" } else { "its disk, which does not sync" }
 }
 
 /// One of the two messages of a vote.
@@ -379,12 +384,12 @@ fn explain_follower(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Ans
         Some(leader) => format!("follows {leader}, which it knows as the leader of term {term}"),
         None => format!("is a follower in term {term} and knows of no leader"),
     };
-    match cx.facts.timer(node) {
-        timer @ TimerStatus::RunsOut { .. } => answer.add_rule_reason(
-            RuleName::HeartbeatsKeepFollowers,
-            format!("{id} {status}: {timer}, unless it hears from a leader or gives a vote"),
-        ),
-        timer => answer.add_reason(format!("{id} {status}; {timer}")),
+    let timer = describe_timer(cx, node, ", unless it hears from a leader or gives a vote");
+    if cx.facts.runs_out_in(node).is_some() {
+        answer
+            .add_rule_reason(RuleName::HeartbeatsKeepFollowers, format!("{id} {status}: {timer}"));
+    } else {
+        answer.add_reason(format!("{id} {status}; {timer}"));
     }
 }
 

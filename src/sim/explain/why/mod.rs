@@ -3,13 +3,15 @@
 //! An [`Answer`] draws on the current state ([`Facts`]), recent events ([`EventHistory`]) and a lookahead on a fork
 //! ([`ahead`]), and never guesses. Each sentence makes clear whether it states a server's knowledge, the global truth or a
 //! prediction. Every recommendation was tried on a fork. This module is independent of keys and screens. Each question has
-//! its own file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`].
+//! its own file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`]. What they say about
+//! waiting comes from `outlook`.
 
-mod ahead;
+pub(crate) mod ahead;
 pub mod commits;
 pub mod leading;
 mod loss;
 pub mod messages;
+pub(crate) mod outlook;
 pub mod quiet;
 pub mod refusals;
 pub mod waiting;

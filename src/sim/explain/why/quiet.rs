@@ -1,12 +1,13 @@
 //! Answers about an idle cluster: the next event to come, servers that are not running, held messages, or no work left.
 
-use super::ahead::{Suggestion, election_suggestions, is_event};
+use super::ahead::{Suggestion, election_suggestions, is_event, wait_for};
 use super::commits::{add_no_majority, answer_for_leader};
 use super::leading::add_slow_round_trip;
+use super::outlook::{add_election_obstacles, describe_wait_for_leader};
 use super::{Answer, AnswerContext, waiting};
-use crate::raft::node::Event;
-use crate::raft::node::event::EventKind;
 use crate::raft::node::event::words::{count, ticks};
+use crate::raft::node::event::{CommitCause, EventKind};
+use crate::raft::node::{Event, Role};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::explain::claim::Claim;
@@ -14,9 +15,13 @@ use crate::sim::explain::claim::Claim;
 pub(super) fn answer(cx: &AnswerContext<'_>) -> Answer {
     let facts = &cx.facts;
     let mut answer = Answer::new("why is nothing happening?");
+    let futile_wait = if facts.view.is_replay() { None } else { describe_futile_wait(cx) };
     if let Some(prediction) = cx.lookahead.predict(&[], &|event, _| is_significant(event)) {
         let next_event = prediction.describe_and_claim(cx, "tick");
-        answer.add_reason(format!("time has to pass: {next_event}"));
+        answer.add_reason(match &futile_wait {
+            Some(futile_wait) => format!("{futile_wait}; meanwhile, {next_event}"),
+            None => format!("time has to pass: {next_event}"),
+        });
     } else {
         let ticks_covered = cx.lookahead.ticks_covered.get();
         facts.claim(|| Claim::Quiet(ticks_covered));
@@ -43,33 +48,64 @@ pub(super) fn answer(cx: &AnswerContext<'_>) -> Answer {
     } else {
         answer.add_reason("there is no leader");
         add_slow_round_trip(cx, &mut answer);
+        if futile_wait.is_some() {
+            add_election_obstacles(cx, &mut answer);
+        }
         answer.advise(cx, &election_suggestions(facts.view), &is_event(None, EventKind::Leader));
     }
     answer
 }
 
-/// Whether an event is more than routine traffic.
-fn is_significant(event: &ClusterEvent) -> bool {
+/// Says that waiting does not bring what the cluster lacks: a leader, a commit, or else any progress. `None` if it does.
+fn describe_futile_wait(cx: &AnswerContext<'_>) -> Option<String> {
+    let view = cx.facts.view;
+    let Some(leader) = cx.facts.leader else { return describe_wait_for_leader(view) };
+    if leader.commit_index() < leader.log().last_index() {
+        let ticks_searched = wait_for(view, |event, _| {
+            matches!(event.fact, Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }))
+        });
+        return Some(format!(
+            "waiting commits nothing in the next {}",
+            ticks(ticks_searched.err()?)
+        ));
+    }
+    let ticks_searched = wait_for(view, |event, _| is_progress(event)).err()?;
+    Some(format!("waiting changes no log in the next {}", ticks(ticks_searched)))
+}
+
+/// Whether an event changes who leads, a log, a process or a client's request.
+fn is_progress(event: &ClusterEvent) -> bool {
     matches!(
         event.fact,
         Fact::Node(
-            Event::Campaign { .. }
-                | Event::Leader { .. }
-                | Event::SteppedDown { .. }
+            Event::Leader { .. }
+                | Event::SteppedDown { was: Role::Leader, .. }
                 | Event::Commit { .. }
                 | Event::Taken { .. }
                 | Event::Truncated { .. }
                 | Event::Installed { .. }
                 | Event::Compacted { .. }
                 | Event::TransferEnded { .. }
-                | Event::VoteGranted { .. }
-                | Event::VoteDenied { .. }
-                | Event::AppendRefused { .. }
         ) | Fact::Asked { .. }
             | Fact::Answered { .. }
             | Fact::Crashed { .. }
             | Fact::Torn { .. }
     )
+}
+
+/// Whether an event is more than routine traffic. Attempts and refusals can go on for ever without any progress.
+fn is_significant(event: &ClusterEvent) -> bool {
+    let is_attempt = matches!(
+        event.fact,
+        Fact::Node(
+            Event::Campaign { .. }
+                | Event::SteppedDown { .. }
+                | Event::VoteGranted { .. }
+                | Event::VoteDenied { .. }
+                | Event::AppendRefused { .. }
+        )
+    );
+    is_attempt || is_progress(event)
 }
 
 fn explain_leader(cx: &AnswerContext<'_>, leader: NodeView<'_>, answer: &mut Answer) {

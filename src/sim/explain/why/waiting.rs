@@ -1,12 +1,13 @@
 //! Answers about waiting: a server or request waits for a timer, votes, copies, a disk, messages, or a restart.
 
-use super::ahead::{Suggestion, is_delivery};
+use super::ahead::{Suggestion, is_answer, is_delivery, is_event, wait_for};
 use super::leading::describe_candidacy;
 use super::messages::describe_flight;
+use super::outlook::{add_wait_for_leader, describe_timer};
 use super::{Answer, AnswerContext, commits};
 use crate::raft::ids::{Index, NodeId, NodeSet};
-use crate::raft::node::event::ReadHold;
 use crate::raft::node::event::words::{count, ticks};
+use crate::raft::node::event::{EventKind, ReadHold};
 use crate::raft::node::rules::RuleName;
 use crate::raft::node::{Event, Role};
 use crate::raft::transport::InFlight;
@@ -63,6 +64,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
     for obstacle in needed_servers.iter().filter_map(|server| cx.facts.out_of_reach(id, server)) {
         answer.add_reason(obstacle);
     }
+    add_wait_for_leader(cx, answer);
     explain_disk(cx, node, answer);
     explain_held_messages(cx, id, answer);
 }
@@ -125,13 +127,14 @@ fn explain_leader(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answe
 
 /// Reports a leadership transfer in progress, during which the leader refuses requests. Returns whether there is one.
 fn explain_transfer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) -> bool {
-    let Some((target, target_status, time_left)) = cx.facts.transfer(node) else {
+    let Some((target, target_status, _)) = cx.facts.transfer(node) else {
         return false;
     };
-    let text = format!(
-        "{} is handing its leadership to {target}, which {target_status}; it gives up in {time_left}",
-        node.id()
-    );
+    let id = node.id();
+    let gives_up = wait_for(cx.facts.view, is_event(id, EventKind::TransferEnded))
+        .map_or(String::new(), |end| format!("; it gives up {}", end.when()));
+    let text =
+        format!("{id} is handing its leadership to {target}, which {target_status}{gives_up}");
     answer.add_rule_reason(RuleName::TargetCatchesUpFirst, text);
     answer.advise(cx, &[], &|event, _| {
         matches!(event.fact, Fact::Node(Event::Leader { .. } | Event::TransferEnded { .. }))
@@ -141,7 +144,7 @@ fn explain_transfer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Ans
 
 fn explain_follower(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
-    let timer = cx.facts.timer(node);
+    let timer = describe_timer(cx, node, "");
     answer.add_reason(match node.leader() {
         Some(leader) => format!(
             "{id} is waiting to hear from {leader}, the last leader that it knows of; {timer}"
@@ -290,9 +293,7 @@ pub(super) fn answer_request(cx: &AnswerContext<'_>, request: RequestId) -> Answ
         explain_last_event(cx, request, &mut answer);
         return answer;
     }
-    answer.advise(cx, &[Suggestion::submit()], &|event, _| {
-        matches!(event.fact, Fact::Answered { request: answered, .. } if answered == request)
-    });
+    answer.advise(cx, &[Suggestion::submit()], &is_answer(request));
     answer
 }
 

@@ -4,6 +4,7 @@ use crate::raft::ids::NodeId;
 use crate::raft::node::ChangeKind;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::RequestId;
+use crate::sim::explain::why::ahead::{is_answer, wait_for};
 use crate::tui::app::handlers::actions::STATEMENT_STEPS_MAX;
 use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::context::words;
@@ -97,7 +98,9 @@ impl App {
         let Some(request) = newest_request.filter(|request| request.id > previous_request) else {
             return "done".to_owned();
         };
-        if request.outcome.is_some() {
+        let is_answer = is_answer(request.id);
+        // If waiting brings no answer, the request's status says what it lacks.
+        if request.outcome.is_some() || wait_for(self.simulation.view(), is_answer).is_err() {
             return words::request_status(&self.view(), request).content.into_owned();
         }
         let pending =

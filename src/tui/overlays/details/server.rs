@@ -226,7 +226,7 @@ fn add_leader_state(view: &View<'_>, leader: NodeView<'_>, sheet: &mut Sheet) {
     sheet.group("As a leader, reset after each election");
     if let Some((target, target_status, time_left)) = view.facts.transfer(leader) {
         sheet.fact_with("hands over to", target.to_string(), target_status);
-        sheet.fact_with("gives up", "", format!("in {time_left}"));
+        sheet.fact_with("gives up", "", format!("in {time_left}, unless {target} wins"));
     }
 
     let is_pipelining = view.cluster.rules().is_pipelining();
@@ -330,7 +330,7 @@ fn add_election_timer(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
         TimerStatus::RunsOut { after: ticks_left, exact: is_exact } => {
             let about = if is_exact { "" } else { "about " };
             let ticks = words::count(ticks_left, "tick", "ticks");
-            sheet.fact_with("timer", elapsed, format!("runs out in {about}{ticks}"));
+            sheet.fact_with("timer", elapsed, format!("{about}{ticks} left"));
         }
         status @ TimerStatus::Off => {
             sheet.fact_with("timer", elapsed, status.to_string());

@@ -10,6 +10,8 @@ use crate::tui::context::{View, words};
 const WAITING_VERBS: [&str; 5] = ["flush", "settle", "tick", "step", "until"];
 /// The count of remaining uses that stands for no limit.
 const UNLIMITED: u64 = u64::MAX;
+/// How long waiting is tried when nothing else is allowed: three of the usual election timeouts.
+const PATIENCE_TICKS: u64 = 60;
 
 pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
     let simulation = view.simulation;
@@ -44,10 +46,7 @@ fn status_text(view: &View<'_>, attempt: &Attempt<'_>, state: Option<TaskState>)
         (Some(TaskState::Done { actions, model }), _) => done_text(attempt, actions, model),
         (_, Some(verdict)) => verdict_text(verdict),
         (Some(TaskState::NotYet(missing)), None) => not_yet_text(view, attempt, &missing),
-        (Some(TaskState::OnlyTime(missing)), None) => format!(
-            "Not yet: {}. You can only wait now, or begin the task again (R).",
-            words::escaped(&missing)
-        ),
+        (Some(TaskState::OnlyTime(missing)), None) => only_time_text(attempt, &missing),
         (Some(TaskState::Missed(reason)), None) => format!(
             "It can no longer be done: {}. Press u to undo, or R to begin again.",
             words::escaped(&reason)
@@ -92,6 +91,15 @@ fn verdict_text(verdict: &ClaimVerdict) -> String {
             )
         }
     }
+}
+
+fn only_time_text(attempt: &Attempt<'_>, missing: &str) -> String {
+    let warning = match attempt.is_reached_by_waiting(PATIENCE_TICKS) {
+        Some(false) => format!(" Waiting {PATIENCE_TICKS} ticks would not help."),
+        _ => String::new(),
+    };
+    let missing = words::escaped(missing);
+    format!("Not yet: {missing}. You can only wait now, or begin the task again (R).{warning}")
 }
 
 fn not_yet_text(view: &View<'_>, attempt: &Attempt<'_>, missing: &str) -> String {

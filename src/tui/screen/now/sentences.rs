@@ -7,6 +7,7 @@ use crate::sim::cluster::NodeView;
 use crate::sim::explain::disturbance::Disturbance;
 use crate::sim::explain::logs::joined;
 use crate::sim::explain::situation::{Phase, Situation};
+use crate::sim::explain::why::outlook::Stall;
 use crate::tui::context::View;
 use crate::tui::context::deletions::describe_suffix;
 use crate::tui::context::words::{as_noun, count, entries, payload_in_brief, sentence, vote_nouns};
@@ -15,7 +16,11 @@ const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
 
 pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
     match situation {
-        Situation::Disturbed { disturbance, reached } => describe_disturbed(disturbance, reached),
+        Situation::Disturbed { disturbance, reached } => view
+            .facts
+            .stall()
+            .and_then(|stall| describe_stall(view, stall))
+            .unwrap_or_else(|| describe_disturbed(disturbance, reached)),
         Situation::NoMajority { largest } => vec![
             describe_largest_group(view, largest),
             "Without a majority, a new write cannot be committed.".to_owned(),
@@ -145,6 +150,21 @@ fn describe_restarted(node: NodeView<'_>) -> Vec<String> {
         format!("{} has restarted, and its store {store}.", node.id()),
         "It has yet to learn what is committed.".to_owned(),
     ]
+}
+
+/// Describes a stalled election by one of its voters.
+fn describe_stall(view: &View<'_>, Stall { candidate, voters }: Stall) -> Option<Vec<String>> {
+    let voter = voters.iter().next()?;
+    let obstacle = if view.cluster.node(voter)?.syncs() {
+        format!("{voter}'s vote does not reach {candidate}")
+    } else {
+        format!("{voter}'s disk does not sync")
+    };
+    Some(vec![
+        format!("{obstacle}, so {candidate} keeps asking."),
+        format!("That restarts {voter}'s timer."),
+        "No leader is in sight.".to_owned(),
+    ])
 }
 
 fn describe_disturbed(disturbance: Disturbance, reached: Option<Tally>) -> Vec<String> {
