@@ -178,7 +178,7 @@ fn the_guide_goes_through_the_lecture_text_by_text() {
         assert!(guide.contains(&begins), "{begins}");
     }
     let (mut told, mut votes) = (0, 0);
-    let plan = guide.lines().skip_while(|line| !line.starts_with("min  text"));
+    let plan = guide.lines().skip_while(|line| !line.starts_with("min  page"));
     for line in plan.filter(|line| line.len() > 11) {
         let numbers: Vec<usize> =
             line[3..9].trim().split('-').filter_map(|number| number.parse().ok()).collect();

@@ -5,6 +5,7 @@
 #![cfg_attr(not(target_os = "linux"), allow(dead_code, unused_imports))]
 
 // Helpers.
+mod card_reader;
 mod choices;
 mod corpus;
 mod effort;

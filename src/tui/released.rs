@@ -180,7 +180,7 @@ impl Layout {
             stores: needs.stores,
             diagram: if has_time { Some(state::Pane::Time) } else { None },
             has_request: false,
-            has_long_list: false,
+            reading_kind: layout::ReadingKind::Other,
         };
         Self::from_current(layout::Layout::of((width, height), &needs))
     }

@@ -196,22 +196,23 @@ fn the_introductory_tour_works_as_documented() {
     pty.press(" ");
     pty.wait_for("PAUSED");
     pty.press("cx 5\r");
-    pty.wait_until("entry 2 of its log", |screen| row_of(screen, "s2").contains("1 x=5"));
+    pty.wait_until("entry 2 of its log", |screen| row_of(screen, "s2").contains("1  x=5"));
     for _ in 0..6 {
         pty.press("s");
     }
-    pty.wait_until("committed and applied", |screen| row_of(screen, "s2").contains("1✓x=5"));
+    pty.wait_until("committed and applied", |screen| row_of(screen, "s2").contains("1✓ x=5"));
     pty.press("p12|345\r");
     pty.wait_for("s2 reaches 2 of 5");
     pty.press("cx 6\r");
-    pty.wait_until("entry 3 gets no check mark", |screen| row_of(screen, "s2").contains("1 x=6"));
+    pty.wait_until("entry 3 gets no check mark", |screen| row_of(screen, "s2").contains("1  x=6"));
     pty.press(" ");
     pty.wait_until("one of the other three leads", |screen| new_leader(screen).is_some());
     pty.press(" H");
     pty.wait_for("5 of 5 connected");
     pty.press(" ");
     pty.wait_until("s2 steps down and gives up its entry 3", |screen| {
-        row_of(screen, "s2").contains("follower      2") && !row_of(screen, "s2").contains("x=6")
+        row_of(screen, "s2").contains("follower      2")
+            && row_of(screen, "s2").contains("x=6 (#3) deleted")
     });
     let leader = new_leader(pty.screen()).expect("it leads");
     pty.press(&format!("{leader}x"));

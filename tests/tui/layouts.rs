@@ -56,12 +56,12 @@ fn panes_have_their_expected_places_at_the_four_standard_sizes() {
         (
             (200, 60),
             &[
-                (Logs, [0, 1, 138, 12]),
-                (Network, [0, 14, 62, 45]),
-                (Why, [64, 14, 74, 29]),
+                (Logs, [0, 1, 138, 17]),
+                (Network, [0, 19, 70, 40]),
+                (Why, [72, 19, 66, 24]),
                 (Server, [141, 1, 59, 18]),
                 (Store, [141, 19, 59, 24]),
-                (Time, [64, 43, 136, 16]),
+                (Time, [72, 43, 128, 16]),
             ],
         ),
     ];

@@ -143,7 +143,7 @@ fn no_entry_is_marked_as_a_conflict_until_a_rival_is_committed() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     go_to("(b) s1 crashes", &mut window);
-    window.sees("▏2 x=2").sees("▏3 x=3").misses("!2").misses("▸");
+    window.sees("▏2  x=2").sees("▏3  x=3").misses("!2").misses("▸");
 }
 
 #[test]

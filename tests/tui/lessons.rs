@@ -204,16 +204,22 @@ fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, p
     let has_strip = window.row("─ Servers").contains("Store");
     for server in servers {
         let name = format!("{server} ");
+        let own_refusal = format!("{server} refused");
         let row = window.row(&name);
         // A note on an election or a check is left out to make room for a tag.
         let cells = |row: &str| {
-            // The row has no store while the text shows the table of stores.
+            // In a wide window, the row has no store.
             let (row, store) = row.rsplit_once('│').filter(|_| has_strip).unwrap_or((row, ""));
             let row = row.replace('│', " ");
-            let notes = ["←", "┐", "┤", "┘", "refused", "no to", "matchIndex", " ? "];
+            let notes = ["←", "┐", "┤", "┘", &own_refusal, "refused", "no to", "matchIndex", " ? "];
             let end = notes.iter().filter_map(|note| row.find(note)).min().unwrap_or(row.len());
-            // Only the word `no-op` gives way to a tag.
-            in_one_line(&format!("{} {store}", row[..end].replace("no-op", "").replace('▏', " ")))
+            // Only the word `no-op` and the spaces around a command give way to a tag.
+            let log = row[..end]
+                .replace("no-op", "")
+                .replace('▏', " ")
+                .replace('!', " !")
+                .replace('✓', "✓ ");
+            in_one_line(&format!("{log} {store}"))
         };
         assert_eq!(cells(&row), cells(&plain.row(&name)), "\n{}", window.shown());
     }
@@ -293,7 +299,7 @@ fn a_wrong_guess_gets_its_reply_first_and_why_shows_the_deciding_event() {
     window.keys("PgUp").sees("between").keys("PgUp").sees("Who leads next?").keys("PgDn PgDn");
     // The old guess stays until a new one is made.
     window.sees("✗ You guessed").keys("PgUp PgUp B PgDn").sees("✓ It was s1.");
-    window.keys("PgDn").sees("three").sees("─ Clients ─").misses("newest last");
+    window.keys("PgDn").sees("three").sees("┬ Store").misses("newest last");
 }
 
 #[test]

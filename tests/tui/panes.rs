@@ -68,7 +68,8 @@ fn the_entry_under_the_cursor_is_expanded() {
     let mut window = diverged(3);
     window.keys("2 Right g");
     for command in ["name=alice", "city=paris", "color=blue", "count=42", "del color"] {
-        assert!(window.keys("Right").row("s2").contains(&format!("1✓{command}")), "{command}");
+        let row = window.keys("Right").row("s2").replace("✓ ", "✓");
+        assert!(row.contains(&format!("1✓{command}")), "{command}");
     }
 }
 
@@ -225,7 +226,7 @@ fn the_caption_has_the_newest_command_if_it_does_not_fit_beside_the_conflict() {
     let mut window =
         after(3, "elect s1; settle; isolate s1; submit s1 city=Johannesburg; elect s2; settle");
     window.line("submit s2 deadline=2026-12-29; settle; tick 20");
-    window.sees("!1 city=Johannesburg").sees("─ Logs ─ #3 deadline=2026-12-29").sees("┬ Store ");
+    window.sees("!1  city=Johannesburg").sees("─ Logs ─ #3 deadline=2026-12-29").sees("┬ Store ");
     window.line("repeat 9: submit s2 next_review=2027-01-15").line("settle");
     window.sees("#12 next_review=2027-01-15");
     window.sized(60, 20).sees("!1 city=Johannesburg").sees("s2's #12 is next_review=2027-01-15");
@@ -234,7 +235,7 @@ fn the_caption_has_the_newest_command_if_it_does_not_fit_beside_the_conflict() {
 #[test]
 fn an_empty_value_is_written_the_same_way_in_the_log_and_the_client_line() {
     after(3, "elect s1; settle; submit note=\"\"; settle")
-        .sees("✓note=\"\"")
+        .sees("✓ note=\"\"")
         .sees("client  note=\"\" at s1");
 }
 

@@ -66,7 +66,7 @@ fn a_slightly_narrow_window_keeps_the_presenter_view_and_its_values() {
     while !window.app.simulation.note().is_some_and(|text| text.contains("One of the four")) {
         window.keys("PgDn");
     }
-    window.sees("│ x=2").sees("10  ▏1✓x=1▏1✓x=2");
+    window.sees("│ x=2").sees("10  ▏1✓ x=1 ▏1✓ x=2");
     for size in [(79, 24), (72, 24)] {
         window.size = size;
         window.sees("│ x=2").sees("x=1").sees("x=2").misses("─ Servers ─");
@@ -123,7 +123,7 @@ fn a_resumed_run_keeps_the_presenter_view() {
 }
 
 #[test]
-fn server_badges_never_hide_each_other() {
+fn cards_never_hide_each_other() {
     for (columns, lines) in [(80, 24), (120, 40), (200, 60)] {
         for nodes in 1..=9 {
             for keys in ["", "V"] {
@@ -131,7 +131,7 @@ fn server_badges_never_hide_each_other() {
                 let shown = window.keys(keys).shown();
                 for node in 1..=nodes {
                     let times = shown.matches(&format!("● s{node}")).count()
-                        + shown.matches(&format!("s{node} ●")).count();
+                        + shown.matches(&format!("●s{node}")).count();
                     assert!(times > 0, "s{node} of {nodes}, {keys}:\n{shown}");
                 }
             }

@@ -85,7 +85,7 @@ fn a_crash_clears_the_store_and_a_restart_rebuilds_it() {
     let mut window = after(3, (80, 24), "elect s1; settle; submit x=5; settle; crash s2");
     ends(&mut window, "s2", "down");
     ends(window.line("restart s2"), "s2", "◂empty");
-    ends(window.line("tick 5"), "s2", "1✓x=5 │ x=5");
+    ends(window.line("tick 5"), "s2", "1✓ x=5 │ x=5");
 }
 
 #[test]
@@ -93,7 +93,7 @@ fn role_play_shows_only_the_played_servers_store() {
     let mut window =
         after(3, (80, 24), "elect s1; settle; submit x=5; settle; isolate s3; submit x=6; settle");
     window.line("be s3").misses("◂").misses("x=6");
-    ends(&mut window, "s3", "1✓x=5 │ x=5");
+    ends(&mut window, "s3", "1✓ x=5 │ x=5");
 }
 
 #[test]

@@ -298,14 +298,13 @@ fn every_value_stands_at_the_servers_that_hold_it() {
         window.pass(25);
         for _ in 0..50 {
             let (key, value) = (pick(rng, &KEYS), pick(rng, values));
-            let line = match rng.range(0..=11) {
+            window.line(&match rng.range(0..=11) {
                 0 => format!("submit del \"{key}\""),
                 1 if servers > 3 => format!("isolate s{}", rng.range(1..=servers)),
                 2..=6 => format!("submit \"{key}\"=\"{value}\""),
                 _ => "tick".to_owned(),
-            };
-            window.app.simulation.queue_line(&line).expect("it is a statement");
-            window.app.simulation.run_until_idle();
+            });
+            assert!(window.app.ui.prompt.is_none(), "{}", window.shown());
             window.pass(pick(rng, &[1, 2, 2, 12]));
             for form in check_frames(&mut window, rng) {
                 *counts.entry(form).or_default() += 1;

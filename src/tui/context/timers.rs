@@ -18,7 +18,7 @@ const LOOK_AHEAD_WORK_MAX: u64 = 500;
 pub(crate) struct TimerRace {
     /// In server order.
     timers: Vec<Timer>,
-    /// The ticks of a full ring: the longest that a timer can take.
+    /// The ticks of a full bar: the longest that a timer can take.
     scale: u64,
 }
 
@@ -66,22 +66,26 @@ impl TimerRace {
         self.timers.iter().copied().find(|timer| timer.server == server)
     }
 
+    pub(crate) fn scale(&self) -> u64 {
+        self.scale
+    }
+
     pub(crate) fn is_empty(&self) -> bool {
         self.timers.is_empty()
     }
 
-    /// Whether any timer is burning down.
+    /// Whether any timer is running.
     pub(crate) fn is_running(&self) -> bool {
         self.timers.iter().any(|timer| timer.state != TimerState::Stopped)
     }
 
-    /// How many of a ring's `steps` a timer still fills, when the part `elapsed` of the next tick has passed. A timer that
+    /// How many of a bar's `steps` a timer still fills, when the part `elapsed` of the next tick has passed. A timer that
     /// has not run out keeps at least one.
     #[expect(clippy::cast_precision_loss, reason = "it is a length on the screen")]
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "at most `steps`")]
     pub(crate) fn filled_steps(&self, timer: Timer, elapsed: f64, steps: u16) -> u16 {
-        let burnt = if timer.state == TimerState::Stopped { 0.0 } else { elapsed };
-        let share = (timer.ticks_left as f64 - burnt) / self.scale as f64;
+        let passed = if timer.state == TimerState::Stopped { 0.0 } else { elapsed };
+        let share = (timer.ticks_left as f64 - passed) / self.scale as f64;
         ((share * f64::from(steps)).ceil() as u16).max(1).min(steps)
     }
 }

@@ -24,12 +24,13 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 use texts::{alarm, members, role_play, text};
 
-/// The text for the presenter view, wrapped to the area. After a vote it includes all the answers, if they fit.
+/// The text for the presenter view, wrapped to the area. After a vote it includes all the replies, in the
+/// longest form that fits.
 pub fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     // The presenter view has no margins, so make up for those of a sheet.
     let width = area.width.saturating_add(MARGINS);
     let to_lines = |rows| all_lines(&Sheet { rows, ..Sheet::default() }, view.theme, width);
-    if let Some(rows) = text::vote_rows(view) {
+    for rows in text::vote_rows(view).into_iter().flatten() {
         let lines = to_lines(rows);
         let nonblank_lines = lines.iter().filter(|line| line.width() > 0).count();
         if nonblank_lines <= usize::from(area.height) {

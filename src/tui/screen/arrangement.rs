@@ -1,10 +1,10 @@
 //! Chooses the layout for what a view shows, and measures the lists in it.
 
-use super::{logs, now, store};
+use super::{logs, now};
 use crate::tui::context::View;
 use crate::tui::overlays;
 use crate::tui::overlays::texts::members;
-use crate::tui::state::layout::{self, Layout, ReadingSpace, SizeClass};
+use crate::tui::state::layout::{self, Layout, ReadingKind, ReadingSpace, SizeClass};
 use crate::tui::state::{DiagramChoice, Pane};
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::scroll::Extent;
@@ -32,16 +32,14 @@ impl View<'_> {
         // An overlay must be visible, so it suspends the zoom.
         let is_zoomed = self.ui.zoom && self.ui.pane_in_use().has_place();
         let mut needs = layout::LayoutNeeds {
-            servers: self.cluster.node_count(),
+            servers: self.server_rows(),
             reading,
             zoom: if is_zoomed { Some(self.ui.focused_pane()) } else { None },
-            stores: self.ui.stores
-                || (has_text
-                    && self.simulation.shows_stores()
-                    && width < layout::WIDTH_FOR_STORE_TABLE),
+            stores: self.ui.stores,
             diagram: self.diagram(),
-            has_request: !logs::clients::visible_requests(self).is_empty(),
-            has_long_list: matches!(self.ui.top_pane(), Some(Pane::Invariants | Pane::Rules)),
+            has_request: self.ui.room.has_requests
+                || !logs::clients::visible_requests(self).is_empty(),
+            reading_kind: self.reading_kind(),
         };
         let mut layout = Layout::of((width, height), &needs);
         if self.ui.shown_answers().is_some() {
@@ -50,11 +48,6 @@ impl View<'_> {
         if has_text && let Some(area) = layout.reading {
             needs.reading = ReadingSpace::Text(overlays::height(self, area.width));
             layout = Layout::of((width, height), &needs);
-            // If the text leaves the table too few rows, the strip beside the logs shows more.
-            if needs.stores && layout.inner(Pane::Store).height < store::table_height_min(self) {
-                needs.stores = self.ui.stores;
-                layout = Layout::of((width, height), &needs);
-            }
         }
         if self.stepped_rpc().is_some() && !is_zoomed {
             self.place_rpc(&mut layout, &needs);
@@ -62,6 +55,21 @@ impl View<'_> {
             layout.make_room_for_now(now::height(layout.offers.width));
         }
         layout
+    }
+
+    fn reading_kind(&self) -> ReadingKind {
+        let is_in_play = self.simulation.narrator().has_pages();
+        match self.ui.top_pane() {
+            Some(Pane::Invariants | Pane::Rules) => ReadingKind::LongList,
+            Some(Pane::Text | Pane::Alarm | Pane::Be) if is_in_play => ReadingKind::Page,
+            None if is_in_play && self.playing_as.is_some() => ReadingKind::Page,
+            _ => ReadingKind::Other,
+        }
+    }
+
+    /// The rows of the server table. An open play has those of the servers that it will add, so that no pane moves then.
+    pub(super) fn server_rows(&self) -> usize {
+        self.cluster.node_count().max(self.ui.room.server_count)
     }
 
     /// Finds room for an RPC. A text keeps all its lines, and a diagram stays if the user has asked for it.
@@ -90,7 +98,9 @@ impl View<'_> {
         let area = if self.ui.presents { body.union(layout.header) } else { body };
         // The heading and the indexes come above the logs.
         let height = |lines_per_log: u16| 2 + cells(self.cluster.node_count()) * lines_per_log;
-        let wanted = height(if height(2) + ANSWERS_HEIGHT_AMPLE <= area.height { 2 } else { 1 });
+        let heights = (2..=layout.class.lines_per_server_max()).map(height);
+        let ample = heights.filter(|height| height + ANSWERS_HEIGHT_AMPLE <= area.height).max();
+        let wanted = ample.unwrap_or(height(1));
         let (logs, answers) = layout::split_top(area, wanted.min(area.height - ANSWERS_HEIGHT_MIN));
         layout.add_pane(Pane::Logs, logs);
         layout.reading = Some(answers);

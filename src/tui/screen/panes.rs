@@ -126,9 +126,7 @@ fn draw_edges(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 
 fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer) {
     let row = pane_place.pane.row();
-    let is_role_play = view.playing_as.is_some();
-    if view.hides_answers && !row.stays_at_questions {
-        let notice = if is_role_play { "hidden from you" } else { "after your answer" };
+    if let Some(notice) = view.hiding_notice().filter(|_| !row.stays_at_questions) {
         let heading = Heading::counting(view.theme, notice);
         let is_focused = false;
         heading.draw(row.name, is_focused, view.theme, pane_place.area, buffer);
@@ -138,6 +136,15 @@ fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer)
     let is_focused = shows_focus(view.ui, pane_place.pane);
     heading.draw(row.name, is_focused, view.theme, pane_place.area, buffer);
     (row.draw)(view, pane_place.inner(), buffer);
+}
+
+impl View<'_> {
+    /// What the heading of a pane says while its contents would give an answer away.
+    pub(super) fn hiding_notice(&self) -> Option<&'static str> {
+        let notice =
+            if self.playing_as.is_some() { "hidden from you" } else { "after your answer" };
+        self.hides_answers.then_some(notice)
+    }
 }
 
 /// Whether the heading of a fixed pane is drawn as focused.

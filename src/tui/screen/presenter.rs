@@ -34,7 +34,7 @@ const TEXT_WIDTH_MIN: u16 = 44;
 const WIDTH_FOR_CLOCK: u16 = 72;
 /// From this width on, the text has a left margin of two columns instead of one.
 const WIDTH_FOR_MARGIN: u16 = 80;
-/// Minimum height of network and text, and the height they must have before servers get a second row.
+/// Minimum height of network and text, and the height they must have before servers get further rows.
 const BOTTOM_HEIGHT_MIN: u16 = 9;
 const BOTTOM_HEIGHT_AMPLE: u16 = 20;
 /// Width of the keys and their values on five servers.
@@ -59,7 +59,7 @@ pub(crate) fn fits(view: &View<'_>, layout: &Layout) -> bool {
 
 /// The number of servers, as a height.
 fn server_count(view: &View<'_>) -> u16 {
-    u16::try_from(view.cluster.node_count()).unwrap_or(u16::MAX / 4)
+    u16::try_from(view.server_rows()).unwrap_or(u16::MAX / 4)
 }
 
 /// Draws the whole window except for the footer.
@@ -77,13 +77,13 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     }
     let (headline, rest) = split_top(area, 1);
     draw_headline(view, headline, buffer);
-    let lines_per_server = if logs_height(2) + BOTTOM_HEIGHT_AMPLE <= rest.height { 2 } else { 1 };
-    let (logs_area, below) = split_top(rest, logs_height(lines_per_server));
+    let heights = (2..=layout.class.lines_per_server_max()).map(logs_height);
+    let ample = heights.filter(|height| height + BOTTOM_HEIGHT_AMPLE <= rest.height).max();
+    let (logs_area, below) = split_top(rest, ample.unwrap_or(logs_height(1)));
     logs::draw_untitled(view, TableKind::Presenter, logs_area, buffer);
     let (client_line, below) = split_top(below, 1);
     let network_width = network_width(view, layout, below);
-    let text_wants_stores = view.simulation.is_at_text() && view.simulation.shows_stores();
-    let (pane, width) = if view.ui.stores || text_wants_stores {
+    let (pane, width) = if view.ui.stores {
         (Pane::Store, network_width.max(STORE_WIDTH))
     } else {
         (Pane::Network, network_width)

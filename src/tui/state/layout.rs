@@ -1,7 +1,7 @@
 //! Screen layout: computes the rectangles of the panes from the size, the number of servers and what there is to read.
 //!
 //! The servers span the full width at the top, with a line for clients below them. Under that, Network is on the left and
-//! the reading column on the right: Text, Time, Now and Why, from the top. A wide window also has Store, below Network or
+//! the reading column on the right: Time, a page or Now, and Why, from the top. A wide window also has Store, below Network or
 //! at the right edge. Drawing, clicks and scrolling all use this layout.
 
 use super::Pane;
@@ -20,8 +20,12 @@ const WIDTH_FOR_THREE_COLUMNS: u16 = 190;
 /// In a narrower window, Store is below Network if there are this many rows below the logs.
 const HEIGHT_FOR_STORE_BELOW: u16 = 21;
 
-/// The width of Network in a window that has Store at its right edge, and the least width of Store there.
-const NETWORK_WIDTH_BESIDE_STORE: u16 = 39;
+/// From this width on, Network has at least [`NETWORK_WIDTH_MEDIUM`] columns.
+const WIDTH_FOR_MEDIUM_NETWORK: u16 = 100;
+const NETWORK_WIDTH_MEDIUM: u16 = 39;
+/// The columns that a growing Network leaves to the reading column.
+const READING_WIDTH_AMPLE: u16 = 66;
+/// The least width of Store at the right edge.
 const STORE_WIDTH_MIN: u16 = 29;
 
 /// Minimum height of Why, including its heading.
@@ -59,6 +63,9 @@ pub(crate) const STATES_HEIGHT_PLAIN: u16 = 7;
 /// The rows that a text gets even if that leaves Why fewer than [`WHY_HEIGHT_RESERVED`].
 const TEXT_HEIGHT_MIN: u16 = 3;
 
+/// The rows that a diagram above a play's pages must leave to them. Every page of a lesson fits into these.
+const PAGE_HEIGHT_MAX: u16 = 14;
+
 /// Size class of a screen, by both width and height.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
 pub enum SizeClass {
@@ -73,7 +80,7 @@ pub enum SizeClass {
     Normal,
     /// From 120x36: Time is shown from the start.
     Wide,
-    /// From 180x50: Time has the messages, and the selected server, clients and store get their own panes.
+    /// From 180x50: entries are two rows high, Time has the messages, and the selected server, clients and store get their own panes.
     Full,
 }
 
@@ -94,15 +101,9 @@ impl SizeClass {
         Self::TooSmall
     }
 
-    /// The width of Network, and of the gap to its right.
-    fn network_width_and_gap(self) -> (u16, u16) {
-        match self {
-            Self::TooSmall | Self::Tiny => (0, 0),
-            Self::Small => (22, 1),
-            Self::Normal => (29, 1),
-            Self::Wide => (51, 2),
-            Self::Full => (62, 2),
-        }
+    /// The most lines per server in the logs: those of an entry, and one below it.
+    pub(crate) fn lines_per_server_max(self) -> u16 {
+        if self == Self::Full { 3 } else { 2 }
     }
 }
 
@@ -121,6 +122,16 @@ pub enum ReadingSpace {
     Screen,
 }
 
+/// What is read, as far as that changes the layout.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum ReadingKind {
+    /// A page of a play, or its alarm or role play. No other pane but Why may depend on its height.
+    Page,
+    /// A list with long rows. On a small screen it takes Network's place too.
+    LongList,
+    Other,
+}
+
 /// Inputs to the layout other than the size.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct LayoutNeeds {
@@ -132,10 +143,9 @@ pub(crate) struct LayoutNeeds {
     pub(crate) stores: bool,
     /// Time or States. On the largest screens, either brings the third column with it.
     pub(crate) diagram: Option<Pane>,
-    /// A request is pending, or has just been answered.
+    /// A request is pending or has just been answered, or the open play has requests.
     pub(crate) has_request: bool,
-    /// A list with long rows is open. On a small screen it takes Network's place too.
-    pub(crate) has_long_list: bool,
+    pub(crate) reading_kind: ReadingKind,
 }
 
 /// A visible pane and its area.
@@ -222,7 +232,10 @@ impl Layout {
     /// The same for an RPC. The height does not depend on the RPC, so that Why stays in place from step to step.
     pub(crate) fn make_room_for_rpc(&mut self) {
         let spare = |why_height| self.offers.height.saturating_sub(why_height);
-        let wanted = spare(WHY_HEIGHT_MIN).clamp(RPC_HEIGHT_BRIEF, RPC_HEIGHT_FULL);
+        // On the largest screens, Time takes the rows that Why has elsewhere.
+        let why_height =
+            if self.class == SizeClass::Full { WHY_HEIGHT_USEFUL } else { WHY_HEIGHT_MIN };
+        let wanted = spare(why_height).clamp(RPC_HEIGHT_BRIEF, RPC_HEIGHT_FULL);
         let height = wanted.min(spare(WHY_HEIGHT_USEFUL)).max(RPC_HEIGHT_MIN);
         self.split_why(height, WHY_HEIGHT_USEFUL);
     }
@@ -296,18 +309,20 @@ impl Layout {
             (body, None)
         };
 
-        let server_height = lines_per_server(body.height, servers);
+        let server_height = lines_per_server(self.class, body.height, servers);
         let logs_height = LOGS_HEADER_HEIGHT + servers.saturating_mul(server_height);
         let (logs, below_logs) =
             split_top(left, logs_height.min(left.height - NEWEST_EVENT_HEIGHT));
         self.add_pane(Pane::Logs, logs);
 
         let reading_height = match needs.reading {
+            _ if needs.reading_kind == ReadingKind::Page => WHY_HEIGHT_RESERVED,
             ReadingSpace::Text(lines) => lines,
             ReadingSpace::Column => below_logs.height.min(SPARE_HEIGHT_FOR_CLIENTS),
             _ => WHY_HEIGHT_RESERVED,
         };
-        let list_hides_network = needs.has_long_list && self.class <= SizeClass::Normal;
+        let list_hides_network =
+            needs.reading_kind == ReadingKind::LongList && self.class <= SizeClass::Normal;
         let wants_client_line = needs.has_request || self.class >= SizeClass::Normal;
         let clients_fit = below_logs.height > SPARE_HEIGHT_FOR_CLIENTS
             || (wants_client_line && below_logs.height > reading_height);
@@ -315,26 +330,32 @@ impl Layout {
         let (_, mut below_clients) = split_top(below_logs, u16::from(has_client_line));
 
         let has_store = body.width >= WIDTH_FOR_STORE_TABLE && !has_third_column;
-        let is_very_wide = body.width >= WIDTH_FOR_THREE_COLUMNS;
+        let is_very_wide = body.width >= WIDTH_FOR_THREE_COLUMNS || self.class == SizeClass::Full;
         let is_store_below = !is_very_wide
             && self.class >= SizeClass::Wide
             && below_logs.height >= HEIGHT_FOR_STORE_BELOW;
-        let mut network_columns = self.class.network_width_and_gap();
-        if has_store && !is_store_below {
-            if is_very_wide {
-                network_columns = self.class.max(SizeClass::Wide).network_width_and_gap();
-            } else if self.class >= SizeClass::Small {
-                network_columns = (NETWORK_WIDTH_BESIDE_STORE, 1);
-            }
-            if !needs.stores {
-                let spare_width = body.width - WIDTH_FOR_STORE_TABLE;
-                let width = (STORE_WIDTH_MIN + spare_width / 2).min(THIRD_COLUMN_WIDTH_MAX);
-                // Store begins below the client line even while that is absent, so that it does not move.
-                self.add_pane(Pane::Store, split_right(below_heading(below_logs), width).1);
-                below_clients.width -= width + 1;
-            }
+        let network_columns = match self.class {
+            _ if list_hides_network => (0, 0),
+            SizeClass::Full => (62, 2),
+            _ if is_very_wide || is_store_below => (51, 2),
+            SizeClass::TooSmall | SizeClass::Tiny => (0, 0),
+            _ if body.width >= WIDTH_FOR_MEDIUM_NETWORK => (NETWORK_WIDTH_MEDIUM, 1),
+            SizeClass::Small => (22, 1),
+            SizeClass::Normal | SizeClass::Wide => (29, 1),
+        };
+        if has_store && !is_store_below && !needs.stores {
+            let spare_width = body.width - WIDTH_FOR_STORE_TABLE;
+            let width = (STORE_WIDTH_MIN + spare_width / 2).min(THIRD_COLUMN_WIDTH_MAX);
+            // Store begins below the client line even while that is absent, so that it does not move.
+            self.add_pane(Pane::Store, split_right(below_heading(below_logs), width).1);
+            below_clients.width -= width + 1;
         }
-        let (network_width, gap) = if list_hides_network { (0, 0) } else { network_columns };
+        let (mut network_width, gap) = network_columns;
+        if is_very_wide && network_width > 0 {
+            // A cell is twice as high as it is wide, so this makes the ring round.
+            let spare_width = below_clients.width.saturating_sub(gap + READING_WIDTH_AMPLE);
+            network_width = network_width.max(spare_width.min(2 * below_logs.height));
+        }
         let (left_column, beside_network) = split_left(below_clients, network_width);
         let store_height =
             if has_store && is_store_below && !needs.stores { left_column.height / 3 } else { 0 };
@@ -353,9 +374,39 @@ impl Layout {
             self.add_pane(Pane::Server, server);
             self.add_pane(Pane::Store, store);
             self.add_diagram(needs, Rect { width: body.width - bottom.x, ..bottom });
+        } else if needs.reading_kind == ReadingKind::Page {
+            self.arrange_page(column, servers, needs);
         } else {
             self.arrange_column(column, servers, needs);
         }
+    }
+
+    /// Divides the reading column among a play's page, a diagram and Why. The diagram keeps its place however long the page is,
+    /// if there is room for both.
+    fn arrange_page(&mut self, column: Rect, servers: u16, needs: &LayoutNeeds) {
+        let without_diagram = LayoutNeeds { diagram: None, ..*needs };
+        let Some(pane) = needs.diagram.filter(|_| !needs.stores) else {
+            return self.arrange_column(column, servers, &without_diagram);
+        };
+        let (height, height_min) = match pane {
+            Pane::States => (STATES_HEIGHT_LABELLED, STATES_HEIGHT_PLAIN),
+            _ => (servers + TIME_EXTRA_HEIGHT, servers + TIME_EXTRA_HEIGHT),
+        };
+        let fits_below_page =
+            matches!(needs.reading, ReadingSpace::Text(page) if page + height_min <= column.height);
+        let (diagram, rest) = if height + PAGE_HEIGHT_MAX <= column.height {
+            split_top(column, height)
+        } else if pane == Pane::Time && self.class >= SizeClass::Wide {
+            // Here Time is shown without being asked for, so it gives way to the longest page that may come.
+            (Rect::ZERO, column)
+        } else if fits_below_page {
+            let (rest, diagram) = split_bottom(column, height_min);
+            (diagram, rest)
+        } else {
+            return self.arrange_column(column, servers, needs);
+        };
+        self.add_pane(pane, diagram);
+        self.arrange_column(rest, servers, &without_diagram);
     }
 
     /// Divides the reading column among Text, Time and Why.
@@ -451,10 +502,20 @@ fn time_height(servers: u16) -> u16 {
     if spaced_height <= TIME_HEIGHT_MAX { spaced_height } else { servers.saturating_add(3) }
 }
 
-/// Rows per server in the logs: two, if that leaves enough of the height to Network, which needs more for many servers.
-fn lines_per_server(height: u16, servers: u16) -> u16 {
-    let height_below = if servers < 8 { 16 } else { 23 };
-    if LOGS_HEADER_HEIGHT + 2 * servers + height_below <= height { 2 } else { 1 }
+/// Rows per server in the logs. Two must leave enough of the height to Network, which needs more for many servers. Three must
+/// also leave enough for Time and a page.
+fn lines_per_server(class: SizeClass, height: u16, servers: u16) -> u16 {
+    let fits = |lines: u16, height_below: u16| {
+        lines <= class.lines_per_server_max()
+            && LOGS_HEADER_HEIGHT + lines * servers + height_below <= height
+    };
+    if fits(3, 1 + time_height(servers) + PAGE_HEIGHT_MAX) {
+        3
+    } else if fits(2, if servers < 8 { 16 } else { 23 }) {
+        2
+    } else {
+        1
+    }
 }
 
 /// Splits an area into its first rows and the rest.

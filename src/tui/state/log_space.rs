@@ -1,4 +1,4 @@
-//! The space that the logs and the store of a play need, so that the panes can keep their edges throughout it.
+//! The space that the servers, the logs and the store of a play need, so that the panes can keep their edges throughout it.
 
 use crate::raft::command::Command;
 use crate::raft::ids::Index;
@@ -20,6 +20,9 @@ const KEYS_MAX: usize = 8;
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LogSpace {
     pub(crate) last_index: Index,
+    /// The highest number of a server that takes part.
+    pub(crate) server_count: usize,
+    pub(crate) has_requests: bool,
     /// The first keys that clients write, each with the length of its longest value.
     keys: BTreeMap<Vec<u8>, usize>,
     /// A rule that is switched off takes effect, so the stores may come to disagree about any key.
@@ -50,6 +53,8 @@ impl Observer for LogSpace {
     fn happened(&mut self, events: &[ClusterEvent]) {
         for event in events {
             self.breaks_rule |= event.off.is_some();
+            self.server_count = self.server_count.max(event.node.map_or(0, |node| node.slot() + 1));
+            self.has_requests |= matches!(event.fact, Fact::Asked { .. });
             match &event.fact {
                 Fact::Node(Event::Appended { last, .. } | Event::Taken { last, .. }) => {
                     self.last_index = self.last_index.max(*last);

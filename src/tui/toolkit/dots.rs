@@ -15,7 +15,7 @@ pub(super) const BRAILLE_BLANK: u32 = 0x2800;
 
 /// Added before a cast truncates. It is a little more than a half, so that a point midway between two dots does not flicker
 /// between them while its line grows.
-const ROUNDING: f64 = 0.500_001;
+pub(super) const ROUNDING: f64 = 0.500_001;
 
 /// A point in dots: two per column, four per row. y grows downwards.
 pub type Point = (f64, f64);
@@ -28,6 +28,47 @@ pub(crate) fn along(from: Point, to: Point, fraction: f64) -> Point {
 pub(crate) fn distance(from: Point, to: Point) -> f64 {
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
     (dx * dx + dy * dy).sqrt()
+}
+
+/// A rectangle in dots.
+#[derive(Clone, Copy)]
+pub(crate) struct Bounds {
+    pub(crate) min: Point,
+    pub(crate) max: Point,
+}
+
+impl Bounds {
+    pub(crate) fn centre(self) -> Point {
+        along(self.min, self.max, 0.5)
+    }
+
+    pub(crate) fn corners(self) -> [Point; 4] {
+        [self.min, (self.max.0, self.min.1), self.max, (self.min.0, self.max.1)]
+    }
+
+    /// Moves the edges outwards, or inwards if the margins are negative.
+    pub(crate) fn grown(self, (x, y): Point) -> Self {
+        Self { min: (self.min.0 - x, self.min.1 - y), max: (self.max.0 + x, self.max.1 + y) }
+    }
+
+    /// The point of the rectangle that is nearest to `point`.
+    pub(crate) fn nearest(self, (x, y): Point) -> Point {
+        (x.max(self.min.0).min(self.max.0), y.max(self.min.1).min(self.max.1))
+    }
+
+    /// The fractions of a line at which it enters and leaves the rectangle. `None` if it passes by.
+    pub(crate) fn clip(self, (from, to): (Point, Point)) -> Option<(f64, f64)> {
+        // A line that is parallel to an axis gives infinite fractions for it, which have the right signs.
+        let between = |min: f64, max: f64, from: f64, to: f64| {
+            let (one, other) = ((min - from) / (to - from), (max - from) / (to - from));
+            (one.min(other), one.max(other))
+        };
+        let horizontal = between(self.min.0, self.max.0, from.0, to.0);
+        let vertical = between(self.min.1, self.max.1, from.1, to.1);
+        let entry = horizontal.0.max(vertical.0).max(0.0);
+        let exit = horizontal.1.min(vertical.1).min(1.0);
+        (entry < exit).then_some((entry, exit))
+    }
 }
 
 /// A canvas that covers an area. Where several lines cross a cell, the kind of the last one wins.
@@ -90,6 +131,11 @@ impl<K: Copy> Dots<K> {
                 buffer[(x, y)].set_char(symbol).set_style(style);
             }
         }
+    }
+
+    /// Whether each cell has a dot, row by row.
+    pub(crate) fn marked_cells(&self) -> impl Iterator<Item = bool> {
+        self.cells.iter().map(|(dots, _)| *dots != 0)
     }
 
     /// Width and height in dots.

@@ -247,14 +247,35 @@ impl Theme {
         self.palette != Palette::Never
     }
 
+    /// Whether a card needs brackets, because it has no background of its own or may be copied as plain text.
+    pub(crate) fn needs_brackets(&self) -> bool {
+        matches!(self.palette, Palette::Never | Palette::Sixteen) || self.is_ascii()
+    }
+
+    /// The theme for text on [`Self::card`]. That fill makes the background known, even if the terminal's is not.
+    pub(crate) fn on_fill(&self) -> Self {
+        let palette = if self.palette == Palette::Any { Palette::Dark } else { self.palette };
+        Self { palette, ..*self }
+    }
+
+    /// The faint background of a server's card, and of a command that is not committed.
+    pub(crate) fn card(&self) -> Style {
+        self.background(235, 254)
+    }
+
+    /// For the name on a follower's card. Sixteen colours have no weaker shades.
+    pub(crate) fn follower(&self, term: Term) -> Style {
+        if self.palette == Palette::Sixteen { self.solid(term) } else { self.tint(term) }
+    }
+
     shades! {
         text = foreground(252, 236, PLAIN); // sentences and names
         loud = foreground(231, 16, BOLD);   // values, notes, reasons, anything notable
         label = foreground(246, 240, DIM);  // headings, units, ticks
         faint = foreground(241, 243, DIM);  // the next index, future ticks, stopped timers
         rule = foreground(239, 248, DIM);   // lines above panes
-        link = foreground(238, 248, DIM);   // links of the network, the burnt part of a timer
-        track = background(236, 253);       // key caps, and the badges of servers that take no part
+        link = foreground(238, 248, DIM);   // links of the network
+        track = background(236, 253);       // key caps, and the names of servers that take no part
         row = background(235, 255);         // the row of the cursor
     }
 
@@ -300,9 +321,18 @@ impl Theme {
         }
     }
 
-    /// For an entry in a log. Without colours it has no fill, so that marks and tags stand out.
+    /// For an entry's term. Without colours it has no fill, so that marks and tags stand out.
     pub(crate) fn entry(&self, term: Term) -> Style {
         if self.has_fills() { self.solid(term) } else { PLAIN }
+    }
+
+    /// For an entry's command. It is filled once the entry's server knows that the entry is committed.
+    pub(crate) fn command(&self, term: Term, is_committed: bool) -> Style {
+        match self.palette {
+            _ if is_committed => self.solid(term),
+            Palette::Sixteen => self.dimmed_entry(term),
+            _ => self.on_fill().line(term).patch(self.on_fill().card()),
+        }
     }
 
     /// For an entry of a server that is down.
@@ -323,7 +353,7 @@ impl Theme {
         }
     }
 
-    /// For a follower's badge, and a stale leader.
+    /// For a follower's name, and a stale leader.
     pub fn tint(&self, term: Term) -> Style {
         let tints = match self.palette {
             Palette::Never | Palette::Sixteen => return PLAIN,

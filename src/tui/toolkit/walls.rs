@@ -1,31 +1,24 @@
 //! The walls between the groups of a partition, and the routes that messages take within them.
 //!
 //! The servers of a group sit next to each other on the ring. All walls start at one point inside the ring, the hub, and
-//! leave the ring between two groups. So each group has exactly one region, shaped like a slice of a cake. At most one slice
-//! is wider than a half, and only in that one can a wall be in the way of a message, which then goes around the hub.
+//! leave the ring through the gap between two groups. So each group has exactly one region, shaped like a slice of a cake.
 
-use super::dots::{Point, along, distance};
-use std::cmp;
+use super::dots::{Bounds, Point, along, distance};
 
 /// The positions that are tried for the hub, from the edge of the largest group (0) to the centre of the ring (1).
 const HUB_POSITIONS: [f64; 6] = [0.0, 0.2, 0.4, 0.6, 0.8, 1.0];
-/// The points that are tried for a wall to cross the ring, as fractions of the way between two servers.
-const CROSSING_POSITIONS: [f64; 9] = [0.5, 0.44, 0.56, 0.38, 0.62, 0.32, 0.68, 0.26, 0.74];
-/// The cost of each dot of a wall that lies on a badge. A dot on a timer costs 1.
-pub(crate) const BADGE_COST: u32 = 100;
-/// The distance that a message keeps from the hub, in dots.
-const HUB_CLEARANCE: f64 = 6.0;
+/// The dots by which a wall must miss a card. A closer one would share the card's cells, and be hidden.
+const CLEARANCE: f64 = 0.6;
+/// A wall bends if that keeps more than this many of its dots off the cards.
+const BEND_COST: f64 = 0.5;
 /// The length of a wall in dots, which is enough to reach the edge of any screen.
-const WALL_LENGTH: u16 = 2000;
+const WALL_LENGTH: f64 = 2000.0;
 
+/// Each wall runs from the hub through its bend, which is the point at which it crosses the ring.
 #[derive(Default)]
-pub(crate) struct Walls {
-    hub: Point,
-    /// The point at which each wall crosses the ring, clockwise.
-    pub(crate) crossings: Vec<Point>,
-}
+pub(crate) struct Walls(Vec<Route>);
 
-/// The path of a message: a straight line, with one bend if it has to go around the hub.
+/// The path of a message: a straight line, with one bend if a wall or a card is in the way.
 #[derive(Clone, Copy)]
 pub(crate) struct Route {
     pub(crate) start: Point,
@@ -55,80 +48,101 @@ impl Route {
 }
 
 impl Walls {
-    /// Builds the straightest walls that avoid obstacles. `groups` has the positions of each group's servers, all in clockwise
-    /// order. `cost` says how bad it is for a wall to pass through a point, and is `None` outside the pane.
-    pub(crate) fn between(
-        groups: &[Vec<Point>],
-        centre: Point,
-        cost: impl Fn(Point) -> Option<u32>,
-    ) -> Self {
+    /// Builds the straightest walls that avoid the cards. `groups` has the cards of each group, all in clockwise order.
+    pub(crate) fn between(groups: &[Vec<Bounds>], centre: Point) -> Self {
         let count = groups.len();
         if count < 2 {
             return Self::default();
         }
-        let server_count: usize = groups.iter().map(Vec::len).sum();
-        // Without a step outwards, a ring of two servers would have both crossings at the hub.
-        let outwards = if server_count == 2 { HUB_CLEARANCE } else { 0.0 };
-        let crossing_before = |group: usize, position: f64| {
+        let cards = groups.concat();
+        let gap_before = |group: usize| {
             let previous = &groups[(group + count - 1) % count];
-            let (from, to) = (previous[previous.len() - 1], groups[group][0]);
-            let (x, y) = along(from, to, position);
-            towards((x, y), (x + to.1 - from.1, y + from.0 - to.0), outwards)
+            (previous[previous.len() - 1], groups[group % count][0])
         };
-        let edge = match groups.iter().position(|group| 2 * group.len() >= server_count) {
-            Some(largest) => along(
-                crossing_before(largest, 0.5),
-                crossing_before((largest + 1) % count, 0.5),
-                0.5,
-            ),
+        let edge = match groups.iter().position(|group| 2 * group.len() >= cards.len()) {
+            Some(largest) => {
+                let [before, after] =
+                    [largest, largest + 1].map(|it| crossings(gap_before(it), centre));
+                along(before[0], after[0], 0.5)
+            }
             None => centre,
         };
-        let wall_before = |group: usize, hub: Point| {
-            let mut best = (u32::MAX, hub);
-            for position in CROSSING_POSITIONS {
-                let crossing = crossing_before(group, position);
-                let step = 1.0 / distance(hub, crossing).max(1.0);
-                let dots = (0..WALL_LENGTH).map(|dot| along(hub, crossing, step * f64::from(dot)));
-                let wall_cost: u32 = dots.map_while(&cost).sum();
-                best = cmp::min_by_key(best, (wall_cost, crossing), |(cost, _)| *cost);
-                // Only a badge is a reason to leave the middle.
-                if wall_cost < BADGE_COST {
-                    break;
-                }
-            }
-            best
+        let walls_from = |hub: Point| -> (f64, Vec<Route>) {
+            let walls = (0..count).map(|group| best_wall(hub, gap_before(group), centre, &cards));
+            let (costs, walls): (Vec<_>, _) = walls.unzip();
+            (costs.iter().sum(), walls)
         };
-        let candidates = HUB_POSITIONS.into_iter().map(|position| {
-            let hub = along(edge, centre, position);
-            let (costs, crossings): (Vec<_>, _) =
-                (0..count).map(|group| wall_before(group, hub)).unzip();
-            (costs.iter().sum::<u32>(), Self { hub, crossings })
-        });
-        candidates.min_by_key(|(cost, _)| *cost).map(|(_, walls)| walls).unwrap_or_default()
+        let candidates = HUB_POSITIONS.map(|position| walls_from(along(edge, centre, position)));
+        Self(cheapest(candidates).1)
+    }
+
+    pub(crate) fn crossings(&self) -> impl Iterator<Item = Point> {
+        self.0.iter().filter_map(|wall| wall.bend)
     }
 
     pub(crate) fn lines(&self) -> impl Iterator<Item = (Point, Point)> {
-        self.crossings
-            .iter()
-            .map(|crossing| (self.hub, towards(self.hub, *crossing, WALL_LENGTH.into())))
+        self.0.iter().flat_map(|wall| wall.legs())
     }
 
     /// The fraction of a straight line after which it meets a wall, if it does.
     pub(crate) fn hit(&self, line: (Point, Point)) -> Option<f64> {
         self.lines().filter_map(|wall| intersection(line, wall)).min_by(f64::total_cmp)
     }
+}
 
-    /// The point at which a line within one region must bend to avoid the hub. `None` if it can stay straight.
-    pub(crate) fn detour(&self, line: (Point, Point)) -> Option<Point> {
-        let hub = self.hub;
-        let mut slices = self.crossings.iter().zip(self.crossings.iter().cycle().skip(1));
-        // The tolerance keeps a straight wall from counting as a corner.
-        let (first, second) =
-            slices.find(|(first, second)| side((hub, **first), **second) < -1.0)?;
-        let between_walls = along(towards(hub, *first, 1.0), towards(hub, *second, 1.0), 0.5);
-        let bend = towards(hub, between_walls, -HUB_CLEARANCE);
-        self.hit(line).or_else(|| intersection(line, (hub, bend))).map(|_| bend)
+/// The wall from the hub through the gap between two neighbours, with its cost. Between wide cards, it has to turn and
+/// follow the gap.
+fn best_wall(hub: Point, gap: (Bounds, Bounds), centre: Point, cards: &[Bounds]) -> (f64, Route) {
+    let [middle, mouth] = crossings(gap, centre);
+    let wall = |crossing: Point, (x, y): Point, bend_cost: f64| {
+        let end = towards(crossing, (crossing.0 + x, crossing.1 + y), WALL_LENGTH);
+        let route = Route { start: hub, bend: Some(crossing), end };
+        let covered_length = |leg: (Point, Point)| -> f64 {
+            let parts =
+                cards.iter().filter_map(|card| card.grown((CLEARANCE, CLEARANCE)).clip(leg));
+            parts.map(|(entry, exit)| (exit - entry) * distance(leg.0, leg.1)).sum()
+        };
+        (route.legs().map(covered_length).sum::<f64>() + bend_cost, route)
+    };
+    let (outwards_x, outwards_y) = outwards(gap);
+    let mut candidates = Vec::new();
+    for crossing in [middle, mouth] {
+        candidates.push(wall(crossing, (crossing.0 - hub.0, crossing.1 - hub.1), 0.0));
+        for direction in [(outwards_x, 0.0), (0.0, outwards_y)] {
+            if direction != (0.0, 0.0) {
+                candidates.push(wall(crossing, direction, BEND_COST));
+            }
+        }
     }
+    cheapest(candidates)
+}
+
+/// The two points at which a wall may cross the ring between two cards: the middle of their gap, and its inner end.
+fn crossings((one, other): (Bounds, Bounds), centre: Point) -> [Point; 2] {
+    let on_axis = |start: f64, end: f64, centre: f64| {
+        let middle = f64::midpoint(start, end);
+        let do_overlap = start < end;
+        [middle, if do_overlap { centre.clamp(start, end) } else { middle }]
+    };
+    let xs = on_axis(one.min.0.max(other.min.0), one.max.0.min(other.max.0), centre.0);
+    let ys = on_axis(one.min.1.max(other.min.1), one.max.1.min(other.max.1), centre.1);
+    // Without a step outwards, both crossings of a ring of two servers would be at the hub.
+    let (x, y) = outwards((one, other));
+    let middle = (xs[0], ys[0]);
+    let step = if distance(middle, centre) < 1.0 { (one.max.0 - one.min.0) / 2.0 } else { 0.0 };
+    [middle, (xs[1], ys[1])].map(|point| towards(point, (point.0 + x, point.1 + y), step))
+}
+
+/// The direction that leads out of the ring between a card and its clockwise neighbour.
+fn outwards((one, next): (Bounds, Bounds)) -> Point {
+    let (from, to) = (one.centre(), next.centre());
+    (to.1 - from.1, from.0 - to.0)
+}
+
+/// The first of the candidates with the lowest cost.
+fn cheapest<T>(candidates: impl IntoIterator<Item = (f64, T)>) -> (f64, T) {
+    let cheapest = candidates.into_iter().min_by(|one, other| one.0.total_cmp(&other.0));
+    cheapest.expect("there is at least one candidate")
 }
 
 /// The point at this distance from `from`, in the direction of `to`.
@@ -144,6 +158,8 @@ fn side((from, to): (Point, Point), point: Point) -> f64 {
 /// The fraction of `line` after which it crosses `other`, if it does.
 fn intersection(line: (Point, Point), other: (Point, Point)) -> Option<f64> {
     let (before, after) = (side(other, line.0), side(other, line.1));
-    let crosses = before * after < 0.0 && side(line, other.0) * side(line, other.1) <= 0.0;
+    // A line that ends on the other counts, so that no route can cross a wall at its own bend.
+    let reaches = before * after <= 0.0 && (before - after).abs() > f64::EPSILON;
+    let crosses = reaches && side(line, other.0) * side(line, other.1) <= 0.0;
     crosses.then(|| before / (before - after))
 }

@@ -6,31 +6,31 @@ use super::coverage::Coverage;
 use super::pane_text::{WIDTH, drawn, index_over, numbers, plain_ui};
 use super::predictions;
 use super::truth::{Truth, image};
+use crate::card_reader::cards_in;
+use crate::tui::frame_text::blank;
 use granary::ids::{Index, NodeId, Term};
 use granary::log::LogPosition;
 use granary::play::Run;
 use granary::session::Simulation;
 use granary::tui::panes::{logs, network};
-use granary::tui::ui::Ui;
 use granary::tui::view::View;
+use ratatui::buffer::{Buffer, Cell};
+use ratatui::layout::{Position, Rect};
 use std::collections::BTreeMap;
 
 pub const KINDS: &[&str] =
-    &[CHECK_MARK, NO_CHECK_MARK, COMMITTED_INDEX, SNAPSHOT_BOX, TIMER_NUMBER, RING, FIRST_RING];
+    &[CHECK_MARK, NO_CHECK_MARK, COMMITTED_INDEX, SNAPSHOT_BOX, TIMER_NUMBER, BAR, FIRST_BAR];
 
 const CHECK_MARK: &str = "check mark";
 const NO_CHECK_MARK: &str = "no check mark";
 const COMMITTED_INDEX: &str = "committed index in the title";
 const SNAPSHOT_BOX: &str = "snapshot box";
 const TIMER_NUMBER: &str = "timer in the table";
-const RING: &str = "ring";
-const FIRST_RING: &str = "ring that is first";
+const BAR: &str = "bar";
+const FIRST_BAR: &str = "bar that is first";
 
 const TIMER_COLUMNS: std::ops::Range<usize> = 24..29;
 const NETWORK_HEIGHT: u16 = 60;
-/// A ring around a large badge, and the position of the server's name in it.
-const RING_SIZE: (usize, usize) = (14, 5);
-const NAME_IN_RING: (usize, usize) = (7, 1);
 
 type Rows = Vec<Vec<char>>;
 
@@ -45,10 +45,12 @@ pub fn check(
     let servers = u16::try_from(run.view().node_count()).expect("a small cluster");
     let table = drawn(&logs::PANE, &view, 2 * servers + 1);
     let heading = (logs::PANE.title)(&view, WIDTH).says.to_string();
-    let network = drawn(&network::PANE, &View::of(simulation, &Ui::default()), NETWORK_HEIGHT);
+    let mut network = blank(Rect::new(0, 0, WIDTH, NETWORK_HEIGHT));
+    (network::PANE.draw)(&view, network.area, &mut network);
     let mut judge = Judge { run, truth, coverage, table: &table };
     judge.all(&heading, &network).map_err(|why| {
-        let rows: Vec<_> = table.iter().chain(&network).map(String::from_iter).collect();
+        let rows: Vec<_> =
+            table.iter().cloned().chain(rows_of(&network)).map(String::from_iter).collect();
         format!("{why}, in\n{heading}\n{}", rows.join("\n"))
     })
 }
@@ -61,7 +63,7 @@ struct Judge<'a> {
 }
 
 impl<'a> Judge<'a> {
-    fn all(&mut self, heading: &str, network: &Rows) -> Verdict {
+    fn all(&mut self, heading: &str, network: &Buffer) -> Verdict {
         self.committed_index(heading)?;
         let mut ticks_left = BTreeMap::new();
         for s in self.truth.spec.servers.values() {
@@ -71,7 +73,7 @@ impl<'a> Judge<'a> {
                 ticks_left.insert(s.id, ticks);
             }
         }
-        self.rings(network, &ticks_left)
+        self.bars(network, &ticks_left)
     }
 
     fn row(&self, s: &Server) -> &'a [char] {
@@ -165,33 +167,22 @@ impl<'a> Judge<'a> {
         Ok(Some(ticks))
     }
 
-    /// A server has a ring exactly while it has a timer, and of two rings the one with more ticks is never shorter.
-    fn rings(&mut self, network: &Rows, ticks_left: &BTreeMap<u64, u64>) -> Verdict {
+    /// A card has a bar exactly while its server has a timer, and of two bars the one with more ticks is never shorter.
+    fn bars(&mut self, network: &Buffer, ticks_left: &BTreeMap<u64, u64>) -> Verdict {
+        let servers = &self.truth.spec.servers;
+        let cards = cards_in(&rows_of(network), servers.len()).ok_or("a server has no card")?;
         let mut lengths = Vec::new();
-        for s in self.truth.spec.servers.values() {
-            let edge = ring_around(network, s.id).ok_or(format!("s{} has no badge", s.id))?;
-            let halves: u32 = edge.iter().map(|sign| halves_of(*sign).unwrap_or(0)).sum();
-            let is_uncovered = edge.iter().all(|sign| halves_of(*sign).is_some());
-            demand!(halves == 0 || s.timer.is_some(), "s{} has a ring, but no timer", s.id);
-            demand!(halves > 0 || s.timer.is_none() || !is_uncovered, "s{} has no ring", s.id);
-            demand!(
-                s.timer.is_none() || edge.iter().any(|sign| halves_of(*sign).is_some()),
-                "s{} has no ring",
-                s.id
-            );
-            let Some(&ticks) = ticks_left.get(&s.id) else { continue };
-            if is_uncovered {
-                lengths.push((ticks, halves));
-            }
-            let top_left = String::from_iter(&edge[1..4]);
-            if edge[0] != ' '
-                && top_left.ends_with(' ')
-                && let Ok(number) = top_left.trim().parse::<u64>()
-            {
-                demand!(number == ticks, "s{}'s ring says {number}", s.id);
+        for (s, card) in servers.values().zip(cards) {
+            demand!(card.bar().is_some() == s.timer.is_some(), "the bar of s{}", s.id);
+            let (Some(&ticks), Some((halves, _))) = (ticks_left.get(&s.id), card.bar()) else {
+                continue;
+            };
+            demand!(card.ticks() == Some(ticks), "s{}'s bar says {:?}", s.id, card.ticks());
+            lengths.push((ticks, halves));
+            if card.is_highlighted(network, Position::ORIGIN) {
                 let is_first = predictions::times_out_first(self.run, NodeId(s.id), ticks);
                 demand!(is_first, "s{} is not first", s.id);
-                self.coverage.judged(FIRST_RING);
+                self.coverage.judged(FIRST_BAR);
             }
         }
         lengths.sort_unstable();
@@ -199,37 +190,16 @@ impl<'a> Judge<'a> {
             let [(ticks, halves), (next_ticks, next_halves)] = [pair[0], pair[1]];
             let is_on_scale =
                 if ticks == next_ticks { halves == next_halves } else { halves <= next_halves };
-            demand!(is_on_scale, "the rings have different scales: {lengths:?}");
-            self.coverage.judged(RING);
+            demand!(is_on_scale, "the bars have different scales: {lengths:?}");
+            self.coverage.judged(BAR);
         }
         Ok(())
     }
 }
 
-/// The cells around a server's badge, beginning with its top row.
-fn ring_around(network: &Rows, server: u64) -> Option<Vec<char>> {
-    let name: Vec<char> = format!(" s{server} ").chars().collect();
-    // A transfer's target is named in the leader's badge too, but not after a symbol.
-    let is_name = |cells: &[char]| !cells[0].is_ascii() && cells[1..] == name;
-    let (name_x, name_y) = (0..).zip(network).find_map(|(y, row): (usize, _)| {
-        Some((row.windows(name.len() + 1).position(is_name)? + 2, y))
-    })?;
-    let (left, top) = (name_x - NAME_IN_RING.0, name_y - NAME_IN_RING.1);
-    let (right, bottom) = (left + RING_SIZE.0 - 1, top + RING_SIZE.1 - 1);
-    let mut edge = network[top][left..=right].to_vec();
-    edge.extend(&network[bottom][left..=right]);
-    edge.extend(network[top + 1..bottom].iter().flat_map(|row| [row[left], row[right]]));
-    Some(edge)
-}
-
-/// How many halves of a ring's cell have not burnt. `None` if something else is drawn there.
-fn halves_of(sign: char) -> Option<u32> {
-    match sign {
-        '━' | '┃' | '┏' | '┓' | '┗' | '┛' => Some(2),
-        '╸' | '╺' | '╹' | '╻' => Some(1),
-        '─' | '│' | '┌' | '┐' | '└' | '┘' => Some(0),
-        _ => None,
-    }
+fn rows_of(buffer: &Buffer) -> Rows {
+    let sign = |cell: &Cell| cell.symbol().chars().next().unwrap_or(' ');
+    buffer.content.chunks(WIDTH.into()).map(|row| row.iter().map(sign).collect()).collect()
 }
 
 #[test]

@@ -43,7 +43,7 @@ fn a_deletion_is_labelled_at_every_size_in_every_view_and_without_colours() {
             window.app.ui.preferences.theme = Theme::new(palette, is_ascii);
             for keys in ["", "V"] {
                 let shown = window.keys(keys).shown();
-                let table: Vec<_> = shown.lines().take(5).collect();
+                let table: Vec<_> = shown.lines().take(if height < 50 { 5 } else { 6 }).collect();
                 let is_labelled = |line: &&str| line.contains("deleted") || line.contains("gone");
                 assert!(table.iter().any(is_labelled), "{shown}");
             }

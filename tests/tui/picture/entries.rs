@@ -1,4 +1,4 @@
-//! An entry has one look; a check mark and the title of Logs say what is committed.
+//! The fill of a command, a check mark and the title of Logs say what is committed.
 
 use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
@@ -10,22 +10,61 @@ use ratatui::style::Modifier;
 const ONLY_THE_LEADER_KNOWS: &str = "elect s1; settle; submit set x 5; flush";
 
 #[test]
-fn equal_logs_have_equal_fills_in_every_palette() {
+fn equal_logs_have_equal_terms_and_a_command_fills_once_its_server_knows_of_the_commit() {
     for (palette, name) in Palette::ALL {
-        let mut window = after(5, ONLY_THE_LEADER_KNOWS);
-        window.app.ui.preferences.theme = Theme::new(palette, false);
-        let (left, top) = window.place_of("1✓no-op");
-        assert!(window.row("s1").contains("1✓x=5"), "{}", window.shown());
-        assert!(window.row("s2").contains("1 x=5"), "{}", window.shown());
-        let frame = window.frame();
-        for (x, y) in (left..left + 28).flat_map(|x| (top..top + 5).map(move |y| (x, y))) {
-            assert_eq!(
-                frame[(x, y)].style(),
-                frame[(x, top)].style(),
-                "{name}: column {x}, row {y}"
-            );
+        for (width, height) in [(80, 24), (120, 30)] {
+            let mut window = after(5, ONLY_THE_LEADER_KNOWS).sized(width, height);
+            let theme = Theme::new(palette, false);
+            window.app.ui.preferences.theme = theme;
+            let [leader, follower] = ["1✓ x=5", "1  x=5"].map(|cell| window.place_of(cell));
+            let is_filled = |window: &mut TestWindow, (column, row): (u16, u16)| {
+                let (cell, solid) = (&window.frame()[(column + 3, row)], theme.solid(Term(1)));
+                solid.bg.map_or(cell.modifier.contains(Modifier::REVERSED), |fill| cell.bg == fill)
+            };
+            let frame = window.frame();
+            assert_eq!(frame[leader].style(), frame[follower].style(), "{name}");
+            assert!(is_filled(&mut window, leader) && !is_filled(&mut window, follower), "{name}");
+            assert!(is_filled(window.line("settle"), follower), "{name}");
         }
     }
+}
+
+#[test]
+fn the_log_of_a_crashed_server_does_not_look_uncommitted() {
+    for (palette, name) in Palette::ALL {
+        let mut window = after(3, &format!("{ONLY_THE_LEADER_KNOWS}; crash s3"));
+        window.app.ui.preferences.theme = Theme::new(palette, false);
+        let (column, row) = window.place_of("1  x=5");
+        let frame = window.frame();
+        assert_ne!(frame[(column, row)].style(), frame[(column, row + 1)].style(), "{name}");
+    }
+}
+
+#[test]
+fn an_entry_without_a_command_is_solid_across_its_column() {
+    let mut window = TestWindow::playing("cluster 3\npreset s1 s2 log=[1]\npreset s3 log=[1 1]");
+    window.size = (120, 30);
+    let (column, row) =
+        window.line("elect s1; deliver s1->s2; deliver s2->s1").place_of("2  no-op");
+    assert_eq!(Some(window.frame()[(column + 5, row + 4)].bg), Theme::default().solid(Term(1)).bg);
+}
+
+#[test]
+fn the_title_shows_both_looks_of_a_command() {
+    let mut window = after(5, ONLY_THE_LEADER_KNOWS).sized(120, 30);
+    let [filled, faint] = ["✓ committed", "not known yet"].map(|words| window.place_of(words));
+    let frame = window.frame();
+    assert_eq!(Some(frame[filled].bg), Theme::default().solid(Term::ZERO).bg);
+    let (column, row) = window.place_of("1  x=5");
+    assert_eq!(frame[faint].bg, frame[(column + 3, row)].bg);
+    window.line("settle").misses("not known yet");
+}
+
+#[test]
+fn commands_lose_their_spaces_before_the_table_loses_a_command() {
+    let writes = |count| format!("elect s1; settle; repeat {count}: submit x=$i; settle");
+    after(3, &writes(3)).sees("▏1✓ no-op ▏1✓ x=1 ▏1✓ x=2 ▏1✓ x=3");
+    after(3, &writes(4)).sees("▏1✓no-op▏1✓x=1▏1✓x=2▏1✓x=3▏1✓x=4");
 }
 
 #[test]
@@ -49,7 +88,7 @@ fn the_title_names_the_last_committed_entry_even_if_no_live_server_knows_it() {
 #[test]
 fn a_conflict_is_explained_only_while_there_is_one() {
     let split = "elect s1; settle; isolate s1; submit s1 set a 1; elect s2; settle";
-    after(3, split).sees("!1 a=1").sees("! conflict").line("heal; tick 9").misses("conflict");
+    after(3, split).sees("!1  a=1").sees("! conflict").line("heal; tick 9").misses("conflict");
 }
 
 #[test]
@@ -65,7 +104,7 @@ fn a_snapshot_is_a_box_that_drops_its_state_and_then_its_words() {
     let mut window = after(3, writes);
     assert!(window.row("s1").contains("▏snapshot  x=0 y=9    #5 term 1"), "{}", window.shown());
     let mut window = after(3, "elect s1; settle; submit x=1; settle; snapshot s1").sized(60, 20);
-    assert!(window.row("s1").contains("▏~  #2 term 1"), "{}", window.shown());
+    assert!(window.row("s1").contains("▏~      #2 term 1"), "{}", window.shown());
     let mut window = after(3, "elect s1; settle; snapshot s1; repeat 9: submit x=1").sized(60, 20);
     assert!(window.row("s1").contains("▏~1"), "{}", window.shown());
 }

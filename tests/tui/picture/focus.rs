@@ -17,15 +17,15 @@ fn the_heading_of_network_names_what_is_in_flight() {
         ),
     ];
     for (line, name) in table {
-        for (width, height, suffix) in [(60, 20, ""), (80, 24, ""), (120, 40, " in flight")] {
+        for (width, height, suffix) in [(80, 24, ""), (200, 50, " in flight")] {
             after(5, line).sized(width, height).sees(&format!("─ {name}{suffix} ─"));
         }
     }
-    for (width, height, name) in
-        [(60, 20, "3 yes +1"), (80, 24, "3 yes, 1 no"), (120, 40, "3 yes, 1 no")]
+    for (width, height, counter) in
+        [(60, 20, "4 flying"), (80, 24, "4 in flight"), (120, 40, "3 votes, 1 refusal in flight")]
     {
         let mut window = after(5, "elect s5; drop s5->* all; elect s1; tick").sized(width, height);
-        window.sees(&format!("─ {name} in flight ─"));
+        window.sees(&format!("─ {counter} ─"));
     }
 }
 
@@ -42,7 +42,7 @@ fn a_chip_has_a_word_where_there_is_room() {
 fn a_heartbeat_that_will_be_rejected_is_a_chip_except_at_a_question() {
     let line = format!("{CONFLICT}; flush; heal; heartbeat leader");
     assert_eq!(pipelined_after(5, &line).sized(120, 40).shown().matches("after #3?").count(), 2);
-    assert_eq!(pipelined_after(5, &line).sees("2 AppendEntries").shown().matches("#3?").count(), 2);
+    assert_eq!(pipelined_after(5, &line).sees("4 in flight").shown().matches("#3?").count(), 2);
     let play = format!("{line}\nask \"And now?\" | *\"a\" | \"b\" \"No.\"\nanswer \"a\"");
     TestWindow::playing(&play).keys("PgDn").sees("And now?").sees("4 heartbeats").misses("#3?");
 }

@@ -27,15 +27,21 @@ pub fn slow_ticks(window: &mut LiveWindow) -> u64 {
 
 #[test]
 fn a_vote_request_travels_along_its_link_during_one_tick() {
-    let mut window = running("tick 12", "");
+    // Zoomed in, the link is long enough for a new place in most frames.
+    let mut window = running("tick 12", "\tz");
     window.watch(SECOND * 99 / 100);
     assert_eq!(window.tick(), 12);
     let column_on_the_way_to_s5 = |(_, frame): &(u64, _)| {
         let shown = text(frame);
-        shown.lines().find(|line| line.contains("● s5"))?.chars().position(|sign| sign == '?')
+        shown
+            .lines()
+            .skip_while(|line| !line.contains("● s5"))
+            .nth(2)?
+            .chars()
+            .position(|sign| sign == '?')
     };
     // The first frames are those of the paused window.
-    let frames = &window.0.device.frames[2..];
+    let frames = &window.0.device.frames[3..];
     let mut columns: Vec<_> = frames
         .iter()
         .map(|frame| column_on_the_way_to_s5(frame).expect("it never vanishes"))
@@ -140,8 +146,8 @@ fn a_heartbeat_and_its_acceptance_are_dots_and_an_acknowledgement_is_a_chip() {
         |window: &mut TestWindow| window.shown().contains(|sign| ('⠁'..='⣿').contains(&sign));
     let mut window = after(3, "elect s1; settle; heartbeat s1");
     assert!(!has_trail(window.sees("•")));
-    assert!(!has_trail(window.line("deliver s1->* all").misses("•").sees("·").misses("ok1")));
-    assert!(has_trail(window.line("settle; submit set x 1; deliver s1->* all").sees("ok2")));
+    assert!(!has_trail(window.line("deliver s1->* all").misses("•").sees("·").misses("has #1")));
+    assert!(has_trail(window.line("settle; submit set x 1; deliver s1->* all").sees("has #2")));
 }
 
 /// The event loop groups only the end of a long feed, and a printed frame all of it.

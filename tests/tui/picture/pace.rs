@@ -16,11 +16,17 @@ fn tenths_until(window: &mut LiveWindow, words: &str) -> u64 {
     (1..200).find(shows_them).unwrap_or_else(|| panic!("no `{words}`"))
 }
 
-/// The columns at which the frames have a sign in the row of s5's badge, without repeats.
+/// The columns at which the frames have a sign in the middle row of s5's card, without repeats.
 fn columns_beside_s5(window: &LiveWindow, sign: char) -> Vec<usize> {
     let column = |(_, frame): &(u64, _)| {
         let shown = text(frame);
-        shown.lines().find(|line| line.contains("● s5"))?.chars().position(|it| it == sign)
+        shown
+            .lines()
+            .skip_while(|line| !line.contains("● s5"))
+            .nth(1)?
+            .chars()
+            .take(29)
+            .position(|it| it == sign)
     };
     let mut columns: Vec<_> = window.0.device.frames.iter().filter_map(column).collect();
     columns.dedup();
@@ -86,7 +92,7 @@ fn after_a_step_by_hand_new_messages_glide_to_the_still_frame_and_the_window_sle
     assert!(window.press("2t").shown().contains("CANDIDATE"));
     window.watch(SECOND * 4 / 10);
     let columns = columns_beside_s5(&window, '?');
-    assert!(columns.len() >= 4 && columns.is_sorted_by(|a, b| a > b), "{columns:?}");
+    assert!(columns.len() >= 2 && columns.is_sorted_by(|a, b| a > b), "{columns:?}");
     assert_eq!(window.0.wait(), None);
     assert_eq!(window.shown(), after(5, "").keys("2 t").shown());
 }
@@ -111,9 +117,10 @@ fn on_the_way_to_a_text_messages_travel_in_waves() {
         let tenths = tenths_until(window.press(PGDN).watch(SECOND).press(PGDN), "After.");
         assert!((12..=22).contains(&tenths), "{way}: {tenths}");
         let requests = columns_beside_s5(&window, '?');
-        assert!(requests.len() >= 10 && requests.is_sorted_by(|a, b| a > b), "{way}: {requests:?}");
+        // Between the cards of s2 and s5, `←vote?` has four places, and `yes→` six.
+        assert!(requests.len() == 4 && requests.is_sorted_by(|a, b| a > b), "{way}: {requests:?}");
         let votes = columns_beside_s5(&window, 'y');
-        assert!(votes.len() >= 10 && votes[..10].is_sorted(), "{way}: {votes:?}");
+        assert!(votes.len() >= 6 && votes[..6].is_sorted(), "{way}: {votes:?}");
     }
 }
 

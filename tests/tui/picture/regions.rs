@@ -1,5 +1,6 @@
 //! The regions of Network, found by flood-filling the drawn cells: one per group, with that group's servers and messages.
 
+use crate::card_reader::{Card, cards_in};
 use crate::tui::frame_text::{blank, text};
 use crate::tui::live::{LiveWindow, SECOND};
 use crate::tui::scenarios::after;
@@ -64,6 +65,7 @@ pub fn split(partition: &[usize]) -> Simulation {
 pub struct Picture {
     buffer: Buffer,
     pub cells: Vec<char>,
+    server_count: usize,
 }
 
 pub fn is_line(cell: char) -> bool {
@@ -77,22 +79,30 @@ impl Picture {
         let mut buffer = blank(Rect::new(0, 0, width, height));
         (network::PANE.draw)(&View::of(simulation, &ui), buffer.area, &mut buffer);
         let cells = buffer.content.iter().filter_map(|cell| cell.symbol().chars().next()).collect();
-        Self { buffer, cells }
+        Self { buffer, cells, server_count: simulation.view().node_count() }
     }
 
-    /// The index of the cell at which a server's name begins.
+    /// The index of the cell at which a server's card begins, after its bracket.
     pub fn seat(&self, slot: usize) -> usize {
-        let name = ['s', char::from(b"123456789"[slot]), ']'];
-        let seat = self.cells.windows(3).position(|cells| cells == name);
-        seat.unwrap_or_else(|| panic!("no {name:?} in\n{}", text(&self.buffer)))
+        self.index_of(&self.cards()[slot])
+    }
+
+    fn index_of(&self, card: &Card) -> usize {
+        usize::from(card.area.y * self.buffer.area.width + card.area.x + 1)
+    }
+
+    fn cards(&self) -> Vec<Card> {
+        let rows: Vec<_> =
+            self.cells.chunks(self.buffer.area.width.into()).map(<[_]>::to_vec).collect();
+        cards_in(&rows, self.server_count).unwrap_or_else(|| panic!("{}", text(&self.buffer)))
     }
 
     /// Checks that each group has one region, and that there is no other. Returns the group of each cell.
     pub fn regions(&self, partition: &[usize]) -> Vec<Option<usize>> {
         let width = usize::from(self.buffer.area.width);
-        // Where two badges touch, the wall between them is behind their brackets.
-        let is_open =
-            |cell: usize| !is_line(self.cells[cell]) && !matches!(self.cells[cell], '[' | ']');
+        // A wall that passed behind a card would let the fill through.
+        let is_open = |cell: usize| !is_line(self.cells[cell]);
+        let seats: Vec<_> = self.cards().iter().map(|card| self.index_of(card)).collect();
         let neighbours = |cell: usize| {
             let beside = [cell.wrapping_sub(1), cell + 1]
                 .into_iter()
@@ -105,8 +115,8 @@ impl Picture {
         for (slot, &group) in partition.iter().enumerate() {
             let is_first = !partition[..slot].contains(&group);
             let expected = if is_first { None } else { Some(group) };
-            assert_eq!(regions[self.seat(slot)], expected, "{partition:?}\n{}", text(&self.buffer));
-            let mut pending = vec![self.seat(slot)];
+            assert_eq!(regions[seats[slot]], expected, "{partition:?}\n{}", text(&self.buffer));
+            let mut pending = vec![seats[slot]];
             while let Some(cell) = pending.pop() {
                 if regions[cell].is_none() && is_open(cell) {
                     regions[cell] = Some(group);
@@ -179,7 +189,7 @@ fn servers_glide_to_their_group_unless_motion_is_off() {
     for (keys, glides) in [("", true), ("Z", false)] {
         let mut window = LiveWindow::of(after(5, "tick 20").without_colors().app);
         window.press(keys).press(":split 13|245\r").watch(SECOND);
-        let row_of_s3 = |frame| text(frame).lines().position(|line| line.contains("s3]"));
+        let row_of_s3 = |frame| text(frame).lines().position(|line| line.contains("[● s3"));
         let mut rows: Vec<_> =
             window.0.device.frames.iter().filter_map(|(_, it)| row_of_s3(it)).collect();
         rows.dedup();
@@ -203,14 +213,13 @@ fn no_wall_is_drawn_while_a_message_will_still_cross_it() {
 #[test]
 fn one_or_two_servers_sit_in_the_middle() {
     for partition in [&[0][..], &[0, 0]] {
-        let column = Picture::of(&split(partition), (29, 13), false).seat(0) % 29;
-        assert!((13..=16).contains(&column), "{column}");
+        let card = Picture::of(&split(partition), (29, 13), false).cards()[0].area;
+        assert!(card.x.abs_diff(29 - card.right()) <= 1, "{card}");
     }
 }
 
 #[test]
 fn counts_in_network_say_what_they_count() {
-    after(5, "elect s1; tick; step").sees("2 of 5 votes").sees("3 votes in flight");
-    let mut window = after(9, "");
-    window.line("timeout s1 1").sees("╸ in 1");
+    let mut window = after(5, "elect s1; tick; step").sized(120, 30);
+    window.sees("2 of 5 votes").sees("▮▮▯ 2 votes").sees("3 votes in flight");
 }

@@ -1,6 +1,7 @@
 //! What must hold in every frame, checked in seeded runs of chaos for several sizes of window and cluster.
 
 use super::regions::{Picture, is_line, split};
+use crate::card_reader::{Card, cards_in};
 use crate::effort::short_or_long;
 use crate::tui::chaos::chaos;
 use crate::tui::window::TestWindow;
@@ -106,15 +107,14 @@ fn shows_groups(window: &mut TestWindow, frame: &Frame) -> bool {
     }
     let idle = Picture::of(&split(&partition), (area.width, area.height), false);
     let regions = idle.regions(&partition);
-    let is_in_own_region = |(digit, group): (char, &usize)| {
-        cells
-            .windows(3)
-            .position(|name| name == ['s', digit, ']'])
-            .is_some_and(|seat| regions[seat] == Some(*group))
+    let rows: Vec<_> = cells.chunks(area.width.into()).map(<[_]>::to_vec).collect();
+    let Some(cards) = cards_in(&rows, partition.len()) else { return false };
+    let is_in_own_region = |(card, group): (&Card, &usize)| {
+        regions[usize::from(card.area.y * area.width + card.area.x)] == Some(*group)
     };
     let wall: Vec<_> = idle.cells.iter().zip(&cells).filter(|(idle, _)| is_line(**idle)).collect();
     let visible = wall.iter().filter(|(idle, shown)| shows_wall(**idle, **shown)).count();
-    ('1'..='9').zip(&partition).all(is_in_own_region) && 2 * visible > wall.len()
+    cards.iter().zip(&partition).all(is_in_own_region) && 2 * visible > wall.len()
 }
 
 fn check_runs(servers: u64) {
@@ -148,7 +148,7 @@ fn check_runs(servers: u64) {
                     shows_newest_entry(&window, &frame) || (is_small && conflict.is_some()),
                 ),
                 ("first conflict", conflict != Some(false)),
-                // In a small window, the badges of nine servers overlap.
+                // In a small window, the cards of nine servers overlap.
                 ("groups", (is_small && servers == 9) || shows_groups(&mut window, &frame)),
             ];
             for (name, _) in properties.into_iter().filter(|(_, holds)| !holds) {

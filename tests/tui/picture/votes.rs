@@ -1,22 +1,14 @@
 //! An election can be read from the picture: who is standing, who voted for whom, and how many votes are missing.
 
+use super::network::{cards, network_lines};
 use crate::tui::frame_text::text;
 use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
-use granary::ids::NodeId;
 use granary::node::Role;
 use granary::tui::panes::Pane;
 use granary::tui::theme::{Palette, Theme};
 
 const SPLIT_VOTE: &str = "elect s1 s3 s5; deliver s3->s2; flush";
 pub const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (190, 50)];
-
-/// The lines of the Network pane.
-pub fn network_lines(window: &mut TestWindow) -> Vec<String> {
-    let area = window.layout().inner(Pane::Network);
-    let frame = window.frame();
-    area.rows().map(|row| row.positions().map(|cell| frame[cell].symbol()).collect()).collect()
-}
 
 /// The column and row of every occurrence of a text.
 pub fn places(lines: &[String], text: &str) -> Vec<(usize, usize)> {
@@ -28,42 +20,33 @@ pub fn places(lines: &[String], text: &str) -> Vec<(usize, usize)> {
     places
 }
 
-/// What stands below a server's name, down to the next name, in a picture without colours.
-fn below_name(lines: &[String], server: NodeId) -> String {
-    let (column, row) = places(lines, &format!("{server}]"))[0];
-    let cut =
-        |line: &String| line.chars().take(column + 4).skip(column.saturating_sub(4)).collect();
-    let parts: Vec<String> = lines[row + 1..].iter().take(4).map(cut).collect();
-    let own = parts.into_iter().take_while(|part| !part.contains(['◆', '●', '★']));
-    own.collect::<Vec<_>>().join("\n")
-}
-
 #[test]
-fn each_box_has_its_tally_or_its_vote() {
+fn each_card_has_its_tally_or_its_vote() {
     for servers in 3..=9 {
         for rest in ["tick", "deliver s3->s2; tick", "split s1 s2; tick"] {
             for (width, height) in SIZES {
-                let line = format!("elect s1 s3; {rest}");
-                let mut window = after(servers, &line).sized(width, height).without_colors();
-                let lines = network_lines(&mut window);
+                let mut window =
+                    after(servers, &format!("elect s1 s3; {rest}")).sized(width, height);
+                let cards = cards(&mut window);
                 let shown = window.shown();
                 assert!(shown.contains('◆'), "{shown}");
-                for node in window.view().nodes() {
-                    let label = below_name(&lines, node.id());
+                for (node, card) in window.view().nodes().zip(cards) {
+                    let text = card.text();
                     let is_right = match (node.role(), node.hard_state().vote) {
                         (Some(Role::Candidate), _) => {
                             let received = node.votes().len();
                             let missing = window.view().node_count() / 2 + 1 - received;
-                            ['▮', '▯'].map(|sign| label.matches(sign).count())
-                                == [received, missing]
+                            ['▮', '▯'].map(|sign| text.matches(sign).count()) == [received, missing]
+                                || (card.rows.len() < 3
+                                    && text.contains(&format!("{received}/{servers}")))
                         }
                         (Some(Role::Follower), Some(vote)) => {
-                            label.contains(&format!("voted {vote}"))
-                                || label.contains(&format!("▸{vote}"))
+                            text.contains(&format!("voted {vote}"))
+                                || text.contains(&format!("▸{vote}"))
                         }
                         _ => continue,
                     };
-                    assert!(is_right, "{}: {label}\n{shown}", node.id());
+                    assert!(is_right, "{}: {text}\n{shown}", node.id());
                 }
             }
         }
@@ -75,26 +58,26 @@ fn a_vote_of_an_earlier_term_does_not_seem_to_count() {
     for (width, height) in SIZES {
         let mut window = after(5, SPLIT_VOTE).sized(width, height);
         assert!(network_lines(&mut window).concat().contains("voted s1"), "{}", window.shown());
-        let picture = network_lines(window.line("elect s1")).concat();
-        assert!(
-            picture.contains("▮▯▯ term 2")
-                && picture.contains("▮▮▯ term 1")
-                && !picture.contains("voted s1")
-                && !picture.contains("▸s1"),
-            "{}",
-            window.shown()
-        );
+        let cards = cards(window.line("elect s1"));
+        for (card, tally, term) in [(&cards[0], "▮▯▯", 2), (&cards[2], "▮▮▯", 1)] {
+            let has_term = [format!("term {term}"), format!("t{term}")]
+                .iter()
+                .any(|it| card.text().contains(it));
+            assert!(card.text().contains(tally) && has_term, "{}", window.shown());
+        }
+        let picture = network_lines(&mut window).concat();
+        assert!(!picture.contains("voted s1") && !picture.contains("▸s1"), "{}", window.shown());
         assert!(!network_lines(window.line("flush")).concat().contains("voted"));
     }
 }
 
 #[test]
-fn in_ascii_the_missing_votes_are_words() {
+fn in_ascii_a_tally_is_words() {
     let mut window = after(5, SPLIT_VOTE);
     window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
-    let lines = network_lines(&mut window);
-    for (server, label) in [(1, "1 to go"), (2, "voted s3"), (5, "2 to go")] {
-        assert!(below_name(&lines, NodeId(server)).contains(label), "{}", window.shown());
+    let cards = cards(&mut window);
+    for (slot, text) in [(0, "2 votes"), (1, "voted s3"), (4, "1 vote")] {
+        assert!(cards[slot].text().contains(text), "{}", window.shown());
     }
 }
 
@@ -111,7 +94,7 @@ fn logs_mention_only_a_refusal_that_a_log_has_caused() {
 }
 
 #[test]
-fn many_refusals_are_red_arrows_and_few_are_words() {
+fn many_refusals_lose_their_fill_so_that_a_vote_stands_out() {
     for (width, height) in SIZES {
         let mut window = after(5, "elect s1 s3 s5; deliver s3->s2; tick").sized(width, height);
         let picture = network_lines(&mut window).concat();
@@ -119,7 +102,7 @@ fn many_refusals_are_red_arrows_and_few_are_words() {
         let frame = window.frame();
         assert_eq!(
             ["yes", "no"].map(|word| picture.matches(word).count()),
-            [1, 0],
+            [1, 10],
             "{}",
             text(&frame)
         );
@@ -141,7 +124,7 @@ fn many_refusals_are_red_arrows_and_few_are_words() {
             window.shown()
         );
     }
-    after(5, "elect s1 s3 s5; deliver s3->s2; tick").sees("1 yes, 10 no in flight");
+    after(5, "elect s1 s3 s5; deliver s3->s2; tick").sees("─ Network ─").sees(" 11 in flight ─");
 }
 
 /// A server may have voted although it has no vote on record: a preset can omit the vote, and a disk can lose it.
@@ -178,9 +161,8 @@ fn a_late_candidate_is_shown_the_votes_that_its_term_has_already_used() {
 
 #[test]
 fn without_colours_a_refusal_keeps_a_letter() {
-    let mut window =
-        after(5, "elect s1 s3 s5; deliver s3->s2; tick").sized(120, 30).without_colors();
-    assert_eq!(places(&network_lines(&mut window), "n").len(), 10, "{}", window.shown());
+    let mut window = after(9, "elect s1 s4 s7; tick").sized(120, 30).without_colors();
+    assert_eq!(places(&network_lines(&mut window), "n").len(), 18, "{}", window.shown());
 }
 
 #[test]
@@ -196,6 +178,6 @@ fn the_presenter_view_explains_a_split_vote() {
 #[test]
 fn the_heading_of_network_counts_every_message() {
     let line = "elect s1; settle; isolate s1; submit s1 x=5; elect s2; settle; heal; tick 3";
-    after(3, line).sized(120, 40).sees("3 AppendEntries, 1 heartbeat");
-    after(3, line).sees("3 AppendEntries +1");
+    after(3, line).sized(120, 40).sees("─ Network ─").sees("3 AppendEntries, 1 heartbeat");
+    after(3, line).sees("─ Network ─").sees(" 4 in flight ─");
 }

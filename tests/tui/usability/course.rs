@@ -541,7 +541,7 @@ fn narration_between_texts_uses_no_abbreviations() {
 #[test]
 fn a_task_names_its_allowed_keys_when_it_refuses_a_typed_action() {
     let mut window = first_task("lessons/what-a-log-is-for");
-    window.sees("─ Clients ─").keys("p 12|345 Enter");
+    window.sees("Keys: c write").keys("p 12|345 Enter");
     window.sees("only this is allowed here: c write");
 }
 

@@ -224,14 +224,14 @@ fn a_comparison_names_values_and_can_be_paged_to_its_end() {
 #[test]
 fn the_first_no_op_on_screen_is_explained() {
     let mut window = after(5, "elect s1; settle");
-    window.sees("1✓no-op").sees("s1 appends #1, a no-op");
+    window.sees("1✓ no-op").sees("s1 appends #1, a no-op");
     window.keys("? no-op").sees("an entry without a command");
 }
 
 #[test]
 fn an_entry_shows_its_command_if_it_fits_and_only_its_term_otherwise() {
     let mut window = after(5, "elect s1; settle; submit food=1; settle");
-    window.sees("1✓food=1").line("submit a=1; submit b=1; submit c=1 d=1; settle");
+    window.sees("1✓ food=1").line("submit a=1; submit b=1; submit c=1 d=1; settle");
     window.sees("▏1✓▏1✓").misses("…");
 }
 

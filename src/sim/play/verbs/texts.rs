@@ -12,7 +12,7 @@ use std::sync::Arc;
 #[rustfmt::skip]
 pub(super) const VERBS: &[Verb] = &[
     verb("note", &["note \"TEXT\"", "note kv \"TEXT\""],
-        "Tells the student something; with `kv`, the stores of all servers stand below it. A phrase in square brackets that begins \
+        "Tells the student something; with `kv`, Store also lists the keys of preset entries. A phrase in square brackets that begins \
          with servers points at their logs: `[s1 s2 stored x=1]`, `[s3's #4-6 must go]`.",
         "note \"There is no leader yet.\"", Form::Script(syntax!(|text: TEXT| Instruction::Note(text)))),
     verb("mark", &["mark NAME"],

@@ -214,8 +214,13 @@ fn draw_cell(cell: LogCell<'_>, has_applied: bool, width: u16, theme: &Theme, pe
                 Certainty::Committed | Certainty::MustHave => (theme.entry(term), ' '),
             };
             let is_padded = width > NARROW_CELL_WIDTH;
-            let cell =
-                EntryCell { term, command: command.to_owned(), mark, is_conflict: false, fill };
+            let command_fill = match certainty {
+                Certainty::MayHave => fill,
+                _ if command.is_empty() => fill,
+                _ => theme.command(term, mark != ' '),
+            };
+            let command = command.to_owned();
+            let cell = EntryCell { term, command, mark, is_conflict: false, fill, command_fill };
             CellShape::new(term, is_padded).draw(&cell, width, theme, pen);
         }
     }

@@ -109,8 +109,9 @@ pub(in crate::tui::overlays) fn page_rows(view: &View<'_>) -> Vec<SheetRow> {
     rows_with_solution(view, view.simulation.page())
 }
 
-/// The rows after an audience vote: the question, the right answer, and why each of the others is wrong.
-pub(in crate::tui::overlays) fn vote_rows(view: &View<'_>) -> Option<Vec<SheetRow>> {
+/// The rows after an audience vote: the question, the right answer, and why each of the others is wrong. The second form
+/// is shorter, because it repeats neither the question nor the wrong answers.
+pub(in crate::tui::overlays) fn vote_rows(view: &View<'_>) -> Option<[Vec<SheetRow>; 2]> {
     let simulation = view.simulation;
     let Some(Page::Text(position)) = simulation.page() else { return None };
     let question = simulation.quiz().question_answered_by(position)?;
@@ -122,10 +123,13 @@ pub(in crate::tui::overlays) fn vote_rows(view: &View<'_>) -> Option<Vec<SheetRo
             text: pointing_text(view, &answer),
         },
     ];
+    let mut brief_rows = rows[1..].to_vec();
     for (letter, choice) in ANSWER_LETTERS.into_iter().zip(&question.choices) {
         add_refutation(letter, choice, &mut rows);
+        let reply = choice.reply.as_ref().map(|reply| format!("Not {letter}: {reply}"));
+        brief_rows.extend(reply.map(|text| SheetRow::Text(words::escaped(&text))));
     }
-    Some(rows)
+    Some([rows, brief_rows])
 }
 
 /// Adds a blank line, then a wrong answer with its reply. Adds nothing if the answer has no reply.

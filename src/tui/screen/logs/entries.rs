@@ -7,7 +7,7 @@ use super::snapshot_box::SnapshotBox;
 use crate::raft::ids::Index;
 use crate::raft::log::Entry;
 use crate::sim::cluster::NodeView;
-use crate::tui::context::View;
+use crate::tui::context::{View, words};
 use crate::tui::toolkit::pen::{Pen, columns, digits};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -88,6 +88,9 @@ pub(super) fn draw_snapshot_and_check(
             snapshot.clear_from(column.x - x);
         }
         snapshot.draw(theme, Pen::on(buffer, area, 0, theme).go_to(x));
+        if shape.height > 1 {
+            snapshot.draw_blank(theme, Pen::on(buffer, area, 1, theme).go_to(x));
+        }
     }
     if let Some(column) = marked {
         let mut pen = Pen::on(buffer, area, 0, theme);
@@ -103,12 +106,18 @@ pub(super) fn cell(
     command_width: u16,
 ) -> EntryCell {
     let theme = view.theme;
-    let mut fill =
-        if node.is_up() { theme.entry(entry.term) } else { theme.dimmed_entry(entry.term) };
-    if view.points_at_entry(node.id(), entry.index) {
-        fill = fill.underlined().bold();
-    }
     let knows_commit = node.is_up() && entry.index <= node.commit_index();
+    let mut fills = if !node.is_up() {
+        [theme.dimmed_entry(entry.term); 2]
+    } else if words::is_made_up(view.simulation, entry) {
+        [theme.entry(entry.term); 2]
+    } else {
+        [theme.entry(entry.term), theme.command(entry.term, knows_commit)]
+    };
+    if view.points_at_entry(node.id(), entry.index) {
+        fills = fills.map(|fill| fill.underlined().bold());
+    }
+    let [fill, command_fill] = fills;
     EntryCell {
         term: entry.term,
         command: if command_width > 0 {
@@ -119,6 +128,7 @@ pub(super) fn cell(
         mark: if knows_commit { theme.committed_sign() } else { ' ' },
         is_conflict: is_conflict(view, node, entry),
         fill,
+        command_fill,
     }
 }
 

@@ -1,6 +1,7 @@
-//! The look of a log entry: `▏3✓` if it is compact, and `▏3✓ x=5` if it is expanded.
+//! The look of a log entry: `▏3✓` if it is compact, and `▏3✓ x=5` if it is expanded. In a large window, the command stands
+//! below the term.
 //!
-//! The fill says nothing but the term, so equal logs look equal.
+//! The term always has its solid colour, so equal logs look equal. The command is filled once the entry is committed.
 
 use crate::raft::ids::Term;
 use crate::tui::toolkit::pen::{Pen, digits};
@@ -17,6 +18,8 @@ pub(crate) struct CellShape {
     pub(super) term_width: u16,
     /// The spaces on each side of a command.
     padding: u16,
+    /// The rows of a cell: 1 or 2.
+    pub(super) height: u16,
 }
 
 /// What a cell shows.
@@ -28,11 +31,23 @@ pub(crate) struct EntryCell {
     /// A different entry is committed at its index, or at an earlier index of this log.
     pub(crate) is_conflict: bool,
     pub(crate) fill: Style,
+    pub(crate) command_fill: Style,
 }
 
 impl CellShape {
     pub(crate) fn new(highest_term: Term, is_padded: bool) -> Self {
-        Self { term_width: digits(highest_term.0).min(TERM_WIDTH_MAX), padding: is_padded.into() }
+        let term_width = digits(highest_term.0).min(TERM_WIDTH_MAX);
+        Self { term_width, padding: is_padded.into(), height: 1 }
+    }
+
+    /// The shape for a table with this many lines per server. The last line always separates two logs.
+    pub(super) fn for_lines(self, lines: u16) -> Self {
+        Self { height: lines.saturating_sub(1).max(1), ..self }
+    }
+
+    /// The same shape with a space on each side of a command, and the columns that this adds to an expanded cell.
+    pub(super) fn padded(self) -> (Self, u16) {
+        (Self { padding: 1, ..self }, 2 * (1 - self.padding))
     }
 
     pub(super) fn compact_width(self) -> u16 {
@@ -49,16 +64,36 @@ impl CellShape {
         width.saturating_sub(self.compact_width() + 2 * self.padding)
     }
 
+    /// Draws the first row of a cell.
     pub(crate) fn draw(self, cell: &EntryCell, width: u16, theme: &Theme, pen: &mut Pen<'_>) {
-        let fill = cell.fill;
+        let fill = if self.height > 1 { cell.fill.not_underlined() } else { cell.fill };
         if cell.is_conflict {
             pen.symbol('!', theme.alarm());
         } else {
             draw_edge(fill, theme, pen);
         }
         pen.number(cell.term.0, self.term_width, fill.bold()).symbol(cell.mark, fill);
-        if let Some(rest) = width.checked_sub(self.compact_width() + self.padding) {
-            pen.repeat(' ', self.padding, fill).left(&cell.command, rest, fill);
+        let rest = width.saturating_sub(self.compact_width());
+        if self.height > 1 {
+            pen.repeat(' ', rest, fill);
+        } else {
+            self.draw_command(cell, rest, pen);
+        }
+    }
+
+    /// Draws the second row of a cell that has two.
+    pub(super) fn draw_lower(self, cell: &EntryCell, width: u16, theme: &Theme, pen: &mut Pen<'_>) {
+        draw_edge(cell.command_fill, theme, pen);
+        self.draw_command(cell, width.saturating_sub(1), pen);
+    }
+
+    fn draw_command(self, cell: &EntryCell, width: u16, pen: &mut Pen<'_>) {
+        if let Some(rest) = width.checked_sub(self.padding) {
+            pen.repeat(' ', self.padding, cell.command_fill).left(
+                &cell.command,
+                rest,
+                cell.command_fill,
+            );
         }
     }
 

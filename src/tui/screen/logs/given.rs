@@ -30,7 +30,7 @@ pub(super) fn hit(view: &View<'_>, logs: &Logs, area: Rect, position: Position) 
 fn placed_rows(view: &View<'_>, logs: &Logs, area: Rect) -> impl Iterator<Item = (NodeId, Rect)> {
     let count = logs.by_server().count();
     let body_height = area.height.saturating_sub(1);
-    let height = (body_height / cells(count)).clamp(1, 2);
+    let height = (body_height / cells(count)).clamp(1, view.ui.size_class.lines_per_server_max());
     let first = count.min(view.ui.selected.slot() + 1).saturating_sub(body_height.into());
     let tops = (area.y + 1..area.bottom()).step_by(height.into());
     (first..count).map(NodeId::at_slot).zip(tops.map(move |y| Rect { y, height, ..area }))
@@ -60,6 +60,7 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
     let name_width = servers().map(|server| columns(&logs.name(server))).max().unwrap_or(0);
     let logs_x = name_width.min(area.width / 3) + NAME_MARGINS;
     let lines = placed.first().map_or(1, |(_, lines)| lines.height);
+    let shape = shape.for_lines(lines);
     let style =
         TableStyle { logs_x, lines, shape, ..TableStyle::new(view, TableKind::LogsOnly, area) };
 
@@ -96,7 +97,11 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
             let plain = theme.entry(term);
             let fill =
                 if is_marked(server, column.index, term) { plain.underlined() } else { plain };
-            Some((*column, EntryCell { term, command, mark: ' ', is_conflict: false, fill }))
+            let (mark, is_conflict) = (' ', false);
+            Some((
+                *column,
+                EntryCell { term, command, mark, is_conflict, fill, command_fill: fill },
+            ))
         };
         let cells = grid.columns.iter().filter_map(cell).collect();
         Row { name: logs.name(server), server: None, last_index: last_index(server), cells }

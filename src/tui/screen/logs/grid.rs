@@ -48,6 +48,20 @@ impl Grid {
         self.gaps.push((first_hidden, x + u16::from(follows_command)));
     }
 
+    /// The same indexes, with `added_width` more columns for each expanded one. The ellipses are left out.
+    pub(super) fn widened(&self, added_width: u16) -> Self {
+        let mut columns = self.columns.clone();
+        let mut shift = 0;
+        for column in &mut columns {
+            column.x += shift;
+            if column.form == Form::Expanded {
+                column.width += added_width;
+                shift += added_width;
+            }
+        }
+        Self { columns, gaps: Vec::new() }
+    }
+
     pub(super) fn column(&self, index: Index) -> Option<Column> {
         self.columns.iter().copied().find(|column| column.index == index)
     }

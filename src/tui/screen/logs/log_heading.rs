@@ -5,8 +5,9 @@ use super::grid::Form;
 use super::style::{STRIP_WIDTH_FOR_TITLE, TableKind, WIDTH_FOR_TITLES};
 use super::table::Table;
 use super::{deleted, priorities};
-use crate::raft::ids::Index;
+use crate::raft::ids::{Index, Term};
 use crate::raft::log::Payload;
+use crate::sim::cluster::NodeView;
 use crate::tui::context::{View, keymap, words};
 use crate::tui::state::Pane;
 use crate::tui::toolkit::heading::Heading;
@@ -146,7 +147,9 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     let mut line = Line::default();
     let mut add = |sign: Span<'static>, wordings: &[&str]| {
         let gap = if line.spans.is_empty() { "" } else { "  " };
-        let free = width.saturating_sub(cells(line.width() + gap.len() + sign.width()));
+        let Some(free) = width.checked_sub(cells(line.width() + gap.len() + sign.width())) else {
+            return;
+        };
         if let Some(text) = wordings.iter().find(|text| columns(text) <= free) {
             line.extend([Span::raw(gap), sign, Span::styled((*text).to_owned(), theme.label())]);
         }
@@ -155,15 +158,24 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     if hidden_count > 0 {
         add(Span::styled(hidden_count.to_string(), theme.loud()), &[" hidden"]);
     }
-    let check_mark = Span::styled(theme.committed_sign().to_string(), theme.loud());
+    // The samples have the two looks of a command, in a colour that belongs to no term.
+    let sample = format!("{} committed", theme.committed_sign());
+    let committed = Span::styled(sample, theme.command(Term::ZERO, true));
     if has_conflict(view) {
         add(Span::styled("!", theme.alarm()), &[" conflict"]);
         // A range of indexes would seem to include the entries in conflict.
-        add(check_mark, &[" committed"]);
+        add(committed, &[""]);
     } else if view.committed() > Index::ZERO {
-        add(check_mark, &[&format!(" committed up to #{}", view.committed()), " committed"]);
+        add(committed, &[&format!(" up to #{}", view.committed()), ""]);
     } else if view.last_index() > Index::ZERO {
         add(Span::default(), &["nothing is known to be committed", "no commit is known"]);
+    }
+    let live_rows = table.rows.iter().filter(|row| row.server.is_some_and(NodeView::is_up));
+    let mut live_cells = live_rows.flat_map(|row| &row.cells);
+    if view.committed() > Index::ZERO
+        && live_cells.any(|(_, cell)| cell.mark == ' ' && !cell.command.is_empty())
+    {
+        add(Span::styled(" not known yet ", theme.command(Term::ZERO, false)), &[""]);
     }
     let mut commands = table.rows.iter().flat_map(|row| &row.cells).map(|(_, cell)| &cell.command);
     let is_abridged =

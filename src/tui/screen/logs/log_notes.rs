@@ -22,6 +22,8 @@ use std::collections::BTreeMap;
 pub(super) const NOTE_WIDTH: u16 = 13;
 /// The same for `✗ old #2-3 deleted`.
 const DELETION_WIDTH: u16 = 19;
+/// The same for a usual tag, such as `← s1 is the leader`.
+const TAG_WIDTH: u16 = 19;
 /// The columns of an arrow or a brace, with the gap beside it.
 const SIGN_WIDTH: u16 = 2;
 
@@ -201,6 +203,14 @@ impl LogNotes {
         widths.into_iter().filter(|width| *width <= style.logs_width() * 2 / 3).max().unwrap_or(0)
     }
 
+    /// The columns after the longest log in which every note has its longest wording. A play always keeps some, so that its
+    /// entries do not shift whenever a tag comes or goes.
+    pub(super) fn ample_width(&self, view: &View<'_>) -> u16 {
+        let tags = tagged_pointers(view).map(|pointer| columns(&pointer.label) + 1 + SIGN_WIDTH);
+        let usual = if view.simulation.narrator().has_texts() { TAG_WIDTH } else { 0 };
+        self.wanted.iter().map(Note::full_width).chain(tags).fold(usual, u16::max)
+    }
+
     pub(super) fn place(&mut self, view: &View<'_>, style: &TableStyle, grid: &Grid) {
         let width = style.logs_width();
         let logs_end = grid.end_of(view.last_index());
@@ -309,12 +319,19 @@ impl LogNotes {
     }
 
     /// Draws a server's note and its part of the braces into its lines of the Logs pane.
-    pub(super) fn draw(&self, view: &View<'_>, server: NodeId, lines: Rect, buffer: &mut Buffer) {
+    pub(super) fn draw(
+        &self,
+        view: &View<'_>,
+        server: NodeId,
+        entry_height: u16,
+        lines: Rect,
+        buffer: &mut Buffer,
+    ) {
         for brace in &self.braces {
             brace.draw(server, view.theme, lines, buffer);
         }
         if let Some(note) = self.placed.get(&server) {
-            Pen::on(buffer, lines, note.is_below.into(), view.theme)
+            Pen::on(buffer, lines, if note.is_below { entry_height } else { 0 }, view.theme)
                 .go_to(note.x)
                 .text(&note.text, note.style);
         }

@@ -68,6 +68,12 @@ impl SnapshotBox {
         draw_edge(self.body_fill, theme, pen);
         pen.left(body, *body_width, self.body_fill).text(&self.end, self.end_fill);
     }
+
+    /// Draws a further row of the box, without text.
+    pub(super) fn draw_blank(&self, theme: &Theme, pen: &mut Pen<'_>) {
+        draw_edge(self.body_fill, theme, pen);
+        pen.repeat(' ', self.body.1, self.body_fill).repeat(' ', columns(&self.end), self.end_fill);
+    }
 }
 
 /// The ways to write a snapshot's state, longest first: `x=0 y=9`, then `2 keys`.

@@ -12,7 +12,7 @@ use ratatui::layout::Rect;
 
 /// From this width on, the table has timers, and its panes always keep their titles.
 pub(super) const WIDTH_FOR_TITLES: u16 = 80;
-/// From this width on, a command has a space on each side.
+/// From this width on, a command always has a space on each side.
 pub(super) const WIDTH_FOR_PADDING: u16 = 100;
 /// The narrowest store: its separator, and the mark that says whether it differs.
 pub(super) const STRIP_WIDTH_MIN: u16 = 2;
@@ -37,7 +37,7 @@ pub(super) struct TableStyle {
     pub(super) logs_x: u16,
     /// The first column of the store's strip, or the table's width if it has none.
     pub(super) store_x: u16,
-    /// The lines per server: 1 or 2.
+    /// The lines per server: 1, 2 or, with entries that are two rows high, 3.
     pub(super) lines: u16,
     pub(super) shape: CellShape,
     /// False in a crowded play that is only about terms, such as Figure 7, where notes need the room.
@@ -87,20 +87,19 @@ impl TableStyle {
         if view.simulation.narrator().has_texts() && !may_show_presets {
             spare_width = spare_width.min(STRIP_WIDTH_FOR_TITLE);
         }
-        let has_store_pane = if kind == TableKind::Presenter {
-            view.ui.stores || (view.simulation.is_at_text() && view.simulation.shows_stores())
-        } else {
-            view.ui.has_store_pane
-        };
+        let has_store_pane =
+            if kind == TableKind::Presenter { view.ui.stores } else { view.ui.has_store_pane };
         let strip_width =
             if has_store_pane { 0 } else { spare_width.clamp(strip_width_min, usual_strip_width) };
+        let lines = (area.height.saturating_sub(1) / cells(view.server_rows()))
+            .clamp(1, view.ui.size_class.lines_per_server_max());
         Self {
             kind,
             servers,
             logs_x: servers.width(),
             store_x: width.saturating_sub(strip_width),
-            lines: (area.height.saturating_sub(1) / cells(view.cluster.node_count())).clamp(1, 2),
-            shape: CellShape::new(view.last_term(), width >= WIDTH_FOR_PADDING),
+            lines,
+            shape: CellShape::new(view.last_term(), width >= WIDTH_FOR_PADDING).for_lines(lines),
             expands_no_ops: has_writes || entry_count == 0 || spare_width >= STRIP_WIDTH_FOR_TITLE,
         }
     }

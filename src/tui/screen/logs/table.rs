@@ -9,7 +9,7 @@ use super::{deleted, entries, priorities, servers};
 use crate::raft::ids::Index;
 use crate::sim::cluster::NodeView;
 use crate::tui::context::{Target, View};
-use crate::tui::state::layout::{below_heading, split_left};
+use crate::tui::state::layout::{below_heading, split_left, split_top};
 use crate::tui::toolkit::pen::{Pen, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -47,9 +47,16 @@ impl<'a> Row<'a> {
 impl<'a> Table<'a> {
     /// The table of the cluster's servers.
     pub(super) fn new(view: &View<'a>, kind: TableKind, area: Rect) -> Self {
-        let style = TableStyle::new(view, kind, area);
+        let mut style = TableStyle::new(view, kind, area);
         let mut notes = LogNotes::new(view, &style);
-        let grid = priorities::grid(view, &style, notes.reserved_width(view, &style));
+        let mut grid = priorities::grid(view, &style, notes.reserved_width(view, &style));
+        // Commands get their spaces only from room that no entry and no note needs.
+        let (padded, added_width) = style.shape.padded();
+        let widened = grid.widened(added_width);
+        let needed_width = widened.end_of(Index(u64::MAX)) + notes.ample_width(view);
+        if grid.gaps.is_empty() && needed_width <= style.logs_width() {
+            (grid, style.shape) = (widened, padded);
+        }
         notes.place(view, &style, &grid);
         let row_count = usize::from(below_heading(area).height / style.lines);
         // Scroll just far enough to show the selected server.
@@ -112,9 +119,18 @@ impl<'a> Table<'a> {
             for (_, x) in self.grid.gaps.iter().filter(|(index, _)| *index <= row.last_index) {
                 pen.go_to(*x).symbol(theme.signs.more, theme.label());
             }
-            let mut pen = Pen::on(buffer, logs, 0, theme);
+            let shape = self.style.shape;
             for (column, cell) in &row.cells {
-                self.style.shape.draw(cell, column.width, theme, pen.go_to(column.x));
+                shape.draw(
+                    cell,
+                    column.width,
+                    theme,
+                    Pen::on(buffer, logs, 0, theme).go_to(column.x),
+                );
+                if shape.height > 1 {
+                    let mut pen = Pen::on(buffer, logs, 1, theme);
+                    shape.draw_lower(cell, column.width, theme, pen.go_to(column.x));
+                }
             }
 
             let Some(node) = row.server else { continue };
@@ -137,13 +153,14 @@ impl<'a> Table<'a> {
             return;
         }
         entries::draw_snapshot_and_check(view, node, &self.grid, self.style.shape, logs, buffer);
-        self.notes.draw(view, node.id(), logs, buffer);
+        self.notes.draw(view, node.id(), self.style.shape.height, logs, buffer);
         if !node.is_up() && node.damage().is_none() && self.style.kind == TableKind::Panes {
             let mut pen = Pen::on(buffer, servers, 1, theme);
             pen.go_to(servers::ROLE_TEXT_X).text(view.facts.left_behind(node), theme.label());
         }
         if let Some(deletion) = view.deletion(node) {
-            deleted::draw_below(view, deletion, self, below_heading(lines), buffer);
+            let (_, below_entries) = split_top(lines, self.style.shape.height);
+            deleted::draw_below(view, deletion, self, below_entries, buffer);
         }
     }
 }

@@ -1,39 +1,34 @@
 //! The sign of a message in Network. Votes, entries and their replies are filled chips, with a word where there is room. A
-//! routine heartbeat and its acceptance are dots, so that they cannot be taken for news. An arrow shows the direction,
-//! and on a crowded ring the word shrinks to a letter.
+//! routine heartbeat and its acceptance are dots, so that they cannot be taken for news.
 
-use crate::raft::ids::Term;
-use crate::raft::transport::{AppendEntries, AppendOutcome, InFlight, Message, MessageKind};
+use crate::raft::ids::{Index, Term};
+use crate::raft::transport::{AppendOutcome, InFlight, Message, MessageKind};
 use crate::sim::cluster::event::MessageSummary;
 use crate::sim::explain::topics::Topic;
 use crate::tui::context::{View, words};
-use crate::tui::toolkit::dots::Point;
-use crate::tui::toolkit::pen::{Pen, columns};
-use crate::tui::toolkit::ring::Ring;
-use crate::tui::toolkit::ring::flights::{FlightPath, Rank, Trail};
+use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::theme::Theme;
-use ratatui::buffer::Buffer;
-use ratatui::style::Style;
 
-/// More chips than this would merge into one patch of colour, so they lose their fill.
-pub(super) const CHIPS_MAX: usize = 6;
-/// Labels may cover one in this many of the cells between the servers.
-const FREE_CELLS_PER_LABEL_CELL: u32 = 6;
-/// More refusals than this would bury the votes, so they lose their words and trails.
-const REFUSAL_LABELS_MAX: usize = 4;
 /// The most columns of an index with its command.
 const ENTRY_WIDTH_MAX: u16 = 10;
-/// Replies are words at every size, because a check mark means "committed" and a cross "lost".
-pub(crate) const YES: &str = "yes";
-const YES_LETTER: char = 'y';
-const NO: &str = "no";
 
+#[derive(Clone, PartialEq, Eq)]
 pub(crate) struct MessageSign {
-    /// Empty for a bare arrow.
-    text: String,
-    /// Replaces the text where that has no room.
-    letter: char,
-    pub(crate) look: SignLook,
+    content: Content,
+    pub(super) look: SignLook,
+    is_held: bool,
+    /// How many equal messages it stands for.
+    copies: usize,
+}
+
+#[derive(Clone, PartialEq, Eq)]
+enum Content {
+    /// The entries of one or more appends. `command` is that of a single entry.
+    Entries { first: Index, last: Index, command: Option<String> },
+    /// The match indexes that one or more acceptances report.
+    Stored { first: Index, last: Index },
+    /// A word, its short form, and a letter.
+    Fixed([String; 3]),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -42,12 +37,16 @@ pub(crate) enum SignLook {
     Chip(Term),
     /// In the colour of a term, at the head of a trail.
     Symbol(Term),
-    /// A refusal or a rejection: the word `no` in red, at the head of a red trail.
+    /// A refusal or a rejection: filled in red, at the head of a red trail.
     Refusal,
+    /// One of many refusals: in red, without fill or trail.
+    MinorRefusal,
     /// Without colour or trail.
     Dot,
     /// A dot without an arrow, because its motion shows the direction.
     MovingDot,
+    /// A red cross, at the head of a red trail.
+    Lost,
 }
 
 /// Whether a message is a heartbeat, or the acceptance of one, that does not matter.
@@ -66,235 +65,181 @@ pub(super) fn is_routine(view: &View<'_>, flight: &InFlight) -> bool {
     }
 }
 
-fn is_refusal(flight: &InFlight) -> bool {
-    MessageSummary::of(&flight.envelope).is_yes() == Some(false)
-}
-
-/// A message's sign, and its word.
-fn sign_and_word(view: &View<'_>, flight: &InFlight) -> (String, String) {
-    let signs = view.theme.signs;
-    let envelope = &flight.envelope;
-    let labelled = |sign: char, word: &str| (sign.to_string(), word.to_owned());
-    let yes = || (YES.to_owned(), YES.to_owned());
-    if is_refusal(flight) {
-        return (NO.to_owned(), NO.to_owned());
+impl Content {
+    fn fixed(word: &str, short: &str, letter: char) -> Self {
+        Self::Fixed([word.to_owned(), short.to_owned(), letter.to_string()])
     }
-    match &envelope.message {
-        Message::RequestVote(_) | Message::RequestVoteInTransfer(_) => labelled('?', "vote?"),
-        Message::PreVote(_) => (format!("{}?", envelope.term.next()), "pre-vote?".to_owned()),
-        Message::TimeoutNow => labelled(signs.candidate, "take over"),
-        Message::AppendEntries(append) if !append.entries.is_empty() => name_entries(append),
-        Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {
-            let index = append.prev.index;
-            match view.topics().get(flight.number) {
-                Some(Topic::Repair { .. }) if !view.hides_next_check() => {
-                    (format!("#{index}?"), format!("after #{index}?"))
-                }
-                _ => ("beat".to_owned(), "heartbeat".to_owned()),
-            }
-        }
-        Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
-            match reply.outcome {
-                AppendOutcome::Accepted { match_index } if match_index > reply.prev_index => {
-                    (format!("ok{match_index}"), format!("has #{match_index}"))
-                }
-                // A `yes` would be taken for a vote.
-                _ => ("ok".to_owned(), "ok".to_owned()),
-            }
-        }
-        Message::InstallSnapshot(snapshot) => {
-            (format!("{}{}", signs.snapshot, snapshot.last.index), "snapshot".to_owned())
-        }
-        Message::RequestVoteReply(_)
-        | Message::PreVoteReply(_)
-        | Message::InstallSnapshotReply { .. } => yes(),
-    }
-}
 
-fn name_entries(append: &AppendEntries) -> (String, String) {
-    let first = append.prev.index.next();
-    let last = append.prev.index.plus(append.entries.len() as u64);
-    match append.entries.first() {
-        Some(entry) if first == last => {
-            let sign = format!("#{first}");
-            let word = format!("{sign} {}", words::payload_in_brief(entry.payload));
-            (sign.clone(), words::first_that_fits([word, sign], ENTRY_WIDTH_MAX))
+    fn symbol(symbol: char) -> Self {
+        Self::Fixed([(); 3].map(|()| symbol.to_string()))
+    }
+
+    /// Replies are words, because a check mark means "committed" and a cross "lost".
+    fn reply(is_yes: bool) -> Self {
+        if is_yes { Self::fixed("yes", "yes", 'y') } else { Self::fixed("no", "no", 'n') }
+    }
+
+    fn of(view: &View<'_>, flight: &InFlight) -> Self {
+        let signs = view.theme.signs;
+        let envelope = &flight.envelope;
+        match &envelope.message {
+            Message::RequestVote(_) | Message::RequestVoteInTransfer(_) => {
+                Self::fixed("vote?", "?", '?')
+            }
+            Message::PreVote(_) => {
+                Self::fixed("pre-vote?", &format!("{}?", envelope.term.next()), '?')
+            }
+            Message::TimeoutNow => {
+                Self::fixed("take over", &signs.candidate.to_string(), signs.candidate)
+            }
+            Message::AppendEntries(append) if !append.entries.is_empty() => {
+                let single = append.entries.first().filter(|_| append.entries.len() == 1);
+                Self::Entries {
+                    first: append.prev.index.next(),
+                    last: append.prev.index.plus(append.entries.len() as u64),
+                    command: single.map(|entry| words::payload_in_brief(entry.payload)),
+                }
+            }
+            Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {
+                let index = append.prev.index;
+                match view.topics().get(flight.number) {
+                    Some(Topic::Repair { .. }) if !view.hides_next_check() => {
+                        Self::fixed(&format!("after #{index}?"), &format!("#{index}?"), '?')
+                    }
+                    _ => Self::fixed("heartbeat", "beat", signs.heartbeat),
+                }
+            }
+            Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
+                match reply.outcome {
+                    AppendOutcome::Accepted { match_index } if match_index > reply.prev_index => {
+                        Self::Stored { first: match_index, last: match_index }
+                    }
+                    // A `yes` would be taken for a vote.
+                    _ => Self::fixed("ok", "ok", 'y'),
+                }
+            }
+            Message::InstallSnapshot(snapshot) => {
+                let short = format!("{}{}", signs.snapshot, snapshot.last.index);
+                Self::fixed("snapshot", &short, signs.snapshot)
+            }
+            Message::RequestVoteReply(_)
+            | Message::PreVoteReply(_)
+            | Message::InstallSnapshotReply { .. } => Self::reply(true),
         }
-        _ => (format!("#{first}+"), words::entries(first, last)),
     }
 }
 
 impl MessageSign {
-    pub(super) fn of(view: &View<'_>, flight: &InFlight, has_room_for_word: bool) -> Self {
+    fn with(content: Content, look: SignLook) -> Self {
+        Self { content, look, is_held: false, copies: 1 }
+    }
+
+    pub(super) fn of(view: &View<'_>, flight: &InFlight) -> Self {
         let signs = view.theme.signs;
         let kind = flight.envelope.message.kind();
         // A pre-vote belongs to no term yet.
         let is_pre_vote = matches!(kind, MessageKind::PreVote | MessageKind::PreVoteReply);
         let term = if is_pre_vote { Term::ZERO } else { flight.envelope.term };
-        let label = || {
-            let (sign, word) = sign_and_word(view, flight);
-            if has_room_for_word { word } else { sign }
-        };
         // In a replay, every message is held until the records show that it arrived, so that is not marked.
-        if !flight.is_deliverable() && !view.is_replay() {
-            let text = format!("{}{}", signs.held, label());
-            return Self::new(text, SignLook::Symbol(term));
-        }
-        // Role play shows only the message that its question is about, and a text may be about heartbeats.
-        let is_taught = view.playing_as.is_some()
-            || view.pointing_text().is_some_and(|text| text.to_lowercase().contains("heartbeat"));
-        if is_routine(view, flight) && !is_taught {
+        let is_held = !flight.is_deliverable() && !view.is_replay();
+        // Role play shows only the message that its question is about, and a page may be about heartbeats.
+        let is_taught = || {
+            view.playing_as.is_some()
+                || view.pointing_text().is_some_and(|it| it.to_lowercase().contains("heartbeat"))
+        };
+        if !is_held && is_routine(view, flight) && !is_taught() {
             let symbol = if kind == MessageKind::Heartbeat { signs.heartbeat } else { signs.free };
             let look = if view.ui.is_running { SignLook::MovingDot } else { SignLook::Dot };
-            return Self::new(symbol.to_string(), look);
+            return Self::with(Content::symbol(symbol), look);
         }
-        let look = if is_refusal(flight) { SignLook::Refusal } else { SignLook::Chip(term) };
-        let letter = match kind {
-            _ if look == SignLook::Refusal => 'n',
-            MessageKind::Vote | MessageKind::PreVote => '?',
-            MessageKind::Append => '#',
-            MessageKind::Heartbeat => signs.heartbeat,
-            MessageKind::Snapshot => signs.snapshot,
-            MessageKind::TimeoutNow => signs.candidate,
-            _ => YES_LETTER,
+        let sign = if MessageSummary::of(&flight.envelope).is_yes() == Some(false) {
+            Self::reply(false, term)
+        } else {
+            Self::with(Content::of(view, flight), SignLook::Chip(term))
         };
-        Self { text: label(), letter, look }
+        if is_held { Self { look: SignLook::Symbol(term), is_held, ..sign } } else { sign }
     }
 
-    /// A sign whose letter is the first of its text.
-    pub(crate) fn new(text: String, look: SignLook) -> Self {
-        Self { letter: text.chars().next().unwrap_or(' '), text, look }
+    /// A request from this term. Where `word` has no room, it becomes `letter`.
+    pub(crate) fn request(word: &str, letter: char, term: Term) -> Self {
+        Self::with(Content::fixed(word, &letter.to_string(), letter), SignLook::Chip(term))
     }
 
-    pub(crate) fn refusal() -> Self {
-        Self::new(NO.to_owned(), SignLook::Refusal)
+    pub(crate) fn reply(is_yes: bool, term: Term) -> Self {
+        let look = if is_yes { SignLook::Chip(term) } else { SignLook::Refusal };
+        Self::with(Content::reply(is_yes), look)
     }
 
     pub(crate) fn dot(symbol: char) -> Self {
-        Self::new(symbol.to_string(), SignLook::Dot)
+        Self::with(Content::symbol(symbol), SignLook::Dot)
     }
 
-    fn is_brief_refusal(&self) -> bool {
-        self.look == SignLook::Refusal && self.text != NO
+    pub(super) fn lost(theme: &Theme) -> Self {
+        Self::with(Content::symbol(theme.signs.down), SignLook::Lost)
     }
 
-    pub(super) fn is_dot(&self) -> bool {
-        matches!(self.look, SignLook::Dot | SignLook::MovingDot)
+    pub(super) fn is_append(&self) -> bool {
+        matches!(self.content, Content::Entries { .. })
     }
 
-    /// The text, with an arrow on the side to which the message travels.
-    fn with_arrow(&self, text: &str, direction: Point, theme: &Theme) -> String {
-        // An ASCII arrow would read as a letter of the word.
-        let gap = if theme.is_ascii() && !self.is_dot() && !text.is_empty() { " " } else { "" };
-        match arrow(direction, theme) {
-            _ if self.look == SignLook::MovingDot => text.to_owned(),
-            arrow @ ('↖' | '←' | '↙' | '<') => format!("{arrow}{gap}{text}"),
-            arrow => format!("{text}{gap}{arrow}"),
+    /// Whether it says `yes` or `no`.
+    pub(super) fn is_verdict(&self) -> bool {
+        matches!(&self.content, Content::Fixed([word, ..]) if word == "yes" || word == "no")
+    }
+
+    /// Makes this sign stand for a later message on its link too, if both are of one kind. Returns whether it did.
+    pub(super) fn absorb(&mut self, other: &Self) -> bool {
+        if (self.look, self.is_held) != (other.look, other.is_held) {
+            return false;
         }
+        self.content = match (&self.content, &other.content) {
+            (own, later) if own == later => {
+                self.copies += 1;
+                return true;
+            }
+            (
+                &Content::Entries { first, last, .. },
+                &Content::Entries { first: from, last: to, .. },
+            ) if from <= last.next() && first <= to.next() => {
+                Content::Entries { first: first.min(from), last: last.max(to), command: None }
+            }
+            (&Content::Stored { first, last }, &Content::Stored { last: index, .. }) => {
+                Content::Stored { first: first.min(index), last: last.max(index) }
+            }
+            _ => return false,
+        };
+        self.copies = 1;
+        true
     }
 
-    /// Draws the label where it has been placed, as far as that has room for it.
-    pub(crate) fn draw(&self, trail: &Trail, style: Style, theme: &Theme, buffer: &mut Buffer) {
-        let width = trail.symbol.width;
-        let texts = [&*self.text, &self.letter.to_string(), ""]
-            .map(|text| self.with_arrow(text, trail.direction, theme));
-        Pen::on(buffer, trail.symbol, 0, theme)
-            .clear_ahead(width)
-            .text(&words::first_that_fits(texts, width), style);
-    }
-
-    pub(crate) fn style(&self, theme: &Theme) -> Style {
-        match self.look {
-            SignLook::Chip(term) => theme.solid(term).bold(),
-            SignLook::Symbol(term) => theme.line(term).bold(),
-            // Without colours, a yes is reversed and a no is not.
-            SignLook::Refusal if !theme.has_fills() => theme.loud(),
-            SignLook::Refusal if self.text.is_empty() => theme.lost().bold(),
-            SignLook::Refusal => theme.alarm(),
-            SignLook::Dot | SignLook::MovingDot => theme.text(),
-        }
-    }
-
-    /// The style of its trail. `None` if it has none.
-    pub(crate) fn trail_style(&self, theme: &Theme) -> Option<Style> {
-        match self.look {
-            _ if self.is_brief_refusal() => None,
-            SignLook::Chip(term) | SignLook::Symbol(term) => Some(theme.line(term)),
-            SignLook::Refusal => Some(theme.lost()),
-            SignLook::Dot | SignLook::MovingDot => None,
-        }
-    }
-}
-
-/// Places messages on a ring. Each sign belongs to the path with the same index.
-pub(crate) fn place(
-    ring: &mut Ring,
-    signs: &mut [MessageSign],
-    mut paths: Vec<FlightPath>,
-    theme: &Theme,
-) {
-    let selected = paths.iter().position(|path| path.rank == Rank::Selected);
-    let free_cells = ring.area.area() * 100_u32.saturating_sub(ring.covered_percent()) / 100;
-    thin_out(signs, selected, free_cells / FREE_CELLS_PER_LABEL_CELL, theme);
-    let chip_count = signs.iter().filter(|sign| matches!(sign.look, SignLook::Chip(_))).count();
-    for (path, sign) in paths.iter_mut().zip(signs) {
-        // Without its fill, a yes would be overlooked.
-        if let SignLook::Chip(term) = sign.look
-            && chip_count > CHIPS_MAX
-            && sign.letter != YES_LETTER
-        {
-            sign.look = SignLook::Symbol(term);
-        }
-        path.symbol_width = columns(&sign.with_arrow(&sign.text, (1.0, 0.0), theme));
-        if sign.is_brief_refusal() {
-            path.rank = path.rank.max(Rank::Arrow);
-        }
-    }
-    ring.add_messages(paths);
-}
-
-/// Shortens labels to their letters if they need more than `cells_max` cells. The replies `yes` and `no` are shortened last.
-///
-/// This depends only on what is in flight, so that labels do not flicker while they move.
-fn thin_out(signs: &mut [MessageSign], selected: Option<usize>, cells_max: u32, theme: &Theme) {
-    let shorten = |signs: &mut [MessageSign], applies: fn(&MessageSign) -> bool| {
-        for (index, sign) in signs.iter_mut().enumerate() {
-            if applies(sign) && selected != Some(index) {
-                // A red arrow needs no letter.
-                let is_red = sign.look == SignLook::Refusal && theme.has_fills();
-                sign.text = if is_red { String::new() } else { sign.letter.to_string() };
+    /// Its word, the short form of that, and its letter.
+    pub(super) fn wordings(&self, theme: &Theme) -> [String; 3] {
+        let mut wordings = match &self.content {
+            Content::Entries { first, last, command } => {
+                let range = words::entries(*first, *last);
+                let word = command.as_ref().map(|command| format!("{range} {command}"));
+                let word = word.filter(|word| columns(word) <= ENTRY_WIDTH_MAX);
+                [word.unwrap_or_else(|| range.clone()), range, "#".to_owned()]
+            }
+            Content::Stored { first, last } => [
+                format!("has {}", words::entries(*first, *last)),
+                format!("ok{last}"),
+                "y".to_owned(),
+            ],
+            Content::Fixed(wordings) => wordings.clone(),
+        };
+        for wording in &mut wordings[..2] {
+            if self.is_held {
+                wording.insert(0, theme.signs.held);
+            }
+            if self.copies > 1 {
+                *wording =
+                    format!("{wording}{}{}", if theme.is_ascii() { '*' } else { '×' }, self.copies);
             }
         }
-    };
-    let is_crowded = |signs: &[MessageSign]| {
-        let labels = signs.iter().filter(|sign| !sign.is_dot());
-        // Each label has an arrow and a gap.
-        labels.map(|sign| u32::from(columns(&sign.text)) + 2).sum::<u32>() > cells_max
-    };
-    if signs.iter().filter(|sign| sign.look == SignLook::Refusal).count() > REFUSAL_LABELS_MAX {
-        shorten(signs, |sign| sign.look == SignLook::Refusal);
+        if self.is_held {
+            wordings[2] = theme.signs.held.to_string();
+        }
+        wordings
     }
-    if is_crowded(signs) {
-        shorten(signs, |sign| ![YES, NO].contains(&&*sign.text));
-    }
-    if is_crowded(signs) {
-        shorten(signs, |_| true);
-    }
-}
-
-/// The arrow that is nearest to a direction.
-fn arrow((x, y): Point, theme: &Theme) -> char {
-    // These are the tangents of 45 and 22.5 degrees, because ASCII has no diagonal arrows.
-    let slope_min = if theme.is_ascii() { 1.0 } else { 0.414 };
-    let side = |along: f64, across: f64| match along {
-        _ if along.abs() < slope_min * across.abs() => 1,
-        ..0.0 => 0,
-        _ => 2,
-    };
-    let arrows = if theme.is_ascii() {
-        [['<', '^', '>'], ['<', '>', '>'], ['<', 'v', '>']]
-    } else {
-        [['↖', '↑', '↗'], ['←', '→', '→'], ['↙', '↓', '↘']]
-    };
-    arrows[side(y, x)][side(x, y)]
 }

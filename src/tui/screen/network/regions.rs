@@ -2,7 +2,7 @@
 
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::tui::context::View;
-use crate::tui::toolkit::ring::{are_apart, seating_order};
+use crate::tui::toolkit::ring::seats::{are_apart, seating_order};
 
 pub(crate) struct Regions {
     /// Empty if the network is in one piece.

@@ -69,23 +69,20 @@ fn title(view: &View<'_>, width: u16) -> Heading {
     Heading { name: Some("Store".to_owned()), ..Heading::counting(view.theme, counts) }
 }
 
-/// Whether the user or a text has asked for this pane.
+/// Whether the user or a page has asked for this pane.
 fn is_asked_for(view: &View<'_>) -> bool {
     view.ui.stores || view.simulation.shows_stores()
 }
 
 /// The height in which the table shows its first few keys.
-pub(super) fn table_height_min(view: &View<'_>) -> u16 {
+fn table_height_min(view: &View<'_>) -> u16 {
     let key_count = view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0);
     HEADER_ROWS + cells(key_count).clamp(1, KEY_ROWS_MIN)
 }
 
-/// Splits the pane into the table and the requests.
+/// Splits the pane into the table and the requests. No page of a play changes that.
 fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
-    // In role play, the server does not know about requests to other servers.
-    let has_requests = view.playing_as.is_none()
-        && (is_asked_for(view) || (area.height >= HEIGHT_FOR_REQUESTS && !view.hides_answers));
-    if !has_requests {
+    if !view.ui.stores && area.height < HEIGHT_FOR_REQUESTS {
         return split_top(area, area.height);
     }
     let height = area.height.div_ceil(2).max(table_height_min(view));

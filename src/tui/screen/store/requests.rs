@@ -36,6 +36,9 @@ pub(in crate::tui::screen) fn listed(view: &View<'_>, store: Rect) -> Vec<Reques
 
 /// The rows that fit into an area, newest first.
 fn rows<'a>(view: &View<'a>, area: Rect) -> Vec<RequestRow<'a>> {
+    if view.hiding_notice().is_some() {
+        return Vec::new();
+    }
     let records = || view.simulation.requests().iter().rev().take(area.height.into());
     let width_of = |record: &RequestRecord| columns(&words::request_in_brief(&record.what));
     let request_width = records().map(width_of).max().unwrap_or(0).min(area.width / 3);
@@ -76,8 +79,8 @@ pub(super) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let requests = view.simulation.requests();
     let waiting_count = requests.iter().filter(|record| record.outcome.is_none()).count();
     let is_focused = false;
-    Heading::counting(theme, format!("{waiting_count} waiting"))
-        .draw("Clients", is_focused, theme, area, buffer);
+    let counter = view.hiding_notice().map_or(format!("{waiting_count} waiting"), str::to_owned);
+    Heading::counting(theme, counter).draw("Clients", is_focused, theme, area, buffer);
     let area = below_heading(area);
     let mut y = 0;
     for row in rows(view, area).iter().rev() {

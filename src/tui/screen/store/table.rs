@@ -239,7 +239,9 @@ impl<'a> Table<'_, 'a> {
         }
         let mut rows = self.fit(blocks);
         let applied = self.applied_rows(key_width.max(columns(APPLIED)) + GAP, label_width);
-        if rows.len() + applied.len() <= self.area.height.into() {
+        let mut cells = applied.iter().flat_map(|row| &row.cells);
+        let is_whole = cells.all(|(x, text)| x + columns(&text.content) <= self.area.width);
+        if is_whole && rows.len() + applied.len() <= self.area.height.into() {
             rows.splice(..0, applied);
         }
         rows

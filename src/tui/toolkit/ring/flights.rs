@@ -1,39 +1,53 @@
-//! Places the messages on a ring: clear of the servers and of each other, and on each link in their order of arrival.
+//! Places the labels of messages on a ring: clear of the cards and of each other, on each link in their order of arrival, and
+//! where their arrows point at their receivers.
+//!
+//! Each label takes the cheapest place. Costs are in dots: one dot along its link costs [`ALONG_COST`].
 
-use super::{CELL_HEIGHT, CELL_WIDTH, EPSILON, Ring};
+use super::arrows::Arrow;
+use super::{CELL_HEIGHT, CELL_WIDTH, Ring};
 use crate::raft::ids::{NodeId, Tick};
-use crate::raft::transport::{InFlight, MessageKind};
-use crate::tui::toolkit::dots::{Point, distance};
+use crate::raft::transport::InFlight;
+use crate::tui::toolkit::dots::{Bounds, Dots, Point, distance};
 use crate::tui::toolkit::walls::Route;
-use ratatui::layout::{Margin, Rect, Size};
+use ratatui::layout::{Margin, Rect};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How far along its link a lost message is drawn.
 const PROGRESS_LOST: f64 = 0.35;
-/// In a still frame, this part of the next tick counts as passed, so that a new message is clear of its sender.
-const STILL_ELAPSED: f64 = 0.4;
-/// The moves along its link that a symbol tries in turn if its cell is taken, as fractions of the link.
-const DODGES: [f64; 11] = [0.0, -0.08, 0.08, -0.16, 0.16, -0.24, 0.24, -0.32, 0.32, -0.4, 0.4];
+/// In a still frame, a message is this part of a tick away from both ends of its link, so that its trail shows the sender and
+/// the replies to one server do not pile up.
+const STILL_TICKS: f64 = 0.5;
 /// The distance between a link and the lane of one direction, in dots.
 const LANE_OFFSET: f64 = 2.5;
-/// The columns and rows by which a notable message may leave its link, in the order in which they are tried.
-#[rustfmt::skip]
-const SHIFTS: [(i8, i8); 13] =
-    [(0, 0), (-1, 0), (1, 0), (0, -1), (0, 1), (-2, -1), (2, -1), (-2, 1), (2, 1), (-4, 0), (4, 0), (0, -2), (0, 2)];
-/// If a link has more messages than this, they all stay on it.
-const SHIFTED_MESSAGES_MAX: usize = 3;
 /// How much nearer to the receiver a message is drawn than the next one on its link, in dots.
-const LEAD_MIN: f64 = 2.5;
+const LEAD_MIN: f64 = 3.5;
+/// The cosine of the largest angle between an arrow and the way to the middle of its receiver's card.
+const ALIGNMENT_MIN: f64 = 0.75;
 
-/// A placed message: the coloured part of its link, and the cells of its symbol.
+/// The costs of each dot by which a label leaves its ideal place, along its link and across it.
+const ALONG_COST: f64 = 0.5;
+const ACROSS_COST: f64 = 1.0;
+/// The cost of each step to a shorter wording.
+const SHORTENING_COST: f64 = 24.0;
+/// The cost of a trail that passes behind a card, whose server would then seem to be the sender.
+const HIDDEN_TRAIL_COST: f64 = 30.0;
+/// The costs of a cell, by what it touches.
+const NEAR_LABEL: u8 = 6;
+const AT_CORNER_OF_CARD: u8 = 6;
+const ABOVE_OR_BELOW_CARD: u8 = 18;
+const BESIDE_CARD: u8 = 60;
+const TAKEN: u8 = u8::MAX;
+/// The columns and rows by which a label may leave its ideal place. In a large pane, it may go a third of the way across.
+const REACH_MIN: (u16, u16) = (12, 5);
+
+/// A placed message: its label, and the line that leads there from behind its sender's card.
 pub(crate) struct Trail {
-    /// The index of its path among those that were added.
+    /// The index of its path.
     pub(crate) path: usize,
     pub(crate) route: Route,
-    /// Narrower than its label if that has no room.
-    pub(crate) symbol: Rect,
-    /// The way from the symbol to the receiver, or to the bend that comes before it.
-    pub(crate) direction: Point,
+    /// Its width is one of those that the path offers, or 1 if no arrow could be aimed.
+    pub(crate) label: Rect,
+    pub(crate) arrow: Option<Arrow>,
 }
 
 /// Which message gets its place first.
@@ -41,20 +55,9 @@ pub(crate) struct Trail {
 pub(crate) enum Rank {
     Selected,
     Notable,
-    /// One of many refusals, which fits nearly anywhere.
-    Arrow,
-    Reply,
-    Heartbeat,
-}
-
-impl Rank {
-    fn of(kind: MessageKind) -> Self {
-        match kind {
-            MessageKind::Heartbeat => Self::Heartbeat,
-            MessageKind::AppendReply => Self::Reply,
-            _ => Self::Notable,
-        }
-    }
+    /// A lost message, or one of many refusals.
+    Minor,
+    Routine,
 }
 
 /// A message to be placed, in flight or lost.
@@ -64,90 +67,74 @@ pub(crate) struct FlightPath {
     pub(crate) rank: Rank,
     /// Progress along the link, from 0 to 1.
     pub(crate) progress: f64,
-    pub(crate) symbol_width: u16,
+    /// The widths of its label with an arrow, best first. Empty if it needs only one cell, and no arrow.
+    pub(crate) widths: Vec<u16>,
 }
 
 impl FlightPath {
+    pub(crate) fn new(from: NodeId, to: NodeId, progress: f64) -> Self {
+        Self { from, to, rank: Rank::Notable, progress, widths: Vec::new() }
+    }
+
     /// `elapsed` is the part of the next tick that has passed, or `None` in a still frame.
     pub(crate) fn of(flight: &InFlight, now: Tick, elapsed: Option<f64>) -> Self {
         let ticks = |from: Tick, to: Tick| to.0.saturating_sub(from.0) as f64;
         let age = ticks(flight.sent, now);
         let travel_time = (age + ticks(now, flight.due)).max(1.0);
-        let progress = (age + elapsed.unwrap_or(STILL_ELAPSED)) / travel_time;
-        Self {
-            from: flight.envelope.from,
-            to: flight.envelope.to,
-            rank: Rank::of(flight.envelope.message.kind()),
-            progress: progress.min(1.0),
-            symbol_width: 1,
-        }
+        let travelled = match elapsed {
+            Some(elapsed) => (age + elapsed).min(travel_time),
+            None => (age + STILL_TICKS).min(travel_time - STILL_TICKS),
+        };
+        Self::new(flight.envelope.from, flight.envelope.to, travelled / travel_time)
     }
 
     /// A message that never arrives.
-    pub(crate) fn lost(from: NodeId, to: NodeId, kind: MessageKind) -> Self {
-        Self { from, to, rank: Rank::of(kind), progress: PROGRESS_LOST, symbol_width: 1 }
+    pub(crate) fn lost(from: NodeId, to: NodeId) -> Self {
+        Self { rank: Rank::Minor, ..Self::new(from, to, PROGRESS_LOST) }
+    }
+
+    fn full_width(&self) -> u16 {
+        self.widths.first().copied().unwrap_or(1)
     }
 }
 
 /// One direction of a link.
-#[derive(Default)]
 struct Lane {
-    /// The indexes of its paths, in order of arrival.
-    paths: Vec<usize>,
+    from: NodeId,
+    to: NodeId,
+    /// The way from inside one card to inside the other, and the part of it on which a label keeps its distance from them.
+    route: Route,
+    course: Route,
     /// The index of each placed path, and its distance from the receiver.
     placed: Vec<(usize, f64)>,
-    has_oncoming: bool,
     /// A message has found no room. The rest are not tried, which bounds the work under load.
     is_full: bool,
 }
 
 impl Lane {
-    /// Whether a message at this distance from the receiver is behind all earlier ones, and ahead of all later ones.
-    fn is_in_order(&self, index: usize, remaining: f64) -> bool {
-        self.placed.iter().all(|&(other, other_remaining)| {
-            let lag = remaining - other_remaining;
-            if other < index { lag >= LEAD_MIN } else { lag <= -LEAD_MIN }
-        })
-    }
-}
-
-impl Ring {
-    /// Places the messages, most important first, so that the others give way. `paths` must be in order of arrival.
-    pub(crate) fn add_messages(&mut self, mut paths: Vec<FlightPath>) {
-        let notable = paths.iter().filter(|path| path.rank <= Rank::Arrow);
-        let busy_links: BTreeSet<_> = notable.map(|path| (path.from, path.to)).collect();
-        let mut lanes: BTreeMap<_, Lane> = BTreeMap::new();
-        for (index, path) in paths.iter().enumerate() {
-            lanes.entry((path.from, path.to)).or_default().paths.push(index);
+    /// A lane for labels of this width. With oncoming messages, it keeps to the right of the link.
+    fn new(ring: &Ring, (from, to): (NodeId, NodeId), width: u16, has_oncoming: bool) -> Self {
+        let mut route = ring.route(from, to);
+        if has_oncoming && route.bend.is_none() {
+            let Route { start, end, .. } = route;
+            let scale = LANE_OFFSET / distance(start, end).max(1.0);
+            let shifted =
+                |(x, y): Point| (x + (start.1 - end.1) * scale, y + (end.0 - start.0) * scale);
+            if ring.walls.hit((shifted(start), shifted(end))).is_none() {
+                (route.start, route.end) = (shifted(start), shifted(end));
+            }
         }
-        for (&(from, to), lane) in &mut lanes {
-            lane.has_oncoming = busy_links.contains(&(to, from));
-            self.spread(&lane.paths, &mut paths);
-        }
-        let mut by_rank: Vec<_> = paths.iter().enumerate().collect();
-        by_rank.sort_by_key(|(_, path)| path.rank);
-        for (index, path) in by_rank {
-            let Some(lane) = lanes.get_mut(&(path.from, path.to)).filter(|it| !it.is_full) else {
-                continue;
-            };
-            let Some(trail) = self.place(index, path, lane) else {
-                lane.is_full = true;
-                continue;
-            };
-            lane.placed.push((index, self.distance_to(path.to, trail.symbol)));
-            self.symbols.push(trail.symbol);
-            self.trails.push(trail);
-        }
+        let margin = (f64::from(width + 2) * CELL_WIDTH / 2.0, 1.5 * CELL_HEIGHT);
+        let course = ring.outside_cards(route, from, to, margin);
+        Self { from, to, route, course, placed: Vec::new(), is_full: false }
     }
 
-    /// Moves the messages of one lane apart, so that each leaves room behind it for those that arrive later.
-    fn spread(&self, indexes: &[usize], paths: &mut [FlightPath]) {
-        let width = indexes.iter().map(|index| paths[*index].symbol_width).max().unwrap_or(1);
-        let Route { start, end, .. } = self.course(&paths[indexes[0]], width);
-        let side_by_side =
-            f64::from((width + 1) * CELL_WIDTH) / (end.0 - start.0).abs().max(EPSILON);
+    /// Moves the lane's messages apart, so that each leaves room behind it for those that arrive later.
+    fn spread(&self, indexes: &[usize], width: u16, paths: &mut [FlightPath]) {
+        let Route { start, end, .. } = self.course;
+        let side_by_side = f64::from(width + 1) * CELL_WIDTH / (end.0 - start.0).abs().max(1.0);
         // A blank row keeps two labels from looking like one.
-        let stacked = f64::from(2 * CELL_HEIGHT) / (end.1 - start.1).abs().max(EPSILON);
+        let stacked = 2.0 * CELL_HEIGHT / (end.1 - start.1).abs().max(1.0);
         let spacing = side_by_side.min(stacked).min(1.0 / (indexes.len() - 1).max(1) as f64);
         let mut progress_max = 1.0;
         for (later_count, index) in (0..indexes.len()).rev().zip(indexes) {
@@ -158,95 +145,211 @@ impl Ring {
         }
     }
 
-    /// Finds room for a message's label, or else for a letter and an arrow, or the arrow alone.
-    /// Only an arrow may cover a timer, as a last resort.
-    fn place(&self, index: usize, path: &FlightPath, lane: &Lane) -> Option<Trail> {
-        let is_clear = |symbol: Rect| {
-            let with_gaps = symbol.outer(Margin::new(1, 0));
-            !self.slots.iter().any(|slot| slot.intersects(symbol))
-                && !self
-                    .labelled
-                    .iter()
-                    .filter_map(|node| self.line_below(node))
-                    .any(|line| line.intersects(symbol))
-                && !self.badges.iter().any(|(_, badge)| badge.intersects(with_gaps))
-        };
-        let trails = |width| self.possible_trails(index, path, width, lane);
-        let mut widths = vec![path.symbol_width, path.symbol_width.min(2), 1];
-        widths.dedup();
-        let mut labels_then_arrows = widths.into_iter().flat_map(trails);
-        labels_then_arrows.find(|trail| is_clear(trail.symbol)).or_else(|| trails(1).next())
+    /// How far a point is from the receiver. A reader compares only rows on a steep link, and only columns on a flat one.
+    fn distance_left(&self, (x, y): Point) -> f64 {
+        let (along_x, along_y) = self.direction();
+        let (end_x, end_y) = self.route.end;
+        if along_x.abs() > along_y.abs() {
+            (end_x - x) * along_x.signum()
+        } else {
+            (end_y - y) * along_y.signum()
+        }
     }
 
-    /// The free places for a symbol of this width, nearest first. On a link with oncoming messages, it keeps to the right.
-    fn possible_trails(
-        &self,
-        index: usize,
-        path: &FlightPath,
-        width: u16,
-        lane: &Lane,
-    ) -> impl Iterator<Item = Trail> {
-        let Route { start: from, end: to, .. } = self.link(path.from, path.to);
-        let course = self.course(path, width);
-        let scale =
-            if lane.has_oncoming { LANE_OFFSET / distance(from, to).max(EPSILON) } else { 0.0 };
-        let in_lane = move |point @ (x, y): Point| {
-            let shifted = (x + (from.1 - to.1) * scale, y + (to.0 - from.0) * scale);
-            if self.walls.hit((point, shifted)).is_some() { point } else { shifted }
-        };
-        let may_shift = path.rank <= Rank::Arrow && lane.paths.len() <= SHIFTED_MESSAGES_MAX;
-        let shifts = SHIFTS.into_iter().take(if may_shift { SHIFTS.len() } else { 1 });
-        shifts.flat_map(|shift| DODGES.map(|dodge| (shift, dodge))).filter_map(
-            move |((right, down), dodge)| {
-                let Route { bend, end, .. } = course.up_to((path.progress + dodge).clamp(0.0, 1.0));
-                let (x, y) = in_lane(end);
-                let (right, down) = (f64::from(right), f64::from(down));
-                let head = (x + right * f64::from(CELL_WIDTH), y + down * f64::from(CELL_HEIGHT));
-                let symbol = self.symbol_around(head, width);
-                if !lane.is_in_order(index, self.distance_to(path.to, symbol))
-                    || !self.is_free(symbol)
-                {
-                    return None;
-                }
-                let route = Route { start: in_lane(from), bend: bend.map(in_lane), end: head };
-                let centre = self.centre(symbol);
-                // Rounding to dots could carry a trail that ends right at a wall across it.
-                let clearance = (head, (head.0 + right, head.1 + down));
-                if route
-                    .legs()
-                    .chain([(head, centre), clearance])
-                    .any(|leg| self.walls.hit(leg).is_some())
-                {
-                    return None;
-                }
-                let bend_ahead = course.bend.filter(|_| bend.is_none());
-                let target = bend_ahead.unwrap_or(self.centre(self.badge(path.to)));
-                Some(Trail {
-                    path: index,
-                    route,
-                    symbol,
-                    direction: (target.0 - centre.0, target.1 - centre.1),
-                })
-            },
-        )
+    /// The vector of length 1 from the sender towards the receiver.
+    fn direction(&self) -> Point {
+        let Route { start, end, .. } = self.route;
+        let length = distance(start, end).max(f64::EPSILON);
+        ((end.0 - start.0) / length, (end.1 - start.1) / length)
     }
 
-    /// The part of a link on which a symbol of this width is clear of both servers and their timers.
-    fn course(&self, path: &FlightPath, width: u16) -> Route {
-        self.route(path.from, path.to, |node| {
-            Size::new(self.badge(node).width + 2 + width, self.slots[node.slot()].height + 1)
+    /// Whether a message at this distance from the receiver is behind all earlier ones, and ahead of all later ones.
+    fn is_in_order(&self, index: usize, remaining: f64) -> bool {
+        self.placed.iter().all(|&(other, other_remaining)| {
+            let lag = remaining - other_remaining;
+            if other < index { lag >= LEAD_MIN } else { lag <= -LEAD_MIN }
         })
     }
+}
 
-    fn distance_to(&self, node: NodeId, symbol: Rect) -> f64 {
-        distance(self.centre(symbol), self.centre(self.badge(node)))
+/// Places the messages, most important first, so that the others give way. `paths` must be in order of arrival.
+pub(crate) fn place(ring: &Ring, mut paths: Vec<FlightPath>, arrows: &[Arrow]) -> Vec<Trail> {
+    if paths.is_empty() {
+        return Vec::new();
+    }
+    let with_trails = paths.iter().filter(|path| path.rank < Rank::Routine);
+    let busy_links: BTreeSet<_> = with_trails.map(|path| (path.from, path.to)).collect();
+    let mut indexes_by_link: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+    for (index, path) in paths.iter().enumerate() {
+        indexes_by_link.entry((path.from, path.to)).or_default().push(index);
+    }
+    let mut lanes = BTreeMap::new();
+    for ((from, to), indexes) in indexes_by_link {
+        let width = indexes.iter().map(|index| paths[*index].full_width()).max().unwrap_or(1);
+        let lane = Lane::new(ring, (from, to), width, busy_links.contains(&(to, from)));
+        lane.spread(&indexes, width, &mut paths);
+        lanes.insert((from, to), lane);
     }
 
-    /// The cells of a symbol with this centre, moved inside the area if need be.
-    fn symbol_around(&self, (x, y): Point, width: u16) -> Rect {
-        let column = (x + 0.5) / f64::from(CELL_WIDTH) - f64::from(width) / 2.0;
-        let row = (y + 0.5) / f64::from(CELL_HEIGHT) - 0.5;
-        let (column, row) = (column.round().max(0.0) as u16, row.round().max(0.0) as u16);
-        Rect::new(self.area.x + column, self.area.y + row, width, 1).clamp(self.area)
+    let mut floor = Floor::new(ring, arrows);
+    let mut by_rank: Vec<_> = paths.iter().enumerate().collect();
+    by_rank.sort_by_key(|(_, path)| path.rank);
+    let mut trails = Vec::new();
+    for (index, path) in by_rank {
+        let Some(lane) = lanes.get_mut(&(path.from, path.to)).filter(|it| !it.is_full) else {
+            continue;
+        };
+        let Some(trail) = floor.cheapest_trail(index, path, lane) else {
+            lane.is_full = true;
+            continue;
+        };
+        lane.placed.push((index, lane.distance_left(trail.route.end)));
+        floor.raise_cost(trail.label.outer(Margin::new(2, 1)), NEAR_LABEL);
+        floor.raise_cost(trail.label.outer(Margin::new(1, 0)), TAKEN);
+        trails.push(trail);
     }
+    trails
+}
+
+/// The ring's area, with what it costs to put a label on each cell.
+struct Floor<'a> {
+    ring: &'a Ring,
+    arrows: &'a [Arrow],
+    cards: Vec<Bounds>,
+    /// Row by row.
+    costs: Vec<u8>,
+}
+
+impl<'a> Floor<'a> {
+    fn new(ring: &'a Ring, arrows: &'a [Arrow]) -> Self {
+        let mut walls = Dots::new(ring.area);
+        ring.walls.lines().for_each(|(from, to)| walls.line(from, to, ()));
+        let costs = walls.marked_cells().map(|is_wall| if is_wall { TAKEN } else { 0 }).collect();
+        let cards = ring.cards.iter().map(|card| ring.bounds(*card)).collect();
+        let mut floor = Self { ring, arrows, cards, costs };
+        for card in &ring.cards {
+            floor.raise_cost(card.outer(Margin::new(1, 1)), AT_CORNER_OF_CARD);
+            floor.raise_cost(card.outer(Margin::new(0, 1)), ABOVE_OR_BELOW_CARD);
+            floor.raise_cost(card.outer(Margin::new(1, 0)), BESIDE_CARD);
+            floor.raise_cost(*card, TAKEN);
+        }
+        floor
+    }
+
+    /// The indexes in [`Self::costs`] of a row of cells inside the area.
+    fn indexes(&self, row: Rect) -> std::ops::Range<usize> {
+        let area = self.ring.area;
+        let start =
+            usize::from(row.y - area.y) * usize::from(area.width) + usize::from(row.x - area.x);
+        start..start + usize::from(row.width)
+    }
+
+    fn raise_cost(&mut self, cells: Rect, cost: u8) {
+        for row in cells.intersection(self.ring.area).rows() {
+            let indexes = self.indexes(row);
+            self.costs[indexes].iter_mut().for_each(|cell| *cell = cost.max(*cell));
+        }
+    }
+
+    /// The best place for a message's label. Without room for any wording with an arrow, it gets a single cell.
+    fn cheapest_trail(&self, index: usize, path: &FlightPath, lane: &Lane) -> Option<Trail> {
+        let travelled = lane.course.up_to(path.progress.clamp(0.0, 1.0));
+        let mut search = Search { index, lane, travelled, cost: f64::INFINITY, best: None };
+        for (step, width) in (0..).zip(&path.widths) {
+            self.search(&mut search, *width, true, f64::from(step) * SHORTENING_COST);
+        }
+        if search.best.is_none() {
+            self.search(&mut search, 1, false, 0.0);
+        }
+        search.best
+    }
+
+    /// Tries the places for a label of one width. The nearest come first, so that most others are ruled out by their distance.
+    fn search(&self, search: &mut Search<'_>, width: u16, needs_arrow: bool, base_cost: f64) {
+        let area = self.ring.area;
+        let Some(x_max) = area.right().checked_sub(width).filter(|x| *x >= area.x) else { return };
+        let ideal = search.travelled.end;
+        let middle = self.ring.cell((ideal.0 - f64::from(width - 1) * CELL_WIDTH / 2.0, ideal.1));
+        let direction = search.lane.direction();
+        let columns = outwards_from(middle.x, REACH_MIN.0.max(area.width / 3), area.x, x_max);
+        for y in
+            outwards_from(middle.y, REACH_MIN.1.max(area.height / 3), area.y, area.bottom() - 1)
+        {
+            let rows_away = f64::from(y.abs_diff(middle.y).saturating_sub(1));
+            if base_cost + rows_away * CELL_HEIGHT * ALONG_COST >= search.cost {
+                return;
+            }
+            for x in columns.clone() {
+                let label = Rect { x, y, width, height: 1 };
+                let centre = self.ring.bounds(label).centre();
+                let (dx, dy) = (centre.0 - ideal.0, centre.1 - ideal.1);
+                let along = (dx * direction.0 + dy * direction.1).abs();
+                let across = (dx * direction.1 - dy * direction.0).abs();
+                let cost = base_cost + along * ALONG_COST + across * ACROSS_COST;
+                if cost < search.cost {
+                    self.try_place(search, label, needs_arrow, cost);
+                }
+            }
+        }
+    }
+
+    /// Makes a place the best one of a search, if it is allowed and still the cheapest with all its costs.
+    fn try_place(&self, search: &mut Search<'_>, label: Rect, needs_arrow: bool, cost: f64) {
+        let lane = search.lane;
+        let cell_cost = self.costs[self.indexes(label)].iter().copied().max().unwrap_or(TAKEN);
+        let mut cost = cost + f64::from(cell_cost);
+        if cell_cost == TAKEN
+            || cost >= search.cost
+            || !lane.is_in_order(search.index, lane.distance_left(self.ring.bounds(label).centre()))
+        {
+            return;
+        }
+        let arrow = if needs_arrow { self.aim(label, lane.to) } else { None };
+        if needs_arrow && arrow.is_none() {
+            return;
+        }
+        let end = self.ring.bounds(label).centre();
+        let route = Route { start: lane.route.start, bend: search.travelled.bend, end };
+        if route.legs().any(|leg| self.ring.is_behind_card(leg, lane.from, lane.from)) {
+            cost += HIDDEN_TRAIL_COST;
+        }
+        if cost < search.cost && route.legs().all(|leg| self.ring.walls.hit(leg).is_none()) {
+            search.cost = cost;
+            search.best = Some(Trail { path: search.index, route, label, arrow });
+        }
+    }
+
+    /// The arrow that points at a receiver from its end of a label, if there is one.
+    fn aim(&self, label: Rect, receiver: NodeId) -> Option<Arrow> {
+        let target = self.cards.get(receiver.slot())?.centre();
+        let [first, last] = [label.x, label.right() - 1]
+            .map(|x| self.ring.bounds(Rect { x, width: 1, ..label }).centre());
+        let mut best = None;
+        let mut alignment_min = ALIGNMENT_MIN;
+        for arrow in self.arrows {
+            let cell = if arrow.is_leading { first } else { last };
+            let alignment = arrow.alignment(cell, target);
+            if alignment > alignment_min && arrow.points_at(cell, receiver.slot(), &self.cards) {
+                (best, alignment_min) = (Some(*arrow), alignment);
+            }
+        }
+        best
+    }
+}
+
+/// The search for the place of one message.
+struct Search<'a> {
+    index: usize,
+    lane: &'a Lane,
+    /// The part of the lane's course that ends at the label's ideal place.
+    travelled: Route,
+    /// The cheapest place so far, and its cost.
+    best: Option<Trail>,
+    cost: f64,
+}
+
+/// The numbers from `min` to `max` that are within `reach` of `middle`, nearest first.
+fn outwards_from(middle: u16, reach: u16, min: u16, max: u16) -> impl Iterator<Item = u16> + Clone {
+    let at_distance = move |step: u16| [middle.checked_add(step), middle.checked_sub(step + 1)];
+    (0..=reach).flat_map(at_distance).flatten().filter(move |number| (min..=max).contains(number))
 }

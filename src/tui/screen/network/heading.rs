@@ -1,0 +1,164 @@
+//! The heading of Network: which links are cut, and what is in flight, in the paper's words: `4 RequestVote in flight`.
+
+use super::cut_links;
+use super::message_signs::is_routine;
+use super::regions::Regions;
+use crate::raft::transport::{InFlight, MessageKind};
+use crate::sim::cluster::event::MessageSummary;
+use crate::tui::context::View;
+use crate::tui::context::words::{self, split_in_short};
+use crate::tui::toolkit::heading::Heading;
+use crate::tui::toolkit::pen::columns;
+use ratatui::text::Line;
+use std::collections::BTreeMap;
+
+/// The columns of `─ Network ─`, and those of ` 3 in flight ─` besides the counter itself.
+const NAME_WIDTH: u16 = 11;
+const COUNTER_PADDING: u16 = 3;
+/// The columns of the heading that the full names of a partition's groups must leave to the name and the counter.
+const RESERVED_BESIDE_GROUPS: u16 = 30;
+/// With more messages in flight, they are only counted.
+const NAMED_MAX: usize = 1000;
+
+/// The name of a kind of message. The order is that of the heading.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Name {
+    TimeoutNow,
+    PreVoteRequest,
+    PreVote,
+    RequestVote,
+    Vote,
+    Refusal,
+    InstallSnapshot,
+    Rejection,
+    AppendEntries,
+    Reply,
+    Heartbeat,
+    HeartbeatReply,
+}
+
+impl Name {
+    fn of(view: &View<'_>, flight: &InFlight) -> Self {
+        let is_no = MessageSummary::of(&flight.envelope).is_yes() == Some(false);
+        match flight.envelope.message.kind() {
+            MessageKind::VoteReply | MessageKind::PreVoteReply if is_no => Self::Refusal,
+            _ if is_no => Self::Rejection,
+            MessageKind::Heartbeat if is_routine(view, flight) => Self::Heartbeat,
+            MessageKind::AppendReply if is_routine(view, flight) => Self::HeartbeatReply,
+            MessageKind::TimeoutNow => Self::TimeoutNow,
+            MessageKind::PreVote => Self::PreVoteRequest,
+            MessageKind::PreVoteReply => Self::PreVote,
+            MessageKind::Vote => Self::RequestVote,
+            MessageKind::VoteReply => Self::Vote,
+            MessageKind::Snapshot => Self::InstallSnapshot,
+            MessageKind::Append | MessageKind::Heartbeat => Self::AppendEntries,
+            MessageKind::AppendReply | MessageKind::SnapshotReply => Self::Reply,
+        }
+    }
+
+    fn counted(self, count: u64) -> String {
+        let (singular, plural) = match self {
+            Self::TimeoutNow => ("TimeoutNow", "TimeoutNow"),
+            Self::PreVoteRequest => ("PreVote", "PreVote"),
+            Self::PreVote => ("pre-vote", "pre-votes"),
+            Self::RequestVote => ("RequestVote", "RequestVote"),
+            Self::Vote => ("vote", "votes"),
+            Self::Refusal => ("refusal", "refusals"),
+            Self::InstallSnapshot if count == 1 => return "InstallSnapshot".to_owned(),
+            Self::InstallSnapshot => ("InstallSnapshot", "InstallSnapshot"),
+            Self::Rejection => ("rejection", "rejections"),
+            Self::AppendEntries => ("AppendEntries", "AppendEntries"),
+            Self::Reply | Self::HeartbeatReply => ("reply", "replies"),
+            Self::Heartbeat => ("heartbeat", "heartbeats"),
+        };
+        words::count(count, singular, plural)
+    }
+}
+
+pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
+    let theme = view.theme;
+    if let Some(role_play) = view.playing_as {
+        let count = view.seen_flights().count();
+        return Heading::counting(theme, format!("{count} to {}", role_play.server));
+    }
+    let free_width = width.saturating_sub(NAME_WIDTH);
+    let regions = Regions::of(view);
+    if regions.is_preview {
+        let groups = split_in_short(&regions.groups, theme);
+        let wordings = [format!(" preview {groups} "), " preview ".to_owned()];
+        let says = Line::styled(words::first_that_fits(wordings, free_width), theme.loud());
+        return Heading { says, ..Heading::default() };
+    }
+    let counts = count_by_name(view);
+    let is_routine = counts.keys().all(|name| *name >= Name::Heartbeat);
+    let total = view.cluster.flight_count();
+    let counter_width = free_width.saturating_sub(COUNTER_PADDING);
+    let cuts = describe_cuts(view, width).map(|text| format!(" {text} "));
+    // A list of groups that is cut off would name the wrong ones. The ring shows the cuts too, so they give way to news.
+    let cuts = cuts.filter(|text| {
+        let shortest_counter = columns(&format!("{total} in flight")) + COUNTER_PADDING + 1;
+        columns(text) + if is_routine { 0 } else { shortest_counter } <= free_width
+    });
+    let cuts_width = cuts.as_deref().map_or(0, |text| columns(text) + 1);
+    let counter = words::first_that_fits(
+        counter_wordings(&counts, total),
+        counter_width.saturating_sub(cuts_width),
+    );
+    Heading {
+        says: Line::styled(cuts.unwrap_or_default(), theme.lost().bold()),
+        counts: Line::styled(counter, if is_routine { theme.label() } else { theme.loud() }),
+        ..Heading::default()
+    }
+}
+
+fn count_by_name(view: &View<'_>) -> BTreeMap<Name, u64> {
+    let mut counts = BTreeMap::new();
+    if view.cluster.flight_count() <= NAMED_MAX {
+        for flight in view.cluster.messages_in_flight() {
+            *counts.entry(Name::of(view, flight)).or_default() += 1;
+        }
+    }
+    // Beside other messages, a heartbeat's reply needs no name of its own.
+    if counts.keys().any(|name| *name < Name::Heartbeat)
+        && let Some(count) = counts.remove(&Name::HeartbeatReply)
+    {
+        *counts.entry(Name::Reply).or_default() += count;
+    }
+    counts
+}
+
+/// The ways to say what is in flight, longest first. Each names all the messages, or none.
+fn counter_wordings(counts: &BTreeMap<Name, u64>, total: usize) -> Vec<String> {
+    let mut wordings = Vec::new();
+    if !counts.is_empty() {
+        let names: Vec<_> = counts.iter().map(|(name, count)| name.counted(*count)).collect();
+        let list = names.join(", ");
+        wordings.push(format!("{list} in flight"));
+        // A bare "3 votes" would seem to contradict the votes that the candidate has received.
+        if ![Name::Vote, Name::PreVote, Name::Refusal].iter().any(|it| counts.contains_key(it)) {
+            wordings.push(list);
+        }
+    }
+    wordings.extend([format!("{total} in flight"), format!("{total} flying")]);
+    wordings
+}
+
+/// The cuts as they can be typed, `12│345` or `cut s1->s4`, or their number if they do not fit.
+fn describe_cuts(view: &View<'_>, width: u16) -> Option<String> {
+    let groups = view.facts.reach.apart();
+    if groups.len() > 1 {
+        let names: Vec<_> = groups.iter().map(|group| group.listed()).collect();
+        let text = names.join(&view.theme.signs.split.to_string());
+        let fits = columns(&text) + RESERVED_BESIDE_GROUPS <= width;
+        return Some(if fits { text } else { split_in_short(&groups, view.theme) });
+    }
+    let cuts = cut_links(view.cluster);
+    let count = words::count(cuts.len() as u64, "cut", "cuts");
+    let text = match cuts[..] {
+        [] => return None,
+        [(from, to)] => format!("cut {from}->{to}"),
+        [(from, to), second] if second == (to, from) => format!("cut {from} {to}"),
+        _ => return Some(count),
+    };
+    Some(words::first_that_fits([text, count], width.saturating_sub(NAME_WIDTH + 2)))
+}
