@@ -52,7 +52,7 @@ fn the_command_printed_on_exit_restores_the_same_frame() {
     pty.wait_for("client>");
     pty.press("x \"it's\"\r");
     pty.press("ee");
-    pty.wait_for("tick    4+");
+    pty.wait_for("in tick 4");
     // The last line of that frame.
     pty.wait_for("? help");
     let frame = pty.shown();

@@ -16,7 +16,9 @@ fn recommended(window: &mut TestWindow) -> Option<String> {
     let footer = footer(window);
     let (_, keys) =
         footer.split_once("split vote, press ").or_else(|| footer.split_once("Press "))?;
-    Some(keys.split([':', '.']).next()?.trim_end_matches(" to let time pass").to_owned())
+    Some(
+        keys.split([':', '.']).next()?.trim_end_matches(" to let time pass").replace(" then ", " "),
+    )
 }
 
 #[test]
@@ -48,7 +50,9 @@ fn the_footer_says_that_votes_are_in_flight_while_the_header_has_not_counted_the
 #[test]
 fn the_advice_also_works_against_a_leader() {
     let mut window = after(5, "elect s2; settle");
-    window.keys("1 t 3 t 5 t").sees("s2 will hear s1 first. For a split vote, press 2 < 3");
+    window
+        .keys("1 t 3 t 5 t")
+        .sees("s2 will hear s1 first. For a split vote, press 2 then < then 3");
     window.keys("2 < 3 s").sees("split vote in term 2");
 }
 

@@ -30,7 +30,7 @@ fn the_clock_starts_with_the_first_key_and_is_compared_with_the_chapter() {
     let mut window = TestWindow::playing(LECTURE);
     window.app.present_lecture();
     window.sees("Enlarge the terminal's font").misses("minute").keys("PgDn");
-    window.sees("first").sees("1 of 4  0 min, plan 0-5");
+    window.sees("first").misses("min, plan").line("plan").sees("1 of 4  0 min, plan 0-5");
     window.app.now += 6 * MINUTE;
     window
         .sees("1 of 4  6 min, plan 0-5")
@@ -41,6 +41,7 @@ fn the_clock_starts_with_the_first_key_and_is_compared_with_the_chapter() {
     window.sees("8 min, plan 5-9").keys("PgDn").sees("3 of 4  8 min, plan 5-9");
     window.app.now += 4 * MINUTE;
     window.sees("12 min, plan 5-9").keys("PgDn").sees("fourth").sees("12 min, plan 9-");
+    window.line("plan").sees("fourth").misses("min, plan");
     // A presenter's remote has no R or L key.
     window.keys("PgDn").sees("this is the end of the lecture: N goes back");
 }
@@ -191,7 +192,7 @@ fn a_resumed_lecture_shows_the_same_text_in_the_same_view() {
 fn the_clock_of_a_reopened_lecture_resumes_from_its_saved_minute() {
     let mut window = TestWindow::playing(LECTURE);
     window.app.present_lecture();
-    window.keys("PgDn PgDn").app.now += 7 * MINUTE;
+    window.line("plan").keys("PgDn PgDn").app.now += 7 * MINUTE;
     let mut simulation = window.sees("plan 5-9").app.simulation.clone();
     simulation.saved_focus = window.app.ui.focus_words();
     let again = Simulation::from_session(&whole_text(&simulation)).expect("it is a run");
@@ -199,14 +200,14 @@ fn the_clock_of_a_reopened_lecture_resumes_from_its_saved_minute() {
     window.app.now = 60 * MINUTE;
     window.app.opened("run.play", Ok(again));
     window.work_off();
-    window.sees("second").sees("7 min, plan 5-9");
+    window.sees("second").line("plan").sees("7 min, plan 5-9");
 }
 
 #[test]
 fn the_lecture_clock_keeps_running_while_a_different_play_is_open() {
     let mut window = TestWindow::playing(LECTURE);
     window.app.present_lecture();
-    window.keys("PgDn").app.now += 3 * MINUTE;
+    window.line("plan").keys("PgDn").app.now += 3 * MINUTE;
     window.sees("3 min, plan 0-5").line("open figure-8").misses("3 min");
     window.app.now += MINUTE;
     window.keys("u").sees("4 min, plan 0-5");

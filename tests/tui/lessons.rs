@@ -515,7 +515,7 @@ fn back_in_a_play_restores_the_cluster_its_rules_and_its_invariants() {
     }
     window.sees("▌ two").sees("vote-once");
     let two = window.view().trace_hash();
-    window.keys("PgDn").sees("▌ three").sees(" safe").misses("vote-once").misses("rule off");
+    window.keys("PgDn").sees("▌ three").sees("checks ok").misses("vote-once").misses("rule off");
     window.keys("PgDn").sees("▌ four").sees("★ s3 leads term 1");
     window.keys("PgUp").sees("▌ three").keys("PgUp").sees("▌ two");
     assert_eq!(window.view().trace_hash(), two);

@@ -1,6 +1,7 @@
 //! From an [`App`] to a frame: what is brought up to date first, the view, and the cells.
 
 use super::bindings::KEYMAP;
+use crate::raft::node::Role;
 use crate::session::Simulation;
 use crate::tui::context::View;
 use crate::tui::overlays::help;
@@ -9,6 +10,7 @@ use crate::tui::screen::draw::draw;
 use crate::tui::screen::panes::PANES;
 use crate::tui::screen::presenter;
 use crate::tui::state::layout::{Layout, SizeClass};
+use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, Pane, StatusTopic, Ui};
 use crate::tui::toolkit::print::line;
 use ratatui::buffer::Buffer;
@@ -110,9 +112,19 @@ impl App {
             if is_following || played.pauses_run() {
                 self.ui.selected = played.being.server;
             }
-        } else if is_following && let Some(leader) = self.simulation.view().leader() {
+        } else if is_following
+            && !self.is_writing_to_selected()
+            && let Some(leader) = self.simulation.view().leader()
+        {
             self.ui.selected = leader;
         }
+    }
+
+    /// Whether a write is being typed for the selected leader. It must go there, even if another one is elected meanwhile.
+    fn is_writing_to_selected(&self) -> bool {
+        let selected = self.simulation.view().node(self.ui.selected);
+        self.ui.prompt.as_ref().is_some_and(|prompt| prompt.line_kind() == LineKind::Client)
+            && selected.is_some_and(|node| node.role() == Some(Role::Leader))
     }
 }
 

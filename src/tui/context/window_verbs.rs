@@ -68,6 +68,7 @@ pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static
         ("chaos", "[on|off]", "Causes random faults and requests while you run or step the clock."),
         ("goto", "TICK", "Goes to a tick or a mark; +N and -N count from now."),
         logs,
+        ("plan", "", "Shows or hides a lecture's elapsed time, beside the plan for its chapter."),
         ("reload", "", "Reads the open play's file again, and keeps your place in it."),
         ("speed", "FACTOR", "Sets the speed of the clock, such as 2 or 0.5."),
         (

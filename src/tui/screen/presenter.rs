@@ -205,7 +205,7 @@ fn headlines_fit(headlines: &[(String, Style)], status: &str, width: u16) -> boo
 /// Elapsed time and the current chapter's planned slot: ` 21 min, plan 17-22`. The audience sees it too, so it does not
 /// flag an overrun.
 fn lecture_clock(view: &View<'_>) -> Option<String> {
-    let minute = view.ui.minute?;
+    let minute = view.ui.minute.filter(|_| view.ui.preferences.shows_lecture_time)?;
     let chapter = view.simulation.narrator().chapter()?;
     let until = chapter.until.map_or(String::new(), |until| until.to_string());
     Some(format!(" {minute} min, plan {}-{until} ", chapter.minute))

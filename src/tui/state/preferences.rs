@@ -34,6 +34,8 @@ pub struct Preferences {
     pub gives_mouse: bool,
     /// The presenter has already been told to enlarge the text.
     pub has_presented: bool,
+    /// The presenter view shows the elapsed and the planned time of a lecture.
+    pub(crate) shows_lecture_time: bool,
     /// The history of the statement prompt.
     pub typed: TypedLines,
     /// The history of the search prompt.
@@ -58,6 +60,7 @@ impl Default for Preferences {
             in_browser: false,
             gives_mouse: false,
             has_presented: false,
+            shows_lecture_time: false,
             typed: TypedLines::default(),
             searched: TypedLines::default(),
             entered_logs: TypedLines::default(),

@@ -62,6 +62,22 @@ pub fn check_doomed(text: &str, run: &Run) -> Result<String, String> {
     Ok(format!("{server}'s #{} must go{rest}", entries.first))
 }
 
+/// Splits Now's text into the sentences about deletions, and those about the situation. Either may be empty.
+pub fn split_off_past(text: &str) -> (&str, &str) {
+    const REASONS: [&str; 6] =
+        ["It was ", "They were ", "The leader's ", "The disk ", "The old ", "A rule "];
+    let is_deletion =
+        |sentence: &str| sentence.contains(" deleted ") || sentence.contains(" lost ");
+    let (first, rest) = text.split_once(". ").unwrap_or((text, ""));
+    if !is_deletion(first) {
+        ("", text)
+    } else if is_deletion(rest) || REASONS.iter().any(|reason| rest.starts_with(reason)) {
+        (text, "")
+    } else {
+        (first, rest)
+    }
+}
+
 /// Judges the first deletion that a text reports. `None` if it reports none.
 pub fn check_past(text: &str, simulation: &Simulation, truth: &Truth) -> Option<Verdict> {
     let (servers, rest) = text.split_once(" deleted ").or_else(|| text.split_once(" lost "))?;

@@ -304,8 +304,9 @@ fn advice(mut simulation: Simulation, coverage: &mut Coverage) -> Verdict {
             }
             return Ok(());
         }
-        let footer = frame.row(frame.rows.len() - 1);
-        let Some(voter) = digit_before(&footer, " will hear ") else {
+        let footer = footer_with_all_keys(&frame);
+        let voter = digit_before(&footer, " will hear ");
+        let Some(voter) = voter.or_else(|| number_after(&footer, " lets s").map(NodeId)) else {
             if !promises_split {
                 return Ok(());
             }
@@ -331,6 +332,24 @@ fn advice(mut simulation: Simulation, coverage: &mut Coverage) -> Verdict {
     Err(format!("the advice does not lead to a split vote, in\n{}", Frame::of(&simulation)))
 }
 
+/// The footer with its keys as `2 < 3` and `5 t`, including the digit that it leaves out for the selected server.
+fn footer_with_all_keys(frame: &Frame) -> String {
+    let selected = (0..frame.rows.len()).find_map(|row| number_after(&frame.row(row), "▌s"));
+    let selected = selected.expect("a server is selected");
+    let footer = frame.row(frame.rows.len() - 1);
+    [" <", " t."]
+        .iter()
+        .fold(footer, |footer, key| {
+            let sequence = format!(" then{key}");
+            if footer.contains(&sequence) {
+                footer.replace(&sequence, key)
+            } else {
+                footer.replace(key, &format!(" {selected}{key}"))
+            }
+        })
+        .replace(" then ", " ")
+}
+
 /// The first vote request to reach the voter is the one that the footer names: by itself, and after the keys.
 fn hears_first(view: ClusterView<'_>, voter: NodeId, footer: &str) -> Verdict {
     let first_sender = |actions: &[Action]| {
@@ -342,7 +361,9 @@ fn hears_first(view: ClusterView<'_>, voter: NodeId, footer: &str) -> Verdict {
         })
     };
     let first = first_sender(&[Action::Tick(ELECTION_TICKS)]);
-    demand!(first == number_after(footer, " will hear s"), "{voter} hears {first:?} first");
+    if let Some(predicted) = number_after(footer, " will hear s") {
+        demand!(first == Some(predicted), "{voter} hears {first:?} first");
+    }
     if let Some(rival) = number_after(footer, " < ") {
         demand!(digit_before(footer, " < ") == Some(voter), "the keys select another server");
         let first = first_sender(&[deliver(NodeId(rival), Some(voter), Pick::First)]);

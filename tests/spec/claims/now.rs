@@ -455,7 +455,8 @@ impl Moment<'_> {
         if line.contains("start") && line.contains("election") {
             let has_begun =
                 |s: &Server| s.role == Role::Candidate && s.term() > self.s(s.id).term();
-            let elect = format!("elect s{}; tick 8", numbers(line)[0]);
+            // Without a digit, the offer is for the selected server, which is s1.
+            let elect = format!("elect s{}; tick 8", numbers(line).first().unwrap_or(&1));
             let starts =
                 self.comes(&elect, |spec| spec.servers.values().filter(|s| s.up).any(has_begun));
             demand!(starts, "no election starts after `{line}`");
@@ -577,12 +578,16 @@ pub fn check(
     let lines = now_lines(&frame);
     let Some((keys, lines)) = lines.split_last() else { return Ok(()) };
     let shown = lines.join(" ");
-    if let Some(verdict) = deletions::check_past(&shown, simulation, truth) {
+    let (deletion, situation) = deletions::split_off_past(&shown);
+    if let Some(verdict) = deletions::check_past(deletion, simulation, truth) {
         coverage.judged(deletions::DELETED);
-        return verdict.map_err(|why| format!("{why}, in `{shown}`"));
+        verdict.map_err(|why| format!("{why}, in `{shown}`"))?;
+        if situation.is_empty() {
+            return Ok(());
+        }
     }
     let shown =
-        deletions::check_doomed(&shown, run).map_err(|why| format!("{why}, in `{shown}`"))?;
+        deletions::check_doomed(situation, run).map_err(|why| format!("{why}, in `{shown}`"))?;
     let write = write_in(&shown);
     let text = write.map_or(shown.clone(), |write| shown.replacen(write, "W", 1));
     let moment = Moment {

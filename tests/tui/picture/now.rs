@@ -24,7 +24,8 @@ fn follow(window: &mut TestWindow) -> String {
     for _ in 0..300 {
         let lines = now_lines(&window.frame());
         let offers = lines.last().cloned().unwrap_or_default();
-        let caps = offers.split(' ').map_while(|word| word.strip_prefix('[')?.strip_suffix(']'));
+        let first = offers.strip_prefix('[').and_then(|rest| rest.split_once(']'));
+        let caps = first.into_iter().flat_map(|(keys, _)| keys.split(" then "));
         // `e` would pause the clock.
         let keys: Vec<_> = caps.filter(|key| *key != "e").collect();
         if let Some(key) = keys.last() {
@@ -95,14 +96,14 @@ fn it_is_absent_where_it_is_not_sure_or_would_be_in_the_way() {
 
 #[test]
 fn a_click_on_an_offer_presses_its_keys() {
-    after(5, "tick 20").keys("4").click_on("[2] [x] crash").sees("s2 crashes");
+    after(5, "tick 20").keys("4").click_on("[2 then x] crash").sees("s2 crashes");
 }
 
 #[test]
 fn within_a_play_it_offers_only_the_next_line() {
     let mut window = TestWindow::playing("elect s3; settle");
     window.misses("start election").click_on("the play's next line").sees("s3 asks for votes");
-    window.keys(".").sees("[3] [x] crash s3");
+    window.keys(".").sees("[x] crash s3");
 }
 
 #[test]
@@ -173,7 +174,7 @@ fn it_keeps_its_place_and_names_a_fault_that_it_cannot_describe() {
     }
     let mut window = after(5, "tick 20");
     window.keys("4 i 3 i 3 i").click_on("[H] heal the network").sees("s2 won with a majority");
-    window.keys("3 P 1").click_on("[3] [P] resume s3").sees("s2 won with a majority");
+    window.keys("3 P 1").click_on("[3 then P] resume s3").sees("s2 won with a majority");
 }
 
 #[test]
@@ -215,7 +216,7 @@ fn w_says_that_a_round_trip_is_too_slow_and_how_to_change_either_setting() {
 #[test]
 fn each_key_of_an_offer_has_its_own_cap() {
     let mut window = after(5, "tick 20; submit x=1; tick 5");
-    assert_eq!(offers(&mut window), "[space] run  [2] [x] crash s2  [p] split 12|345");
+    assert_eq!(offers(&mut window), "[space] run  [x] crash s2  [p] split 12|345");
 }
 
 #[test]
@@ -246,7 +247,7 @@ fn it_offers_an_election_only_once_the_pre_vote_would_succeed() {
 #[test]
 fn it_offers_no_heal_after_the_last_cut_link_was_healed_by_itself() {
     let mut window = after(3, "tick 20; isolate s1; heal s1 s2; heal s1 s3; crash s2 s3");
-    assert_eq!(offers(&mut window), "[space] run  [2] [r] restart s2");
+    assert_eq!(offers(&mut window), "[space] run  [2 then r] restart s2");
     window.sees("p split");
 }
 

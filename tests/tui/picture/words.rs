@@ -1,6 +1,8 @@
 //! The words on the screen explain themselves to a newcomer.
 
+use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
+use granary::ids::NodeId;
 
 #[test]
 fn the_welcome_offers_four_keys_at_every_size() {
@@ -37,4 +39,43 @@ fn the_first_page_of_the_help_has_what_the_welcome_leaves_out() {
         window.sees(words);
     }
     window.click_on(":chaos").keys("Enter Enter").sees("CHAOS");
+}
+
+#[test]
+fn the_details_of_a_server_say_which_entries_have_which_term() {
+    let mut window =
+        TestWindow::playing("preset all term=4 log=[1 1 2 2 2 2 4]; preset s2 log=[1 1]");
+    window.keys("1 Enter").sees("#1-2 term 1, #3-6 term 2, #7 term 4");
+    window.keys("Esc 2 Enter").sees("#1-2 from term 1");
+}
+
+#[test]
+fn a_hint_names_the_digit_only_of_a_server_that_is_not_selected() {
+    let mut window = after(7, "elect s6; settle; crash s4").sized(120, 30);
+    window.sees("[4 then r] restart s4").keys("4").sees("[r] restart s4");
+    let mut window = TestWindow::of(5).sized(100, 30);
+    window.keys("1 t 3 t 5 t").sees("press 2 then < then 3").keys("2").sees("press < then 3");
+}
+
+#[test]
+fn an_offered_write_reaches_its_server_although_another_is_elected_while_it_is_typed() {
+    let mut window = after(5, "elect s1; settle; split 12|345").sized(120, 30);
+    window.sees("[c] write to s1").keys("space c").pass(60);
+    window.frame();
+    assert_ne!(window.leader(), NodeId(1));
+    window.keys("Enter").sees("x=5 at s1");
+}
+
+#[test]
+fn the_header_and_the_roles_use_words() {
+    let mut window = TestWindow::of(5);
+    window
+        .sees("safety checks ok")
+        .keys("t e")
+        .sees("PAUSED  in tick 1 ")
+        .keys("s")
+        .misses("in tick");
+    let mut window = after(7, "elect s3; settle; split 23|14567");
+    assert!(window.sees("checks ok").row("s3").contains("leads 2 of 7"), "{}", window.shown());
+    window.line("split 1|2|3|4|567").sees("split 1│2│3│4│567 NO QUORUM");
 }

@@ -290,8 +290,8 @@ fn the_last_good_moment_is_offered_only_after_a_violation() {
 
 #[test]
 fn the_key_list_says_that_the_arrows_turn_pages() {
-    TestWindow::of(3).keys("? next").sees("next text (also Right)");
-    TestWindow::of(3).keys("? before").sees("text before (also Left)");
+    TestWindow::of(3).keys("? next").sees("next page (also Right)");
+    TestWindow::of(3).keys("? before").sees("page before (also Left)");
 }
 
 #[test]

@@ -73,7 +73,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key(' ', App::run_or_pause)],
         Unless("run", |view| view.ui.is_running, "pause"),
     )
-    .help("run or pause the clock; if a play's text is open, press s first")
+    .help("run or pause the clock; if a play's page is open, press s first")
     .has_priority(|view| {
         view.ui.is_running || !(shows_text_of_play(view) || answers::are_presented(view))
     })
@@ -284,7 +284,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(12),
     row(KeyGroup::Play, NEXT, Always("next"))
         .spelled("n PgDn")
-        .help("go on to the next text (also Right), or return to the play")
+        .help("go on to the next page (also Right), or return to the play")
         .advances_play()
         .within(modes![Mode::Play, Mode::Of(Pane::Be)])
         .footer(1),
@@ -294,16 +294,16 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("back"),
     )
     .spelled("N PgUp")
-    .help("go back to the text before (also Left), with the cluster as it was")
+    .help("go back to the page before (also Left), with the cluster as it was")
     .within(modes![Mode::Play])
     .footer(1),
     row(KeyGroup::Play, &[named_key(KeyCode::Enter, NEXT_TEXT)], Always("next"))
-        .help("on a text: go on to the next one")
+        .help("on a page: go on to the next one")
         .advances_play()
         .within(modes![Mode::Text, Mode::Of(Pane::Be)])
         .footer(25),
     row(KeyGroup::Play, &[char_key(' ', NEXT_TEXT)], Always("next"))
-        .help("on a text: go on; in a task or a saved run, it runs the clock")
+        .help("on a page: go on; in a task or a saved run, it runs the clock")
         .advances_play()
         .within(modes![Mode::Play, Mode::Of(Pane::Be)]),
     row(
@@ -472,7 +472,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("move"),
     )
     .spelled("arrows")
-    .help("move in the pane with the focus, in a list or in a text")
+    .help("move in the pane with the focus, in a list or on a page")
     .has_priority(|view| !shows_answers(view) && view.top_pane() != Some(Pane::Answers))
     .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
     row(
@@ -510,7 +510,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("page"),
     )
     .spelled("PgUp PgDn")
-    .help("go a page up or down, where no play has a text")
+    .help("go a screen up or down, where no play has pages")
     .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
     row(
         KeyGroup::Moving,
@@ -521,7 +521,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("half page"),
     )
     .spelled("Ctrl-U Ctrl-D")
-    .help("go half a page up or down")
+    .help("go half a screen up or down")
     .within(PANES_AND_LISTS),
     row(
         KeyGroup::Moving,

@@ -42,6 +42,8 @@ pub(super) enum Plan {
     StartChaos,
     StopChaos,
     Reload,
+    /// Shows or hides the elapsed and the planned time of a lecture.
+    ToggleLectureTime,
     Quit,
 }
 
@@ -74,6 +76,7 @@ impl App {
             Plan::StartChaos => self.start_chaos()?,
             Plan::StopChaos => self.stop_chaos(),
             Plan::Reload => self.request_reload()?,
+            Plan::ToggleLectureTime => self.ui.preferences.shows_lecture_time ^= true,
             Plan::Quit => self.send_loop_request(LoopRequest::Quit),
         }
         Ok(())
@@ -119,6 +122,10 @@ impl App {
             Plan::Window(command) => self.check_command_allowed(command),
             Plan::StartChaos => self.check_chaos(),
             Plan::Reload => self.file_to_reload().map(drop),
+            Plan::ToggleLectureTime if !self.ui.room.is_lecture => {
+                Err("only a lecture in the presenter view has a plan; try `open lecture`"
+                    .to_owned())
+            }
             Plan::Mark(name) => check_mark(name),
             _ => Ok(()),
         }

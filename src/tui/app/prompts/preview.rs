@@ -90,6 +90,7 @@ impl App {
             Plan::StartChaos => "runs the clock, with random faults and requests".to_owned(),
             Plan::StopChaos => "stops the random faults".to_owned(),
             Plan::Reload => "reads the play's file again, and keeps your place".to_owned(),
+            Plan::ToggleLectureTime => "shows or hides the elapsed and planned time".to_owned(),
             Plan::Quit => "quits".to_owned(),
         }
     }

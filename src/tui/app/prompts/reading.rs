@@ -99,6 +99,7 @@ impl App {
             ("chaos", "" | "on" | "start") => Plan::StartChaos,
             ("chaos", "off" | "stop") => Plan::StopChaos,
             ("chaos", _) => return Some(Err("type `chaos on` or `chaos off`".to_owned())),
+            ("plan", _) => Plan::ToggleLectureTime,
             ("reload", "") => Plan::Reload,
             ("reload", _) => {
                 return Some(Err(

@@ -32,7 +32,7 @@ const SIGNS: [(&str, &str, &[&str]); 26] = [
     ("▪ ▴ //", "in Time: a commit; a restart; idle ticks that are compressed", &["─ Time ", "━ Time "]),
     ("4 of 5", "connected: the largest group; split 12│345 names all the groups", &["connected", "split 9", "QUORUM"]),
     ("off", "a rule of Raft is switched off: ! lists the rules", &["rule off", "rules off"]),
-    ("8+ SLOW", "tick 8 is not over; an election, write or repair is slowed down", &["9+", "SLOW"]),
+    ("SLOW", "the clock has slowed down for an election, a write or a repair", &["SLOW"]),
     ("#4 m26", "index 4 of a log; the 26th message; r1 is a client's first request", &["#9", " m9", " r9"]),
 ];
 

@@ -119,41 +119,45 @@ fn add_log(node: NodeView<'_>, sheet: &mut Sheet) {
         return;
     }
     let durable_index = node.durable_index();
-    let on_disk = if durable_index >= last_index {
-        String::new()
-    } else if durable_index == Index::ZERO {
-        ", not on disk yet".to_owned()
+    let mut remarks = Vec::new();
+    let mut runs = term_runs(node);
+    let entries = if first_index <= last_index {
+        words::entries(first_index, last_index)
     } else {
-        format!(", on disk up to #{durable_index}")
+        remarks.push("the snapshot covers the whole log".to_owned());
+        "empty".to_owned()
     };
-    if first_index <= last_index {
-        let entries = words::entries(first_index, last_index);
-        sheet.fact_with("log[]", entries, format!("terms {}{on_disk}", term_runs(node)));
-    } else {
-        sheet.fact_with("log[]", "empty", format!("the snapshot covers the whole log{on_disk}"));
+    if runs.len() == 1 {
+        runs.clear();
+        remarks.push(format!("from term {}", node.log().last().term));
+    }
+    if durable_index == Index::ZERO {
+        remarks.push("not on disk yet".to_owned());
+    } else if durable_index < last_index {
+        remarks.push(format!("on disk up to #{durable_index}"));
+    }
+    sheet.fact_with("log[]", entries, remarks.join(", "));
+    if !runs.is_empty() {
+        sheet.rows.push(SheetRow::Text(runs.join(", ")));
     }
 }
 
-/// The runs at the end of a log, each as its term and its length: `.. 2x4 4x6`.
-fn term_runs(node: NodeView<'_>) -> String {
+/// The runs at the end of a log: `...`, `#3-6 term 2`, `#7 term 4`.
+fn term_runs(node: NodeView<'_>) -> Vec<String> {
     let log = node.log();
     let mut texts = Vec::new();
     let mut last = log.last_index();
     while last > log.base().index && texts.len() < RUNS_MAX {
         let first = log.first_of_run(last);
         let term = log.term_at(last).unwrap_or_default();
-        let run_length = last.next().above(first);
-        texts.push(match run_length {
-            1 => term.to_string(),
-            _ => format!("{term}x{run_length}"),
-        });
+        texts.push(format!("{} term {term}", words::entries(first, last)));
         last = first.prev();
     }
     if last > log.base().index {
-        texts.push("..".to_owned());
+        texts.push("...".to_owned());
     }
     texts.reverse();
-    texts.join(" ")
+    texts
 }
 
 fn add_volatile_state(node: NodeView<'_>, sheet: &mut Sheet) {

@@ -3,6 +3,7 @@
 use crate::raft::ids::NodeId;
 use crate::sim::explain::election::{self, Advice, Choice, Election};
 use crate::tui::context::View;
+use crate::tui::context::words::keys_on;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::{Pen, columns};
 
@@ -42,32 +43,35 @@ fn votes_in_flight(view: &View<'_>, election: Election<'_>) -> Option<String> {
     Some(format!("{votes} still in flight. Press `s`."))
 }
 
-/// The advice in a long and a short wording. Keys stand between backticks.
-fn wordings(advice: Advice) -> [String; 2] {
+/// The wordings of the advice, longest first. Keys stand between backticks.
+fn wordings(view: &View<'_>, advice: Advice) -> Vec<String> {
     let Advice { voter, first_candidate: first, choice } = advice;
     let prediction = format!("{voter} will hear {first} first");
     // Select the voter, press `<`, and choose the sender.
-    let keys = |rival: NodeId| format!("`{} < {}`", voter.0, rival.0);
+    let keys = |rival: NodeId| format!("`{} then {}`", keys_on(view, voter, "<"), rival.0);
     match choice {
-        Choice::Wait => [
+        Choice::Wait => vec![
             format!("{prediction}, and the vote will be split. Press `s`."),
             format!("{prediction}, and the vote splits. Press `s`."),
         ],
-        Choice::Split { rival } => [
-            format!(
-                "{prediction}. For a split vote, press {}: it hears {rival} first.",
-                keys(rival)
-            ),
-            format!("For a split vote, press {}: {voter} hears {rival} first.", keys(rival)),
-        ],
-        Choice::AddCandidate { rival, new_candidate } => {
-            let split_advice = format!("For a split vote, press `{} t`.", new_candidate.0);
-            [
-                format!("{prediction}, or {rival} after {}. {split_advice}", keys(rival)),
-                format!("{} lets {voter} hear {rival}. {split_advice}", keys(rival)),
+        Choice::Split { rival } => {
+            let split_advice = format!("For a split vote, press {}", keys(rival));
+            vec![
+                format!("{prediction}. {split_advice}: it hears {rival} first."),
+                format!("{prediction}. {split_advice}."),
+                format!("{split_advice}."),
             ]
         }
-        Choice::Prefer { rival } => [
+        Choice::AddCandidate { rival, new_candidate } => {
+            let split_advice =
+                format!("For a split vote, press `{}`.", keys_on(view, new_candidate, "t"));
+            vec![
+                format!("{prediction}, or {rival} after {}. {split_advice}", keys(rival)),
+                format!("{} lets {voter} hear {rival}. {split_advice}", keys(rival)),
+                split_advice,
+            ]
+        }
+        Choice::Prefer { rival } => vec![
             format!("{prediction}. Press {} to let it hear {rival} first.", keys(rival)),
             format!("Press {} to let {voter} hear {rival} first.", keys(rival)),
         ],
@@ -82,7 +86,7 @@ pub(super) fn text(view: &View<'_>, width: u16) -> Option<String> {
     let fits = |text: &String| columns(&text.replace('`', "")) < width;
     let election = view.simulation.undecided_election()?;
     match election::advice(election) {
-        Some(advice) => wordings(advice).into_iter().map(|text| text + STEP_HINT).find(fits),
+        Some(advice) => wordings(view, advice).into_iter().map(|text| text + STEP_HINT).find(fits),
         None => votes_in_flight(view, election).map(|text| text + STEP_HINT).filter(fits),
     }
 }

@@ -17,15 +17,16 @@ const WIDE: u16 = 100;
 const NAME_WIDTH: u16 = 8;
 /// Width of the leader field.
 const LEADER_WIDTH: u16 = 23;
-/// From this width on, the header names a violated invariant, or says that all is safe.
+/// From this width on, the header names a violated invariant, or says that the checks pass.
 const WIDTH_WITH_SAFETY_TEXT: u16 = 78;
 
 /// The columns of the fields, counted from the end of the name.
 const RUN_STATE_COLUMN: u16 = 1;
 const TICK_LABEL_COLUMN: u16 = 10;
 const LEADER_COLUMN: u16 = 21;
-/// A tick with more digits than the minimum pushes the next field aside, and one with more than the maximum is rounded.
-const TICK_WIDTH_MIN: u16 = 4;
+/// The columns of the tick with its label. A longer one pushes the next field aside.
+const CLOCK_WIDTH_MIN: u16 = 9;
+/// A tick with more digits is rounded.
 const TICK_WIDTH_MAX: u16 = 7;
 
 pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
@@ -55,8 +56,19 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     } else {
         draw_cluster(view, name_width, left_width, &mut pen);
     }
+    if view.simulation.violations().is_empty() && view.cluster.rules().off().count() == 0 {
+        draw_all_clear(view, area.width, &mut pen);
+    }
     let right_area = Rect { x: area.x + left_width, width: area.width - left_width, ..area };
     Pen::on(buffer, right_area, 0, theme).line(&safety);
+}
+
+/// Says that no invariant has been violated. This is the least important field, so it gets the columns that are left.
+fn draw_all_clear(view: &View<'_>, width: u16, pen: &mut Pen<'_>) {
+    let fits = |text: &&str| width >= WIDTH_WITH_SAFETY_TEXT && columns(text) + 2 <= pen.room();
+    if let Some(text) = ["safety checks ok", "checks ok"].into_iter().find(fits) {
+        pen.go_to_last(columns(text)).text(text, view.theme.label());
+    }
 }
 
 /// Draws whether the clock runs, and the tick. `name_width` is 0 if the program's name is not shown.
@@ -75,13 +87,11 @@ fn draw_clock(view: &View<'_>, name_width: u16, pen: &mut Pen<'_>) {
         Span::styled(" PAUSED ", theme.ask())
     };
     pen.go_to(name_width + RUN_STATE_COLUMN).text(&run_state.content, run_state.style);
-    pen.go_to(name_width + TICK_LABEL_COLUMN).text("tick", theme.label());
+    let label = if view.cluster.is_mid_tick() { "in tick" } else { "tick" };
+    pen.go_to(name_width + TICK_LABEL_COLUMN).text(label, theme.label());
     let tick = view.cluster.now().0;
-    let tick_width = digits(tick).clamp(TICK_WIDTH_MIN, TICK_WIDTH_MAX);
+    let tick_width = digits(tick).clamp(CLOCK_WIDTH_MIN - columns(label) - 1, TICK_WIDTH_MAX);
     pen.skip(1).number(tick, tick_width, theme.loud().bold());
-    if view.cluster.is_mid_tick() {
-        pen.text("+", theme.loud().bold());
-    }
 }
 
 /// Draws the leader and the connectivity into a row of `width` columns. `name_width` is 0 if the program's name is not shown.
@@ -241,7 +251,7 @@ fn connectivity_field(view: &View<'_>) -> Line<'static> {
     ])
 }
 
-/// The safety status. Violations and rules that are off are shown at any width.
+/// Violations and rules that are off, which are shown at any width, or else whether chaos is at work.
 fn safety_field(view: &View<'_>, width: u16) -> Line<'static> {
     let theme = view.theme;
     let is_wide = width >= WIDTH_WITH_SAFETY_TEXT;
@@ -260,11 +270,8 @@ fn safety_field(view: &View<'_>, width: u16) -> Line<'static> {
         spans.push(Span::raw(" "));
         spans.push(Span::styled(format!(" {text} "), theme.alarm()));
     }
-    if spans.is_empty() && is_wide {
-        if view.simulation.chaos.is_some() {
-            spans.push(Span::styled("CHAOS  ", theme.loud().bold()));
-        }
-        spans.push(Span::styled("safe", theme.label()));
+    if spans.is_empty() && is_wide && view.simulation.chaos.is_some() {
+        spans.push(Span::styled(" CHAOS", theme.loud().bold()));
     }
     Line::from(spans)
 }

@@ -56,7 +56,7 @@ pub(super) fn draw_titles(
         store.width = store.width.max(STRIP_WIDTH_FOR_TITLE).min(line.width);
         store.x = line.right() - store.width;
         logs.width = store.x.saturating_sub(logs.x + 1);
-        Heading::counting(theme, "K").draw("Store", false, theme, store, buffer);
+        Heading::counting(theme, "K: more").draw("Store", false, theme, store, buffer);
     }
     let heading = caption_after("Logs", logs).unwrap_or_else(|| {
         let width = logs.width.saturating_sub(columns("Logs") + TITLE_PADDING);

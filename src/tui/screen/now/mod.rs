@@ -79,11 +79,8 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let Some(situation) = situation else { return };
     for (offer, span) in placed_offers(view, situation, area.width) {
-        pen.go_to(span.start);
-        for cap in offer.caps() {
-            pen.text(&cap, theme.ask()).skip(1);
-        }
-        pen.text(&offer.label, theme.text());
+        pen.go_to(span.start).text(&offer.keycap(), theme.ask());
+        pen.skip(1).text(&offer.label, theme.text());
     }
 }
 
@@ -133,8 +130,7 @@ fn placed_offers<'a>(
     }
     let mut start = 1;
     for offer in offers::of(view, situation) {
-        let caps_width: u16 = offer.caps().map(|cap| columns(&cap) + 1).sum();
-        let end = start + caps_width + columns(&offer.label);
+        let end = start + columns(&offer.keycap()) + 1 + columns(&offer.label);
         if end <= width {
             placed.push((offer, start..end));
             start = end + OFFER_GAP;

@@ -7,7 +7,7 @@ use crate::sim::cluster::NodeView;
 use crate::sim::explain::disturbance::Disturbance;
 use crate::sim::explain::situation::Situation;
 use crate::sim::explain::topics::Topic;
-use crate::tui::context::View;
+use crate::tui::context::{View, words};
 use crate::tui::toolkit::input::{Key, name};
 
 const PROMPT_KEY: char = ':';
@@ -23,10 +23,10 @@ impl Offer {
         Self { keys: vec![Key::char(key)], label: label.to_owned() }
     }
 
-    /// An offer that selects a server first, so that it does not depend on the current selection.
-    fn on(server: NodeId, key: char, label: &str) -> Self {
-        let keys = format!("{}{key}", server.0).chars().map(Key::char).collect();
-        Self { keys, label: label.to_owned() }
+    /// An offer that first selects a server, unless it is selected.
+    fn on(view: &View<'_>, server: NodeId, key: char, label: &str) -> Self {
+        let digit = words::selecting_digit(view, server).unwrap_or_default();
+        Self { keys: digit.chars().chain([key]).map(Key::char).collect(), label: label.to_owned() }
     }
 
     /// An offer to type a statement at the prompt. The statement is its label.
@@ -34,9 +34,9 @@ impl Offer {
         Self::new(PROMPT_KEY, text)
     }
 
-    /// The keycaps, such as `[2]` and `[x]`. The brackets keep them recognisable as keys in plain text.
-    pub(super) fn caps(&self) -> impl Iterator<Item = String> {
-        self.keys.iter().map(|key| format!("[{}]", name(*key)))
+    /// The keys, such as `[2 then x]`. The brackets keep them recognisable as keys in plain text.
+    pub(super) fn keycap(&self) -> String {
+        format!("[{}]", words::key_sequence(self.keys.iter().copied().map(name)))
     }
 
     /// The keys that a click on the offer presses. A statement is typed, and the user confirms it.
@@ -63,7 +63,7 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
                 let remedies = round_trip.remedies().map(|text| Offer::statement(&text));
                 return remedies.into_iter().chain(step).collect();
             }
-            Disturbance::Paused(id) => vec![Offer::on(id, 'P', &format!("resume {id}"))],
+            Disturbance::Paused(id) => vec![Offer::on(view, id, 'P', &format!("resume {id}"))],
             _ => Vec::from_iter(heal(view)),
         },
         Situation::NoMajority { .. } => restart(view).into_iter().chain(heal(view)).collect(),
@@ -71,7 +71,7 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
             Vec::from_iter(towards_conflict(view, reached, successor))
         }
         Situation::NoLeader { favourite: Some(favourite), .. } => {
-            vec![Offer::on(favourite, 't', "start election")]
+            vec![Offer::on(view, favourite, 't', "start election")]
         }
         Situation::MinorityCutOff { .. } => Vec::from_iter(heal(view)),
         Situation::Write { entry: None, .. } => vec![Offer::new('a', "stop writing")],
@@ -94,7 +94,7 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
 
 fn restart(view: &View<'_>) -> Option<Offer> {
     let down = view.cluster.nodes().find(|node| !node.is_up())?;
-    Some(Offer::on(down.id(), 'r', &format!("restart {}", down.id())))
+    Some(Offer::on(view, down.id(), 'r', &format!("restart {}", down.id())))
 }
 
 fn heal(view: &View<'_>) -> Option<Offer> {
@@ -106,7 +106,7 @@ fn heal(view: &View<'_>) -> Option<Offer> {
 fn experiments(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
     let mut offers = Vec::from_iter(restart(view));
     if offers.is_empty() {
-        offers.push(Offer::on(leader, 'x', &format!("crash {leader}")));
+        offers.push(Offer::on(view, leader, 'x', &format!("crash {leader}")));
         offers
             .extend(minority_split(view).map(|groups| Offer::new('p', &format!("split {groups}"))));
         let has_restarted = view.cluster.nodes().any(|node| node.incarnation() > 1);
@@ -126,7 +126,7 @@ fn towards_conflict<'a>(
     minority: Tally,
     successor: Option<NodeView<'a>>,
 ) -> Option<Offer> {
-    let write_to = |server| Offer::on(server, 'c', &format!("write to {server}"));
+    let write_to = |server| Offer::on(view, server, 'c', &format!("write to {server}"));
     let leader = view.cluster.node(minority.server())?;
     let has_stuck_write = leader.log().entry(leader.log().last_index()).is_some_and(|entry| {
         entry.payload != Payload::Noop
