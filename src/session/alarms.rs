@@ -24,8 +24,8 @@ impl Simulation {
         Some(StatementOutcome::Broken(violations))
     }
 
-    /// Whether the pending work can go on after an alarm. A play can, and so can a `flush` or `settle` in a task, which
-    /// would otherwise count as many actions.
+    /// Whether the pending work can go on after an alarm. A play can. So can `flush` and `settle` in a task: if cut short,
+    /// each would be saved as many single actions.
     pub(crate) fn outlasts_alarm(&self) -> bool {
         let is_flush =
             matches!(self.player.only_pending_action(), Some(Action::Flush | Action::Settle));
@@ -36,7 +36,7 @@ impl Simulation {
     pub(crate) fn stop_at_alarm(&mut self) -> bool {
         let next_step = self.history.current_run().clone().advance(&mut EventBuffer::default());
         if self.history.is_busy() && next_step == Ok(PlanStatus::Done) {
-            // The instruction has no steps left. One call records it as complete, and another ends its statement.
+            // Two more steps finish it: one completes the instruction, and one ends the statement.
             self.work(2);
         }
         let is_cut_short = self.player.statements().any(|queued| queued.is_typed);

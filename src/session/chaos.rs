@@ -1,7 +1,8 @@
 //! Chaos: random faults and requests, one at a time and slowly enough to follow.
 //!
 //! It only chooses ordinary actions, so time travel and replays need to know nothing of it. Its choices depend on the
-//! run's seed and on the cluster, but not on how time is made to pass. Unlike [`crate::sim::fuzz`], it is not looking for bugs.
+//! run's seed and on the cluster, but not on whether the clock, a key or a command passes the time. Unlike
+//! [`crate::sim::fuzz`], it is not looking for bugs.
 
 use crate::raft::ids::{NodeId, NodeSet, Tick};
 use crate::raft::node::Role;

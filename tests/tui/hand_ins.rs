@@ -181,6 +181,9 @@ fn steps_for_another_exercise_do_not_look_like_cheating() {
     let second = format!("title \"Part 2\"\n{}", HAND_OUT.replace("allow elect", "allow isolate"));
     let expected = Judgement::NotReached("it was handed in for \"Part 1\"".to_owned());
     assert_eq!(verdict_in(&second, &text), expected);
+    let edited = second.replace("Part 2", "Part 1");
+    let reason = "elect s5; it was handed in for another version of \"Part 1\"".to_owned();
+    assert_eq!(verdict_in(&edited, &text), Judgement::NotAllowed(reason));
     let cheated = text.replace("elect s5", "crash s2");
     let retitled = format!("title \"Part 2\"\n{HAND_OUT}");
     assert_eq!(verdict_in(&retitled, &cheated), Judgement::NotAllowed("crash s2".to_owned()));

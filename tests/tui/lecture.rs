@@ -41,7 +41,7 @@ fn the_clock_starts_with_the_first_key_and_is_compared_with_the_chapter() {
     window.sees("8 min, plan 5-9").keys("PgDn").sees("3 of 4  8 min, plan 5-9");
     window.app.now += 4 * MINUTE;
     window.sees("12 min, plan 5-9").keys("PgDn").sees("fourth").sees("12 min, plan 9-");
-    window.line("plan").sees("fourth").misses("min, plan");
+    window.line("plan").sees("fourth").misses("min, plan").line("plan off").misses("min, plan");
     // A presenter's remote has no R or L key.
     window.keys("PgDn").sees("this is the end of the lecture: N goes back");
 }

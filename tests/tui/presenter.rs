@@ -140,7 +140,7 @@ fn cards_never_hide_each_other() {
 }
 
 #[test]
-fn a_text_that_does_not_fit_drops_its_blank_lines() {
+fn a_small_window_shows_the_last_reply_in_full() {
     let mut window = TestWindow::shipped("lecture").sized(60, 20);
     window.keys("V");
     let replies = loop {
@@ -151,7 +151,8 @@ fn a_text_that_does_not_fit_drops_its_blank_lines() {
     };
     window.app.ui.status = None;
     let begin = format!("A  ✓ {}", &window.app.simulation.note().expect("an answer")[..12]);
-    let column = usize::from(window.place_of(&begin).0);
+    // The letter of the right answer is indented by one column.
+    let column = usize::from(window.place_of(&begin).0) - 1;
     let shown = window.shown();
     let below = shown.lines().skip(9).flat_map(|line| {
         let beside = line.chars().skip(column).collect::<String>();

@@ -178,6 +178,13 @@ fn a_flush_in_a_task_can_go_on_after_an_alarm_and_stays_one_action() {
 }
 
 #[test]
+fn a_key_that_the_task_refuses_leaves_the_alarm_and_the_flush_behind_it() {
+    let task = format!("cluster 5; {SECOND_VOTE}\ngoal leader \"Elect one.\"\nallow flush\n");
+    let mut window = TestWindow::playing(&task);
+    window.keys("n").line("flush").keys("x").sees(ALARM).keys("Enter").sees("Done, in 1 action.");
+}
+
+#[test]
 fn a_refusal_because_of_a_running_command_ends_with_that_command() {
     for keys in ["A", ":"] {
         let mut window = after(3, "tick 30").sized(120, 40);

@@ -166,7 +166,8 @@ impl Sink<'_> {
                 kept_message = user_files::keep_unless(path, |old| {
                     Decoder::open(old).is_ok_and(|(_, earlier)| head.supersedes(&earlier))
                 })?;
-                // Only an earlier backup counts: another user could leave an empty file here, to be given the data.
+                // Only the owner of a real backup is kept. Otherwise another user could get the data by leaving an empty file
+                // here.
                 if kept_message.is_none()
                     && let Ok(earlier) = path.metadata()
                     && earlier.len() > 0

@@ -183,7 +183,10 @@ impl Exercise {
         let mut outcome = self.judge(&steps, claims_impossible, origin);
         match (&mut outcome, &remark) {
             (Judgement::Reached(_), _) => {}
-            (_, Some(remark)) if origin == Origin::OtherExercise => {
+            (_, Some(remark))
+                if origin == Origin::OtherExercise
+                    || (origin == Origin::OtherVersion && claims_impossible) =>
+            {
                 outcome = Judgement::NotReached(remark.clone());
             }
             (Judgement::NotReached(why) | Judgement::NotAllowed(why), Some(remark)) => {
@@ -215,7 +218,7 @@ impl Exercise {
             return Judgement::Reached(0);
         }
         let why = match self.replay(steps) {
-            // Even such a task may allow `break`.
+            // An impossible task can still be solved if it allows `break`.
             reached @ Judgement::Reached(_) => return reached,
             _ if claims_impossible && (is_impossible || steps.is_empty()) => {
                 "says that it cannot be done"
@@ -331,8 +334,8 @@ pub(crate) fn compare_hand_ins(play: &Play, first: &str, second: &str) -> Option
     Some(exercise.achievement(&first).cmp(&exercise.achievement(&second)))
 }
 
-/// The hand-in to save for the current task, as [`hand_in_text`] makes it. If it is for an attempt that has reached the
-/// goal, it comes with its grade. That is the present attempt, or else the latest that passes.
+/// The hand-in to save for the current task, as [`hand_in_text`] makes it. It is the newest solved attempt that passes, with
+/// its grade. Without one, it is the newest solved attempt, or else the present one without a grade.
 pub(crate) fn best_hand_in(
     simulation: &Simulation,
     student: Option<&str>,
@@ -376,7 +379,7 @@ pub(crate) fn hand_in_text(simulation: &Simulation, student: Option<&str>) -> Op
     }
     let with_notes = false;
     let instructions = instructions_since(simulation, attempt.start().steps, with_notes).ok()?;
-    // A student's own name for a moment must not read as a claim.
+    // A mark that the student has named `impossible` would count as a claim.
     let is_claim = |step: &Instruction| *step == Instruction::Mark(IMPOSSIBLE.into());
     let steps = instructions.into_iter().filter_map(savable).filter(|step| !is_claim(step));
     // The goal has just reset the counters.

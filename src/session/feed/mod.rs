@@ -232,9 +232,9 @@ impl Feed {
         self.events.newest_first()
     }
 
-    /// The events before this one, the newest first, as far back as none was dropped.
+    /// The events before this one, newest first, back to the first gap.
     pub(crate) fn unbroken_before(&self, id: EventId) -> impl Iterator<Item = &ClusterEvent> {
-        // A filter explains every event of the feed, so the position is found by bisection.
+        // A filter calls this for every event, so it uses a binary search.
         let mut undecided = 0..self.len();
         while !undecided.is_empty() {
             let middle = undecided.start.midpoint(undecided.end);

@@ -70,7 +70,7 @@ impl Simulation {
     }
 
     /// The actions that make the servers act on their own when the story is left.
-    fn actions_to_wake_servers(&self) -> Vec<Action> {
+    pub(in crate::session) fn actions_to_wake_servers(&self) -> Vec<Action> {
         if !self.would_leave_story() {
             return Vec::new();
         }

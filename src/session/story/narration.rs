@@ -144,7 +144,7 @@ impl Simulation {
         self.page().is_some_and(|page| !matches!(page, Page::LeftStory | Page::Way(_)))
     }
 
-    /// Whether every server's store is shown below the current text, or the one that the play is about to reach.
+    /// Whether the current page, or the one that the play is about to reach, has `kv`: Store then lists preset keys too.
     pub fn shows_stores(&self) -> bool {
         let Some(Page::Text(index) | Page::Task(index)) = self.page_ahead() else {
             return false;

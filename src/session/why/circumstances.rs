@@ -22,7 +22,7 @@ pub(in crate::session) fn adapt(
     match event.fact {
         Fact::Node(Event::VoteGranted { to, .. }) if Some(to) != event.node => {
             if let Some(before) = hard_state_before(event, feed, view) {
-                explanation.allow_for_earlier_vote(event, before, wording);
+                explanation.mention_earlier_vote(event, before, wording);
             }
         }
         Fact::Node(Event::CommitHeld { .. }) => {

@@ -34,6 +34,10 @@ pub const WHAT_IF_STEPS_MAX: usize = 100_000;
 /// The most of its events that are reported.
 pub const WHAT_IF_EVENTS_MAX: usize = 8;
 
+/// The predictions of an answer use the play's settings, which the user's first action changes.
+const HELD_BACK: &str =
+    "that holds only within the play: if you let time pass yourself, the servers act on their own";
+
 impl EventHistory for Feed {
     fn last_of(&self, predicate: &dyn Fn(&ClusterEvent) -> bool) -> Option<&ClusterEvent> {
         self.newest_first().find(|event| predicate(event))
@@ -68,17 +72,22 @@ impl Simulation {
     /// Like [`Self::why`], but from the given facts, so that a test can observe which of them the answer uses.
     pub(crate) fn why_from_facts(&self, question: WhyQuestion, facts: Facts<'_>) -> Answer {
         let writes = self.writes();
-        // A closing sentence on what became of an entry that was, or will be, deleted, and what its client was told.
-        let fate_text = match question {
+        // A closing sentence, such as what became of a deleted entry and what its client was told.
+        let ending = match question {
             WhyQuestion::NotCommitted(index, Some(node)) => writes
                 .acknowledgement_text_at(node, index)
                 .or_else(|| writes.fate_of_conflict(node, index)),
             WhyQuestion::NotAnswered(request) => writes.fate_of_request(&facts, request),
+            WhyQuestion::Nothing | WhyQuestion::Waits(_)
+                if !self.actions_to_wake_servers().is_empty() =>
+            {
+                Some(HELD_BACK.to_owned())
+            }
             _ => None,
         };
         let answer = answer(question, facts, self.feed());
-        match fate_text {
-            Some(fate_text) => answer.ending(&fate_text),
+        match ending {
+            Some(ending) => answer.ending(&ending),
             None => answer,
         }
     }

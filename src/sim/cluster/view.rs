@@ -427,6 +427,13 @@ impl<'a> NodeView<'a> {
         self.member.running().map_or(0, |running| running.pending_syncs.len())
     }
 
+    /// Whether a save is not synced yet.
+    #[cfg(feature = "tui")]
+    pub(crate) fn is_save_pending(self, save: crate::raft::node::SaveNumber) -> bool {
+        let running = self.member.running();
+        running.is_some_and(|running| running.pending_syncs.iter().any(|sync| sync.save == save))
+    }
+
     /// The number of outgoing messages that wait for a sync.
     pub fn messages_waiting(self) -> usize {
         self.member.running().map_or(0, |running| running.server.outbox().len())

@@ -92,9 +92,9 @@ impl Explanation {
         if self.has_although { self.because.clone() } else { format!("because {}", self.because) }
     }
 
-    /// Says whether a vote for another server is new or repeated, which the event does not carry. `before` is the voter's
-    /// term and vote before the request arrived.
-    pub(crate) fn allow_for_earlier_vote(
+    /// Says whether a vote for another server is new or repeated. The released event cannot gain a field for that. `before`
+    /// is the voter's term and vote before the request arrived.
+    pub(crate) fn mention_earlier_vote(
         &mut self,
         event: &ClusterEvent,
         before: HardState,

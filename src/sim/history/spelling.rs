@@ -147,7 +147,7 @@ impl History {
                         _ => None,
                     };
                     let statement = done.and_then(<[_]>::last);
-                    let kv = statement.is_some_and(|it| shows_stores_below(&it.what, text));
+                    let kv = statement.is_some_and(|it| is_text_with_kv(&it.what, text));
                     Instruction::Note(Text { words: Arc::clone(text), kv })
                 }
                 // After a `back`, the `chapter` line itself may be on another branch. So it is written at the first of
@@ -168,12 +168,12 @@ impl History {
 }
 
 /// Whether the instruction is a text with these words and `kv`.
-fn shows_stores_below(instruction: &Instruction, words: &str) -> bool {
+fn is_text_with_kv(instruction: &Instruction, words: &str) -> bool {
     match instruction {
         Instruction::Note(text) | Instruction::Answer(text) | Instruction::Goal(_, text) => {
             text.kv && *text.words == *words
         }
-        Instruction::Only(_, instruction) => shows_stores_below(instruction, words),
+        Instruction::Only(_, instruction) => is_text_with_kv(instruction, words),
         _ => false,
     }
 }

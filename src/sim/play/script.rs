@@ -28,7 +28,8 @@ pub struct Script {
     state: StatementState,
     /// The violations that a successful expectation has named.
     expected_violations: Vec<Invariant>,
-    /// The events since the statement began, if it ignores earlier ones. The run keeps those for `expect` and for a goal.
+    /// The events since the statement began, if it ignores earlier ones. The run's own record is left alone, because `expect`
+    /// and goals need it.
     new_events: Option<Observations>,
 }
 

@@ -194,7 +194,7 @@ fn starts_story(event: &ClusterEvent) -> bool {
         || matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))
 }
 
-/// Whether an event is something that a user, a play or a client did to the cluster. Delivering a message only lets it go on.
+/// Whether an event is something that a user, a play or a client did to the cluster. A delivery does not count.
 fn is_action(event: &ClusterEvent) -> bool {
     match event.fact {
         Fact::Node(
@@ -216,7 +216,7 @@ fn is_action(event: &ClusterEvent) -> bool {
     }
 }
 
-/// The newest event that is an action. An event that the feed has dropped may have been one.
+/// The newest event that is an action. If the feed has dropped events, its oldest event stands in for them.
 pub(super) fn last_action(simulation: &Simulation) -> EventId {
     let feed = simulation.feed();
     let mut unbroken = feed.newest_first().take(feed.len() - feed.unbroken_from());

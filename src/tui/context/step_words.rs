@@ -186,12 +186,10 @@ impl<'a> StepWords<'a> {
     /// One of the row's servers whose writes wait for a disk that does not sync.
     fn stopped_writer(&self) -> Option<NodeId> {
         let others = self.row.others.iter().filter_map(|it| self.view.simulation.feed().get(*it));
-        let mut servers = std::iter::once(self.first).chain(others).filter_map(|event| event.node);
-        servers.find(|id| {
-            self.view
-                .cluster
-                .node(*id)
-                .is_some_and(|node| !node.syncs() && node.saves_pending() > 0)
+        std::iter::once(self.first).chain(others).find_map(|event| {
+            let Fact::Written { save, .. } = event.fact else { return None };
+            let node = self.view.cluster.node(event.node?)?;
+            (!node.syncs() && node.is_save_pending(save)).then(|| node.id())
         })
     }
 

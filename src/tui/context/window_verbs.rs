@@ -68,7 +68,11 @@ pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static
         ("chaos", "[on|off]", "Causes random faults and requests while you run or step the clock."),
         ("goto", "TICK", "Goes to a tick or a mark; +N and -N count from now."),
         logs,
-        ("plan", "", "Shows or hides a lecture's elapsed time, beside the plan for its chapter."),
+        (
+            "plan",
+            "[on|off]",
+            "Shows or hides a lecture's elapsed time, beside the plan for its chapter.",
+        ),
         ("reload", "", "Reads the open play's file again, and keeps your place in it."),
         ("speed", "FACTOR", "Sets the speed of the clock, such as 2 or 0.5."),
         (
@@ -242,7 +246,7 @@ fn parse_why(rest: &str, leader: Option<NodeId>) -> Result<WindowCommand, String
     let names_server = node.is_ok() || words.len() == 2;
     match words[..] {
         [] => Ok(WindowCommand::AskSelected),
-        ["nothing"] => Ok(WindowCommand::Ask(WhyQuestion::Nothing)),
+        [_, "nothing", ..] | ["nothing", ..] => Ok(WindowCommand::Ask(WhyQuestion::Nothing)),
         ["leader", _, ..] if names_server => Ok(WindowCommand::Ask(WhyQuestion::NotLeader(node?))),
         ["refused", _, ..] if names_server => Ok(WindowCommand::Ask(WhyQuestion::Refused(node?))),
         ["wait", _, ..] if names_server => Ok(WindowCommand::Ask(WhyQuestion::Waits(node?))),

@@ -321,7 +321,7 @@ impl<D: Device> Window<D> {
                 // The user may be at either clipboard: a tmux session that began locally can be attached from elsewhere.
                 let result = self.device.copy(line);
                 if self.device.copy_surely(line) {
-                    self.app.ui.say(format!("copied{}: {line}", self.app.limit_of_copy()));
+                    self.app.ui.say(format!("copied{}: {line}", self.app.copy_caveat()));
                 } else {
                     self.app.copied(line, result);
                 }

@@ -67,7 +67,7 @@ impl View<'_> {
         }
     }
 
-    /// The rows of the server table. An open play has those of the servers that it will add, so that no pane moves then.
+    /// The rows of the server table. It includes rows for the servers that an open play will add, so that no pane moves then.
     pub(super) fn server_rows(&self) -> usize {
         self.cluster.node_count().max(self.ui.room.server_count)
     }

@@ -1,4 +1,4 @@
-//! Role badges shared by all panes: a server's symbol, label and colours, and its vote meter or election timer.
+//! A server's role as a symbol and a label, and the columns of Servers that show its role, votes and election timer.
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::HardState;
@@ -7,7 +7,6 @@ use crate::sim::cluster::NodeView;
 use crate::tui::context::sheet::meter;
 use crate::tui::context::{ServerStatus, View};
 use crate::tui::toolkit::pen::{Pen, columns};
-use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 
 /// The width of the role column, after the symbol and the spaces around it.
@@ -45,30 +44,22 @@ pub(super) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, St
     (symbol, label.to_owned())
 }
 
-/// The style of a server's badge: solid while it leads.
-pub(super) fn style(view: &View<'_>, node: NodeView<'_>) -> Style {
+/// The styles of a role's symbol and of its label. Only leaders and candidates have a background, so that they stand out.
+fn styles(view: &View<'_>, node: NodeView<'_>) -> [Style; 2] {
     let theme = view.theme;
     let term = node.hard_state().term;
     match view.server_status(node) {
-        ServerStatus::Leader => theme.solid(term).bold(),
-        ServerStatus::Stale | ServerStatus::Alone(_) => theme.tint(term).bold(),
-        ServerStatus::Candidate | ServerStatus::PreCandidate => theme.ask(),
-        ServerStatus::Follower => theme.tint(term),
+        ServerStatus::Leader => [theme.solid(term).bold(); 2],
+        ServerStatus::Stale | ServerStatus::Alone(_) => {
+            [theme.solid(term).bold(), theme.tint(term).bold()]
+        }
+        ServerStatus::Candidate | ServerStatus::PreCandidate => [theme.ask(); 2],
+        ServerStatus::Follower => [theme.text(); 2],
         ServerStatus::Paused
         | ServerStatus::Learner
         | ServerStatus::Removed
-        | ServerStatus::New => theme.label().patch(theme.track()),
-        ServerStatus::Down | ServerStatus::Damaged => theme.lost().patch(theme.track()).bold(),
-    }
-}
-
-/// The style of the badge's symbol. For a leader that cannot commit, only this part is solid.
-pub(super) fn symbol_style(view: &View<'_>, node: NodeView<'_>) -> Style {
-    match view.server_status(node) {
-        ServerStatus::Stale | ServerStatus::Alone(_) => {
-            view.theme.solid(node.hard_state().term).bold()
-        }
-        _ => style(view, node),
+        | ServerStatus::New => [theme.label(); 2],
+        ServerStatus::Down | ServerStatus::Damaged => [theme.lost().bold(); 2],
     }
 }
 
@@ -82,8 +73,7 @@ pub(super) fn draw_role(
     pen: &mut Pen<'_>,
 ) {
     let status = view.server_status(node);
-    let label_style = style_in_table(style(view, node), status, view.theme);
-    let symbol_style = style_in_table(symbol_style(view, node), status, view.theme);
+    let [symbol_style, label_style] = styles(view, node);
     let (symbol, mut label) = symbol_and_label(view, node);
     pen.repeat(' ', 1, symbol_style).symbol(symbol, symbol_style).repeat(' ', 1, symbol_style);
     let votes = if view.gathers_votes(node) {
@@ -105,20 +95,6 @@ pub(super) fn draw_role(
         pen.left(&label, label_width, label_style).text(&votes, view.theme.loud());
     } else {
         pen.left(&label, LABEL_WIDTH.max(columns(&label)).min(width), label_style);
-    }
-}
-
-/// In the table, only leaders and candidates keep their badge's background, so that they stand out.
-fn style_in_table(badge_style: Style, status: ServerStatus, theme: &Theme) -> Style {
-    match status {
-        ServerStatus::Follower => theme.text(),
-        ServerStatus::Paused
-        | ServerStatus::Down
-        | ServerStatus::Damaged
-        | ServerStatus::Learner
-        | ServerStatus::Removed
-        | ServerStatus::New => Style { bg: None, ..badge_style },
-        _ => badge_style,
     }
 }
 
@@ -201,18 +177,12 @@ fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
     if progress.is_probing() && !shows_timers(view) { Some(progress.next_index) } else { None }
 }
 
-/// `▮▮▯··`: the votes received, those still needed, and the rest. `None` if there are too many voters.
-pub(super) fn vote_meter(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
-    let votes = view.facts.votes(node).filter(|votes| votes.voters().len() <= METER_VOTERS_MAX)?;
-    let symbols_max = if view.hides_majority() { votes.counted().len() } else { usize::MAX };
-    Some(meter(view.theme, votes).chars().take(symbols_max).collect())
-}
-
-/// The start of the meter, `▮▮▯`, which holds a majority; or else `2/7`.
+/// A meter that holds a majority, `▮▮▯`, or `2/7` if there are too many voters for that.
 fn votes_in_short(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
-    match vote_meter(view, node) {
-        Some(meter) => Some(meter.chars().take(VOTES_WIDTH.into()).collect()),
-        None if view.hides_answers => None,
-        None => view.facts.votes(node).map(|votes| format!("{votes:#}")),
+    let votes = view.facts.votes(node)?;
+    if votes.voters().len() > METER_VOTERS_MAX {
+        return (!view.hides_answers).then(|| format!("{votes:#}"));
     }
+    let length = if view.hides_majority() { votes.counted().len() } else { usize::MAX };
+    Some(meter(view.theme, votes).chars().take(length.min(VOTES_WIDTH.into())).collect())
 }

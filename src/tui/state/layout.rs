@@ -125,7 +125,7 @@ pub enum ReadingSpace {
 /// What is read, as far as that changes the layout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ReadingKind {
-    /// A page of a play, or its alarm or role play. No other pane but Why may depend on its height.
+    /// A play's page, alarm or role play. Only Why may move when its height changes.
     Page,
     /// A list with long rows. On a small screen it takes Network's place too.
     LongList,
@@ -232,7 +232,7 @@ impl Layout {
     /// The same for an RPC. The height does not depend on the RPC, so that Why stays in place from step to step.
     pub(crate) fn make_room_for_rpc(&mut self) {
         let spare = |why_height| self.offers.height.saturating_sub(why_height);
-        // On the largest screens, Time takes the rows that Why has elsewhere.
+        // On the largest screens, Time leaves Why fewer rows.
         let why_height =
             if self.class == SizeClass::Full { WHY_HEIGHT_USEFUL } else { WHY_HEIGHT_MIN };
         let wanted = spare(why_height).clamp(RPC_HEIGHT_BRIEF, RPC_HEIGHT_FULL);
@@ -397,7 +397,7 @@ impl Layout {
         let (diagram, rest) = if height + PAGE_HEIGHT_MAX <= column.height {
             split_top(column, height)
         } else if pane == Pane::Time && self.class >= SizeClass::Wide {
-            // Here Time is shown without being asked for, so it gives way to the longest page that may come.
+            // At this size Time may be shown by default, so it gives way to the longest page that may come.
             (Rect::ZERO, column)
         } else if fits_below_page {
             let (rest, diagram) = split_bottom(column, height_min);

@@ -93,7 +93,7 @@ impl Walls {
 /// The wall from the hub through the gap between two neighbours, with its cost. Between wide cards, it has to turn and
 /// follow the gap.
 fn best_wall(hub: Point, gap: (Bounds, Bounds), centre: Point, cards: &[Bounds]) -> (f64, Route) {
-    let [middle, mouth] = crossings(gap, centre);
+    let [middle, inner_end] = crossings(gap, centre);
     let wall = |crossing: Point, (x, y): Point, bend_cost: f64| {
         let end = towards(crossing, (crossing.0 + x, crossing.1 + y), WALL_LENGTH);
         let route = Route { start: hub, bend: Some(crossing), end };
@@ -106,7 +106,7 @@ fn best_wall(hub: Point, gap: (Bounds, Bounds), centre: Point, cards: &[Bounds])
     };
     let (outwards_x, outwards_y) = outwards(gap);
     let mut candidates = Vec::new();
-    for crossing in [middle, mouth] {
+    for crossing in [middle, inner_end] {
         candidates.push(wall(crossing, (crossing.0 - hub.0, crossing.1 - hub.1), 0.0));
         for direction in [(outwards_x, 0.0), (0.0, outwards_y)] {
             if direction != (0.0, 0.0) {
@@ -121,8 +121,8 @@ fn best_wall(hub: Point, gap: (Bounds, Bounds), centre: Point, cards: &[Bounds])
 fn crossings((one, other): (Bounds, Bounds), centre: Point) -> [Point; 2] {
     let on_axis = |start: f64, end: f64, centre: f64| {
         let middle = f64::midpoint(start, end);
-        let do_overlap = start < end;
-        [middle, if do_overlap { centre.clamp(start, end) } else { middle }]
+        let overlaps = start < end;
+        [middle, if overlaps { centre.clamp(start, end) } else { middle }]
     };
     let xs = on_axis(one.min.0.max(other.min.0), one.max.0.min(other.max.0), centre.0);
     let ys = on_axis(one.min.1.max(other.min.1), one.max.1.min(other.max.1), centre.1);

@@ -239,7 +239,7 @@ const SENTENCES: &[(&str, Judge)] = &[
         let is_linked = |a: u64, b: u64| !cut.contains(&(a, b)) || !cut.contains(&(b, a));
         cut.iter().any(|(a, b)| (1..=m.size()).any(|via| is_linked(*a, via) && is_linked(via, *b)))
     }),
-    ("sN acts as leader, and reaches N of N", |m, n| {
+    ("sN acts as leader, and reaches N of N both ways", |m, n| {
         let [id, _, size] = n[n.len() - 3..] else { return false };
         // Servers that are paused, or whose messages are all dropped, are out of reach too.
         let reached = m.simulation.facts().reach.around(NodeId(id)).len() as u64;

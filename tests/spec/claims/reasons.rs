@@ -57,7 +57,9 @@ const REASONS: &[(&str, Judge)] = &[
     ("free to vote", |it, _| it.earlier_vote().is_none()),
     ("had already voted for s", |it, n| it.earlier_vote() == Some(NodeId(n[0]))),
     ("has already voted for s", |it, n| it.earlier_vote() == Some(NodeId(n[0]))),
-    ("named no other server", |it, _| it.earlier_vote().is_none_or(|to| to == it.envelope.from)),
+    ("had voted for no other server", |it, _| {
+        it.earlier_vote().is_none_or(|to| to == it.envelope.from)
+    }),
     ("is already counted", |it, _| it.before.votes().contains(it.envelope.from)),
     ("is from a lower term", |it, _| it.envelope.term < it.before.hard_state().term),
     ("has a higher term", |it, _| it.changes_term()),

@@ -24,7 +24,7 @@ type Judge = fn(&Phrase<'_>) -> bool;
 const PHRASES: &[(&str, Judge)] = &[
     ("time has to pass", is_helped_by_waiting),
     ("waiting brings no leader in the next", |it| !it.comes_within(it.after[0], is_win)),
-    ("waiting commits nothing in the next", |it| !it.comes_within(it.after[0], is_commit)),
+    ("waiting commits no new entry in the next", |it| !it.comes_within(it.after[0], is_commit)),
     ("waiting changes no log in the next", |it| {
         let mut copy = it.view.fork();
         pass(&mut copy, it.after[0], |_| false);
@@ -282,14 +282,25 @@ mod cases {
     #[test]
     fn elections_of_a_server_that_is_cut_off_are_no_reason_to_wait() {
         let mut window = window("cluster 5", "elect s2; settle; isolate s4");
-        window.line("why nothing").misses("time has to pass").sees("waiting changes no log");
+        window
+            .line("why does nothing happen?")
+            .misses("time has to pass")
+            .sees("waiting changes no log");
     }
 
     #[test]
     fn a_write_that_lacks_a_majority_is_no_reason_to_wait() {
         let line = "elect s1; settle; sync s3 off; crash s4; crash s5; submit s1 Fruit=kiwi";
         let mut window = window("cluster 5", line);
-        window.line("why nothing").misses("time has to pass").sees("waiting commits nothing");
+        window.line("why nothing").misses("time has to pass").sees("waiting commits no new entry");
+    }
+
+    #[test]
+    fn a_prediction_within_a_play_says_that_the_users_own_ticks_differ() {
+        let mut window =
+            TestWindow::playing("cluster 3\nset election off\nnote \"Quiet.\"\nnote \"End.\"");
+        window.keys("n").line("why nothing").sees("that holds only within the play");
+        window.keys("Esc s").line("why nothing").sees("time has to pass").misses("within the play");
     }
 
     #[test]

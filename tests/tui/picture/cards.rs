@@ -39,12 +39,11 @@ fn cards_keep_their_size_and_place_whatever_their_servers_do() {
 
 #[test]
 fn a_card_has_fewer_rows_in_a_crowd_and_more_in_a_large_window() {
-    let heights = [(9, 80, 24), (7, 80, 24), (5, 80, 24), (5, 120, 30), (5, 200, 50)].map(
-        |(servers, width, height)| {
+    let heights = [(9, 80, 24), (7, 80, 24), (5, 80, 24), (5, 120, 30), (5, 200, 50), (5, 240, 60)]
+        .map(|(servers, width, height)| {
             cards(&mut after(servers, "").sized(width, height))[0].area.height
-        },
-    );
-    assert_eq!(heights, [1, 2, 3, 3, 5]);
+        });
+    assert_eq!(heights, [1, 2, 3, 3, 4, 5]);
 }
 
 #[test]

@@ -125,7 +125,7 @@ fn the_leader_is_the_largest_shape_in_network() {
         let frame = window.frame();
         let cells = || network.positions().map(|position| &frame[position]);
         let filled_like = |symbol| {
-            let fill = cells().find(|cell| cell.symbol() == symbol).expect("a badge").bg;
+            let fill = cells().find(|cell| cell.symbol() == symbol).expect("a card").bg;
             cells().filter(|cell| cell.bg == fill).count()
         };
         let follower = filled_like("●") / 4;

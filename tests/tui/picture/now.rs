@@ -154,7 +154,7 @@ fn after_a_split_vote_a_pre_candidate_needs_no_timer() {
 fn it_keeps_its_place_and_names_a_fault_that_it_cannot_describe() {
     let faults = [
         ("isolate s4; isolate s3; heal s3", "Some links are cut, but it is not a clean split."),
-        ("cut s1->s2", "s2 acts as leader, and reaches 4 of 5."),
+        ("cut s1->s2", "s2 acts as leader, and reaches 4 of 5 both ways."),
         ("hold s2->*", "The network may hold back or lose messages."),
         ("set loss 5; crash s2", "lose messages. There is no leader."),
         ("pause s2", "s2 is paused."),

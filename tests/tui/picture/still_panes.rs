@@ -4,7 +4,7 @@ use crate::tui::scenarios::after;
 use crate::tui::window::TestWindow;
 use granary::session::all_shipped;
 use granary::tui::panes::Pane;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 const SIZES: [(u16, u16); 7] =
     [(60, 20), (80, 24), (100, 30), (120, 30), (120, 40), (160, 45), (200, 50)];
@@ -58,16 +58,19 @@ fn in_the_presenter_view_no_card_moves_at_a_page_turn() {
         for (width, height) in [(80, 24), (120, 30), (200, 50)] {
             let mut window = TestWindow::shipped(play.name).sized(width, height).without_colors();
             window.keys("V");
-            let mut rows = BTreeSet::new();
+            // A server that joins needs a seat, so the ring changes then.
+            let mut row_by_count = BTreeMap::new();
             for _ in 0..PAGES_MAX {
                 let shown = window.shown();
                 // An alarm and a role play leave the presenter view.
                 if !shown.contains("─ Servers ─") {
                     // The first bracket of the screen belongs to the card at the top of the ring.
-                    let is_card =
-                        |line: &str| line.trim_start_matches(|it| it != '[').contains(" s");
-                    rows.insert(shown.lines().position(is_card));
-                    assert_eq!(rows.len(), 1, "{}:\n{shown}", play.name);
+                    let is_card = |line: &str| {
+                        line.chars().skip_while(|it| *it != '[').take(4).any(|it| it == 's')
+                    };
+                    let row = shown.lines().position(is_card);
+                    let first_row = row_by_count.entry(window.view().node_count()).or_insert(row);
+                    assert_eq!(row, *first_row, "{}:\n{shown}", play.name);
                 }
                 if window.app.simulation.next_of_play().is_none() {
                     break;

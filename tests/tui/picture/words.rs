@@ -21,6 +21,7 @@ fn the_welcome_stays_true_without_timers_and_with_pre_votes() {
     window.line("new set election off").sees("No election timer runs.").sees("start an election");
     window.misses("Each bar").misses("watch the election").misses("will be first");
     window.line("new set prevote on").sees("asks whether it could win");
+    TestWindow::of(9).sized(60, 20).misses("Each bar");
     TestWindow::of(1).sized(40, 30).sees("has an election timer").misses("Each bar");
 }
 

@@ -36,7 +36,7 @@ fn leadership_is_offered_only_to_a_server_that_the_leader_reaches() {
         let mut window = after(fault);
         window.keys("1 A").sees(":transfer s1 s3").keys("2").misses(":transfer");
     }
-    after("crash s2 s3").keys("1 A").misses(":transfer").sees("(no voter in reach)");
+    after("crash s2 s3").keys("1 A").misses(":transfer").sees("(no voter is ready)");
 }
 
 #[test]

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 const ARCHIVE_EXTENSIONS: [&str; 8] = ["zip", "tar", "gz", "tgz", "bz2", "xz", "7z", "rar"];
 const NO_HAND_IN: &str = "this folder has no hand-in";
 const NOT_UTF8: &str = "this is not UTF-8: save the file as UTF-8 text";
-/// The most levels of subfolders that are read. The system's work for each folder grows faster than its depth.
+/// The most levels of subfolders that are read. Opening a folder gets slower with its depth.
 const DEPTH_MAX: usize = 64;
 /// The list of students in an export of Gradescope.
 const GRADESCOPE_METADATA: &str = "submission_metadata.yml";
@@ -24,7 +24,7 @@ pub struct Entry {
     pub name: String,
     pub grade: Grade,
     pub kind: Kind,
-    /// Which exercise the hand-in is for, if that is another one.
+    /// Names the hand-in's exercise, if it is not the one being graded.
     pub remark: Option<String>,
 }
 

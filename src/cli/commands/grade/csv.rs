@@ -1,8 +1,8 @@
-//! Cells of CSV (RFC 4180), written so that a spreadsheet shows each as it is.
+//! Cells of CSV (RFC 4180), written so that a spreadsheet does not evaluate them.
 
 use granary::text::visible;
 
-/// Line breaks and tabs become escapes. An apostrophe keeps text from being read as a formula, a number or a date.
+/// Line breaks and tabs become escapes. Text that looks like a formula or a number gets an apostrophe.
 pub fn text_cell(text: &str) -> String {
     let mut cell = visible(text).into_owned();
     let start = cell.trim_start();

@@ -43,7 +43,7 @@ pub struct GradeArgs {
     pub exercise: OsString,
     /// Files that students saved with W during the task, or folders of them
     ///
-    /// Subfolders are read too, to a depth of 64. Their other files are listed as skipped, which does not change the exit code.
+    /// Subfolders are read too, to a depth of 64; a deeper one is unreadable. Their other files are listed as skipped, which does not change the exit code.
     #[arg(value_name = "FILE", required = true, value_hint = ValueHint::FilePath)]
     pub files: Vec<OsString>,
     /// Print a JSON line per file
@@ -67,7 +67,8 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
     let folders: BTreeSet<_> =
         hand_ins.iter().chain(&skipped).map(|entry| entry.path.parent()).collect();
     // After `grade exercise.play hand-ins/*`, only its folder may tell whose file it is.
-    if !args.json && args.files.len() > 1 && folders.len() > 1 {
+    let is_for_programs = args.json || args.csv;
+    if !is_for_programs && args.files.len() > 1 && folders.len() > 1 {
         for entry in hand_ins.iter_mut().chain(&mut skipped) {
             entry.name = sources::display_name(entry.path.as_os_str());
         }
@@ -85,7 +86,6 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
     if args.csv {
         out.write_raw(CSV_HEADER.as_bytes());
     }
-    let is_for_programs = args.json || args.csv;
     let mut first_file_by_steps = BTreeMap::new();
     let mut reached_count = 0;
     for entry @ Entry { name: file_name, grade, .. } in &hand_ins {

@@ -59,7 +59,7 @@ impl Event {
             Self::VoteGranted { to, term, mine, theirs } => {
                 // The event does not say whether the vote is new, or repeats one for the same candidate.
                 let logs = compared_as(to, theirs, mine, wording);
-                let because = format!("{its} votedFor named no other server, and {logs}");
+                let because = format!("{it} had voted for no other server, and {logs}");
                 sentence(format!("vote{s} for {to}"), because).and(&format!("in term {term}"))
             }
             Self::VoteDenied { to, term, why } => {
@@ -187,7 +187,7 @@ impl Event {
                 format!("{peer} acknowledged {}; the value was {from}", up_to(to)),
             ),
             Self::AckIgnored { from, term, why } => {
-                // The reply may be to a snapshot. One from the current term can still confirm a read or move `nextIndex` on.
+                // The wording is narrow, because the reply may still confirm a read or advance `nextIndex`.
                 let what = match why {
                     AckIgnoreReason::Known => format!("keep{s} {its} matchIndex for {from}"),
                     AckIgnoreReason::Overtaken | AckIgnoreReason::Installing => {
@@ -203,7 +203,7 @@ impl Event {
             Self::BackedOff { peer, from: old_next, to, conflict_term } => {
                 let prev = old_next.prev();
                 let mut because = if conflict_term == Term::ZERO && to >= prev {
-                    // The rejection of an append from an earlier term looks the same as that of a log one entry too short.
+                    // The leader cannot tell why: a stale append and a log that is one entry short get the same reply.
                     format!("{peer} rejected prevLogIndex {prev}")
                 } else if conflict_term == Term::ZERO {
                     format!("{peer} replied that it has no #{prev}")
@@ -344,8 +344,8 @@ impl Event {
     }
 }
 
-/// The verb for a reply that is not used. If that is due to the server's role, the reply's own term may have just ended
-/// that role, and then it was not ignored.
+/// The verb for a reply that is not used. It is "does not count" if the server's role is the reason, because the reply itself
+/// may have made the server step down.
 fn dismisses(is_due_to_role: bool, Wording { s, does, .. }: Wording) -> String {
     if is_due_to_role { format!("{does} not count") } else { format!("ignore{s}") }
 }

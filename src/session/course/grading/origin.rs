@@ -1,7 +1,7 @@
 //! Tells which exercise a hand-in is for.
 //!
 //! A hand-in repeats its exercise's title and start, but not the goal or its limits. So it has a note with the
-//! [`fingerprint`] of its task. Hand-ins up to version 0.1.9 lack that, and are recognized as far as the rest allows.
+//! [`fingerprint`] of its task. Hand-ins up to version 0.1.9 lack that, and are recognised by their checksum, title and start.
 
 use super::{Exercise, is_step};
 use crate::raft::node::Behaviour;
@@ -14,7 +14,8 @@ use crate::sim::play::statement::{Instruction, Statement};
 
 /// The start of a hand-in's `about`, before the title of its exercise.
 pub(super) const ABOUT_PREFIX: &str = "Handed in for ";
-/// The start of the note above `mark hand-in`. Earlier releases would take anything but a text for a change of the start.
+/// The start of the note above `mark hand-in`. It is a note, because earlier releases treat any other statement there as a
+/// changed start.
 const FINGERPRINT_PREFIX: &str = "The student's steps follow, for task ";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -22,6 +23,8 @@ pub(super) enum Origin {
     ThisExercise,
     /// The teacher may have edited or retitled this exercise, or there may be another with the same title or start.
     Uncertain,
+    /// It has this title, but another start, goal or limits.
+    OtherVersion,
     OtherExercise,
 }
 
@@ -38,8 +41,13 @@ impl Exercise {
         let last_text = hand_in.statements[..mark_index].last().and_then(|last| last.what.words());
         let origin = match last_text {
             Some(note) if note.starts_with(FINGERPRINT_PREFIX) => {
-                let is_same = **note == fingerprint(&self.play, self.goal);
-                if is_same { Origin::ThisExercise } else { Origin::OtherExercise }
+                if **note == fingerprint(&self.play, self.goal) {
+                    Origin::ThisExercise
+                } else if has_other_title {
+                    Origin::OtherExercise
+                } else {
+                    Origin::OtherVersion
+                }
             }
             // A file that was written by hand does not say what it is for.
             _ if hand_in.about.is_none() => Origin::ThisExercise,
@@ -99,7 +107,7 @@ fn start_text(play: &Play, end: usize) -> String {
     text_without_title(&Setup { rules, ..play.setup.clone() }, steps)
 }
 
-/// For a student's whole play, this is what the checksum of a hand-in covers in version 0.1.9.
+/// The setup and statements as text. The checksum of a hand-in from version 0.1.9 covers this text of its exercise.
 pub(super) fn text_without_title<'a>(
     setup: &Setup,
     statements: impl IntoIterator<Item = &'a Statement>,

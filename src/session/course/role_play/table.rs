@@ -257,7 +257,7 @@ impl QuestionRow {
         if step.cluster.rules().is_on(RuleName::CommitOwnTermOnly) {
             explanation.allow_for_leader_term(deciding_event, step.me.hard_state().term);
         }
-        explanation.allow_for_earlier_vote(deciding_event, step.me.hard_state(), Wording::ONE);
+        explanation.mention_earlier_vote(deciding_event, step.me.hard_state(), Wording::ONE);
         let mut sentences = vec![format!("{explanation}.")];
         if matches!(deciding_event.fact, Fact::Node(Event::Appended { .. })) {
             // The event does not say this, so the rule does.

@@ -26,7 +26,7 @@ pub(super) const HORIZON_TICKS_MIN: u64 = 30;
 const HORIZON_TICKS_MAX: u64 = 200;
 /// The work budget for one answer, in node ticks and deliveries.
 const WORK_MAX: u64 = 20_000;
-/// The work budget for checking what waiting alone brings. A frame may spend it too.
+/// The work budget of [`wait_for`]. It is small, because drawing calls that function too.
 const WAITING_WORK_MAX: u64 = 4_000;
 /// The maximum number of alternative statements recommended for one goal.
 const ADVICE_MAX: usize = 3;

@@ -21,7 +21,7 @@ pub(crate) struct Stall {
 }
 
 impl Facts<'_> {
-    /// Returns `None` unless an election stalls, and no leader is elected, for as far as the lookahead reaches.
+    /// Returns the stall, if it lasts for the whole lookahead and no leader is elected meanwhile.
     pub(crate) fn stall(&self) -> Option<Stall> {
         let candidate_of = |voter: NodeId| {
             let candidate = self.view.node(self.view.node(voter)?.hard_state().vote?)?;
@@ -122,8 +122,8 @@ pub(super) fn add_election_obstacles(cx: &AnswerContext<'_>, answer: &mut Answer
     }
 }
 
-/// Describes a server's election timer. It is said to run out, followed by `sequel`, only if nothing restarts it first.
-pub(super) fn describe_timer(cx: &AnswerContext<'_>, node: NodeView<'_>, sequel: &str) -> String {
+/// Describes a server's election timer. Says that it runs out only if nothing restarts it first, and then appends `suffix`.
+pub(super) fn describe_timer(cx: &AnswerContext<'_>, node: NodeView<'_>, suffix: &str) -> String {
     let view = cx.facts.view;
     let timer = cx.facts.timer(node);
     let TimerStatus::RunsOut { after, .. } = timer else { return timer.to_string() };
@@ -135,7 +135,7 @@ pub(super) fn describe_timer(cx: &AnswerContext<'_>, node: NodeView<'_>, sequel:
     // Within a tick, its clock may not have had its turn yet.
     let is_on_time = (after - u64::from(view.is_mid_tick())..=after).contains(&end.ticks_ahead);
     match restarting_message(&end.event) {
-        None if is_on_time => format!("{timer}{sequel}"),
+        None if is_on_time => format!("{timer}{suffix}"),
         Some(message) if end.ticks_ahead <= after => {
             format!("{time_left}, but {message} restarts it {}", end.when())
         }

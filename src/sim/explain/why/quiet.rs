@@ -65,7 +65,7 @@ fn describe_futile_wait(cx: &AnswerContext<'_>) -> Option<String> {
             matches!(event.fact, Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }))
         });
         return Some(format!(
-            "waiting commits nothing in the next {}",
+            "waiting commits no new entry in the next {}",
             ticks(ticks_searched.err()?)
         ));
     }

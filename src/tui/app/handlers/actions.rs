@@ -125,9 +125,10 @@ impl App {
 
     /// Starts an action, unless a command is still running or the task does not allow it.
     pub(crate) fn start_action(&mut self, action: Action) -> KeyResult {
+        // An action that is refused must leave the alarm, and the work that waits for it.
+        self.admit_action(&action)?;
         self.close_alarm_to_act();
         self.check_idle()?;
-        self.admit_action(&action)?;
         if self.would_fork(action.clone()) {
             self.ui.say(NEW_BRANCH);
         }

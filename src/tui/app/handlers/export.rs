@@ -67,7 +67,7 @@ impl App {
 
     /// Reports the result of a copy. A terminal never confirms that it accepted the text.
     pub fn copied(&mut self, text: &str, result: Result<(), String>) {
-        let limit = self.limit_of_copy();
+        let limit = self.copy_caveat();
         match result {
             Ok(()) if self.ui.preferences.in_browser => {
                 self.ui.say(format!("copied: a link to this moment{limit}"));
@@ -78,7 +78,7 @@ impl App {
     }
 
     /// The words that say what a copied command does not restore, if anything.
-    pub(crate) fn limit_of_copy(&self) -> &'static str {
+    pub(crate) fn copy_caveat(&self) -> &'static str {
         if self.simulation.attempt().is_some() { ", without the task" } else { "" }
     }
 

@@ -1,7 +1,7 @@
 //! Saving during a task: the file that a hand-in goes to, and what the student is told about it.
 //!
-//! The prompt takes the student's name or a file's. A file that is named after the student never replaces other work,
-//! but gets the next of several names. [`crate::session::course::grading`] makes the text.
+//! The prompt takes the student's name or a file's. If the student's file holds other work, the next free name is used.
+//! [`crate::session::course::grading`] makes the text.
 
 use super::export::{PLAY_EXTENSION, known_extension, slug};
 use crate::session::TaskState;

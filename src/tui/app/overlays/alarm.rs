@@ -12,11 +12,13 @@ use crate::tui::toolkit::scroll::Scroll;
 const STEP_KEYS: [Key; 2] = [Key::char('s'), Key::char('e')];
 
 impl App {
-    /// Opens the alarm, and ends the command that caused it. A play and the path of a search only wait.
+    /// Opens the alarm, and ends the command that caused it. A play or a found path is paused instead.
     pub(in crate::tui::app) fn raise_alarm(&mut self, violations: Vec<Violation>) {
         let only_waits = self.simulation.outlasts_alarm() || self.found.is_some();
-        self.ui.has_alarm_ended_command = !only_waits && self.simulation.stop_at_alarm();
         self.show_alarm(violations);
+        if !only_waits {
+            self.ui.has_alarm_ended_command = self.simulation.stop_at_alarm();
+        }
     }
 
     /// Closes the alarm, and drops the work that waits for it, so that an action applies to what the user sees.
@@ -30,6 +32,7 @@ impl App {
     /// Opens the alarm, and pauses until the user has read it.
     pub fn show_alarm(&mut self, violations: Vec<Violation>) {
         self.ui.open_alarm_and_pause(violations);
+        self.ui.has_alarm_ended_command = false;
         // The alarm has the details, so leave the footer to its keys.
         self.ui.clear_status();
         self.ui.close_overlay();

@@ -38,10 +38,10 @@ impl App {
     pub(crate) fn toggle_selected_rule(&mut self) -> KeyResult {
         let rule = selected_rule(&self.ui).ok_or(ON_HEADING)?;
         let switches_on = !self.simulation.view().rules().is_on(rule);
-        self.close_alarm_to_act();
-        self.check_idle()?;
         let action = Action::SetRule(rule, switches_on);
         self.admit_action(&action)?;
+        self.close_alarm_to_act();
+        self.check_idle()?;
         let status = if switches_on {
             format!("{rule} is on again")
         } else if shipped_play(&play_name(rule)).is_some() {

@@ -43,7 +43,7 @@ pub(super) enum Plan {
     StopChaos,
     Reload,
     /// Shows or hides the elapsed and the planned time of a lecture.
-    ToggleLectureTime,
+    ShowLectureTime(bool),
     Quit,
 }
 
@@ -76,7 +76,7 @@ impl App {
             Plan::StartChaos => self.start_chaos()?,
             Plan::StopChaos => self.stop_chaos(),
             Plan::Reload => self.request_reload()?,
-            Plan::ToggleLectureTime => self.ui.preferences.shows_lecture_time ^= true,
+            Plan::ShowLectureTime(shows) => self.ui.preferences.shows_lecture_time = shows,
             Plan::Quit => self.send_loop_request(LoopRequest::Quit),
         }
         Ok(())
@@ -122,7 +122,7 @@ impl App {
             Plan::Window(command) => self.check_command_allowed(command),
             Plan::StartChaos => self.check_chaos(),
             Plan::Reload => self.file_to_reload().map(drop),
-            Plan::ToggleLectureTime if !self.ui.room.is_lecture => {
+            Plan::ShowLectureTime(true) if !self.ui.room.is_lecture => {
                 Err("only a lecture in the presenter view has a plan; try `open lecture`"
                     .to_owned())
             }

@@ -90,7 +90,8 @@ impl App {
             Plan::StartChaos => "runs the clock, with random faults and requests".to_owned(),
             Plan::StopChaos => "stops the random faults".to_owned(),
             Plan::Reload => "reads the play's file again, and keeps your place".to_owned(),
-            Plan::ToggleLectureTime => "shows or hides the elapsed and planned time".to_owned(),
+            Plan::ShowLectureTime(true) => "shows the elapsed and planned time".to_owned(),
+            Plan::ShowLectureTime(false) => "hides the elapsed and planned time".to_owned(),
             Plan::Quit => "quits".to_owned(),
         }
     }
@@ -156,7 +157,7 @@ impl App {
         }
     }
 
-    /// What the past means for an `until`, if anything.
+    /// A remark if `until` ignores earlier events, or already holds.
     fn remark_on_until(&self, instruction: &Instruction) -> Option<&'static str> {
         let Instruction::Until { condition, .. } = instruction else { return None };
         let is_counter = |part| matches!(part, &Condition::Sent(..) | &Condition::Rejected(..));

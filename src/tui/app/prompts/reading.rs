@@ -99,7 +99,10 @@ impl App {
             ("chaos", "" | "on" | "start") => Plan::StartChaos,
             ("chaos", "off" | "stop") => Plan::StopChaos,
             ("chaos", _) => return Some(Err("type `chaos on` or `chaos off`".to_owned())),
-            ("plan", _) => Plan::ToggleLectureTime,
+            ("plan", "") => Plan::ShowLectureTime(!self.ui.preferences.shows_lecture_time),
+            ("plan", "on") => Plan::ShowLectureTime(true),
+            ("plan", "off") => Plan::ShowLectureTime(false),
+            ("plan", _) => return Some(Err("type `plan on` or `plan off`".to_owned())),
             ("reload", "") => Plan::Reload,
             ("reload", _) => {
                 return Some(Err(

@@ -20,8 +20,8 @@ const MESSAGES_MAX: usize = 60;
 /// In a smaller area, nothing is drawn.
 const COLUMNS_MIN: u16 = 12;
 const ROWS_MIN: u16 = 3;
-/// The columns of a server's badge besides its name: brackets, the sign of its role, and a space.
-const BADGE_EXTRA_COLUMNS: u16 = 4;
+/// The columns of a server's card besides its name: brackets, the sign of its role, and a space.
+const CARD_EXTRA_COLUMNS: u16 = 4;
 /// The part of a link on which messages are drawn, as fractions of its length.
 const PATH_START: f64 = 0.15;
 const PATH_LENGTH: f64 = 0.7;
@@ -32,9 +32,9 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     if area.width < COLUMNS_MIN || area.height < ROWS_MIN {
         return;
     }
-    let badge_size = Size::new(logs::name_columns(window) + BADGE_EXTRA_COLUMNS, 1);
-    let ring = Ring::new(replay.servers.len(), badge_size, area);
-    if badge_size.width > area.width || !ring.has_gaps(Margin::new(0, 0)) {
+    let card_size = Size::new(logs::name_columns(window) + CARD_EXTRA_COLUMNS, 1);
+    let ring = Ring::new(replay.servers.len(), card_size, area);
+    if card_size.width > area.width || !ring.has_gaps(Margin::new(0, 0)) {
         Pen::on(buffer, area, 0, theme).text(" needs a larger window", theme.label());
         return;
     }
@@ -43,13 +43,13 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     traffic.add_trails(theme, &mut dots);
     dots.draw(|stroke| stroke, theme, buffer);
     traffic.draw_labels(theme, buffer);
-    for (server, badge) in replay.servers.iter().zip(&ring.cards) {
+    for (server, card) in replay.servers.iter().zip(&ring.cards) {
         let RoleAppearance { sign, style, .. } =
             logs::role_appearance(&replay.known(*server, window.steps_done), theme);
-        wipe(*badge, buffer);
-        let mut pen = Pen::on(buffer, *badge, 0, theme);
+        wipe(*card, buffer);
+        let mut pen = Pen::on(buffer, *card, 0, theme);
         pen.text(&format!("[{sign} "), style)
-            .left(replay.name(*server), badge.width.saturating_sub(BADGE_EXTRA_COLUMNS), style)
+            .left(replay.name(*server), card.width.saturating_sub(CARD_EXTRA_COLUMNS), style)
             .text("]", style);
     }
 }

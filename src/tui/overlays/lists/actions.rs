@@ -259,7 +259,7 @@ impl MenuBuilder<'_> {
             let name = format!("transfer leadership to {successor}");
             self.add_statement("transfer", &[&id, &successor], &name, about, None);
         } else {
-            let obstacle = Some("no voter in reach".to_owned());
+            let obstacle = Some("no voter is ready".to_owned());
             self.add_statement("transfer", &[&id], "transfer leadership", about, obstacle);
         }
     }

@@ -1,4 +1,4 @@
-//! Text sheets: a play's texts, questions and tasks, shown above Time and Why, and the welcome text.
+//! Text sheets: a play's texts, questions and tasks, shown above Why, and the welcome text.
 //!
 //! A text is identified by its `position`: the index of its statement in the play.
 
@@ -53,11 +53,17 @@ pub fn welcome(view: &View<'_>) -> Sheet {
 }
 
 fn explain_timers(view: &View<'_>) -> String {
-    // The smallest windows have no Network, and so no bars.
-    let timers = if view.ui.size_class == SizeClass::Tiny {
-        "Each server has an election timer."
-    } else {
+    // Cards lose their bars if there are too many for the window.
+    let servers_with_bars_max = match view.ui.size_class {
+        SizeClass::TooSmall | SizeClass::Tiny => 0,
+        SizeClass::Small => 5,
+        _ => 9,
+    };
+    let has_bars = view.cluster.node_count() <= servers_with_bars_max;
+    let timers = if has_bars {
         "Each bar is an election timer."
+    } else {
+        "Each server has an election timer."
     };
     let effect = if view.cluster.setup().node.prevote {
         "its server asks whether it could win"

@@ -52,7 +52,8 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
             (correct, total) => format!(": {correct} of {total} right"),
         };
         let text = format!("you are {}{score}", role_play.server);
-        pen.go_to(name_width + LEADER_COLUMN + 1).text(&text, theme.loud().bold());
+        let column = (name_width + LEADER_COLUMN).max(pen.column()) + 1;
+        pen.go_to(column).text(&text, theme.loud().bold());
     } else {
         draw_cluster(view, name_width, left_width, &mut pen);
     }

@@ -95,6 +95,14 @@ pub(super) fn draw_snapshot_and_check(
     if let Some(column) = marked {
         let mut pen = Pen::on(buffer, area, 0, theme);
         draw_compared(view, node, column.index, shape, pen.go_to(column.x));
+        // A command in the second row stays readable.
+        let has_command =
+            column.width > shape.compact_width() && node.log().entry(column.index).is_some();
+        if shape.height > 1 && theme.has_fills() && !has_command {
+            let mut pen = Pen::on(buffer, area, 1, theme);
+            pen.go_to(column.x).clear_ahead(shape.compact_width());
+            pen.repeat(' ', shape.compact_width(), theme.ask().not_underlined());
+        }
     }
 }
 

@@ -16,11 +16,11 @@ pub(super) fn role_wordings(view: &View<'_>, node: NodeView<'_>) -> Vec<String> 
         ServerStatus::Stale => &["STALE"],
         ServerStatus::Alone(_) => &["no majority", "minority", "leader", "leads"],
         ServerStatus::Damaged => &["DAMAGED", "DOWN"],
-        // The symbol says enough, and part of the word would say less.
-        ServerStatus::Follower | ServerStatus::Learner | ServerStatus::Removed => &[""],
         _ => &[],
     };
-    std::iter::once(label).chain(shorter.iter().map(|text| (*text).to_owned())).collect()
+    // If no wording fits, the symbol says more than part of a word.
+    let shorter = shorter.iter().chain(&[""]).map(|text| (*text).to_owned());
+    std::iter::once(label).chain(shorter).collect()
 }
 
 /// A candidate's tally, or a voter's choice. Empty if the server takes no part in an election that the picture shows.
@@ -32,7 +32,7 @@ pub(super) fn election_wordings(view: &View<'_>, node: NodeView<'_>) -> Vec<Stri
     vec![format!("voted {vote}"), format!("{}{vote}", view.theme.signs.next)]
 }
 
-/// `follows s2`: the leader that a follower believes in. That could be the answer to a question.
+/// `follows s2`. `None` during a question, whose answer it could give away.
 pub(super) fn followed_leader(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
     let leader = node.leader().filter(|leader| *leader != node.id() && !view.hides_answers)?;
     Some(format!("follows {leader}"))
@@ -48,7 +48,7 @@ pub(super) fn mixes_terms(view: &View<'_>) -> bool {
     terms.next().is_some_and(|first| terms.any(|term| term != first))
 }
 
-/// A server's vote, if it belongs to an election that the picture shows. A vote for a server that now stands in
+/// A server's vote, if it belongs to an election that the picture shows. A vote for a server that is now a candidate in
 /// another term is left out, because it would seem to count.
 fn current_vote(view: &View<'_>, voter: NodeView<'_>) -> Option<NodeId> {
     let vote = role::shown_vote(view, voter)?;
@@ -84,7 +84,8 @@ fn tally_wordings(view: &View<'_>, candidate: NodeView<'_>) -> Vec<String> {
         wordings.extend([format!("{meter} {count}"), meter]);
     }
     if view.hides_answers {
-        wordings.extend([count, received.to_string()]);
+        // A bare number would look like a timer.
+        wordings.extend([count, String::new()]);
     } else {
         wordings.extend([view.votes(candidate), count, format!("{tally:#}")]);
     }

@@ -16,7 +16,7 @@ use crate::tui::context::{ServerStatus, View, words};
 use crate::tui::screen::role;
 use crate::tui::toolkit::pen::{Pen, columns, digits, wipe};
 use crate::tui::toolkit::ring::Ring;
-use crate::tui::toolkit::ring::seats::AISLE_WIDTH;
+use crate::tui::toolkit::ring::seats::CARD_GAP_WIDTH;
 use crate::tui::toolkit::theme::Theme;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect, Size};
@@ -25,20 +25,20 @@ use ratatui::style::Style;
 /// The sizes of a card, largest first. Each comes with the percentage of the area that the cards may cover, and the columns
 /// that must remain between two cards side by side, because the messages need the rest.
 const SIZES: [(Size, u32, u16); 9] = [
-    (Size::new(20, 5), 33, AISLE_WIDTH),
-    (Size::new(17, 4), 33, AISLE_WIDTH),
-    (Size::new(14, 3), 33, AISLE_WIDTH),
-    (Size::new(12, 3), 36, AISLE_WIDTH),
-    (Size::new(9, 3), 40, AISLE_WIDTH),
-    (Size::new(12, 2), 33, AISLE_WIDTH),
-    (Size::new(9, 2), 40, AISLE_WIDTH),
+    (Size::new(20, 5), 22, CARD_GAP_WIDTH),
+    (Size::new(17, 4), 28, CARD_GAP_WIDTH),
+    (Size::new(14, 3), 33, CARD_GAP_WIDTH),
+    (Size::new(12, 3), 36, CARD_GAP_WIDTH),
+    (Size::new(9, 3), 40, CARD_GAP_WIDTH),
+    (Size::new(12, 2), 33, CARD_GAP_WIDTH),
+    (Size::new(9, 2), 40, CARD_GAP_WIDTH),
     (Size::new(8, 2), 40, 6),
-    (Size::new(10, 1), 40, AISLE_WIDTH),
+    (Size::new(10, 1), 40, CARD_GAP_WIDTH),
 ];
 /// The sizes if none of those fits: with the timer as a number, and with only the symbol and the name. Such cards may touch.
 const SIZE_WITHOUT_BAR: Size = Size::new(7, 1);
 const SIZE_MIN: Size = Size::new(4, 1);
-/// A narrower card writes into its last column, so brackets need one more.
+/// Below this width, a card needs an extra column for its closing bracket.
 const WIDTH_WITH_MARGINS: u16 = 12;
 /// From this width on, the term stands beside the name.
 const WIDTH_FOR_TERM: u16 = 14;
@@ -67,20 +67,23 @@ pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> Ring {
 }
 
 fn card_size(count: usize, area: Rect) -> Size {
-    let for_names = |size: Size| Size { width: size.width + digits(count as u64) - 1, ..size };
-    let fits = |(size, percent_max, aisle_min): &(Size, u32, u16)| {
-        let size = for_names(*size);
-        let width = if count > 2 { 2 * size.width + aisle_min } else { size.width };
+    let widened_for_names =
+        |size: Size| Size { width: size.width + digits(count as u64) - 1, ..size };
+    let fits = |(size, percent_max, gap_min): &(Size, u32, u16)| {
+        let size = widened_for_names(*size);
+        let width = if count > 2 { 2 * size.width + gap_min } else { size.width };
         let ring = Ring::new(count, size, area);
         width <= area.width
             && size.height <= area.height
             && ring.covered_percent() <= *percent_max
             && ring.has_gaps(Margin::new(2, 1))
     };
-    let has_room =
-        |size: &Size| Ring::new(count, for_names(*size), area).has_gaps(Margin::new(1, 0));
+    let keeps_cards_apart =
+        |size: &Size| Ring::new(count, widened_for_names(*size), area).has_gaps(Margin::new(1, 0));
     let roomy = SIZES.into_iter().find(fits).map(|(size, ..)| size);
-    for_names(roomy.or(Some(SIZE_WITHOUT_BAR).filter(has_room)).unwrap_or(SIZE_MIN))
+    widened_for_names(
+        roomy.or(Some(SIZE_WITHOUT_BAR).filter(keeps_cards_apart)).unwrap_or(SIZE_MIN),
+    )
 }
 
 pub(super) fn draw(view: &View<'_>, ring: &Ring, buffer: &mut Buffer) {
@@ -160,8 +163,8 @@ impl<'v, 'a> Card<'v, 'a> {
         }
     }
 
-    /// A pen on the part of a row that may have text. A narrow card has no blank column at its end, nor a single row at its
-    /// start.
+    /// A pen on the part of a row that may have text. The first column is blank, except on a one-row card. Brackets take the
+    /// first and the last column.
     fn pen<'b>(&self, row: u16, buffer: &'b mut Buffer) -> Pen<'b> {
         let has_brackets = self.theme.needs_brackets();
         let left = u16::from(has_brackets || self.area.height > 1);
@@ -201,7 +204,7 @@ impl<'v, 'a> Card<'v, 'a> {
         pen.go_to_last(width).text(&text, self.title_style.not_bold());
     }
 
-    /// Whether a row is free for the term: that of a missing timer, or one of the largest card's.
+    /// Whether the term gets its own row: on the largest card, or if there is no timer.
     fn has_term_row(&self) -> bool {
         self.area.height > 4 || self.view.timers().timer(self.node.id()).is_none()
     }
@@ -239,7 +242,7 @@ impl<'v, 'a> Card<'v, 'a> {
         }
     }
 
-    /// Draws `●s2 ━━─ 15`. A vote or a tally takes the place of the number, and the role that of a missing timer.
+    /// Draws `●s2 ━━─ 15`. A vote or a tally replaces the number. Without a timer, the role is shown.
     fn draw_single_row(&self, pen: &mut Pen<'_>) {
         self.draw_name(false, pen);
         if pen.room() <= FIELD_WIDTH {
@@ -276,7 +279,7 @@ impl<'v, 'a> Card<'v, 'a> {
         pen.repeat(whole, halves / 2, bar_style).repeat(half, halves % 2, bar_style);
         pen.repeat(empty, length - halves.div_ceil(2), track_style);
         let width = field_width.min(pen.room());
-        if let Some(text) = replacements.iter().find(|text| columns(text) <= width) {
+        if let Some(text) = replacements.iter().find(|text| (1..=width).contains(&columns(text))) {
             pen.right(text, width, self.body_style.patch(theme.loud()));
         } else {
             pen.symbol(' ', self.body_style);

@@ -120,14 +120,14 @@ fn share_labels(messages: Vec<(FlightPath, MessageSign)>) -> (Vec<FlightPath>, V
     (paths, labels)
 }
 
-/// Gives the labels their wordings, without the longest if they would need more than `cells_max` cells. The replies `yes` and
+/// Gives the labels their wordings, and shortens them until they fit into `cells_max` cells. The replies `yes` and
 /// `no` are shortened last. This depends only on what is in flight, so that labels do not flicker while they move.
 fn shorten(labels: &mut [Label], cells_max: u32, theme: &Theme) {
     type Filter = fn(&MessageSign) -> bool;
     for label in labels.iter_mut() {
         label.wordings = label.sign.wordings(theme).into();
     }
-    // Each step has a limit of cells, and how many wordings the labels that it applies to keep if they exceed it.
+    // While the labels need more cells than a step allows, those that it matches keep only their shortest wordings.
     // Commands repeat what Logs shows, so they stay only while there is plenty of room.
     let steps: [(u32, usize, Filter); 5] = [
         (cells_max / 2, 2, MessageSign::is_append),

@@ -185,7 +185,9 @@ fn describe_disturbed(disturbance: Disturbance, reached: Option<Tally>) -> Vec<S
         None => "There is no leader.".to_owned(),
         // A paused leader does nothing, and reaches no server.
         Some(reached) if reached.counted().is_empty() => return vec![fault],
-        Some(reached) => format!("{} acts as leader, and reaches {reached}.", reached.server()),
+        Some(reached) => {
+            format!("{} acts as leader, and reaches {reached} both ways.", reached.server())
+        }
     };
     vec![fault, leader]
 }

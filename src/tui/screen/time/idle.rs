@@ -36,7 +36,7 @@ pub(super) fn stretches(view: &View<'_>, since: Tick, visible_ticks: u64) -> Vec
     let mut stretches = Vec::new();
     let mut end = now.0;
     let mut length = 0;
-    for tick in busy.range(since..now).rev() {
+    for tick in busy.range(since.min(now)..now).rev() {
         if length >= visible_ticks {
             break;
         }
@@ -61,7 +61,7 @@ fn newest_ticks(
     (0..count).zip(distinct).map(|(_, tick)| tick)
 }
 
-/// The greatest length for the stretches that makes them at most `spare` longer, in total, than [`LENGTH_MIN`] does.
+/// Shares `spare` ticks among the stretches, and returns the length that each may have.
 pub(super) fn length_max(stretches: &[Range<u64>], spare: u64) -> u64 {
     let growth = |length: u64| -> u64 {
         stretches.iter().map(|stretch| (stretch.end - stretch.start).min(length) - LENGTH_MIN).sum()

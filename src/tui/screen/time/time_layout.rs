@@ -190,7 +190,7 @@ impl Diagram {
         i32::from(self.lanes.width) * 3 / 4
     }
 
-    /// How many more ticks would fit before `tick`, and the one before it, scrolled out.
+    /// How many more ticks fit while `tick` and the one before it stay in view.
     fn spare_ticks(&self, tick: Tick) -> u64 {
         let Some(column) = self.tick_columns.get(&tick) else { return 0 };
         let spare_width = self.past_width() - (self.now - column) - self.tick_width;

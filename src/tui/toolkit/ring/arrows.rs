@@ -1,5 +1,5 @@
-//! Chooses the arrow of a message. A terminal has only eight arrows, or four in ASCII, so from many cells none of them
-//! points at the receiver rather than at another server.
+//! Chooses the arrow of a message. A terminal has only eight arrows, or four in ASCII, so from many cells, no arrow points
+//! clearly at the receiver.
 
 use crate::tui::toolkit::dots::{Bounds, Point};
 use crate::tui::toolkit::theme::Theme;
@@ -7,8 +7,8 @@ use std::f64::consts::FRAC_1_SQRT_2 as DIAGONAL;
 
 /// The largest angle by which an arrow may miss its receiver's card, in radians.
 const MISS_MAX: f64 = 0.35;
-/// The angle by which an arrow that misses its receiver must miss every other card more, in radians.
-const LEAD_MIN: f64 = 0.2;
+/// If an arrow misses its receiver, it must miss every other card by this much more, in radians.
+const ANGLE_MARGIN_MIN: f64 = 0.2;
 /// A length in dots that is enough to leave any screen.
 const RAY_LENGTH: f64 = 2000.0;
 
@@ -73,7 +73,7 @@ impl Arrow {
         let is_no_rival = |other: Bounds| match (own, self.aim(cell, other)) {
             (Aim::Hit(own), Aim::Hit(behind)) => own < behind,
             (Aim::Miss(_), Aim::Hit(_)) => false,
-            (Aim::Miss(own), Aim::Miss(angle)) if angle < own + LEAD_MIN => false,
+            (Aim::Miss(own), Aim::Miss(angle)) if angle < own + ANGLE_MARGIN_MIN => false,
             (_, Aim::Miss(_)) => alignment(other) < alignment(cards[receiver]),
         };
         cards.iter().enumerate().all(|(slot, card)| slot == receiver || is_no_rival(*card))

@@ -1,7 +1,7 @@
 //! Places the labels of messages on a ring: clear of the cards and of each other, on each link in their order of arrival, and
 //! where their arrows point at their receivers.
 //!
-//! Each label takes the cheapest place. Costs are in dots: one dot along its link costs [`ALONG_COST`].
+//! Each label goes to the position with the lowest cost. Moving it one dot sideways costs 1.
 
 use super::arrows::Arrow;
 use super::{CELL_HEIGHT, CELL_WIDTH, Ring};
@@ -14,13 +14,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// How far along its link a lost message is drawn.
 const PROGRESS_LOST: f64 = 0.35;
-/// In a still frame, a message is this part of a tick away from both ends of its link, so that its trail shows the sender and
+/// How far along its link a still frame shows a message that is due.
+const PROGRESS_DUE: f64 = 0.9;
+/// In a still frame, any other message is this part of a tick away from both ends of its link, so that its trail shows the sender and
 /// the replies to one server do not pile up.
 const STILL_TICKS: f64 = 0.5;
 /// The distance between a link and the lane of one direction, in dots.
 const LANE_OFFSET: f64 = 2.5;
 /// How much nearer to the receiver a message is drawn than the next one on its link, in dots.
-const LEAD_MIN: f64 = 3.5;
+const GAP_MIN: f64 = 3.5;
 /// The cosine of the largest angle between an arrow and the way to the middle of its receiver's card.
 const ALIGNMENT_MIN: f64 = 0.75;
 
@@ -32,10 +34,10 @@ const SHORTENING_COST: f64 = 24.0;
 /// The cost of a trail that passes behind a card, whose server would then seem to be the sender.
 const HIDDEN_TRAIL_COST: f64 = 30.0;
 /// The costs of a cell, by what it touches.
-const NEAR_LABEL: u8 = 6;
-const AT_CORNER_OF_CARD: u8 = 6;
-const ABOVE_OR_BELOW_CARD: u8 = 18;
-const BESIDE_CARD: u8 = 60;
+const NEAR_LABEL_COST: u8 = 6;
+const CARD_CORNER_COST: u8 = 6;
+const ABOVE_OR_BELOW_CARD_COST: u8 = 18;
+const BESIDE_CARD_COST: u8 = 60;
 const TAKEN: u8 = u8::MAX;
 /// The columns and rows by which a label may leave its ideal place. In a large pane, it may go a third of the way across.
 const REACH_MIN: (u16, u16) = (12, 5);
@@ -83,6 +85,8 @@ impl FlightPath {
         let travel_time = (age + ticks(now, flight.due)).max(1.0);
         let travelled = match elapsed {
             Some(elapsed) => (age + elapsed).min(travel_time),
+            // It arrives within the current tick, so it is drawn ahead of those that were sent in that tick.
+            None if flight.due <= now => travel_time * PROGRESS_DUE,
             None => (age + STILL_TICKS).min(travel_time - STILL_TICKS),
         };
         Self::new(flight.envelope.from, flight.envelope.to, travelled / travel_time)
@@ -102,8 +106,9 @@ impl FlightPath {
 struct Lane {
     from: NodeId,
     to: NodeId,
-    /// The way from inside one card to inside the other, and the part of it on which a label keeps its distance from them.
+    /// The way from inside one card to inside the other.
     route: Route,
+    /// The part of the route on which a label keeps its distance from the cards.
     course: Route,
     /// The index of each placed path, and its distance from the receiver.
     placed: Vec<(usize, f64)>,
@@ -167,7 +172,7 @@ impl Lane {
     fn is_in_order(&self, index: usize, remaining: f64) -> bool {
         self.placed.iter().all(|&(other, other_remaining)| {
             let lag = remaining - other_remaining;
-            if other < index { lag >= LEAD_MIN } else { lag <= -LEAD_MIN }
+            if other < index { lag >= GAP_MIN } else { lag <= -GAP_MIN }
         })
     }
 }
@@ -191,7 +196,7 @@ pub(crate) fn place(ring: &Ring, mut paths: Vec<FlightPath>, arrows: &[Arrow]) -
         lanes.insert((from, to), lane);
     }
 
-    let mut floor = Floor::new(ring, arrows);
+    let mut grid = CostGrid::new(ring, arrows);
     let mut by_rank: Vec<_> = paths.iter().enumerate().collect();
     by_rank.sort_by_key(|(_, path)| path.rank);
     let mut trails = Vec::new();
@@ -199,20 +204,20 @@ pub(crate) fn place(ring: &Ring, mut paths: Vec<FlightPath>, arrows: &[Arrow]) -
         let Some(lane) = lanes.get_mut(&(path.from, path.to)).filter(|it| !it.is_full) else {
             continue;
         };
-        let Some(trail) = floor.cheapest_trail(index, path, lane) else {
+        let Some(trail) = grid.cheapest_trail(index, path, lane) else {
             lane.is_full = true;
             continue;
         };
         lane.placed.push((index, lane.distance_left(trail.route.end)));
-        floor.raise_cost(trail.label.outer(Margin::new(2, 1)), NEAR_LABEL);
-        floor.raise_cost(trail.label.outer(Margin::new(1, 0)), TAKEN);
+        grid.raise_cost(trail.label.outer(Margin::new(2, 1)), NEAR_LABEL_COST);
+        grid.raise_cost(trail.label.outer(Margin::new(1, 0)), TAKEN);
         trails.push(trail);
     }
     trails
 }
 
 /// The ring's area, with what it costs to put a label on each cell.
-struct Floor<'a> {
+struct CostGrid<'a> {
     ring: &'a Ring,
     arrows: &'a [Arrow],
     cards: Vec<Bounds>,
@@ -220,20 +225,20 @@ struct Floor<'a> {
     costs: Vec<u8>,
 }
 
-impl<'a> Floor<'a> {
+impl<'a> CostGrid<'a> {
     fn new(ring: &'a Ring, arrows: &'a [Arrow]) -> Self {
         let mut walls = Dots::new(ring.area);
         ring.walls.lines().for_each(|(from, to)| walls.line(from, to, ()));
         let costs = walls.marked_cells().map(|is_wall| if is_wall { TAKEN } else { 0 }).collect();
         let cards = ring.cards.iter().map(|card| ring.bounds(*card)).collect();
-        let mut floor = Self { ring, arrows, cards, costs };
+        let mut grid = Self { ring, arrows, cards, costs };
         for card in &ring.cards {
-            floor.raise_cost(card.outer(Margin::new(1, 1)), AT_CORNER_OF_CARD);
-            floor.raise_cost(card.outer(Margin::new(0, 1)), ABOVE_OR_BELOW_CARD);
-            floor.raise_cost(card.outer(Margin::new(1, 0)), BESIDE_CARD);
-            floor.raise_cost(*card, TAKEN);
+            grid.raise_cost(card.outer(Margin::new(1, 1)), CARD_CORNER_COST);
+            grid.raise_cost(card.outer(Margin::new(0, 1)), ABOVE_OR_BELOW_CARD_COST);
+            grid.raise_cost(card.outer(Margin::new(1, 0)), BESIDE_CARD_COST);
+            grid.raise_cost(*card, TAKEN);
         }
-        floor
+        grid
     }
 
     /// The indexes in [`Self::costs`] of a row of cells inside the area.
@@ -254,7 +259,8 @@ impl<'a> Floor<'a> {
     /// The best place for a message's label. Without room for any wording with an arrow, it gets a single cell.
     fn cheapest_trail(&self, index: usize, path: &FlightPath, lane: &Lane) -> Option<Trail> {
         let travelled = lane.course.up_to(path.progress.clamp(0.0, 1.0));
-        let mut search = Search { index, lane, travelled, cost: f64::INFINITY, best: None };
+        let mut search =
+            PlacementSearch { index, lane, travelled, cost: f64::INFINITY, best: None };
         for (step, width) in (0..).zip(&path.widths) {
             self.search(&mut search, *width, true, f64::from(step) * SHORTENING_COST);
         }
@@ -265,7 +271,13 @@ impl<'a> Floor<'a> {
     }
 
     /// Tries the places for a label of one width. The nearest come first, so that most others are ruled out by their distance.
-    fn search(&self, search: &mut Search<'_>, width: u16, needs_arrow: bool, base_cost: f64) {
+    fn search(
+        &self,
+        search: &mut PlacementSearch<'_>,
+        width: u16,
+        needs_arrow: bool,
+        base_cost: f64,
+    ) {
         let area = self.ring.area;
         let Some(x_max) = area.right().checked_sub(width).filter(|x| *x >= area.x) else { return };
         let ideal = search.travelled.end;
@@ -294,7 +306,13 @@ impl<'a> Floor<'a> {
     }
 
     /// Makes a place the best one of a search, if it is allowed and still the cheapest with all its costs.
-    fn try_place(&self, search: &mut Search<'_>, label: Rect, needs_arrow: bool, cost: f64) {
+    fn try_place(
+        &self,
+        search: &mut PlacementSearch<'_>,
+        label: Rect,
+        needs_arrow: bool,
+        cost: f64,
+    ) {
         let lane = search.lane;
         let cell_cost = self.costs[self.indexes(label)].iter().copied().max().unwrap_or(TAKEN);
         let mut cost = cost + f64::from(cell_cost);
@@ -330,7 +348,8 @@ impl<'a> Floor<'a> {
             let cell = if arrow.is_leading { first } else { last };
             let alignment = arrow.alignment(cell, target);
             if alignment > alignment_min && arrow.points_at(cell, receiver.slot(), &self.cards) {
-                (best, alignment_min) = (Some(*arrow), alignment);
+                best = Some(*arrow);
+                alignment_min = alignment;
             }
         }
         best
@@ -338,7 +357,7 @@ impl<'a> Floor<'a> {
 }
 
 /// The search for the place of one message.
-struct Search<'a> {
+struct PlacementSearch<'a> {
     index: usize,
     lane: &'a Lane,
     /// The part of the lane's course that ends at the label's ideal place.

@@ -5,7 +5,7 @@ use ratatui::layout::{Margin, Rect, Size};
 use std::f64::consts::TAU;
 
 /// The columns between two cards that sit side by side, if the area allows it. A label fits there, with a gap on each side.
-pub(crate) const AISLE_WIDTH: u16 = 9;
+pub(crate) const CARD_GAP_WIDTH: u16 = 9;
 
 /// The places of `count` cards, clockwise from the top. They form an ellipse that fills the area, but
 /// move apart where they would touch each other.
@@ -17,10 +17,10 @@ pub(super) fn seats(count: usize, card: Size, area: Rect) -> Vec<Rect> {
     let area = area.inner(Margin::new(0, spare_height / 6));
     let tops = level_tops(&angles, card.height, area.height);
     let free_width = area.width.saturating_sub(card.width);
-    let indent = u16::from(free_width > card.width + AISLE_WIDTH + 2);
+    let indent = u16::from(free_width > card.width + CARD_GAP_WIDTH + 2);
     let middle = f64::from(free_width) / 2.0;
     let offset_max = middle - f64::from(indent);
-    let offset_min = f64::from(card.width + AISLE_WIDTH) / 2.0;
+    let offset_min = f64::from(card.width + CARD_GAP_WIDTH) / 2.0;
     let widest = angles.iter().map(|angle| angle.sin()).fold(f64::EPSILON, f64::max);
     let seat = |slot: usize| {
         let level = slot.min(count - slot);
