@@ -144,7 +144,7 @@ fn a_new_leader_gets_no_credit_for_what_the_old_one_committed() {
 
 #[test]
 fn servers_act_on_their_own_in_a_detour_from_an_earlier_tick() {
-    let mut window = lecture_at("and follows s3");
+    let mut window = lecture_at("s3 sends heartbeats");
     window.keys("b").sees("You went back in time. Press n to return");
     assert!(!window.view().setup().node.noop, "as the lecture has it");
     assert_eq!(crash_the_leader(&mut window), None);
