@@ -1,6 +1,11 @@
 //! What stands around a question or a task must neither answer it nor lead astray.
 
 use crate::tui::window::TestWindow;
+use granary::play::statement::Instruction;
+use granary::session::{Page, all_shipped};
+
+/// More pages than any play has.
+const PAGES_MAX: usize = 200;
 
 fn at_text(play: &str, number: usize) -> TestWindow {
     let mut window = TestWindow::shipped(play);
@@ -15,12 +20,12 @@ fn an_earlier_ok_does_not_stand_above_a_question() {
 }
 
 #[test]
-fn the_size_of_a_majority_is_not_shown_just_before_a_question() {
+fn the_size_of_a_majority_is_not_shown_until_the_answer() {
     at_text("lecture", 14).sees("x=3 at s3  waits").misses("needs 3");
-    for number in 4..=6 {
+    for number in 4..=8 {
         at_text("lessons/first-election", number).sees("▮").misses("▯").misses("needs 3");
     }
-    at_text("lessons/first-election", 8).sees("▮▮▯");
+    at_text("lessons/more-than-half-of-all", 10).sees("▮▮▯");
 }
 
 #[test]
@@ -45,4 +50,92 @@ fn a_different_split_vote_is_told_from_the_one_that_was_asked_for() {
     let text = window.column().replace("▌ ", "");
     assert!(text.contains("but the task needs it to vote for itself"), "{text}");
     at_text("challenges/split-vote", 2).keys("1 t 2 t 3 t 5 < 2 s s").sees("✓ Done");
+}
+
+/// Whether an entry has the mark of a conflict, or the legend explains it.
+fn marks_conflict(window: &mut TestWindow) -> bool {
+    let shown = window.shown();
+    let mut after_marks = shown.split('!').skip(1);
+    after_marks.any(|rest| rest.starts_with(char::is_numeric) || rest.starts_with(" conflict"))
+}
+
+#[test]
+fn no_shipped_question_is_answered_by_a_mark_or_a_count() {
+    let mut question_count = 0;
+    for play in all_shipped() {
+        let statements = play.play().expect("it is a play").statements;
+        let texts: Vec<_> = statements
+            .iter()
+            .enumerate()
+            .filter(|(_, statement)| statement.what.words().is_some())
+            .collect();
+        let is_question = |at: usize| matches!(statements[at].what, Instruction::Ask(_));
+        if !texts.iter().any(|(index, _)| is_question(*index)) {
+            continue;
+        }
+        for (width, height) in [(80, 24), (120, 30), (200, 50)] {
+            let mut window = TestWindow::shipped(play.name).sized(width, height);
+            window.app.present_lecture();
+            let mut is_open = false;
+            for _ in 0..PAGES_MAX {
+                if let Some(Page::Text(index) | Page::Question(index)) =
+                    window.keys("PgDn").app.simulation.page()
+                {
+                    let is_answer = matches!(statements[index].what, Instruction::Answer(_));
+                    is_open = is_question(index) || (is_open && !is_answer);
+                    question_count += usize::from(is_question(index));
+                    let next = texts.iter().find(|(next, _)| *next > index);
+                    if is_open || next.is_some_and(|(next, _)| is_question(*next)) {
+                        assert!(!marks_conflict(&mut window), "{}", window.shown());
+                    }
+                    if is_open {
+                        window.misses("▯").misses("needs 3").misses("needs 2");
+                    }
+                }
+                if window.app.simulation.next_of_play().is_none() {
+                    break;
+                }
+            }
+        }
+    }
+    assert!(question_count >= 3 * 50, "{question_count}");
+}
+
+#[test]
+fn a_teachers_question_hides_conflicts_unless_the_text_refers_to_the_mark() {
+    let play = |before: &str| {
+        format!(
+            r#"cluster 4; elect s4; settle; isolate s4; submit s4 set Town Ulm
+            elect s2; settle; submit s2 set Town "New York"; settle
+            note "The logs differ."
+            note "{before}"
+            crash s2
+            ask "Can s4 win?" | "Yes" | *"No"
+            heal
+            note "All links work again."
+            answer "No."
+            "#
+        )
+    };
+    for (before, is_named) in [("Look closely!", false), ("s4 has a conflict (!).", true)] {
+        for view_key in ["", "V"] {
+            let mut window = TestWindow::playing(&play(before)).sized(120, 30);
+            window.keys(view_key);
+            let marked = [(); 5].map(|()| marks_conflict(window.keys("PgDn")));
+            assert_eq!(marked, [true, is_named, false, false, true], "{before} {view_key}");
+        }
+    }
+}
+
+#[test]
+fn a_split_vote_is_not_announced_on_the_page_before_the_question() {
+    at_text("lessons/nobody-wins", 4).sees("heard s1 first").misses("split vote");
+    at_text("lessons/nobody-wins", 6).sees("split vote in term 1");
+    at_text("lessons/time", 5).sees("split vote in term 10");
+}
+
+#[test]
+fn the_lecture_draws_heartbeats_where_it_speaks_of_them() {
+    let mut window = at_text("lecture", 13).sized(120, 30);
+    window.sees("s3 sends heartbeats").keys("V").sees("4 heartbeats in flight");
 }

@@ -163,6 +163,41 @@ impl Simulation {
         at_this_moment.any(|instruction| matches!(instruction, Instruction::Ask(_)))
     }
 
+    /// Whether the current text lies between a question and its answer.
+    pub(crate) fn is_answer_pending(&self) -> bool {
+        let Some(Page::Text(index)) = self.page_ahead() else { return false };
+        let statements = self.story.statements();
+        let (_, mut ahead) = self.story.texts_around(index);
+        if matches!(statements[index].what, Instruction::Answer(_)) {
+            ahead = ahead.get(1..).unwrap_or_default();
+        }
+        // An answer belongs to the latest open question, so one that is left over belongs to an earlier question.
+        let open_count = ahead.iter().try_fold(0_usize, |count, at| match statements[*at].what {
+            Instruction::Ask(_) => Some(count + 1),
+            Instruction::Answer(_) => count.checked_sub(1),
+            _ => Some(count),
+        });
+        open_count.is_none()
+    }
+
+    /// The current text, if it leads up to a question, asks it, or comes before its answer.
+    pub(crate) fn text_around_question(&self) -> Option<&str> {
+        let (Page::Text(index) | Page::Reply(index) | Page::Question(index)) = self.page_ahead()?
+        else {
+            return None;
+        };
+        let statements = self.story.statements();
+        let is_question = |at: usize| matches!(statements[at].what, Instruction::Ask(_));
+        // After a `back`, the question is about a different moment.
+        let leads_up = self.story.texts_around(index + 1).1.first().is_some_and(|next| {
+            let mut between = statements[index..*next].iter().map(|statement| &statement.what);
+            is_question(*next)
+                && !between.any(|it| matches!(it, Instruction::Back(_) | Instruction::BackTo(_)))
+        });
+        let is_around = leads_up || is_question(index) || self.is_answer_pending();
+        self.narrator().text_at(index).filter(|_| is_around)
+    }
+
     /// The newest matching event since the play last started running.
     pub(crate) fn newest_in_playback(
         &self,

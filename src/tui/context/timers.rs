@@ -121,8 +121,9 @@ fn waits_for_election(view: &View<'_>) -> bool {
             && role(flight.envelope.to).is_some_and(|role| role != Role::Leader)
     };
     // While only some clocks have had their turn in a tick, the numbers cannot be compared.
-    let can_tell = !view.hides_answers && !cluster.is_advancing_clocks();
-    can_tell && !has_leader && !cluster.messages_in_flight().any(may_restart_timer)
+    let can_tell = !cluster.is_advancing_clocks();
+    let may_tell = !view.hides_answers && view.simulation.text_around_question().is_none();
+    can_tell && may_tell && !has_leader && !cluster.messages_in_flight().any(may_restart_timer)
 }
 
 /// The servers whose timers are the next to run out, after just the ticks that they show.

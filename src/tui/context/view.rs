@@ -224,9 +224,19 @@ impl<'a> View<'a> {
         }
     }
 
-    /// Whether to leave out how many votes or copies are needed, because a question about this moment may ask for that.
+    /// Whether to leave out how many votes or copies are needed, because a question may ask for that.
     pub(crate) fn hides_majority(&self) -> bool {
-        self.hides_answers || self.simulation.is_question_next()
+        self.hides_answers
+            || self.simulation.is_question_next()
+            || self.simulation.is_answer_pending()
+    }
+
+    /// Whether to leave out the `!` of conflicting entries. It tells which logs lose, so around a question it is drawn only
+    /// for a text that refers to it. In role play, the server cannot know of a conflict.
+    pub(crate) fn hides_conflicts(&self) -> bool {
+        let is_mark = |word: &str| word.trim_matches(['(', ')', '.', ',', ':', '?', '`', '"']) == "!";
+        let text = self.simulation.text_around_question();
+        self.playing_as.is_some() || text.is_some_and(|text| !text.split(' ').any(is_mark))
     }
 
     /// Whether to hide the consistency check of an append in flight. It is marked only if it belongs to a repair, which
@@ -263,10 +273,12 @@ impl<'a> View<'a> {
             .max_by_key(|node| (node.hard_state().term, node.votes().len(), Reverse(node.id())))
     }
 
-    /// The term whose vote is split, unless that would give an answer away.
+    /// The term whose vote is split, unless that would give an answer away that the text does not.
     pub(crate) fn split_vote(&self) -> Option<Term> {
         let election = self.simulation.undecided_election()?;
-        if !self.hides_answers && election.is_split() { Some(election.term) } else { None }
+        let text = self.simulation.text_around_question();
+        let is_hidden = self.hides_answers || text.is_some_and(|text| !text.contains("split vote"));
+        if !is_hidden && election.is_split() { Some(election.term) } else { None }
     }
 
     /// The messages in flight that may be shown.

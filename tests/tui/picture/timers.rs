@@ -94,10 +94,12 @@ fn a_bar_is_never_first_while_heartbeats_reach_its_server() {
 }
 
 #[test]
-fn no_bar_is_first_at_a_question() {
-    let mut window =
-        TestWindow::playing("note \"Look.\"\nask \"Who?\" | \"s1\" | *\"s2\"\nanswer \"s2\"");
+fn no_bar_is_first_at_a_question_or_just_before_it() {
+    let mut window = TestWindow::playing(
+        "note \"Hello.\"\nnote \"Look.\"\nask \"Who?\" | \"s1\" | *\"s2\"\nanswer \"s2\"",
+    );
     assert_eq!(highlighted(window.keys("PgDn")), [2]);
+    assert_eq!(highlighted(window.keys("PgDn").sees("Look.")), [0; 0]);
     assert_eq!(highlighted(window.keys("PgDn").sees("Who?")), [0; 0]);
 }
 

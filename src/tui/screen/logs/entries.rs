@@ -134,7 +134,7 @@ pub(super) fn cell(
             String::new()
         },
         mark: if knows_commit { theme.committed_sign() } else { ' ' },
-        is_conflict: is_conflict(view, node, entry),
+        is_conflict: is_conflict(view, node, entry) && !view.hides_conflicts(),
         fill,
         command_fill,
     }
@@ -156,7 +156,8 @@ fn draw_compared(
     let theme = view.theme;
     let [open, close] = theme.comparison_signs();
     let style = theme.ask().not_underlined();
-    if node.log().entry(index).is_some_and(|entry| is_conflict(view, node, entry)) {
+    let conflicts = node.log().entry(index).is_some_and(|entry| is_conflict(view, node, entry));
+    if conflicts && !view.hides_conflicts() {
         pen.skip(1);
     } else {
         pen.clear_ahead(1).symbol(if theme.has_fills() { ' ' } else { open }, style);

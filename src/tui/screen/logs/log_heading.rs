@@ -83,8 +83,8 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         let end = if columns(&text) > width { "" } else { " " };
         Some(Line::styled(format!(" {text}{end}"), style))
     };
-    // In role play, the server cannot know who else has the entry.
-    if view.ui.on_entry && view.playing_as.is_none() {
+    // In role play, the server cannot know who else has the entry. At a question, its fate may be the answer.
+    if view.ui.on_entry && !view.hides_answers {
         return padded(words::selected_entry_text(view, width), theme.loud());
     }
     let checks = view.log_checks();
@@ -162,7 +162,9 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     let sample = format!("{} committed", theme.committed_sign());
     let committed = Span::styled(sample, theme.command(Term::ZERO, true));
     if has_conflict(view) {
-        add(Span::styled("!", theme.alarm()), &[" conflict"]);
+        if !view.hides_conflicts() {
+            add(Span::styled("!", theme.alarm()), &[" conflict"]);
+        }
         // A range of indexes would seem to include the entries in conflict.
         add(committed, &[""]);
     } else if view.committed() > Index::ZERO {

@@ -209,7 +209,11 @@ impl<'a> WrappedRow<'a> {
         let text_width = area.width.saturating_sub(text_column(view, area.width) + mark_width);
         let step_words = StepWords::of(view, row, &step, text_width);
         let second_line = if shows_reason { step_words.second_line() } else { None };
-        let second_line = second_line.unwrap_or_default();
+        // A reason that says how many votes or copies are needed waits for the answer, unless the user looks it up.
+        let hides_count = view.ui.follows_newest && view.simulation.is_answer_pending();
+        let second_line = second_line
+            .filter(|line| !(hides_count && line.full_text().contains(" needs ")))
+            .unwrap_or_default();
 
         // What happened has priority over its reason.
         let mut lines = wrap_hanging(&step_words.what, text_width, &" ".repeat(INDENT.into()));
