@@ -234,7 +234,8 @@ impl<'a> View<'a> {
     /// Whether to leave out the `!` of conflicting entries. It tells which logs lose, so around a question it is drawn only
     /// for a text that refers to it. In role play, the server cannot know of a conflict.
     pub(crate) fn hides_conflicts(&self) -> bool {
-        let is_mark = |word: &str| word.trim_matches(['(', ')', '.', ',', ':', '?', '`', '"']) == "!";
+        let is_mark =
+            |word: &str| word.trim_matches(['(', ')', '.', ',', ':', '?', '`', '"']) == "!";
         let text = self.simulation.text_around_question();
         self.playing_as.is_some() || text.is_some_and(|text| !text.split(' ').any(is_mark))
     }

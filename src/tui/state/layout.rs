@@ -334,15 +334,6 @@ impl Layout {
         let is_store_below = !is_very_wide
             && self.class >= SizeClass::Wide
             && below_logs.height >= HEIGHT_FOR_STORE_BELOW;
-        let network_columns = match self.class {
-            _ if list_hides_network => (0, 0),
-            SizeClass::Full => (62, 2),
-            _ if is_very_wide || is_store_below => (51, 2),
-            SizeClass::TooSmall | SizeClass::Tiny => (0, 0),
-            _ if body.width >= WIDTH_FOR_MEDIUM_NETWORK => (NETWORK_WIDTH_MEDIUM, 1),
-            SizeClass::Small => (22, 1),
-            SizeClass::Normal | SizeClass::Wide => (29, 1),
-        };
         if has_store && !is_store_below && !needs.stores {
             let spare_width = body.width - WIDTH_FOR_STORE_TABLE;
             let width = (STORE_WIDTH_MIN + spare_width / 2).min(THIRD_COLUMN_WIDTH_MAX);
@@ -350,7 +341,11 @@ impl Layout {
             self.add_pane(Pane::Store, split_right(below_heading(below_logs), width).1);
             below_clients.width -= width + 1;
         }
-        let (mut network_width, gap) = network_columns;
+        let (mut network_width, gap) = if list_hides_network {
+            (0, 0)
+        } else {
+            network_columns(self.class, body.width, is_very_wide || is_store_below)
+        };
         if is_very_wide && network_width > 0 {
             // A cell is twice as high as it is wide, so this makes the ring round.
             let spare_width = below_clients.width.saturating_sub(gap + READING_WIDTH_AMPLE);
@@ -472,6 +467,18 @@ impl Layout {
 /// A pane's area without its heading.
 pub fn below_heading(area: Rect) -> Rect {
     split_top(area, 1).1
+}
+
+/// The least width of Network, and the gap to its right. `has_spare_width` means that Store leaves room for a wide one.
+fn network_columns(class: SizeClass, width: u16, has_spare_width: bool) -> (u16, u16) {
+    match class {
+        SizeClass::Full => (62, 2),
+        _ if has_spare_width => (51, 2),
+        SizeClass::TooSmall | SizeClass::Tiny => (0, 0),
+        _ if width >= WIDTH_FOR_MEDIUM_NETWORK => (NETWORK_WIDTH_MEDIUM, 1),
+        SizeClass::Small => (22, 1),
+        SizeClass::Normal | SizeClass::Wide => (29, 1),
+    }
 }
 
 /// Height of a text that needs `needed` rows, at the top of the reading column.
