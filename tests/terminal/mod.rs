@@ -99,8 +99,9 @@ fn ctrl_z_is_refused_when_no_shell_could_resume_the_program() {
 #[cfg(target_os = "linux")]
 fn sleeps_and_ends(mut pty: Pty) {
     pty.wait_for_silence(Duration::from_millis(300));
+    // On a busy machine, the thread that indexes the help may still be at work.
+    let switches = pty::Pulse::asleep(pty.pid, Duration::from_millis(300)).0.switches;
     let written = pty.written.len();
-    let switches = pty::Pulse::of(pty.pid).switches;
     pty.wait_for_silence(Duration::from_millis(700));
     assert_eq!(pty.written.len(), written);
     assert_eq!(pty::Pulse::of(pty.pid).switches, switches);
@@ -303,7 +304,7 @@ fn statements_given_with_do_can_be_stepped_through_like_a_play() {
 fn a_window_paused_after_running_neither_writes_nor_wakes_up() {
     let mut pty = Pty::opened(&["--speed", "max"]);
     pty.press(" ");
-    pty.wait_for("leader");
+    pty.wait_for("leads term");
     pty.press(" ");
     pty.wait_for("PAUSED");
     pty.press("?");
