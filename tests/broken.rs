@@ -95,7 +95,7 @@ fn a_mended_rule_applies_again_on_every_server() {
 #[test]
 fn a_disk_written_while_a_rule_was_off_still_recovers_after_the_rule_is_mended() {
     let broken = shipped_play("rules/conflict-removes-suffix").expect("each rule has a play");
-    let end = "crash s2; mend conflict-removes-suffix; restart s2; expect s2 role=follower log=[1 2 3 1 4]";
+    let end = "crash s2; mend conflict-removes-suffix; restart s2; expect s2 role=follower log=[1 2 4 1 5]";
     let play = parse_play(&format!("{}{end}\n", broken.text)).expect("the longer play can be read");
     let verdict = run_play(&play, BUDGET, &mut NoObserver).1;
     assert_eq!(verdict, Verdict::Held);

@@ -117,13 +117,11 @@ fn the_needs_of_each_shipped_task_cover_its_goal() {
 }
 
 #[test]
-fn the_lessons_the_lecture_and_the_figures_do_not_pipeline() {
-    for shipped in LESSONS.iter().chain(CHALLENGES).chain(SHIPPED) {
+fn no_built_in_play_pipelines() {
+    for shipped in granary::session::all_shipped() {
         let name = shipped.name;
         let setup = shipped.play().expect("it is a play").setup;
-        let follows_paper =
-            ["lessons/", "lecture", "figure-"].iter().any(|prefix| name.starts_with(prefix));
-        assert_eq!(setup.rules.is_pipelining(), !follows_paper, "{name}");
+        assert!(!setup.rules.is_pipelining(), "{name}");
         if name == "figure-2" {
             let textbook = Setup::textbook().node;
             assert_eq!(

@@ -1,6 +1,7 @@
 //! The plays of the rulebook, in `assets/plays/rules`. With its rule off, each play raises an alarm or makes no progress.
 //! With the rule on, the same play passes.
 
+use crate::plays::{read, root};
 use granary::check::{INVARIANTS, Invariant, Violation};
 use granary::cluster::action::Action;
 use granary::cluster::{EventBuffer, PlanStatus};
@@ -76,7 +77,7 @@ fn every_rule_protects_an_invariant_or_a_liveness_goal() {
 
 #[test]
 fn without_its_rule_a_play_ends_in_a_disaster_or_makes_no_progress() {
-    for (rule, play) in plays() {
+    for (rule, play) in plays_with_either_setting() {
         let (run, verdict) = run_play(&play, BUDGET, &mut NoObserver);
         let rung: Vec<_> = violations(&run).map(|rung| rung.invariant).collect();
         if is_liveness(rule) {
@@ -89,6 +90,14 @@ fn without_its_rule_a_play_ends_in_a_disaster_or_makes_no_progress() {
         let is_seen = rung.iter().any(|invariant| DISASTERS.contains(invariant));
         let is_harmless = HARMLESS.iter().any(|(name, _)| *name == rule.name);
         assert_eq!(is_seen, !is_harmless, "{}: {rung:?}", rule.word);
+    }
+}
+
+#[test]
+fn with_its_rule_a_play_holds() {
+    for (rule, play) in plays_with_either_setting() {
+        let (_, verdict) = run_play(&play.with_all_rules_on(), BUDGET, &mut NoObserver);
+        assert_eq!(verdict, Verdict::Held, "{}", rule.word);
     }
 }
 
@@ -167,6 +176,21 @@ fn other_than(half: Half) -> Half {
 /// Every rule with its play.
 fn plays() -> impl Iterator<Item = (&'static Rule, Play)> {
     RULES.iter().map(|rule| (rule, shipped(&format!("rules/{}", rule.word))))
+}
+
+/// Every rule with its play, and again with a version of that play in which the leader pipelines.
+pub fn plays_with_either_setting() -> impl Iterator<Item = (&'static Rule, Play)> {
+    plays().chain(plays().map(|(rule, play)| (rule, pipelined(rule, play))))
+}
+
+/// Most plays need only the other setting. The rest have a file in `tests/plays/pipelined`.
+fn pipelined(rule: &Rule, mut play: Play) -> Play {
+    let path = root().join(format!("tests/plays/pipelined/{}.play", rule.word));
+    if path.exists() {
+        return read(&path);
+    }
+    play.setup.rules = play.setup.rules.with_pipelining(true);
+    play
 }
 
 fn shipped(name: &str) -> Play {

@@ -189,6 +189,20 @@ fn hand_ins_from_lessons_with_pipelining_keep_their_grades() {
     }
 }
 
+/// Each challenge has a folder of hand-ins that were saved with `W` in version 0.1.9, whose challenges pipelined.
+/// `grades.txt` has what that version printed for each folder.
+#[test]
+fn hand_ins_from_challenges_with_pipelining_keep_their_grades() {
+    let mut grades = Vec::new();
+    for challenge in granary::session::CHALLENGES {
+        let folder = root().join("tests/cli/hand-ins").join(challenge.name);
+        let ran = run(&["grade", challenge.name, folder.to_str().expect("the path is text")]);
+        grades.push(format!("{}: exit code {}", challenge.name, ran.code));
+        grades.extend(squeezed_lines(&ran.out));
+    }
+    assert_eq!(grades, squeezed_lines(include_str!("hand-ins/challenges/grades.txt")));
+}
+
 #[test]
 fn a_teachers_exercise_is_graded_with_its_own_pipeline_setting() {
     // Only a leader that pipelines raises nextIndex without a reply.

@@ -80,8 +80,8 @@ fn unseen() -> Vec<String> {
 fn the_play_of_a_rule_is_accused_of_that_rule_and_only_without_it() {
     let elsewhere = shown_elsewhere().map(|(rule, _)| rule);
     let unseen = unseen();
-    for rule in RULES.iter().map(|rule| rule.word) {
-        let play = play_of(rule);
+    for (row, play) in crate::rules::plays_with_either_setting() {
+        let rule = row.word;
         let is_named = verdict_on(&play).map(|verdict| causes(&verdict).contains(&rule));
         let is_seen = !unseen.iter().any(|word| word == rule) && !elsewhere.contains(&rule);
         assert_eq!(is_named, is_seen.then_some(true), "{rule}");

@@ -42,7 +42,6 @@ use granary::cluster::Setup;
 use granary::cluster::event::EVENTS;
 use granary::node::{RULES, RuleName, Rules};
 use granary::play::parse_play;
-use granary::session::RULE_PLAYS;
 use plays::Stopped;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -168,9 +167,8 @@ fn a_cluster_that_sends_other_messages_or_at_other_times_is_rejected() {
 
 #[test]
 fn the_play_of_a_broken_rule_is_rejected_and_the_mended_one_accepted() {
-    for (play, row) in RULE_PLAYS.iter().zip(RULES) {
-        let parsed = parse_play(play.text).expect("a shipped play can be read");
-        let is_rejected = match plays::follow(&parsed) {
+    for (row, play) in crate::rules::plays_with_either_setting() {
+        let is_rejected = match plays::follow(&play) {
             Err(Stopped::Rejected(why)) => {
                 println!("{}: {why}", row.word);
                 true
@@ -182,8 +180,9 @@ fn the_play_of_a_broken_rule_is_rejected_and_the_mended_one_accepted() {
             Ok(()) => false,
         };
         let may_pass = broken::PLAY_ACCEPTED.iter().any(|(rule, _)| *rule == row.name);
-        assert_eq!(is_rejected, !may_pass, "{}", play.name);
-        let mended = plays::follow(&parsed.with_all_rules_on());
-        assert!(mended.is_ok(), "{}, mended: {mended:?}", play.name);
+        let name = format!("{}, pipelining {}", row.word, play.setup.rules.is_pipelining());
+        assert_eq!(is_rejected, !may_pass, "{name}");
+        let mended = plays::follow(&play.with_all_rules_on());
+        assert!(mended.is_ok(), "{name}, mended: {mended:?}");
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! A hand-in is a play. Only its title, which names the student, and the steps below `mark hand-in` count. They replace
 //! the model solution, so a hand-in cannot change the exercise's start, its limits or its goal. The exception is a
-//! built-in lesson, which is run with the hand-in's value of `pipeline`. A claim that the task is impossible counts only
-//! for the exercise that it was made in, which `origin` decides.
+//! built-in lesson or challenge, which is run with the hand-in's value of `pipeline`. A claim that the task is impossible
+//! counts only for the exercise that it was made in, which `origin` decides.
 
 mod origin;
 
@@ -36,7 +36,7 @@ pub struct Exercise {
     play: Play,
     /// The index of the goal among the statements.
     goal: usize,
-    /// For a built-in lesson: the version that grades hand-ins made with pipelining.
+    /// For a built-in exercise: the version that grades hand-ins made with pipelining.
     pipelined: Option<Box<Self>>,
 }
 

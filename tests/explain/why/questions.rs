@@ -1,6 +1,7 @@
 //! Questions at key moments of the shipped plays. The expected answers were derived from the Raft paper.
 
 use crate::effort::short_or_long;
+use crate::plays::{read, root};
 use granary::cluster::event::RequestId;
 use granary::explain::why::WhyQuestion::{
     NotAnswered, NotCommitted, NotLeader, Nothing, Refused, UnderWay, Waits,
@@ -12,10 +13,12 @@ use granary::play::print::statement_text;
 use granary::session::simulation::OpenPlay;
 use granary::session::{Simulation, StatementOutcome, shipped_play};
 
-/// Runs a shipped play up to and including the `nth` statement (from 1) that starts with `statement`.
+/// Runs a shipped play, or a file of the package, up to and including the `nth` statement (from 1) that starts with `statement`.
 pub fn played(name: &str, statement: &str, nth: usize) -> Simulation {
-    let text = shipped_play(name).expect("the play is shipped").text;
-    let play = parse_play(text).expect("the play can be read");
+    let play = match shipped_play(name) {
+        Some(shipped) => parse_play(shipped.text).expect("the play can be read"),
+        None => read(&root().join(name)),
+    };
     let mut simulation = Simulation::open(OpenPlay::new(name.to_owned(), play));
     let mut left = nth;
     while left > 0 {
@@ -109,7 +112,7 @@ const TABLE: &[Case] = &[
         says: &["s3 is down", "next: restart s3"],
     },
     Case {
-        play: "crash-and-recover",
+        play: "tests/plays/pipelined/crash-and-recover.play",
         statement: "expect event append-refused",
         nth: 1,
         question: Refused(S3),

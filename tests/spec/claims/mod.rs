@@ -12,6 +12,7 @@
 
 mod asking;
 mod be;
+mod built_in;
 mod clients;
 mod coverage;
 mod deletions;
