@@ -250,6 +250,14 @@ pub fn become_leader(s: &mut Server, term: u64, votes: NodeSet, last: LogPositio
         s.voters.len()
     );
     is_own_end(s, last)?;
+    take_office(s);
+    s.duties.noop = s.settings.noop;
+    s.duties.heartbeats_to = (!s.settings.noop).then(|| s.peers().collect());
+    Ok(())
+}
+
+/// The state of a new leader, or of one that a preset names.
+pub fn take_office(s: &mut Server) {
     (s.role, s.leader) = (Role::Leader, Some(s.id));
     s.electorate = s.voters.clone();
     let end = s.memory.last_index();
@@ -257,10 +265,7 @@ pub fn become_leader(s: &mut Server, term: u64, votes: NodeSet, last: LogPositio
     s.followers = s.peers().map(|peer| (peer, fresh())).collect();
     s.reads = Reads::default();
     s.own_match = disk::durable_through(s);
-    s.duties.noop = s.settings.noop;
-    s.duties.heartbeats_to = (!s.settings.noop).then(|| s.peers().collect());
     s.idle_ticks = 0;
-    Ok(())
 }
 
 /// A server that sees a higher term in a message adopts it, and must become a follower (Figure 2).

@@ -43,6 +43,13 @@ impl Spec {
                 }
             }
             s.read_members(false);
+            if let Some(seen) =
+                view.node(NodeId(*id)).filter(|_| view.leader() == Some(NodeId(*id)))
+            {
+                s.votes = seen.votes().iter().map(|voter| voter.0).collect();
+                assert!(s.is_majority(s.votes.len()), "a preset leader has won its term");
+                elections::take_office(&mut s);
+            }
             spec.servers.insert(*id, s);
         }
         compare::with_whole_view(&mut spec, view).expect("a cluster begins as it is set up");

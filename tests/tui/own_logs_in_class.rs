@@ -163,3 +163,42 @@ fn a_title_does_not_turn_a_play_into_own_logs() {
     window.keys("n").sees("Look.").misses("can occur");
     restored(&whole_text(&window.app.simulation)).misses("can occur");
 }
+
+const LED: &str =
+    "S1 (leader, term 4): 1 1 2 2 2 2 4 / S2: 1 1 1 3 / S3: 1 1 2 2 2 / S4: 1 / S5: 1 1 2 2 2 2";
+
+#[test]
+fn a_named_leader_repairs_the_logs_in_its_own_term() {
+    let mut fresh = with_logs(LED);
+    let reopened = restored(&whole_text(&fresh.sees("S1 already leads term 4").app.simulation));
+    for mut window in [fresh, reopened] {
+        window.keys("Esc");
+        assert_eq!(window.leader(), NodeId(1));
+        assert!(!window.view().rules().is_pipelining());
+        for _ in 0..150 {
+            window.keys("e");
+        }
+        assert_eq!(logs(&window), ["1 1 2 2 2 2 4"; 5].join(" / "));
+        let mut window = restored(&whole_text(&window.app.simulation));
+        assert_eq!(window.leader(), NodeId(1));
+        assert!(window.view().nodes().all(|node| node.hard_state().term.0 == 4));
+        assert!(window.view().nodes().all(|node| node.commit_index().0 == 7), "{}", window.shown());
+    }
+}
+
+#[test]
+fn a_given_state_survives_a_session_and_an_edit() {
+    let states = |window: &TestWindow| -> Vec<_> {
+        let nodes = window.view().nodes();
+        nodes
+            .map(|it| (it.hard_state().term.0, it.hard_state().vote, it.commit_index().0))
+            .collect()
+    };
+    let text = "(a) 1 1 2 term=5 votedFor=(b) commitIndex=2\n(b) 1 1 2 term=5\n(c) 1 1 term=3";
+    let expected = [(5, Some(NodeId(2)), 2), (5, Some(NodeId(2)), 0), (3, None, 0)];
+    let mut window = with_logs(text);
+    assert_eq!(states(window.sees("about the logs alone")), expected);
+    let mut window = restored(&whole_text(&window.app.simulation));
+    assert_eq!(states(&window), expected);
+    assert_eq!(states(window.keys("I Enter").sees("s1 = (a)")), expected);
+}

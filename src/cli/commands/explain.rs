@@ -156,8 +156,8 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         out.line(&line);
     }
     out.line("");
-    for note in answers.logs().reading_notes() {
-        out.line(note);
+    for note in answers.notes() {
+        out.line(&note);
         out.line("");
     }
     // Logs that need a larger cluster are an excerpt. If it has a leader, the question is about the repair.
@@ -268,7 +268,7 @@ fn print_json(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
             json!({"server": leader.to_string(), "term": term, "objection": objection})
         }),
         repairs: repair.map(|repair| repair.followers.iter().map(follower_json).collect()),
-        notes: logs.reading_notes(),
+        notes: &answers.notes(),
     };
     out.json(&record.to_json(None));
 }

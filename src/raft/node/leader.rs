@@ -59,10 +59,40 @@ impl RaftNode {
         let last = self.log.last();
         let (initial_match, match_rule_off) =
             self.rules.judge(|rules| replication::match_at_election(rules, last.index));
+        self.take_office(initial_match);
+
+        let (begins_with_noop, noop_rule_off) =
+            self.rules.judge(|rules| commit::begins_with_noop(rules, self.settings.noop));
+        let event = Event::Leader {
+            term: self.hard_state.term,
+            votes: self.votes,
+            needed: self.vote_tally().needed(),
+            last,
+            members: self.members().voters.len(),
+        };
+        effects.emit_with(rule_off.or(match_rule_off).or(noop_rule_off), event);
+        if begins_with_noop {
+            self.append_and_replicate(&[NOOP], effects);
+        } else {
+            self.send_heartbeats(effects);
+        }
+    }
+
+    /// Makes it the leader of its term with these votes, for a run that starts from presets. It appends and sends nothing.
+    #[cfg(feature = "sim")]
+    pub(crate) fn presume_leading(&mut self, votes: crate::raft::ids::NodeSet) {
+        self.votes = votes;
+        self.grant_count = votes.len();
+        self.take_office(Index::ZERO);
+    }
+
+    /// Sets up a leader's volatile state, with each `nextIndex` just after its log.
+    fn take_office(&mut self, initial_match: Index) {
+        let last_index = self.log.last_index();
         let progress = NodeMap::new(self.with_self(self.members().all()), |node| {
             let match_index =
                 if node == self.id { self.saves.durable_index } else { initial_match };
-            Progress::new(match_index, last.index)
+            Progress::new(match_index, last_index)
         });
         let election = self.vote_tally();
         self.state = RoleState::Leader(Leadership {
@@ -75,22 +105,6 @@ impl RaftNode {
         });
         self.leader = Some(self.id);
         self.timer = None;
-
-        let (begins_with_noop, noop_rule_off) =
-            self.rules.judge(|rules| commit::begins_with_noop(rules, self.settings.noop));
-        let event = Event::Leader {
-            term: self.hard_state.term,
-            votes: self.votes,
-            needed: election.needed(),
-            last,
-            members: self.members().voters.len(),
-        };
-        effects.emit_with(rule_off.or(match_rule_off).or(noop_rule_off), event);
-        if begins_with_noop {
-            self.append_and_replicate(&[NOOP], effects);
-        } else {
-            self.send_heartbeats(effects);
-        }
     }
 
     /// Does nothing, unless `leader-keeps-its-log` is off: then a new leader deletes the entries after its commit index.

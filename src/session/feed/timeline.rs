@@ -5,6 +5,7 @@ use crate::raft::ids::{NodeId, Term, Tick};
 use crate::raft::node::Event;
 use crate::raft::node::event::CommitCause;
 use crate::raft::transport::MessageNumber;
+use crate::sim::cluster::Setup;
 use crate::sim::cluster::event::{Cause, ClusterEvent, EventId, Fact};
 use crate::sim::history::tree::{BranchId, Tree};
 
@@ -23,6 +24,18 @@ pub enum LaneState {
     Candidate,
     Follows,
     Down,
+}
+
+impl LaneState {
+    /// A server's state and term before its oldest known change, which says that its term was `term` or does not say.
+    pub(crate) fn at_first(setup: &Setup, server: NodeId, term: Term) -> (Self, Term) {
+        match setup.preset_leader() {
+            Some(leader) if leader.node == server && term <= leader.term => {
+                (Self::Leads, leader.term)
+            }
+            _ => (Self::Follows, term),
+        }
+    }
 }
 
 /// A server's change of role or term.

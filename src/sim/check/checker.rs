@@ -76,6 +76,11 @@ impl Checker {
             disk_losses: DiskLosses::default(),
         };
         checker.presume_committed(view);
+        if let Some(leader) = view.setup().preset_leader() {
+            checker.nodes[leader.node].leading = Some(leader.term);
+            // It is the first leader on record, so it has no rival.
+            let _ = checker.ballots.record_leader(leader.term, leader.node);
+        }
         checker
     }
 

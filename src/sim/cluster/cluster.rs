@@ -74,8 +74,8 @@ impl Cluster {
         let rng = SeededRng::new(setup.seed, Purpose::Network, 0, 0);
         let nodes = NodeSet::first(setup.nodes);
         let config = Config { voters: nodes };
-        let make_member =
-            |id: NodeId| SharedMember::new(new_member(id, &setup, setup.rules, config));
+        let rules = setup.rules.with_preset_leader(None);
+        let make_member = |id: NodeId| SharedMember::new(new_member(id, &setup, rules, config));
         Self {
             members: NodeMap::new(nodes, make_member),
             network: Network::new(nodes, setup.network, rng),
@@ -84,7 +84,7 @@ impl Cluster {
             load: None,
             sync_ticks: setup.sync_ticks,
             // Each member has its own behaviour.
-            rules: setup.rules.with_behaviour(Behaviour::LATEST),
+            rules: rules.with_behaviour(Behaviour::LATEST),
             trace: Trace::default(),
             last_request: RequestId(0),
             work: 0,
@@ -291,6 +291,9 @@ fn new_member(id: NodeId, setup: &Setup, rules: Rules, config: Config) -> SimMem
     {
         running.server.node.presume_committed(preset.commit_index);
         running.server.store = preset_store(preset, running.server.node.applied_index());
+        if let Some(leader) = setup.preset_leader().filter(|leader| leader.node == id) {
+            running.server.node.presume_leading(leader.votes);
+        }
     }
     if !rules.all_hold() {
         member.set_rules(rules);

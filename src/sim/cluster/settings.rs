@@ -3,7 +3,8 @@
 //! The bounds are checked in [`super::bounds`]; the syntax is in `crate::sim::play`.
 
 use super::event::Setting;
-use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::log::config::majority_of;
 use crate::raft::log::{HardState, RaftLog};
 use crate::raft::node::Rules;
 use crate::raft::node::settings::{Backtrack, NodeSettings};
@@ -62,6 +63,30 @@ impl Setup {
         !(self.rules.is_pipelining() || noop || prevote || checkquorum)
             && backtrack == Backtrack::One
     }
+
+    /// The server that leads from the start. Returns `None` unless the presets give it the votes of a majority.
+    pub(crate) fn preset_leader(&self) -> Option<PresetLeader> {
+        let node = self.rules.preset_leader()?;
+        let own = self.presets.iter().find(|preset| preset.node == node)?.hard_state();
+        let needed = majority_of(usize::try_from(self.nodes).ok()?);
+        let voters = self.presets.iter().filter(|preset| preset.hard_state() == own);
+        let mut votes: NodeSet = voters.map(|preset| preset.node).collect();
+        // A server in a later term no longer knows its vote in this one.
+        let later = self.presets.iter().filter(|preset| preset.term > own.term);
+        for preset in later.take(needed.saturating_sub(votes.len())) {
+            votes.insert(preset.node);
+        }
+        let has_won = own.vote == Some(node) && votes.len() >= needed;
+        has_won.then_some(PresetLeader { node, term: own.term, votes })
+    }
+}
+
+/// A server that has won its term before the run begins.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct PresetLeader {
+    pub(crate) node: NodeId,
+    pub(crate) term: Term,
+    pub(crate) votes: NodeSet,
 }
 
 /// The maximum number of requests in a burst.

@@ -10,7 +10,7 @@ use crate::raft::log::config::majority_of;
 use crate::raft::log::entry::NOOP;
 use crate::raft::log::wire::{encode_command, encode_members};
 use crate::raft::log::{Config, LogPosition, RaftLog};
-use crate::sim::cluster::settings::Preset;
+use crate::sim::cluster::settings::{Preset, Setup};
 use crate::sim::explain::logs::Assignment;
 use std::collections::BTreeMap;
 
@@ -32,6 +32,7 @@ pub(super) struct PresetLine {
     pub(super) vote: Option<PresetVote>,
     pub(super) log: Option<LogLiteral>,
     pub(super) commit: Option<u64>,
+    pub(super) is_leader: Option<bool>,
     /// The commands that its log gives, as in `2:x=3`.
     pub(super) commands: Vec<((Index, Term), Assignment)>,
 }
@@ -50,12 +51,18 @@ pub(super) enum PresetField {
     Vote,
     Log,
     Commit,
+    Role,
 }
 
 impl PresetField {
     /// Every field, with its keyword.
-    pub(super) const ALL: [(&str, Self); 4] =
-        [("term", Self::Term), ("vote", Self::Vote), ("log", Self::Log), ("commit", Self::Commit)];
+    pub(super) const ALL: [(&str, Self); 5] = [
+        ("term", Self::Term),
+        ("vote", Self::Vote),
+        ("log", Self::Log),
+        ("commit", Self::Commit),
+        ("role", Self::Role),
+    ];
 }
 
 impl PresetLine {
@@ -65,6 +72,7 @@ impl PresetLine {
             PresetField::Vote => self.vote.is_some(),
             PresetField::Log => self.log.is_some(),
             PresetField::Commit => self.commit.is_some(),
+            PresetField::Role => self.is_leader.is_some(),
         }
     }
 
@@ -87,16 +95,25 @@ struct InitialState {
     vote: Option<NodeId>,
     log: LogLiteral,
     commit: Index,
+    is_leader: bool,
 }
 
-/// The presets of all nodes that do not start blank, or a sentence that says why Raft could not reach this state.
-pub(super) fn build_presets(nodes: u64, lines: &[PresetLine]) -> Result<Vec<Preset>, String> {
-    let states = merge_lines(nodes, lines);
+/// Gives the setup the presets of all nodes that do not start blank. The error says why Raft could not reach this state.
+pub(super) fn apply_presets(setup: &mut Setup, lines: &[PresetLine]) -> Result<(), String> {
+    let states = merge_lines(setup.nodes, lines);
     check_terms(&states)?;
     check_logs(&distinct_logs(&states))?;
     check_commits(&states)?;
     check_electable(&states)?;
-    Ok(to_presets(&states, &merge_commands(lines)?))
+    setup.presets = to_presets(&states, &merge_commands(lines)?);
+    let leader = check_leader(&states)?;
+    setup.rules = setup.rules.with_preset_leader(leader);
+    match leader {
+        Some(leader) if setup.preset_leader().is_none() => {
+            Err(format!("{leader} leads, so it and a majority need `vote={leader}` in its term"))
+        }
+        _ => Ok(()),
+    }
 }
 
 fn merge_commands(lines: &[PresetLine]) -> Result<Commands<'_>, String> {
@@ -124,6 +141,7 @@ fn merge_lines(nodes: u64, lines: &[PresetLine]) -> Vec<InitialState> {
             vote: None,
             log: LogLiteral::default(),
             commit: Index::ZERO,
+            is_leader: false,
         })
         .collect();
     for line in lines {
@@ -150,6 +168,7 @@ impl InitialState {
         if let Some(commit) = line.commit {
             self.commit = Index(commit);
         }
+        self.is_leader = line.is_leader.unwrap_or(self.is_leader);
         if let Some(log) = &line.log {
             self.log = log.clone();
         }
@@ -323,6 +342,30 @@ fn check_electable(states: &[InitialState]) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+/// Returns the leader, if there is one. It must have all entries from its term, and all that its followers have committed.
+fn check_leader(states: &[InitialState]) -> Result<Option<NodeId>, String> {
+    let mut leaders = states.iter().filter(|state| state.is_leader);
+    let Some(leader) = leaders.next() else { return Ok(None) };
+    let InitialState { node, term, .. } = leader;
+    if let Some(other) = leaders.next() {
+        return Err(format!(
+            "only one server can begin as a leader, but {node} and {} do",
+            other.node
+        ));
+    }
+    for state in states {
+        let runs = || state.log.runs().iter().take_while(|run| run.term <= *term);
+        let mut needed = if state.term <= *term { state.commit } else { Index::ZERO };
+        if runs().any(|run| run.term == *term) {
+            needed = Index(runs().map(|run| run.count).sum());
+        }
+        if !leader.has_entries_of(state, needed) {
+            return Err(format!("{node} leads term {term}, but lacks {}'s #{needed}", state.node));
+        }
+    }
+    Ok(Some(*node))
 }
 
 fn to_presets(states: &[InitialState], commands: &Commands<'_>) -> Vec<Preset> {

@@ -66,6 +66,8 @@ pub(crate) struct AnswersPane {
     repair: Option<Repair>,
     /// Whether the servers have these logs. If the logs are not valid presets, the servers' logs are empty.
     are_logs_loaded: bool,
+    /// The sentences on how the run starts, beyond those on how the text was read.
+    start_notes: Vec<String>,
     /// During a quiz, the questions whose answers are still hidden. The quiz goes on when the list is empty, so that the
     /// clicker's keys keep their meaning.
     quiz: Option<Vec<Question>>,
@@ -85,7 +87,16 @@ impl AnswersPane {
             Subject::Election(server) if row.verdict == Verdict::Yes => Some(server),
             _ => None,
         });
+        let mut start_notes = answers.notes().split_off(answers.logs().reading_notes().len());
+        if let Some(leader) = setup.preset_leader() {
+            start_notes.push(format!(
+                "In the run, {} already leads term {}. Votes that you did not give are assumed.",
+                answers.logs().name(leader.node),
+                leader.term
+            ));
+        }
         Self {
+            start_notes,
             repair: answers.logs().leader().or(first_winner).map(|leader| answers.repair(leader)),
             rows,
             quiz: hides_answers.then(|| Question::ALL.to_vec()),

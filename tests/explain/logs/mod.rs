@@ -9,6 +9,7 @@ mod live;
 mod presets;
 mod reading;
 mod repair;
+mod state;
 
 use granary::explain::logs::{Analysis, Answers, Logs, Subject, Verdict};
 use granary::ids::Term;

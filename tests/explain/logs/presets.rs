@@ -19,6 +19,9 @@ fn impossible_presets_get_a_warning() {
             "cluster 3; preset s1 log=[1x5000]; preset s2 log=[200x9]; preset s3 log=[300]",
             "the leader of term 300",
         ),
+        ("cluster 3; preset s1 s2 term=2 log=[1 1]; preset s3 term=2 log=[2]", "before term 3"),
+        ("preset s2 s3 s4 log=[1]; preset s5 log=[2]", "before term 3"),
+        ("cluster 3; preset all term=5 log=[4]; preset s3 term=9 log=[5]", "before term 6"),
         ("cluster 11; preset s1 log=[2 2 4]; preset s2 log=[2 4]", "term 4 begins at #3"),
         (
             "cluster 3; preset all log=[1]; preset s1 vote=s1; preset s2 vote=s2; preset s3 vote=s3",
@@ -36,7 +39,7 @@ fn impossible_presets_get_a_warning() {
 #[test]
 fn possible_presets_and_plays_with_a_rule_off_get_none() {
     let texts = [
-        "preset s2 s3 s4 log=[1]; preset s5 log=[2]",
+        "preset s2 s3 s4 log=[1]; preset s5 log=[2] term=3",
         "cluster 3; preset all log=[1] vote=s1; preset s3 vote=s3",
         "cluster 3; preset all log=[1] term=2; preset s1 vote=s1; preset s2 vote=s2; preset s3 vote=s3",
         "cluster 3; preset all term=9223372036854775808 log=[9223372036854775808]",
@@ -78,6 +81,31 @@ fn a_command_that_cannot_be_kept_is_refused() {
         ("preset s1 log=[1x1000 1:x=1]", "up to #1000"),
         ("preset s1 log=[1:x=\"a b\"]", "letters or digits"),
         ("preset s1 log=[1:x]", "`=`"),
+    ];
+    for (text, expected) in cases {
+        let error = parse_play(text).expect_err(text).to_string();
+        assert!(error.contains(expected), "{text}: {error}");
+    }
+}
+
+#[test]
+fn a_preset_leader_leads_without_an_election_and_is_printed() {
+    let text = "cluster 3; set pipeline off; preset all vote=s2 log=[1]; preset s2 log=[1 3] role=leader
+        expect s2 role=leader term=3 next.s1=3 match.s1=0; tick 100; expect all term=3 log=[1 3] commit=2
+        crash s2; restart s2; expect s2 role=follower";
+    run_text(text);
+    let play = parse_play(text).expect("it is a play");
+    assert_eq!(parse_play(&play_text(&play)).expect("it is a play").setup, play.setup);
+}
+
+#[test]
+fn a_preset_leader_that_cannot_have_won_is_refused() {
+    let cases = [
+        ("preset s1 term=2 vote=s1 role=leader", "need `vote=s1`"),
+        ("preset all term=2 vote=s2; preset s1 role=leader", "need `vote=s1`"),
+        ("preset s1 role=leader", "need `vote=s1`"),
+        ("preset all term=2 vote=s1; preset s1 s2 role=leader", "only one server"),
+        ("preset all log=[2] vote=s1; preset s1 role=leader; preset s2 log=[2 2]", "lacks s2's #2"),
     ];
     for (text, expected) in cases {
         let error = parse_play(text).expect_err(text).to_string();

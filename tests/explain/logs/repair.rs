@@ -59,7 +59,7 @@ fn a_follower_that_contradicts_the_leader_is_left_out() {
 }
 
 /// Logs in which each term continues a prefix of some log. They ignore votes, so many need a larger cluster.
-fn random_logs(rng: &mut SeededRng) -> Vec<Vec<u8>> {
+pub(super) fn random_logs(rng: &mut SeededRng) -> Vec<Vec<u8>> {
     let mut below =
         |end: usize| usize::try_from(rng.range(0..=end as u64 - 1)).expect("it is small");
     let mut logs = vec![Vec::new(); 2 + below(4)];

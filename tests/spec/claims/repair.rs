@@ -438,3 +438,19 @@ fn is_repairing(truth: &Truth, rules: Rules) -> bool {
         _ => false,
     })
 }
+
+#[test]
+fn nothing_false_is_claimed_about_a_preset_leader() {
+    let headers = [
+        "set pipeline off; preset all vote=s1 log=[1 2]; preset s1 log=[1 2 2 4] commit=1 role=leader",
+        "preset all term=3 log=[1 3]; preset s1 term=2 vote=s1 log=[1 2] role=leader",
+    ];
+    for header in headers {
+        for ticks in [0, 1, 4, 6, 8, 40] {
+            super::judge_end_of(&format!(
+                "cluster 3; set noop off; {header}{}",
+                "; tick".repeat(ticks)
+            ));
+        }
+    }
+}

@@ -45,13 +45,15 @@ impl Truth {
     pub fn new(view: ClusterView<'_>) -> Self {
         let presets = view.setup().presets.iter();
         let top = presets.map(|it| (it.commit_index, it.log.term_at(it.commit_index))).max();
+        let leaders = view.nodes().filter(|node| view.leader() == Some(node.id()));
+        let won = leaders.map(|it| (it.id().0, (ids(it.votes()), ids(it.members().voters))));
         Self {
             spec: Spec::new(view.setup(), view),
             follows: true,
             rules: view.rules(),
             network: view.setup().network,
             is_safe: true,
-            won: BTreeMap::new(),
+            won: won.collect(),
             removed: BTreeSet::new(),
             waiting: BTreeMap::new(),
             top: top.map_or((0, 0), |(index, term)| (index.0, term.unwrap_or_default().0)),

@@ -13,6 +13,8 @@ pub mod replication;
 pub mod snapshots;
 
 use super::Behaviour;
+#[cfg(feature = "sim")]
+use crate::raft::ids::NodeId;
 use crate::raft::table::table;
 use serde::{Serialize, Serializer};
 
@@ -172,11 +174,15 @@ pub struct Rules {
     off_bits: u64,
     behaviour: Behaviour,
     is_pipelining: bool,
+    /// The number of the server that a simulated cluster begins with as its leader, or 0. It is here because `Setup` and
+    /// `Preset` are frozen. No node reads it.
+    preset_leader: u8,
 }
 
 impl Rules {
     /// All of them, with pipelining and the latest behaviour.
-    pub const ALL: Self = Self { off_bits: 0, behaviour: Behaviour::LATEST, is_pipelining: true };
+    pub const ALL: Self =
+        Self { off_bits: 0, behaviour: Behaviour::LATEST, is_pipelining: true, preset_leader: 0 };
 
     /// Whether no rule is off, whatever the behaviour.
     #[doc(hidden)]
@@ -207,6 +213,17 @@ impl Rules {
     #[must_use]
     pub fn with_pipelining(self, is_pipelining: bool) -> Self {
         Self { is_pipelining, ..self }
+    }
+
+    #[cfg(feature = "sim")]
+    pub(crate) fn preset_leader(self) -> Option<NodeId> {
+        (self.preset_leader > 0).then(|| NodeId(self.preset_leader.into()))
+    }
+
+    #[cfg(feature = "sim")]
+    pub(crate) fn with_preset_leader(self, leader: Option<NodeId>) -> Self {
+        let number = leader.and_then(|leader| u8::try_from(leader.0).ok());
+        Self { preset_leader: number.unwrap_or(0), ..self }
     }
 
     /// These rules with every one switched on.

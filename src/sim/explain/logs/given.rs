@@ -1,4 +1,4 @@
-//! The logs that a user has given: their entries, their labels, and how to print them.
+//! The logs that a user has given: their entries, their labels, their servers' state, and how to print them.
 
 use super::tree::{LogEnd, LogTree};
 use crate::raft::command::Command;
@@ -76,6 +76,36 @@ impl fmt::Display for GivenEntry {
 pub(crate) struct GivenLog {
     pub(super) label: Option<String>,
     pub(crate) entries: Vec<GivenEntry>,
+    pub(super) state: GivenState,
+}
+
+/// The values of a server's variables, as far as they are given.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(super) struct GivenState {
+    pub(super) term: Option<Term>,
+    pub(super) vote: Option<GivenVote>,
+    pub(super) commit_index: Option<Index>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum GivenVote {
+    Nobody,
+    For(NodeId),
+}
+
+impl GivenState {
+    /// `currentTerm=3, votedFor=S2`, or nothing if no value is given.
+    pub(super) fn text(self, name: impl Fn(NodeId) -> String) -> String {
+        let values = [
+            self.term.map(|term| format!("currentTerm={term}")),
+            self.vote.map(|vote| match vote {
+                GivenVote::Nobody => "votedFor=null".to_owned(),
+                GivenVote::For(server) => format!("votedFor={}", name(server)),
+            }),
+            self.commit_index.map(|index| format!("commitIndex={index}")),
+        ];
+        values.into_iter().flatten().collect::<Vec<_>>().join(", ")
+    }
 }
 
 /// The server that the text calls the leader, and its term if the text gives one.
@@ -87,7 +117,7 @@ pub(super) struct StatedLeader {
 
 /// The logs of one to nine servers. They need not be logs that Raft can produce.
 ///
-/// `Display` writes them on one line, which [`Logs::parse`] reads back, without the labels.
+/// `Display` writes them on one line, which [`Logs::parse`] reads back, without the labels and the state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Logs {
     pub(super) servers: Vec<GivenLog>,
@@ -114,23 +144,35 @@ impl Logs {
             if entries.iter().any(|entry| entry.term > TERM_MAX) {
                 return None;
             }
-            logs.push(GivenLog { label: None, entries });
+            logs.push(GivenLog { label: None, entries, state: GivenState::default() });
         }
         Some(Self { servers: logs, leader: None, reading_notes: Vec::new(), assumed_entries: 0 })
     }
 
-    /// Writes the logs, their labels and their stated leader on one line. Omits the labels if they cannot be parsed back.
+    /// Writes all that was given on one line. Omits the labels if they cannot be parsed back.
     pub(crate) fn to_line(&self) -> String {
         let is_same = |line: &String| {
             Self::parse(line)
                 .is_ok_and(|read| read.servers == self.servers && read.leader == self.leader)
         };
         let labels = self.labels();
-        let lines = [self.line_with(&labels, None), self.line_with(&labels, self.leader)];
-        lines.into_iter().find(is_same).unwrap_or_else(|| self.line_with(&[], self.leader))
+        let by_position = |server: NodeId| server.to_string();
+        let mut lines = [None, self.leader].into_iter().flat_map(|leader| {
+            [
+                self.line_with(&labels, leader, |server| self.name(server)),
+                self.line_with(&labels, leader, by_position),
+            ]
+        });
+        lines.find(is_same).unwrap_or_else(|| self.line_with(&[], self.leader, by_position))
     }
 
-    fn line_with(&self, labels: &[Option<&str>], leader: Option<StatedLeader>) -> String {
+    /// `name` is what a vote calls a server.
+    fn line_with(
+        &self,
+        labels: &[Option<&str>],
+        leader: Option<StatedLeader>,
+        name: impl Fn(NodeId) -> String,
+    ) -> String {
         let mut parts: Vec<_> = self.servers.iter().map(ToString::to_string).collect();
         for (part, label) in parts.iter_mut().zip(labels) {
             if let Some(label) = label {
@@ -140,6 +182,11 @@ impl Logs {
         if let Some(StatedLeader { server, term }) = leader {
             let term = term.map(|term| format!(" for term {term}")).unwrap_or_default();
             parts[server.slot()].extend([" (leader", &term, ")"]);
+        }
+        for (part, log) in parts.iter_mut().zip(&self.servers) {
+            if log.state != GivenState::default() {
+                part.extend([" (", &log.state.text(&name), ")"]);
+            }
         }
         parts.join(" / ")
     }
@@ -167,6 +214,11 @@ impl Logs {
         self.leader?.term
     }
 
+    /// Whether any server's term, vote or commit index is given.
+    pub(super) fn has_state(&self) -> bool {
+        self.servers.iter().any(|log| log.state != GivenState::default())
+    }
+
     /// Adds servers with empty logs until the cluster has this size, or nine servers.
     #[must_use]
     pub fn with_servers(&self, servers: usize) -> Self {
@@ -175,7 +227,11 @@ impl Logs {
         let first_number = usize::from(!self.name(NodeId(1)).ends_with('0'));
         for slot in self.servers.len()..servers.min(SERVERS_MAX) {
             let label = has_labels.then(|| format!("S{}", first_number + slot));
-            logs.servers.push(GivenLog { label, entries: Vec::new() });
+            logs.servers.push(GivenLog {
+                label,
+                entries: Vec::new(),
+                state: GivenState::default(),
+            });
         }
         logs
     }
@@ -343,6 +399,7 @@ impl fmt::Display for GivenLog {
 
 impl fmt::Display for Logs {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.line_with(&[], None))
+        let logs: Vec<_> = self.servers.iter().map(ToString::to_string).collect();
+        f.write_str(&logs.join(" / "))
     }
 }

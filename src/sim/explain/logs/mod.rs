@@ -10,7 +10,7 @@
 //! returns to a lower term.
 //!
 //! Read [`tree`] next. [`future`] decides what can still happen, and [`occurrence`] what can have happened.
-//! [`repair`] needs neither.
+//! [`repair`] needs neither. [`start`] decides in which state real servers begin with the logs.
 
 mod answers;
 mod class_set;
@@ -24,6 +24,7 @@ mod presets;
 mod read;
 mod repair;
 mod search;
+mod start;
 mod tree;
 
 pub(crate) use answers::joined;

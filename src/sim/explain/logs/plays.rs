@@ -4,12 +4,12 @@ use super::answers::{Answers, joined};
 use super::given::{Assignment, Logs, State};
 use super::occurrence::Occurrence;
 use super::repair::FollowerRepair;
+use super::start::Start;
 use super::tree::{LogEnd, LogTree, Round};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::log::LogPosition;
+use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::event::words::{entries, nodes};
 use crate::raft::text::in_quotes;
-use std::collections::BTreeSet;
 
 /// The settings that leave out the no-op and the skipping of terms, as the answers do. Every play here has them.
 const COMMON_SETTINGS: [&str; 2] = ["set noop off", "set backtrack one"];
@@ -17,13 +17,8 @@ const COMMON_SETTINGS: [&str; 2] = ["set noop off", "set backtrack one"];
 const PRESET_SETTINGS: [&str; 1] = ["set pipeline off"];
 /// The settings with which a play controls every election, and every entry that a follower gets.
 const ROUND_SETTINGS: [&str; 3] = ["set pipeline off", "set election off", "set batch 1"];
-/// The settings for a repair by a leader that has just been elected.
+/// The settings for a repair, in which one append can carry a whole log.
 const REPAIR_SETTINGS: [&str; 3] = ["set pipeline off", "set election off", "set batch 100"];
-/// The settings for a repair by a leader that has entries from its own term. The answers assume that `nextIndex` is past
-/// them, and only pipelining takes it there without a reply. The high `inflight` limit allows that for a follower that is
-/// cut off.
-const PIPELINED_REPAIR_SETTINGS: [&str; 3] =
-    ["set election off", "set batch 100", "set inflight 100"];
 
 impl Answers {
     /// The title of [`Self::preset_play`].
@@ -34,11 +29,21 @@ impl Answers {
     ///
     /// The play is invalid if servers cannot even hold these logs, for example because the terms in a log decrease.
     pub fn preset_play(&self) -> String {
+        self.play_from(&Start::in_term(self.logs.servers.len(), self.preset_term()))
+    }
+
+    /// Like [`Self::preset_play`], but each server has the term, the vote and the commit index that were given for it, and
+    /// the stated leader leads. [`Self::notes`] names the values that cannot be used.
+    pub fn start_play(&self) -> String {
+        self.play_from(&self.start().0)
+    }
+
+    fn play_from(&self, start: &Start) -> String {
         let mut lines = header(Self::TITLE, self.logs.servers.len(), &PRESET_SETTINGS);
-        let term = self.preset_term();
         if let Some(state) = &self.state {
-            lines.extend(presets(state, term));
+            lines.extend(presets(state, start));
         } else {
+            let term = self.preset_term();
             for (server, log) in self.logs.by_server() {
                 let words: Vec<_> = log.entries.iter().map(ToString::to_string).collect();
                 lines.push(format!("preset {server} term={term} log=[{}]", words.join(" ")));
@@ -47,19 +52,13 @@ impl Answers {
         lines.join("\n") + "\n"
     }
 
-    /// The term in which the servers start, so that the next election is for the term in the leader's label.
-    fn preset_term(&self) -> Term {
-        let before_label = self.logs.leader_term().map(|term| Term(term.0.saturating_sub(1)));
-        self.term().max(before_label.unwrap_or_default())
-    }
-
     /// The text of a play in which this server starts the next election. The error says why there is none.
     #[cfg(feature = "tui")]
     pub(crate) fn election_play(&self, candidate: NodeId) -> Result<String, String> {
         let state = self.possible_state()?;
         let title = format!("Can {candidate} win?");
         let mut script = Script::new(&self.logs, state, &title, &PRESET_SETTINGS);
-        script.lines.extend(presets(state, self.preset_term()));
+        script.begin_in(self.preset_term());
         let term = self.preset_term().next();
         let votes = state.tree.votes(candidate);
         let (count, needed, total) = (votes.counted().len(), votes.needed(), state.tree.logs.len());
@@ -121,8 +120,7 @@ impl Answers {
         })?;
         let mut script =
             Script::new(&self.logs, state, &format!("How to lose {name}"), &ROUND_SETTINGS);
-        script.lines.extend(presets(state, self.term()));
-        script.term = self.term();
+        script.begin_in(self.term());
         for round in &rounds {
             script.round(round);
         }
@@ -145,18 +143,16 @@ impl Answers {
         let term = repair.term;
         let tree = given.tree.at_election(term);
         let servers = tree.servers_to_elect(leader).max(self.larger_cluster().unwrap_or_default());
-        let start = State { tree: tree.with_servers(servers), commands: given.commands.clone() };
+        let state =
+            State { tree: given.tree.with_servers(servers), commands: given.commands.clone() };
         let title = format!("How {leader} repairs {follower}'s log");
-        let has_own_entries = given.tree.log(leader).term == term;
-        let settings = if has_own_entries { PIPELINED_REPAIR_SETTINGS } else { REPAIR_SETTINGS };
-        let mut script = Script::new(&self.logs, &start, &title, &settings);
-        script.lines.extend(presets(&start, Term(term.0 - 1)));
+        let mut script = Script::new(&self.logs, &state, &title, &REPAIR_SETTINGS);
         if servers > tree.logs.len() {
             script
                 .preface
                 .push(format!("Servers with empty logs make this a cluster of {servers}."));
         }
-        script.take_office(leader, term, &given.tree);
+        script.take_office(leader, term);
         script.check_logs(leader, steps);
         script.finish_repair(leader, term);
         Ok(script.text())
@@ -173,11 +169,17 @@ fn deliver_votes(candidate: NodeId) -> String {
     format!("deliver {candidate}->* vote all; deliver *->{candidate} vote-reply all")
 }
 
-fn presets(State { tree, commands }: &State, term: Term) -> impl Iterator<Item = String> {
-    tree.servers().map(move |server| {
+fn presets(State { tree, commands }: &State, start: &Start) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (server, (HardState { term, vote }, commit_index)) in tree.servers().zip(&start.servers) {
         let log = log_text(tree, tree.log(server), |entry| commands.get(&entry));
-        format!("preset {server} term={term} log={log}")
-    })
+        let mut line = format!("preset {server} term={term} log={log}");
+        line.extend(vote.map(|vote| format!(" vote={vote}")));
+        line.extend((*commit_index > Index::ZERO).then(|| format!(" commit={commit_index}")));
+        line.extend((start.leader == Some(server)).then_some(" role=leader"));
+        lines.push(line);
+    }
+    lines
 }
 
 /// A log as a play writes it: `[1 1:x=3 2]`.
@@ -337,32 +339,25 @@ impl<'a> Script<'a> {
         self.line(format!("crash {leader}; restart {leader}; heal"));
     }
 
-    /// Elects the leader, and gives each server its entries from `term` in `goal`. Ends with heartbeats in flight.
-    fn take_office(&mut self, leader: NodeId, term: Term, goal: &LogTree) {
-        let base = self.tree.log(leader).index;
-        let last = goal.log(leader);
-        if last.term < term {
-            // The requests leave before the note, so that single steps from there follow this election.
-            self.line(format!("elect {leader}"));
-            self.note(&format!("These are the given logs. First, {leader} wins term {term}."));
-            self.line(deliver_votes(leader));
+    /// Gives the servers their logs, as followers in this term.
+    fn begin_in(&mut self, term: Term) {
+        self.lines.extend(presets(self.given, &Start::in_term(self.tree.logs.len(), term)));
+        self.term = term;
+    }
+
+    /// Gives the servers their logs, and elects the leader unless it has entries from `term`. Ends with heartbeats in flight.
+    fn take_office(&mut self, leader: NodeId, term: Term) {
+        if self.tree.log(leader).term == term {
+            self.lines.extend(presets(self.given, &Start::led_by(&self.tree, leader, term)));
+            self.line(format!("heartbeat {leader}"));
+            self.preface.push(format!("These are the given logs, in term {term}."));
             return;
         }
-        self.note(&format!(
-            "To reach the given logs, {leader} first wins term {term} and appends {}. Unlike in Figure 2, it raises nextIndex as it sends.",
-            entries(base.next(), last.index)
-        ));
-        self.election(leader);
-        let prefixes: BTreeSet<_> = goal.logs.iter().filter(|log| log.term == term).collect();
-        let mut reached = base;
-        for &prefix in prefixes {
-            self.connect(leader, goal.servers_where(|log| log >= prefix));
-            self.submit(leader, reached, prefix);
-            self.line("flush");
-            reached = prefix.index;
-        }
-        self.line(format!("heal; heartbeat {leader}"));
-        self.tree = goal.with_servers(self.tree.logs.len());
+        self.begin_in(Term(term.0 - 1));
+        // The requests leave before the note, so that single steps from there follow this election.
+        self.line(format!("elect {leader}"));
+        self.note(&format!("These are the given logs. First, {leader} wins term {term}."));
+        self.line(deliver_votes(leader));
     }
 
     /// Delivers the leader's appends, one round at a time, until this follower has accepted one.

@@ -13,9 +13,6 @@ const SEARCH_WORK: u64 = 200_000;
 const TERMS_MAX: usize = 10_000;
 
 /// Why no run leads to a setup's presets, if that is certain and quick to prove. Returns `None` if a rule is off.
-///
-/// Logs that only need a later term than the servers are in get no warning. Few plays choose that term with care, and the
-/// results of the next elections do not depend on it.
 pub(crate) fn preset_warning(setup: &Setup) -> Option<String> {
     if setup.presets.is_empty() || !setup.rules.all_hold() {
         return None;
@@ -31,7 +28,11 @@ pub(crate) fn preset_warning(setup: &Setup) -> Option<String> {
         return None;
     }
     match LogTree::new(&logs) {
-        Ok(tree) => impossible_logs(&tree, &states).or_else(|| impossible_votes(&tree, &states)),
+        Ok(tree) => impossible_logs(&tree, &states).or_else(|| {
+            let VoteObjection { summary, reason } =
+                vote_objection(&tree, &states, |id| id.to_string())?;
+            Some(format!("the preset votes {summary}: {reason}"))
+        }),
         Err(reason) => Some(format!("the preset logs cannot occur: {reason}")),
     }
 }
@@ -52,12 +53,32 @@ fn impossible_logs(tree: &LogTree, states: &[HardState]) -> Option<String> {
         Occurrence::NotUpTo(bound) if bound >= term => Some(format!(
             "the preset logs cannot occur by term {term}, which is the servers' highest term"
         )),
+        Occurrence::Yes { rounds, is_earliest: true } => {
+            let needed = rounds.last()?.term;
+            let voters = tree.servers().filter(|server| states[server.slot()].term >= needed);
+            (!tree.votes(NodeId(1)).of(voters.collect()).is_enough()).then(|| {
+                format!(
+                    "the preset logs cannot occur before term {needed}, so a majority needs `term={needed}` or higher"
+                )
+            })
+        }
         _ => None,
     }
 }
 
+/// Why some votes are impossible.
+pub(super) struct VoteObjection {
+    /// What the votes do: `cannot occur`.
+    summary: &'static str,
+    pub(super) reason: String,
+}
+
 /// Checks the votes that are given. A preset without a vote may have voted for any server.
-fn impossible_votes(tree: &LogTree, states: &[HardState]) -> Option<String> {
+pub(super) fn vote_objection(
+    tree: &LogTree,
+    states: &[HardState],
+    name: impl Fn(NodeId) -> String,
+) -> Option<VoteObjection> {
     let may_have_voted = |voter: NodeId, candidate: NodeId, term: Term| {
         states.get(voter.slot()).is_some_and(|state| {
             state.term > term
@@ -67,10 +88,12 @@ fn impossible_votes(tree: &LogTree, states: &[HardState]) -> Option<String> {
     let ends = tree.term_ends();
     for (voter, &HardState { term, vote }) in tree.servers().zip(states) {
         let Some(vote) = vote else { continue };
+        let (voter_name, candidate) = (name(voter), name(vote));
         if !may_have_voted(vote, vote, term) {
-            return Some(format!(
-                "the preset votes cannot occur: {voter} voted for {vote} in term {term}, but {vote} has not voted for itself in that term"
-            ));
+            let reason = format!(
+                "{voter_name} voted for {candidate} in term {term}, but {candidate} has not voted for itself in that term"
+            );
+            return Some(VoteObjection { summary: "cannot occur", reason });
         }
         let may_have_won = |leader: NodeId| {
             let voters = tree.servers().filter(|voter| may_have_voted(*voter, leader, term));
@@ -90,9 +113,10 @@ fn impossible_votes(tree: &LogTree, states: &[HardState]) -> Option<String> {
             && before_term(voter) > before_term(vote)
             && !tree.servers().any(may_have_changed_logs)
         {
-            return Some(format!(
-                "the preset votes contradict the logs: {voter} voted for {vote} in term {term}, although {vote}'s log was behind {voter}'s"
-            ));
+            let reason = format!(
+                "{voter_name} voted for {candidate} in term {term}, although {candidate}'s log was behind {voter_name}'s"
+            );
+            return Some(VoteObjection { summary: "contradict the logs", reason });
         }
         let Some(&end) = ends.get(&term) else { continue };
         let may_have_led = |leader: NodeId| {
@@ -100,10 +124,11 @@ fn impossible_votes(tree: &LogTree, states: &[HardState]) -> Option<String> {
             has_own_entries && may_have_won(leader)
         };
         if !tree.servers().any(may_have_led) {
-            return Some(format!(
-                "the preset votes contradict the logs: there are entries from term {term}, but no server that could have \
-                 created them has a majority of that term's votes"
-            ));
+            let reason = format!(
+                "there are entries from term {term}, but no server that could have created them has a majority of that \
+                 term's votes"
+            );
+            return Some(VoteObjection { summary: "contradict the logs", reason });
         }
     }
     None

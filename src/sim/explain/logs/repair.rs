@@ -99,7 +99,7 @@ impl Answers {
     }
 
     /// A stated leader without a stated term leads the term of its last entry, if that is possible.
-    fn term_led_by(&self, leader: NodeId) -> Term {
+    pub(super) fn term_led_by(&self, leader: NodeId) -> Term {
         let next_term = self.term().next();
         let Some(stated) = self.logs.leader.filter(|stated| stated.server == leader) else {
             let stated_term = self.logs.leader.and_then(|stated| stated.term);

@@ -14,7 +14,7 @@ use crate::sim::play::log_literal::{EntryKind, EntryRun};
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::presets::{
-    COMMAND_INDEX_MAX, PresetField, PresetLine, PresetVote, build_presets,
+    COMMAND_INDEX_MAX, PresetField, PresetLine, PresetVote, apply_presets,
 };
 use crate::sim::play::print::FOUND_BY_FUZZ;
 use crate::sim::play::settings::read_in_header;
@@ -173,6 +173,7 @@ pub fn read_preset(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Result<(
         vote: None,
         log: None,
         commit: None,
+        is_leader: None,
         commands: Vec::new(),
     };
     while !cursor.is_at_end() {
@@ -215,6 +216,9 @@ fn read_preset_field(cursor: &mut Cursor<'_>, line: &mut PresetLine) -> Result<(
                 Some(node) => PresetVote::For(node),
                 None => cursor.need_choice(&[("none", PresetVote::Nobody)])?,
             });
+        }
+        PresetField::Role => {
+            line.is_leader = Some(cursor.need_choice(&[("leader", true), ("follower", false)])?);
         }
         PresetField::Log => {
             let log_position = cursor.position();
@@ -296,7 +300,7 @@ impl HeaderDraft {
     /// Checks the `preset` lines against each other, and puts the result into the setup.
     fn apply_presets(&mut self) -> Result<(), ParseError> {
         if let Some(last_line) = self.presets.last() {
-            self.setup.presets = build_presets(self.setup.nodes, &self.presets)
+            apply_presets(&mut self.setup, &self.presets)
                 .map_err(|message| ParseError::impossible(last_line.position, message))?;
         }
         Ok(())

@@ -96,9 +96,10 @@ fn optional_header_lines(setup: &Setup, has_behaviour_line: bool) -> Vec<String>
         lines.push(format!("break {rule}"));
     }
     if !setup.presets.is_empty() {
+        let leader = setup.preset_leader().map(|leader| leader.node);
         for node in (1..=setup.nodes).map(NodeId) {
             match setup.presets.iter().find(|preset| preset.node == node) {
-                Some(preset) => lines.push(preset_text(preset)),
+                Some(preset) => lines.push(preset_text(preset, leader == Some(node))),
                 // Without a line, the node would start in the highest term of the others.
                 None => lines.push(format!("preset {node} term=0")),
             }
@@ -107,7 +108,7 @@ fn optional_header_lines(setup: &Setup, has_behaviour_line: bool) -> Vec<String>
     lines
 }
 
-fn preset_text(preset: &Preset) -> String {
+fn preset_text(preset: &Preset, is_leader: bool) -> String {
     let mut parts = vec![format!("preset {} term={}", preset.node, preset.term)];
     if let Some(vote) = preset.vote {
         parts.push(format!("vote={vote}"));
@@ -117,6 +118,9 @@ fn preset_text(preset: &Preset) -> String {
     }
     if preset.commit_index > Index::ZERO {
         parts.push(format!("commit={}", preset.commit_index));
+    }
+    if is_leader {
+        parts.push("role=leader".to_owned());
     }
     parts.join(" ")
 }

@@ -57,7 +57,7 @@ impl App {
         if opens_run {
             self.ui.clear_status();
             // Logs that servers cannot hold have no valid play. The answers say why.
-            let simulation = open_play_text(&answers.preset_play());
+            let simulation = open_play_text(&answers.start_play());
             let nodes = answers.logs().by_server().count() as u64;
             let empty = |_| Simulation::new(Setup { nodes, ..Setup::textbook() });
             self.switch_to(simulation.unwrap_or_else(empty));
@@ -79,10 +79,7 @@ impl App {
     pub fn show_log_answers(&mut self, answers: Answers) {
         self.pending_logs = None;
         self.simulation.own_logs = Some(answers.logs().clone());
-        // A warning about impossible presets would repeat an answer, or give a hidden one away.
-        if self.ui.status_topic() == Some(StatusTopic::ImpossibleLogs) {
-            self.ui.clear_status();
-        }
+        self.clear_preset_warning();
         let pane = AnswersPane::new(
             answers,
             self.simulation.setup(),
@@ -90,6 +87,13 @@ impl App {
         );
         self.ui.answers = Some(Box::new(pane));
         self.update_log_answers();
+    }
+
+    /// A warning about impossible presets would repeat an answer, or give a hidden one away.
+    fn clear_preset_warning(&mut self) {
+        if self.ui.status_topic() == Some(StatusTopic::ImpossibleLogs) {
+            self.ui.clear_status();
+        }
     }
 
     /// Tells the pane whether the run is at its start, and selects the server that the selected answer is about.
@@ -126,11 +130,13 @@ impl App {
         match open_play_text(text) {
             Ok(simulation) => {
                 // If the play starts from the user's logs, its session can bring their answers back.
-                let has_same_start = simulation.setup().presets == self.simulation.setup().presets;
+                let has_same_start =
+                    Logs::of(simulation.view()) == Logs::of(self.simulation.view());
                 let own_logs = self.simulation.own_logs.clone().filter(|_| has_same_start);
                 self.switch_to(simulation);
                 self.simulation.own_logs = own_logs;
                 self.ui.plays_answer = true;
+                self.clear_preset_warning();
                 self.run_handler(Self::go_to_next_text);
                 if let Some(server) = selected {
                     self.ui.select(server, self.simulation.view().node_count());

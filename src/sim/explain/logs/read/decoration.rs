@@ -4,6 +4,8 @@ use super::labels::identifies;
 use super::tokens::{Token, is_blank, starts_with_digit, tokens};
 use crate::raft::text::is_unseen;
 
+pub(super) const LINE_ENDS: [char; 5] = ['\n', '\r', '\u{b}', '\u{c}', '\u{2028}'];
+
 pub(super) fn strip(text: &str) -> String {
     let text = without_margin(&normalized(text));
     let mut lines: Vec<_> =
@@ -15,7 +17,7 @@ pub(super) fn strip(text: &str) -> String {
 }
 
 /// Replaces the characters that slides, PDFs and spreadsheets use with plain ones.
-fn normalized(text: &str) -> String {
+pub(super) fn normalized(text: &str) -> String {
     let text =
         text.replace("\r\n", "\n").replace("```", "# ").replace("n/a", "-").replace("N/A", "-");
     let mut plain = String::new();
@@ -25,8 +27,8 @@ fn normalized(text: &str) -> String {
         let is_before_digit = text.as_bytes().get(position + 1).is_some_and(u8::is_ascii_digit);
         let offset_from = |first: char| u32::from(character) - u32::from(first);
         match character {
-            '\r' | '\u{b}' | '\u{c}' | '\u{2028}' => plain.push('\n'),
-            '\n' | '\t' => plain.push(character),
+            _ if LINE_ENDS.contains(&character) => plain.push('\n'),
+            '\t' => plain.push(character),
             '–' | '—' | '−' | '─' | '∅' => plain.push('-'),
             '│' => plain.push('|'),
             '⟨' | '〈' | '【' => plain.push('['),

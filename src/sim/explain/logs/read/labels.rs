@@ -4,7 +4,7 @@ use super::LogsError;
 use super::rows::{Row, is_lone_command};
 use super::tokens::is_number;
 use crate::raft::ids::{NodeId, Term};
-use crate::sim::explain::logs::given::{SERVERS_MAX, StatedLeader, TERM_MAX};
+use crate::sim::explain::logs::given::{GivenLog, SERVERS_MAX, StatedLeader, TERM_MAX};
 
 /// Words that take the number after them into the label, as in `server 1`.
 pub(super) const NOUNS: [&str; 5] = ["server", "node", "peer", "replica", "s"];
@@ -173,9 +173,18 @@ fn words_of(text: &str) -> Vec<String> {
     runs.filter(|run| run[0].is_alphanumeric()).map(String::from_iter).collect()
 }
 
+/// The term in a label such as `S1 term 4`. That of `old leader for term 4` need not be the server's term now.
+pub(super) fn term_in_label(label: &str) -> Option<Term> {
+    words_of(label).windows(3).find_map(|words| {
+        let is_current = words[1] == "term" && !["for", "of"].contains(&words[0].as_str());
+        words[2].parse::<u32>().ok().filter(|_| is_current).map(|number| Term(number.into()))
+    })
+}
+
 /// Finds the servers that a label or a remark calls the leader. Remarks that say anything else are added to `ignored`.
 pub(super) fn stated_leaders(
     rows: &[&Row],
+    logs: &[GivenLog],
     ignored: &mut Vec<String>,
 ) -> Result<Vec<StatedLeader>, LogsError> {
     let is_statement = |remark: &&str| {
@@ -212,7 +221,12 @@ pub(super) fn stated_leaders(
         let term = words
             .windows(2)
             .find(|pair| matches!(pair[0].as_str(), "term" | "t") && is_number(&pair[1]));
-        let term = term.map(|pair| pair[1].parse().map_or(Term::ZERO, Term));
+        let lowest = logs[slot].last().term.max(Term(1));
+        let own_term = row.variables.iter().filter(|it| it.is_term()).find_map(|variable| {
+            let term = Term(variable.number()?);
+            (variable.is_term_in_remark() || term >= lowest).then_some(term)
+        });
+        let term = term.map(|pair| pair[1].parse().map_or(Term::ZERO, Term)).or(own_term);
         if term.is_some_and(|term| term == Term::ZERO || term > TERM_MAX.next()) {
             return Err(
                 row.error(format!("the leader's term must be from 1 to {}", TERM_MAX.next()))

@@ -2,9 +2,11 @@
 
 use super::LogsError;
 use super::labels::{
-    Style, identifies, is_caption, is_plural, is_role, may_be_plural, shared_names,
+    NOUNS, Style, bare, identifies, is_caption, is_plural, is_role, is_usual, may_be_plural,
+    shared_names,
 };
-use super::rows::{Cell, Row, quote};
+use super::quotes::{excerpt, quote};
+use super::rows::{Cell, Row};
 use crate::sim::explain::logs::given::SERVERS_MAX;
 use std::ops::Range;
 
@@ -92,12 +94,16 @@ fn expand_shared_rows(rows: &mut Vec<Row>, notes: &mut Vec<String>) {
 /// Notes on labels, or missing labels, that the user may have meant differently.
 pub(super) fn notes(rows: &[Row], followers_line: Option<usize>) -> Vec<String> {
     let mut notes = Vec::new();
-    for row in rows.iter().filter(|row| row.is_blank()) {
+    for (position, row) in rows.iter().enumerate().filter(|(_, row)| row.is_blank()) {
+        // In `S1 S2 1`, both labels could be meant for one log.
+        let may_share_log =
+            !row.has_colon && rows.get(position + 1).is_some_and(|next| next.line == row.line);
         if let Some(label) = &row.label
-            && rows.iter().filter(|other| other.style() == row.style()).count() == 1
+            && (may_share_log
+                || rows.iter().filter(|other| other.style() == row.style()).count() == 1)
         {
             notes.push(format!(
-                "{} has no entries on its line, so it was read as an empty log.",
+                "{} has no entries beside it, so it was read as an empty log.",
                 quote(label)
             ));
         }
@@ -124,11 +130,10 @@ fn needs_labels(rows: &[Row]) -> bool {
 
 /// Whether a label such as `S1:` or `A:` names a server even without entries. `Q1:` and `(a):` may number a question.
 fn is_server_name(row: &Row) -> bool {
-    row.has_colon
-        && row
-            .label
-            .as_deref()
-            .is_some_and(|label| identifies(label) && !label.contains(['Q', ')']))
+    row.label.as_deref().is_some_and(|label| {
+        let name = label.split_once(' ').filter(|(noun, _)| NOUNS.contains(&bare(noun).as_str()));
+        (identifies(label) || (name.is_some() && is_usual(label))) && !label.contains(['Q', ')'])
+    })
 }
 
 /// A row that is aligned with the columns of the longest row, but leaves one of them empty.
@@ -190,7 +195,7 @@ fn is_title(rows: &[Row]) -> bool {
     let servers: Vec<_> =
         rows[1..].iter().filter(|row| !row.has_caption()).filter_map(Row::style).collect();
     let stands_out = servers.len() > 1
-        && !is_server_name(first)
+        && !(first.has_colon && is_server_name(first))
         && first.style().is_some_and(|style| style != Style::Role && !servers.contains(&style));
     first.is_blank() && second.line > first.line && (stands_out || first.check_label().is_err())
 }
@@ -219,6 +224,7 @@ fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>) {
         let lacks_label = row.label.is_none() && (needs_labels || followers_line > Some(row.line));
         if above.is_blank() && !above.has_cells && lacks_label {
             row.remarks.append(&mut above.remarks);
+            row.variables.append(&mut above.variables);
             *above = Row {
                 label: above.label.take(),
 
@@ -328,9 +334,13 @@ fn take_header(
 ) -> Result<Option<Header>, LogsError> {
     ignored.extend(clear_corner(rows));
     let [first, second, ..] = &rows[..] else { return Ok(None) };
+    let is_header_in_line = needs_labels(rows)
+        && first.cells.len() > 1
+        && first_index(first).is_some()
+        && rows[1..].iter().all(|row| row.label.is_some());
     let is_unlabelled_header = first.label.is_none()
         && (first.looks_like_header
-            || (second.label.is_some() && second.line > first.line)
+            || (second.label.is_some() && (second.line > first.line || is_header_in_line))
             || first.indent > second.indent);
     if !(is_unlabelled_header || first.has_caption()) {
         return Ok(None);
@@ -392,7 +402,7 @@ fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
 }
 
 fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
-    let label = quote(row.label.as_deref().unwrap_or_default());
+    let label = excerpt(row.label.as_deref().unwrap_or_default());
     let is_other_kind = |other: &Row| {
         other.has_usual_label() && row.style() != Some(Style::Role) && !row.has_usual_label()
     };
@@ -400,7 +410,7 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
         |other: &&Row| other.style() == row.style() || other.style() == Some(Style::Role);
     let is_odd = rows.iter().filter(|other| other.label.is_some()).count() > 2
         && !is_server_name(row)
-        && !(row.has_colon && row.style() == Some(Style::Role))
+        && !((row.has_colon || row.has_usual_label()) && row.style() == Some(Style::Role))
         && rows.iter().filter(is_alike).count() == 1;
     if row.label.as_deref().is_some_and(is_plural) {
         return Err(row.error(format!(
@@ -429,7 +439,7 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
     }
     // A row without a label may be the rest of the line above.
     if needs_labels(rows) && row.label.is_none() {
-        let label = quote(rows.iter().find_map(|row| row.label.as_deref()).unwrap_or_default());
+        let label = excerpt(rows.iter().find_map(|row| row.label.as_deref()).unwrap_or_default());
         return Err(row.error(format!(
                 "{label} was read as a label, but some logs have none; write logs like `A: 1 1 2 / B: 1 / C: -`"
             )));

@@ -1,11 +1,20 @@
 //! The first step of reading logs: from a text to pieces of lines.
 
 use super::labels::{bare, shared_label};
+use super::quotes::excerpt;
 use super::tokens::{Token, is_blank, is_number, starts_with_digit, tokens};
+use super::variables::{Variables, has_only_markers, is_marker};
 use super::{LogsError, decoration};
 
-const OPENING: [char; 3] = ['[', '{', '('];
-const CLOSING: [char; 3] = [']', '}', ')'];
+pub(super) const OPENING: [char; 3] = ['[', '{', '('];
+pub(super) const CLOSING: [char; 3] = [']', '}', ')'];
+
+/// What `|` separates in a text of only one line.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Bars {
+    BetweenLogs,
+    BetweenCells,
+}
 
 /// A line, or a part of one between separators of servers.
 #[derive(Clone)]
@@ -25,22 +34,30 @@ impl Piece {
 
 struct Line {
     number: usize,
+    indent: usize,
     text: String,
     remark: Option<String>,
 }
 
 /// Splits a text into pieces. Lines that have only a remark are added to `ignored`.
-pub(super) fn pieces(text: &str, ignored: &mut Vec<String>) -> Result<Vec<Piece>, LogsError> {
+pub(super) fn pieces(
+    text: &str,
+    bars: Bars,
+    variables: &mut Variables,
+    ignored: &mut Vec<String>,
+) -> Result<Vec<Piece>, LogsError> {
     let text = without_outer_object(without_zero_fractions(decoration::strip(text)));
     let (rulers, mut lines): (Vec<_>, Vec<_>) =
-        lines(&text, ignored).into_iter().partition(|line| is_ruler(&line.text));
+        lines(&text, variables, ignored).into_iter().partition(|line| is_ruler(&line.text));
+    join_variables(&mut lines)?;
     if lines.len() > 1 {
         join_pairs(&mut lines, '/');
     }
     join_pairs(&mut lines, ',');
-    let is_table = lines.len() > 1 && !lines.iter().any(|line| has_several_logs(&line.text));
+    let is_table = (lines.len() > 1 || bars == Bars::BetweenCells)
+        && !lines.iter().any(|line| has_several_logs(&line.text));
     let separators: &[char] = if is_table { &['/'] } else { &['/', '|', ';'] };
-    let mut pieces = Vec::new();
+    let mut pieces: Vec<Piece> = Vec::new();
     for (position, line) in lines.iter().enumerate() {
         let mut text = line.text.trim_end_matches([' ', ';']);
         if position + 1 < lines.len() {
@@ -62,6 +79,10 @@ pub(super) fn pieces(text: &str, ignored: &mut Vec<String>) -> Result<Vec<Piece>
                 let message = "a separator has no log beside it; write `-` for an empty log";
                 return Err(LogsError::at(line.number, message));
             }
+            if let Some(last) = pieces.last_mut().filter(|_| has_only_markers(part)) {
+                last.tokens.push(Token::Remark(part.replace(['(', ')'], "")));
+                continue;
+            }
             pieces.push(Piece {
                 line: line.number,
                 text: part.to_owned(),
@@ -74,6 +95,32 @@ pub(super) fn pieces(text: &str, ignored: &mut Vec<String>) -> Result<Vec<Piece>
         }
     }
     Ok(pieces)
+}
+
+/// Appends each line that has only variables to the log above it. Below the last log, such a line could also be about all
+/// servers, so it must be indented, or have a precedent.
+fn join_variables(lines: &mut Vec<Line>) -> Result<(), LogsError> {
+    let end_of_logs = lines.iter().rposition(|line| !has_only_markers(&line.text));
+    let mut is_about_one_log = end_of_logs == Some(0) && !lines[0].text.contains('/');
+    for (position, line) in std::mem::take(lines).into_iter().enumerate() {
+        if !has_only_markers(&line.text) {
+            lines.push(line);
+            continue;
+        }
+        let Some(above) = lines.last_mut() else { continue };
+        is_about_one_log |= Some(position) < end_of_logs || line.indent > above.indent;
+        if !is_about_one_log {
+            let message = format!(
+                "{} is unlike the other labels; write a server's variables beside its log",
+                excerpt(&line.text)
+            );
+            return Err(LogsError::at(line.number, message));
+        }
+        above.text.truncate(above.text.trim_end_matches([' ', ',', ';']).len());
+        above.text.push(' ');
+        above.text.extend(line.text.matches(is_marker));
+    }
+    Ok(())
 }
 
 /// Turns `1.0 2.0`, as data tools write whole numbers, into `1 2`. Any other fraction shows that the points join pairs.
@@ -123,14 +170,19 @@ fn depth_after(text: &str) -> i32 {
 }
 
 /// The lines that are not blank. A list that a program has printed on several lines becomes one line.
-fn lines(text: &str, ignored: &mut Vec<String>) -> Vec<Line> {
+fn lines(text: &str, variables: &mut Variables, ignored: &mut Vec<String>) -> Vec<Line> {
     let mut lines: Vec<Line> = Vec::new();
     let mut depth = 0;
     for (number, line) in
         (1..).zip(text.split('\n')).filter(|(_, line)| !line.trim_matches(' ').is_empty())
     {
-        let (text, remark) =
-            if is_sentence(line) { ("", Some(line.trim().to_owned())) } else { split_remark(line) };
+        if is_sentence(line) {
+            ignored.push(line.trim().to_owned());
+            continue;
+        }
+        let indent = line.len() - line.trim_start().len();
+        let line = variables.extract(line, depth > 0);
+        let (text, mut remark) = split_remark(&line);
         let is_only_remark =
             text.len() < line.len() && text.trim_matches([' ', '\t', '|']).is_empty();
         let text = text.replace("->", ":").replace("<-", "=").replace(" =", "=").replace("= ", "=");
@@ -140,13 +192,19 @@ fn lines(text: &str, ignored: &mut Vec<String>) -> Vec<Line> {
             last.text.trim_end().ends_with(['[', '{', '(', ','])
                 || text.trim_start().starts_with(CLOSING)
         };
+        // Variables that belong to no log are reported at the end.
+        let mut ignore_remark = || {
+            let mut remarks = Vec::from_iter(remark.take());
+            variables.take_from(&mut remarks);
+            ignored.extend(remarks);
+        };
         match lines.last_mut() {
-            _ if is_only_remark => ignored.extend(remark),
+            _ if is_only_remark => ignore_remark(),
             Some(last) if is_in_list && continues(last) => {
                 last.text.extend([" ", text.trim()]);
-                ignored.extend(remark);
+                ignore_remark();
             }
-            _ => lines.push(Line { number, text, remark }),
+            _ => lines.push(Line { number, indent, text, remark }),
         }
     }
     lines

@@ -1,10 +1,11 @@
 //! Reads logs as people type them, or paste them from slides, exams, spreadsheets and Markdown.
 //!
-//! 1. [`lines`] removes [`decoration`], and splits the text into pieces that usually hold one log each.
+//! 1. [`lines`] removes [`decoration`] and [`variables`], and splits the text into pieces that usually hold one log each.
 //! 2. [`tokens`] splits each piece, and [`records`] groups the tokens of entries that have several fields.
 //! 3. [`rows`] separates [`labels`] from entries.
 //! 4. [`layout`] removes titles and headers.
 //! 5. This file decides whether each digit is a term, and which label is which server.
+//! 6. [`state`] gives each server the values of its variables.
 //!
 //! Text with two plausible readings is an error, or gets a note that says which one was chosen.
 
@@ -12,18 +13,23 @@ mod decoration;
 mod labels;
 mod layout;
 mod lines;
+mod quotes;
 mod records;
 mod rows;
+mod state;
 mod tokens;
+mod variables;
 
-use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, StatedLeader, TERM_MAX};
+use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, GivenState, Logs, StatedLeader, TERM_MAX};
 
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::event::words::{count, entries};
 use layout::Header;
-use lines::Piece;
-use rows::{Row, quote};
+use lines::{Bars, Piece};
+use quotes::{excerpt, quote};
+use rows::Row;
 use thiserror::Error;
+use variables::{Name, Variables};
 
 /// Enough for the most entries, each with the longest command.
 const TEXT_BYTES_MAX: usize = 100_000;
@@ -43,7 +49,7 @@ impl LogsError {
 }
 
 impl Logs {
-    /// Reads one log per line, or logs separated by `/`, `;` or `|`.
+    /// Reads one log per line, or logs separated by `/`, `;` or `|`. A server's variables may stand beside its log.
     pub fn parse(text: &str) -> Result<Self, LogsError> {
         if text.len() > TEXT_BYTES_MAX {
             let message = format!(
@@ -51,14 +57,50 @@ impl Logs {
             );
             return Err(LogsError::at(1, message));
         }
-        let mut ignored = Vec::new();
-        let pieces = lines::pieces(text, &mut ignored)?;
-        let plain = Reading::of(&pieces, ignored.clone());
-        let Some(grouped) = records::group(&pieces) else { return Ok(plain?.logs) };
-        match (plain, Reading::of(&grouped, ignored)) {
-            (Ok(plain), with_fields) => Ok(plain.or_likelier(with_fields.ok())),
-            (Err(_), with_fields) => Ok(with_fields?.logs),
+        let may_be_table = text.contains("```") || text.contains('│');
+        match parse_with(text, Bars::BetweenLogs) {
+            Err(error) if may_be_table => parse_with(text, Bars::BetweenCells).or(Err(error)),
+            result => result,
         }
+    }
+}
+
+/// Reads `term 2` as a server's term, unless the text writes its entries in that way.
+fn parse_with(text: &str, bars: Bars) -> Result<Logs, LogsError> {
+    let read = |variables: &mut Variables| {
+        read_logs(text, bars, variables).map_err(|error| error.quoting(text, variables))
+    };
+    let mut variables = Variables::new(true);
+    let with_terms = read(&mut variables);
+    if variables.found.iter().all(|variable| variable.name != Name::Term) {
+        return with_terms;
+    }
+    match (with_terms, read(&mut Variables::new(false))) {
+        (Ok(logs), Ok(other)) if !spells_out_entries(text, &logs, &other) => Ok(logs),
+        (_, Ok(other)) => Ok(other),
+        (Err(error), Err(other)) if other.line > error.line => Err(other),
+        (with_terms, Err(_)) => with_terms,
+    }
+}
+
+/// Whether `term 2` is an entry of a text that can be read both ways: every entry has that word, or a log has no other entry.
+fn spells_out_entries(text: &str, as_state: &Logs, as_entries: &Logs) -> bool {
+    let (fewer, more) = (as_state.terms(), as_entries.terms());
+    let word_count = text.to_ascii_lowercase().matches("term").count();
+    let loses_log = fewer.len() != more.len()
+        || fewer.iter().zip(&more).any(|(fewer, more)| fewer.is_empty() && !more.is_empty());
+    let has_word_for_each = more.iter().map(Vec::len).sum::<usize>() <= word_count;
+    fewer != more && (loses_log || has_word_for_each)
+}
+
+fn read_logs(text: &str, bars: Bars, variables: &mut Variables) -> Result<Logs, LogsError> {
+    let mut ignored = Vec::new();
+    let pieces = lines::pieces(text, bars, variables, &mut ignored)?;
+    let plain = Reading::of(&pieces, variables, ignored.clone());
+    let Some(grouped) = records::group(&pieces) else { return Ok(plain?.logs) };
+    match (plain, Reading::of(&grouped, variables, ignored)) {
+        (Ok(plain), with_fields) => Ok(plain.or_likelier(with_fields.ok())),
+        (Err(_), with_fields) => Ok(with_fields?.logs),
     }
 }
 
@@ -104,10 +146,17 @@ impl Reading {
         with_fields.first_own_index.is_some_and(|first| first <= 1 || repeats)
     }
 
-    fn of(pieces: &[Piece], mut ignored: Vec<String>) -> Result<Self, LogsError> {
+    fn of(
+        pieces: &[Piece],
+        variables: &Variables,
+        mut ignored: Vec<String>,
+    ) -> Result<Self, LogsError> {
         let mut rows = Vec::new();
         for piece in pieces {
             rows.extend(rows::rows(piece, pieces.len() == 1)?);
+        }
+        for row in &mut rows {
+            row.variables = variables.take_from(&mut row.remarks);
         }
         let followers_line =
             pieces.iter().find(|piece| piece.mentions_followers()).map(|piece| piece.line);
@@ -122,9 +171,9 @@ impl Reading {
         for row in &ordered {
             let entries = read_entries(row, is_compact, header.as_ref(), first_index.unwrap_or(1))?;
             let label = row.label.clone().map(|label| label + &row.label_suffix);
-            logs.push(GivenLog { label, entries });
+            logs.push(GivenLog { label, entries, state: GivenState::default() });
         }
-        let leaders = labels::stated_leaders(&ordered, &mut ignored)?;
+        let leaders = labels::stated_leaders(&ordered, &logs, &mut ignored)?;
         let leader = current_leader(&leaders);
         if leader.is_none() && !leaders.is_empty() {
             notes
@@ -135,13 +184,16 @@ impl Reading {
         } else {
             notes.extend(ambiguity_note(&rows, is_compact).map(str::to_owned));
         }
+        let assumed_entries = first_index.unwrap_or(1).saturating_sub(1);
+        let mut logs = Logs { servers: logs, leader, reading_notes: notes, assumed_entries };
+        let state_notes = state::assign(&mut logs, &ordered, first_index == Some(0), &mut ignored)?;
+        ignored.extend(variables.unused(rows.iter().flat_map(|row| &row.variables)));
         ignored.dedup();
         if !ignored.is_empty() {
             let quoted: Vec<_> = ignored.iter().map(|words| quote(words)).collect();
-            notes.push(format!("This text was ignored: {}.", quoted.join(", ")));
+            logs.reading_notes.push(format!("This text was ignored: {}.", quoted.join(", ")));
         }
-        let assumed_entries = first_index.unwrap_or(1).saturating_sub(1);
-        let logs = Logs { servers: logs, leader, reading_notes: notes, assumed_entries };
+        logs.reading_notes.extend(state_notes);
         Ok(Self { logs, first_own_index })
     }
 }
@@ -233,14 +285,14 @@ fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, LogsError> {
         if rows[..position].iter().any(is_same) {
             return Err(row.error(format!(
                 "{} was read as a label, but it names a server that already has a log",
-                quote(label)
+                excerpt(label)
             )));
         }
         let Some(number) = number_of(row) else { continue };
         let Some(slot) = slots.get_mut(number - lowest) else {
             return Err(row.error(format!(
                 "there is a log for {}, but you gave only {}; list every server, with `-` for an empty log",
-                quote(label),
+                excerpt(label),
                 count(rows.len() as u64, "log", "logs")
             )));
         };
@@ -267,7 +319,7 @@ fn read_entries(
             if term > TERM_MAX {
                 return Err(row.error(format!(
                     "{} is above the highest term, {TERM_MAX}; if these are several terms, put spaces between them",
-                    quote(&cell.digits)
+                    excerpt(&cell.digits)
                 )));
             }
             entries.push(GivenEntry { term, command: cell.command.clone() });

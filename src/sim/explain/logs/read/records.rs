@@ -5,8 +5,9 @@
 
 use super::LogsError;
 use super::lines::Piece;
-use super::rows::{Row, quote};
-use super::tokens::{Token, is_number, term_digits};
+use super::quotes::{excerpt, quote};
+use super::rows::Row;
+use super::tokens::{Token, is_blank, is_number, term_digits};
 use crate::raft::text::TEXT_CHARS_MAX;
 use crate::sim::explain::logs::given::{Assignment, TERM_MAX};
 
@@ -231,7 +232,15 @@ fn has_clear_records(piece: &Piece, grouped: &[Token], is_only_piece: bool) -> b
     let is_named = |record: &&Record| {
         record.column_of(Name::Term).is_some() && term_digits(&record.text).is_none()
     };
+    // No log has a word like the `a` in `(1, a)`.
+    let has_word = |record: &&Record| {
+        record.text.contains(',')
+            && record.fields.len() == 1
+            && matches!(&record.command[..], [word] if !word.contains('=') && !is_blank(word))
+            && !record.text.contains(':')
+    };
     if records.iter().any(is_named)
+        || records.iter().any(has_word)
         || piece.tokens.iter().filter_map(Token::word).any(is_pair)
         || piece.text.contains("[{")
     {
@@ -281,7 +290,7 @@ pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Optio
             record.map_or(sample.fields.len() == 1, |record| names(record) == names(&sample))
         };
         if !row.cells.iter().all(|cell| is_alike(cell.record.as_ref())) {
-            return Err(row.error(format!("found {} and an entry of another form; write all entries alike, or only their terms", quote(&sample.text))));
+            return Err(row.error(format!("found {} and an entry of another form; write all entries alike, or only their terms", excerpt(&sample.text))));
         }
     }
     let is_nil = |column: &usize| {
@@ -360,7 +369,7 @@ fn find_columns(
     let term = term_beside(index).ok_or_else(|| {
         rows[0].error(format!(
             "in entries such as {}, no number is always a term from 1 to {TERM_MAX}",
-            quote(&sample.text)
+            excerpt(&sample.text)
         ))
     })?;
     if index.is_some_and(|index| unnamed.contains(&index) && first_in(index) > 1)
@@ -369,7 +378,7 @@ fn find_columns(
     {
         return Err(rows[0].error(format!(
             "either number of {} could be the term; mark the terms like `t2`",
-            quote(&sample.text)
+            excerpt(&sample.text)
         )));
     }
     Ok((term, index))

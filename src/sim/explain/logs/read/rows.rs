@@ -5,8 +5,10 @@ use super::labels::{
     LOG_CAPTIONS, NOUNS, Style, bare, identifies, is_caption, is_plural, is_role, is_usual,
 };
 use super::lines::Piece;
+use super::quotes::excerpt;
 use super::records::Record;
 use super::tokens::{Token, is_blank, is_number, term_digits};
+use super::variables::{Variable, is_marker};
 use crate::raft::text::{TEXT_CHARS_MAX, visible};
 use crate::sim::explain::logs::given::Assignment;
 use std::collections::BTreeSet;
@@ -22,6 +24,7 @@ pub(super) struct Row {
     pub(super) label_suffix: String,
     pub(super) cells: Vec<Cell>,
     pub(super) remarks: Vec<String>,
+    pub(super) variables: Vec<Variable>,
     /// The character positions of each cell. This is only set if the cells are plain numbers, separated by spaces.
     pub(super) columns: Vec<Range<usize>>,
     /// Whether it has `-` or brackets. Such a row without cells is an intentionally empty log.
@@ -96,7 +99,7 @@ impl Row {
     pub(super) fn unreadable(&self, word: &str) -> LogsError {
         self.error(format!(
             "cannot read {} here; write logs like `A: 1 1 2 / B: 1 / C: -`",
-            quote(word)
+            excerpt(word)
         ))
     }
 
@@ -105,18 +108,20 @@ impl Row {
     }
 }
 
-/// A user's word within a message.
-pub(super) fn quote(word: &str) -> String {
-    let ellipsis = if word.chars().count() > TEXT_CHARS_MAX { "..." } else { "" };
-    format!("`{}{ellipsis}`", visible(&word.chars().take(TEXT_CHARS_MAX).collect::<String>()))
-}
-
 /// The rows of a piece: one for each label, or one for each inner list if the whole text is a list of lists.
 pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsError> {
     let mut tokens = &piece.tokens[..];
     let is_list_of_lists = is_only_piece && is_list_of_lists(tokens);
     let mut rows: Vec<Row> = Vec::new();
     let mut captions = BTreeSet::new();
+    // The variables before a log that has no label, as in `currentTerm=2, log=[1]`.
+    let mut leading = Vec::new();
+    while let [Token::Remark(remark), rest @ ..] = tokens
+        && remark.chars().all(is_marker)
+    {
+        leading.push(remark.clone());
+        tokens = rest;
+    }
     while !tokens.is_empty() {
         let mut row =
             Row { line: piece.line, looks_like_header: piece.is_above_ruler, ..Row::default() };
@@ -152,10 +157,16 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
             if let Some(previous) = rows.last() {
                 check_begins_log(&row, previous)?;
             }
-            if row.is_blank() && !(tokens.is_empty() || (row.has_colon && is_only_piece)) {
+            // In `S1 (L): 1`, the word in parentheses is not the next server.
+            let has_suffix =
+                tokens.first().and_then(Token::word).is_some_and(|it| it.starts_with('('));
+            let is_empty_log =
+                if row.has_colon { is_only_piece } else { row.has_usual_label() && !has_suffix };
+            if row.is_blank() && !(tokens.is_empty() || is_empty_log) {
                 return Err(row.unreadable(tokens[0].word().unwrap_or("[")));
             }
             row.label.take_if(|label| LOG_CAPTIONS.contains(&bare(label).as_str()));
+            row.remarks.append(&mut leading);
             rows.push(row);
         } else if let Some(last) = rows.last_mut() {
             last.remarks.append(&mut row.remarks);
@@ -344,7 +355,7 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
                 }
                 return Err(row.error(format!(
                     "{} follows `-` or an empty cell, but a log cannot have gaps",
-                    quote(text)
+                    excerpt(text)
                 )));
             }
             Token::Record(record) => {
@@ -401,14 +412,16 @@ fn read_entry(word: &str, row: &mut Row) -> Result<(), LogsError> {
     let Some(command) = Assignment::new(key.as_bytes(), value.as_bytes()) else {
         return Err(row.error(format!(
             "expected a command such as `x=3`, with at most {TEXT_CHARS_MAX} letters or digits on each side, found {}",
-            quote(command)
+            excerpt(command)
         )));
     };
     match row.cells.last_mut() {
         Some(cell) if cell.command.is_none() => cell.command = Some(command),
         _ => {
-            return Err(row
-                .error(format!("the command {} has no term; write it like `2:x=3`", quote(word))));
+            return Err(row.error(format!(
+                "the command {} has no term; write it like `2:x=3`",
+                excerpt(word)
+            )));
         }
     }
     Ok(())

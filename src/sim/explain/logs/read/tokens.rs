@@ -2,11 +2,14 @@
 
 use super::labels::{is_role, shared_label};
 use super::records::Record;
+use super::variables::{after_word, is_marker, markers_length};
 
 /// Words for an empty log, or an empty cell.
 const BLANKS: [&str; 7] = ["-", "--", "_", ".", "empty", "(empty)", "none"];
 /// The length beyond which words in parentheses are not taken for a remark.
 const REMARK_BYTES_MAX: usize = 200;
+/// Enough for a role and all variables of Figure 2.
+const REMARKS_IN_LABEL_MAX: usize = 8;
 /// More than any label and entry together. It bounds the time that is spent on one token.
 const WORD_CHARS_MAX: usize = 200;
 
@@ -58,22 +61,38 @@ pub(super) fn tokens(text: &str) -> Vec<Token> {
         rest = rest.trim_start_matches([':', '=', ' ']);
     }
     let mut depth = 0;
+    // The last bracket is a parenthesis that is still open, so `a)` is not a name.
+    let mut is_in_parentheses = false;
     while let Some(first) = rest.chars().next() {
+        if let Some(log) = after_log_caption(rest, &tokens) {
+            rest = log;
+            continue;
+        }
+        let markers = markers_length(rest).unwrap_or(0);
         let remark =
             tokens.last().filter(|_| depth == 0).and_then(|previous| remark(rest, previous));
         let (token, length) = match (first, remark) {
+            _ if markers > 0 => {
+                (Token::Remark(rest[..markers].matches(is_marker).collect()), markers)
+            }
             (_, Some(remark)) => (Token::Remark(remark.to_owned()), remark.len() + 2),
             (',' | '\t' | '|' | ';', _) => (Token::Cell(first), 1),
             ('[' | '{', _) => (Token::Open, 1),
             ('(', _) if bracketed_name(rest).is_none() => (Token::Open, 1),
             (']' | '}' | ')', _) => (Token::Close(first), 1),
-            _ => word(rest, &tokens),
+            _ => word(rest, &tokens, is_in_parentheses),
         };
+        if matches!(token, Token::Open | Token::Close(_)) {
+            is_in_parentheses = first == '(';
+        }
         depth += i32::from(token == Token::Open) - i32::from(matches!(token, Token::Close(_)));
         // A colon belongs to the word before it, even after a space or a remark.
         if token.word() == Some(":")
-            && let Some(Token::Word(label)) =
-                tokens.iter_mut().rev().take(3).find(|token| !matches!(token, Token::Remark(_)))
+            && let Some(Token::Word(label)) = tokens
+                .iter_mut()
+                .rev()
+                .take(REMARKS_IN_LABEL_MAX + 1)
+                .find(|token| !matches!(token, Token::Remark(_)))
         {
             label.push(':');
             if let Some(Token::Remark(remark)) = tokens.last_mut() {
@@ -85,6 +104,17 @@ pub(super) fn tokens(text: &str) -> Vec<Token> {
         rest = rest[length..].trim_start_matches(' ');
     }
     with_short_cells(tokens)
+}
+
+/// The text after `log=` or `log:`, if that stands between a label and its log. In `1: log=2`, it is a command.
+fn after_log_caption<'a>(text: &'a str, earlier: &[Token]) -> Option<&'a str> {
+    let rest = after_word(text, "log")?;
+    let rest = rest.strip_prefix("[]").filter(|rest| rest.starts_with(['=', ':'])).unwrap_or(rest);
+    let log = rest.strip_prefix(['=', ':']).unwrap_or(rest).trim_start_matches(' ');
+    let previous = earlier.iter().rfind(|token| !matches!(token, Token::Remark(_)))?;
+    let label = previous.word()?.strip_suffix(':')?;
+    (log.starts_with('[') || (rest.starts_with(['=', ':']) && term_digits(label).is_none()))
+        .then_some(log)
 }
 
 /// The remark at the start of a text, such as `(offline)`. A remark follows a name or an entry.
@@ -103,10 +133,16 @@ fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
         Token::Word(_) | Token::Remark(_) => has_words && !starts_with_digit(words),
         Token::Close(')') => has_words && !may_be_entry,
         Token::Close(_) => has_words,
+        Token::Cell('|') => {
+            has_words
+                && !may_be_entry
+                && text[words.len() + 1..].trim_matches([' ', '|']).is_empty()
+        }
         _ => false,
     };
-    let is_empty_log = is_blank(words) && matches!(previous, Token::Word(_) | Token::Remark(_));
-    (is_role(words) || (is_remark && !is_empty_log)).then_some(words)
+    let is_empty_log = is_blank(words) && !matches!(previous, Token::Close(_));
+    let has_variables = words.contains(is_marker) && !may_be_entry;
+    (is_role(words) || has_variables || (is_remark && !is_empty_log)).then_some(words)
 }
 
 /// Writes `Index 2` as `#2` and `Term 2` as `t2`, if all entries or indexes of a row are spelled out in the same way.
@@ -156,9 +192,10 @@ fn bracketed_name(text: &str) -> Option<usize> {
 }
 
 /// The word at the start of a text, and its length. A label ends at its colon, but `1:x=3` is one word.
-fn word(text: &str, earlier: &[Token]) -> (Token, usize) {
+fn word(text: &str, earlier: &[Token], is_in_parentheses: bool) -> (Token, usize) {
     let text = text.char_indices().nth(WORD_CHARS_MAX).map_or(text, |(end, _)| &text[..end]);
     let length = bracketed_name(text)
+        .filter(|_| !is_in_parentheses || text.starts_with('('))
         .or_else(|| text.find([' ', ',', '\t', '|', ';', '[', ']', '{', '}', '(', ')']))
         .unwrap_or(text.len());
     let word = &text[..length];

@@ -1,0 +1,93 @@
+//! Quotes the user's text in notes and errors.
+//!
+//! The reader works on a rewritten text, in which `S₁ = 1` and `S1 → 1` both look like `S1: 1`. So an error only marks the
+//! words that it is about, and they are looked up in the original text at the end.
+
+use super::LogsError;
+use super::decoration::{LINE_ENDS, normalized};
+use super::variables::Variables;
+use crate::raft::text::{TEXT_CHARS_MAX, visible};
+use std::ops::Range;
+
+/// Encloses an excerpt. The rewritten text cannot contain it, because it ends a line.
+const DELIMITER: char = '\r';
+
+/// A user's word within a message.
+pub(super) fn quote(word: &str) -> String {
+    let ellipsis = if word.chars().count() > TEXT_CHARS_MAX { "..." } else { "" };
+    format!("`{}{ellipsis}`", visible(&word.chars().take(TEXT_CHARS_MAX).collect::<String>()))
+}
+
+/// Marks rewritten words in an error's message, for [`LogsError::quoting`].
+pub(super) fn excerpt(words: &str) -> String {
+    format!("{DELIMITER}{words}{DELIMITER}")
+}
+
+impl LogsError {
+    /// Replaces each [`excerpt`] by a quote from the original text, or by the error's whole line if it is not found.
+    pub(super) fn quoting(self, text: &str, variables: &Variables) -> Self {
+        let text = text.replace("\r\n", "\n");
+        let line = text.split(LINE_ENDS).nth(self.line - 1).unwrap_or_default();
+        let mut message = String::new();
+        for (position, part) in self.message.split(DELIMITER).enumerate() {
+            if position % 2 == 0 {
+                message.push_str(part);
+                continue;
+            }
+            let words = variables.restored(part);
+            let original = find(line, words.trim()).or_else(|| find(&text, words.trim()));
+            message.push_str(&quote(original.unwrap_or(line.trim())));
+        }
+        Self { message, ..self }
+    }
+}
+
+/// The part of a text that has been rewritten to these words: it has the same letters and digits.
+fn find<'a>(text: &'a str, words: &str) -> Option<&'a str> {
+    if let Some(start) = text.find(words) {
+        return Some(&text[start..start + words.len()]);
+    }
+    let wanted: Vec<_> = words.chars().filter(|it| it.is_alphanumeric()).collect();
+    let letters = letters_in(text);
+    let signs_before = words.chars().take_while(|it| !it.is_alphanumeric()).filter(|it| *it != ' ');
+    let signs_after = words.chars().rev().take_while(|it| !it.is_alphanumeric());
+    let (signs_before, signs_after) = (signs_before.count(), signs_after.count());
+    letters.windows(wanted.len().max(1)).find_map(|run| {
+        if !run.iter().map(|(letter, _)| letter).eq(&wanted) {
+            return None;
+        }
+        let (start, end) = (run[0].1.start, run[run.len() - 1].1.end);
+        let start = start - signs_length(text[..start].chars().rev(), signs_before)?;
+        let end = end + signs_length(text[end..].chars(), signs_after)?;
+        Some(&text[start..end])
+    })
+}
+
+/// The letters and digits of a text in their plain form, each with its position.
+fn letters_in(text: &str) -> Vec<(char, Range<usize>)> {
+    let letters = text.char_indices().filter_map(|(start, character)| {
+        let plain = normalized(&character.to_string()).chars().next()?;
+        plain.is_alphanumeric().then_some((plain, start..start + character.len_utf8()))
+    });
+    letters.collect()
+}
+
+/// The length in bytes of this many signs beside a word, with the spaces among them. An arrow is one sign. Returns `None`
+/// if the word goes on, or there are fewer signs.
+fn signs_length(characters: impl Iterator<Item = char>, count: usize) -> Option<usize> {
+    let mut characters = characters.peekable();
+    if characters.peek().is_some_and(|next| next.is_alphanumeric()) {
+        return None;
+    }
+    let mut length = 0;
+    for _ in 0..count {
+        while let Some(space) = characters.next_if(|next| next.is_whitespace()) {
+            length += space.len_utf8();
+        }
+        let sign = characters.next().filter(|sign| !sign.is_alphanumeric())?;
+        let rest_of_arrow =
+            characters.next_if(|next| matches!((sign, next), ('-', '>') | ('<', '-')));
+        length += sign.len_utf8() + usize::from(rest_of_arrow.is_some());
+    }
+    Some(length)
+}

@@ -1,0 +1,177 @@
+//! The last step of reading logs: from the [`super::variables`] beside each log to that server's state.
+//!
+//! A value is checked only against its own log here. [`crate::sim::explain::logs::start`] compares the servers.
+
+use super::LogsError;
+use super::labels::{bare, term_in_label};
+use super::quotes::quote;
+use super::rows::Row;
+use super::tokens::is_blank;
+use super::variables::{Name, Variable};
+use crate::raft::ids::{Index, NodeId, Term};
+use crate::sim::explain::logs::given::{GivenState, GivenVote, Logs, TERM_MAX};
+
+/// The words for "no value", besides those for an empty cell.
+const NULLS: [&str; 8] = ["", "null", "nil", "<nil>", "nobody", "-1", "⊥", "ø"];
+const ABOUT_LOGS_ALONE: &str = "The answers are about the logs alone. The given state only sets how the window's cluster starts.";
+
+/// Why a value is not used.
+enum Unused {
+    /// The variable is not part of a server's initial state, or already has a value.
+    Superfluous,
+    Contradicts(String),
+}
+
+/// Gives each server the state from its row. Returns the notes on that; superfluous variables are added to `ignored`.
+pub(super) fn assign(
+    logs: &mut Logs,
+    rows: &[&Row],
+    counts_from_zero: bool,
+    ignored: &mut Vec<String>,
+) -> Result<Vec<String>, LogsError> {
+    let mut notes = Vec::new();
+    for (server, row) in logs.servers().zip(rows) {
+        check_has_log(row)?;
+        let mut state = GivenState::default();
+        for variable in &row.variables {
+            let reader = ValueReader { logs, server, counts_from_zero };
+            match reader.read(variable, &mut state) {
+                Ok(()) => {}
+                Err(Unused::Superfluous) => ignored.push(variable.text.clone()),
+                Err(Unused::Contradicts(reason)) => notes.push(format!(
+                    "{}'s {} was ignored, because {reason}.",
+                    logs.name(server),
+                    quote(&variable.text)
+                )),
+            }
+        }
+        if state.term.is_none() && logs.leader() != Some(server) {
+            let last_term = logs.log(server).last().term;
+            state.term = row.label.as_deref().and_then(term_in_label).filter(|it| *it >= last_term);
+        }
+        logs.servers[server.slot()].state = state;
+    }
+    infer_leader_term(logs);
+    if logs.has_state() {
+        notes.push(ABOUT_LOGS_ALONE.to_owned());
+    }
+    Ok(notes)
+}
+
+/// Refuses `S1: Term 2`, which could be an entry as well as the term of a server without entries.
+fn check_has_log(row: &Row) -> Result<(), LogsError> {
+    let may_be_entry =
+        |variable: &Variable| variable.name == Name::Term && !variable.text.contains('=');
+    match row.variables.first() {
+        Some(first) if row.is_blank() && row.variables.iter().all(may_be_entry) => {
+            Err(row.unreadable(&first.text))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// A leader without a stated term leads the term in which it got votes, if that is later than all entries.
+fn infer_leader_term(logs: &mut Logs) {
+    let last_term = logs.servers.iter().map(|log| log.last().term).max();
+    let Some(leader) = logs.leader.as_mut().filter(|leader| leader.term.is_none()) else { return };
+    let voters =
+        logs.servers.iter().filter(|log| log.state.vote == Some(GivenVote::For(leader.server)));
+    let term = voters.filter_map(|log| log.state.term).max();
+    leader.term = term.filter(|term| Some(*term) > last_term && *term <= TERM_MAX.next());
+}
+
+#[derive(Clone, Copy)]
+struct ValueReader<'a> {
+    logs: &'a Logs,
+    server: NodeId,
+    counts_from_zero: bool,
+}
+
+impl ValueReader<'_> {
+    fn read(self, variable: &Variable, state: &mut GivenState) -> Result<(), Unused> {
+        match variable.name {
+            Name::Term | Name::CurrentTerm => match self.term(variable)? {
+                Some(term) => set_once(&mut state.term, term),
+                None => Ok(()),
+            },
+            Name::VotedFor => set_once(&mut state.vote, self.vote(&variable.value)?),
+            Name::CommitIndex => set_once(&mut state.commit_index, self.commit_index(variable)?),
+            Name::LastApplied | Name::Progress => Err(Unused::Superfluous),
+        }
+    }
+
+    /// Returns `None` for the term in `(leader, term 4)`, which the answers themselves check.
+    fn term(self, variable: &Variable) -> Result<Option<Term>, Unused> {
+        let term = Term(variable.number().ok_or(Unused::Superfluous)?);
+        let led_term = self.logs.leader_term().filter(|_| self.logs.leader() == Some(self.server));
+        if led_term == Some(term) && variable.is_term_in_remark() {
+            return Ok(None);
+        }
+        let last_term = self.logs.log(self.server).last().term;
+        if term < last_term {
+            return Err(Unused::Contradicts(format!("its log has an entry from term {last_term}")));
+        }
+        match led_term.filter(|led_term| *led_term != term) {
+            Some(led_term) => Err(Unused::Contradicts(format!("it leads term {led_term}"))),
+            None => Ok(Some(term)),
+        }
+    }
+
+    fn vote(self, value: &str) -> Result<GivenVote, Unused> {
+        if is_null(value) {
+            return Ok(GivenVote::Nobody);
+        }
+        match self.server_called(value) {
+            Some(server) => Ok(GivenVote::For(server)),
+            None if value == "0" => Ok(GivenVote::Nobody),
+            None if value == "?" => Err(Unused::Superfluous),
+            None => Err(Unused::Contradicts("no server has that name".to_owned())),
+        }
+    }
+
+    /// The user's labels come before the positions, because the labels may start at S0.
+    fn server_called(self, value: &str) -> Option<NodeId> {
+        let Self { logs, server, .. } = self;
+        let number_in = |name: &str| -> Option<u64> {
+            name.trim_start_matches(|first: char| !first.is_ascii_digit()).parse().ok()
+        };
+        let only = |is_called: &dyn Fn(&str) -> bool| {
+            let mut servers = logs.servers().filter(|server| is_called(&logs.name(*server)));
+            servers.next().filter(|_| servers.next().is_none())
+        };
+        let name = bare(value);
+        match name.as_str() {
+            "self" | "itself" | "me" => Some(server),
+            "leader" if logs.leader().is_some() => logs.leader(),
+            _ => only(&|other| bare(other) == name)
+                .or_else(|| {
+                    only(&|other| number_in(other).is_some_and(|it| number_in(&name) == Some(it)))
+                })
+                .or_else(|| logs.server_named(value))
+                .or_else(|| {
+                    logs.server_named(&format!("s{name}")).filter(|_| number_in(&name).is_some())
+                }),
+        }
+    }
+
+    fn commit_index(self, variable: &Variable) -> Result<Index, Unused> {
+        if is_null(&variable.value) && !variable.value.is_empty() {
+            return Ok(Index::ZERO);
+        }
+        let number = variable.number().ok_or(Unused::Superfluous)?;
+        let index = Index(number + u64::from(self.counts_from_zero));
+        match self.logs.log(self.server).last().index {
+            last if index <= last => Ok(index),
+            Index::ZERO => Err(Unused::Contradicts("its log is empty".to_owned())),
+            last => Err(Unused::Contradicts(format!("its log ends at #{last}"))),
+        }
+    }
+}
+
+fn is_null(value: &str) -> bool {
+    is_blank(value) || is_blank(&bare(value)) || NULLS.contains(&bare(value).as_str())
+}
+
+fn set_once<T: PartialEq + Copy>(field: &mut Option<T>, value: T) -> Result<(), Unused> {
+    if *field.get_or_insert(value) == value { Ok(()) } else { Err(Unused::Superfluous) }
+}

@@ -1,0 +1,350 @@
+//! Finds the variables of Figure 2 that exams print beside a log, such as `commitIndex=3` or `voted for S2`.
+//!
+//! Their values look like terms, labels and commands. So each variable is replaced by one marker character before the
+//! line is split, and the later steps treat the marker as a remark. [`super::state`] gives the values their meaning.
+
+use super::labels::{NOUNS, bare, identifies, is_role};
+use super::lines::{CLOSING, OPENING};
+use super::tokens::{is_blank, is_number, starts_with_digit, term_digits};
+
+/// The marker of the first variable. The markers are a plane of characters for private use.
+const FIRST_MARKER: u32 = 0xF_0000;
+/// The longest value, or text around it in brackets, that is looked at.
+const SPAN_BYTES_MAX: usize = 400;
+const SIGNS: [&str; 6] = ["==", ":=", "=", ":", "<-", "->"];
+const SEPARATORS: [char; 5] = [' ', '\t', ',', ';', '|'];
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Name {
+    /// `term` alone, which may also be the term of an entry.
+    Term,
+    CurrentTerm,
+    VotedFor,
+    CommitIndex,
+    LastApplied,
+    /// `nextIndex` or `matchIndex`, which have a value for each server.
+    Progress,
+}
+
+/// The words of each name. A space, a hyphen or an underscore may stand between them.
+const NAMES: [(&[&str], Name); 7] = [
+    (&["term"], Name::Term),
+    (&["current", "term"], Name::CurrentTerm),
+    (&["voted", "for"], Name::VotedFor),
+    (&["commit", "index"], Name::CommitIndex),
+    (&["last", "applied"], Name::LastApplied),
+    (&["next", "index"], Name::Progress),
+    (&["match", "index"], Name::Progress),
+];
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Variable {
+    pub(super) name: Name,
+    pub(super) value: String,
+    /// The name and the value as they were written.
+    pub(super) text: String,
+    pub(super) is_in_brackets: bool,
+    marker: char,
+}
+
+impl Variable {
+    pub(super) fn number(&self) -> Option<u64> {
+        term_digits(&self.value)?.parse::<u32>().ok().map(u64::from)
+    }
+
+    pub(super) fn is_term(&self) -> bool {
+        matches!(self.name, Name::Term | Name::CurrentTerm)
+    }
+
+    /// Whether it is written like the term in `(leader, term 4)`.
+    pub(super) fn is_term_in_remark(&self) -> bool {
+        self.name == Name::Term && self.is_in_brackets
+    }
+}
+
+/// The variables of one text.
+#[derive(Default)]
+pub(super) struct Variables {
+    pub(super) found: Vec<Variable>,
+    /// Whether [`Name::Term`] is looked for.
+    includes_bare_terms: bool,
+}
+
+impl Variables {
+    pub(super) fn new(includes_bare_terms: bool) -> Self {
+        Self { found: Vec::new(), includes_bare_terms }
+    }
+
+    /// Replaces the variables in a line by markers. `is_in_list` if an earlier line has left a bracket open.
+    pub(super) fn extract(&mut self, line: &str, is_in_list: bool) -> String {
+        let line = self.replace(&line.replace(is_marker, "?"), |name| name != Name::Term);
+        if is_in_list || !self.includes_bare_terms {
+            return line;
+        }
+        self.replace(&line, |name| name == Name::Term)
+    }
+
+    fn replace(&mut self, line: &str, is_wanted: impl Fn(Name) -> bool) -> String {
+        let mut replaced = String::new();
+        // The positions in `replaced` just after each bracket that is still open.
+        let mut open_brackets = Vec::new();
+        let mut rest = line;
+        while let Some(first) = rest.chars().next() {
+            let is_in_brackets = !open_brackets.is_empty();
+            let found = variable_at(&replaced, rest, is_in_brackets).filter(|(name, _, after)| {
+                is_wanted(*name)
+                    && (*name != Name::Term || is_current_term(&replaced, after, &open_brackets))
+            });
+            let marker = u32::try_from(self.found.len())
+                .ok()
+                .and_then(|count| char::from_u32(FIRST_MARKER + count));
+            if let (Some((name, value, after)), Some(marker)) = (found, marker) {
+                let text = rest[..rest.len() - after.len()].trim_end().to_owned();
+                rest = push_marker(&mut replaced, marker, text.chars().count(), after);
+                let value = value.to_owned();
+                self.found.push(Variable { name, value, text, is_in_brackets, marker });
+                continue;
+            }
+            replaced.push(first);
+            if OPENING.contains(&first) {
+                open_brackets.push(replaced.len());
+            } else if CLOSING.contains(&first) {
+                open_brackets.pop();
+            }
+            rest = &rest[first.len_utf8()..];
+        }
+        replaced
+    }
+
+    /// Removes the markers from remarks, and returns their variables.
+    pub(super) fn take_from(&self, remarks: &mut Vec<String>) -> Vec<Variable> {
+        let mut taken = Vec::new();
+        for remark in std::mem::take(remarks) {
+            if !remark.contains(is_marker) {
+                remarks.push(remark);
+                continue;
+            }
+            taken.extend(remark.chars().filter_map(|character| self.marked_by(character)).cloned());
+            let clauses = remark.split(|character| is_marker(character) || character == ',');
+            let clauses = clauses.map(|clause| clause.trim_matches(SEPARATORS));
+            let clauses: Vec<_> = clauses.filter(|clause| !clause.is_empty()).collect();
+            remarks.extend((!clauses.is_empty()).then(|| clauses.join(", ")));
+        }
+        taken
+    }
+
+    /// A text with the variables in place of their markers.
+    pub(super) fn restored(&self, text: &str) -> String {
+        let mut restored = String::new();
+        for character in text.chars() {
+            let Some(variable) = self.marked_by(character) else {
+                restored.push(character);
+                continue;
+            };
+            restored.truncate(restored.trim_end_matches(' ').len());
+            if restored.ends_with(|last: char| last.is_alphanumeric() || ":])".contains(last)) {
+                restored.push(' ');
+            }
+            restored.push_str(&variable.text);
+        }
+        restored
+    }
+
+    /// The texts of the variables that are not among `used`.
+    pub(super) fn unused<'a>(&self, used: impl Iterator<Item = &'a Variable>) -> Vec<String> {
+        let used: std::collections::BTreeSet<_> = used.map(|variable| variable.marker).collect();
+        let unused = self.found.iter().filter(|variable| !used.contains(&variable.marker));
+        unused.map(|variable| variable.text.clone()).collect()
+    }
+
+    fn marked_by(&self, character: char) -> Option<&Variable> {
+        self.found.get(u32::from(character).checked_sub(FIRST_MARKER)? as usize)
+    }
+}
+
+pub(super) fn is_marker(character: char) -> bool {
+    u32::from(character) >= FIRST_MARKER
+}
+
+/// Whether a text has markers, and otherwise only punctuation that holds them together.
+pub(super) fn has_only_markers(text: &str) -> bool {
+    let is_filler = |character| SEPARATORS.contains(&character) || "()".contains(character);
+    text.chars().all(|character| is_marker(character) || is_filler(character))
+        && text.contains(is_marker)
+}
+
+/// The length of the marker at the start of a text, or of brackets that hold only markers.
+pub(super) fn markers_length(text: &str) -> Option<usize> {
+    let first = text.chars().next()?;
+    if is_marker(first) {
+        return Some(first.len_utf8());
+    }
+    let inner = up_to_closing(text.strip_prefix(OPENING)?)?;
+    (has_only_markers(inner) && !inner.contains('(')).then_some(inner.len() + 2)
+}
+
+/// Appends a marker in place of a variable of this width and the separators that set it off, which would otherwise mean
+/// an empty cell or another log. Spaces keep what follows in its column. Returns the rest of the line.
+fn push_marker<'a>(line: &mut String, marker: char, width: usize, after: &'a str) -> &'a str {
+    let kept = line.trim_end_matches(SEPARATORS).len();
+    let padding = line.len() - kept + width - 1;
+    line.truncate(kept);
+    let before = line.trim_end_matches(|last| last == ' ' || is_marker(last));
+    let precedes_log = before.is_empty() || before.ends_with([':', '(']);
+    line.extend([" ".repeat(padding), marker.to_string()]);
+    let after = after.strip_prefix('.').unwrap_or(after);
+    let next = after.trim_start_matches(SEPARATORS);
+    let has_caption = after_word(next, "log").is_some();
+    if has_caption || (precedes_log && (next.starts_with('[') || after.starts_with(','))) {
+        line.push(' ');
+        return next;
+    }
+    after
+}
+
+/// The name and the value of the variable at the start of `text`, and the text after it.
+fn variable_at<'a>(
+    before: &str,
+    text: &'a str,
+    is_in_brackets: bool,
+) -> Option<(Name, &'a str, &'a str)> {
+    // In `2:term=3`, the colon makes it the entry's command.
+    let is_command =
+        before.strip_suffix(':').is_some_and(|before| term_digits(last_word(before)).is_some());
+    if is_command || before.ends_with(|last: char| last.is_alphanumeric() || "_=".contains(last)) {
+        return None;
+    }
+    let (name, mut rest) = name_at(text)?;
+    if name == Name::Progress {
+        rest = without_subscript(rest);
+    }
+    let after_sign = after_sign(rest);
+    let rest = after_sign.unwrap_or(rest).trim_start_matches(' ');
+    let length = match name {
+        _ if name_at(rest).is_some() => 0,
+        Name::VotedFor => server_length(rest, is_in_brackets),
+        Name::Progress => list_length(rest),
+        _ => first_word(rest).len(),
+    };
+    let (value, after) = rest.split_at(length);
+    let is_value = match name {
+        Name::Term => term_digits(value).is_some(),
+        _ if after_sign.is_some() => true,
+        Name::VotedFor => !value.is_empty(),
+        _ => term_digits(value).is_some() || value.starts_with(OPENING),
+    };
+    is_value.then_some((name, value, after))
+}
+
+/// The name at the start of a text, and the text after it.
+fn name_at(text: &str) -> Option<(Name, &str)> {
+    NAMES.iter().find_map(|(words, name)| {
+        let mut rest = after_word(text, words[0])?;
+        for word in &words[1..] {
+            rest = after_word(rest.strip_prefix([' ', '_', '-']).unwrap_or(rest), word)?;
+        }
+        let has_ended = !rest.starts_with(|next: char| next.is_alphanumeric() || next == '_');
+        has_ended.then_some((*name, rest))
+    })
+}
+
+/// The text after a word that is written in any letter case.
+pub(super) fn after_word<'a>(text: &'a str, word: &str) -> Option<&'a str> {
+    let (start, rest) = text.split_at_checked(word.len())?;
+    start.eq_ignore_ascii_case(word).then_some(rest)
+}
+
+fn after_sign(text: &str) -> Option<&str> {
+    SIGNS.iter().find_map(|sign| text.trim_start_matches(' ').strip_prefix(sign))
+}
+
+/// Skips the brackets of `nextIndex[]` and `nextIndex[S2]=4`, but not those of `nextIndex[4, 4]`.
+fn without_subscript(text: &str) -> &str {
+    let Some(inner) = text.strip_prefix('[').and_then(up_to_closing) else { return text };
+    let rest = &text[inner.len() + 2..];
+    if inner.is_empty() || after_sign(rest).is_some() { rest } else { text }
+}
+
+/// The text before the next closing bracket.
+fn up_to_closing(text: &str) -> Option<&str> {
+    let mut bytes = text.bytes().take(SPAN_BYTES_MAX);
+    Some(&text[..bytes.position(|byte| CLOSING.contains(&char::from(byte)))?])
+}
+
+fn ends_word(character: char) -> bool {
+    SEPARATORS.contains(&character)
+        || OPENING.contains(&character)
+        || CLOSING.contains(&character)
+        || "/:".contains(character)
+        || is_marker(character)
+}
+
+/// The word at the very start of a text, without a full stop.
+fn first_word(text: &str) -> &str {
+    text.split(ends_word).next().unwrap_or_default().trim_end_matches('.')
+}
+
+fn last_word(text: &str) -> &str {
+    text.rsplit(ends_word).next().unwrap_or_default()
+}
+
+/// The length of `S2`, `server 2`, `(b)` or `b)`.
+fn server_length(text: &str, is_in_brackets: bool) -> usize {
+    if let Some(inner) = text.strip_prefix('(').and_then(up_to_closing) {
+        return inner.len() + 2;
+    }
+    let first = first_word(text);
+    let rest = &text[first.len()..];
+    if rest.starts_with(')') && !is_in_brackets {
+        return first.len() + 1;
+    }
+    let Some(rest) = rest.strip_prefix(' ') else { return first.len() };
+    let second = first_word(rest);
+    let takes_name = NOUNS.contains(&bare(first).as_str()) || bare(first) == "follower";
+    let is_name =
+        (is_number(second) || identifies(second)) && !rest[second.len()..].starts_with(':');
+    if takes_name && is_name { first.len() + 1 + second.len() } else { first.len() }
+}
+
+/// The length of `[4, 4]`, `4 4` or `S2=4, S3=4`.
+fn list_length(text: &str) -> usize {
+    if let Some(inner) = text.strip_prefix(OPENING).and_then(up_to_closing) {
+        return inner.len() + 2;
+    }
+    let mut length = first_word(text).len();
+    loop {
+        let rest = text[length..].trim_start_matches([' ', ',']);
+        let item = first_word(rest);
+        let number =
+            item.split_once('=').filter(|(key, _)| identifies(key)).map_or(item, |it| it.1);
+        if !(is_number(number) || is_blank(number)) || rest[item.len()..].starts_with(':') {
+            return length;
+        }
+        length = text.len() - rest.len() + item.len();
+    }
+}
+
+/// Whether `term 2` between these texts may be a server's term. It is not in `leader for term 2`, `term 2 2 3` or
+/// `(index 1, term 2)`.
+fn is_current_term(before: &str, after: &str, open_brackets: &[usize]) -> bool {
+    let is_prose =
+        |word: &str| word.len() > 1 && word.chars().all(char::is_alphabetic) && !is_blank(word);
+    let previous = last_word(before.trim_end_matches(' '));
+    let after_space = after.trim_start_matches(' ');
+    let next = first_word(after_space);
+    let is_caption = after_space[next.len()..].starts_with(':') || bare(next) == "log";
+    if is_prose(next) && !is_role(next) && !is_caption {
+        return false;
+    }
+    match open_brackets {
+        [] => !is_prose(previous) && !starts_with_digit(next) && !after_space.starts_with(':'),
+        [start] => {
+            let has_fields =
+                |text: &str| text.contains(|it: char| it.is_ascii_digit() || it == '=');
+            (!is_prose(previous) || ["leader", "follower", "candidate"].contains(&&*bare(previous)))
+                && up_to_closing(after).is_some_and(|rest| !has_fields(rest))
+                && !has_fields(&before[*start..])
+        }
+        _ => false,
+    }
+}

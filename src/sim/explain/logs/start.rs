@@ -1,0 +1,340 @@
+//! The state in which servers start from the given logs: each one's term, vote and commit index, and the leader.
+//!
+//! Given values are kept unless the servers could not hold them, or Raft's guarantees would not survive them. The other
+//! values are chosen to fit. The answers depend on none of this.
+
+use super::answers::{Answers, Verdict};
+use super::given::{GivenState, GivenVote, Logs};
+use super::presets::vote_objection;
+use super::tree::LogTree;
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::log::HardState;
+
+/// What `preset` lines say besides the logs.
+pub(super) struct Start {
+    /// The term, the vote and the commit index of each server.
+    pub(super) servers: Vec<(HardState, Index)>,
+    pub(super) leader: Option<NodeId>,
+}
+
+impl Start {
+    /// All servers are followers in this term, and know nothing else.
+    pub(super) fn in_term(servers: usize, term: Term) -> Self {
+        Self { servers: vec![(HardState { term, vote: None }, Index::ZERO); servers], leader: None }
+    }
+
+    /// All servers are in the leader's term, and have voted for it if their logs allow that.
+    pub(super) fn led_by(tree: &LogTree, leader: NodeId, term: Term) -> Self {
+        let mut start = Self { leader: Some(leader), ..Self::in_term(tree.logs.len(), term) };
+        for voter in tree.possible_voters(leader, term).iter() {
+            start.servers[voter.slot()].0.vote = Some(leader);
+        }
+        start
+    }
+}
+
+impl LogTree {
+    /// The servers whose logs allowed them to vote for this candidate in this term.
+    fn possible_voters(&self, candidate: NodeId, term: Term) -> NodeSet {
+        self.at_election(term).votes(candidate).counted()
+    }
+}
+
+impl Answers {
+    /// The [`Logs::reading_notes`], and then a sentence for each given value that does not fit the other servers.
+    pub fn notes(&self) -> Vec<String> {
+        [self.logs.reading_notes(), &self.start().1].concat()
+    }
+
+    /// The start, and the notes on it.
+    pub(super) fn start(&self) -> (Start, Vec<String>) {
+        let Some(state) = &self.state else {
+            let note = "The given state was ignored, because servers cannot hold these logs.";
+            let notes = self.logs.has_state().then(|| note.to_owned()).into_iter().collect();
+            return (Start::in_term(self.logs.servers.len(), self.preset_term()), notes);
+        };
+        let mut draft = Draft {
+            answers: self,
+            logs: &self.logs,
+            tree: &state.tree,
+            states: self.logs.servers.iter().map(|log| log.state).collect(),
+            leader: self.starting_leader(&state.tree),
+            notes: Vec::new(),
+        };
+        draft.check_terms();
+        draft.elect_leader();
+        draft.complete_votes();
+        draft.check_commit_indexes();
+        draft.warn_if_impossible();
+        draft.finish()
+    }
+
+    /// The term in which servers start without a leader, so that the next election is for the term in the leader's label.
+    pub(super) fn preset_term(&self) -> Term {
+        let before_label = self.logs.leader_term().map(|term| Term(term.0.saturating_sub(1)));
+        self.term().max(before_label.unwrap_or_default())
+    }
+
+    /// The stated leader, if it can be the current leader, or a stale one that has not heard of the later terms.
+    fn starting_leader(&self, tree: &LogTree) -> Option<Leader> {
+        let server = self.logs.leader()?;
+        let term = self.term_led_by(server);
+        if self.objection_to(server).is_none() {
+            return Some(Leader { server, term, others_term: term });
+        }
+        let is_stale = self.occurs() == Verdict::Yes
+            && self.term() > term
+            && tree.term_ends().get(&term) == Some(&tree.log(server))
+            && tree.votes(server).needed() < tree.logs.len();
+        is_stale.then(|| Leader { server, term, others_term: self.term() })
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Leader {
+    server: NodeId,
+    term: Term,
+    /// The term of the other servers, unless theirs is given.
+    others_term: Term,
+}
+
+/// The given values, while they are checked and completed.
+struct Draft<'a> {
+    answers: &'a Answers,
+    logs: &'a Logs,
+    tree: &'a LogTree,
+    states: Vec<GivenState>,
+    leader: Option<Leader>,
+    notes: Vec<String>,
+}
+
+impl Draft<'_> {
+    fn term(&self, server: NodeId) -> Term {
+        match (self.leader, self.states[server.slot()].term) {
+            (Some(leader), _) if leader.server == server => leader.term,
+            (_, Some(term)) => term,
+            (Some(leader), None) => {
+                // A server has reached every term in which it got a vote.
+                let voters =
+                    self.states.iter().filter(|it| it.vote == Some(GivenVote::For(server)));
+                voters.filter_map(|voter| voter.term).fold(leader.others_term, Term::max)
+            }
+            (None, None) => {
+                let has_vote = self.servers_where(|server| self.vote(server).is_some());
+                let lowest = self.answers.preset_term().max(Term(u64::from(!has_vote.is_empty())));
+                self.states.iter().filter_map(|state| state.term).fold(lowest, Term::max)
+            }
+        }
+    }
+
+    fn vote(&self, server: NodeId) -> Option<NodeId> {
+        match self.states[server.slot()].vote? {
+            GivenVote::For(candidate) => Some(candidate),
+            GivenVote::Nobody => None,
+        }
+    }
+
+    fn servers_where(&self, is_wanted: impl Fn(NodeId) -> bool) -> NodeSet {
+        self.tree.servers().filter(|server| is_wanted(*server)).collect()
+    }
+
+    fn is_majority(&self, servers: NodeSet) -> bool {
+        self.tree.votes(NodeId(1)).of(servers).is_enough()
+    }
+
+    /// Drops the given values of a server that are set in `values`, with a note.
+    fn ignore(&mut self, server: NodeId, values: GivenState, reason: &str) {
+        let state = &mut self.states[server.slot()];
+        state.term.take_if(|_| values.term.is_some());
+        state.vote.take_if(|_| values.vote.is_some());
+        state.commit_index.take_if(|_| values.commit_index.is_some());
+        let text = values.text(|server| self.logs.name(server));
+        let name = self.logs.name(server);
+        self.notes.push(format!("{name}'s `{text}` was ignored, because {reason}."));
+    }
+
+    fn ignore_vote(&mut self, server: NodeId, reason: &str) {
+        let vote = self.states[server.slot()].vote;
+        self.ignore(server, GivenState { vote, ..GivenState::default() }, reason);
+    }
+
+    /// A vote belongs to its term, so it is dropped too.
+    fn ignore_term(&mut self, server: NodeId, reason: &str) {
+        self.ignore(
+            server,
+            GivenState { commit_index: None, ..self.states[server.slot()] },
+            reason,
+        );
+    }
+
+    /// Nobody votes in term 0, and a majority has reached the term of every entry.
+    fn check_terms(&mut self) {
+        for server in self.tree.servers() {
+            if self.vote(server).is_some() && self.term(server) == Term::ZERO {
+                self.ignore_vote(server, "there is no election in term 0");
+            }
+        }
+        let term = self.tree.last_term();
+        let reason = format!("a majority must have reached term {term} to elect its leader");
+        for server in self.tree.servers() {
+            let is_too_low = self.states[server.slot()].term.is_some_and(|given| given < term)
+                && self.leader.is_none_or(|leader| leader.server != server);
+            if is_too_low && !self.is_majority(self.servers_where(|it| self.term(it) >= term)) {
+                self.ignore_term(server, &reason);
+            }
+        }
+    }
+
+    /// Gives the leader the votes of a majority. Given values yield only if it cannot have won with them.
+    fn elect_leader(&mut self) {
+        let Some(Leader { server: leader, term, others_term }) = self.leader else { return };
+        let name = self.logs.name(leader);
+        if self.states[leader.slot()].vote.is_some_and(|vote| vote != GivenVote::For(leader)) {
+            self.ignore_vote(leader, "a leader has voted for itself");
+        }
+        self.assume_votes(leader, term);
+        let reason = format!("{name} needs its vote to lead term {term}");
+        let voters = self.tree.possible_voters(leader, term);
+        for server in self.tree.servers() {
+            // A server in a later term may have voted for the leader before.
+            let supporters = self.servers_where(|it| {
+                self.term(it) > term || (self.term(it) == term && self.vote(it) == Some(leader))
+            });
+            if self.is_majority(supporters) {
+                return;
+            }
+            if supporters.contains(server) || !(voters.contains(server) || others_term > term) {
+                continue;
+            }
+            if self.term(server) == term && others_term == term {
+                self.ignore_vote(server, &reason);
+            } else {
+                self.ignore_term(server, &reason);
+            }
+            self.assume_votes(leader, term);
+        }
+    }
+
+    /// Gives a candidate the votes of a term that are not given, as far as the logs allow. Returns those voters.
+    fn assume_votes(&mut self, candidate: NodeId, term: Term) -> NodeSet {
+        let open =
+            self.servers_where(|it| self.term(it) == term && self.states[it.slot()].vote.is_none());
+        let voters = open.intersection(self.tree.possible_voters(candidate, term));
+        for voter in voters.iter() {
+            self.states[voter.slot()].vote = Some(GivenVote::For(candidate));
+        }
+        voters
+    }
+
+    /// Adds the votes that follow from the given values: a candidate's own, and those that keep a term to one leader.
+    fn complete_votes(&mut self) {
+        for voter in self.tree.servers() {
+            if let Some(candidate) = self.vote(voter)
+                && self.term(candidate) == self.term(voter)
+            {
+                self.states[candidate.slot()].vote.get_or_insert(GivenVote::For(candidate));
+            }
+        }
+        if self.second_winner().is_none() {
+            return;
+        }
+        let term = self.tree.last_term();
+        let holders = self.tree.servers_where(|log| Some(&log) == self.tree.logs.iter().max());
+        let may_have_led = |server: &NodeId| {
+            self.term(*server) > term || self.vote(*server).is_none_or(|vote| vote == *server)
+        };
+        let Some(leader) = holders.iter().find(may_have_led) else { return };
+        let voters = self.assume_votes(leader, term);
+        if !voters.is_empty() {
+            self.notes.push(format!(
+                "Some server has won term {term}, so the cluster starts as if {} had voted for {}.",
+                self.logs.joined(voters),
+                self.logs.name(leader)
+            ));
+        }
+    }
+
+    /// A server that could win the term of the newest entries, although that term has had a leader.
+    fn second_winner(&self) -> Option<NodeId> {
+        let term = self.tree.last_term();
+        let voters = self.servers_where(|it| {
+            self.term(it) < term || (self.term(it) == term && self.vote(it).is_none())
+        });
+        self.tree.servers().find(|candidate| {
+            self.term(*candidate) < term
+                && self.is_majority(self.tree.votes(*candidate).counted().intersection(voters))
+        })
+    }
+
+    /// A committed entry is on a majority, and every leader that its server can follow has it.
+    fn check_commit_indexes(&mut self) {
+        let tree = self.tree;
+        for server in tree.servers() {
+            let commit_index = self.states[server.slot()].commit_index;
+            let Some(index) = commit_index.filter(|index| *index > Index::ZERO) else { continue };
+            let entry = tree.entry_at(tree.log(server), index);
+            let lacks_entry = |leader: &Leader| {
+                self.term(server) <= leader.term && !tree.has(tree.log(leader.server), entry)
+            };
+            let reason = if !self.is_majority(tree.servers_where(|log| tree.has(log, entry))) {
+                format!("no majority has its #{index}")
+            } else if !tree.has(tree.safe_prefix(), entry) {
+                format!("its #{index} can still be lost")
+            } else if self.leader.as_ref().is_some_and(lacks_entry) {
+                format!("the leader lacks its #{index}")
+            } else {
+                continue;
+            };
+            self.ignore(server, GivenState { commit_index, ..GivenState::default() }, &reason);
+        }
+    }
+
+    /// Values that no run produces are still used if servers can hold them, because exercises are often that careless.
+    fn warn_if_impossible(&mut self) {
+        if !self.logs.has_state() {
+            return;
+        }
+        let is_too_late =
+            |term: &Term| !self.is_majority(self.servers_where(|it| self.term(it) >= *term));
+        let states: Vec<_> = self.tree.servers().map(|server| self.hard_state(server)).collect();
+        let name = |server| self.logs.name(server);
+        let reason = if let Some(term) = self.answers.earliest_term().filter(is_too_late) {
+            format!("these logs need a majority in term {term} or later")
+        } else if let Some(winner) = self.second_winner() {
+            format!("{} could win term {} a second time", name(winner), self.tree.last_term())
+        } else if let Some(objection) = vote_objection(self.tree, &states, name) {
+            objection.reason
+        } else {
+            return;
+        };
+        self.notes.push(format!("The given state is used, but it cannot occur: {reason}."));
+    }
+
+    fn hard_state(&self, server: NodeId) -> HardState {
+        HardState { term: self.term(server), vote: self.vote(server) }
+    }
+
+    fn commit_index(&self, server: NodeId) -> Index {
+        if let Some(index) = self.states[server.slot()].commit_index {
+            return index;
+        }
+        let last = self.tree.log(server);
+        match self.leader.filter(|leader| leader.server == server && leader.term == last.term) {
+            // No reply will ever make a single server count its copies.
+            Some(_) if self.states.len() == 1 => last.index,
+            // The followers have learnt their commit indexes from this leader.
+            Some(leader) => {
+                let followers = self.servers_where(|it| self.term(it) == leader.term);
+                let indexes = followers.iter().filter_map(|it| self.states[it.slot()].commit_index);
+                indexes.max().unwrap_or_default()
+            }
+            None => Index::ZERO,
+        }
+    }
+
+    fn finish(self) -> (Start, Vec<String>) {
+        let servers = self.tree.servers().map(|it| (self.hard_state(it), self.commit_index(it)));
+        let leader = self.leader.map(|leader| leader.server);
+        (Start { servers: servers.collect(), leader }, self.notes)
+    }
+}
