@@ -2,6 +2,7 @@
 
 use super::values::one_of;
 use clap::{Args, value_parser};
+use granary::cluster::Setup;
 use granary::ids::NODES_MAX;
 use granary::node::{RULES, RuleName, Rules};
 use std::ffi::OsString;
@@ -28,12 +29,27 @@ pub struct StartArgs {
     /// run at once, so the line that quitting prints brings back the moment that you left.
     #[arg(long, value_name = "MOMENT", hide_short_help = true)]
     pub at: Option<String>,
-    /// Number of servers, without a play [default: 5]
-    #[arg(short, long, alias = "servers", value_name = "N", hide_short_help = true, value_parser = value_parser!(u64).range(1..=NODES_MAX), conflicts_with_all = ["file", "statements"])]
+    /// Number of servers, without a play's file [default: 5]
+    #[arg(short, long, alias = "servers", value_name = "N", hide_short_help = true, value_parser = value_parser!(u64).range(1..=NODES_MAX), conflicts_with = "file")]
     pub nodes: Option<u64>,
     /// Seed for everything random [default: 1]
-    #[arg(long, value_name = "N", hide_short_help = true, conflicts_with_all = ["file", "statements"])]
+    #[arg(long, value_name = "N", hide_short_help = true, conflicts_with = "file")]
     pub seed: Option<u64>,
+    /// Do only what Figure 2 of the Raft paper says
+    #[arg(long)]
+    pub textbook: bool,
+}
+
+impl StartArgs {
+    /// The settings of a new cluster, or those that `--do` starts from. `usual` applies without `--textbook`.
+    pub fn defaults(&self, usual: &Setup) -> Setup {
+        let setup = if self.textbook { Setup::textbook() } else { usual.clone() };
+        Setup {
+            nodes: self.nodes.unwrap_or(setup.nodes),
+            seed: self.seed.unwrap_or(setup.seed),
+            ..setup
+        }
+    }
 }
 
 /// Rules of Raft to switch off.

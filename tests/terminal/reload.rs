@@ -67,6 +67,13 @@ fn the_play_stays_at_the_same_text_or_the_nearest_earlier_one() {
 }
 
 #[test]
+fn textbook_applies_to_each_version_of_the_play_and_to_a_new_cluster() {
+    let mut desk = Desk::open(PLAY, &["--textbook", "--at", "line 7"]);
+    desk.sees(&["Figure 2"]).save(&PLAY.replace("Birch", "Beech")).sees(&["Beech.", "Figure 2"]);
+    desk.press(":new 7\r").sees(&["a new Figure 2 cluster"]);
+}
+
+#[test]
 fn every_way_of_saving_is_noticed() {
     let mut desk = Desk::at_birch();
     let (path, draft) = (desk.folder.path(FILE), desk.folder.path("draft"));

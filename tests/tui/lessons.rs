@@ -506,7 +506,7 @@ fn a_claim_that_a_task_is_impossible_is_confirmed_or_refuted() {
 
 #[test]
 fn back_in_a_play_restores_the_cluster_its_rules_and_its_invariants() {
-    let text = "title \"Back\"\ncluster 3\nset election off\nnote \"one\"\nmark begin\n\
+    let text = "title \"Back\"\ncluster 3\nset election off\nset pipeline off\nnote \"one\"\nmark begin\n\
         break one-vote-per-term\nelect s1 s2\nflush\nnote \"two\"\nback begin\nnote \"three\"\nelect s3\nflush\nnote \"four\"\n";
     let mut window = TestWindow::playing(text);
     window.keys("PgDn PgDn").sees("vote-once").misses("▌ two").keys("PgDn");

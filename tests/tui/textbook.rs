@@ -20,12 +20,79 @@ fn new_and_textbook_give_defaults_that_typed_settings_override() {
         ("textbook set noop on", with_noop),
         ("Textbook", Setup::textbook()),
         ("nodes 4", Setup { nodes: 4, ..Setup::textbook() }),
-        ("textbook 3", Setup { nodes: 3, ..Setup::textbook() }),
-        ("textbook off", Setup::paper()),
+        ("new", Setup::textbook()),
+        ("new cluster 6; seed 9", Setup { nodes: 6, seed: 9, ..Setup::textbook() }),
+        ("textbook 3", Setup { nodes: 3, seed: 9, ..Setup::textbook() }),
+        ("textbook off", Setup { nodes: 3, seed: 9, ..Setup::paper() }),
+        ("textbook", Setup { nodes: 3, seed: 9, ..Setup::textbook() }),
+        ("textbook off", Setup { nodes: 3, seed: 9, ..Setup::paper() }),
+        ("new", Setup::paper()),
     ] {
         assert_eq!(*window.line(line).app.simulation.setup(), setup, "{line}");
         let link = replay_statements(&window.app.simulation).expect("it is short");
         assert_eq!(parse_play(&link).expect("it is a play").setup, setup, "{link}");
+    }
+}
+
+#[test]
+fn the_mode_outlasts_a_lesson_and_a_cluster_with_other_settings() {
+    let mut window = TestWindow::of(5);
+    window.line("textbook").line("new set noop on").line("open figure-7").line("new");
+    assert_eq!(*window.app.simulation.setup(), Setup::textbook());
+    let mut window = TestWindow::shipped("figure-2");
+    assert_eq!(*window.line("new").app.simulation.setup(), Setup::paper());
+}
+
+#[test]
+fn a_change_of_mode_keeps_the_given_state_and_its_answers() {
+    let mut window = TestWindow::of(5);
+    window.line("logs Ann (leader, term 4): 1 4 commitIndex=1 / Bob: 1 2 / Cy: 1 votedFor=Ann");
+    let presets = window.app.simulation.setup().presets.clone();
+    for (line, has_noop) in [("textbook off", true), ("textbook", false)] {
+        window.keys("Esc s s s").line(line).sees("These logs can occur");
+        assert_eq!(window.app.simulation.setup().node.noop, has_noop);
+        assert_eq!(window.app.simulation.setup().presets, presets);
+        assert_eq!(window.leader(), NodeId(1));
+    }
+}
+
+#[test]
+fn the_top_line_names_the_rules_at_every_width_from_80() {
+    for (setup, name) in [
+        (Setup::default(), Some("pipelined")),
+        (Setup::textbook(), Some("Figure 2")),
+        (Setup::paper(), None),
+    ] {
+        for line in ["tick 1", "tick 12345; isolate leader", "break majority; crash s2"] {
+            let mut window = TestWindow::at(Simulation::new(setup.clone()));
+            window.line(line);
+            for width in (80..=130).chain([200]) {
+                window = window.sized(width, 30);
+                let top_line = window.shown().lines().next().unwrap_or_default().to_owned();
+                let shown = ["pipelined", "Figure 2"].into_iter().find(|it| top_line.contains(it));
+                assert_eq!(shown, name, "{top_line}");
+                assert!(
+                    name.is_none_or(|name| top_line.contains(&format!(" {name}"))),
+                    "{top_line}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn pipelined_numbers_are_not_shown_under_figure_2() {
+    let mut window = TestWindow::at(Simulation::new(Setup::default())).sized(100, 30);
+    window.line("elect s1; settle; submit x=1").keys("e").sees("prevLogIndex").misses("Figure 2");
+    let mut window = TestWindow::of(3).sized(100, 30);
+    window.line("elect s1; settle; submit x=1").keys("e").sees("Figure 2");
+}
+
+#[test]
+fn textbook_in_a_header_names_the_three_settings() {
+    for text in ["textbook", "cluster 3; Textbook on", "set textbook on"] {
+        let error = parse_play(text).expect_err(text).to_string();
+        assert!(error.contains("set noop off; set backtrack one; set pipeline off"), "{error}");
     }
 }
 
@@ -83,10 +150,10 @@ fn e_follows_the_repair_that_an_answer_announces() {
 }
 
 #[test]
-fn an_election_by_hand_is_for_the_term_in_the_leaders_label() {
+fn a_leader_starts_in_the_term_of_its_label() {
     let mut window = TestWindow::of(5);
     window.line("logs S1 (leader, term 8): 1 1 2 / S2: 1 / S3: 1 1");
-    window.keys("Esc 1 t s s").sees("s1 leads term 8");
+    window.keys("Esc").sees("s1 leads term 8");
 }
 
 #[test]

@@ -77,8 +77,8 @@ pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static
         ("speed", "FACTOR", "Sets the speed of the clock, such as 2 or 0.5."),
         (
             "textbook",
-            "[SETTINGS]",
-            "Like `new`, but the servers do only what Figure 2 of the paper says.",
+            "[SETTINGS|off]",
+            "Restarts this cluster with only what Figure 2 of the paper says; `new` keeps to that until `textbook off`.",
         ),
         ("theme", "NAME", "Sets the colours, such as dark or light."),
     ])

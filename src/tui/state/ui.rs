@@ -159,6 +159,8 @@ pub struct Ui {
     pub(crate) alarm_key: Option<(Key, bool)>,
     /// The last alarm came before the end of a typed line.
     pub(crate) has_alarm_ended_command: bool,
+    /// The user has asked that new clusters do only what Figure 2 says.
+    pub(crate) is_textbook_mode: bool,
     /// The presenter view is on.
     pub presents: bool,
     /// The presenter view is reduced to the logs.
@@ -253,6 +255,7 @@ impl Default for Ui {
             has_store_pane: false,
             alarm_key: None,
             has_alarm_ended_command: false,
+            is_textbook_mode: false,
             presents: false,
             logs_only: false,
             lecture: None,

@@ -44,7 +44,11 @@ pub fn advice(args: &FindArgs, from: &Simulation) -> Option<Advice> {
     }
     let introduction = "it can be found by starting from a play that gets part of the way there";
     let has_play = args.start.file.is_some() || args.start.statements.is_some();
-    if !has_play && let Some(command) = command_from_shipped_play(args, &condition) {
+    // A built-in play has its own settings, which may not be those of `--textbook`.
+    if !has_play
+        && !args.start.textbook
+        && let Some(command) = command_from_shipped_play(args, &condition)
+    {
         return Some(Advice { introduction, commands: vec![command] });
     }
     let commands = staged_commands(args, from, &condition)?;
@@ -263,6 +267,9 @@ fn start_options(args: &FindArgs, from: &Simulation) -> Option<String> {
     }
     if let Some(seed) = start.seed {
         options.push(format!("--seed {seed}"));
+    }
+    if start.textbook {
+        options.push("--textbook".to_owned());
     }
     for rule in &args.rules.broken {
         options.push(format!("--break {rule}"));

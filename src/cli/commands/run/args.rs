@@ -14,6 +14,11 @@ pub struct RunArgs {
     /// Run these statements instead of a file
     #[arg(long = "do", value_name = "STATEMENTS", conflicts_with = "files")]
     pub statements: Option<String>,
+    /// Do only what Figure 2 of the Raft paper says
+    ///
+    /// The settings in a play's own header take priority.
+    #[arg(long, hide_short_help = true)]
+    pub textbook: bool,
     /// Print only verdicts and violated invariants
     ///
     /// No notes, no remarks, and with --json no events. As text, a violated invariant is reported where the play fails.

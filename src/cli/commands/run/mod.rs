@@ -123,7 +123,8 @@ fn read_all(args: &RunArgs) -> (Vec<Source>, Vec<anyhow::Error>) {
     let mut inputs = Vec::new();
     let mut errors = Vec::new();
     if let Some(statements) = &args.statements {
-        match sources::read_line("--do", statements, &Setup::default()) {
+        let defaults = if args.textbook { Setup::textbook() } else { Setup::default() };
+        match sources::read_line("--do", statements, &defaults) {
             Ok(play) => inputs.push(Source::Play(Box::new(play))),
             Err(error) => errors.push(error.into()),
         }
@@ -136,7 +137,7 @@ fn read_all(args: &RunArgs) -> (Vec<Source>, Vec<anyhow::Error>) {
             continue;
         }
         was_stdin_read |= is_stdin;
-        match sources::read_any(arg, &args.rules) {
+        match sources::read_any(arg, &args.rules, args.textbook) {
             Ok(input) => inputs.push(input),
             Err(error) => errors.push(error.into()),
         }
@@ -150,7 +151,7 @@ fn run_named_play(mut named_play: NamedPlay, args: &RunArgs, out: &mut Output) -
         named_play.play = named_play.play.with_all_rules_on();
     }
     named_play.play.setup.rules = args.rules.apply_to(named_play.play.setup.rules);
-    print_play_warnings(&named_play.name, &named_play.play);
+    print_play_warnings(&named_play.name, &named_play.play, named_play.textbook_warning);
     let mut report = Report::new(&named_play.name, named_play.play.expects(), args, out);
     let (run, verdict) = run_play_quoting(&named_play.play, args.budget, &mut report);
     let passed = finish_report(&mut report, &run, verdict, None, args);

@@ -29,14 +29,11 @@ pub struct WindowArgs {
     /// This also works after a crash. `--last=2` is the run before. The newest 20 are
     /// in ~/.local/state/granary or %LOCALAPPDATA%\granary.
     #[arg(long, value_name = "N", num_args = 0..=1, require_equals = true, default_missing_value = "1",
-        value_parser = value_parser!(u16).range(1..), conflicts_with_all = ["file", "statements", "at", "nodes", "seed"])]
+        value_parser = value_parser!(u16).range(1..), conflicts_with_all = ["file", "statements", "at", "nodes", "seed", "textbook"])]
     pub last: Option<u16>,
     /// Cause random faults while you watch
     #[arg(long, conflicts_with_all = ["frame", "hand_out", "logs"])]
     pub chaos: bool,
-    /// Do only what Figure 2 of the Raft paper says
-    #[arg(long, conflicts_with_all = ["file", "last"])]
-    pub textbook: bool,
     /// Begin a lecture at the chapter of this minute
     #[arg(
         long,
@@ -98,9 +95,9 @@ pub struct WindowArgs {
 }
 
 impl WindowArgs {
-    /// The settings of a new cluster, or those that `--do` starts from.
+    /// The settings of a new cluster, or those that `--do` starts from, unless an option changes them.
     pub fn default_setup(&self) -> Setup {
-        if self.textbook || self.logs.is_some() {
+        if self.logs.is_some() {
             Setup::textbook()
         } else if self.start.statements.is_some() {
             // The statements are a play, and mean the same as in a file.

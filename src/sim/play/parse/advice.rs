@@ -11,6 +11,8 @@ const CONTINUE_QUESTION: &str =
     "to continue a question on the next line, end the line before it with `|`";
 pub(in crate::sim::play) const CONTINUE_SOLUTION: &str =
     "a semicolon ends `solve:`, so give each step its own `solve:`";
+const TEXTBOOK_SETTINGS: &str =
+    "for Figure 2, write `set noop off; set backtrack one; set pipeline off` in the header";
 
 /// Improves the message of an error in this normalized text. Its position stays.
 pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
@@ -18,6 +20,12 @@ pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
     let Some(index) = index_at(&pieces, error.place) else { return error };
     let with_advice =
         |advice: &str| ParseError::impossible(error.place, format!("{}; {advice}", error.fault));
+    if pieces[index].word_at(error.place).eq_ignore_ascii_case("textbook") {
+        return ParseError::impossible(
+            error.place,
+            format!("`textbook` is not part of a play; {TEXTBOOK_SETTINGS}"),
+        );
+    }
     if pieces[index].position == error.place && follows_cut_solution(&pieces, index) {
         return with_advice(CONTINUE_SOLUTION);
     }

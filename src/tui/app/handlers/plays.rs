@@ -5,7 +5,6 @@
 use crate::session::course::lesson::Attempt;
 use crate::session::course::shipped::{lesson_number, numbered_lesson};
 use crate::session::{NextText, Page, ShippedPlay, Simulation, TaskState, shipped_play};
-use crate::sim::cluster::Setup;
 use crate::sim::play::names::node_word;
 use crate::tui::app::bindings::conditions::AT_END;
 use crate::tui::app::refusal::KeyResult;
@@ -323,19 +322,6 @@ impl App {
         }
     }
 
-    /// Opens a new cluster with the settings of a new window.
-    pub(crate) fn open_new_cluster(&mut self) {
-        self.switch_to(Simulation::new(Setup::paper()));
-    }
-
-    /// Opens a new cluster with a setup that was typed at the prompt.
-    pub(in crate::tui::app) fn open_cluster_with(&mut self, description: &str, setup: Setup) {
-        self.switch_to(Simulation::new(setup));
-        if self.ui.status.is_none() {
-            self.ui.say(format!("{description}: u goes back to the run before"));
-        }
-    }
-
     /// Sets the current run aside, and opens this one.
     pub(in crate::tui::app) fn switch_to(&mut self, simulation: Simulation) {
         let previous = self.replace_simulation(simulation);
@@ -354,6 +340,7 @@ impl App {
         let previous = self.replace_run(Run { simulation, ui });
         self.pending_logs = pending_logs;
         self.ui.presents = previous.ui.presents;
+        self.ui.is_textbook_mode = previous.ui.is_textbook_mode;
         self.ui.earlier_runs = self.earlier_runs.len();
         previous
     }

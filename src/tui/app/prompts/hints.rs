@@ -1,9 +1,8 @@
 //! Refusals of typed lines that name the statement or the key to use instead.
 
-use super::reading::read_header;
+use super::new_cluster::advise_new_cluster;
 use crate::raft::ids::NodeId;
 use crate::raft::text::join_with;
-use crate::sim::cluster::Setup;
 use crate::sim::cluster::action::RequestTarget;
 use crate::sim::play::names::node_word;
 use crate::sim::play::parse_error::ParseErrorKind;
@@ -86,8 +85,8 @@ impl App {
                 .describe_unknown(text)
                 .unwrap_or_else(|| error.fault.without_help().to_string());
         };
-        if !verb.is_statement() && read_header(text, &Setup::paper()).is_ok() {
-            return self.advise_new_cluster(text);
+        if !verb.is_statement() && self.read_new_cluster(text).is_ok() {
+            return advise_new_cluster(text);
         }
         if let Some(RequestTarget::Node(server)) = typed_server::parse(rest)
             && self.simulation.parse(&format!("{} all", verb.word)).is_ok()

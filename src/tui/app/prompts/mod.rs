@@ -2,6 +2,7 @@
 //! which [`App::run_plan`] carries out on Enter. So the preview and the action cannot disagree.
 
 mod hints;
+mod new_cluster;
 mod preview;
 mod reading;
 mod statements;
@@ -9,7 +10,6 @@ mod wishes;
 
 use super::handlers::time::check_mark;
 use super::handlers::window_commands::ANSWER_FIRST;
-use crate::sim::cluster::Setup;
 use crate::sim::play::{Instruction, Statement};
 use crate::tui::context::window_verbs::WindowCommand;
 use crate::tui::parsers::moment::Destination;
@@ -17,6 +17,7 @@ use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::theme::Palette;
+use new_cluster::NewCluster;
 
 /// What Enter will do.
 pub(super) enum Plan {
@@ -25,11 +26,7 @@ pub(super) enum Plan {
     BareVerb(Statement),
     Window(WindowCommand),
     GoTo(Destination),
-    NewCluster {
-        /// For example, "a new cluster with `seed 7`".
-        description: String,
-        setup: Box<Setup>,
-    },
+    NewCluster(Box<NewCluster>),
     Speed(&'static str),
     Theme(Palette),
     /// Opens the help with this search.
@@ -59,7 +56,7 @@ impl App {
             Plan::BareVerb(statement) => self.queue_statements(vec![statement]),
             Plan::Window(command) => self.run_window_command(command)?,
             Plan::GoTo(destination) => self.go_to_destination(&destination)?,
-            Plan::NewCluster { description, setup } => self.open_cluster_with(&description, *setup),
+            Plan::NewCluster(cluster) => self.open_typed_cluster(*cluster),
             Plan::Speed(label) => {
                 self.ui.preferences.set_speed(label);
                 self.ui.say(format!("the speed is {label}"));

@@ -77,8 +77,8 @@ impl App {
             }
             Plan::GoTo(Destination::Tick(tick)) => format!("goes to tick {tick}"),
             Plan::GoTo(Destination::Named(name)) => format!("goes to the moment `{name}`"),
-            Plan::NewCluster { description, .. } => {
-                format!("starts {description}; u returns to this run")
+            Plan::NewCluster(cluster) => {
+                format!("starts {}; u returns to this run", cluster.description)
             }
             Plan::Speed(label) => format!("sets the speed to {label}"),
             Plan::Theme(palette) => format!("sets the colours to `{}`", palette.name()),

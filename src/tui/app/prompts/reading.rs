@@ -1,12 +1,13 @@
 //! Chooses the parser for a typed line, and fills in what the line leaves to the window, such as the selected server.
 
 use super::Plan;
+use super::new_cluster::advise_new_cluster;
 use crate::raft::node::Role;
 use crate::raft::text::join_with;
+use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{NetworkAction, RequestTarget};
-use crate::sim::cluster::{Action, Setup};
 use crate::sim::play::settings::SETTINGS;
-use crate::sim::play::{Instruction, parse_play, parse_play_with_defaults};
+use crate::sim::play::{Instruction, parse_play};
 use crate::tui::context::window_verbs::{self, WindowCommand};
 use crate::tui::parsers::{client, first_word, groups, moment};
 use crate::tui::state::prompt::LineKind;
@@ -113,11 +114,11 @@ impl App {
             ("logs", _) => Plan::Logs(rest.to_owned()),
             ("help" | "h" | "?" | "man", _) => Plan::Help(rest.to_owned()),
             ("textbook", "" | "on") | ("new", "textbook") => {
-                return Some(read_header("", &Setup::textbook()));
+                return Some(self.read_change_of_mode("", true));
             }
-            ("textbook", "off") => Plan::Window(WindowCommand::New),
-            ("textbook", _) => return Some(read_header(rest, &Setup::textbook())),
-            ("new", _) if !rest.is_empty() => return Some(read_header(rest, &Setup::paper())),
+            ("textbook", "off") => return Some(self.read_change_of_mode("", false)),
+            ("textbook", _) => return Some(self.read_change_of_mode(rest, true)),
+            ("new", _) if !rest.is_empty() => return Some(self.read_new_cluster(rest)),
             ("goto" | "go" | "jump", _) if !rest.is_empty() => {
                 go_to(rest.trim_start_matches("to "), None)
             }
@@ -131,21 +132,6 @@ impl App {
             _ => return Some(window_verbs::parse(line, view.leader())?.map(Plan::Window)),
         };
         Some(Ok(plan))
-    }
-
-    /// The verb and the default settings for a new cluster that keeps to Figure 2 if the current one does.
-    fn similar_cluster(&self) -> (&'static str, Setup) {
-        if self.simulation.setup().is_textbook() {
-            ("textbook", Setup::textbook())
-        } else {
-            ("new", Setup::paper())
-        }
-    }
-
-    /// The refusal of a line that only a header can have.
-    pub(super) fn advise_new_cluster(&self, header: &str) -> String {
-        let (verb, _) = self.similar_cluster();
-        format!("this setting needs a new cluster: type `{verb} {header}`")
     }
 
     pub(super) fn read_setting(&self, name: &str, value: &str) -> Result<Plan, String> {
@@ -162,9 +148,9 @@ impl App {
             "nodes" if !value.parse().is_ok_and(|count| (1..=SERVERS_MAX).contains(&count)) => {
                 return Err(format!("type `nodes` and a number from 1 to {SERVERS_MAX}"));
             }
-            "nodes" => return read_header(&format!("cluster {value}"), &self.similar_cluster().1),
+            "nodes" => return self.read_new_cluster(&format!("cluster {value}")),
             "seed" => {
-                return Err(self.advise_new_cluster(&format!("seed {value}")));
+                return Err(advise_new_cluster(&format!("seed {value}")));
             }
             _ => {}
         }
@@ -173,7 +159,7 @@ impl App {
             return Ok(Plan::Statements(statements));
         }
         if parse_play(&statement).is_ok() {
-            return Err(self.advise_new_cluster(&statement));
+            return Err(advise_new_cluster(&statement));
         }
         let row =
             SETTINGS.iter().find(|row| row.word == name).expect("the other settings have rows");
@@ -185,27 +171,4 @@ impl App {
             row.sentence
         ))
     }
-}
-
-/// Reads the settings of a new cluster, such as `cluster 3; set prevote on`. A number alone is the cluster's size.
-pub(super) fn read_header(text: &str, defaults: &Setup) -> Result<Plan, String> {
-    let verb = if defaults.is_textbook() { "textbook" } else { "new" };
-    let example = format!("`{verb} cluster 3; set prevote on`");
-    let header =
-        if text.parse::<u64>().is_ok() { format!("cluster {text}") } else { text.to_owned() };
-    let play = parse_play_with_defaults(&header, defaults)
-        .map_err(|error| format!("{}; for example, type {example}", error.fault.without_help()))?;
-    if !play.statements.is_empty() {
-        return Err(format!("a new cluster takes only settings, such as {example}"));
-    }
-    if play.setup.nodes > SERVERS_MAX {
-        return Err(format!("the window shows at most {SERVERS_MAX} servers"));
-    }
-    let mut description =
-        if play.setup.is_textbook() { "a new Figure 2 cluster" } else { "a new cluster" }
-            .to_owned();
-    if !header.is_empty() {
-        description.extend([" with `", &header, "`"]);
-    }
-    Ok(Plan::NewCluster { description, setup: Box::new(play.setup) })
 }

@@ -1,4 +1,4 @@
-//! Header line: the clock, the leader, connectivity and safety, each in a fixed column.
+//! Header line: the clock, the leader, connectivity, safety and the rules in force, each in a fixed column.
 
 use crate::raft::ids::NodeSet;
 use crate::session::reloading::{self, PlayFile};
@@ -20,6 +20,9 @@ const LEADER_WIDTH: u16 = 23;
 /// From this width on, the header names a violated invariant, or says that the checks pass.
 const WIDTH_WITH_SAFETY_TEXT: u16 = 78;
 
+/// From this width on, the header names the rules in force.
+const WIDTH_WITH_RULES: u16 = 80;
+
 /// The columns of the fields, counted from the end of the name.
 const RUN_STATE_COLUMN: u16 = 1;
 const TICK_LABEL_COLUMN: u16 = 10;
@@ -35,10 +38,16 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     if reloading::file_of(view.simulation).is_some_and(PlayFile::has_changed) {
         safety.spans.splice(..0, [Span::styled(" OLD VERSION ", theme.ask()), Span::raw(" ")]);
     }
+    let mut rules_width = 0;
+    if let Some(rules) = rules_in_force(view, area.width) {
+        let field = Span::styled(format!("  {rules}"), theme.loud().bold());
+        rules_width = cells(field.width());
+        safety.push_span(field);
+    }
     let left_width = area.width.saturating_sub(cells(safety.width()) + 1);
     let mut pen = Pen::on(buffer, Rect { width: left_width, ..area }, 0, theme);
     let mut name_width = 0;
-    if area.width >= WIDE {
+    if area.width - rules_width >= WIDE {
         pen.skip(1).text("granary", theme.loud().bold());
         name_width = NAME_WIDTH;
     }
@@ -62,6 +71,19 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let right_area = Rect { x: area.x + left_width, width: area.width - left_width, ..area };
     Pen::on(buffer, right_area, 0, theme).line(&safety);
+}
+
+/// Names the rules in force, if they are not those of a new window and a top line of this width has room.
+pub(in crate::tui::screen) fn rules_in_force(view: &View<'_>, width: u16) -> Option<&'static str> {
+    if width < WIDTH_WITH_RULES {
+        None
+    } else if view.cluster.rules().is_pipelining() {
+        Some("pipelined")
+    } else if view.cluster.setup().is_textbook() {
+        Some("Figure 2")
+    } else {
+        None
+    }
 }
 
 /// Says that no invariant has been violated. This is the least important field, so it gets the columns that are left.

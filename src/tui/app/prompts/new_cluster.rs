@@ -1,0 +1,116 @@
+//! `:new` and `:textbook`: the settings of a new cluster, and what it keeps from the current one.
+//!
+//! In *textbook mode*, each new cluster does only what Figure 2 of the paper says.
+
+use super::Plan;
+use crate::session::Simulation;
+use crate::sim::cluster::Setup;
+use crate::sim::explain::logs::Logs;
+use crate::sim::play::parse_play_with_defaults;
+use crate::tui::state::{App, SERVERS_MAX};
+
+impl App {
+    /// Starts textbook mode, without changing the current run.
+    #[doc(hidden)]
+    pub fn keep_to_figure_2(&mut self) {
+        self.ui.is_textbook_mode = true;
+    }
+
+    /// Whether the user has asked for the mode, or has a run of their own with its settings, such as a restored session.
+    fn is_textbook_mode(&self) -> bool {
+        let is_built_in = self.simulation.play().is_some_and(|(open, _)| open.shipped.is_some());
+        self.ui.is_textbook_mode || (self.simulation.setup().is_textbook() && !is_built_in)
+    }
+
+    /// Opens a cluster without any settings of its own.
+    pub(crate) fn open_new_cluster(&mut self) {
+        let is_textbook_mode = self.is_textbook_mode();
+        self.switch_to(Simulation::new(defaults(is_textbook_mode)));
+        self.ui.is_textbook_mode = is_textbook_mode;
+    }
+
+    pub(super) fn open_typed_cluster(&mut self, cluster: NewCluster) {
+        let description = cluster.description;
+        let mut simulation = Simulation::new(cluster.setup);
+        simulation.own_logs = cluster.own_logs;
+        self.switch_to(simulation);
+        self.ui.is_textbook_mode = cluster.is_textbook_mode;
+        if self.ui.status.is_none() {
+            self.ui.say(format!("{description}: u goes back to the run before"));
+        }
+    }
+
+    /// Reads the settings after `:new`.
+    pub(super) fn read_new_cluster(&self, text: &str) -> Result<Plan, String> {
+        let is_textbook_mode = self.is_textbook_mode();
+        let cluster = NewCluster::read(text, &defaults(is_textbook_mode), is_textbook_mode)?;
+        Ok(Plan::NewCluster(Box::new(cluster)))
+    }
+
+    /// Reads the settings after `:textbook`. Unless they say otherwise, the size, the seed and the given logs stay.
+    pub(super) fn read_change_of_mode(
+        &self,
+        text: &str,
+        is_textbook_mode: bool,
+    ) -> Result<Plan, String> {
+        let current = self.simulation.setup();
+        let defaults =
+            Setup { nodes: current.nodes, seed: current.seed, ..defaults(is_textbook_mode) };
+        let mut cluster = NewCluster::read(text, &defaults, is_textbook_mode)?;
+        let can_keep_logs =
+            cluster.setup.presets.is_empty() && cluster.setup.nodes == current.nodes;
+        if can_keep_logs && !current.presets.is_empty() {
+            cluster.setup.presets.clone_from(&current.presets);
+            cluster.setup.rules =
+                cluster.setup.rules.with_preset_leader(current.rules.preset_leader());
+            cluster.own_logs.clone_from(&self.simulation.own_logs);
+            cluster.description.push_str(", from the same logs");
+        }
+        Ok(Plan::NewCluster(Box::new(cluster)))
+    }
+}
+
+/// The refusal of a line that only a header can have.
+pub(super) fn advise_new_cluster(header: &str) -> String {
+    format!("this setting needs a new cluster: type `new {header}`")
+}
+
+fn defaults(is_textbook_mode: bool) -> Setup {
+    if is_textbook_mode { Setup::textbook() } else { Setup::paper() }
+}
+
+/// A cluster that the user has described at the prompt.
+pub(in crate::tui::app) struct NewCluster {
+    /// For example, "a new cluster with `seed 7`".
+    pub(super) description: String,
+    setup: Setup,
+    /// The user's own logs, if the cluster begins with them. Their answers are then shown again.
+    own_logs: Option<Logs>,
+    is_textbook_mode: bool,
+}
+
+impl NewCluster {
+    /// Reads settings such as `cluster 3; set prevote on`. A number alone is the cluster's size.
+    fn read(text: &str, defaults: &Setup, is_textbook_mode: bool) -> Result<Self, String> {
+        let verb = if is_textbook_mode { "textbook" } else { "new" };
+        let example = format!("`{verb} cluster 3; set prevote on`");
+        let header =
+            if text.parse::<u64>().is_ok() { format!("cluster {text}") } else { text.to_owned() };
+        let play = parse_play_with_defaults(&header, defaults).map_err(|error| {
+            format!("{}; for example, type {example}", error.fault.without_help())
+        })?;
+        if !play.statements.is_empty() {
+            return Err(format!("a new cluster takes only settings, such as {example}"));
+        }
+        if play.setup.nodes > SERVERS_MAX {
+            return Err(format!("the window shows at most {SERVERS_MAX} servers"));
+        }
+        let mut description =
+            if play.setup.is_textbook() { "a new Figure 2 cluster" } else { "a new cluster" }
+                .to_owned();
+        if !header.is_empty() {
+            description.extend([" with `", &header, "`"]);
+        }
+        Ok(Self { description, setup: play.setup, own_logs: None, is_textbook_mode })
+    }
+}
