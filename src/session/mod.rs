@@ -54,6 +54,7 @@ pub mod finding;
 pub(crate) mod following;
 #[doc(hidden)]
 pub mod moments;
+pub(crate) mod next_message;
 pub(crate) mod old_names;
 #[doc(hidden)]
 pub mod opening;

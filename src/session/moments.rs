@@ -3,8 +3,10 @@
 //! The feed and the position in the play always follow. A step forward replays what was done next; at the end of the path
 //! it is a new action.
 
+use super::next_message::{self, NoMessage, STEPS_MAX, is_delivery_to};
+use super::player::QueuedStatement;
 use super::simulation::Simulation;
-use crate::raft::ids::Tick;
+use crate::raft::ids::{NodeId, Tick};
 use crate::sim::cluster::{Action, EventId};
 use crate::sim::follow;
 use crate::sim::history::travel::Stop;
@@ -84,6 +86,37 @@ impl Simulation {
     /// Goes forward by one event, along the known path or by a new action.
     pub fn step_forward(&mut self) -> Result<(), TravelError> {
         self.go_forward(Stop::Event, Action::Step(1))
+    }
+
+    /// Goes forward to the next message that a server receives, along the known path and then by new steps. If none
+    /// arrives, no new step is taken.
+    pub(crate) fn step_to_next_message(&mut self, server: NodeId) -> Result<(), NoMessage> {
+        if !self.replays_known_path() {
+            return self.queue_steps_to_next_message(server);
+        }
+        let is_delivery = |event: &_| is_delivery_to(server, event);
+        if let Some(moment) = self.history.find_step_ahead(STEPS_MAX, is_delivery)? {
+            return Ok(self.go_to(moment)?);
+        }
+        let start = self.history.here();
+        let end = self.history.end_of(start.branch);
+        if end.steps - start.steps > STEPS_MAX {
+            return Err(NoMessage::NotRecorded(server));
+        }
+        self.go_to(end)?;
+        self.queue_steps_to_next_message(server)
+    }
+
+    fn queue_steps_to_next_message(&mut self, server: NodeId) -> Result<(), NoMessage> {
+        // In a hand-out, the first action starts the task, so the steps are counted from there.
+        if self.narrator().goal_ahead().is_some() {
+            self.prepare_user_action();
+        }
+        let count = next_message::count_events(self.trial_copy(), server)?;
+        let joined = self.prepare_user_action();
+        let steps = QueuedStatement::act(Action::Step(count));
+        self.player.queue(QueuedStatement { joined, is_foreseen: true, ..steps });
+        Ok(())
     }
 
     /// Makes the next steps quick to replay.

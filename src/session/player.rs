@@ -53,6 +53,8 @@ pub(super) struct QueuedStatement {
     pub(super) is_auto_tick: bool,
     /// The user typed it at the prompt.
     pub(super) is_typed: bool,
+    /// A look-ahead has counted its steps, so chaos must not change their course.
+    pub(super) is_foreseen: bool,
     /// The program inserted it, to let the servers act on their own after a story or a replay. Its events stay out of
     /// the feed.
     pub(super) takes_over: bool,
@@ -67,6 +69,7 @@ impl QueuedStatement {
             joined: false,
             is_auto_tick: false,
             is_typed: false,
+            is_foreseen: false,
             takes_over: false,
             play_position: None,
         }

@@ -2,6 +2,7 @@
 //! `name value unit  min= max= n=`, where the value is the 99th percentile.
 //!
 //! `cargo bench --bench keys` types into the built program's prompt at several intervals, both paused and at full speed.
+//! Then it follows a server from message to message with `J`.
 #![cfg_attr(windows, allow(dead_code, unused_imports))]
 
 #[cfg(unix)]
@@ -33,15 +34,43 @@ fn main() {
             let mut pty = Pty::opened(words);
             pty.press(start);
             pty.press(":");
-            let mut waited = typed(&mut pty, Duration::from_millis(distance));
+            let waited = typed(&mut pty, Duration::from_millis(distance));
             pty.press("\x03");
-            waited.sort_by(f64::total_cmp);
-            let (min, max, p99) = (waited[0], waited[KEYS - 1], waited[KEYS * 99 / 100]);
-            println!(
-                "key-to-last-byte/granary/{name}/every-{distance}ms {p99:.2} ms  min={min:.2} max={max:.2} n={KEYS}"
-            );
+            report(&format!("{name}/every-{distance}ms"), waited);
         }
     }
+    for (nodes, ticks) in [(5, 200), (9, 20_000)] {
+        let start = format!("cluster {nodes}; set pipeline off; elect s1; tick {ticks}");
+        let mut pty = Pty::opened(&["--do", &start]);
+        pty.press("2");
+        let waited = followed(&mut pty);
+        pty.press("\x03");
+        report(&format!("follow/{nodes}-servers-after-{ticks}-ticks"), waited);
+    }
+}
+
+fn report(name: &str, mut waited: Vec<f64>) {
+    waited.sort_by(f64::total_cmp);
+    let (min, max, p99) = (waited[0], waited[KEYS - 1], waited[KEYS * 99 / 100]);
+    println!("key-to-last-byte/granary/{name} {p99:.2} ms  min={min:.2} max={max:.2} n={KEYS}");
+}
+
+/// Milliseconds from each `J` to the end of the frame that shows the next heartbeat.
+#[cfg(unix)]
+fn followed(pty: &mut Pty) -> Vec<f64> {
+    pty.press("J");
+    pty.wait_for_frame("prevLogIndex");
+    let first_tick = pty.tick();
+    let interval = granary::cluster::Setup::default().node.heartbeat_ticks;
+    let mut waited = Vec::new();
+    for count in (1..).take(KEYS) {
+        let begin = Instant::now();
+        pty.press("J");
+        pty.wait_for_frame(&format!("{}+", first_tick + count * interval));
+        waited.push(begin.elapsed().as_secs_f64() * 1000.0);
+        thread::sleep(Duration::from_millis(33).saturating_sub(begin.elapsed()));
+    }
+    waited
 }
 
 /// Milliseconds from each key to the end of the frame that shows it.

@@ -51,9 +51,17 @@ fn a_repair_without_a_rejection_is_shown_from_the_retry_to_the_reply() {
     let mut window = window(&format!("cluster 3; {PAPER}"), line);
     window.sees("s1 resends #2 onwards to s3").sees("s3 is catching up").sees("s3 will check");
     assert!(window.row("s3").contains("▸2"), "{}", window.shown());
-    window.line("deliver s1->s3").sees("s3's log now matches").sees("s3's #1 has term 1");
+    window
+        .line("deliver s1->s3")
+        .keys("Esc")
+        .sees("s3's log now matches")
+        .sees("s3's #1 has term 1");
     window.line("flush; submit c=3").misses("prevLogIndex");
-    window.line("deliver s1->s2; deliver s2->s1").misses("will check").misses("catching up");
+    window
+        .line("deliver s1->s2; deliver s2->s1")
+        .keys("Esc")
+        .misses("will check")
+        .misses("catching up");
 }
 
 #[test]

@@ -7,6 +7,7 @@ mod either_setting;
 mod elections;
 mod extreme_input;
 mod find;
+mod follow;
 pub mod frame_text;
 mod giveaways;
 mod hand_ins;

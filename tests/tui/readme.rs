@@ -45,7 +45,7 @@ fn its_keys_step_through_an_election_and_split_a_vote() {
 
 #[test]
 fn its_keys_make_logs_conflict_and_repair_them() {
-    let [elect, isolate, write, elect_another, heal, tick] = keys_of("Watch a log conflict");
+    let [elect, isolate, write, elect_another, heal, follow] = keys_of("Watch a log conflict");
     let terms_at_index_2 = |window: &TestWindow| {
         let cluster = window.app.view().cluster;
         [1, 2].map(|id| cluster.node(NodeId(id)).and_then(|node| node.log().term_at(Index(2))))
@@ -54,9 +54,7 @@ fn its_keys_make_logs_conflict_and_repair_them() {
     window.keys(elect).keys(isolate).keys(write).keys(elect_another);
     assert_eq!(terms_at_index_2(&window), [Some(Term(1)), Some(Term(2))]);
     window.keys(heal);
-    for _ in 0..8 {
-        window.keys(tick);
-    }
+    assert!((0..5).any(|_| window.keys(follow).shown().contains("s1 deletes #2")));
     assert_eq!(terms_at_index_2(&window), [Some(Term(2)); 2]);
 }
 

@@ -332,6 +332,11 @@ impl Network {
         self.last_number
     }
 
+    /// The number of the newest message.
+    pub(crate) fn last_number(&self) -> MessageNumber {
+        self.last_number
+    }
+
     /// Cuts or heals one direction of a link.
     fn set_cut(&mut self, from: NodeId, to: NodeId, is_cut: bool) {
         let Some(unreachable) = Arc::make_mut(&mut self.cuts).get_mut(from) else {

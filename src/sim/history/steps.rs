@@ -3,7 +3,9 @@
 use super::history::History;
 use super::travel::{PathReplay, TravelError};
 use super::tree::Moment;
+use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::{Cluster, ClusterEvent, EventId};
+use crate::sim::play::run::Run;
 
 /// Replaying this many steps takes no noticeable time.
 const SHORT_REPLAY_STEPS: u64 = 128;
@@ -35,6 +37,38 @@ impl History {
                 }
             }
         }
+    }
+
+    /// The events of the step in which a message of the current path was sent or copied.
+    pub(crate) fn events_of_sending(
+        &self,
+        message: MessageNumber,
+    ) -> Result<Vec<ClusterEvent>, TravelError> {
+        let is_before = |run: &Run| run.view().network().last_number() < message;
+        let keyframe = self.keyframes.last_matching(self.here, &self.tree, is_before);
+        let mut replay = PathReplay::from(keyframe.ok_or(TravelError::NoSuchMoment)?);
+        while is_before(&replay.run) {
+            replay.advance(&self.tree)?.ok_or(TravelError::NoSuchMoment)?;
+        }
+        Ok(replay.events().to_vec())
+    }
+
+    /// The end of the first recorded step with a matching event, among the next `steps_max`.
+    pub(crate) fn find_step_ahead(
+        &self,
+        steps_max: u64,
+        is_match: impl Fn(&ClusterEvent) -> bool,
+    ) -> Result<Option<Moment>, TravelError> {
+        let mut replay = PathReplay::from((self.here, &self.present));
+        for _ in 0..steps_max {
+            if replay.advance(&self.tree)?.is_none() {
+                break;
+            }
+            if replay.events().iter().any(&is_match) {
+                return Ok(Some(replay.moment));
+            }
+        }
+        Ok(None)
     }
 
     fn step_after(&self, steps: u64, mut replay: PathReplay) -> Result<StepRecord, TravelError> {

@@ -19,7 +19,7 @@ use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
 use crate::sim::explain::rpc::RpcReport;
 use crate::sim::explain::server_status::MemberStatus;
-use crate::sim::explain::topics::Topics;
+use crate::sim::explain::topics::{Topic, Topics};
 use crate::sim::follow;
 use crate::sim::play::pointing::{Pointer, PointingText};
 use crate::tui::feed::filter::FeedFilter;
@@ -359,6 +359,20 @@ impl<'a> View<'a> {
     /// The messages in flight that matter.
     pub(crate) fn topics(&self) -> &Topics {
         self.topics.get_or_init(|| Topics::of(self.cluster))
+    }
+
+    /// A server whose log the leader is repairing, or is about to. The selected one is preferred.
+    pub(crate) fn server_in_repair(&self) -> Option<NodeId> {
+        let leader = self.facts.leader?.id();
+        let is_in_repair = |node: &NodeView<'a>| {
+            let is_about_node = |(_, topic)| matches!(topic, Topic::Repair { follower, .. } if follower == node.id());
+            node.id() != leader
+                && self.facts.reach.obstacle(leader, node.id()).is_none()
+                && (self.topics().iter().any(is_about_node)
+                    || self.facts.doomed_entry(*node).is_some())
+        };
+        let mut servers = std::iter::once(self.selected()).chain(self.cluster.nodes());
+        servers.find(is_in_repair).map(NodeView::id)
     }
 
     /// The newest event that is an action on the cluster.

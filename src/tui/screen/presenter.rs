@@ -3,7 +3,7 @@
 //! The layout does not shift between texts, because space for the play's longest log is reserved from the start. Zoomed
 //! in, the view has only the logs.
 
-use super::bars::footer;
+use super::bars::{footer, header};
 use super::logs::{self, TableKind, clients};
 use super::{now, store};
 use crate::raft::node::Event;
@@ -11,6 +11,7 @@ use crate::raft::node::event::words::Wording;
 use crate::session::Page;
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, NodeView};
+use crate::tui::context::rpc_lines::fitting_rpc_lines;
 use crate::tui::context::step_words::{is_turning_point, is_worth_showing};
 use crate::tui::context::{ServerStatus, View, words};
 use crate::tui::overlays::page_lines;
@@ -19,7 +20,7 @@ use crate::tui::state::layout::{Layout, split_left, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
-use ratatui::layout::Rect;
+use ratatui::layout::{Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::Line;
 use std::fmt::Write;
@@ -162,6 +163,9 @@ fn draw_chapter(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 fn draw_headline(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let mut status = String::new();
+    if let Some(rules) = header::rules_in_force(view, area.width) {
+        let _ = write!(status, "{rules}  ");
+    }
     if view.clock.is_slowed {
         status.push_str("SLOW  ");
     } else if view.ui.is_running {
@@ -285,9 +289,20 @@ fn fit_lines(mut lines: Vec<Line<'static>>, height: u16) -> Vec<Line<'static>> {
     lines
 }
 
-/// The play's text, or else the latest event and its reason.
+/// The play's text and the RPC of the last step, or else the latest event and its reason.
 fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
-    if view.simulation.is_at_text() {
+    let is_at_text = view.simulation.is_at_text();
+    if let Some(report) = view.stepped_rpc() {
+        let mut lines = if is_at_text { page_lines(view, area) } else { Vec::new() };
+        let size = Size::new(area.width, area.height.saturating_sub(cells(lines.len())));
+        if is_at_text {
+            // `fit_lines` drops this line if there is no room for it.
+            lines.push(Line::default());
+        }
+        lines.extend(fitting_rpc_lines(report, view.theme, size));
+        return lines;
+    }
+    if is_at_text {
         return page_lines(view, area);
     }
     let mut lines = Vec::new();

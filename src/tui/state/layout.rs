@@ -39,7 +39,7 @@ const WHY_HEIGHT_RESERVED: u16 = 4;
 /// With fewer rows, Why is useless.
 const WHY_HEIGHT_USEFUL: u16 = 3;
 /// The height of Now while it shows an RPC. `FULL` fits all steps. `BRIEF` gives the deciding step two lines, and `MIN` one.
-const RPC_HEIGHT_FULL: u16 = 11;
+const RPC_HEIGHT_FULL: u16 = 13;
 const RPC_HEIGHT_BRIEF: u16 = 7;
 const RPC_HEIGHT_MIN: u16 = 6;
 /// Maximum height of Time with spaced lanes.
@@ -234,7 +234,7 @@ impl Layout {
         let spare = |why_height| self.offers.height.saturating_sub(why_height);
         // On the largest screens, Time leaves Why fewer rows.
         let why_height =
-            if self.class == SizeClass::Full { WHY_HEIGHT_USEFUL } else { WHY_HEIGHT_MIN };
+            if self.class == SizeClass::Full { WHY_HEIGHT_USEFUL } else { WHY_HEIGHT_RESERVED };
         let wanted = spare(why_height).clamp(RPC_HEIGHT_BRIEF, RPC_HEIGHT_FULL);
         let height = wanted.min(spare(WHY_HEIGHT_USEFUL)).max(RPC_HEIGHT_MIN);
         self.split_why(height, WHY_HEIGHT_USEFUL);

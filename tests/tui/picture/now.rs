@@ -26,8 +26,11 @@ fn follow(window: &mut TestWindow) -> String {
         let offers = lines.last().cloned().unwrap_or_default();
         let first = offers.strip_prefix('[').and_then(|rest| rest.split_once(']'));
         let caps = first.into_iter().flat_map(|(keys, _)| keys.split(" then "));
-        // `e` would pause the clock.
-        let keys: Vec<_> = caps.filter(|key| *key != "e").collect();
+        let mut keys: Vec<_> = caps.collect();
+        // These keys would pause the clock.
+        if matches!(keys.last(), Some(&("e" | "J"))) {
+            keys.clear();
+        }
         if let Some(key) = keys.last() {
             taken.push_str(key);
             window.keys(&keys.join(" "));
@@ -124,7 +127,7 @@ fn it_promises_no_step_down_of_a_leader_that_ignores_vote_requests() {
 fn it_promises_no_step_down_of_a_leader_that_ignores_pre_vote_requests() {
     let mut window = with_prevote(5);
     window.line("elect s1; settle; isolate s1; tick 40; crash leader; heal; elect s2");
-    window.line("deliver s2->s1").sees("s1 would not vote for s2");
+    window.line("deliver s2->s1").sees("s1 would not vote for s2").keys("Esc");
     window.sees("s1 still acts as leader, but term").misses("It steps down");
 }
 
@@ -264,6 +267,7 @@ fn it_predicts_no_defeat_for_a_candidate_that_is_cut_off_with_its_votes_in_fligh
     let line = "elect s1; deliver s1->s2; deliver s1->s3; deliver s3->s1; split 12|345; elect s3; \
                 deliver s3->s4; deliver s3->s5; deliver s4->s3; deliver s5->s3";
     after(5, line)
+        .keys("Esc")
         .sees("s1 and s2 cannot reach a majority while cut off.")
         .keys("s")
         .sees("s1 becomes leader of term 1");

@@ -49,8 +49,9 @@ fn an_election_is_followed_with_one_key() {
             "term 3 → 4: s2 adopts it and clears its vote",
             "1 term 4 is current",
             "2 votedFor is null, so s2 is free to vote",
-            "2 s1's log is more up-to-date: last term 3 > 2",
-            "2 s2 votes for s1",
+            "s1's log is more up-to-date: last term 3 > 2",
+            "s2 votes for s1",
+            "s2 resets its election timer",
             "s2 → s1 term 4 voteGranted true",
         ]
     );
@@ -76,7 +77,12 @@ fn a_repair_is_followed_with_one_key() {
         window.keys("1 t");
         assert_eq!(
             step_to(&mut window, "s1 → s2 AppendEntries")[3..],
-            ["1 term 4 is current", "2 s2's #3 has term 2, not 3", "s2 → s1 term 4 success false"]
+            [
+                "1 term 4 is current",
+                "2 s2's #3 has term 2, not 3",
+                "s2 resets its election timer",
+                "s2 → s1 term 4 success false"
+            ]
         );
         window.keys("e").sees("s3 has no #3: its log ends at #1");
         window.keys("e").sees("nextIndex[s2] 4 → 3");
@@ -85,11 +91,12 @@ fn a_repair_is_followed_with_one_key() {
             [
                 "s1 → s2 AppendEntries",
                 "term 4 prevLogIndex 1 prevLogTerm 1",
-                "entries #2-3 leaderCommit 1",
+                "entries #2-3 (term 3) leaderCommit 1",
                 "1-2 term 4 is current, and s2 has #1 of term 1",
                 "3 #2 has term 2, not 3: s2 deletes #2-4",
                 "4 s2 appends #2-3",
                 "5 commitIndex = min(1, 3) = 1",
+                "s2 resets its election timer",
                 "s2 → s1 term 4 success true",
             ]
         );
@@ -126,6 +133,49 @@ fn the_rpc_stays_until_the_run_moves_in_another_way() {
 }
 
 #[test]
+fn the_rpc_is_shown_however_its_message_was_delivered() {
+    for keys in ["e", "2 J", "2 < 1", "Tab Enter Enter", ": step Enter", ": deliver s1->s2 Enter"] {
+        for presents in [false, true] {
+            let mut window = TestWindow::of(5);
+            window.keys("1 t").keys(keys).app.ui.presents = presents;
+            window.sees("s1 → s2 RequestVote").sees("s2 → s1 term 1 voteGranted true");
+        }
+    }
+}
+
+#[test]
+fn several_deliveries_at_once_show_no_rpc_and_esc_closes_one() {
+    let mut window = TestWindow::of(5);
+    window.keys("1 t").line("deliver s1->* all").misses("voteGranted");
+    window.line("deliver s4->s1").sees("voteGranted").keys("Esc").misses("voteGranted");
+    window.keys("3").misses("voteGranted").keys("e").sees("voteGranted");
+    window.line("until leader").misses("voteGranted");
+}
+
+#[test]
+fn the_entries_of_an_append_are_shown_with_their_terms() {
+    let mut window = window(
+        "cluster 3; set noop off; set pipeline off; preset all term=7; preset s1 s2 log=[1 1 4 6]",
+    );
+    step_to(window.keys("1 t"), "entries #1-4 (terms 1 1 4 6)");
+}
+
+#[test]
+fn a_repeated_request_and_a_duplicate_are_named() {
+    let mut window = window("cluster 3; set pipeline off");
+    window.line("elect s1; settle; flush; submit Nut=pecan; drop s1->s2").keys("2 J");
+    window.sees("s1 → s2 AppendEntries (repeated)");
+    window.line("settle; flush; submit Nut=almond; dup s1->s2").keys("J").misses("(repeated)");
+    window.misses("(duplicate)").keys("J").sees("s1 → s2 AppendEntries (duplicate)");
+}
+
+#[test]
+fn a_denied_vote_does_not_reset_the_timer() {
+    let mut window = window("cluster 3; preset all term=2; preset s2 log=[2]").sized(120, 40);
+    window.keys("1 t e").sees("voteGranted false").sees("s2 does not reset its election timer");
+}
+
+#[test]
 fn a_reply_that_waits_for_the_disk_is_shown_again_when_it_leaves() {
     let mut window = window("cluster 3; set sync 2");
     step_to(window.keys("1 t"), "voteGranted true the reply waits for s2's disk");
@@ -149,7 +199,9 @@ fn long_numbers_stay_whole_in_ascii_on_a_small_screen() {
     let mut window = window("cluster 9; preset all term=1234567 log=[1234567]");
     window.app.ui.preferences.theme = Theme::new(Palette::Never, true);
     step_to(window.keys("9 t"), "s9 -> s1 AppendEntries");
-    window.sees("term 1234568 prevLogIndex 1 prevLogTerm 1234567 entries #2 leaderCommit 0");
+    window.sees(
+        "term 1234568 prevLogIndex 1 prevLogTerm 1234567 entries #2 (term 1234568) leaderCommit 0",
+    );
     window.sees("4 s1 appends #2").sees("s1 -> s9 term 1234568 success true");
     assert!(now(&mut window).concat().is_ascii());
 }

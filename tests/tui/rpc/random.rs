@@ -76,6 +76,17 @@ const CLAIMS: &[Claim] = &[
     ("nextIndex[s_] _ → _, then _", |it, n| [n[1], n[3]] == it.next()),
     ("nextIndex[s_] stays _ ", |it, n| [n[1]; 2] == it.next()),
     ("installs s_'s snapshot up to #_", |it, n| it.after.log().base().index.0 == n[1]),
+    ("s_ resets its election timer", |it, _| {
+        it.after.election_timer().is_some_and(|timer| timer.left == timer.drawn)
+    }),
+    ("s_ does not reset its election timer", |it, _| {
+        // Ticks may have passed before the delivery.
+        let timers = it.before.election_timer().zip(it.after.election_timer());
+        timers.is_some_and(|(old, new)| new.drawn == old.drawn && new.left <= old.left)
+    }),
+    ("s_ starts its election timer", |it, _| {
+        it.before.election_timer().is_none() && it.after.election_timer().is_some()
+    }),
     ("the reply waits", |it, _| it.after.messages_waiting() == it.before.messages_waiting() + 1),
 ];
 
@@ -112,9 +123,19 @@ impl Delivery<'_> {
         match message {
             Message::AppendEntries(append) => {
                 let prev = append.prev;
+                let terms: Vec<_> = append.entries.iter().map(|it| it.term.to_string()).collect();
+                let terms = match &terms[..] {
+                    [first, .., last] if first != last && terms.join(" ").len() > 24 => {
+                        format!("terms {first} to {last}")
+                    }
+                    [first, .., last] if first != last => format!("terms {}", terms.join(" ")),
+                    _ => format!("term {}", terms.first().map_or("", String::as_str)),
+                };
                 let range = match (append.entries.first_index(), append.entries.last_index()) {
-                    (Some(first), Some(last)) if first < last => format!("#{first}-{last}"),
-                    (Some(first), _) => format!("#{first}"),
+                    (Some(first), Some(last)) if first < last => {
+                        format!("#{first}-{last} ({terms})")
+                    }
+                    (Some(first), _) => format!("#{first} ({terms})"),
                     _ => "none".to_owned(),
                 };
                 words.push(format!("prevLogIndex {} prevLogTerm {} ", prev.index, prev.term));

@@ -566,6 +566,7 @@ fn a_client_left_without_an_answer_gets_its_own_row() {
             .line("elect s1; settle; partition s1 s2 | s3 s4 s5; submit s1 x=6; elect s3; settle");
         window
             .line("heal; until event stepped-down s1; step 2")
+            .keys("Esc")
             .sees("s1 leaves ")
             .sees("x=6 without an answer");
         window.keys("/ without an answer Enter").sees("because it stepped down before it could");

@@ -1,21 +1,78 @@
 //! The messages that a step received and sent, with their arguments under the paper's names.
 
-use super::{Importance, ObservedStep, RpcRow};
+use super::{Delivery, Importance, ObservedStep, RpcRow};
 use crate::raft::ids::{NodeId, NodeSet, Term};
-use crate::raft::node::event::words::{entries, nodes};
-use crate::raft::transport::{AppendOutcome, Envelope, MessageKind};
+use crate::raft::log::Entries;
+use crate::raft::node::Event;
+use crate::raft::node::event::words::{self, nodes};
+use crate::raft::transport::{AppendOutcome, Envelope, Message, MessageKind};
 use crate::sim::cluster::event::{Fact, Loss, MessageSummary};
 use crate::sim::cluster::{ClusterView, NodeView};
 
+/// A longer list of terms is shortened to the first and the last.
+const TERMS_WIDTH_MAX: usize = 24;
+
 /// The title and the arguments of the message that arrived.
-pub(super) fn received_rows(envelope: &Envelope) -> [RpcRow; 2] {
-    let summary = MessageSummary::of(envelope);
-    let title = format!("{} → {}  {}", envelope.from, envelope.to, name(summary.kind()));
-    let fields = arguments(envelope.term, summary);
+pub(super) fn received_rows(delivery: &Delivery<'_>) -> [RpcRow; 2] {
+    let Envelope { from, to, term, message } = delivery.envelope;
+    let summary = MessageSummary::of(delivery.envelope);
+    let remark = repetition(delivery).map(|word| format!(" ({word})")).unwrap_or_default();
+    let title = format!("{from} → {to}  {}{remark}", name(summary.kind()));
+    let entries = match message {
+        Message::AppendEntries(append) => &append.entries,
+        _ => &Entries::NONE,
+    };
+    let fields = arguments(*term, summary, entries);
     [
         RpcRow::new(Importance::Title, title),
         RpcRow { fields, ..RpcRow::new(Importance::Arguments, "") },
     ]
+}
+
+/// Says whether the network has duplicated the message, or its sender has repeated an unanswered request.
+fn repetition(delivery: &Delivery<'_>) -> Option<&'static str> {
+    let has = |is_match: &dyn Fn(&Fact) -> bool| {
+        delivery.step.sending.iter().any(|event| is_match(&event.fact))
+    };
+    if has(&|fact| matches!(fact, Fact::Copied { number, .. } if *number == delivery.number)) {
+        return Some("duplicate");
+    }
+    let receiver = delivery.envelope.to;
+    let is_repeated = match delivery.envelope.message.kind() {
+        MessageKind::Append | MessageKind::Snapshot => has(&|fact| match fact {
+            Fact::Node(
+                Event::Retried { peer, .. } | Event::SnapshotSent { peer, again: true, .. },
+            ) => *peer == receiver,
+            _ => false,
+        }),
+        // The first requests leave when the election begins, or when its term is on disk.
+        MessageKind::Vote => {
+            !delivery.step.sending.is_empty()
+                && !has(&|fact| {
+                    matches!(fact, Fact::Node(Event::Campaign { .. }) | Fact::Durable { .. })
+                })
+        }
+        _ => false,
+    };
+    is_repeated.then_some("repeated")
+}
+
+/// The indexes and the terms of an append's entries: `#4-6 (terms 2 2 3)`.
+fn describe_entries(entries: &Entries) -> String {
+    let (Some(first), Some(last)) = (entries.iter().next(), entries.iter().last()) else {
+        return "none".to_owned();
+    };
+    let range = words::entries(first.index, last.index);
+    if first.term == last.term {
+        return format!("{range} (term {})", first.term);
+    }
+    let terms: Vec<_> = entries.iter().map(|entry| entry.term.to_string()).collect();
+    let list = terms.join(" ");
+    if list.len() <= TERMS_WIDTH_MAX {
+        format!("{range} (terms {list})")
+    } else {
+        format!("{range} (terms {} to {})", first.term, last.term)
+    }
 }
 
 fn name(kind: MessageKind) -> &'static str {
@@ -33,7 +90,11 @@ fn name(kind: MessageKind) -> &'static str {
 }
 
 /// Only the fields that the paper has. The sender stands for `leaderId` and `candidateId`.
-fn arguments(term: Term, summary: MessageSummary) -> Vec<(&'static str, String)> {
+fn arguments(
+    term: Term,
+    summary: MessageSummary,
+    entries: &Entries,
+) -> Vec<(&'static str, String)> {
     let mut fields = vec![("term", term.to_string())];
     match summary {
         MessageSummary::Vote(last)
@@ -45,18 +106,12 @@ fn arguments(term: Term, summary: MessageSummary) -> Vec<(&'static str, String)>
         MessageSummary::VoteReply(granted) | MessageSummary::PreVoteReply { granted, .. } => {
             fields.push(("voteGranted", granted.to_string()));
         }
-        MessageSummary::Append { prev, count, commit } => {
-            let range = match count {
-                0 => "none".to_owned(),
-                _ => entries(prev.index.next(), prev.index.plus(count)),
-            };
+        MessageSummary::Append { prev, commit, .. }
+        | MessageSummary::RoundHeartbeat { prev, commit, .. } => {
             fields.push(("prevLogIndex", prev.index.to_string()));
             fields.push(("prevLogTerm", prev.term.to_string()));
-            fields.push(("entries", range));
+            fields.push(("entries", describe_entries(entries)));
             fields.push(("leaderCommit", commit.to_string()));
-        }
-        MessageSummary::RoundHeartbeat { prev, commit, .. } => {
-            return arguments(term, MessageSummary::Append { prev, count: 0, commit });
         }
         MessageSummary::AppendReply { outcome, .. }
         | MessageSummary::RoundReply { outcome, .. } => {
@@ -96,7 +151,7 @@ pub(super) fn sent_rows(step: ObservedStep<'_>, sender: NodeId, is_delivery: boo
         let key = (name(summary.kind()), fate);
         if summary.kind().is_reply() {
             let row = RpcRow::new(Importance::Decisive, format!("{sender} → {to}"));
-            rows.push(RpcRow { fields: arguments(term, summary), ..row });
+            rows.push(RpcRow { fields: arguments(term, summary, &Entries::NONE), ..row });
             if let Some(clause) = fate_clause(fate, sender, receiver) {
                 rows.push(RpcRow::new(Importance::Decisive, format!("the reply {clause}")));
             }

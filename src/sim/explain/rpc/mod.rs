@@ -10,9 +10,9 @@ mod row;
 
 use super::Explanation;
 use crate::raft::ids::{NodeId, NodeSet};
-use crate::raft::node::event::StepDown;
+use crate::raft::node::event::{AppendDenial, StepDown};
 use crate::raft::node::{Event, RuleName};
-use crate::raft::transport::{Envelope, Message, MessageKind};
+use crate::raft::transport::{Envelope, Message, MessageKind, MessageNumber};
 use crate::sim::cluster::event::{Cause, Fact};
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 pub(crate) use row::{Importance, RpcRow};
@@ -25,17 +25,24 @@ pub(crate) struct RpcReport {
     /// The sender and the receiver of that message.
     pub(crate) servers: NodeSet,
     pub(crate) rows: Vec<RpcRow>,
+    is_pipelining: bool,
 }
 
 impl RpcReport {
-    /// Where the delivered RPC is specified.
+    /// Where the delivered RPC is specified. Pipelining gives other numbers than Figure 2, so it is named instead.
     pub(crate) fn source(&self) -> Option<&'static str> {
         self.delivered.map(|kind| match kind {
             MessageKind::Vote
             | MessageKind::VoteReply
             | MessageKind::Append
             | MessageKind::Heartbeat
-            | MessageKind::AppendReply => "Figure 2",
+            | MessageKind::AppendReply => {
+                if self.is_pipelining {
+                    "pipelined"
+                } else {
+                    "Figure 2"
+                }
+            }
             MessageKind::Snapshot | MessageKind::SnapshotReply => "Figure 13",
             MessageKind::PreVote | MessageKind::PreVoteReply => "diss. 9.6",
             MessageKind::TimeoutNow => "diss. 3.10",
@@ -49,6 +56,8 @@ pub(crate) struct ObservedStep<'a> {
     pub(crate) before: ClusterView<'a>,
     pub(crate) events: &'a [ClusterEvent],
     pub(crate) after: ClusterView<'a>,
+    /// The events of the earlier step that put the delivered message in flight, if they are known.
+    pub(crate) sending: &'a [ClusterEvent],
     /// Words an event. Only the caller knows who acts on the cluster.
     pub(crate) explain: &'a dyn Fn(&ClusterEvent) -> Explanation,
 }
@@ -82,7 +91,9 @@ impl<'a> ObservedStep<'a> {
         }
         let servers = delivery.iter().flat_map(|it| [it.envelope.from, it.envelope.to]).collect();
         let delivered = delivery.map(|delivery| delivery.envelope.message.kind());
-        Some(RpcReport { delivered, servers, rows })
+        RpcRow::mark_continuations(&mut rows);
+        let is_pipelining = self.before.rules().is_pipelining();
+        Some(RpcReport { delivered, servers, rows, is_pipelining })
     }
 
     fn delivery(self) -> Option<Delivery<'a>> {
@@ -90,7 +101,7 @@ impl<'a> ObservedStep<'a> {
         let envelope = &self.before.message_in_flight(number)?.envelope;
         let before = self.before.node(envelope.to)?;
         let after = self.after.node(envelope.to)?;
-        Some(Delivery { step: self, envelope, before, after })
+        Some(Delivery { step: self, number, envelope, before, after })
     }
 
     /// What happened, in the words of Why. This serves wherever Figure 2 has no steps to show.
@@ -134,6 +145,7 @@ impl<'a> ObservedStep<'a> {
 /// A step that delivered a message, with the receiver before and after it.
 struct Delivery<'a> {
     step: ObservedStep<'a>,
+    number: MessageNumber,
     envelope: &'a Envelope,
     before: NodeView<'a>,
     after: NodeView<'a>,
@@ -141,12 +153,13 @@ struct Delivery<'a> {
 
 impl Delivery<'_> {
     fn rows(&self) -> Vec<RpcRow> {
-        let mut rows = Vec::from(messages::received_rows(self.envelope));
+        let mut rows = Vec::from(messages::received_rows(self));
         let adoption = self.decisions().find(|(it, _)| matches!(it, Event::TermAdopted { .. }));
         // A reply from a higher term has no other effect.
         if let Some((_, event)) = adoption.filter(|_| self.envelope.message.kind().is_reply()) {
             rows.extend(self.term_row(Importance::Decisive));
             rows.push(self.step.reason(event));
+            rows.extend(self.timer_row());
             return rows;
         }
         rows.extend(self.term_row(Importance::Change));
@@ -167,7 +180,42 @@ impl Delivery<'_> {
             | Message::TimeoutNow => None,
         };
         rows.extend(steps.unwrap_or_else(|| self.step.outcome_rows()));
+        rows.extend(self.timer_row());
         rows
+    }
+
+    /// What the message does to the receiver's election timer. `None` if it has no timer, or if the message is of a kind
+    /// that does not concern it.
+    fn timer_row(&self) -> Option<RpcRow> {
+        let receiver = self.envelope.to;
+        let timer = self.after.election_timer()?;
+        let Some(old_timer) = self.before.election_timer() else {
+            return Some(RpcRow::new(
+                Importance::Change,
+                format!("{receiver} starts its election timer"),
+            ));
+        };
+        // No event reports a reset, and the new timer can happen to equal the old one.
+        let has_earned_reset = self.has(|event| match event {
+            Event::AppendRefused { why, .. } => !matches!(why, AppendDenial::StaleTerm { .. }),
+            Event::Acknowledged { .. } | Event::VoteGranted { .. } => true,
+            _ => false,
+        });
+        if has_earned_reset || timer != old_timer {
+            return Some(RpcRow::new(
+                Importance::Change,
+                format!("{receiver} resets its election timer"),
+            ));
+        }
+        let has_refused = self
+            .has(|event| matches!(event, Event::AppendRefused { .. } | Event::VoteDenied { .. }));
+        if has_refused && self.step.before.rules().is_on(RuleName::TimerResetEarned) {
+            return Some(RpcRow::new(
+                Importance::Detail,
+                format!("{receiver} does not reset its election timer"),
+            ));
+        }
+        None
     }
 
     /// What happens before the numbered steps: a higher term is adopted, or a candidate finds the leader of its own.

@@ -21,6 +21,8 @@ pub(crate) enum Importance {
 pub(crate) struct RpcRow {
     /// The number of the receiver's step in Figure 2, or a range such as `1-2`.
     pub(crate) number: &'static str,
+    /// The row above shows the same number, so this one is only indented.
+    pub(crate) continues_step: bool,
     pub(crate) text: String,
     pub(crate) fields: Vec<(&'static str, String)>,
     pub(crate) importance: Importance,
@@ -30,7 +32,14 @@ pub(crate) struct RpcRow {
 
 impl RpcRow {
     pub(super) fn new(importance: Importance, text: impl Into<String>) -> Self {
-        Self { number: "", text: text.into(), fields: Vec::new(), importance, is_warning: false }
+        Self {
+            number: "",
+            continues_step: false,
+            text: text.into(),
+            fields: Vec::new(),
+            importance,
+            is_warning: false,
+        }
     }
 
     pub(super) fn step(number: &'static str, importance: Importance, text: String) -> Self {
@@ -40,12 +49,21 @@ impl RpcRow {
     pub(super) fn warning(self) -> Self {
         Self { is_warning: true, ..self }
     }
+
+    /// Marks the rows that continue the step above them. Call it again after leaving rows out.
+    pub(crate) fn mark_continuations(rows: &mut [Self]) {
+        let mut previous_number = "";
+        for row in rows {
+            row.continues_step = !row.number.is_empty() && row.number == previous_number;
+            previous_number = row.number;
+        }
+    }
 }
 
 impl fmt::Display for RpcRow {
     /// The row as a screen reader says it.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if !self.number.is_empty() {
+        if !self.number.is_empty() && !self.continues_step {
             write!(f, "step {}: ", self.number)?;
         }
         f.write_str(&self.text.replace('→', "to"))?;

@@ -116,6 +116,7 @@ pub(super) fn nothing_to_close(view: &View<'_>) -> Option<&'static str> {
         || view.is_typing()
         || view.ui.has_view_to_leave()
         || view.ui.played.is_some()
+        || view.stepped_rpc().is_some()
     {
         None
     } else if view.ui.preferences.in_browser {

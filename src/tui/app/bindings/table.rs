@@ -92,6 +92,14 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(11),
     row(
         KeyGroup::Time,
+        &[char_key('J', |app| app.run_handler(App::follow_selected_server))],
+        Always("follow"),
+    )
+    .help("follow the selected server: jump to the next message that it receives")
+    .refusal(hidden_in_role_play)
+    .footer(22),
+    row(
+        KeyGroup::Time,
         &[char_key('b', |app| app.run_handler(App::go_back_one_tick))],
         Always("back"),
     )

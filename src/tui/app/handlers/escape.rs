@@ -29,8 +29,8 @@ impl App {
         }
     }
 
-    /// Does the first of these that has an effect: close an overlay, stop the work, return to the newest event, end the role
-    /// play.
+    /// Does the first of these that has an effect: close an overlay, stop the work, return to the newest event, close the
+    /// RPC or end the role play.
     fn cancel_topmost(&mut self) {
         let has_closed = self.ui.close();
         if has_closed {
@@ -41,9 +41,11 @@ impl App {
             return;
         }
         let has_moved = self.ui.follow_newest();
-        if !has_moved {
-            self.end_role_play();
+        if has_moved {
+            return;
         }
+        self.close_rpc();
+        self.end_role_play();
     }
 
     /// Returns the focus from the panes to the text first, and closes the text only on the next press.

@@ -1,8 +1,10 @@
 //! Single steps, and the RPCs that Now and the details show for them.
 
+use super::actions::NEW_BRANCH;
 use crate::session::Simulation;
-use crate::sim::cluster::action::{Action, MessageAction};
-use crate::sim::cluster::event::Cause;
+use crate::session::next_message::{NoMessage, SilenceReason};
+use crate::sim::cluster::action::{Action, MessageAction, Pick};
+use crate::sim::cluster::event::{Cause, Loss};
 use crate::sim::explain::rpc::{ObservedStep, RpcReport};
 use crate::sim::history::steps::StepRecord;
 use crate::sim::play::statement::Instruction;
@@ -14,6 +16,29 @@ impl App {
     pub(in crate::tui::app) fn step_forward(&mut self) -> KeyResult {
         self.prepare_step_report();
         self.move_forward(Simulation::step_forward, Action::Step(1))
+    }
+
+    /// Runs on to the next message that the selected server receives.
+    pub(in crate::tui::app) fn follow_selected_server(&mut self) -> KeyResult {
+        // The work that waits for an alarm resumes by itself.
+        if self.simulation.has_requested_work() && self.ui.alarm.take().is_some() {
+            return Ok(());
+        }
+        self.close_alarm_to_act();
+        self.check_idle()?;
+        self.ui.pause_clock();
+        // Ticks of the running clock may still be queued.
+        self.simulation.stop();
+        self.ui.follows_leader = false;
+        self.prepare_step_report();
+        let server = self.view().selected().id();
+        let will_fork = !self.simulation.replays_known_path() && self.would_fork(Action::Step(1));
+        self.simulation.step_to_next_message(server).map_err(with_remedy)?;
+        self.report_travel(Ok(()));
+        if will_fork {
+            self.ui.say(NEW_BRANCH);
+        }
+        Ok(())
     }
 
     pub(in crate::tui::app) fn step_back(&mut self) -> KeyResult {
@@ -33,30 +58,51 @@ impl App {
         self.ui.stepping = Some(Stepping { moment, is_pending: true, report });
     }
 
-    /// Shows the RPC if a run opens right after a delivery by hand, so that a printed command restores the whole screen.
+    /// Shows the RPC if the run stands right after a step or after one message was delivered by hand, however it got there.
     pub(in crate::tui::app) fn resume_stepping(&mut self) {
+        if self.ui.is_running
+            || self.simulation.is_live()
+            || self.simulation.narrator().is_playing()
+        {
+            return;
+        }
         let history = self.simulation.history();
         let moment = history.here();
         let Some(record) = history.tree().before(moment) else { return };
         let Instruction::Act { action, .. } = &**record.asked else { return };
-        if matches!(action, Action::Step(_) | Action::Message(_, _, MessageAction::Deliver))
-            && !self.simulation.is_at_text()
-        {
+        let is_by_hand = matches!(
+            action,
+            Action::Step(_) | Action::Message(_, Pick::First | Pick::Last, MessageAction::Deliver)
+        );
+        if is_by_hand && !self.simulation.is_at_text() {
             let report = history.latest_step().ok().and_then(|step| self.describe_step(&step));
             let report = report.filter(|report| report.delivered.is_some());
             self.ui.stepping = Some(Stepping { moment, is_pending: false, report });
         }
     }
 
+    /// Lets Now describe the cluster again, instead of the last step.
+    pub(super) fn close_rpc(&mut self) {
+        if let Some(stepping) = &mut self.ui.stepping {
+            stepping.report = None;
+        }
+    }
+
     /// Describes the step that was asked for, or ends the stepping if the run has moved in any other way.
     pub(in crate::tui::app) fn refresh_stepping(&mut self) {
-        let Some(mut stepping) = self.ui.stepping.take() else { return };
         let history = self.simulation.history();
-        let has_moved = history.here() != stepping.moment;
-        if self.ui.is_running || (has_moved && !stepping.is_pending) {
+        let is_running = self.ui.is_running;
+        let is_current = |stepping: &Stepping| {
+            !is_running && (stepping.is_pending || stepping.moment == history.here())
+        };
+        let Some(mut stepping) = self.ui.stepping.take().filter(is_current) else {
+            // A long statement would be described anew in each frame.
+            if !self.has_work() {
+                self.resume_stepping();
+            }
             return;
-        }
-        if has_moved {
+        };
+        if history.here() != stepping.moment {
             let was_shown = stepping.report.is_some();
             let report = history.latest_step().ok().and_then(|step| self.describe_step(&step));
             stepping.report = report.filter(|report| was_shown || report.delivered.is_some());
@@ -85,12 +131,36 @@ impl App {
     }
 
     fn describe_step(&self, step: &StepRecord) -> Option<RpcReport> {
+        let sending = match step.events.first()?.cause {
+            // The window on server processes may have dropped that part of the run.
+            Cause::Message(number) => {
+                self.simulation.history().events_of_sending(number).unwrap_or_default()
+            }
+            _ => Vec::new(),
+        };
         let observed = ObservedStep {
             before: step.before.view(),
             events: &step.events,
             after: step.after.view(),
+            sending: &sending,
             explain: &|event| self.simulation.explain(event),
         };
         observed.report()
     }
+}
+
+/// The reason why no message arrives, followed by the key that would change that.
+fn with_remedy(error: NoMessage) -> String {
+    let remedy = match error {
+        NoMessage::Down(_) => ": r starts it",
+        NoMessage::Paused(_) => ": P resumes it",
+        NoMessage::Silence { reason, .. } => match reason {
+            SilenceReason::Lost { why: Loss::Cut, .. } => ": H heals the network",
+            SilenceReason::Held => ": `:release` lets them go on",
+            SilenceReason::NoTimers => ": t starts an election",
+            _ => "",
+        },
+        _ => "",
+    };
+    format!("{error}{remedy}")
 }

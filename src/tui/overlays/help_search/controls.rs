@@ -22,6 +22,7 @@ const ESSENTIAL_KEYS: [(&str, &[(&str, &str)]); 4] = [
             (" ", "run or pause the clock"),
             ("s", "advance by one tick"),
             ("e", "go on to the next event"),
+            ("J", "go to a server's next RPC"),
             ("b", "go back by one tick"),
             ("u", "undo the last action"),
         ],

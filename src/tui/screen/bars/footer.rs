@@ -2,6 +2,7 @@
 //! Clicking a hint presses its key.
 
 use super::{advice, prompt, status_line};
+use crate::raft::ids::NodeId;
 use crate::raft::transport::MessageKind;
 use crate::session::course::lesson::Attempt;
 use crate::session::{Page, TaskState};
@@ -32,7 +33,7 @@ const CLOCK_RANK: u8 = 2;
 const HINT_GAP: u16 = 2;
 
 /// The keys of free play, in their order. The line feed stands for Enter.
-const PLACES: &str = " scxp\nebLAwq:ut<+-";
+const PLACES: &str = " scxp\nebLAwq:ut<J+-";
 
 /// A footer hint for one key, or for a group of related keys.
 struct KeyHint {
@@ -44,6 +45,8 @@ struct KeyHint {
     is_next: bool,
     /// The columns that it keeps even if its label is shorter.
     width_min: u16,
+    /// The digit that has to be pressed first, to select the server that the hint is about.
+    selecting_key: Option<Key>,
 }
 
 impl KeyHint {
@@ -69,6 +72,9 @@ impl KeyHint {
     /// The key for a click `column` columns into the hint. If the hint names several keys, the one that was clicked. A
     /// click on the label means the first key, except for ranges such as `1-9`, where the user has to choose.
     fn key_at(&self, column: u16) -> Option<Key> {
+        if self.selecting_key.is_some() {
+            return self.selecting_key;
+        }
         let keys = self.binding.keys;
         if let Some(clicked_name) = self.key_name_at(column)
             && let Some((key, _)) = keys.iter().find(|(key, _)| name(*key) == clicked_name)
@@ -239,6 +245,7 @@ fn urgent_bindings(view: &View<'_>) -> Vec<&'static KeyBinding> {
     bindings.retain(|binding| match first_key(binding).code {
         Char('.') => true,
         Char('e') => is_step_urgent(view),
+        Char('J') => server_to_follow(view).is_some(),
         Char('<') => is_paused && selected_awaits_notable_message(view),
         Char('t') => is_paused && !is_voting && view.facts.leader.is_none() && !view.is_start(),
         _ => binding.rank <= CLOCK_RANK,
@@ -254,8 +261,11 @@ fn ranked_hints(view: &View<'_>, repeat_label: Option<&str>, width_max: u16) -> 
     }
     hints.sort_by_key(|hint| is_pinned(hint.binding));
     let keeps_step = is_step_urgent(view);
+    let keeps_follow = server_to_follow(view).is_some();
     let may_go = |hint: &KeyHint| {
-        !(is_pinned(hint.binding) || (keeps_step && has_first_key_in(hint.binding, "e")))
+        let is_urgent = (keeps_step && has_first_key_in(hint.binding, "e"))
+            || (keeps_follow && has_first_key_in(hint.binding, "J"));
+        !(is_pinned(hint.binding) || is_urgent)
     };
     let mut width: u16 = hints.iter().map(padded_width).sum();
     while width > width_max
@@ -274,6 +284,19 @@ fn padded_width(hint: &KeyHint) -> u16 {
 /// Whether the footer must offer `e`. Now has no offers while it shows an RPC.
 fn is_step_urgent(view: &View<'_>) -> bool {
     has_votes_in_flight(view) || view.stepped_rpc().is_some()
+}
+
+/// The server whose repair the footer offers to follow. A play's page has its own keys, and a running clock would make the
+/// hint flicker.
+fn server_to_follow(view: &View<'_>) -> Option<NodeId> {
+    let is_paused = !view.ui.is_running && !view.simulation.is_live();
+    let is_reading = view.simulation.is_at_text() || view.simulation.narrator().is_playing();
+    let is_uncovered = matches!(view.top_pane(), None | Some(Pane::Text));
+    if is_paused && is_uncovered && !is_reading && !view.hides_answers {
+        view.server_in_repair()
+    } else {
+        None
+    }
 }
 
 /// Whether an election can be followed message by message with `e`.
@@ -316,6 +339,9 @@ fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBindi
     let shows_text = matches!(view.simulation.page(), Some(Page::Text(_)));
     if !shows_text && let Some(attempt) = view.simulation.attempt() {
         rank_task_keys(view, &attempt, &mut bindings);
+    }
+    if server_to_follow(view).is_some() {
+        put_after_tick(&mut bindings, "J");
     }
     if is_step_urgent(view) {
         put_after_tick(&mut bindings, "e");
@@ -438,6 +464,9 @@ fn first_key(binding: &KeyBinding) -> Key {
 
 /// A binding's hint. The tick key shows what it would repeat, and the crash key warns if a task allows no restart.
 fn hint(view: &View<'_>, binding: &'static KeyBinding, repeat_label: Option<&str>) -> KeyHint {
+    if has_first_key_in(binding, "J") {
+        return follow_hint(view, binding);
+    }
     let keys = if binding.group == KeyGroup::Lesson
         && has_first_key_in(binding, "a")
         && let Some(choice_count) = view.open_choices()
@@ -458,5 +487,19 @@ fn hint(view: &View<'_>, binding: &'static KeyBinding, repeat_label: Option<&str
     } else {
         binding.label.at(view).to_owned()
     };
-    KeyHint { binding, keys, label, is_next: false, width_min: 0 }
+    KeyHint { binding, keys, label, is_next: false, width_min: 0, selecting_key: None }
+}
+
+/// The hint for following the server in repair, or else the selected one.
+fn follow_hint(view: &View<'_>, binding: &'static KeyBinding) -> KeyHint {
+    let server = server_to_follow(view).unwrap_or(view.selected().id());
+    let digit = words::selecting_digit(view, server).and_then(|digit| digit.chars().next());
+    KeyHint {
+        binding,
+        keys: words::keys_on(view, server, &binding.shown()),
+        label: format!("{} {server}", binding.label.at(view)),
+        is_next: false,
+        width_min: 0,
+        selecting_key: digit.map(Key::char),
+    }
 }

@@ -56,6 +56,8 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
     }
     let is_voting = view.topics().iter().any(|(_, topic)| topic == Topic::Election);
     let step = if is_voting { Some(Offer::new('e', "step")) } else { None };
+    let follow =
+        view.server_in_repair().map(|id| Offer::on(view, id, 'J', &format!("follow {id}")));
     let mut offers = match situation {
         Situation::Disturbed { disturbance, .. } => match disturbance {
             // Running the clock would not help, so the remedies come first.
@@ -82,14 +84,14 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
         _ => Vec::new(),
     };
     if view.ui.is_running {
-        // It comes last, so that the other offers do not move with every election of a minority.
-        offers.extend(step);
+        // They come last, so that the other offers do not move with every election of a minority.
+        offers.extend(step.into_iter().chain(follow));
         return offers;
     }
     if offers.is_empty() {
         offers.push(Offer::new('s', "one tick"));
     }
-    [Offer::new(' ', "run")].into_iter().chain(step).chain(offers).collect()
+    [Offer::new(' ', "run")].into_iter().chain(step).chain(follow).chain(offers).collect()
 }
 
 fn restart(view: &View<'_>) -> Option<Offer> {

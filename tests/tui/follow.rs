@@ -1,0 +1,135 @@
+//! `J` runs on to the next message that the selected server receives.
+
+use crate::effort::short_or_long;
+use crate::tui::window::TestWindow;
+use granary::cluster::ClusterEvent;
+use granary::cluster::event::{EventId, Fact};
+use granary::ids::NodeId;
+use granary::play::{parse_play, parse_play_with_defaults};
+use granary::session::Simulation;
+use granary::session::saved::saving::replay_statements;
+
+const FIGURE_7: &str = "1114455666/111445566/1114/11144556666/111445566677/1114444/11122233333";
+
+fn events(window: &TestWindow) -> Vec<ClusterEvent> {
+    let count = usize::try_from(window.view().last_event().0).expect("it is small");
+    window.app.simulation.history().events_from(EventId(1), count).expect("they happened")
+}
+
+fn deliveries_to(window: &TestWindow, server: u64) -> usize {
+    let is_delivery = |event: &&ClusterEvent| {
+        event.node == Some(NodeId(server)) && matches!(event.fact, Fact::Delivered { .. })
+    };
+    events(window).iter().filter(is_delivery).count()
+}
+
+/// Presses `J` until the screen has these words, and returns the number of presses.
+#[track_caller]
+fn presses_until(window: &mut TestWindow, words: &str) -> usize {
+    let count = (1..40).find(|_| window.keys("J").shown().contains(words));
+    count.unwrap_or_else(|| panic!("no RPC shows `{words}`:\n{}", window.shown()))
+}
+
+#[test]
+fn the_repair_of_s7_in_figure_7_takes_at_most_12_presses() {
+    let mut window = TestWindow::of(5);
+    window.keys(&format!("I {FIGURE_7} Enter Esc 1 t 7"));
+    assert!(presses_until(&mut window, "s7 deletes #4-11") <= 12);
+    window.sees("s1 → s7 AppendEntries").sees("s7 → s1 term 8 success true");
+    assert_eq!(window.app.view().selected().id(), NodeId(7));
+}
+
+#[test]
+fn each_press_delivers_one_message_to_the_server_in_the_order_of_single_steps() {
+    let settings =
+        ["set delay 1..6; set duplicate 20", "set loss 20; set sync 2", "set prevote on"];
+    for seed in 0..short_or_long(6, 60) {
+        let (nodes, pipeline) = (3 + seed % 5, ["on", "off"][seed % 2]);
+        let header = format!(
+            "cluster {nodes}; seed {seed}; set pipeline {pipeline}; {}",
+            settings[seed % 3]
+        );
+        let setup = parse_play(&header).expect("it is a header").setup;
+        let mut followed = TestWindow::at(Simulation::new(setup.clone()));
+        followed.keys("3");
+        for count in 1..=15 {
+            followed.keys("J").sees(" → s3 ");
+            assert_eq!(deliveries_to(&followed, 3), count, "{header}");
+        }
+        let mut stepped = TestWindow::at(Simulation::new(setup));
+        let last_event = followed.view().last_event();
+        for _ in 0..last_event.0 {
+            if stepped.view().last_event() < last_event {
+                stepped.keys("e");
+            }
+        }
+        assert_eq!(events(&followed), events(&stepped), "{header}");
+    }
+}
+
+#[test]
+fn it_is_recorded_as_ordinary_steps() {
+    let mut window = TestWindow::of(4);
+    window.line("elect s2; settle; submit town=Oslo").keys("4 J J");
+    let text = replay_statements(&window.app.simulation).expect("it is short");
+    assert!(text.contains("step "), "{text}");
+    let setup = window.app.simulation.setup().clone();
+    let play = parse_play_with_defaults(&text, &setup).expect("it is a play");
+    let mut replayed = TestWindow::at(Simulation::new(play.setup));
+    let (_, statements) = text.split_at(text.find("elect").expect("it has the election"));
+    assert_eq!(events(replayed.line(statements)), events(&window));
+}
+
+#[test]
+fn in_the_past_it_follows_the_recorded_run() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; tick 4; submit Fruit=kiwi; tick 30").line("goto 3").keys("2");
+    presses_until(&mut window, "s2 appends #2");
+    assert!(window.view().now().0 < 10);
+    window.misses("branch").line("goto end");
+    assert_eq!(window.view().now().0, 34);
+}
+
+#[test]
+fn if_nothing_arrives_it_says_why_and_takes_no_step() {
+    for (line, reason) in [
+        ("crash s3", "s3 is down, so it receives nothing: r starts it"),
+        ("pause s3", "s3 is paused, so it receives nothing: P resumes it"),
+        ("isolate s3", "H heals the network"),
+        ("crash s1; crash s2", "s1 s2 are down"),
+        ("set election off; crash s1; restart s1", "there is no leader"),
+    ] {
+        let mut window = TestWindow::of(3).sized(140, 30);
+        window.line("elect s1; settle; flush").line(line).keys("3");
+        let last_event = window.view().last_event();
+        window.keys("J").sees(reason);
+        assert_eq!(window.view().last_event(), last_event, "{line}");
+    }
+}
+
+#[test]
+fn during_a_repair_now_and_the_footer_offer_it() {
+    let mut window = TestWindow::of(5);
+    window.keys("I 1133/1133/12222 Enter Esc").misses("follow s").keys("1 t s s");
+    window.sees("[3 then J] follow s3").click_on("3 then J follow s3").sees("[J] follow s3");
+    window.click_on("J follow s3").sees("s1 → s3 AppendEntries");
+    window.line("settle; tick 20").misses("follow s");
+}
+
+#[test]
+fn chaos_does_not_change_where_it_stops() {
+    let mut window = TestWindow::of(5);
+    window.line("chaos").pass(40);
+    window.keys("space 2");
+    let mut arrivals = 0;
+    for _ in 0..30 {
+        let before = deliveries_to(&window, 2);
+        let is_refused = window.keys("J").shown().contains("receives nothing");
+        assert_eq!(deliveries_to(&window, 2), before + usize::from(!is_refused));
+        if is_refused {
+            window.line("heal; restart all; resume all");
+        }
+        arrivals += usize::from(!is_refused);
+    }
+    assert!(arrivals > 10);
+}
