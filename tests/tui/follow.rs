@@ -117,6 +117,13 @@ fn during_a_repair_now_and_the_footer_offer_it() {
 }
 
 #[test]
+fn it_is_offered_before_the_first_heartbeat_of_a_given_leader() {
+    let mut window = TestWindow::of(5);
+    window.line("logs Ann: 1 2 / Bob (leader, term 4): 1 2 4 / Cy: 1 2 4").sees("Press Esc");
+    window.keys("Esc").sees("J] follow s1").keys("1 J").sees("s1 has no #3");
+}
+
+#[test]
 fn chaos_does_not_change_where_it_stops() {
     let mut window = TestWindow::of(5);
     window.line("chaos").pass(40);

@@ -90,10 +90,12 @@ impl AnswersPane {
         let mut start_notes = answers.notes().split_off(answers.logs().reading_notes().len());
         if let Some(leader) = setup.preset_leader() {
             start_notes.push(format!(
-                "In the run, {} already leads term {}. Votes that you did not give are assumed.",
+                "Press Esc to see the cluster, where {} already leads term {}. Votes that you did not give are assumed.",
                 answers.logs().name(leader.node),
                 leader.term
             ));
+        } else if answers.logs().has_state() {
+            start_notes.push("Press Esc to see the cluster.".to_owned());
         }
         Self {
             start_notes,

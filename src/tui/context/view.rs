@@ -363,13 +363,26 @@ impl<'a> View<'a> {
 
     /// A server whose log the leader is repairing, or is about to. The selected one is preferred.
     pub(crate) fn server_in_repair(&self) -> Option<NodeId> {
-        let leader = self.facts.leader?.id();
-        let is_in_repair = |node: &NodeView<'a>| {
-            let is_about_node = |(_, topic)| matches!(topic, Topic::Repair { follower, .. } if follower == node.id());
-            node.id() != leader
-                && self.facts.reach.obstacle(leader, node.id()).is_none()
-                && (self.topics().iter().any(is_about_node)
-                    || self.facts.doomed_entry(*node).is_some())
+        let leader = self.facts.leader?;
+        let has_repair_message = |node: NodeView<'a>| {
+            self.topics().iter().any(|(_, topic)| {
+                matches!(topic, Topic::Repair { follower, .. } if follower == node.id())
+            })
+        };
+        // With pipelining, nextIndex is also ahead of a follower that only waits for an append.
+        let fails_next_check = |node: NodeView<'a>| {
+            let prev = Index(leader.next_index(node.id()).0.saturating_sub(1));
+            !self.cluster.rules().is_pipelining()
+                && prev > node.log().base().index
+                && node.hard_state().term <= leader.hard_state().term
+                && node.log().term_at(prev) != leader.log().term_at(prev)
+        };
+        let is_in_repair = |&node: &NodeView<'a>| {
+            node.id() != leader.id()
+                && self.facts.reach.obstacle(leader.id(), node.id()).is_none()
+                && (has_repair_message(node)
+                    || fails_next_check(node)
+                    || self.facts.doomed_entry(node).is_some())
         };
         let mut servers = std::iter::once(self.selected()).chain(self.cluster.nodes());
         servers.find(is_in_repair).map(NodeView::id)

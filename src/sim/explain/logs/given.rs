@@ -215,7 +215,7 @@ impl Logs {
     }
 
     /// Whether any server's term, vote or commit index is given.
-    pub(super) fn has_state(&self) -> bool {
+    pub(crate) fn has_state(&self) -> bool {
         self.servers.iter().any(|log| log.state != GivenState::default())
     }
 
