@@ -249,8 +249,9 @@ impl<'a> Majority<'a, '_> {
 
     /// Describes the candidates that can still win. Returns `None` if there are none.
     fn election(&self, candidates: &[NodeView<'a>]) -> Option<Situation<'a>> {
-        let contenders: Vec<_> = candidates.iter().filter(|node| self.may_win(**node)).collect();
-        let node = **contenders.first()?;
+        let hopefuls = || candidates.iter().copied().filter(|node| self.may_win(*node));
+        let contenders: Vec<_> = hopefuls().filter(|node| !self.will_be_refused(*node)).collect();
+        let node = contenders.first().copied().or_else(|| hopefuls().next())?;
         let votes = self.facts.votes(node)?;
         if contenders.len() > 1 {
             let candidates = contenders.iter().map(|node| node.id()).collect();
@@ -263,11 +264,11 @@ impl<'a> Majority<'a, '_> {
         if !self.asked_by(candidate).is_empty() {
             return Phase::Asking;
         }
-        let vote_for_it = HardState { vote: Some(candidate.id()), ..candidate.hard_state() };
-        let is_replying = |voter: NodeView<'_>| {
-            let is_saving_vote =
-                voter.hard_state() == vote_for_it && voter.durable_hard_state() != vote_for_it;
-            is_saving_vote || self.replies(voter.id(), candidate).next().is_some()
+        let is_replying = |voter: NodeView<'a>| {
+            self.replies(voter.id(), candidate)
+                .chain(unsent_replies(voter, candidate))
+                .next()
+                .is_some()
         };
         let unanswered = voters_to_ask_again(candidate).intersection(self.servers);
         let replying =
@@ -327,6 +328,19 @@ impl<'a> Majority<'a, '_> {
     fn may_win(&self, candidate: NodeView<'a>) -> bool {
         let votes = self.possible_votes(candidate);
         votes.of(votes.counted().difference(self.absent_voters(candidate))).is_enough()
+    }
+
+    /// Whether a candidate loses once the refusals that wait for their senders' disks are sent. Until then, a crash could
+    /// erase them, so it has not lost yet.
+    fn will_be_refused(&self, candidate: NodeView<'a>) -> bool {
+        let refusing = self.facts.servers_where(|voter| {
+            let has_granted = candidate.votes().contains(voter.id())
+                || self.replies(voter.id(), candidate).any(grants_vote);
+            !has_granted && unsent_replies(voter, candidate).any(|reply| !grants_vote(reply))
+        });
+        let votes = self.possible_votes(candidate);
+        let available = votes.counted().difference(self.absent_voters(candidate));
+        !votes.of(available.difference(refusing)).is_enough()
     }
 
     /// Describes a pre-vote. Returns `None` if none of its requests or replies are in flight.
@@ -415,9 +429,10 @@ impl<'a> Majority<'a, '_> {
                 .nodes()
                 .all(|node| node.messages_waiting() == 0 && !may_get_vote(node));
         let is_voting = self.topics.iter().any(|(_, topic)| topic == Topic::Election);
-        // A heartbeat that arrives first would make the voters refuse a pre-vote.
-        let may_be_refused = self.facts.view.setup().node.prevote && !are_timers_undisturbed;
         let best = self.nodes().max_by_key(rank)?;
+        // A heartbeat that arrives first makes the voters refuse a pre-vote, and a reply from a higher term ends it.
+        let may_be_refused = self.facts.view.setup().node.prevote
+            && (!are_timers_undisturbed || best.hard_state().term < self.term());
         let is_ready = !is_voting && !may_be_refused && self.would_get_majority(best);
         let favourite = if is_ready { Some(best.id()) } else { None };
         Some(Situation::NoLeader { favourite, are_timers_undisturbed })
@@ -456,4 +471,14 @@ impl<'a> Majority<'a, '_> {
             && self.with_role(Role::PreCandidate).next().is_none()
             && facts.steps_down(leader).is_none_or(|(ticks_left, _)| ticks_left > round_ticks)
     }
+}
+
+/// A voter's replies to a candidate that wait for the voter's disk.
+fn unsent_replies<'a>(
+    voter: NodeView<'a>,
+    candidate: NodeView<'_>,
+) -> impl Iterator<Item = &'a Message> + use<'a> {
+    let receiver = (candidate.id(), candidate.hard_state().term);
+    let to_candidate = voter.outbox().filter(move |it| (it.to, it.term) == receiver);
+    to_candidate.map(|it| &it.message).filter(|message| message.kind() == MessageKind::VoteReply)
 }

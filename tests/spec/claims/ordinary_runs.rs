@@ -224,3 +224,13 @@ fn rare_runs_are_judged_too() {
         Ok(())
     );
 }
+
+/// In the first three runs, replies to a candidate wait for their senders' disks. In the last, the server with the best log
+/// is a term behind, which ends its pre-vote.
+#[test]
+fn rare_elections_are_judged_too() {
+    let moves = [MOVES, INTERRUPTIONS].concat();
+    for (seed, header) in [(213, TEXTBOOK), (214, PAPER), (222, TEXTBOOK), (306, PIPELINED)] {
+        assert_eq!(judge_run(seed, header, &moves, &mut Coverage::default()), Ok(()));
+    }
+}
