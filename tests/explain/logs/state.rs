@@ -38,6 +38,7 @@ fn every_form_gives_the_same_state() {
         "a) 1 1 2 term=3 votedFor=b) commitIndex=2\nb) 1 1 2 (votedFor=b)\nc) 1 1 term=2",
         "S0: 1 1 2 term=3 votedFor=s1 commitIndex=2\nS1: 1 1 2 votedFor=self\nS2: 1 1 term=2 votedFor=-1",
         "Server 1: 1 1 2 votedFor Server 2 commitIndex 2\nServer 2: 1 1 2 term 3\nServer 3: 1 1 term 2",
+        "Server 1: term 3, voted for 2, commit index 2, log: 1 1 2\nServer 2: term 3, log: 1 1 2\nServer 3: term 2, log: 1 1",
         "Ann: 1 1 2 {term: 3, votedFor: Bob, commitIndex: 2}\nBob: 1 1 2\nCy: 1 1 [term=2]",
         "| S1 | 1 | 1 | 2 | term=3 | votedFor=S2 | commitIndex=2 |\n| S2 | 1 | 1 | 2 |\n| S3 | 1 | 1 | | term=2 |",
         "S1:\n  term: 3\n  votedFor: S2\n  log: [1, 1, 2]\n  commitIndex: 2\nS2:\n  log: [1, 1, 2]\nS3:\n  log: [1, 1]\n  term: 2",
@@ -57,6 +58,22 @@ fn every_form_gives_the_same_state() {
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
+}
+
+#[test]
+fn a_table_with_columns_for_variables_is_refused_instead_of_misread() {
+    for header in [
+        "Server Term Log",
+        "Server  Log  Term",
+        "| Node | currentTerm | log |",
+        "| | 1 | 2 | 3 | commit_index |",
+        "server,log,votedFor",
+    ] {
+        let text = format!("Question 4\n{header}\nS1 3 1 1 3\nS2 3 1 1");
+        let error = granary::explain::logs::Logs::parse(&text).expect_err(header).to_string();
+        assert!(error.starts_with("line 2: variables cannot have columns"), "{header}: {error}");
+    }
+    assert_eq!(analyse("Server  Log term\nS1 1 1 3\nS2 1 1").logs().to_string(), "1 1 3 / 1 1");
 }
 
 #[test]
@@ -110,6 +127,16 @@ fn a_value_that_cannot_be_used_gets_a_note_that_names_it() {
             "1 1 term=2 / 1 1 term=2 / 2 term=2",
             "2 - 0 / 2 - 0 / 2 - 0",
             "is used, but it cannot occur",
+        ),
+        (
+            "A (leader, term 3): 1 3 / B (term 5): 1 / C: 1",
+            "*3 s1 0 / 5 - 0 / 3 s1 0",
+            "A is a stale leader",
+        ),
+        (
+            "A (leader, term 2): 2 / B (leader, term 3): 2 3 / C: 2",
+            "2 - 0 / *3 s2 0 / 3 s2 0",
+            "count as followers",
         ),
         ("leader: 2 votedFor=s2 / 2", "*2 s1 0 / 2 s1 0", "a leader has voted for itself"),
         ("leader: 2 / - votedFor=null / - term=1", "*2 s1 0 / 2 s1 0 / 1 - 0", "needs its vote"),

@@ -66,6 +66,7 @@ impl Answers {
         draft.complete_votes();
         draft.check_commit_indexes();
         draft.warn_if_impossible();
+        draft.warn_if_leader_is_stale();
         draft.finish()
     }
 
@@ -150,7 +151,8 @@ impl Draft<'_> {
         state.commit_index.take_if(|_| values.commit_index.is_some());
         let text = values.text(|server| self.logs.name(server));
         let name = self.logs.name(server);
-        self.notes.push(format!("{name}'s `{text}` was ignored, because {reason}."));
+        self.notes
+            .push(format!("{name}'s `{text}` was ignored. It is impossible, because {reason}."));
     }
 
     fn ignore_vote(&mut self, server: NodeId, reason: &str) {
@@ -308,6 +310,21 @@ impl Draft<'_> {
             return;
         };
         self.notes.push(format!("The given state is used, but it cannot occur: {reason}."));
+    }
+
+    /// The repair in the answers assumes that every follower accepts the leader's term.
+    fn warn_if_leader_is_stale(&mut self) {
+        let Some(leader) = self.leader.filter(|leader| leader.others_term == leader.term) else {
+            return;
+        };
+        let later = self.servers_where(|server| self.term(server) > leader.term);
+        if !later.is_empty() {
+            self.notes.push(format!(
+                "In the given state, {} is a stale leader: it steps down when it hears of a later term from {}. The repair below ignores that.",
+                self.logs.name(leader.server),
+                self.logs.joined(later)
+            ));
+        }
     }
 
     fn hard_state(&self, server: NodeId) -> HardState {

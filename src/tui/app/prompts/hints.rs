@@ -17,7 +17,9 @@ use crate::tui::parsers::{client, first_word, is_one_of, setting};
 use crate::tui::state::App;
 
 /// Commands of shells, Redis and etcd that the help does not mention, with what to do instead.
-const FOREIGN_COMMANDS: [(&str, &str); 6] = [
+const FOREIGN_COMMANDS: [(&str, &str); 8] = [
+    ("watch only", "press Esc, then a server's digit and J to follow its messages"),
+    ("paper figure2 fig2", "type `textbook` to do only what Figure 2 says"),
     ("status info ps top endpoint", "press Esc, then Enter for the details of the selected server"),
     ("ls keys", "press Esc, then K to show all keys of the store"),
     ("tail grep", "type `filter` and a server or a word"),

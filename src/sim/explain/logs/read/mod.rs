@@ -17,6 +17,7 @@ mod quotes;
 mod records;
 mod rows;
 mod state;
+mod state_table;
 mod tokens;
 mod variables;
 
@@ -57,6 +58,7 @@ impl Logs {
             );
             return Err(LogsError::at(1, message));
         }
+        state_table::check(text)?;
         let may_be_table = text.contains("```") || text.contains('│');
         match parse_with(text, Bars::BetweenLogs) {
             Err(error) if may_be_table => parse_with(text, Bars::BetweenCells).or(Err(error)),
@@ -178,6 +180,10 @@ impl Reading {
         if leader.is_none() && !leaders.is_empty() {
             notes
                 .push("Several servers are called the leader, so no leader is assumed.".to_owned());
+        } else if leaders.len() > 1 {
+            notes.push(
+                "Several servers are called the leader, so all but that of the latest term count as followers.".to_owned(),
+            );
         }
         if let Some(first) = first_index {
             notes.extend(start_at_one(&mut logs, first, header.is_some()));

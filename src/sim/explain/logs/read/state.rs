@@ -13,7 +13,7 @@ use crate::sim::explain::logs::given::{GivenState, GivenVote, Logs, TERM_MAX};
 
 /// The words for "no value", besides those for an empty cell.
 const NULLS: [&str; 8] = ["", "null", "nil", "<nil>", "nobody", "-1", "⊥", "ø"];
-const ABOUT_LOGS_ALONE: &str = "The answers are about the logs alone. The given state only sets how the window's cluster starts.";
+const ABOUT_LOGS_ALONE: &str = "The answers and their plays are about the logs alone. Only the window's own cluster starts in the given state.";
 
 /// Why a value is not used.
 enum Unused {

@@ -113,8 +113,10 @@ fn after_log_caption<'a>(text: &'a str, earlier: &[Token]) -> Option<&'a str> {
     let log = rest.strip_prefix(['=', ':']).unwrap_or(rest).trim_start_matches(' ');
     let previous = earlier.iter().rfind(|token| !matches!(token, Token::Remark(_)))?;
     let label = previous.word()?.strip_suffix(':')?;
-    (log.starts_with('[') || (rest.starts_with(['=', ':']) && term_digits(label).is_none()))
-        .then_some(log)
+    let follows_variable =
+        matches!(earlier.last(), Some(Token::Remark(it)) if it.contains(is_marker));
+    let may_be_command = term_digits(label).is_some() && !follows_variable;
+    (log.starts_with('[') || (rest.starts_with(['=', ':']) && !may_be_command)).then_some(log)
 }
 
 /// The remark at the start of a text, such as `(offline)`. A remark follows a name or an entry.

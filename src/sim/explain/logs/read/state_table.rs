@@ -1,0 +1,42 @@
+//! Refuses a table that has columns for the servers' variables, because their values would be read as entries.
+
+use super::LogsError;
+use super::decoration::LINE_ENDS;
+use super::tokens::is_number;
+
+/// These names never stand for anything but a server's variable.
+const VARIABLES: [&str; 4] = ["currentterm", "votedfor", "commitindex", "lastapplied"];
+/// These do only beside a column `log`.
+const SHORT_VARIABLES: [&str; 3] = ["term", "vote", "commit"];
+const OTHER_COLUMNS: [&str; 9] =
+    ["server", "node", "peer", "replica", "name", "id", "role", "state", "log"];
+
+pub(super) fn check(text: &str) -> Result<(), LogsError> {
+    let text = text.replace("\r\n", "\n").to_ascii_lowercase().replace('_', "");
+    let Some(position) = text.split(LINE_ENDS).position(is_header) else { return Ok(()) };
+    let message = "variables cannot have columns of their own; write them beside each log, like \
+                   `S1: 1 1 2 currentTerm=3 votedFor=S2 commitIndex=2`";
+    Err(LogsError::at(position + 1, message))
+}
+
+fn is_header(line: &str) -> bool {
+    // `Log term` may be one heading, above the terms of the entries.
+    let line = line.replace("log term", "log");
+    let words: Vec<_> =
+        line.split([' ', '\t', ',', ';', '|', '│']).filter(|word| !word.is_empty()).collect();
+    let is_variable = |word: &&str| {
+        VARIABLES.contains(word) || (SHORT_VARIABLES.contains(word) && words.contains(&"log"))
+    };
+    let is_heading = |word: &&str| {
+        is_number(word)
+            || [&VARIABLES[..], &SHORT_VARIABLES, &OTHER_COLUMNS].concat().contains(word)
+    };
+    // In `Server 1 1 2 commitIndex 2`, the name has a value.
+    let lacks_value = |position: usize| words.get(position + 1).is_none_or(|next| !is_number(next));
+    words.len() > 1
+        && words.iter().all(is_heading)
+        && words
+            .iter()
+            .enumerate()
+            .any(|(position, word)| is_variable(word) && lacks_value(position))
+}
