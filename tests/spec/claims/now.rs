@@ -396,13 +396,13 @@ impl Moment<'_> {
         self.packets().any(|it| it.from == id && it.term == s.term() && is_request(it))
     }
 
-    /// Whether a candidate sends another request, if it hears nothing more.
+    /// Whether a candidate sends another request, if no other server's timer runs out first.
     fn asks_again(&self, id: u64) -> bool {
         let is_request = |it: &Packet| {
             it.from == id && matches!(it.body, Body::Ask { .. } | Body::AskFirst { .. })
         };
         let line = format!(
-            "isolate s{id}; heal; clock all 0; clock s{id} 1; tick {}",
+            "clock all 0; clock s{id} 1; tick {}",
             self.run.view().setup().node.heartbeat_ticks + 1
         );
         self.is_candidate(id)

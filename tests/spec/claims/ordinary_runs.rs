@@ -225,12 +225,14 @@ fn rare_runs_are_judged_too() {
     );
 }
 
-/// In the first three runs, replies to a candidate wait for their senders' disks. In the last, the server with the best log
-/// is a term behind, which ends its pre-vote.
+/// In 213, 214 and 222, replies to a candidate wait for their senders' disks. In 306, the server with the best log is a term
+/// behind, which ends its pre-vote. In 457, a higher term waits behind a cut link.
 #[test]
 fn rare_elections_are_judged_too() {
     let moves = [MOVES, INTERRUPTIONS].concat();
-    for (seed, header) in [(213, TEXTBOOK), (214, PAPER), (222, TEXTBOOK), (306, PIPELINED)] {
+    for (seed, header) in
+        [(213, TEXTBOOK), (214, PAPER), (222, TEXTBOOK), (306, PIPELINED), (457, PAPER)]
+    {
         assert_eq!(judge_run(seed, header, &moves, &mut Coverage::default()), Ok(()));
     }
 }
