@@ -307,7 +307,9 @@ impl<'a> Majority<'a, '_> {
             if candidate.votes().contains(id) || self.replies(id, candidate).any(grants_vote) {
                 true
             } else if on_disk.term >= term && on_disk.vote.is_some() {
-                asked_again.contains(id) && on_disk == vote_for_it
+                let is_asked = asked.contains(id) || asked_again.contains(id);
+                (is_asked && on_disk == vote_for_it)
+                    || unsent_replies(voter, candidate).any(grants_vote)
             } else {
                 asked.contains(id)
                     || voter.hard_state() == vote_for_it
@@ -333,10 +335,14 @@ impl<'a> Majority<'a, '_> {
     /// Whether a candidate loses once the refusals that wait for their senders' disks are sent. Until then, a crash could
     /// erase them, so it has not lost yet.
     fn will_be_refused(&self, candidate: NodeView<'a>) -> bool {
+        let asked = self.asked_by(candidate);
         let refusing = self.facts.servers_where(|voter| {
-            let has_granted = candidate.votes().contains(voter.id())
-                || self.replies(voter.id(), candidate).any(grants_vote);
-            !has_granted && unsent_replies(voter, candidate).any(|reply| !grants_vote(reply))
+            let mut replies =
+                self.replies(voter.id(), candidate).chain(unsent_replies(voter, candidate));
+            let may_grant = candidate.votes().contains(voter.id())
+                || asked.contains(voter.id())
+                || replies.any(grants_vote);
+            !may_grant && unsent_replies(voter, candidate).next().is_some()
         });
         let votes = self.possible_votes(candidate);
         let available = votes.counted().difference(self.absent_voters(candidate));

@@ -226,13 +226,19 @@ fn rare_runs_are_judged_too() {
 }
 
 /// In 213, 214 and 222, replies to a candidate wait for their senders' disks. In 306, the server with the best log is a term
-/// behind, which ends its pre-vote. In 457, a higher term waits behind a cut link.
+/// behind, which ends its pre-vote. In 457, a higher term waits behind a cut link. In 1919, a voter that has refused a
+/// stale request is asked again.
 #[test]
 fn rare_elections_are_judged_too() {
     let moves = [MOVES, INTERRUPTIONS].concat();
-    for (seed, header) in
-        [(213, TEXTBOOK), (214, PAPER), (222, TEXTBOOK), (306, PIPELINED), (457, PAPER)]
-    {
+    for (seed, header) in [
+        (213, TEXTBOOK),
+        (214, PAPER),
+        (222, TEXTBOOK),
+        (306, PIPELINED),
+        (457, PAPER),
+        (1919, PAPER),
+    ] {
         assert_eq!(judge_run(seed, header, &moves, &mut Coverage::default()), Ok(()));
     }
 }

@@ -116,9 +116,22 @@ impl<'a> Judge<'a> {
         let is_snapshot = |column: usize| sign == '▏' && matches!(row[column + 1], 's' | '~');
         let is_cell = |column: &usize| row[*column] == sign && !is_snapshot(*column);
         let start = |column: usize| row[..=column].iter().rposition(|sign| "▏!»".contains(*sign));
-        LOGS.filter(is_cell)
-            .filter_map(|column| index_over(&self.table[0], row, start(column)?))
-            .collect()
+        // A mark beyond the end of a log has no neighbours to count along, so its index is read from a longer log.
+        let row_to_count = |edge: usize| {
+            let has_entry = |row: &&[char]| {
+                "▏!»".contains(row[edge])
+                    && row[edge + 1..].iter().take(3).any(char::is_ascii_digit)
+            };
+            let mut rows = self.truth.spec.servers.keys().map(|id| self.row(*id));
+            if row[edge..].iter().take(4).any(|sign| *sign == '·') {
+                rows.find(has_entry)
+            } else {
+                None
+            }
+        };
+        let index_at =
+            |edge: usize| index_over(&self.table[0], row_to_count(edge).unwrap_or(row), edge);
+        LOGS.filter(is_cell).filter_map(|column| index_at(start(column)?)).collect()
     }
 
     fn is_committed(&self, index: u64, term: u64) -> bool {
