@@ -29,7 +29,7 @@ pub struct StartArgs {
     /// run at once, so the line that quitting prints brings back the moment that you left.
     #[arg(long, value_name = "MOMENT", hide_short_help = true)]
     pub at: Option<String>,
-    /// Number of servers, without a play's file [default: 5]
+    /// Number of servers; not with FILE.play [default: 5]
     #[arg(short, long, alias = "servers", value_name = "N", hide_short_help = true, value_parser = value_parser!(u64).range(1..=NODES_MAX), conflicts_with = "file")]
     pub nodes: Option<u64>,
     /// Seed for everything random [default: 1]

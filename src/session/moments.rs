@@ -104,7 +104,13 @@ impl Simulation {
             return Err(NoMessage::NotRecorded(server));
         }
         self.go_to(end)?;
-        self.queue_steps_to_next_message(server)
+        let result = self.queue_steps_to_next_message(server);
+        if result.is_err() && start != end {
+            // The reason holds at the end, and may be false here.
+            self.go_to(start)?;
+            return Err(NoMessage::NoneLeft(server));
+        }
+        result
     }
 
     fn queue_steps_to_next_message(&mut self, server: NodeId) -> Result<(), NoMessage> {
@@ -115,7 +121,7 @@ impl Simulation {
         let count = next_message::count_events(self.trial_copy(), server)?;
         let joined = self.prepare_user_action();
         let steps = QueuedStatement::act(Action::Step(count));
-        self.player.queue(QueuedStatement { joined, is_foreseen: true, ..steps });
+        self.player.queue(QueuedStatement { joined, suspends_chaos: true, ..steps });
         Ok(())
     }
 

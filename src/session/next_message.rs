@@ -26,6 +26,8 @@ pub(crate) enum NoMessage {
     Silence { server: NodeId, ticks: u64, reason: SilenceReason },
     #[error("{0} receives nothing in the next {STEPS_MAX} steps of the recorded run")]
     NotRecorded(NodeId),
+    #[error("{0} receives nothing in the rest of the recorded run")]
+    NoneLeft(NodeId),
     #[error(transparent)]
     Travel(#[from] TravelError),
 }

@@ -54,7 +54,7 @@ pub(super) struct QueuedStatement {
     /// The user typed it at the prompt.
     pub(super) is_typed: bool,
     /// A look-ahead has counted its steps, so chaos must not change their course.
-    pub(super) is_foreseen: bool,
+    pub(super) suspends_chaos: bool,
     /// The program inserted it, to let the servers act on their own after a story or a replay. Its events stay out of
     /// the feed.
     pub(super) takes_over: bool,
@@ -69,7 +69,7 @@ impl QueuedStatement {
             joined: false,
             is_auto_tick: false,
             is_typed: false,
-            is_foreseen: false,
+            suspends_chaos: false,
             takes_over: false,
             play_position: None,
         }

@@ -176,11 +176,11 @@ impl Simulation {
         self.player.queue_action(action, has_woken_servers);
     }
 
-    /// Whether the next step begins a tick that is neither a play's nor foreseen.
+    /// Whether the next step begins a tick that is not a play's, and in which chaos may act.
     pub(crate) fn is_before_own_tick(&self) -> bool {
         self.history.is_busy()
             && !self.player.is_running_play()
-            && !self.player.statements().any(|queued| queued.is_foreseen)
+            && !self.player.statements().any(|queued| queued.suspends_chaos)
             && self.history.current_run().rest_from_next_tick().is_some()
     }
 

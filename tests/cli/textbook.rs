@@ -52,6 +52,7 @@ fn do_starts_from_the_size_and_the_seed_unless_it_has_its_own() {
     let shown = frame(&["--nodes", "7", "--seed", "12", "--do", "elect s6; settle"]);
     assert_eq!(shown, frame(&["--do", "cluster 7; seed 12; elect s6; settle"]));
     assert!(frame(&["--nodes", "7", "--do", "cluster 4; elect s2; settle"]).contains("4 of 4"));
+    assert_eq!(run(&["run", "--nodes", "7", "--do", "elect s7; settle; expect leader s7"]).code, 0);
 }
 
 #[test]

@@ -57,7 +57,7 @@ fn every_mutation_is_caught_by_a_few_seeds_or_by_its_play() {
     assert!(missed.is_empty(), "not caught: {missed:?}");
 }
 
-/// The plays of the rules pipeline, so only seeds count here. The table's limits fit the runs with pipelining, and leave no
+/// Only seeds count here, not the plays of the rules. The table's limits fit the runs with pipelining, and leave no
 /// margin for other runs: `leader-stickiness` shows in only about one seed of 500.
 #[test]
 fn without_pipelining_every_frequent_mutation_is_caught() {

@@ -91,6 +91,13 @@ fn in_the_past_it_follows_the_recorded_run() {
 }
 
 #[test]
+fn in_the_past_it_stays_if_nothing_arrives_any_more() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; tick 8; crash s3; tick 9").line("goto 8").keys("3 J");
+    assert_eq!(window.sees("s3 receives nothing in the rest").view().now().0, 8);
+}
+
+#[test]
 fn if_nothing_arrives_it_says_why_and_takes_no_step() {
     for (line, reason) in [
         ("crash s3", "s3 is down, so it receives nothing: r starts it"),

@@ -27,6 +27,7 @@ fn new_and_textbook_give_defaults_that_typed_settings_override() {
         ("textbook", Setup { nodes: 3, seed: 9, ..Setup::textbook() }),
         ("textbook off", Setup { nodes: 3, seed: 9, ..Setup::paper() }),
         ("new", Setup::paper()),
+        ("textbook off; cluster 6", Setup { nodes: 6, ..Setup::paper() }),
     ] {
         assert_eq!(*window.line(line).app.simulation.setup(), setup, "{line}");
         let link = replay_statements(&window.app.simulation).expect("it is short");
@@ -94,6 +95,8 @@ fn textbook_in_a_header_names_the_three_settings() {
         let error = parse_play(text).expect_err(text).to_string();
         assert!(error.contains("set noop off; set backtrack one; set pipeline off"), "{error}");
     }
+    let error = parse_play("title textbook").expect_err("it lacks quotes").to_string();
+    assert!(error.contains("double quotes"), "{error}");
 }
 
 #[test]

@@ -29,7 +29,7 @@ records! {
         leader. `leader` has `server`, `term` and `objection`, which is null or says why it cannot lead these servers. Each \
         of `repairs` has `server`, `agrees_to` (the prevLogIndex that it accepts), the counts `rejections` and \
         `rejections_by_term`, and the indexes `deletes`, `appends` and `deletes_later` (once the leader appends an entry). \
-        `notes` is added if part of the text was ignored or ambiguous.",
+        `notes` is added if the text gives a server's state, or part of it was ignored or ambiguous.",
     struct LogsLine<'a> {
         logs: Vec<Vec<u64>>, labels: Vec<Option<&'a str>>, occurs: &'a str, why: &'a str, earliest_term: Option<u64>,
         searched_to_term: Option<u64>, can_win: Option<Vec<String>>, entries: Option<Vec<EntryAnswer>>,

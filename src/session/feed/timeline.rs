@@ -27,8 +27,8 @@ pub enum LaneState {
 }
 
 impl LaneState {
-    /// A server's state and term before its oldest known change, which says that its term was `term` or does not say.
-    pub(crate) fn at_first(setup: &Setup, server: NodeId, term: Term) -> (Self, Term) {
+    /// A server's state and term before its oldest known change. `term` is the best known term at that time.
+    pub(crate) fn initial(setup: &Setup, server: NodeId, term: Term) -> (Self, Term) {
         match setup.preset_leader() {
             Some(leader) if leader.node == server && term <= leader.term => {
                 (Self::Leads, leader.term)

@@ -163,7 +163,7 @@ impl AnswersPane {
                 .push("Servers cannot hold these logs, so the run starts with empty ones.".into());
         }
         remarks.extend(self.answers.logs().notes());
-        // They may say that an entry can be lost, or that a server can win.
+        // The start notes could give away a hidden answer.
         if !self.has_hidden_answers() {
             remarks.extend(self.start_notes.iter().cloned());
         }

@@ -87,7 +87,7 @@ impl AnswersPane {
             Subject::Election(server) if row.verdict == Verdict::Yes => Some(server),
             _ => None,
         });
-        let mut start_notes = answers.notes().split_off(answers.logs().reading_notes().len());
+        let mut start_notes = answers.start_notes();
         if let Some(leader) = setup.preset_leader() {
             start_notes.push(format!(
                 "Press Esc to see the cluster, where {} already leads term {}. Votes that you did not give are assumed.",

@@ -78,7 +78,7 @@ pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static
         (
             "textbook",
             "[SETTINGS|off]",
-            "Restarts this cluster with only what Figure 2 of the paper says; `new` keeps to that until `textbook off`.",
+            "Restarts this cluster with only what Figure 2 of the paper says; `new` stays in this mode until `textbook off`.",
         ),
         ("theme", "NAME", "Sets the colours, such as dark or light."),
     ])

@@ -163,8 +163,8 @@ fn draw_chapter(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 fn draw_headline(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let mut status = String::new();
-    if let Some(rules) = header::rules_in_force(view, area.width) {
-        let _ = write!(status, "{rules}  ");
+    if let Some(mode) = header::mode_name(view, area.width) {
+        let _ = write!(status, "{mode}  ");
     }
     if view.clock.is_slowed {
         status.push_str("SLOW  ");

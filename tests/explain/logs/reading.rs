@@ -302,7 +302,7 @@ fn an_error_names_the_line_and_the_cause() {
         ("S1: 1\nQuestion 3:\nS2: 1", 2, "could be a title or a server"),
         ("S1: 1 1\nS2: 1, commit: 1", 2, "cannot read `commit`"),
         ("S1: 1 1 leader\nS2: 1", 1, "cannot read `leader`"),
-        ("S1: 1 1\nS2: 1\ncommitIndex: 1", 3, "unlike the other labels"),
+        ("S1: 1 1\nS2: 1\ncommitIndex: 1", 3, "unclear which server"),
         ("1 1\n1 1.5", 2, "found `1.5`"),
         ("1:1 2", 1, "found `1:1`"),
         ("1 \u{1b}[2J", 1, "unclear"),

@@ -104,6 +104,48 @@ fn the_terms_and_commands_of_entries_are_not_state() {
 }
 
 #[test]
+fn a_sentence_about_a_variable_is_not_state() {
+    for remark in [
+        "(has not voted for S2)",
+        "(voted for S2 in term 1)",
+        "# commitIndex 2 is wrong",
+        "(was leader term 7)",
+        "leaderCommit=3 prevLogIndex=2",
+    ] {
+        let text = format!("S1: 1 1 2 {remark}\nS2: 1 1 2\nS3: 1 1");
+        assert_eq!(start_of(&text), "2 - 0 / 2 - 0 / 2 - 0", "{text}");
+        assert_eq!(analyse(&text).logs().to_string(), "1 1 2 / 1 1 2 / 1 1", "{text}");
+    }
+}
+
+#[test]
+fn votes_without_terms_get_terms_that_fit() {
+    let cases = [
+        ("1 1 votedFor=S1 / 1 1 votedFor=S2 / 1 1 votedFor=S3", "2 s1 0 / 2 s2 0 / 2 s3 0"),
+        ("1 term=1 votedFor=S1 / 1 term=2 votedFor=S2 / 1 votedFor=S1", "1 s1 0 / 2 s2 0 / 1 s1 0"),
+    ];
+    for (text, start) in cases {
+        assert_eq!(start_of(text), start, "{text}");
+        assert!(!analyse(text).notes().concat().contains("cannot occur"), "{text}");
+    }
+}
+
+#[test]
+fn a_text_that_could_be_misread_is_refused() {
+    for text in [
+        "term 2\nS1: 1 1 2\nterm 3\nS2: 1 1\nterm 4\nS3: 1",
+        "S1: nextIndex=3 1 1 2 / S2: 1",
+        "1 2 / B: 1 / C: 1",
+        "S1 S2 S3\n1 1 1",
+        "S1 A 1 1\nS2 B 1",
+        "S1: 1 1 (2, crashed)",
+    ] {
+        let result = granary::explain::logs::Logs::parse(text);
+        assert!(result.is_err(), "{text}: {result:?}");
+    }
+}
+
+#[test]
 fn a_value_that_cannot_be_used_gets_a_note_that_names_it() {
     let cases = [
         ("A: 1 commitIndex=4 / B: 1", "1 - 0 / 1 - 0", "A's `commitIndex=4` was ignored"),

@@ -14,6 +14,9 @@ pub struct RunArgs {
     /// Run these statements instead of a file
     #[arg(long = "do", value_name = "STATEMENTS", conflicts_with = "files")]
     pub statements: Option<String>,
+    /// Number of servers for --do
+    #[arg(short, long, value_name = "N", hide_short_help = true, conflicts_with = "files", value_parser = clap::value_parser!(u64).range(1..=granary::ids::NODES_MAX))]
+    pub nodes: Option<u64>,
     /// Do only what Figure 2 of the Raft paper says
     ///
     /// The settings in a play's own header take priority.

@@ -7,6 +7,7 @@ mod requests;
 
 use super::plays::objection_to_solution;
 use super::wal::file as wal_file;
+use crate::cli::args::StartArgs;
 use crate::cli::behaviour_hint::behaviour_hint;
 use crate::cli::exit::{FAILED, SUCCESS, USAGE_ERROR};
 use crate::cli::os::{Checked, Recording};
@@ -123,8 +124,9 @@ fn read_all(args: &RunArgs) -> (Vec<Source>, Vec<anyhow::Error>) {
     let mut inputs = Vec::new();
     let mut errors = Vec::new();
     if let Some(statements) = &args.statements {
-        let defaults = if args.textbook { Setup::textbook() } else { Setup::default() };
-        match sources::read_line("--do", statements, &defaults) {
+        let start =
+            StartArgs { nodes: args.nodes, textbook: args.textbook, ..StartArgs::default() };
+        match sources::read_line("--do", statements, &start.defaults(&Setup::default())) {
             Ok(play) => inputs.push(Source::Play(Box::new(play))),
             Err(error) => errors.push(error.into()),
         }

@@ -167,7 +167,7 @@ impl Serialize for RuleName {
 }
 
 /// Which rules are on, whether a leader pipelines, and which release's [`Behaviour`] a server has: later releases have
-/// corrected some decisions.
+/// corrected some decisions. The rules of a simulated cluster's setup also name its preset leader.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules {
     /// One bit for each rule that is off, at the rule's position in [`RULES`].

@@ -133,8 +133,8 @@ pub struct Answers {
 }
 
 impl Answers {
-    pub const ASSUMPTIONS: &str = "This assumes fixed members, no lost disks and no compulsory no-op. All \
-        servers have just restarted, so there is no leader and no message in flight.";
+    pub const ASSUMPTIONS: &str = "This assumes fixed members, no lost disks, no compulsory no-op, and that \
+        all servers first restart, so there is no leader and no message in flight.";
 
     pub fn logs(&self) -> &Logs {
         &self.logs

@@ -1,6 +1,6 @@
 //! The state in which servers start from the given logs: each one's term, vote and commit index, and the leader.
 //!
-//! Given values are kept unless the servers could not hold them, or Raft's guarantees would not survive them. The other
+//! Given values are kept unless the servers could not hold them, or they would violate an invariant. The other
 //! values are chosen to fit. The answers depend on none of this.
 
 use super::answers::{Answers, Verdict};
@@ -43,7 +43,11 @@ impl LogTree {
 impl Answers {
     /// The [`Logs::reading_notes`], and then a sentence for each given value that does not fit the other servers.
     pub fn notes(&self) -> Vec<String> {
-        [self.logs.reading_notes(), &self.start().1].concat()
+        [self.logs.reading_notes(), &self.start_notes()].concat()
+    }
+
+    pub(crate) fn start_notes(&self) -> Vec<String> {
+        self.start().1
     }
 
     /// The start, and the notes on it.
@@ -53,21 +57,35 @@ impl Answers {
             let notes = self.logs.has_state().then(|| note.to_owned()).into_iter().collect();
             return (Start::in_term(self.logs.servers.len(), self.preset_term()), notes);
         };
+        let first = self.draft(&state.tree, self.preset_term());
+        let objection = first.objection();
+        // Votes without terms may belong to an election after the last one that the logs show.
+        let later = objection.is_some().then(|| self.draft(&state.tree, self.preset_term().next()));
+        if let Some(later) = later.filter(|later| later.objection().is_none()) {
+            return later.finish();
+        }
+        let (start, mut notes) = first.finish();
+        notes.extend(objection);
+        (start, notes)
+    }
+
+    fn draft<'a>(&'a self, tree: &'a LogTree, lowest_term: Term) -> Draft<'a> {
         let mut draft = Draft {
             answers: self,
             logs: &self.logs,
-            tree: &state.tree,
+            tree,
             states: self.logs.servers.iter().map(|log| log.state).collect(),
-            leader: self.starting_leader(&state.tree),
+            leader: self.starting_leader(tree),
+            lowest_term,
             notes: Vec::new(),
         };
+        draft.infer_terms_of_voters();
         draft.check_terms();
         draft.elect_leader();
         draft.complete_votes();
         draft.check_commit_indexes();
-        draft.warn_if_impossible();
         draft.warn_if_leader_is_stale();
-        draft.finish()
+        draft
     }
 
     /// The term in which servers start without a leader, so that the next election is for the term in the leader's label.
@@ -106,6 +124,8 @@ struct Draft<'a> {
     tree: &'a LogTree,
     states: Vec<GivenState>,
     leader: Option<Leader>,
+    /// Without a leader, a server whose term is not given starts in this term or a later one.
+    lowest_term: Term,
     notes: Vec<String>,
 }
 
@@ -122,7 +142,7 @@ impl Draft<'_> {
             }
             (None, None) => {
                 let has_vote = self.servers_where(|server| self.vote(server).is_some());
-                let lowest = self.answers.preset_term().max(Term(u64::from(!has_vote.is_empty())));
+                let lowest = self.lowest_term.max(Term(u64::from(!has_vote.is_empty())));
                 self.states.iter().filter_map(|state| state.term).fold(lowest, Term::max)
             }
         }
@@ -169,7 +189,21 @@ impl Draft<'_> {
         );
     }
 
-    /// Nobody votes in term 0, and a majority has reached the term of every entry.
+    /// A vote without a term belongs to the term in which its candidate has voted for itself.
+    fn infer_terms_of_voters(&mut self) {
+        for voter in self.tree.servers() {
+            if self.states[voter.slot()].term.is_none()
+                && self.leader.is_none()
+                && let Some(candidate) = self.vote(voter)
+                && self.vote(candidate) == Some(candidate)
+            {
+                let term = self.states[candidate.slot()].term;
+                self.states[voter.slot()].term = term.filter(|term| *term >= self.tree.last_term());
+            }
+        }
+    }
+
+    /// Drops votes in term 0, and terms that are too low for the logs.
     fn check_terms(&mut self) {
         for server in self.tree.servers() {
             if self.vote(server).is_some() && self.term(server) == Term::ZERO {
@@ -187,7 +221,7 @@ impl Draft<'_> {
         }
     }
 
-    /// Gives the leader the votes of a majority. Given values yield only if it cannot have won with them.
+    /// Gives the leader the votes of a majority. Drops a given value only if it prevents that win.
     fn elect_leader(&mut self) {
         let Some(Leader { server: leader, term, others_term }) = self.leader else { return };
         let name = self.logs.name(leader);
@@ -249,9 +283,9 @@ impl Draft<'_> {
         let voters = self.assume_votes(leader, term);
         if !voters.is_empty() {
             self.notes.push(format!(
-                "Some server has won term {term}, so the cluster starts as if {} had voted for {}.",
-                self.logs.joined(voters),
-                self.logs.name(leader)
+                "The logs show that term {term} had a leader. The cluster assumes that it was {}, with votes from {}.",
+                self.logs.name(leader),
+                self.logs.joined(voters)
             ));
         }
     }
@@ -291,25 +325,25 @@ impl Draft<'_> {
         }
     }
 
-    /// Values that no run produces are still used if servers can hold them, because exercises are often that careless.
-    fn warn_if_impossible(&mut self) {
+    /// A note if no run produces these values. They are still used, because exercises are often that careless.
+    fn objection(&self) -> Option<String> {
         if !self.logs.has_state() {
-            return;
+            return None;
         }
-        let is_too_late =
+        let lacks_majority =
             |term: &Term| !self.is_majority(self.servers_where(|it| self.term(it) >= *term));
         let states: Vec<_> = self.tree.servers().map(|server| self.hard_state(server)).collect();
         let name = |server| self.logs.name(server);
-        let reason = if let Some(term) = self.answers.earliest_term().filter(is_too_late) {
+        let reason = if let Some(term) = self.answers.earliest_term().filter(lacks_majority) {
             format!("these logs need a majority in term {term} or later")
         } else if let Some(winner) = self.second_winner() {
             format!("{} could win term {} a second time", name(winner), self.tree.last_term())
-        } else if let Some(objection) = vote_objection(self.tree, &states, name) {
-            objection.reason
         } else {
-            return;
+            vote_objection(self.tree, &states, name)?.reason
         };
-        self.notes.push(format!("The given state is used, but it cannot occur: {reason}."));
+        let lacks_terms = self.logs.servers.iter().any(|log| log.state.term.is_none());
+        let assumption = if lacks_terms { " with the terms that were assumed for it" } else { "" };
+        Some(format!("The given state is used, but it cannot occur{assumption}: {reason}."))
     }
 
     /// The repair in the answers assumes that every follower accepts the leader's term.

@@ -20,7 +20,10 @@ pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
     let Some(index) = index_at(&pieces, error.place) else { return error };
     let with_advice =
         |advice: &str| ParseError::impossible(error.place, format!("{}; {advice}", error.fault));
-    if pieces[index].word_at(error.place).eq_ignore_ascii_case("textbook") {
+    let piece = &pieces[index];
+    let is_keyword =
+        piece.position == error.place || piece.word_at(piece.position).eq_ignore_ascii_case("set");
+    if is_keyword && piece.word_at(error.place).eq_ignore_ascii_case("textbook") {
         return ParseError::impossible(
             error.place,
             format!("`textbook` is not part of a play; {TEXTBOOK_SETTINGS}"),

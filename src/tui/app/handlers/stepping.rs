@@ -20,8 +20,9 @@ impl App {
 
     /// Runs on to the next message that the selected server receives.
     pub(in crate::tui::app) fn follow_selected_server(&mut self) -> KeyResult {
-        // The work that waits for an alarm resumes by itself.
-        if self.simulation.has_requested_work() && self.ui.alarm.take().is_some() {
+        // Closing the alarm resumes the interrupted steps.
+        if self.simulation.has_requested_work() && self.ui.alarm.is_some() {
+            self.ui.alarm = None;
             return Ok(());
         }
         self.close_alarm_to_act();
@@ -58,7 +59,7 @@ impl App {
         self.ui.stepping = Some(Stepping { moment, is_pending: true, report });
     }
 
-    /// Shows the RPC if the run stands right after a step or after one message was delivered by hand, however it got there.
+    /// Shows the RPC if the last action before this moment was a step or a single delivery.
     pub(in crate::tui::app) fn resume_stepping(&mut self) {
         if self.ui.is_running
             || self.simulation.is_live()
@@ -96,7 +97,7 @@ impl App {
             !is_running && (stepping.is_pending || stepping.moment == history.here())
         };
         let Some(mut stepping) = self.ui.stepping.take().filter(is_current) else {
-            // A long statement would be described anew in each frame.
+            // Wait until the statement ends, or every frame would rebuild the report.
             if !self.has_work() {
                 self.resume_stepping();
             }
@@ -156,7 +157,7 @@ fn with_remedy(error: NoMessage) -> String {
         NoMessage::Paused(_) => ": P resumes it",
         NoMessage::Silence { reason, .. } => match reason {
             SilenceReason::Lost { why: Loss::Cut, .. } => ": H heals the network",
-            SilenceReason::Held => ": `:release` lets them go on",
+            SilenceReason::Held => ": `:release` releases them",
             SilenceReason::NoTimers => ": t starts an election",
             _ => "",
         },

@@ -12,7 +12,7 @@ use crate::tui::state::{App, SERVERS_MAX};
 impl App {
     /// Starts textbook mode, without changing the current run.
     #[doc(hidden)]
-    pub fn keep_to_figure_2(&mut self) {
+    pub fn enter_textbook_mode(&mut self) {
         self.ui.is_textbook_mode = true;
     }
 

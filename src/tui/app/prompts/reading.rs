@@ -117,6 +117,11 @@ impl App {
                 return Some(self.read_change_of_mode("", true));
             }
             ("textbook", "off") => return Some(self.read_change_of_mode("", false)),
+            ("textbook", _) if rest.starts_with("off;") => {
+                return Some(
+                    self.read_change_of_mode(rest.trim_start_matches("off;").trim(), false),
+                );
+            }
             ("textbook", _) => return Some(self.read_change_of_mode(rest, true)),
             ("new", _) if !rest.is_empty() => return Some(self.read_new_cluster(rest)),
             ("goto" | "go" | "jump", _) if !rest.is_empty() => {

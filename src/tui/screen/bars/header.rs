@@ -1,4 +1,4 @@
-//! Header line: the clock, the leader, connectivity, safety and the rules in force, each in a fixed column.
+//! Header line: the clock, the leader, connectivity, safety and the mode, each in a fixed column.
 
 use crate::raft::ids::NodeSet;
 use crate::session::reloading::{self, PlayFile};
@@ -20,8 +20,8 @@ const LEADER_WIDTH: u16 = 23;
 /// From this width on, the header names a violated invariant, or says that the checks pass.
 const WIDTH_WITH_SAFETY_TEXT: u16 = 78;
 
-/// From this width on, the header names the rules in force.
-const WIDTH_WITH_RULES: u16 = 80;
+/// From this width on, the header names the mode.
+const WIDTH_WITH_MODE: u16 = 80;
 
 /// The columns of the fields, counted from the end of the name.
 const RUN_STATE_COLUMN: u16 = 1;
@@ -38,16 +38,16 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     if reloading::file_of(view.simulation).is_some_and(PlayFile::has_changed) {
         safety.spans.splice(..0, [Span::styled(" OLD VERSION ", theme.ask()), Span::raw(" ")]);
     }
-    let mut rules_width = 0;
-    if let Some(rules) = rules_in_force(view, area.width) {
-        let field = Span::styled(format!("  {rules}"), theme.loud().bold());
-        rules_width = cells(field.width());
+    let mut mode_width = 0;
+    if let Some(mode) = mode_name(view, area.width) {
+        let field = Span::styled(format!("  {mode}"), theme.loud().bold());
+        mode_width = cells(field.width());
         safety.push_span(field);
     }
     let left_width = area.width.saturating_sub(cells(safety.width()) + 1);
     let mut pen = Pen::on(buffer, Rect { width: left_width, ..area }, 0, theme);
     let mut name_width = 0;
-    if area.width - rules_width >= WIDE {
+    if area.width - mode_width >= WIDE {
         pen.skip(1).text("granary", theme.loud().bold());
         name_width = NAME_WIDTH;
     }
@@ -73,9 +73,9 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     Pen::on(buffer, right_area, 0, theme).line(&safety);
 }
 
-/// Names the rules in force, if they are not those of a new window and a top line of this width has room.
-pub(in crate::tui::screen) fn rules_in_force(view: &View<'_>, width: u16) -> Option<&'static str> {
-    if width < WIDTH_WITH_RULES {
+/// Names the mode of replication, if it is not that of a new window and a top line of this width has room.
+pub(in crate::tui::screen) fn mode_name(view: &View<'_>, width: u16) -> Option<&'static str> {
+    if width < WIDTH_WITH_MODE {
         None
     } else if view.cluster.rules().is_pipelining() {
         Some("pipelined")

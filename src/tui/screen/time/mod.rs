@@ -179,7 +179,7 @@ impl Canvas<'_> {
             changes_newest_first.filter(|change| change.server == server).nth(changes.len());
         let (mut state, mut term) = match scrolled_out {
             Some(change) => (change.lane, change.term),
-            None => LaneState::at_first(view.cluster.setup(), server, first_term),
+            None => LaneState::initial(view.cluster.setup(), server, first_term),
         };
         let mut start = i32::MIN;
         for &(column, change) in changes {

@@ -159,5 +159,5 @@ fn state_at(view: &View<'_>, server: NodeId, event: &ClusterEvent) -> (LaneState
     // The event came before every known change of this server.
     let current_term = || view.cluster.node(server).map(|node| node.hard_state().term);
     let term = initial_term.or_else(current_term).unwrap_or_default();
-    LaneState::at_first(view.cluster.setup(), server, term)
+    LaneState::initial(view.cluster.setup(), server, term)
 }

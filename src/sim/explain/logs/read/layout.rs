@@ -337,7 +337,8 @@ fn take_header(
     let is_header_in_line = needs_labels(rows)
         && first.cells.len() > 1
         && first_index(first).is_some()
-        && rows[1..].iter().all(|row| row.label.is_some());
+        && rows[1..].iter().all(|row| row.label.is_some())
+        && rows[1..].iter().any(|row| row.cells.len() == first.cells.len());
     let is_unlabelled_header = first.label.is_none()
         && (first.looks_like_header
             || (second.label.is_some() && (second.line > first.line || is_header_in_line))

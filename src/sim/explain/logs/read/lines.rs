@@ -98,9 +98,10 @@ pub(super) fn pieces(
 }
 
 /// Appends each line that has only variables to the log above it. Below the last log, such a line could also be about all
-/// servers, so it must be indented, or have a precedent.
+/// servers, so it must be indented, or an earlier log must have such a line too.
 fn join_variables(lines: &mut Vec<Line>) -> Result<(), LogsError> {
     let end_of_logs = lines.iter().rposition(|line| !has_only_markers(&line.text));
+    let begins_with_variables = lines.first().is_some_and(|line| has_only_markers(&line.text));
     let mut is_about_one_log = end_of_logs == Some(0) && !lines[0].text.contains('/');
     for (position, line) in std::mem::take(lines).into_iter().enumerate() {
         if !has_only_markers(&line.text) {
@@ -109,9 +110,10 @@ fn join_variables(lines: &mut Vec<Line>) -> Result<(), LogsError> {
         }
         let Some(above) = lines.last_mut() else { continue };
         is_about_one_log |= Some(position) < end_of_logs || line.indent > above.indent;
-        if !is_about_one_log {
+        // After variables in the first line, the others may also stand above their logs.
+        if !is_about_one_log || (begins_with_variables && line.indent <= above.indent) {
             let message = format!(
-                "{} is unlike the other labels; write a server's variables beside its log",
+                "it is unclear which server {} is about; write a server's variables beside its log",
                 excerpt(&line.text)
             );
             return Err(LogsError::at(line.number, message));

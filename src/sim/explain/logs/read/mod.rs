@@ -72,12 +72,12 @@ fn parse_with(text: &str, bars: Bars) -> Result<Logs, LogsError> {
     let read = |variables: &mut Variables| {
         read_logs(text, bars, variables).map_err(|error| error.quoting(text, variables))
     };
-    let mut variables = Variables::new(true);
+    let mut variables = Variables::with_bare_terms();
     let with_terms = read(&mut variables);
     if variables.found.iter().all(|variable| variable.name != Name::Term) {
         return with_terms;
     }
-    match (with_terms, read(&mut Variables::new(false))) {
+    match (with_terms, read(&mut Variables::default())) {
         (Ok(logs), Ok(other)) if !spells_out_entries(text, &logs, &other) => Ok(logs),
         (_, Ok(other)) => Ok(other),
         (Err(error), Err(other)) if other.line > error.line => Err(other),
@@ -87,12 +87,12 @@ fn parse_with(text: &str, bars: Bars) -> Result<Logs, LogsError> {
 
 /// Whether `term 2` is an entry of a text that can be read both ways: every entry has that word, or a log has no other entry.
 fn spells_out_entries(text: &str, as_state: &Logs, as_entries: &Logs) -> bool {
-    let (fewer, more) = (as_state.terms(), as_entries.terms());
+    let (as_state, as_entries) = (as_state.terms(), as_entries.terms());
     let word_count = text.to_ascii_lowercase().matches("term").count();
-    let loses_log = fewer.len() != more.len()
-        || fewer.iter().zip(&more).any(|(fewer, more)| fewer.is_empty() && !more.is_empty());
-    let has_word_for_each = more.iter().map(Vec::len).sum::<usize>() <= word_count;
-    fewer != more && (loses_log || has_word_for_each)
+    let loses_log = as_state.len() != as_entries.len()
+        || as_state.iter().zip(&as_entries).any(|(one, other)| one.is_empty() && !other.is_empty());
+    let has_word_for_each = as_entries.iter().map(Vec::len).sum::<usize>() <= word_count;
+    as_state != as_entries && (loses_log || has_word_for_each)
 }
 
 fn read_logs(text: &str, bars: Bars, variables: &mut Variables) -> Result<Logs, LogsError> {

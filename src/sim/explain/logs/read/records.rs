@@ -239,8 +239,9 @@ fn has_clear_records(piece: &Piece, grouped: &[Token], is_only_piece: bool) -> b
             && matches!(&record.command[..], [word] if !word.contains('=') && !is_blank(word))
             && !record.text.contains(':')
     };
+    let has_bare_term = tokens.iter().filter_map(|token| token.word()).any(is_number);
     if records.iter().any(is_named)
-        || records.iter().any(has_word)
+        || (records.iter().any(has_word) && !has_bare_term)
         || piece.tokens.iter().filter_map(Token::word).any(is_pair)
         || piece.text.contains("[{")
     {

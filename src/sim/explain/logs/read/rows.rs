@@ -161,7 +161,7 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
             let has_suffix =
                 tokens.first().and_then(Token::word).is_some_and(|it| it.starts_with('('));
             let is_empty_log =
-                if row.has_colon { is_only_piece } else { row.has_usual_label() && !has_suffix };
+                is_only_piece && (row.has_colon || (row.has_usual_label() && !has_suffix));
             if row.is_blank() && !(tokens.is_empty() || is_empty_log) {
                 return Err(row.unreadable(tokens[0].word().unwrap_or("[")));
             }

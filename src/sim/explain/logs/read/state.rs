@@ -96,7 +96,7 @@ impl ValueReader<'_> {
             },
             Name::VotedFor => set_once(&mut state.vote, self.vote(&variable.value)?),
             Name::CommitIndex => set_once(&mut state.commit_index, self.commit_index(variable)?),
-            Name::LastApplied | Name::Progress => Err(Unused::Superfluous),
+            Name::Other | Name::Progress => Err(Unused::Superfluous),
         }
     }
 

@@ -11,6 +11,10 @@ use super::tokens::{is_blank, is_number, starts_with_digit, term_digits};
 const FIRST_MARKER: u32 = 0xF_0000;
 /// The longest value, or text around it in brackets, that is looked at.
 const SPAN_BYTES_MAX: usize = 400;
+/// More than nine servers have. Further ones stay in the text, which bounds the time that is spent on them.
+const VARIABLES_MAX: usize = 200;
+/// These words can stand beside a variable without making it part of a sentence.
+const CONNECTIVES: [&str; 5] = ["and", "with", "has", "already", "log"];
 const SIGNS: [&str; 6] = ["==", ":=", "=", ":", "<-", "->"];
 const SEPARATORS: [char; 5] = [' ', '\t', ',', ';', '|'];
 
@@ -21,18 +25,26 @@ pub(super) enum Name {
     CurrentTerm,
     VotedFor,
     CommitIndex,
-    LastApplied,
+    /// `lastApplied`, or an argument of an RPC.
+    Other,
     /// `nextIndex` or `matchIndex`, which have a value for each server.
     Progress,
 }
 
 /// The words of each name. A space, a hyphen or an underscore may stand between them.
-const NAMES: [(&[&str], Name); 7] = [
+const NAMES: [(&[&str], Name); 14] = [
     (&["term"], Name::Term),
     (&["current", "term"], Name::CurrentTerm),
     (&["voted", "for"], Name::VotedFor),
     (&["commit", "index"], Name::CommitIndex),
-    (&["last", "applied"], Name::LastApplied),
+    (&["last", "applied"], Name::Other),
+    (&["leader", "commit"], Name::Other),
+    (&["leader", "id"], Name::Other),
+    (&["candidate", "id"], Name::Other),
+    (&["prev", "log", "index"], Name::Other),
+    (&["prev", "log", "term"], Name::Other),
+    (&["last", "log", "index"], Name::Other),
+    (&["last", "log", "term"], Name::Other),
     (&["next", "index"], Name::Progress),
     (&["match", "index"], Name::Progress),
 ];
@@ -71,8 +83,8 @@ pub(super) struct Variables {
 }
 
 impl Variables {
-    pub(super) fn new(includes_bare_terms: bool) -> Self {
-        Self { found: Vec::new(), includes_bare_terms }
+    pub(super) fn with_bare_terms() -> Self {
+        Self { found: Vec::new(), includes_bare_terms: true }
     }
 
     /// Replaces the variables in a line by markers. `is_in_list` if an earlier line has left a bracket open.
@@ -90,6 +102,9 @@ impl Variables {
         let mut open_brackets = Vec::new();
         let mut rest = line;
         while let Some(first) = rest.chars().next() {
+            if self.found.len() == VARIABLES_MAX {
+                return replaced + rest;
+            }
             let is_in_brackets = !open_brackets.is_empty();
             let found = variable_at(&replaced, rest, is_in_brackets).filter(|(name, _, after)| {
                 is_wanted(*name)
@@ -229,11 +244,35 @@ fn variable_at<'a>(
     let (value, after) = rest.split_at(length);
     let is_value = match name {
         Name::Term => term_digits(value).is_some(),
+        // In `S1: nextIndex=3 1 1 2`, it is unknown where the log begins.
+        Name::Progress
+            if value.contains(' ')
+                && !value.starts_with(OPENING)
+                && before.trim_end().ends_with(':') =>
+        {
+            after_word(after.trim_start_matches(SEPARATORS), "log").is_some()
+        }
         _ if after_sign.is_some() => true,
+        _ if is_in_sentence(before, after) => false,
         Name::VotedFor => !value.is_empty(),
         _ => term_digits(value).is_some() || value.starts_with(OPENING),
     };
     is_value.then_some((name, value, after))
+}
+
+/// Whether the words around a variable may change its meaning, as in `not voted for S2` or `voted for S2 in term 1`.
+fn is_in_sentence(before: &str, after: &str) -> bool {
+    let is_foreign = |word: &str| {
+        is_prose(word) && !is_role(word) && !CONNECTIVES.contains(&bare(word).as_str())
+    };
+    let after = after.trim_start_matches(' ');
+    let next = first_word(after);
+    let begins_field = name_at(after).is_some() || after[next.len()..].starts_with(':');
+    is_foreign(last_word(before.trim_end_matches(' '))) || (is_foreign(next) && !begins_field)
+}
+
+fn is_prose(word: &str) -> bool {
+    word.len() > 1 && word.chars().all(char::is_alphabetic) && !is_blank(word)
 }
 
 /// The name at the start of a text, and the text after it.
@@ -281,11 +320,13 @@ fn ends_word(character: char) -> bool {
 
 /// The word at the very start of a text, without a full stop.
 fn first_word(text: &str) -> &str {
-    text.split(ends_word).next().unwrap_or_default().trim_end_matches('.')
+    let end = text.char_indices().find(|&(at, next)| at >= SPAN_BYTES_MAX || ends_word(next));
+    text[..end.map_or(text.len(), |(at, _)| at)].trim_end_matches('.')
 }
 
 fn last_word(text: &str) -> &str {
-    text.rsplit(ends_word).next().unwrap_or_default()
+    let word = text.char_indices().rev().take(SPAN_BYTES_MAX).take_while(|(_, it)| !ends_word(*it));
+    &text[word.last().map_or(text.len(), |(start, _)| start)..]
 }
 
 /// The length of `S2`, `server 2`, `(b)` or `b)`.
@@ -327,8 +368,6 @@ fn list_length(text: &str) -> usize {
 /// Whether `term 2` between these texts may be a server's term. It is not in `leader for term 2`, `term 2 2 3` or
 /// `(index 1, term 2)`.
 fn is_current_term(before: &str, after: &str, open_brackets: &[usize]) -> bool {
-    let is_prose =
-        |word: &str| word.len() > 1 && word.chars().all(char::is_alphabetic) && !is_blank(word);
     let previous = last_word(before.trim_end_matches(' '));
     let after_space = after.trim_start_matches(' ');
     let next = first_word(after_space);
@@ -341,7 +380,10 @@ fn is_current_term(before: &str, after: &str, open_brackets: &[usize]) -> bool {
         [start] => {
             let has_fields =
                 |text: &str| text.contains(|it: char| it.is_ascii_digit() || it == '=');
-            (!is_prose(previous) || ["leader", "follower", "candidate"].contains(&&*bare(previous)))
+            // In `was leader term 2`, the term is in the past.
+            let is_role_alone =
+                ["leader", "follower", "candidate"].contains(&&*bare(before[*start..].trim()));
+            (!is_prose(previous) || is_role_alone)
                 && up_to_closing(after).is_some_and(|rest| !has_fields(rest))
                 && !has_fields(&before[*start..])
         }
