@@ -127,8 +127,8 @@ impl Write<'_> {
         }
         demand!(count(&|s| self.may_acknowledge(s)) >= majority, "too few can acknowledge it");
         let mut events = self.events_of(UNDISTURBED);
-        // Without pipelining, a backlog shrinks by only one batch per round trip.
-        if self.outcome(&events).is_none() && !self.run.view().rules().is_pipelining() {
+        // A backlog shrinks by only a few batches per round trip.
+        if self.outcome(&events).is_none() {
             events = self.events_of(&format!("{UNDISTURBED}; tick 2000"));
         }
         match self.outcome(&events) {

@@ -50,9 +50,20 @@ const SEEDS: Range<u64> = 0..200;
 /// Seeds that are always run. In 15152, an event repeats one whose row in the feed was merged into another. In 120,
 /// a paused leader has replies waiting. In 281, a candidate's disk does not sync while `ack-after-sync` is off. In 27,
 /// a candidate crashes while it asks again. In 520, a pre-vote begins and ends in one step. In 636, the only server's disk
-/// does not sync. In 908, a check lies far beyond the end of a log. The flag says whether the run pipelines.
-const RARE_SEEDS: [(u64, bool); 7] =
-    [(27, false), (120, true), (281, true), (520, true), (636, false), (908, true), (15152, true)];
+/// does not sync. In 908 and 1582, a check lies beyond the end of a log. In 1512, the only server is a candidate. In 1569, a
+/// write waits behind a long backlog. The flag says whether the run pipelines.
+const RARE_SEEDS: [(u64, bool); 10] = [
+    (27, false),
+    (120, true),
+    (281, true),
+    (520, true),
+    (636, false),
+    (908, true),
+    (1512, true),
+    (1569, true),
+    (1582, true),
+    (15152, true),
+];
 /// Ticks of faults per run.
 const TICKS: u64 = 300;
 /// How often per run everything is checked.

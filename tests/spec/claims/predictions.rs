@@ -117,6 +117,10 @@ pub fn runs_out(run: &Run, node: NodeId, after: u64) -> Judgement {
     if found.is_some_and(|found| found < after) && seen.scheduled_crash().is_some() {
         return Ok(Waived("an armed crash comes first"));
     }
+    let has_won = |event: &Event| matches!(event, Event::Leader { .. });
+    if found.is_none() && first_tick_with(run, node, after, &Action::Tick(1), has_won).is_some() {
+        return Ok(Waived("it needs only its own vote, and wins first"));
+    }
     demand!(found == Some(after), "it runs out after {found:?} ticks");
     Ok(Judged)
 }

@@ -120,7 +120,10 @@ impl<'a> Judge<'a> {
         let row_to_count = |edge: usize| {
             let has_entry = |row: &&[char]| {
                 "▏!»".contains(row[edge])
-                    && row[edge + 1..].iter().take(3).any(char::is_ascii_digit)
+                    && row[edge + 1..]
+                        .iter()
+                        .find(|sign| **sign != ' ')
+                        .is_some_and(char::is_ascii_digit)
             };
             let mut rows = self.truth.spec.servers.keys().map(|id| self.row(*id));
             if row[edge..].iter().take(4).any(|sign| *sign == '·') {
