@@ -252,6 +252,14 @@ impl<'a> View<'a> {
         self.ui.stepping.as_ref()?.report.as_ref().filter(|_| !self.hides_majority())
     }
 
+    /// Whether a pane, a prompt, a view or a role play is open, which `Esc` would leave.
+    pub(crate) fn has_something_to_leave(&self) -> bool {
+        self.top_pane().is_some()
+            || self.is_typing()
+            || self.ui.has_view_to_leave()
+            || self.ui.played.is_some()
+    }
+
     /// Whether a server may be shown.
     pub fn sees(&self, node: NodeId) -> bool {
         self.playing_as.is_none_or(|role_play| role_play.server == node)

@@ -147,7 +147,12 @@ fn the_rpc_is_shown_however_its_message_was_delivered() {
 fn several_deliveries_at_once_show_no_rpc_and_esc_closes_one() {
     let mut window = TestWindow::of(5);
     window.keys("1 t").line("deliver s1->* all").misses("voteGranted");
-    window.line("deliver s4->s1").sees("voteGranted").keys("Esc").misses("voteGranted");
+    window
+        .line("deliver s4->s1")
+        .sees("voteGranted")
+        .sees("x crash")
+        .keys("Esc")
+        .misses("voteGranted");
     window.keys("3").misses("voteGranted").keys("e").sees("voteGranted");
     window.line("until leader").misses("voteGranted");
 }

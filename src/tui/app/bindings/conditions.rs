@@ -112,12 +112,7 @@ pub(super) fn no_details_to_open(view: &View<'_>) -> Option<&'static str> {
 }
 
 pub(super) fn nothing_to_close(view: &View<'_>) -> Option<&'static str> {
-    if view.top_pane().is_some()
-        || view.is_typing()
-        || view.ui.has_view_to_leave()
-        || view.ui.played.is_some()
-        || view.stepped_rpc().is_some()
-    {
+    if view.has_something_to_leave() || view.stepped_rpc().is_some() {
         None
     } else if view.ui.preferences.in_browser {
         Some("nothing is open")

@@ -11,7 +11,7 @@ use super::View;
 use crate::sim::play::verbs::{Verb, verb_named};
 use crate::tui::state::prompt::{EDITS, Edit};
 use crate::tui::state::{App, Mode, released};
-use crate::tui::toolkit::input::{Key, name};
+use crate::tui::toolkit::input::{Key, KeyCode, name};
 use std::collections::BTreeMap;
 
 pub type KeyHandler = fn(&mut App);
@@ -289,6 +289,10 @@ pub fn footer(view: &View<'_>) -> Vec<&'static KeyBinding> {
         .iter()
         .filter(|row| row.rank > 0 && row.is_available(view) && is_on_top(row, view))
         .collect();
+    if !view.has_something_to_leave() {
+        // An RPC goes away by itself, so closing it is not worth the place of another key.
+        rows.retain(|row| row.keys.iter().all(|(key, _)| key.code != KeyCode::Esc));
+    }
     rows.sort_by_key(|row| row.rank);
     rows
 }
