@@ -10,6 +10,7 @@ use granary::cluster::{ClusterEvent, Fact};
 use granary::history::Moment;
 use granary::ids::NodeId;
 use granary::node::event::EventKind;
+use granary::node::{RuleName, Rules};
 use granary::play::Run;
 use granary::session::course::role_play::{RolePlay, ServerQuestion};
 use std::collections::BTreeSet;
@@ -58,7 +59,7 @@ impl Played {
             } else if !after.up {
                 Ruling::Waived("the server crashes in this step")
             } else {
-                is_right(&question, &before, after, events)
+                is_right(&question, &before, after, events, truth.rules)
                     .map_err(|why| format!("{why}: {question:?}"))?
             };
             coverage.count(&kind(question.row), ruling);
@@ -93,6 +94,7 @@ fn is_right(
     before: &Server,
     after: &Server,
     events: &[ClusterEvent],
+    rules: Rules,
 ) -> Judgement {
     let does = |kind| {
         let mut own = events.iter().filter(|event| event.node == Some(NodeId(before.id)));
@@ -109,7 +111,12 @@ fn is_right(
     }
     if let Some((_, rest)) = text.split_once(". Entry ") {
         let index = rest.split(' ').next().and_then(|it| it.parse().ok()).unwrap_or_default();
-        let copies = format!(" {} of {} copies", after.holders(index).len(), before.voters.len());
+        let (mut leader, mut total) = (after.clone(), before.voters.len());
+        if !rules.is_on(RuleName::OnlyVotersCount) {
+            leader.voters = after.voters.iter().chain(after.followers.keys()).copied().collect();
+            total = leader.voters.len();
+        }
+        let copies = format!(" {} of {total} copies", leader.holders(index).len());
         demand!(after.role != Role::Leader || text.contains(&copies), "it knows of{copies}");
     }
     demand!(question.choices.iter().any(|(_, is_right)| *is_right), "no answer is right");
