@@ -66,7 +66,7 @@ fn followed(pty: &mut Pty) -> Vec<f64> {
     for count in (1..).take(KEYS) {
         let begin = Instant::now();
         pty.press("J");
-        pty.wait_for_frame(&format!("{}+", first_tick + count * interval));
+        pty.wait_for_frame(&format!("tick {}", first_tick + count * interval));
         waited.push(begin.elapsed().as_secs_f64() * 1000.0);
         thread::sleep(Duration::from_millis(33).saturating_sub(begin.elapsed()));
     }
