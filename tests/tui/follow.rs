@@ -5,7 +5,7 @@ use crate::tui::window::TestWindow;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::{EventId, Fact};
 use granary::ids::NodeId;
-use granary::play::{parse_play, parse_play_with_defaults};
+use granary::play::parse_play;
 use granary::session::Simulation;
 use granary::session::saved::saving::replay_statements;
 
@@ -73,8 +73,7 @@ fn it_is_recorded_as_ordinary_steps() {
     window.line("elect s2; settle; submit town=Oslo").keys("4 J J");
     let text = replay_statements(&window.app.simulation).expect("it is short");
     assert!(text.contains("step "), "{text}");
-    let setup = window.app.simulation.setup().clone();
-    let play = parse_play_with_defaults(&text, &setup).expect("it is a play");
+    let play = parse_play(&text).expect("it is a play");
     let mut replayed = TestWindow::at(Simulation::new(play.setup));
     let (_, statements) = text.split_at(text.find("elect").expect("it has the election"));
     assert_eq!(events(replayed.line(statements)), events(&window));

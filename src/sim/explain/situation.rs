@@ -114,6 +114,22 @@ impl<'a> Facts<'a> {
         self.view.nodes().all(|node| node.role() != Some(Role::PreCandidate))
     }
 
+    /// Whether the leader is repairing a server's log, or is about to.
+    pub(crate) fn is_in_repair(&self, node: NodeView<'a>, topics: &Topics) -> bool {
+        let Some(leader) = self.leader.filter(|leader| leader.id() != node.id()) else {
+            return false;
+        };
+        let has_repair_message = topics.iter().any(
+            |(_, topic)| matches!(topic, Topic::Repair { follower, .. } if follower == node.id()),
+        );
+        // With pipelining, nextIndex is also ahead of a follower that only waits for an append.
+        let will_reject = !self.view.rules().is_pipelining()
+            && node.hard_state().term <= leader.hard_state().term
+            && fails_next_check(leader, node);
+        self.reach.obstacle(leader.id(), node.id()).is_none()
+            && (has_repair_message || will_reject || self.doomed_entry(node).is_some())
+    }
+
     /// Returns an entry that a server must delete: its first conflicting write, or its first conflicting no-op if it has no
     /// such write.
     pub(crate) fn doomed_entry(&self, node: NodeView<'a>) -> Option<Entry<'a>> {
@@ -206,13 +222,7 @@ impl<'a> Majority<'a, '_> {
         let (follower, entry) =
             self.nodes().find_map(|node| Some((node, self.facts.doomed_entry(node)?)))?;
         let progress = leader.progress(follower.id())?;
-        let tried = progress.next_index.prev();
-        let is_searching = progress.is_probing()
-            && tried > follower.log().base().index
-            && leader
-                .log()
-                .term_at(tried)
-                .is_some_and(|term| follower.log().term_at(tried) != Some(term));
+        let is_searching = progress.is_probing() && fails_next_check(leader, follower);
         Some(Situation::Conflict {
             leader: leader.id(),
             follower: follower.id(),
@@ -487,4 +497,15 @@ fn unsent_replies<'a>(
     let receiver = (candidate.id(), candidate.hard_state().term);
     let to_candidate = voter.outbox().filter(move |it| (it.to, it.term) == receiver);
     to_candidate.map(|it| &it.message).filter(|message| message.kind() == MessageKind::VoteReply)
+}
+
+/// Whether a follower lacks the leader's entry just before its nextIndex.
+fn fails_next_check(leader: NodeView<'_>, follower: NodeView<'_>) -> bool {
+    let Some(progress) = leader.progress(follower.id()) else { return false };
+    let tried = progress.next_index.prev();
+    tried > follower.log().base().index
+        && leader
+            .log()
+            .term_at(tried)
+            .is_some_and(|term| follower.log().term_at(tried) != Some(term))
 }

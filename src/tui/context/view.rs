@@ -19,7 +19,7 @@ use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
 use crate::sim::explain::rpc::RpcReport;
 use crate::sim::explain::server_status::MemberStatus;
-use crate::sim::explain::topics::{Topic, Topics};
+use crate::sim::explain::topics::Topics;
 use crate::sim::follow;
 use crate::sim::play::pointing::{Pointer, PointingText};
 use crate::tui::feed::filter::FeedFilter;
@@ -371,29 +371,8 @@ impl<'a> View<'a> {
 
     /// A server whose log the leader is repairing, or is about to. The selected one is preferred.
     pub(crate) fn server_in_repair(&self) -> Option<NodeId> {
-        let leader = self.facts.leader?;
-        let has_repair_message = |node: NodeView<'a>| {
-            self.topics().iter().any(|(_, topic)| {
-                matches!(topic, Topic::Repair { follower, .. } if follower == node.id())
-            })
-        };
-        // With pipelining, nextIndex is also ahead of a follower that only waits for an append.
-        let fails_next_check = |node: NodeView<'a>| {
-            let prev = Index(leader.next_index(node.id()).0.saturating_sub(1));
-            !self.cluster.rules().is_pipelining()
-                && prev > node.log().base().index
-                && node.hard_state().term <= leader.hard_state().term
-                && node.log().term_at(prev) != leader.log().term_at(prev)
-        };
-        let is_in_repair = |&node: &NodeView<'a>| {
-            node.id() != leader.id()
-                && self.facts.reach.obstacle(leader.id(), node.id()).is_none()
-                && (has_repair_message(node)
-                    || fails_next_check(node)
-                    || self.facts.doomed_entry(node).is_some())
-        };
         let mut servers = std::iter::once(self.selected()).chain(self.cluster.nodes());
-        servers.find(is_in_repair).map(NodeView::id)
+        servers.find(|node| self.facts.is_in_repair(*node, self.topics())).map(NodeView::id)
     }
 
     /// The newest event that is an action on the cluster.

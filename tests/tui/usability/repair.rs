@@ -195,9 +195,9 @@ fn a_long_log_scrolls_to_the_check() {
 fn routine_stays_only_while_it_is_the_newest_line_and_the_filter_finds_it() {
     let mut window = after_rounds(1);
     window.line("deliver s7->s1 append-reply").sees("s1 sets s7's nextIndex back to 10");
-    window.line("deliver s1->s7 append").misses("nextIndex back");
+    window.line("deliver s1->s7 append").keys("Esc").misses("nextIndex back");
     window.line("filter backed-off").sees("s1 sets s7's nextIndex back to 10");
-    window.keys("Esc").line("filter has no #10").sees("s2 rejects s1's append: it has no #10");
+    window.line("filter has no #10").sees("s2 rejects s1's append: it has no #10");
 }
 
 #[test]
