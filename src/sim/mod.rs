@@ -7,7 +7,6 @@ pub mod explain;
 pub mod follow;
 pub mod fuzz;
 pub mod history;
-pub mod judge;
 mod old_names;
 pub mod play;
 pub mod search;

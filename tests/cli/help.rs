@@ -118,7 +118,7 @@ fn a_clear_question_gets_one_answer_and_the_titles_of_more() {
     assert!(run(&["help", "snapshot"]).out.contains("snapshot NODES"));
 }
 
-/// If this fails for something new, give it an answer in `assets/answers.txt`.
+/// If this fails for something new, give it an answer in `assets/help-answers.txt`.
 #[test]
 fn every_command_and_option_is_found_by_what_it_does() {
     let mut wanted = BTreeSet::new();

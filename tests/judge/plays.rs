@@ -105,7 +105,7 @@ fn every_rule_is_either_shown_by_a_trace_or_listed_in_the_manual() {
 
 #[test]
 fn the_manual_lists_exactly_the_rules_that_no_verdict_can_name() {
-    let files = crate::play_files::files_below(&["src/sim/judge/facts"], "rs");
+    let files = crate::play_files::files_below(&["src/judge/facts"], "rs");
     let source: String =
         files.iter().map(|file| std::fs::read_to_string(file).expect("source is text")).collect();
     let never_named =

@@ -7,12 +7,12 @@ use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::manual::{self, Block};
 use granary::tui::search_help;
 
-const ANSWERS: &str = include_str!("../../assets/answers.txt");
+const ANSWERS: &str = include_str!("../../assets/help-answers.txt");
 
 /// The heading of an answer that is not certain.
 const GUESS: &str = "Closest match (a guess)";
 
-/// Questions that `assets/answers.txt` does not have in these words, each with a part of the title of its answer.
+/// Questions that `assets/help-answers.txt` does not have in these words, each with a part of the title of its answer.
 const QUESTIONS: [(&str, &str); 69] = [
     ("what does the next column mean", "columns"),
     ("what is the red x", "crossed-out"),

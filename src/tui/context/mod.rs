@@ -5,7 +5,7 @@
 //!
 //! - [`keymap`] says what a key means now, and [`window_verbs`] what a word at the prompt means.
 //! - A [`sheet`] is a pane that consists of text rows.
-//! - [`words`] and [`step_words`] put values and events into words.
+//! - [`wording`] turns values and events into text.
 //! - The other files compute what several panes show.
 
 pub(crate) mod deletions;
@@ -13,16 +13,14 @@ pub(crate) mod keymap;
 pub(crate) mod log_check;
 mod pane_row;
 pub(crate) mod play_titles;
-pub(crate) mod rpc_lines;
 pub(crate) mod sheet;
-pub(crate) mod shorten;
-pub(crate) mod step_words;
 pub(crate) mod store_keys;
 pub(crate) mod timers;
 mod view;
 pub(crate) mod window_verbs;
-pub(crate) mod words;
+mod wording;
 
 pub(crate) use pane_row::{PLAIN, PaneRow};
 pub use pane_row::{Target, newest_or};
 pub use view::{ServerStatus, View};
+pub(crate) use wording::{rpc_lines, shorten, step_words, words};

@@ -3,8 +3,8 @@
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::logs::Subject;
 use crate::sim::explain::why::WhyQuestion;
-use crate::tui::answers::{AnswersPane, Canvas};
 use crate::tui::context::{PLAIN, PaneRow, Target, View};
+use crate::tui::log_answers::{AnswersPane, Canvas};
 use crate::tui::state::{self, Mode, Pane, modes};
 use crate::tui::toolkit::scroll::Extent;
 

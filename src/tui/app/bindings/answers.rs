@@ -2,10 +2,10 @@
 
 use super::conditions::{hidden_in_role_play, refuse_if};
 use super::row::{char_key, digits, named_key, row};
-use crate::tui::answers::{AnswersPane, Command};
 use crate::tui::context::View;
 use crate::tui::context::keymap::Label::{Always, Unless};
 use crate::tui::context::keymap::{KeyBinding, KeyGroup, KeyHandler, Label};
+use crate::tui::log_answers::{AnswersPane, Command};
 use crate::tui::state::{App, Mode, Pane, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 

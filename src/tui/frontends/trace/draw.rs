@@ -1,8 +1,8 @@
 //! A frame of the trace window: its layout, the header, the list of steps, and the footer.
 
 use super::{Overlay, OverlayKind, Priority, TraceWindow, keys, logs, network, texts, time};
-use crate::sim::judge::TraceOutcome;
-use crate::sim::judge::replay::SeenRole;
+use crate::judge::TraceOutcome;
+use crate::judge::replay::SeenRole;
 use crate::tui::toolkit::edges;
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pace::SPEEDS;

@@ -3,10 +3,10 @@
 use super::TraceWindow;
 use super::draw::WIDE_COLUMNS;
 use super::ruler::{self, RulerEnd};
-use crate::raft::ids::Term;
-use crate::sim::judge::replay::{
+use crate::judge::replay::{
     Certainty, LogCell, ProvedState, RequestKind, SeenRole, SentContent, StepKind, TraceStep,
 };
+use crate::raft::ids::Term;
 use crate::tui::screen::logs::entry_cell::{CellShape, EntryCell};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};

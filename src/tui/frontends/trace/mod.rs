@@ -13,8 +13,8 @@ mod ruler;
 mod texts;
 mod time;
 
-use crate::sim::judge::replay::{TraceReplay, TraceStep};
-use crate::sim::judge::{TraceLine, TraceOutcome, TraceVerdict};
+use crate::judge::replay::{TraceReplay, TraceStep};
+use crate::judge::{TraceLine, TraceOutcome, TraceVerdict};
 use crate::tui::state::preferences::Preferences;
 use crate::tui::toolkit::input::{Input, Key, KeyCode, script};
 use crate::tui::toolkit::pace::{SPEED_DEFAULT, SPEEDS, Speed};

@@ -2,8 +2,8 @@
 
 use super::TraceWindow;
 use super::logs::{self, RoleAppearance};
+use crate::judge::replay::{RequestKind, SentContent, StepKind};
 use crate::raft::ids::{NodeId, Term};
-use crate::sim::judge::replay::{RequestKind, SentContent, StepKind};
 use crate::tui::screen::network::message_signs::MessageSign;
 use crate::tui::screen::network::traffic::Traffic;
 use crate::tui::toolkit::dots::Dots;

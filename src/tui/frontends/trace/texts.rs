@@ -1,8 +1,8 @@
 //! The texts of the trace window as rows: the judge's report, a line of the trace, and the help.
 
 use super::{OverlayKind, TraceWindow, keys};
+use crate::judge::{TraceLine, TraceOutcome, TraceVerdict};
 use crate::raft::text::visible;
-use crate::sim::judge::{TraceLine, TraceOutcome, TraceVerdict};
 use crate::tui::toolkit::glyphs::glyphs;
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::theme::Theme;

@@ -1,7 +1,7 @@
 //! Time: a lane for each server over all steps of the trace, with the current moment as a vertical line.
 
 use super::{TraceWindow, logs};
-use crate::sim::judge::replay::{ProvedState, SeenRole};
+use crate::judge::replay::{ProvedState, SeenRole};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::buffer::Buffer;

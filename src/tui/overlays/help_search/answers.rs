@@ -1,4 +1,4 @@
-//! Reads `assets/answers.txt`: the answers, and further ways to ask for sections of the manual. The paper's terms are answers too.
+//! Reads `assets/help-answers.txt`: the answers, and further ways to ask for sections of the manual. The paper's terms are answers too.
 
 use super::intent::Intent;
 use super::paper_terms::{PaperTerm, TERMS};
@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// The file describes its own format.
-const FILE: &str = include_str!("../../../../assets/answers.txt");
+const FILE: &str = include_str!("../../../../assets/help-answers.txt");
 const SECTION_PREFIX: &str = "manual: ";
 
 pub(crate) struct Answer {

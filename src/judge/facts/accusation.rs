@@ -1,0 +1,96 @@
+//! An accusation is a verdict with its assumptions. It is either certain, or holds only if the trace omits no line.
+
+use super::gaps::Gap;
+use super::{JudgingEnd, TraceFacts};
+use crate::judge::mistakes::Mistake;
+use crate::judge::record::{NameId, TraceLine};
+use crate::judge::report::TraceVerdict;
+
+#[derive(Clone, Debug)]
+pub struct Accusation {
+    pub verdict: TraceVerdict,
+    /// Describes the missing line that would clear the server. `None` if the verdict is certain.
+    pub missing_line: Option<String>,
+    /// The verdict holds once all of these are closed.
+    pub gaps: Vec<Gap>,
+    /// The specific mistake, if the trace shows one. It is more precise than the verdict's first cause.
+    pub mistake: Option<Mistake>,
+}
+
+impl Accusation {
+    /// An accusation that holds even if the trace omits lines.
+    pub(super) fn certain(verdict: TraceVerdict) -> Self {
+        Self { verdict, missing_line: None, gaps: Vec::new(), mistake: None }
+    }
+
+    #[must_use]
+    pub(super) fn caused_by(self, mistake: Mistake) -> Self {
+        Self { mistake: Some(mistake), ..self }
+    }
+
+    #[must_use]
+    pub(super) fn waiting_for(mut self, gaps: impl IntoIterator<Item = Gap>) -> Self {
+        self.gaps.extend(gaps);
+        self
+    }
+}
+
+impl From<Accusation> for JudgingEnd {
+    fn from(accusation: Accusation) -> Self {
+        Self::Broken(Box::new(accusation))
+    }
+}
+
+impl TraceFacts {
+    /// An accusation that holds only if `event`, which the trace does not show, really did not happen.
+    pub(super) fn unless_missing(
+        &self,
+        verdict: TraceVerdict,
+        id: NameId,
+        event: &str,
+    ) -> Accusation {
+        Accusation {
+            verdict,
+            missing_line: Some(self.missing_line_text(id, event)),
+            gaps: Vec::new(),
+            mistake: None,
+        }
+    }
+
+    /// The sentence on which line would clear a server. In `event`, "it" is the accused server.
+    pub(super) fn missing_line_text(&self, id: NameId, event: &str) -> String {
+        format!("To clear {}, the trace would have to show that {event}", self.names.of(id))
+    }
+
+    /// The earliest of these undelivered replies whose senders would make `group` a majority. Empty if even all of them are
+    /// not enough.
+    pub(super) fn replies_for_majority(
+        &self,
+        id: NameId,
+        group: &[NameId],
+        mut replies: Vec<(NameId, TraceLine)>,
+    ) -> Vec<(NameId, TraceLine)> {
+        replies.retain(|(sender, _)| !group.contains(sender));
+        replies.sort_by_key(|(_, line)| *line);
+        let mut enlarged_group = group.to_vec();
+        for (position, (sender, _)) in replies.iter().enumerate() {
+            enlarged_group.push(*sender);
+            if self.is_majority(id, &enlarged_group) {
+                replies.truncate(position + 1);
+                return replies;
+            }
+        }
+        Vec::new()
+    }
+
+    /// `the reply from n3 reaches n1`; `None` if there are no replies.
+    pub(super) fn arrival_text(&self, replies: &[(NameId, TraceLine)], to: &str) -> Option<String> {
+        let senders: Vec<_> = replies.iter().map(|(sender, _)| *sender).collect();
+        let names = self.names.list(&senders);
+        match senders.len() {
+            0 => None,
+            1 => Some(format!("the reply from {names} reaches {to}")),
+            _ => Some(format!("the replies from {names} reach {to}")),
+        }
+    }
+}

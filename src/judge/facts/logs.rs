@@ -1,0 +1,167 @@
+//! All logs of a run, stored as one position per leader.
+//!
+//! A leader's log consists of its *base*, which is the log that it had when it asked for votes, followed by entries from
+//! its own term. So the logs form a tree of terms, and the last entry identifies a log. A base is unknown if, for example,
+//! the election precedes the trace. Queries that need it then return `None` or a safe bound.
+
+use crate::judge::recent::LookupMap;
+use crate::judge::record::{Index, Term};
+
+/// An entry, or the log that ends with it. The first entry has index 1, however the trace numbers it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct Position {
+    pub index: Index,
+    pub term: Term,
+}
+
+impl Position {
+    pub const EMPTY: Self = Self { index: 0, term: 0 };
+    /// The last index of a log whose end is not known.
+    const ENDLESS: Index = 1 << 60;
+
+    /// An index or a term below 1 names no entry.
+    pub fn new(index: Index, term: Term) -> Self {
+        if index > 0 && term > 0 { Self { index, term } } else { Self::EMPTY }
+    }
+
+    /// The log of a term's leader, however long it gets.
+    pub fn of_leader(term: Term) -> Self {
+        Self::new(Self::ENDLESS, term)
+    }
+
+    pub fn is_endless(self) -> bool {
+        self.index == Self::ENDLESS
+    }
+
+    /// Compares two logs as a voter does (§5.4.1).
+    pub fn is_more_up_to_date(self, other: Self) -> bool {
+        (self.term, self.index) > (other.term, other.index)
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+struct TermBase {
+    base: Position,
+    /// The base of an ancestor, spaced as in a skew binary list: a search takes logarithmic time.
+    skip: Position,
+    depth: u64,
+}
+
+#[derive(Debug, Default)]
+pub struct Logs {
+    bases: LookupMap<Term, TermBase>,
+}
+
+impl Logs {
+    pub fn base(&self, term: Term) -> Option<Position> {
+        self.bases.get(&term).map(|term_base| term_base.base)
+    }
+
+    /// Does nothing unless the base is from a lower term.
+    pub fn set_base(&mut self, term: Term, base: Position) {
+        if base.term < term {
+            let skip = self.far_skip(base).unwrap_or(base);
+            self.bases.insert(term, TermBase { base, skip, depth: self.depth(base) + 1 });
+        }
+    }
+
+    /// Where the parent's skip and the skip after it are equally long, a new term skips over both.
+    fn far_skip(&self, base: Position) -> Option<Position> {
+        let parent = self.bases.get(&base.term)?;
+        let ancestor = self.bases.get(&parent.skip.term)?;
+        let first_length = parent.depth - ancestor.depth;
+        let second_length = ancestor.depth - self.depth(ancestor.skip);
+        if first_length == second_length { Some(ancestor.skip) } else { None }
+    }
+
+    /// The depth of a log's last term in the tree; 0 if its base is not known.
+    fn depth(&self, log: Position) -> u64 {
+        self.bases.get(&log.term).map_or(0, |term_base| term_base.depth)
+    }
+
+    pub fn forget_base(&mut self, term: Term) {
+        self.bases.remove(&term);
+    }
+
+    /// Drops whole terms from the end of a log, as long as their bases are known and `is_enough` holds for what is left.
+    fn shorten(&self, mut log: Position, is_enough: impl Fn(Position) -> bool) -> Position {
+        while let Some(term_base) = self.bases.get(&log.term)
+            && is_enough(term_base.base)
+        {
+            log = if is_enough(term_base.skip) { term_base.skip } else { term_base.base };
+        }
+        log
+    }
+
+    /// The part of a log that is from terms whose leaders the trace does not show.
+    pub fn unseen_prefix(&self, log: Position) -> Position {
+        self.shorten(log, |_| true)
+    }
+
+    /// A prefix of the log that surely reaches an index: the exact one, if the trace shows the term of that entry.
+    pub fn prefix_through(&self, log: Position, index: Index) -> Position {
+        if index <= 0 {
+            return Position::EMPTY;
+        }
+        let prefix = self.shorten(log, |shorter| shorter.index >= index);
+        if self.bases.contains_key(&prefix.term) {
+            Position { index: index.min(prefix.index), ..prefix }
+        } else {
+            prefix
+        }
+    }
+
+    /// The entry at an index of a log; `None` if the log is shorter or the trace does not show it.
+    pub fn entry(&self, log: Position, index: Index) -> Option<Position> {
+        if index <= 0 {
+            return Some(Position::EMPTY);
+        }
+        let prefix = self.shorten(log, |shorter| shorter.index >= index);
+        let is_known = prefix.index == index
+            || (prefix.index > index && self.bases.contains_key(&prefix.term));
+        if is_known { Some(Position { index, ..prefix }) } else { None }
+    }
+
+    /// Whether a log has an entry; `None` if the trace does not show it.
+    pub fn holds(&self, log: Position, entry: Position) -> Option<bool> {
+        if entry == Position::EMPTY {
+            return Some(true);
+        }
+        let prefix = self.shorten(log, |shorter| shorter.index >= entry.index);
+        if prefix.index < entry.index || prefix.term < entry.term {
+            Some(false)
+        } else if prefix.term == entry.term {
+            Some(true)
+        } else {
+            let is_known = prefix.index == entry.index || self.bases.contains_key(&prefix.term);
+            if is_known { Some(false) } else { None }
+        }
+    }
+
+    pub fn surely_holds(&self, log: Position, entry: Position) -> bool {
+        self.holds(log, entry) == Some(true)
+    }
+
+    /// Whether the trace proves that a log does not have an entry.
+    pub fn lacks(&self, log: Position, entry: Position) -> bool {
+        self.holds(log, entry) == Some(false)
+    }
+
+    /// Whether two logs may have different entries at some index.
+    pub fn may_diverge(&self, first: Position, second: Position) -> bool {
+        self.common_prefix(first, second).index < first.index.min(second.index)
+    }
+
+    /// The longest prefix that two logs surely share. They may be given in either order.
+    pub fn common_prefix(&self, mut newer: Position, mut older: Position) -> Position {
+        while newer.term != older.term {
+            if newer.term < older.term {
+                std::mem::swap(&mut newer, &mut older);
+            }
+            let last_above = self.shorten(newer, |shorter| shorter.term > older.term);
+            let Some(base) = self.base(last_above.term) else { return Position::EMPTY };
+            newer = base;
+        }
+        Position::new(newer.index.min(older.index), newer.term)
+    }
+}

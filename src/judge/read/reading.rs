@@ -1,0 +1,156 @@
+//! The reading of a trace: all that was not read by a known spelling. It is checked, and printed under a verdict.
+
+use super::fields::{Fields, RawField, Source, option_word};
+use super::json::Json;
+use super::spellings::{KeyHash, TraceField, TypeWord};
+use crate::judge::record::{ChoiceSet, RequestKind};
+use crate::raft::text::{join_with, short};
+
+/// How many choices are remembered. A real trace has a dozen.
+const CHOICES_MAX: usize = ChoiceSet::BITS as usize;
+
+/// The part of a trace in which a name has a meaning.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Part {
+    Line,
+    Request(RequestKind),
+    Entry,
+    Reply,
+}
+
+impl Part {
+    /// The beginning of its phrase.
+    fn prefix(self) -> &'static str {
+        match self {
+            Self::Line => "",
+            Self::Request(RequestKind::PreVote | RequestKind::Vote) => "in a vote request, ",
+            Self::Request(RequestKind::Append) => "in an append, ",
+            Self::Request(RequestKind::Heartbeat) => "in a heartbeat, ",
+            Self::Request(RequestKind::Snapshot) => "in a snapshot, ",
+            Self::Entry => "in an entry, ",
+            Self::Reply => "in a reply, ",
+        }
+    }
+}
+
+/// One thing that was read by its words, by `--field`, or as the quirk of a library.
+#[derive(Debug)]
+pub struct Choice {
+    pub part: Part,
+    pub field: TraceField,
+    pub source: Source,
+    subject: Subject,
+    /// `index is prev_index`.
+    text: String,
+}
+
+/// Distinguishes two choices for one field, so that no text has to be built for every line.
+#[derive(PartialEq, Eq, Debug)]
+enum Subject {
+    Key(KeyHash),
+    Answer { key: KeyHash, is_yes: bool },
+    Quirk(&'static str),
+    Type(String),
+}
+
+#[derive(Debug, Default)]
+pub struct Reading {
+    pub choices: Vec<Choice>,
+    /// The choices that were used since this was last cleared.
+    pub used: ChoiceSet,
+}
+
+impl Reading {
+    /// Records those of these fields that have no known spelling.
+    pub fn record_fields(&mut self, part: Part, fields: &Fields<'_>, used: &[TraceField]) {
+        for field in used {
+            let Some(known) = fields.known(*field) else { continue };
+            // A null only stands for an object, whose fields are recorded where they appear.
+            if known.source != Source::Spelling && !matches!(known.value, Json::Null) {
+                let text = || format!("{} is {}", fields.path(known.raw), field.word());
+                self.record(part, *field, known.source, Subject::Key(known.raw.key), text);
+            }
+        }
+    }
+
+    /// Records that a text in a reply is taken for a yes or a no.
+    pub fn record_answer<'j>(&mut self, fields: &Fields<'j>, raw: RawField<'j>, is_yes: bool) {
+        let text = || {
+            let value = short(raw.value().to_string().as_bytes());
+            format!("{value} as {} is a {}", fields.path(raw), if is_yes { "yes" } else { "no" })
+        };
+        self.record(
+            Part::Reply,
+            TraceField::Success,
+            Source::Words,
+            Subject::Answer { key: raw.key, is_yes },
+            text,
+        );
+    }
+
+    /// Records that a library's quirk is assumed. `field` is the one that is misread if the trace does not have it.
+    pub fn record_quirk(&mut self, field: TraceField, text: &'static str) {
+        self.record(Part::Line, field, Source::Words, Subject::Quirk(text), || text.to_owned());
+    }
+
+    pub fn record_type(&mut self, word: &str, meaning: TypeWord) {
+        let meaning = match meaning {
+            TypeWord::Raft(RequestKind::PreVote) => "a pre-vote",
+            TypeWord::Raft(RequestKind::Vote) => "a vote",
+            TypeWord::Raft(RequestKind::Append) => "an append",
+            TypeWord::Raft(RequestKind::Heartbeat) => "a heartbeat",
+            TypeWord::Raft(RequestKind::Snapshot) => "a snapshot",
+            TypeWord::Ignore => "ignored",
+        };
+        let text = || format!("the type {} is {meaning}", option_word(word));
+        self.record(
+            Part::Line,
+            TraceField::Type,
+            Source::Custom,
+            Subject::Type(word.to_owned()),
+            text,
+        );
+    }
+
+    fn record(
+        &mut self,
+        part: Part,
+        field: TraceField,
+        source: Source,
+        subject: Subject,
+        text: impl FnOnce() -> String,
+    ) {
+        let is_same = |choice: &Choice| {
+            choice.field == field && choice.part == part && choice.subject == subject
+        };
+        let position = self.choices.iter().position(is_same).unwrap_or(self.choices.len());
+        if position == CHOICES_MAX {
+            return;
+        }
+        if position == self.choices.len() {
+            self.choices.push(Choice { part, field, source, subject, text: text() });
+        }
+        self.used |= 1 << position;
+    }
+}
+
+/// One phrase for each part: `in an append, index is prev_index and log_term is prev_term`.
+pub fn phrases<'c>(choices: impl IntoIterator<Item = &'c Choice>) -> Vec<String> {
+    let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
+    for choice in choices {
+        let prefix = choice.part.prefix();
+        let text = choice.text.as_str();
+        if groups
+            .iter()
+            .any(|(group_prefix, texts)| *group_prefix == prefix && texts.contains(&text))
+        {
+            continue;
+        }
+        // Choices without a prefix get a phrase each.
+        match groups.iter_mut().find(|(group_prefix, _)| *group_prefix == prefix) {
+            Some((_, texts)) if !prefix.is_empty() => texts.push(text),
+            _ => groups.push((prefix, vec![text])),
+        }
+    }
+    groups.iter().map(|(prefix, texts)| format!("{prefix}{}", join_with("and", texts))).collect()
+}

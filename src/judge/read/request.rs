@@ -1,0 +1,281 @@
+//! A request: Figure 2's fields of a vote request, an append or a snapshot. One that is needed and missing is an error.
+
+use super::TraceReader;
+use super::fields::{Fields, Source};
+use super::json::Json;
+use super::libraries;
+use super::message::Link;
+use super::reading::Part;
+use super::spellings::TraceField::{
+    self, Commit, Entries, LastIndex, LastTerm, Match, PreVote, PrevIndex, PrevTerm, Term,
+};
+use super::words::{self, SNAPSHOT};
+use crate::judge::record::{EntryBody, Index, RequestBody, RequestKind};
+use std::collections::BTreeSet;
+
+/// How many lengths of appends to an empty log are remembered.
+const LENGTHS_MAX: usize = 64;
+
+/// Which index a `null` stands for: the one before the first entry, which may be #0 or #1.
+#[derive(Debug)]
+pub enum EmptyLog {
+    /// Taken for 0, as in the paper. These numbers of entries have followed it.
+    Assumed(BTreeSet<i64>),
+    Settled(Index),
+}
+
+impl Default for EmptyLog {
+    fn default() -> Self {
+        Self::Assumed(BTreeSet::new())
+    }
+}
+
+impl TraceReader {
+    pub(super) fn read_request(
+        &mut self,
+        link: Link,
+        kind: RequestKind,
+        fields: &mut Fields<'_>,
+    ) -> Result<RequestBody, String> {
+        self.field_names.fill_in(fields, Term, words::REQUEST_TERM);
+        let body = match kind {
+            RequestKind::Vote if fields.get(PreVote).and_then(Json::flag) == Some(true) => {
+                self.read_vote_request(RequestKind::PreVote, fields)?
+            }
+            RequestKind::PreVote | RequestKind::Vote => self.read_vote_request(kind, fields)?,
+            RequestKind::Append | RequestKind::Heartbeat => self.read_append(kind, fields)?,
+            RequestKind::Snapshot => self.read_snapshot(fields)?,
+        };
+        let used: &[_] = match body.kind {
+            RequestKind::PreVote => &[PreVote],
+            RequestKind::Vote => &[Term, LastIndex, LastTerm, PreVote],
+            RequestKind::Append => &[Term, PrevIndex, PrevTerm, Entries, Commit],
+            RequestKind::Heartbeat => &[Term, Commit],
+            RequestKind::Snapshot => &[Term, LastIndex, LastTerm],
+        };
+        self.reading.record_fields(Part::Request(body.kind), fields, used);
+        if body.kind.is_from_leader() {
+            self.watch_openraft_leader(link, body.term, fields);
+        }
+        Ok(body)
+    }
+
+    fn read_vote_request(
+        &mut self,
+        kind: RequestKind,
+        fields: &mut Fields<'_>,
+    ) -> Result<RequestBody, String> {
+        if !fields.has(LastIndex) || !fields.has(LastTerm) {
+            fields.release(&[PrevIndex, PrevTerm, Match]);
+            self.field_names.fill_in(fields, LastIndex, words::LAST_INDEX);
+            self.field_names.fill_in(fields, LastTerm, words::LAST_TERM);
+            self.field_names.fill_in_bare(fields, [LastIndex, LastTerm]);
+        }
+        if kind == RequestKind::Vote {
+            require_term_and(fields, "this vote request", &[LastIndex, LastTerm])?;
+            self.watch_flags(fields, "vote requests", Some(false));
+        }
+        self.request_with_entry(kind, fields, [LastIndex, LastTerm])
+    }
+
+    /// `kind` is what its type says. The fields decide whether it is an append, a heartbeat or a snapshot.
+    fn read_append(
+        &mut self,
+        kind: RequestKind,
+        fields: &mut Fields<'_>,
+    ) -> Result<RequestBody, String> {
+        if !fields.has(PrevIndex) || !fields.has(PrevTerm) {
+            self.fill_in_prev(kind, fields);
+        }
+        self.field_names.fill_in(fields, Commit, words::COMMIT_INDEX);
+        self.fill_in_entries(fields);
+        let is_absent = |field| fields.get(field).is_none();
+        let has_entries = fields
+            .get(Entries)
+            .is_some_and(|entries| !entries.items().is_empty() || entries.number() > Some(0));
+        // Some programs have one type for both, and leave the log out of a heartbeat.
+        let is_heartbeat = match kind {
+            RequestKind::Heartbeat => !has_entries && (is_absent(PrevIndex) || is_absent(PrevTerm)),
+            // Both fields are there, but as `null`.
+            _ => {
+                [PrevIndex, PrevTerm, Entries].into_iter().all(is_absent)
+                    && fields.has(PrevIndex)
+                    && fields.has(PrevTerm)
+            }
+        };
+        if is_heartbeat {
+            require_term_and(fields, "this heartbeat", &[])?;
+            return request_without_entry(RequestKind::Heartbeat, fields);
+        }
+        if self.is_snapshot_in_append(fields) {
+            require_term_and(fields, "this append", &[])?;
+            self.reading.record_quirk(
+                TraceField::Type,
+                "an append without prev_index and entries is a snapshot",
+            );
+            return request_without_entry(RequestKind::Snapshot, fields);
+        }
+        require_term_and(fields, "this append", &[PrevIndex, PrevTerm, Commit])?;
+        self.has_appends = true;
+        let (mut count, mut entries) = self.read_entries(fields)?;
+        self.drop_dummy(fields, &mut count, &mut entries);
+        let count = count.or_else(|| libraries::entries_in_piece(fields));
+        self.learn_empty_log(fields, count, &entries);
+        let mut body =
+            self.request_with_entry(RequestKind::Append, fields, [PrevIndex, PrevTerm])?;
+        let commit = fields.number(Commit)?.unwrap_or_else(|| self.empty_index(fields, Commit));
+        body.commit = Some(commit);
+        Ok(RequestBody { count, entries, ..body })
+    }
+
+    fn fill_in_prev(&mut self, kind: RequestKind, fields: &mut Fields<'_>) {
+        fields.release(&[LastIndex, LastTerm, Match]);
+        self.field_names.fill_in(fields, PrevIndex, words::PREV_INDEX);
+        self.field_names.fill_in(fields, PrevTerm, words::PREV_TERM);
+        // Where all types share one struct, a heartbeat has these two as well, and they mean nothing.
+        if kind == RequestKind::Append {
+            self.field_names.fill_in_bare(fields, [PrevIndex, PrevTerm]);
+        }
+    }
+
+    /// Whether an append names no entry and brings none. Until one append was read, unknown names may be the reason.
+    fn is_snapshot_in_append(&mut self, fields: &Fields<'_>) -> bool {
+        if [PrevIndex, PrevTerm, Entries].into_iter().any(|field| fields.has(field)) {
+            return false;
+        }
+        if self.has_appends {
+            return true;
+        }
+        let mentions_snapshot = fields
+            .unknown
+            .iter()
+            .any(|unknown| self.field_names.words(fields, *unknown).path & SNAPSHOT != 0);
+        mentions_snapshot && fields.unknown.iter().all(|unknown| unknown.value().number().is_none())
+    }
+
+    fn read_snapshot(&mut self, fields: &mut Fields<'_>) -> Result<RequestBody, String> {
+        require_term_and(fields, "this snapshot", &[])?;
+        fields.release(&[PrevIndex, PrevTerm, Match]);
+        for (field, patterns) in
+            [(LastIndex, words::SNAPSHOT_INDEX), (LastTerm, words::SNAPSHOT_TERM)]
+        {
+            // Beside `LastSnapshotIndex`, a `LastLogIndex` is the end of the leader's log.
+            let is_log_end = fields.known(field).is_some_and(|known| {
+                known.source == Source::Spelling
+                    && self.field_names.words(fields, known.raw).path & SNAPSHOT == 0
+            });
+            let snapshot_pattern = &patterns[..1];
+            if is_log_end
+                && let Some(better) = self.field_names.candidate(fields, field, snapshot_pattern)
+            {
+                fields.assign(field, better, Source::Words);
+            }
+            self.field_names.fill_in(fields, field, patterns);
+        }
+        let mut body = request_without_entry(RequestKind::Snapshot, fields)?;
+        body.index = fields.number(LastIndex)?;
+        if body.index.is_some() {
+            body.index_term = fields.number(LastTerm)?;
+        }
+        match fields.get(Entries) {
+            Some(Json::List(_)) => (body.count, body.entries) = self.read_entries(fields)?,
+            other => body.count = other.and_then(Json::number).filter(|count| *count >= 0),
+        }
+        Ok(body)
+    }
+
+    /// A request with its term and the entry that these two fields name. A `null` is the empty log.
+    fn request_with_entry(
+        &mut self,
+        kind: RequestKind,
+        fields: &Fields<'_>,
+        [index_field, term_field]: [TraceField; 2],
+    ) -> Result<RequestBody, String> {
+        let mut body = request_without_entry(kind, fields)?;
+        body.index = fields.number(index_field)?;
+        body.index_term = fields.number(term_field)?;
+        if body.index.is_none() && fields.has(index_field) {
+            self.reading.record_quirk(index_field, "null is the empty log");
+            body.index = Some(self.empty_index(fields, index_field));
+        }
+        if body.index_term.is_none() && fields.has(term_field) {
+            if body.index > Some(1) && kind != RequestKind::PreVote {
+                return Err(format!(
+                    "expected a whole number as {}, found null",
+                    term_field.word()
+                ));
+            }
+            body.index_term = Some(0);
+        }
+        Ok(body)
+    }
+
+    fn empty_index(&mut self, fields: &Fields<'_>, field: TraceField) -> Index {
+        self.detect_openraft_log_id(fields, field);
+        match self.empty_log {
+            EmptyLog::Settled(index) => index,
+            EmptyLog::Assumed(_) => 0,
+        }
+    }
+
+    /// A `null` under a name such as `prev_log_id` is openraft's, whose log begins at #0.
+    fn detect_openraft_log_id(&mut self, fields: &Fields<'_>, field: TraceField) {
+        let is_log_id =
+            fields.known(field).is_some_and(|known| known.raw.name().ends_with("log_id"));
+        if is_log_id && matches!(self.empty_log, EmptyLog::Assumed(_)) {
+            self.empty_log = EmptyLog::Settled(libraries::OPENRAFT_EMPTY_INDEX);
+        }
+    }
+
+    /// Learns which index a `null` stands for: from the first entry's own index or, if it has none, from the first
+    /// append that has a number as `prev_index`.
+    fn learn_empty_log(&mut self, fields: &Fields<'_>, count: Option<i64>, entries: &[EntryBody]) {
+        if fields.get(PrevIndex).is_none() {
+            self.detect_openraft_log_id(fields, PrevIndex);
+        }
+        let EmptyLog::Assumed(lengths) = &mut self.empty_log else { return };
+        let first_index = entries.first().and_then(|entry| entry.index);
+        match (fields.get(PrevIndex).and_then(Json::number), first_index) {
+            (None, Some(first @ (0 | 1))) => self.empty_log = EmptyLog::Settled(first - 1),
+            (None, _) if lengths.len() < LENGTHS_MAX => {
+                lengths.extend(count.filter(|count| *count > 0));
+            }
+            (Some(prev), _) if !lengths.is_empty() => {
+                // If the first entry is #1, an append of n entries is followed by one with prev_index n.
+                let begins_at_one = lengths.contains(&prev) && !lengths.contains(&(prev + 1));
+                self.empty_log = EmptyLog::Settled(0);
+                if !begins_at_one {
+                    let why = "earlier appends have null as prev_index, and the first entry may be #0 or #1; write \
+                               the index before it, -1 or 0, instead of null";
+                    self.report_unclear(why.to_owned());
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Fails with advice unless a request has a term, and these fields. They may be `null`.
+fn require_term_and(
+    fields: &Fields<'_>,
+    subject: &str,
+    needed: &[TraceField],
+) -> Result<(), String> {
+    let mut missing: Vec<_> = needed.iter().copied().filter(|field| !fields.has(*field)).collect();
+    if fields.get(Term).is_none() {
+        missing.insert(0, Term);
+    }
+    if missing.is_empty() { Ok(()) } else { Err(fields.advice(subject, &missing)) }
+}
+
+fn request_without_entry(kind: RequestKind, fields: &Fields<'_>) -> Result<RequestBody, String> {
+    Ok(RequestBody {
+        kind,
+        term: fields.number(Term)?.unwrap_or(0),
+        index: None,
+        index_term: None,
+        commit: fields.number(Commit)?,
+        count: None,
+        entries: Vec::new(),
+    })
+}

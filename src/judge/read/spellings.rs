@@ -1,0 +1,504 @@
+//! Known spellings: what a key of a trace means. Case and punctuation do not count, and `--field` adds custom names.
+
+use super::fields::{Fields, KnownField, RawField, Source, option_word};
+use super::json::Json;
+use super::words::{NameWords, split};
+use crate::judge::recent::LookupMap;
+use crate::judge::record::RequestKind;
+use crate::raft::text::short;
+use std::str::FromStr;
+
+/// The part of a line that a key is in.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum KeyScope {
+    Envelope,
+    Body,
+    Entry,
+}
+
+struct FieldRow {
+    field: TraceField,
+    scopes: &'static [KeyScope],
+    /// Separated by spaces.
+    spellings: &'static str,
+}
+
+/// Declares [`TraceField`] and its spellings. Of two spellings in one object the earlier counts; the first is its name.
+macro_rules! fields {
+    ($($field:ident in $($scope:ident)|+ = $spellings:literal;)*) => {
+        /// What a key can mean.
+        #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+        pub enum TraceField { $($field),* }
+
+        const FIELDS: &[FieldRow] = &[$(
+            FieldRow { field: TraceField::$field, scopes: &[$(KeyScope::$scope),+], spellings: $spellings }
+        ),*];
+    };
+}
+
+fields! {
+    Event in Envelope = "raft";
+    Src in Envelope = "src from source sender src_id from_id sender_id";
+    Dest in Envelope = "dest to dst destination receiver recipient target dest_id to_id";
+    Node in Envelope = "node server node_id server_id me nid id";
+    Body in Envelope = "body msg message payload args";
+    Ms in Envelope = "ms time_ms millis";
+    Members in Envelope = "members voters";
+    Wiped in Envelope = "wiped";
+    Id in Body = "msg_id message_id";
+    ReplyTo in Body = "in_reply_to reply_to response_to";
+    Type in Body = "type msg_type message_type rpc_type method rpc kind";
+    Term in Body | Entry = "term current_term cur_term curr_term leader_term candidate_term reply_term log_term entry_term";
+    PrevIndex in Body = "prev_index prev_log_index prev_log_idx prev_idx pre_log_index pre_log_idx pre_index prev_log_entry \
+        previous_log_index previous_index prev_log_id_index prev_entry_index prefix_len";
+    PrevTerm in Body = "prev_term prev_log_term pre_log_term pre_term previous_log_term previous_term prev_log_id_term \
+        prev_entry_term prefix_term";
+    Entries in Body = "entries log_entries logs log ents new_entries entry num_entries entry_count entries_len suffix";
+    Commit in Body = "commit leader_commit leader_commit_index leader_commit_idx leader_committed commit_index commit_idx \
+        committed_index";
+    LastIndex in Body = "last_index last_included_index last_include_index last_included_idx snapshot_index last_log_index \
+        last_log_idx last_idx last_log_id_index last_entry_index";
+    LastTerm in Body = "last_term last_included_term last_include_term snapshot_term last_log_term last_log_id_term \
+        last_entry_term";
+    Success in Body = "success vote_granted granted vote_grant grant voted is_success succeeded succeed successful succ \
+        accepted accept ok";
+    Reject in Body = "reject rejected";
+    Match in Body = "match_index match_idx";
+    PreVote in Body = "prevote is_prevote";
+    Index in Envelope | Entry = "index command_index log_index idx";
+    Command in Envelope | Entry = "command cmd op data";
+    Ignore in Body | Entry = "ignore leadership_transfer leader_transfer transfer force done";
+}
+
+/// Outside an entry, these name the term of some entry and not that of the sender.
+const ENTRY_SPELLINGS: [&str; 2] = ["log_term", "entry_term"];
+
+/// Keys whose objects count as part of the body.
+const WRAPPERS: [&str; 11] = [
+    "args", "reply", "request", "response", "req", "resp", "payload", "params", "result",
+    "results", "ok",
+];
+
+/// The rank of a name from `--field`. Known spellings follow it, from 1.
+const CUSTOM_RANK: u8 = 0;
+/// Added to the rank of a spelling inside a wrapper, so that one outside comes first.
+const WRAPPED_RANK: u8 = 100;
+/// How many paths have their words kept.
+const CACHED_PATHS_MAX: usize = 4096;
+/// How many other values are named if the value of a `--field NAME:VALUE` never occurs.
+const OTHER_VALUES_MAX: usize = 6;
+
+impl TraceField {
+    pub const COUNT: usize = FIELDS.len();
+
+    /// Its name after `--field NAME=`.
+    pub fn word(self) -> &'static str {
+        self.spellings().next().unwrap_or_default()
+    }
+
+    fn spellings(self) -> impl Iterator<Item = &'static str> {
+        FIELDS[self as usize].spellings.split_whitespace()
+    }
+}
+
+/// What the value of `raft` says.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EventWord {
+    Start,
+    Crash,
+    Members,
+    Apply,
+    Send,
+    Receive,
+    Ignore,
+}
+
+const EVENT_WORDS: [(EventWord, &str); 7] = [
+    (EventWord::Send, "send sent sending tx"),
+    (EventWord::Receive, "recv receive received rcv rx deliver delivered"),
+    (EventWord::Apply, "apply applied"),
+    (EventWord::Start, "start started restart restarted boot"),
+    (EventWord::Crash, "crash crashed kill killed stop stopped"),
+    (EventWord::Members, "members"),
+    (EventWord::Ignore, "ignore"),
+];
+
+/// What the type of a message says.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TypeWord {
+    Raft(RequestKind),
+    /// It changes neither a vote nor a log.
+    Ignore,
+}
+
+/// A type is known by the first of these words that it contains.
+const TYPE_WORDS: [(TypeWord, &str); 6] = [
+    (TypeWord::Raft(RequestKind::PreVote), "prevote prerequestvote"),
+    (TypeWord::Raft(RequestKind::Vote), "vote"),
+    (TypeWord::Raft(RequestKind::Snapshot), "snapshot msgsnap"),
+    (TypeWord::Raft(RequestKind::Append), "append msgapp replicat nextnodeidx"),
+    (TypeWord::Raft(RequestKind::Heartbeat), "heartbeat"),
+    (TypeWord::Ignore, "ignore timeoutnow transfer readindex forward propos msgprop error"),
+];
+
+/// The letters and digits of a name, in lower case.
+pub fn normalize(name: &str) -> String {
+    normalized_bytes(name).map(char::from).collect()
+}
+
+fn normalized_bytes(name: &str) -> impl Iterator<Item = u8> {
+    /// Each byte in lower case, or 0 if it does not count. Every key of a trace passes here.
+    static FOLDED: [u8; 256] = {
+        let mut folded = [0; 256];
+        let mut byte = u8::MAX;
+        while byte > 0 {
+            if byte.is_ascii_alphanumeric() || !byte.is_ascii() {
+                folded[byte as usize] = byte.to_ascii_lowercase();
+            }
+            byte -= 1;
+        }
+        folded
+    };
+    name.bytes().map(|byte| FOLDED[usize::from(byte)]).filter(|byte| *byte != 0)
+}
+
+/// The FNV hash of a name's letters. The key of a nested field continues that of its parent.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct KeyHash(u64);
+
+impl KeyHash {
+    /// The hash of the empty name: FNV's offset basis.
+    const ROOT: Self = Self(0xcbf2_9ce4_8422_2325);
+    const FNV_PRIME: u64 = 0x100_0000_01b3;
+
+    fn of(name: &str) -> Self {
+        Self::ROOT.extend(name)
+    }
+
+    fn extend(self, name: &str) -> Self {
+        let step = |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(Self::FNV_PRIME);
+        Self(normalized_bytes(name).fold(self.0, step))
+    }
+}
+
+/// One `--field` option: `NAME=MEANING` or `NAME:VALUE=MEANING`.
+#[derive(Clone, Debug)]
+pub struct FieldSpelling(SpellingKind);
+
+#[derive(Clone, Debug)]
+enum SpellingKind {
+    Field(KeyHash, TraceField),
+    Value(CustomFlag),
+    Event(KeyHash, EventWord),
+    Type(KeyHash, TypeWord),
+}
+
+/// `NAME:VALUE=MEANING`: a flag that is true if the key has this value, and what the trace has had there so far.
+#[derive(Clone, Debug)]
+struct CustomFlag {
+    key: KeyHash,
+    name: String,
+    value: String,
+    flag: TraceField,
+    has_occurred: bool,
+    /// Some of the values that the key has had instead.
+    other_values: Vec<String>,
+}
+
+impl CustomFlag {
+    /// Returns whether a value is this one, and remembers what has occurred.
+    fn observe(&mut self, value: &Json<'_>) -> bool {
+        let text = value.to_string();
+        let is_equal = text == self.value;
+        // `true` is no typo, even if the flag is always false.
+        let is_boolean = matches!(value, Json::Bool(_)) && self.value.parse::<bool>().is_ok();
+        self.has_occurred |= is_equal || is_boolean;
+        if !self.has_occurred && self.other_values.len() < OTHER_VALUES_MAX {
+            let other_value = short(text.as_bytes());
+            if !self.other_values.contains(&other_value) {
+                self.other_values.push(other_value);
+            }
+        }
+        is_equal
+    }
+}
+
+impl FromStr for FieldSpelling {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let (subject, meaning) = text.rsplit_once('=').ok_or("expected NAME=MEANING")?;
+        let (name, value) = match subject.split_once(':') {
+            Some((name, value)) => (name, Some(value)),
+            None => (subject, None),
+        };
+        let key = KeyHash::of(name);
+        if key == KeyHash::ROOT {
+            return Err("the name is missing".to_owned());
+        }
+        let meaning = normalize(meaning);
+        let has_meaning =
+            |field: &TraceField| field.spellings().any(|word| normalize(word) == meaning);
+        let field = FIELDS.iter().map(|row| row.field).find(has_meaning);
+        let Some(value) = value else {
+            let field =
+                field.ok_or_else(|| expected_meanings(FIELDS.iter().map(|row| row.spellings)))?;
+            return Ok(Self(SpellingKind::Field(key, field)));
+        };
+        let is_name_of = |field: TraceField| field.spellings().any(|word| KeyHash::of(word) == key);
+        if is_name_of(TraceField::Event) {
+            let event = parse_meaning(&EVENT_WORDS, &meaning)?;
+            return Ok(Self(SpellingKind::Event(KeyHash::of(value), event)));
+        }
+        if is_name_of(TraceField::Type) {
+            let message_type = parse_meaning(&TYPE_WORDS, &meaning)?;
+            return Ok(Self(SpellingKind::Type(KeyHash::of(value), message_type)));
+        }
+        let Some(flag @ (TraceField::Success | TraceField::Reject | TraceField::PreVote)) = field
+        else {
+            return Err("NAME:VALUE can mean success, reject or prevote".to_owned());
+        };
+        Ok(Self(SpellingKind::Value(CustomFlag {
+            key,
+            name: option_word(name),
+            value: value.to_owned(),
+            flag,
+            has_occurred: false,
+            other_values: Vec::new(),
+        })))
+    }
+}
+
+fn parse_meaning<W: Copy>(table: &[(W, &'static str)], word: &str) -> Result<W, String> {
+    match table.iter().find(|(_, words)| words.split(' ').any(|known| known == word)) {
+        Some((meaning, _)) => Ok(*meaning),
+        None => Err(expected_meanings(table.iter().map(|(_, words)| *words))),
+    }
+}
+
+fn expected_meanings(rows: impl Iterator<Item = &'static str>) -> String {
+    let words: Vec<_> = rows.filter_map(|row| row.split(' ').next()).collect();
+    format!("expected one of these after `=`: {}", words.join(", "))
+}
+
+/// All names that a trace may use.
+#[derive(Clone, Debug)]
+pub struct FieldNames {
+    /// For each scope and key: its rank among the spellings, and its meaning.
+    keys: [LookupMap<KeyHash, (u8, TraceField)>; 3],
+    events: Vec<(KeyHash, EventWord)>,
+    /// From `--field`.
+    custom: Vec<SpellingKind>,
+    /// A cache for [`Self::words`].
+    words: LookupMap<KeyHash, NameWords>,
+}
+
+impl FieldNames {
+    pub fn new(spellings: &[FieldSpelling]) -> Self {
+        let custom: Vec<_> = spellings.iter().map(|spelling| spelling.0.clone()).collect();
+        let mut keys: [LookupMap<_, _>; 3] = Default::default();
+        let mut events = Vec::new();
+        let mut add_key = |key, rank, field: TraceField| {
+            for scope in FIELDS[field as usize].scopes {
+                keys[*scope as usize].insert(key, (rank, field));
+            }
+        };
+        for row in FIELDS {
+            for (word, rank) in row.field.spellings().zip(CUSTOM_RANK + 1..) {
+                add_key(KeyHash::of(word), rank, row.field);
+            }
+        }
+        for spelling in &custom {
+            match *spelling {
+                SpellingKind::Field(key, field)
+                | SpellingKind::Value(CustomFlag { key, flag: field, .. }) => {
+                    add_key(key, CUSTOM_RANK, field);
+                }
+                SpellingKind::Event(key, word) => events.push((key, word)),
+                SpellingKind::Type(..) => {}
+            }
+        }
+        for key in ENTRY_SPELLINGS.map(KeyHash::of) {
+            let body_keys = &mut keys[KeyScope::Body as usize];
+            if body_keys.get(&key).is_some_and(|(rank, _)| *rank != CUSTOM_RANK) {
+                body_keys.remove(&key);
+            }
+        }
+        for (event, words) in EVENT_WORDS {
+            events.extend(words.split(' ').map(|word| (KeyHash::of(word), event)));
+        }
+        Self { keys, events, custom, words: LookupMap::default() }
+    }
+
+    pub fn event(&self, word: &str) -> Option<EventWord> {
+        let key = KeyHash::of(word);
+        self.events.iter().find(|(event_key, _)| *event_key == key).map(|(_, event)| *event)
+    }
+
+    /// What `--field type:WORD` says of a type.
+    pub fn custom_type(&self, word: &str) -> Option<TypeWord> {
+        let key = KeyHash::of(word);
+        self.custom.iter().find_map(|spelling| match spelling {
+            SpellingKind::Type(known, meaning) if *known == key => Some(*meaning),
+            _ => None,
+        })
+    }
+
+    pub fn message_type(&self, word: &str) -> Option<TypeWord> {
+        if let Some(meaning) = self.custom_type(word) {
+            return Some(meaning);
+        }
+        let normalized = normalize(word);
+        for (meaning, parts) in TYPE_WORDS {
+            if parts.split(' ').any(|part| normalized.contains(part)) {
+                return Some(meaning);
+            }
+        }
+        split(word).iter().find_map(|initials| match initials.as_str() {
+            "ae" => Some(TypeWord::Raft(RequestKind::Append)),
+            "rv" => Some(TypeWord::Raft(RequestKind::Vote)),
+            _ => None,
+        })
+    }
+
+    pub fn has_custom_names(&self) -> bool {
+        !self.custom.is_empty()
+    }
+
+    /// Whether a field has a spelling of `type`.
+    pub fn is_type(&self, raw: RawField<'_>) -> bool {
+        let meaning = self.keys[KeyScope::Body as usize].get(&raw.key);
+        meaning.is_some_and(|(_, field)| *field == TraceField::Type)
+    }
+
+    /// Whether a `--field` gives this meaning to a field. Several may name it, each for another type of message.
+    pub fn has_custom_meaning(&self, raw: RawField<'_>, field: TraceField) -> bool {
+        self.custom.iter().any(|spelling| match *spelling {
+            SpellingKind::Field(key, meaning) if meaning == field => {
+                key == raw.key || key == KeyHash::of(raw.name())
+            }
+            _ => false,
+        })
+    }
+
+    /// Why a `--field NAME:VALUE` is not to be trusted: the field has had only other values. No verdict may rest on
+    /// that. A trace may pass without a rare value, but not if every reply was read as a no.
+    pub fn unseen_value_error(&self, has_verdict: bool) -> Option<String> {
+        let flags = || {
+            self.custom.iter().filter_map(|spelling| match spelling {
+                SpellingKind::Value(value) => Some(value),
+                _ => None,
+            })
+        };
+        let has_yes =
+            flags().any(|custom| custom.flag == TraceField::Success && custom.has_occurred);
+        let unseen = flags()
+            .filter(|custom| !custom.has_occurred && !custom.other_values.is_empty())
+            .find(|custom| has_verdict || (custom.flag == TraceField::Success && !has_yes))?;
+        Some(format!(
+            "--field says that the value {} of {} means {}, but it never occurs; the trace has {}",
+            short(unseen.value.as_bytes()),
+            unseen.name,
+            unseen.flag.word(),
+            unseen.other_values.join(", ")
+        ))
+    }
+
+    /// The fields of an object, and of the objects in it.
+    pub fn fields<'j>(&mut self, scope: KeyScope, object: &'j Json<'j>) -> Fields<'j> {
+        let mut fields = Fields::default();
+        self.gather(scope, object, None, &mut fields);
+        fields
+    }
+
+    /// The words of a field's path. Every line has the same few paths, so they are kept.
+    pub fn words(&mut self, fields: &Fields<'_>, raw: RawField<'_>) -> NameWords {
+        if let Some(words) = self.words.get(&raw.key) {
+            return *words;
+        }
+        let parent = fields.parent_of(raw).map(|parent| self.words(fields, parent));
+        let words = NameWords::of(raw.name(), parent, self.is_wrapper(raw.name()));
+        if self.words.len() >= CACHED_PATHS_MAX {
+            self.words.clear();
+        }
+        self.words.insert(raw.key, words);
+        words
+    }
+
+    /// Whether a key holds the whole message, as in `{"AppendEntries": {...}}`. A key such as `snapshot` may hold only
+    /// a part of one, with a term that is not the sender's.
+    fn is_wrapper(&self, name: &str) -> bool {
+        let normalized = normalize(name);
+        match self.message_type(name) {
+            Some(TypeWord::Raft(RequestKind::Snapshot)) => normalized.starts_with("install"),
+            Some(TypeWord::Raft(_)) => true,
+            _ => WRAPPERS.contains(&&*normalized),
+        }
+    }
+
+    /// Adds the members of an object to `fields`, and descends into nested objects that have no meaning themselves.
+    fn gather<'j>(
+        &mut self,
+        scope: KeyScope,
+        object: &'j Json<'j>,
+        parent: Option<RawField<'j>>,
+        fields: &mut Fields<'j>,
+    ) {
+        let parent_key = parent.map_or(KeyHash::ROOT, |parent| parent.key);
+        let is_wrapped = scope == KeyScope::Body
+            && parent.is_some_and(|parent| self.words(fields, parent).is_wrapper);
+        let parent = parent.map(|parent| fields.add_parent(parent));
+        for member @ (name, value) in object.members() {
+            let raw = RawField { key: parent_key.extend(name), parent, member };
+            let keys = &self.keys[scope as usize];
+            let mut key = raw.key;
+            let mut rank_offset = 0;
+            let mut meaning = keys.get(&key);
+            if meaning.is_none() && is_wrapped {
+                key = KeyHash::of(name);
+                rank_offset = WRAPPED_RANK;
+                meaning = keys.get(&key);
+            }
+            match meaning.copied() {
+                Some((CUSTOM_RANK, field)) if can_hold(field, value) => {
+                    let value = self.apply_custom_flag(key, value);
+                    fields.offer(
+                        field,
+                        KnownField { rank: rank_offset, source: Source::Custom, value, raw },
+                    );
+                }
+                Some((rank, field)) if can_hold(field, value) => {
+                    let rank = rank + rank_offset;
+                    fields.offer(field, KnownField { rank, source: Source::Spelling, value, raw });
+                }
+                _ if value.members().is_empty() => fields.unknown.push(raw),
+                _ => self.gather(scope, value, Some(raw), fields),
+            }
+        }
+    }
+
+    /// The value itself, or the flag that `--field NAME:VALUE` makes of it.
+    fn apply_custom_flag<'j>(&mut self, key: KeyHash, value: &'j Json<'j>) -> &'j Json<'j> {
+        let mut result = value;
+        let mut has_matched = false;
+        for spelling in &mut self.custom {
+            if let SpellingKind::Value(flag) = spelling
+                && flag.key == key
+            {
+                has_matched |= flag.observe(value);
+                result = if has_matched { &Json::Bool(true) } else { &Json::Bool(false) };
+            }
+        }
+        result
+    }
+}
+
+/// Whether a field can have this value. An object under a name such as `last_log` has fields of its own.
+fn can_hold(field: TraceField, value: &Json<'_>) -> bool {
+    match (field, value) {
+        (TraceField::Body, value) => matches!(value, Json::Object(_)),
+        (TraceField::Command | TraceField::Ignore, _) => true,
+        (TraceField::Entries, value) => value.members().is_empty(),
+        (_, value) => !matches!(value, Json::Object(_)),
+    }
+}

@@ -1,0 +1,570 @@
+//! Wording of a row in the Why pane: one sentence for a server's step, and the reason for its most important part.
+//!
+//! Only the obvious is left out, and a refusal has its reason in the sentence itself. If the line is too short, the
+//! clauses use their brief forms, and the pane wraps the result.
+
+use super::words::clipped_for_line;
+use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::node::Event;
+use crate::raft::node::event::words::{Actor, count, entries, nodes};
+use crate::raft::node::event::{AppendDenial, CampaignCause};
+use crate::raft::text::join_with;
+use crate::session::feed::retries::is_lasting_loss;
+use crate::sim::cluster::ClusterEvent;
+use crate::sim::cluster::event::{Cause, EventId, Fact, Outcome};
+use crate::sim::explain::{Explanation, dismisses_reply};
+use crate::tui::context::View;
+use crate::tui::context::deletions::Deletion;
+use crate::tui::context::log_check::describe_back_off;
+use crate::tui::feed::digest::{has_event, is_rejection};
+use crate::tui::feed::disk_write::DiskWrite;
+use crate::tui::feed::filter::FeedFilter;
+use crate::tui::feed::recurrence::{Extension, is_repeat};
+use crate::tui::feed::refusals::{ShortReason, short_reason};
+use crate::tui::feed::rejections::{RejectionCount, count_rejections};
+use crate::tui::feed::request_names::explain_with_request_names;
+use crate::tui::feed::rows::FeedRow;
+use crate::tui::toolkit::pen::columns;
+use std::fmt::Write;
+
+/// The most voters that a win lists by name.
+const VOTERS_NAMED_MAX: usize = 7;
+/// The most deleted entries that a row lists by their commands.
+const COMMANDS_NAMED_MAX: usize = 8;
+
+/// The wording of one row.
+pub struct StepWords<'a> {
+    /// The row's sentence: `s4 s5 append #6 and commit #5`.
+    pub what: String,
+    view: &'a View<'a>,
+    row: &'a FeedRow,
+    /// The first event of the row's step.
+    first: &'a ClusterEvent,
+    /// The clauses of [`Self::what`], if the row is a server's step.
+    clauses: Vec<Clause<'a>>,
+}
+
+/// A reason and its source. They are kept apart, so that the source stays visible if the reason is cut short.
+#[derive(Default)]
+pub(crate) struct CitedReason {
+    text: String,
+    section: Option<&'static str>,
+}
+
+impl CitedReason {
+    fn plain(text: String) -> Self {
+        Self { text, section: None }
+    }
+
+    /// ` (§5.3)`, or nothing.
+    pub(crate) fn citation(&self) -> String {
+        self.section.map_or(String::new(), |section| format!(" ({section})"))
+    }
+
+    pub(crate) fn full_text(&self) -> String {
+        format!("{}{}", self.text, self.citation())
+    }
+}
+
+/// One part of a step.
+struct Clause<'a> {
+    event: &'a ClusterEvent,
+    /// The event's index within the step.
+    index: usize,
+    text: String,
+    /// The form of `text` for a line that is too short.
+    brief: String,
+    importance: Importance,
+    /// Set if the event is a refusal.
+    refusal: Option<ShortReason>,
+}
+
+/// The importance of an event within its step, lowest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Importance {
+    /// It only leads up to the rest.
+    Preliminary,
+    Ordinary,
+    TurningPoint,
+    Deletion,
+    RuleOff,
+}
+
+impl<'a> StepWords<'a> {
+    /// Words a row whose step has these events (at least one), for lines of `width` columns.
+    pub fn of(view: &'a View<'a>, row: &'a FeedRow, step: &[&'a ClusterEvent], width: u16) -> Self {
+        let first = step[0];
+        let without_clauses = |what| Self { what, view, row, first, clauses: Vec::new() };
+        if let Some(invariant) = row.alarm {
+            return without_clauses(format!("{} {}", view.theme.signs.no, invariant.row().word));
+        }
+        let repeat_note = if row.count == 1 || is_series(view, row, first) {
+            String::new()
+        } else if hides_retries(view, first) {
+            " (repeatedly)".to_owned()
+        } else {
+            format!(" ({} times)", row.count)
+        };
+        if let Fact::Lost { from, kind, .. } = first.fact {
+            let to: NodeSet = receivers(view, row, first).into_iter().collect();
+            return without_clauses(format!(
+                "{from}'s {} to {} is lost{repeat_note}",
+                kind.name(),
+                nodes(to)
+            ));
+        }
+        let subject = subject(view, row, first);
+        let free_width = width.saturating_sub(columns(&subject) + columns(&repeat_note));
+        let mut clauses = step_clauses(view, row, step);
+        shorten_to_fit(&mut clauses, free_width);
+        let what = format!("{subject}{}{repeat_note}", join_clauses(&clauses));
+        Self { what, view, row, first, clauses }
+    }
+
+    /// The line below the row in Why: the reason, if it adds a fact, or what a rejection leads to.
+    pub(crate) fn second_line(&self) -> Option<CitedReason> {
+        // An event that is due to a rule being off always shows its reason.
+        let Some(main) = self.main_clause().filter(|clause| clause.event.off.is_none()) else {
+            return Some(self.cited_reason());
+        };
+        let event = main.event;
+        if let Some(deletion) = Deletion::by_event(self.view.simulation, event) {
+            return Some(self.deletion_reason(event, deletion));
+        }
+        if let Fact::Written { .. } = event.fact
+            && let Some(server) = self.stopped_writer()
+        {
+            return Some(CitedReason::plain(format!("but {server}'s disk does not sync")));
+        }
+        let cited =
+            |text| CitedReason { text, section: self.view.simulation.explain(event).section() };
+        match event.fact {
+            Fact::Node(Event::AppendRefused {
+                from,
+                prev,
+                why: AppendDenial::TooShort { .. } | AppendDenial::Conflict { .. },
+                ..
+            }) if self.row.others.is_empty()
+                && !self.view.hides_answers
+                && !has_changed_role(self.view, from, event) =>
+            {
+                let follower = event.node?;
+                let next_try = self
+                    .view
+                    .log_checks()
+                    .and_then(|checks| checks.describe_next_attempt(self.view, follower, prev))
+                    .or_else(|| describe_back_off(self.view, from, follower, prev.index))?;
+                Some(cited(next_try))
+            }
+            _ if main.refusal.as_ref().is_some_and(|reason| reason.is_complete) => None,
+            Fact::Node(Event::Leader { votes, members, .. })
+                if were_all_rules_on(self.view, event) =>
+            {
+                let text = format!("because {} of {members} votes is a majority", votes.len());
+                Some(CitedReason { text, section: Some("§5.2") })
+            }
+            Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
+            // With a rule off, a reply may not wait for the disk.
+            Fact::Written { .. } if were_all_rules_on(self.view, event) => {
+                match disk_write(self.view, self.row) {
+                    Some(DiskWrite { delays_reply: true, due, .. }) => Some(CitedReason::plain(
+                        format!("and will reply when that is done, at tick {due} or later"),
+                    )),
+                    _ => Some(self.cited_reason()),
+                }
+            }
+            // The user already knows who pressed the key.
+            _ if reason_only_names_user(self.view, event) => None,
+            _ => match main.refusal.as_ref().and_then(|reason| reason.evidence.as_ref()) {
+                // Do not repeat the part of the reason that is in the row.
+                Some(evidence) if self.has_common_reason(main) => Some(cited(evidence.clone())),
+                _ => Some(self.cited_reason()),
+            },
+        }
+    }
+
+    /// One of the row's servers whose writes wait for a disk that does not sync.
+    fn stopped_writer(&self) -> Option<NodeId> {
+        let others = self.row.others.iter().filter_map(|it| self.view.simulation.feed().get(*it));
+        std::iter::once(self.first).chain(others).find_map(|event| {
+            let Fact::Written { save, .. } = event.fact else { return None };
+            let node = self.view.cluster.node(event.node?)?;
+            (!node.syncs() && node.is_save_pending(save)).then(|| node.id())
+        })
+    }
+
+    fn deletion_reason(&self, event: &ClusterEvent, deletion: Deletion<'_>) -> CitedReason {
+        if !matches!(event.fact, Fact::Node(Event::Truncated { .. })) {
+            return CitedReason::plain(deletion.reason());
+        }
+        if !deletion.was_never_committed() {
+            return self.cited_reason();
+        }
+        let explanation = self.view.simulation.explain_as(event, self.row.wording());
+        let text = format!("{}, and was never committed", explanation.because);
+        CitedReason { text, section: explanation.section() }
+    }
+
+    /// The clause that the reason is about.
+    fn main_clause(&self) -> Option<&Clause<'a>> {
+        self.clauses.iter().max_by_key(|clause| clause.importance)
+    }
+
+    /// Whether a clause has the same reason on all of the row's servers.
+    fn has_common_reason(&self, clause: &Clause<'_>) -> bool {
+        let simulation = self.view.simulation;
+        let because = simulation.explain(clause.event).because;
+        self.row.others.iter().all(|step_start| {
+            // The same event in another server's identical step.
+            let counterpart = simulation.feed().get(step_start + clause.index);
+            counterpart.is_none_or(|event| simulation.explain(event).because == because)
+        })
+    }
+
+    /// `because ...`, with the section of the paper.
+    pub fn reason(&self) -> String {
+        self.cited_reason().full_text()
+    }
+
+    fn cited_reason(&self) -> CitedReason {
+        let Self { view, row, first, .. } = *self;
+        if let Some(invariant) = row.alarm {
+            let mut violations = view.simulation.violations().iter();
+            let violation = violations
+                .find(|violation| violation.event == first.id && violation.invariant == invariant);
+            let text = violation.map(|violation| format!("because {violation}"));
+            return CitedReason::plain(text.unwrap_or_default());
+        }
+        if let Fact::Lost { from, why, .. } = first.fact {
+            let to = receivers(view, row, first).into_iter().collect();
+            let because = view.simulation.reason_for(first, |actor| why.clause_by(from, to, actor));
+            let note =
+                if hides_retries(view, first) { "; lost retries are not listed" } else { "" };
+            return CitedReason::plain(format!("because {because}{note}"));
+        }
+        let Some(main) = self.main_clause() else {
+            return CitedReason::default();
+        };
+        if !self.has_common_reason(main) {
+            let explanation = view.simulation.explain(main.event);
+            // The servers' reasons differ, so name the server whose reason this is.
+            let brief = Explanation { what: explanation.brief.clone(), ..explanation };
+            let text = format!("{} {}", brief.sentence(), brief.reason());
+            return CitedReason { text, section: brief.section() };
+        }
+        let explanation = view.simulation.explain_as(main.event, row.wording());
+        let section = explanation.section();
+        // An answer to a client follows from what comes before it, so it shares that reason.
+        let mut later_clauses = self.clauses.iter().filter(|clause| clause.index > main.index);
+        if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
+            return CitedReason { text: explanation.reason(), section };
+        }
+        // Name the clause, or the reader would attach the reason to the last one. A deletion's reason names its entry.
+        let text = match main.event.fact {
+            Fact::Node(Event::Truncated { .. }) if !explanation.has_although => explanation.because,
+            _ => format!("{} {} {}", row.wording().it, main.brief, explanation.reason()),
+        };
+        CitedReason { text, section }
+    }
+}
+
+/// The row's servers, followed by a space: `s1 and s2 `, `s1 s2 s3 `. Empty if it has none.
+fn subject(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> String {
+    let feed = view.simulation.feed();
+    let mut servers: Vec<_> = first.node.into_iter().collect();
+    servers.extend(row.others.iter().filter_map(|&position| feed.get(position)?.node));
+    servers.sort_unstable();
+    if let [a, b] = servers[..] {
+        return format!("{a} and {b} ");
+    }
+    let mut names = String::new();
+    for server in servers {
+        let _ = write!(names, "{server} ");
+    }
+    names
+}
+
+/// Whether an event's reason says only that the user did it.
+fn reason_only_names_user(view: &View<'_>, event: &ClusterEvent) -> bool {
+    let has_no_other_reason = match event.fact {
+        Fact::Node(Event::Campaign { why, .. }) => why == CampaignCause::Asked,
+        Fact::Copied { .. }
+        | Fact::TimeoutSet { .. }
+        | Fact::CrashArmed(_)
+        | Fact::Set(_)
+        | Fact::LoadSet { .. } => event.cause == Cause::Hand,
+        _ => false,
+    };
+    has_no_other_reason && matches!(view.simulation.actor(event), Actor::Person | Actor::You)
+}
+
+fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -> Vec<Clause<'a>> {
+    let step_has = |predicate: fn(&Event) -> bool| {
+        step.iter().any(|event| matches!(&event.fact, Fact::Node(event) if predicate(event)))
+    };
+    let adopts_term = step_has(|event| matches!(event, Event::TermAdopted { .. }));
+    let is_campaign = step_has(|event| matches!(event, Event::Campaign { .. }));
+    let deletes = step_has(|event| matches!(event, Event::Truncated { .. }));
+    let mut clauses = Vec::with_capacity(step.len());
+    for (index, &event) in step.iter().enumerate() {
+        let (mut text, mut brief) = predicates(view, row, event);
+        // Another clause names the term already.
+        if adopts_term && matches!(event.fact, Fact::Node(Event::VoteGranted { .. })) {
+            text.clone_from(&brief);
+        }
+        // Without its sender, the new entry could be taken for the deleted one.
+        if deletes && let Fact::Node(Event::Taken { from, first, last, .. }) = event.fact {
+            text = format!("append{} {from}'s {}", row.wording().s, entries(first, last));
+            brief.clone_from(&text);
+        }
+        let refusal = short_reason(event, row.wording());
+        clauses.push(Clause {
+            event,
+            index,
+            text,
+            brief,
+            importance: importance(view, event),
+            refusal,
+        });
+    }
+    if is_campaign {
+        // Obvious: every candidate votes for itself, and then has one vote.
+        clauses.retain(|clause| clause.importance > Importance::Preliminary);
+    }
+    // Obvious: a new entry has too few copies, a read that is answered was confirmed, a winner has the votes that it
+    // names, and entries come from the leader that a server follows.
+    let answers_client = step.iter().any(|event| matches!(event.fact, Fact::Answered { .. }));
+    let appends = step_has(|event| matches!(event, Event::Appended { .. }));
+    let wins = step_has(|event| matches!(event, Event::Leader { .. }));
+    let accepts_entries = step_has(|event| matches!(event, Event::Taken { .. }));
+    clauses.retain(|clause| match clause.event.fact {
+        _ if clause.event.off.is_some() => true,
+        _ if dismisses_reply(clause.event) => !adopts_term,
+        Fact::Node(Event::CommitHeld { .. }) => !appends,
+        Fact::Node(Event::ReadProved { .. }) => !answers_client,
+        Fact::Node(Event::VoteCounted { .. }) => !wins,
+        Fact::Node(Event::Follows { .. }) => !accepts_entries,
+        _ => true,
+    });
+    clauses.dedup_by(|next, previous| next.text == previous.text);
+    clauses
+}
+
+/// The predicate of an event's sentence, in full and in brief. A row knows more than the event alone: how often it was
+/// repeated, and what came before it.
+fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, String) {
+    let wording = row.wording();
+    let verb_ending = wording.s;
+    let Explanation { what: text, brief, .. } =
+        explain_with_request_names(view.simulation, event, wording, clipped_for_line);
+    if let Some(deletion) = Deletion::by_event(view.simulation, event) {
+        let verb = if deletion.is_loss() { "lose" } else { "delete" };
+        let deletes = format!("{verb}{verb_ending} {}", deleted_entries(deletion));
+        return match event.fact {
+            Fact::Node(Event::Truncated { .. }) => (deletes.clone(), deletes),
+            Fact::Node(_) => (format!("{deletes} and {text}"), format!("{deletes} and {brief}")),
+            _ => (format!("{text} and {deletes}"), format!("{brief} and {deletes}")),
+        };
+    }
+    match event.fact {
+        // The reason that follows is that of the newest rejection alone.
+        Fact::Node(Event::AppendRefused { from, .. }) if is_series(view, row, event) => {
+            let rejects = format!("reject{verb_ending} {}", rejected_appends(view, row));
+            (format!("{rejects} from {from}; the last"), format!("{rejects}; last"))
+        }
+        // The result is the whole point of a read.
+        Fact::Answered {
+            outcome: Outcome::Value(_) | Outcome::Absent | Outcome::Seen { .. },
+            ..
+        } => (text.clone(), text),
+        Fact::Node(Event::VoteDenied { to, .. }) => (text, format!("refuse{verb_ending} {to}")),
+        Fact::Node(Event::Leader { votes, members, .. }) => {
+            let support = match votes.len() {
+                1 if event.node.is_some_and(|node| votes.contains(node)) => {
+                    "its own vote".to_owned()
+                }
+                2..=VOTERS_NAMED_MAX => {
+                    format!("the votes of {}", join_with("and", votes.iter()))
+                }
+                count => format!("{count} of {members} votes"),
+            };
+            (format!("{text} with {support}"), format!("{brief} with {support}"))
+        }
+        Fact::Written { .. } => match disk_write(view, row) {
+            Some(DiskWrite { content, .. }) => {
+                let text = format!("{} writing {content} to disk", wording.is);
+                (text.clone(), text)
+            }
+            None => (text, brief),
+        },
+        _ => match recurrence_note(view, row, event) {
+            Some(note) => (format!("{text} {note}"), format!("{brief} {note}")),
+            None => (text, brief),
+        },
+    }
+}
+
+/// `x=5 (#2, term 1)`, `#2 (term 1)` or `#2-9`.
+fn deleted_entries(deletion: Deletion<'_>) -> String {
+    let range = deletion.range();
+    match (deletion.commands(COMMANDS_NAMED_MAX), deletion.only_term()) {
+        (Some(commands), Some(term)) => format!("{commands} ({range}, term {term})"),
+        (Some(commands), None) => format!("{commands} ({range})"),
+        (None, Some(term)) if deletion.is_single() => format!("{range} (term {term})"),
+        (None, _) => range,
+    }
+}
+
+/// Whether a row stands for a series of rejections. It has the count in its own clause: `rejects 2 appends`.
+fn is_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> bool {
+    row.count > 1 && is_rejection(first) && view.ui.filter == FeedFilter::Off
+}
+
+/// What a series has rejected: `6 appends`, or `6 appends and 2 repeats`. It has no number unless that is known, and is the
+/// same for all of the row's servers.
+fn rejected_appends(view: &View<'_>, row: &FeedRow) -> String {
+    let describe = |position: usize| {
+        let RejectionCount { total, repeats } = count_rejections(view.simulation.feed(), position)?;
+        if repeats == 0 || view.cluster.rules().is_pipelining() {
+            return Some(format!("{total} appends"));
+        }
+        let appends = count((total - repeats) as u64, "append", "appends");
+        Some(format!("{appends} and {}", count(repeats as u64, "repeat", "repeats")))
+    };
+    let text = describe(row.newest);
+    let is_common = row.others.iter().all(|&other| describe(other) == text);
+    text.filter(|_| is_common).unwrap_or_else(|| "more appends".to_owned())
+}
+
+/// Whether the feed leaves out the retries that are lost in the same way as this message.
+fn hides_retries(view: &View<'_>, event: &ClusterEvent) -> bool {
+    let is_retry = matches!(event.fact, Fact::Node(Event::Retried { .. }));
+    !view.cluster.rules().is_pipelining() && (is_retry || is_lasting_loss(event))
+}
+
+/// The words that follow an event's predicate because it is the first of its kind, or because a retry has repeated it.
+fn recurrence_note(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> Option<&'static str> {
+    let feed = view.simulation.feed();
+    let before = |end: usize| (0..end).filter_map(|position| feed.get(position));
+    if let Some(extension) = Extension::of(event) {
+        let is_first = extension.first_use(before(feed.len()))?.id == event.id;
+        return is_first.then(|| extension.citation());
+    }
+    let repeats = |position: &usize| {
+        feed.get(*position).is_some_and(|event| is_repeat(event, before(*position).rev()))
+    };
+    // A second vote in one term would look like a mistake.
+    let is_same_vote = matches!(event.fact, Fact::Node(Event::VoteGranted { .. }))
+        && repeats(&row.place?)
+        && row.others.iter().all(repeats);
+    is_same_vote.then_some("again")
+}
+
+/// Whether a server has changed its role or term since an event, so that its present state says nothing about that event.
+fn has_changed_role(view: &View<'_>, server: NodeId, event: &ClusterEvent) -> bool {
+    let changes = view.simulation.feed().timeline().role_changes();
+    changes.take_while(|change| change.is_after(event.id)).any(|change| change.server == server)
+}
+
+/// Whether all rules were on at an event, and have been ever since.
+fn were_all_rules_on(view: &View<'_>, event: &ClusterEvent) -> bool {
+    let mut later = view.simulation.feed().newest_first().take_while(|later| later.id > event.id);
+    view.cluster.rules().all_hold()
+        && !later.any(|later| matches!(later.fact, Fact::RuleSet { .. }))
+}
+
+fn disk_write(view: &View<'_>, row: &FeedRow) -> Option<DiskWrite> {
+    DiskWrite::at(view.simulation.feed(), row.place?, row.wording())
+}
+
+/// The clauses as one predicate, each refusal with its reason.
+fn join_clauses(clauses: &[Clause<'_>]) -> String {
+    // Only the last clause can have its reason after a colon; the others need parentheses.
+    let with_reason = |(index, clause): (usize, &Clause<'_>)| match &clause.refusal {
+        Some(reason) if index + 1 == clauses.len() => format!("{}: {}", clause.text, reason.text),
+        Some(reason) => format!("{} ({})", clause.text, reason.text),
+        None => clause.text.clone(),
+    };
+    join_with("and", clauses.iter().enumerate().map(with_reason))
+}
+
+/// Switches to the brief forms if several clauses, or a refusal with its reason, do not fit on a line.
+fn shorten_to_fit(clauses: &mut [Clause<'_>], width: u16) {
+    let may_shorten = clauses.len() > 1 || clauses.iter().any(|clause| clause.refusal.is_some());
+    if may_shorten && columns(&join_clauses(clauses)) > width {
+        for clause in clauses {
+            clause.text.clone_from(&clause.brief);
+        }
+    }
+}
+
+/// Whether an event removed entries from a log, other than by compaction.
+pub(crate) fn is_deletion(view: &View<'_>, event: &ClusterEvent) -> bool {
+    Deletion::by_event(view.simulation, event).is_some()
+}
+
+fn importance(view: &View<'_>, event: &ClusterEvent) -> Importance {
+    match event.fact {
+        _ if event.off.is_some() => Importance::RuleOff,
+        _ if is_deletion(view, event) => Importance::Deletion,
+        _ if is_turning_point(event) => Importance::TurningPoint,
+        Fact::Node(Event::VoteGranted { to, .. }) if Some(to) == event.node => {
+            Importance::Preliminary
+        }
+        Fact::Node(
+            Event::TermAdopted { .. }
+            | Event::Follows { .. }
+            | Event::VoteCounted { .. }
+            | Event::PrevoteCounted { .. },
+        ) => Importance::Preliminary,
+        _ => Importance::Ordinary,
+    }
+}
+
+/// Whether an event is a landmark: an election, a new leader, a commit, a truncation, a crash or a partition.
+pub fn is_turning_point(event: &ClusterEvent) -> bool {
+    event.fact.is_crash()
+        || matches!(
+            event.fact,
+            Fact::Node(
+                Event::Campaign { .. }
+                    | Event::Leader { .. }
+                    | Event::Commit { .. }
+                    | Event::Truncated { .. }
+            ) | Fact::Partitioned { .. }
+        )
+}
+
+/// Whether the audience needs to see an event. Routine events are left out, and so are lost messages, which follow from an
+/// earlier action.
+pub(crate) fn is_worth_showing(event: &ClusterEvent) -> bool {
+    event.row().notable && !matches!(event.fact, Fact::Lost { .. } | Fact::Written { .. })
+}
+
+/// The intended recipients of a row's lost messages.
+pub fn receivers(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> Vec<NodeId> {
+    let others = row.others.iter().filter_map(|position| view.simulation.feed().get(*position));
+    let losses = std::iter::once(first).chain(others);
+    let receivers = losses.filter_map(|event| match event.fact {
+        Fact::Lost { to, .. } => Some(to),
+        _ => None,
+    });
+    receivers.collect()
+}
+
+/// The full wording of the row that contains an event.
+pub fn words_of<'a>(view: &'a View<'a>, event: EventId) -> Option<StepWords<'a>> {
+    let feed = view.simulation.feed();
+    let row = view.rows().iter().rfind(|row| has_event(row, feed, event))?;
+    Some(StepWords::of(view, row, &events_of(view, row), u16::MAX))
+}
+
+/// A row's events: those of its step, or the current event of a cause walk.
+pub(crate) fn events_of<'a>(view: &View<'a>, row: &FeedRow) -> Vec<&'a ClusterEvent> {
+    let Some(first_position) = row.place else {
+        return view.ui.walk.iter().map(|walk| &walk.event).collect();
+    };
+    let feed = view.simulation.feed();
+    let positions = first_position..first_position + row.events;
+    positions.filter_map(|position| feed.get(position)).collect()
+}
