@@ -5,7 +5,7 @@ use super::handlers::delivery::SenderAnswer;
 use super::refusal::KeyResult;
 use crate::raft::ids::NodeId;
 use crate::sim::history::Moment;
-use crate::tui::context::keymap::{self, KeyKind, ResolvedKey};
+use crate::tui::context::keymap::{self, BindingId, KeyKind, ResolvedKey};
 use crate::tui::state::{App, Mode, Pane, WarnedKey};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::pace::HELD_MAX;
@@ -141,7 +141,8 @@ impl App {
                     _ => ui.is_text_focused,
                 }
         };
-        is_free.then(|| Key::char(if is_forward { 'n' } else { 'N' }))
+        let binding = if is_forward { BindingId::NextPage } else { BindingId::PreviousPage };
+        is_free.then(|| view.keymap.key(binding))
     }
 
     fn meaning_of(&self, key: Key) -> KeyMeaning {

@@ -2,6 +2,7 @@
 //!
 //! A line of the prompt is refused with a `String` instead, which the prompt shows.
 
+use crate::tui::context::keymap::refusal_text;
 use crate::tui::state::{App, StatusTopic, WarnedKey};
 
 pub(crate) type KeyResult = Result<(), KeyRefusal>;
@@ -62,9 +63,9 @@ impl App {
         }
     }
 
-    /// Turns the reason why a binding is unavailable into a refusal. `NODE` stands for the selected server.
+    /// Turns the reason why a binding is unavailable into a refusal.
     pub(crate) fn binding_refusal(&self, reason: &str) -> KeyRefusal {
-        reason.replace("NODE", &self.ui.selected.to_string()).into()
+        refusal_text(reason, self.ui.selected).into()
     }
 
     /// Refuses while a command is running.

@@ -4,7 +4,7 @@ use super::conditions::{hidden_in_role_play, refuse_if};
 use super::row::{char_key, digits, named_key, row};
 use crate::tui::context::View;
 use crate::tui::context::keymap::Label::{Always, Unless};
-use crate::tui::context::keymap::{KeyBinding, KeyGroup, KeyHandler, Label};
+use crate::tui::context::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler, Label};
 use crate::tui::log_answers::{AnswersPane, Command};
 use crate::tui::state::{App, Mode, Pane, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
@@ -14,6 +14,7 @@ pub(super) const ENTER_LOGS: KeyBinding = row(
     &[char_key('I', App::prompt_for_logs)],
     Unless("own logs", |view| view.ui.answers.is_some(), "edit logs"),
 )
+.id(BindingId::EnterLogs)
 .help("type or paste your own logs, and get the answers to the exam questions")
 .verb("logs 1 1 2 / 1 1 / 1")
 .within(modes![Mode::Panes, Mode::Of(Pane::Lessons)])
@@ -50,13 +51,13 @@ pub(super) const NEXT: KeyBinding = pane_row(
     &[char_key('n', next), named_key(KeyCode::PageDown, next), char_key(' ', next)],
     Always("next"),
 )
-.spelled("n PgDn")
+.spelled_in_help("n PgDn")
 .help("show the next answer")
 .footer(1);
 
 pub(super) const PREVIOUS: KeyBinding =
     pane_row(&[char_key('N', previous), named_key(KeyCode::PageUp, previous)], Always("back"))
-        .spelled("N PgUp")
+        .spelled_in_help("N PgUp")
         .help("go back one question");
 
 pub(super) const CHOOSE_LEADER: KeyBinding = pane_row(

@@ -1,7 +1,7 @@
 //! Builder for keymap rows. The rows themselves are in [`super::table`].
 
 use crate::tui::context::View;
-use crate::tui::context::keymap::{KeyBinding, KeyGroup, KeyHandler, KeyKind, Label};
+use crate::tui::context::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler, KeyKind, Label};
 use crate::tui::state::{Mode, Modes, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 
@@ -46,8 +46,10 @@ pub(super) const fn row(
     label: Label,
 ) -> KeyBinding {
     KeyBinding {
+        id: None,
         keys,
         spelled: "",
+        footer_shows_first_key_only: false,
         label,
         sentence: "",
         in_browser: None,
@@ -58,13 +60,23 @@ pub(super) const fn row(
         refusal: |_| None,
         has_priority: |_| false,
         rank: 0,
+        is_urgent: |_| false,
         kind: KeyKind::Usual,
     }
 }
 
 impl KeyBinding {
+    pub(super) const fn id(self, id: BindingId) -> Self {
+        Self { id: Some(id), ..self }
+    }
+
     pub(super) const fn spelled(self, spelled: &'static str) -> Self {
         Self { spelled, ..self }
+    }
+
+    /// Like `spelled`, but the footer shows only the first key. Use this if some keyboards lack the other keys.
+    pub(super) const fn spelled_in_help(self, spelled: &'static str) -> Self {
+        Self { spelled, footer_shows_first_key_only: true, ..self }
     }
 
     pub(super) const fn help(self, sentence: &'static str) -> Self {
@@ -103,7 +115,11 @@ impl KeyBinding {
         Self { rank, ..self }
     }
 
-    // Each of the remaining methods sets one `KeyKind`, which explains it.
+    pub(super) const fn urgent_if(self, is_urgent: fn(&View<'_>) -> bool) -> Self {
+        Self { is_urgent, ..self }
+    }
+
+    // Each of the remaining methods sets a `KeyKind`. See that type for their meanings.
 
     pub(super) const fn keeps_walk(self) -> Self {
         Self { kind: KeyKind::KeepsWalk, ..self }

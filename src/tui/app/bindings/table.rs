@@ -7,7 +7,8 @@
 //! A row is `row(heading in the help, keys with their handlers, label in the footer)`, and then its options:
 //!
 //! - `Unless(label, condition, other)` shows `label`, or `other` while the condition holds.
-//! - `.footer(rank)` lists the key in the footer, rank 1 first.
+//! - `.id(..)` names the row, so that the footer, the action menu and other code can refer to it.
+//! - `.footer(rank)` lists the key in the footer, rank 1 first. `.urgent_if(..)` says when it displaces other keys there.
 //! - `.verb(..)` is the statement that does the same at the prompt.
 //! - `.within(..)` names the modes in which the key applies; the default is the panes.
 //! - `.has_priority(..)`: while the condition holds, the row gets its keys even if a higher mode binds them too.
@@ -26,8 +27,9 @@ use super::row::{PANES_AND_LISTS, char_key, ctrl_key, digits, named_key, row};
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{Heal, MessageAction, NetworkAction, NodeAction};
 use crate::tui::context::keymap::Label::{Always, Unless};
-use crate::tui::context::keymap::{KeyBinding, KeyGroup, KeyHandler};
+use crate::tui::context::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler};
 use crate::tui::overlays::lists::{branches, rules, safety};
+use crate::tui::screen::bars::footer::urgency;
 use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, HelpPage, LoopRequest, Mode, Pane, StatusTopic, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
@@ -63,7 +65,7 @@ const TO_EFFECT: KeyHandler = |app| app.run_handler(|app| app.walk_causes(FORWAR
 const PREVIOUS_TEXT: KeyHandler = |app| app.run_handler(App::go_to_previous_text);
 const NEXT_TEXT: KeyHandler = |app| app.run_handler(App::go_to_next_text);
 
-/// The keys that go on in a play. Many laptops lack `PgDn`, which is what a presentation clicker sends.
+/// The keys that advance a play. Presentation clickers send `PgDn`, but many laptops lack that key.
 const NEXT: &[(Key, KeyHandler)] =
     &[char_key('n', NEXT_TEXT), named_key(KeyCode::PageDown, NEXT_TEXT)];
 
@@ -73,6 +75,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key(' ', App::run_or_pause)],
         Unless("run", |view| view.ui.is_running, "pause"),
     )
+    .id(BindingId::RunOrPause)
     .help("run or pause the clock; if a play's page is open, press s first")
     .has_priority(|view| {
         view.ui.is_running || !(shows_text_of_play(view) || answers::are_presented(view))
@@ -83,26 +86,32 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('s', |app| app.run_handler(App::advance_one_tick))],
         Always("tick"),
     )
+    .id(BindingId::Tick)
     .help("advance the clock by one tick; in the past, repeat what came next")
     .verb("tick")
     .footer(2),
     row(KeyGroup::Time, &[char_key('e', |app| app.run_handler(App::step_forward))], Always("step"))
+        .id(BindingId::Step)
         .help("go on to the next event, such as a delivery or a timeout")
         .verb("step")
-        .footer(11),
+        .footer(11)
+        .urgent_if(urgency::is_step_urgent),
     row(
         KeyGroup::Time,
         &[char_key('J', |app| app.run_handler(App::follow_selected_server))],
         Always("follow"),
     )
+    .id(BindingId::FollowServer)
     .help("follow the selected server: jump to the next message that it receives")
     .refusal(hidden_in_role_play)
-    .footer(22),
+    .footer(22)
+    .urgent_if(|view| urgency::server_to_follow(view).is_some()),
     row(
         KeyGroup::Time,
         &[char_key('b', |app| app.run_handler(App::go_back_one_tick))],
         Always("back"),
     )
+    .id(BindingId::Back)
     .help("go back by one tick; within the first tick, by one action")
     .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
     .footer(9),
@@ -119,6 +128,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('u', |app| app.run_handler(App::undo_or_leave_play))],
         Always("undo"),
     )
+    .id(BindingId::Undo)
     .help("undo the last action; at either end of a play, leave it")
     .refusal(|view| {
         refuse_if(
@@ -137,6 +147,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         })
         .footer(12),
     row(KeyGroup::Time, &[char_key('O', App::fork)], Always("without it"))
+        .id(BindingId::Fork)
         .help("in the past: branch off, and leave out what you did next")
         .refusal(|view| {
             refuse_if(
@@ -153,10 +164,12 @@ pub static BINDINGS: &[KeyBinding] = &[
         ],
         Always("faster"),
     )
+    .id(BindingId::Faster)
     .help("raise the speed: run the clock faster")
     .refusal(|view| refuse_if(!view.ui.preferences.has_speed(FASTER), "this is the highest speed"))
     .footer(15),
     row(KeyGroup::Time, &[char_key('-', |app| app.change_speed(SLOWER))], Always("slower"))
+        .id(BindingId::Slower)
         .help("lower the speed: run the clock slower")
         .refusal(|view| {
             refuse_if(!view.ui.preferences.has_speed(SLOWER), "this is the lowest speed")
@@ -194,6 +207,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("reset the run; in a lesson, restart its last question or task"),
     row(KeyGroup::Lesson, ANSWERS, Always("answer"))
         .spelled("A-D")
+        .id(BindingId::AnswerQuestion)
         .help("at a question: choose this answer")
         .answers()
         .within(modes![Mode::Question])
@@ -204,7 +218,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .within(modes![Mode::Answered])
         .refusal(|view| Some(no_question_open(view))),
     row(KeyGroup::Lesson, NEXT, Always("skip"))
-        .spelled("n PgDn")
+        .spelled_in_help("n PgDn")
         .help("at a question: skip it")
         .advances_play()
         .within(modes![Mode::Question])
@@ -266,7 +280,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .within(modes![Mode::Task])
         .footer(1),
     row(KeyGroup::Lesson, NEXT, Unless("show me", is_task_done, "next"))
-        .spelled("n PgDn")
+        .spelled_in_help("n PgDn")
         .help("at a task: show how it is done, and go on")
         .advances_play()
         .within(modes![Mode::Task])
@@ -279,6 +293,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         })
         .footer(1),
     row(KeyGroup::Lesson, &[char_key('R', App::start_over)], Always("again"))
+        .id(BindingId::RestartTask)
         .help("at a task: begin it again")
         .within(modes![Mode::Task])
         .footer(12),
@@ -291,7 +306,8 @@ pub static BINDINGS: &[KeyBinding] = &[
     .within(modes![Mode::Task])
     .footer(12),
     row(KeyGroup::Play, NEXT, Always("next"))
-        .spelled("n PgDn")
+        .spelled_in_help("n PgDn")
+        .id(BindingId::NextPage)
         .help("go on to the next page (also Right), or return to the play")
         .advances_play()
         .within(modes![Mode::Play, Mode::Of(Pane::Be)])
@@ -301,7 +317,8 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('N', PREVIOUS_TEXT), named_key(KeyCode::PageUp, PREVIOUS_TEXT)],
         Always("back"),
     )
-    .spelled("N PgUp")
+    .spelled_in_help("N PgUp")
+    .id(BindingId::PreviousPage)
     .help("go back to the page before (also Left), with the cluster as it was")
     .within(modes![Mode::Play])
     .footer(1),
@@ -319,12 +336,15 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('.', |app| app.run_handler(App::run_next_statement))],
         Always("next line"),
     )
+    .id(BindingId::NextStatement)
     .help("run the next statement of the open play")
     .advances_play()
     .refusal(no_next_statement)
-    .footer(4),
+    .footer(4)
+    .urgent_if(|_| true),
     row(KeyGroup::Nodes, digits!(select_server_by_number), Always("select"))
         .spelled("1-9")
+        .id(BindingId::SelectServer)
         .help("select the server with this number")
         .within(modes![Mode::Panes, Mode::Of(Pane::Actions)])
         .footer(17),
@@ -333,6 +353,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('x', |app| app.act_on_server(NodeAction::Crash))],
         Always("crash"),
     )
+    .id(BindingId::Crash)
     .help("crash the selected server: it loses its memory and keeps its disk")
     .verb("crash s1")
     .refusal(|view| refuse_if(!view.selected().is_up(), "NODE is already down: r starts it"))
@@ -342,6 +363,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('r', |app| app.act_on_server(NodeAction::Restart))],
         Always("start"),
     )
+    .id(BindingId::Restart)
     .help("restart the selected server from its disk")
     .verb("restart s1")
     .refusal(|view| refuse_if(view.selected().is_up(), "NODE is up: x crashes it"))
@@ -351,6 +373,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('P', App::pause_or_resume)],
         Unless("pause", |view| view.selected().is_paused(), "resume"),
     )
+    .id(BindingId::PauseServer)
     .help("pause the selected server's process, or resume it")
     .verb("pause s1, resume s1")
     .refusal(|view| refuse_if(!view.selected().is_up(), DOWN)),
@@ -359,24 +382,30 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('t', |app| app.act_on_server(NodeAction::Elect))],
         Always("elect"),
     )
+    .id(BindingId::Elect)
     .help("make the selected server's election timer run out now")
     .verb("elect s1")
     .refusal(no_election_timer)
-    .footer(13),
+    .footer(13)
+    .urgent_if(urgency::is_election_urgent),
     row(
         KeyGroup::Nodes,
         &[char_key('<', |app| app.run_handler(App::ask_for_sender))],
         Always("deliver"),
     )
+    .id(BindingId::Deliver)
     .help("deliver a message to the selected server now: the sender's digit chooses")
     .verb("deliver s3->s2")
     .refusal(nothing_to_deliver)
-    .footer(13),
+    .footer(13)
+    .urgent_if(urgency::is_delivery_urgent),
     row(KeyGroup::Nodes, &[char_key('A', App::open_actions)], Always("actions"))
+        .id(BindingId::Actions)
         .help("list what can be done to the selected server, message or entry")
         .refusal(hidden_in_role_play)
         .footer(6),
     row(KeyGroup::Network, &[char_key('p', App::prompt_for_groups)], Always("split"))
+        .id(BindingId::Split)
         .help("split the network: type the groups, such as 12|345")
         .keeps_walk()
         .verb("partition s1 s2 | s3 s4 s5")
@@ -390,6 +419,7 @@ pub static BINDINGS: &[KeyBinding] = &[
             "rejoin",
         ),
     )
+    .id(BindingId::Isolate)
     .help("cut off the selected server, or connect it again")
     .verb("isolate s1, heal s1")
     .footer(12),
@@ -398,6 +428,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('H', |app| app.act(Action::Network(NetworkAction::Heal(Heal::Everything))))],
         Always("heal"),
     )
+    .id(BindingId::Heal)
     .help("heal all links")
     .verb("heal")
     .refusal(|view| refuse_if(!view.cluster.network().has_cuts(), "no link is cut"))
@@ -416,6 +447,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('d', |app| app.act_on_message(MessageAction::Drop))],
         Always("drop"),
     )
+    .id(BindingId::DropMessage)
     .help("drop the selected message: it is lost")
     .verb("drop m7")
     .refusal(no_message)
@@ -425,6 +457,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('D', |app| app.act_on_message(MessageAction::Duplicate))],
         Always("dup"),
     )
+    .id(BindingId::DuplicateMessage)
     .help("send a second copy of the message")
     .verb("dup m7")
     .refusal(no_message)
@@ -434,6 +467,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('o', |app| app.run_handler(App::toggle_hold))],
         Unless("hold", |view| view.selected_message().is_some_and(|flight| flight.held), "release"),
     )
+    .id(BindingId::HoldMessages)
     .help("hold messages of this kind on this link, or release them")
     .verb("hold s1->s2 append, release s1->s2 append")
     .refusal(no_message)
@@ -443,11 +477,13 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('>', |app| app.act_on_message(MessageAction::Delay(1)))],
         Always("delay"),
     )
+    .id(BindingId::DelayMessage)
     .help("delay the message by one tick")
     .verb("delay m7 1")
     .refusal(no_message)
     .footer(4),
     row(KeyGroup::Clients, &[char_key('c', App::prompt_for_write)], Always("write"))
+        .id(BindingId::Write)
         .help("set, get or delete a key, at the leader or the selected stale leader")
         .keeps_walk()
         .verb("submit set x 5")
@@ -457,6 +493,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('a', |app| app.run_handler(App::toggle_load))],
         Unless("load", |view| view.cluster.load().is_some(), "load off"),
     )
+    .id(BindingId::Load)
     .help("let a client write all the time, or stop it")
     .verb("load 5, load off")
     .footer(14),
@@ -465,6 +502,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key(':', |app| app.open_line(PromptKind::Verb, ""))],
         Always("command"),
     )
+    .id(BindingId::CommandPrompt)
     .help("type any statement, with completion and history")
     .keeps_walk()
     .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Be), Mode::Of(Pane::Help)])
@@ -548,11 +586,13 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[named_key(KeyCode::Enter, |app| app.ui.open_pane(Pane::Details))],
         Always("details"),
     )
+    .id(BindingId::Details)
     .help("show all details of the selected thing")
     .only_finishes_animation()
     .refusal(no_details_to_open)
     .footer(19),
     row(KeyGroup::Moving, &[char_key('w', App::explain_selection)], Always("why"))
+        .id(BindingId::Explain)
         .help("explain the selected thing: why it is so, and what is missing")
         .keeps_walk()
         .verb("why")
@@ -768,12 +808,14 @@ pub static BINDINGS: &[KeyBinding] = &[
     .within(modes![Mode::Prompt])
     .footer(3),
     row(KeyGroup::Window, &[char_key('L', App::open_lessons)], Always("lessons"))
+        .id(BindingId::Lessons)
         .help("list all lessons, challenges, figures of the paper and plays")
         .verb("lessons")
         .footer(3),
     answers::ENTER_LOGS,
     answers::RETURN,
     row(KeyGroup::Window, &[char_key('K', App::toggle_stores)], Always("stores"))
+        .id(BindingId::Stores)
         .help("show the whole table of stores and requests; press again to return")
         .refusal(hidden_in_role_play)
         .footer(24),
@@ -786,12 +828,15 @@ pub static BINDINGS: &[KeyBinding] = &[
     .keeps_walk()
     .footer(14),
     row(KeyGroup::Window, &[char_key('S', App::open_invariants)], Always("invariants"))
+        .id(BindingId::Invariants)
         .help("list the invariants: what must never happen, and what did")
         .verb("safety"),
     row(KeyGroup::Window, &[char_key('!', App::open_rules)], Always("rules"))
+        .id(BindingId::Rules)
         .help("list the rules of Raft, to read them or to switch one off")
         .verb("rules"),
     row(KeyGroup::Window, &[char_key('W', App::prompt_for_save)], Always("save"))
+        .id(BindingId::Save)
         .help("save the run as a play, recording or picture; in a task, your hand-in")
         .keeps_walk(),
     row(
@@ -806,7 +851,8 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('?', App::open_help), named_key(KeyCode::Function(1), App::open_help)],
         Always("help"),
     )
-    .spelled("? F1")
+    .spelled_in_help("? F1")
+    .id(BindingId::Help)
     .help("show the help: type a question there, or a word")
     .keeps_walk()
     .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Be)])
@@ -819,7 +865,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         ],
         Always("close"),
     )
-    .spelled("? F1")
+    .spelled_in_help("? F1")
     .help("close the help; within a search, ? is text")
     .leaves()
     .within(modes![Mode::Of(Pane::Help)]),
@@ -828,6 +874,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('q', |app| app.send_loop_request(LoopRequest::Quit))],
         Always("quit"),
     )
+    .id(BindingId::Quit)
     .help("quit")
     .not_in_browser()
     .leaves()
@@ -840,6 +887,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     )
     .help("show only the essentials, for a projector; press again to return"),
     row(KeyGroup::Window, &[char_key('z', App::toggle_zoom)], Always("zoom"))
+        .id(BindingId::Zoom)
         .help("zoom in on the pane with the focus; press again to return"),
     row(KeyGroup::Window, &[char_key('T', App::next_theme)], Always("theme"))
         .help("change the colours: dark, light, 16 colours, none"),
@@ -861,6 +909,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[named_key(KeyCode::Esc, App::close_or_cancel)],
         Unless("close", ends_role_play, "end game"),
     )
+    .id(BindingId::Close)
     .help("close what is open, or cancel what has begun; never quits")
     .in_browser("close what is open, or cancel what has begun")
     .leaves()

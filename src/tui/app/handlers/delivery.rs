@@ -2,7 +2,9 @@
 
 use crate::raft::ids::NodeId;
 use crate::sim::explain::election::deliver_oldest;
+use crate::tui::app::bindings::KEYMAP;
 use crate::tui::app::refusal::KeyResult;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::screen::network::inbox;
 use crate::tui::state::App;
 use crate::tui::toolkit::input::{Key, KeyCode};
@@ -18,7 +20,7 @@ pub(in crate::tui::app) enum SenderAnswer {
 
 impl SenderAnswer {
     pub(in crate::tui::app) fn of(key: Key) -> Option<Self> {
-        if key == Key::plain(KeyCode::Enter) || key == Key::char('<') {
+        if key == Key::plain(KeyCode::Enter) || key == KEYMAP.key(BindingId::Deliver) {
             Some(Self::OnlySender)
         } else if key == Key::plain(KeyCode::Esc) {
             Some(Self::Cancel)

@@ -5,7 +5,10 @@ use crate::raft::node::ChangeKind;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::RequestId;
 use crate::sim::explain::why::ahead::{is_answer, wait_for};
+use crate::sim::play::Statement;
+use crate::sim::play::print::statement_text;
 use crate::tui::app::handlers::actions::STATEMENT_STEPS_MAX;
+use crate::tui::app::prompts::Plan;
 use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::context::words;
 use crate::tui::overlays::lists::actions::{Menu, MenuAction, MenuItem, MenuRow, menu};
@@ -57,7 +60,16 @@ impl App {
         self.ui.close_overlay();
         match action {
             MenuAction::Press(key) => self.press(key),
-            MenuAction::Run(statement) => self.run_handler(|app| app.run_and_echo(&statement)),
+            MenuAction::Run(instruction) => {
+                let statement = Statement::from(instruction);
+                let text = statement_text(&statement);
+                self.run_handler(|app| app.run_and_echo(Plan::Statements(vec![statement]), &text));
+            }
+            MenuAction::ToggleChaos => {
+                let is_on = self.simulation.chaos.is_some();
+                let plan = if is_on { Plan::StopChaos } else { Plan::StartChaos };
+                self.run_handler(|app| app.run_and_echo(plan, "chaos"));
+            }
             MenuAction::OpenPrompt(prefix, example) => {
                 self.open_line(PromptKind::Verb, &prefix);
                 if let Some(prompt) = &mut self.ui.prompt {
@@ -67,16 +79,17 @@ impl App {
         }
     }
 
-    /// Runs a statement for the user and echoes it, so that they can learn it. Selects the new server if it adds one.
-    fn run_and_echo(&mut self, statement: &str) -> KeyResult {
+    /// Runs a plan, and shows its statement so that the user can learn it. If the plan adds a server, selects that server.
+    fn run_and_echo(&mut self, plan: Plan, statement: &str) -> KeyResult {
         let old_node_count = self.simulation.view().node_count();
-        self.run_statements(statement).map_err(|reason| match self.check_ready_for_line() {
+        self.check_plan(&plan).map_err(|reason| match self.check_ready_for_line() {
             Ok(()) => reason.into(),
             Err(_) => KeyRefusal::StillRunning,
         })?;
+        self.run_plan(plan)?;
         self.ui.alarm = None;
-        // A command of the window queues nothing, and gives its own report.
-        if !self.simulation.has_requested_work() && self.ui.status.is_some() {
+        // Toggling chaos queues no work, and has already set its own message.
+        if !self.simulation.has_requested_work() {
             return Ok(());
         }
         self.ui.follows_leader = false;

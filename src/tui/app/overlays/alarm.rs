@@ -2,14 +2,16 @@
 
 use crate::session::Simulation;
 use crate::sim::check::Violation;
+use crate::tui::app::bindings::KEYMAP;
 use crate::tui::app::refusal::KeyResult;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
 
 /// Keys that users press repeatedly without looking.
-const STEP_KEYS: [Key; 2] = [Key::char('s'), Key::char('e')];
+const STEP_KEYS: [BindingId; 2] = [BindingId::Tick, BindingId::Step];
 
 impl App {
     /// Opens the alarm, and ends the command that caused it. A play or a found path is paused instead.
@@ -39,7 +41,9 @@ impl App {
         *self.ui.pane_scroll_mut(Pane::Alarm) = Scroll::default();
         let was_warned = false;
         self.ui.alarm_key = match self.last_key() {
-            Some(key) if STEP_KEYS.contains(&key) => Some((key, was_warned)),
+            Some(key) if STEP_KEYS.map(|id| KEYMAP.key(id)).contains(&key) => {
+                Some((key, was_warned))
+            }
             _ => None,
         };
     }

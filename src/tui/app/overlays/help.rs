@@ -1,6 +1,5 @@
 //! Handlers for the help: typing a search, and running a line.
 
-use crate::sim::play::print::statement_text;
 use crate::sim::play::verbs::Verb;
 use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::context::keymap::legend;
@@ -187,11 +186,13 @@ impl App {
     /// Runs a verb that needs no argument, or only a server. Any other verb opens the prompt.
     fn action_for_verb(&self, verb: &Verb) -> MenuAction {
         let word = verb.word;
-        if verb.acts() && self.simulation.parse(word).is_ok() {
-            return MenuAction::Run(word.to_owned());
+        if verb.acts()
+            && let Ok([statement]) = self.simulation.parse(word).as_deref()
+        {
+            return MenuAction::Run(statement.what.clone());
         }
         if let Some(statement) = self.complete_with_server(word) {
-            return MenuAction::Run(statement_text(&statement));
+            return MenuAction::Run(statement.what);
         }
         let prefix = if verb.is_statement() { "" } else { "new " };
         MenuAction::OpenPrompt(format!("{prefix}{word} "), String::new())

@@ -14,7 +14,6 @@ use crate::sim::play::{Instruction, Statement};
 use crate::tui::context::window_verbs::WindowCommand;
 use crate::tui::parsers::moment::Destination;
 use crate::tui::state::played_server::PlayedServer;
-use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::theme::Palette;
 use new_cluster::NewCluster;
@@ -45,11 +44,6 @@ pub(super) enum Plan {
 }
 
 impl App {
-    /// Runs a line of the `:` prompt.
-    pub(super) fn run_statements(&mut self, line: &str) -> Result<(), String> {
-        self.run_plan(self.read_line(LineKind::Command, line)?)
-    }
-
     pub(super) fn run_plan(&mut self, plan: Plan) -> Result<(), String> {
         match plan {
             Plan::Statements(statements) => self.queue_statements(statements),
@@ -98,7 +92,7 @@ impl App {
     }
 
     /// Refuses a plan that is not possible at this moment.
-    fn check_plan(&self, plan: &Plan) -> Result<(), String> {
+    pub(super) fn check_plan(&self, plan: &Plan) -> Result<(), String> {
         if self.is_at_role_question() {
             let is_be = matches!(plan.statements(), [Statement { what: Instruction::Be(_), .. }]);
             return if is_be || matches!(plan, Plan::Quit | Plan::Reload) {

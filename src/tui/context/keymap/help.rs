@@ -1,10 +1,9 @@
 //! Key help: the bindings grouped by heading, searchable, each line with the action that Enter runs.
 
 use super::legend::{LEGEND, LEGEND_TITLE};
-use super::{KeyBinding, KeyGroup, ResolvedKey, meaning};
+use super::{BindingId, KeyBinding, KeyGroup, ResolvedKey, meaning};
 use crate::tui::context::View;
 use crate::tui::state::{Mode, Pane};
-use crate::tui::toolkit::input::Key;
 
 /// The message for pressing Enter on a list heading.
 pub const ON_HEADING: &str = "this is a heading: choose a line below it";
@@ -144,11 +143,13 @@ fn stem(word: &str) -> &str {
     stems.find(|stem| stem.len() >= STEM_LEN_MIN).unwrap_or(word)
 }
 
-/// The help line of a pane or play key, with a different description. `None` if the key does not apply on this platform.
-pub(crate) fn row_for_key(key: Key, sentence: &str, beneath: &View<'_>) -> Option<HelpRow> {
-    let bindings = beneath.keymap.bindings;
-    let binding =
-        bindings.iter().find(|binding| binding.does(key).is_some() && is_pane_key(binding))?;
+/// The help line of a binding, with a different description. `None` if the binding does not apply on this platform.
+pub(crate) fn row_for_binding(
+    id: BindingId,
+    sentence: &str,
+    beneath: &View<'_>,
+) -> Option<HelpRow> {
+    let binding = beneath.keymap.binding(id);
     let is_on_platform = binding.description(beneath).is_some();
     if is_on_platform { Some(key_row(binding, sentence, beneath)) } else { None }
 }

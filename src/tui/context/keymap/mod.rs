@@ -3,16 +3,21 @@
 //! A key has at most one meaning per [`Mode`]. If a key is unavailable, its row gives the user a reason. The rows are in
 //! [`crate::tui::app::bindings`].
 
+mod binding_id;
 pub(crate) mod help;
 pub(crate) mod legend;
 pub(crate) mod solution;
 
 use super::View;
+use crate::raft::ids::NodeId;
 use crate::sim::play::verbs::{Verb, verb_named};
 use crate::tui::state::prompt::{EDITS, Edit};
 use crate::tui::state::{App, Mode, released};
-use crate::tui::toolkit::input::{Key, KeyCode, name};
+use crate::tui::toolkit::input::{Key, name};
 use std::collections::BTreeMap;
+use strum::VariantArray;
+
+pub(crate) use binding_id::BindingId;
 
 pub type KeyHandler = fn(&mut App);
 
@@ -39,10 +44,12 @@ pub enum KeyKind {
 
 /// One row of the keymap: a group of related keys.
 pub struct KeyBinding {
+    pub(crate) id: Option<BindingId>,
     /// Each key with its handler.
     pub keys: &'static [(Key, KeyHandler)],
     /// How the keys are written, if not as the first key's name: `1-9`, `g G`.
     pub(crate) spelled: &'static str,
+    pub(crate) footer_shows_first_key_only: bool,
     /// A word or two for the footer.
     pub label: Label,
     /// The description for the help.
@@ -63,6 +70,8 @@ pub struct KeyBinding {
     pub(crate) has_priority: fn(&View<'_>) -> bool,
     /// Priority in the footer, from 1. 0 hides the row.
     pub rank: u8,
+    /// Whether the key is so useful now that the footer should make room for it, whatever its rank.
+    pub(crate) is_urgent: fn(&View<'_>) -> bool,
     pub kind: KeyKind,
 }
 
@@ -142,12 +151,18 @@ impl KeyBinding {
     /// The value of `in_browser` for keys that a web page lacks. That field is released, so it cannot become an enum.
     pub(crate) const NOT_IN_BROWSER: &'static str = "";
 
+    pub(crate) fn is(&self, id: BindingId) -> bool {
+        self.id == Some(id)
+    }
+
+    pub(crate) fn first_key(&self) -> Key {
+        let (key, _handler) = self.keys[0];
+        key
+    }
+
     /// The keys as they are written: `x`, `space`, `1-9`, `g G`.
     pub fn shown(&self) -> String {
-        match self.keys.first() {
-            Some((key, _)) if self.spelled.is_empty() => name(*key),
-            _ => self.spelled.to_owned(),
-        }
+        if self.spelled.is_empty() { name(self.first_key()) } else { self.spelled.to_owned() }
     }
 
     /// The description for the current platform, or `None` if the keys do nothing on it.
@@ -205,17 +220,44 @@ pub(crate) struct Keymap {
     pub(crate) bindings: &'static [KeyBinding],
     /// Each key's meanings, in that order. Every frame looks up dozens of keys.
     meanings: BTreeMap<Key, Vec<ResolvedKey>>,
+    /// The named bindings, in the order of [`BindingId`].
+    named: Vec<&'static KeyBinding>,
 }
 
 impl Keymap {
+    /// Indexes the bindings. Panics if a key has two meanings in one mode, or if an id does not name exactly one row.
+    /// Every window calls this, so such a mistake fails every test of the window.
     pub(crate) fn new(bindings: &'static [KeyBinding]) -> Self {
-        let mut meanings = BTreeMap::<_, Vec<_>>::new();
+        let mut meanings = BTreeMap::<Key, Vec<ResolvedKey>>::new();
         for row in bindings {
-            for (key, handler) in row.keys {
-                meanings.entry(*key).or_default().push((row, *handler));
+            for &(key, handler) in row.keys {
+                let key_meanings = meanings.entry(key).or_default();
+                for mode in key_meanings.iter().flat_map(|(earlier, _)| earlier.key_modes) {
+                    assert!(
+                        !row.key_modes.contains(mode),
+                        "{} is bound twice in {mode:?}",
+                        name(key)
+                    );
+                }
+                key_meanings.push((row, handler));
             }
         }
-        Self { bindings, meanings }
+        let mut named = Vec::new();
+        for &id in BindingId::VARIANTS {
+            let rows: Vec<_> = bindings.iter().filter(|row| row.is(id)).collect();
+            assert_eq!(rows.len(), 1, "exactly one row must have the id {id:?}");
+            named.extend(rows);
+        }
+        Self { bindings, meanings, named }
+    }
+
+    pub(crate) fn binding(&self, id: BindingId) -> &'static KeyBinding {
+        self.named[id as usize]
+    }
+
+    /// The first key of a binding. Another binding may shadow that key at the moment: see [`topmost_binding`].
+    pub(crate) fn key(&self, id: BindingId) -> Key {
+        self.binding(id).first_key()
     }
 
     /// The first binding whose statement has this verb.
@@ -254,6 +296,11 @@ pub fn meaning(key: Key, view: &View<'_>) -> Option<Result<ResolvedKey, &'static
     }
 }
 
+/// Fills in the reason why a binding is unavailable, in which `NODE` stands for the selected server.
+pub(crate) fn refusal_text(reason: &str, selected: NodeId) -> String {
+    reason.replace("NODE", &selected.to_string())
+}
+
 /// Whether a key acts on the selected message.
 pub fn needs_message(key: Key, view: &View<'_>) -> bool {
     topmost_binding(key, view).is_some_and(|(row, _)| row.group == KeyGroup::Messages)
@@ -290,8 +337,8 @@ pub fn footer(view: &View<'_>) -> Vec<&'static KeyBinding> {
         .filter(|row| row.rank > 0 && row.is_available(view) && is_on_top(row, view))
         .collect();
     if !view.has_something_to_leave() {
-        // An RPC goes away by itself, so closing it is not worth the place of another key.
-        rows.retain(|row| row.keys.iter().all(|(key, _)| key.code != KeyCode::Esc));
+        // Esc could at most close an RPC, which disappears by itself. Other keys need the space more.
+        rows.retain(|row| !row.is(BindingId::Close));
     }
     rows.sort_by_key(|row| row.rank);
     rows
@@ -299,8 +346,7 @@ pub fn footer(view: &View<'_>) -> Vec<&'static KeyBinding> {
 
 /// Whether no higher mode shadows the row's first key.
 fn is_on_top(row: &KeyBinding, view: &View<'_>) -> bool {
-    let Some((key, _)) = row.keys.first() else { return false };
-    topmost_binding(*key, view).is_some_and(|(top_row, _)| std::ptr::eq(top_row, row))
+    topmost_binding(row.first_key(), view).is_some_and(|(top_row, _)| std::ptr::eq(top_row, row))
 }
 
 /// The names of all Ctrl and Alt keys that are bound now. A web page leaves the others to the browser.

@@ -6,59 +6,66 @@ use crate::session::ShippedPlay;
 use crate::session::course::figures;
 use crate::sim::play::settings::{SETTINGS, SettingRow};
 use crate::sim::play::verbs::verbs;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::keymap::help::{self, HelpLine};
 use crate::tui::context::window_verbs::all_window_verbs;
 use crate::tui::context::{View, play_titles};
 use crate::tui::overlays::lists::actions::{self, MenuAction};
-use crate::tui::toolkit::input::Key;
 use std::borrow::Cow;
 use std::sync::LazyLock;
 
+#[derive(Clone, Copy)]
+enum Control {
+    Key(BindingId),
+    /// A command for the `:` prompt.
+    Command(&'static str),
+}
+
 /// The essential keys and commands by group. Each description fits half of 80 columns.
-const ESSENTIAL_KEYS: [(&str, &[(&str, &str)]); 4] = [
+const ESSENTIAL_KEYS: [(&str, &[(Control, &str)]); 4] = [
     (
         "Time",
         &[
-            (" ", "run or pause the clock"),
-            ("s", "advance by one tick"),
-            ("e", "go on to the next event"),
-            ("J", "go to a server's next RPC"),
-            ("b", "go back by one tick"),
-            ("u", "undo the last action"),
+            (Control::Key(BindingId::RunOrPause), "run or pause the clock"),
+            (Control::Key(BindingId::Tick), "advance by one tick"),
+            (Control::Key(BindingId::Step), "go on to the next event"),
+            (Control::Key(BindingId::FollowServer), "go to a server's next RPC"),
+            (Control::Key(BindingId::Back), "go back by one tick"),
+            (Control::Key(BindingId::Undo), "undo the last action"),
         ],
     ),
     (
         "Servers",
         &[
-            ("1", "select a server"),
-            ("x", "crash the selected server"),
-            ("r", "restart it"),
-            ("t", "make it start an election"),
-            ("<", "deliver a message to it"),
-            ("A", "list more actions"),
-            (":chaos", "cause random faults"),
+            (Control::Key(BindingId::SelectServer), "select a server"),
+            (Control::Key(BindingId::Crash), "crash the selected server"),
+            (Control::Key(BindingId::Restart), "restart it"),
+            (Control::Key(BindingId::Elect), "make it start an election"),
+            (Control::Key(BindingId::Deliver), "deliver a message to it"),
+            (Control::Key(BindingId::Actions), "list more actions"),
+            (Control::Command("chaos"), "cause random faults"),
         ],
     ),
     (
         "Network and clients",
         &[
-            ("c", "set, get or delete: x=5"),
-            ("K", "show every server's store"),
-            ("p", "split the network: 12|345"),
-            ("i", "cut off the selected server"),
-            ("H", "heal the network"),
+            (Control::Key(BindingId::Write), "set, get or delete: x=5"),
+            (Control::Key(BindingId::Stores), "show every server's store"),
+            (Control::Key(BindingId::Split), "split the network: 12|345"),
+            (Control::Key(BindingId::Isolate), "cut off the selected server"),
+            (Control::Key(BindingId::Heal), "heal the network"),
         ],
     ),
     (
         "Help and lessons",
         &[
-            ("w", "ask why this is so"),
-            ("L", "list the lessons"),
-            ("n", "go on in a lesson; N: back"),
-            ("I", "enter your own logs"),
-            (":textbook", "follow only Figure 2"),
-            ("W", "save the run"),
-            ("q", "quit (press Esc first)"),
+            (Control::Key(BindingId::Explain), "ask why this is so"),
+            (Control::Key(BindingId::Lessons), "list the lessons"),
+            (Control::Key(BindingId::NextPage), "go on in a lesson; N: back"),
+            (Control::Key(BindingId::EnterLogs), "enter your own logs"),
+            (Control::Command("textbook"), "follow only Figure 2"),
+            (Control::Key(BindingId::Save), "save the run"),
+            (Control::Key(BindingId::Quit), "quit (press Esc first)"),
         ],
     ),
 ];
@@ -76,14 +83,13 @@ pub(super) fn prepare() {
 }
 
 pub(super) fn essential_keys(beneath: &View<'_>) -> Vec<HelpItem> {
-    let line = |&(keys, about): &(&str, &str)| match keys.strip_prefix(':') {
-        Some(command) => {
+    let line = |&(control, about): &(Control, &str)| match control {
+        Control::Command(command) => {
             let action = MenuAction::OpenPrompt(command.to_owned(), String::new());
-            Some(HelpItem::new(keys, "", about.to_owned(), HelpAction::Action(action)))
+            let keys = format!(":{command}");
+            Some(HelpItem::new(&keys, "", about.to_owned(), HelpAction::Action(action)))
         }
-        None => {
-            help::row_for_key(Key::char(keys.chars().next()?), about, beneath).map(HelpItem::from)
-        }
+        Control::Key(id) => help::row_for_binding(id, about, beneath).map(HelpItem::from),
     };
     let groups = ESSENTIAL_KEYS.iter();
     groups.flat_map(|(title, keys)| titled(title, keys.iter().filter_map(line).collect())).collect()

@@ -4,19 +4,23 @@
 //! impossible now keeps its row, with the reason.
 
 use crate::raft::ids::{Index, NodeId};
-use crate::raft::node::Role;
+use crate::raft::node::{ChangeKind, MemberChange, Role};
 use crate::raft::transport::InFlight;
-use crate::sim::cluster::action::{MessageFilter, NetworkAction};
+use crate::sim::cluster::action::{
+    Damage, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction, NodeSelector,
+    Pick, Request, RequestTarget,
+};
 use crate::sim::cluster::{Action, ClusterView, NodeView};
-use crate::sim::play::print::{action_text, value_text};
+use crate::sim::play::Instruction;
+use crate::sim::play::print::{action_text, statement_text, value_text};
 use crate::sim::play::verbs::verb_named;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::sheet::{ListLayout, Sheet, SheetRow};
 use crate::tui::context::store_keys::newest_keys;
 use crate::tui::context::{PLAIN, PaneRow, View, keymap, words};
 use crate::tui::state::{Mode, Pane, SERVERS_MAX, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use std::cmp::Reverse;
-use std::fmt::Display;
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Actions,
@@ -41,8 +45,9 @@ pub(crate) struct MenuItem {
 #[derive(Clone)]
 pub(crate) enum MenuAction {
     Press(Key),
-    /// Runs a line as if the user had typed it at the `:` prompt.
-    Run(String),
+    /// Runs an instruction as if the user had typed it at the `:` prompt.
+    Run(Instruction),
+    ToggleChaos,
     /// Opens the prompt with the start of a statement, and an example of the rest.
     OpenPrompt(String, String),
 }
@@ -94,8 +99,8 @@ impl Menu {
             builder.add_server_rows(node);
             node.id().to_string()
         };
-        builder.add_key(Key::char('w'), "ask why", None);
-        builder.add_key(Key::plain(KeyCode::Enter), "show all details", None);
+        builder.add_key(BindingId::Explain, "ask why", None);
+        builder.add_key(BindingId::Details, "show all details", None);
         Self { subject, rows: builder.rows }
     }
 }
@@ -122,7 +127,9 @@ impl MenuRow {
             return SheetRow::Impossible { sign, name, reason };
         }
         let remark = match action {
-            MenuAction::Run(line) | MenuAction::OpenPrompt(line, _) => format!(":{line}"),
+            MenuAction::Run(instruction) => format!(":{}", statement_text(&instruction.into())),
+            MenuAction::ToggleChaos => ":chaos".to_owned(),
+            MenuAction::OpenPrompt(line, _) => format!(":{line}"),
             MenuAction::Press(_) => String::new(),
         };
         SheetRow::Item { sign, name, remark, is_wrong: false }
@@ -165,23 +172,23 @@ struct MenuBuilder<'a> {
 impl MenuBuilder<'_> {
     fn add_server_rows(&mut self, node: NodeView<'_>) {
         let id = node.id();
-        self.add_key(Key::char('x'), "crash it", obstacle_if_down(node));
+        self.add_key(BindingId::Crash, "crash it", obstacle_if_down(node));
         self.add_key(
-            Key::char('r'),
+            BindingId::Restart,
             "restart it",
             obstacle_if(node.is_up(), format!("{id} is up")),
         );
 
         let is_cut_off = self.view.cluster.network().isolated().contains(id);
         let name = if is_cut_off { "connect it again" } else { "cut it off" };
-        self.add_key(Key::char('i'), name, None);
+        self.add_key(BindingId::Isolate, name, None);
 
         let obstacle = first_obstacle([
             obstacle_if_down(node),
             obstacle_if(node.role() == Some(Role::Leader), format!("{id} leads")),
             obstacle_if(!node.members().voters.contains(id), format!("{id} has no vote")),
         ]);
-        self.add_key(Key::char('t'), "make it start an election", obstacle);
+        self.add_key(BindingId::Elect, "make it start an election", obstacle);
 
         let about = "The leader answers once a majority confirms that it still leads.";
         self.add(Some("read"), "read a key", about, self.read_prompt(node), None);
@@ -192,22 +199,27 @@ impl MenuBuilder<'_> {
             obstacle_if(has_nothing_new, "nothing to add"),
         ]);
         let about = "The snapshot replaces the entries that it has applied.";
-        self.add_statement("snapshot", &[&id], "take a snapshot", about, obstacle);
+        self.add_action(
+            on_server(id, NodeAction::Snapshot(None)),
+            "take a snapshot",
+            about,
+            obstacle,
+        );
 
         self.add_transfer_row(id);
         self.add_membership_rows(id);
 
         // The actions without a key come first, so that a small screen shows them all.
-        self.add_key(Key::char('c'), "set, get or delete a key", None);
+        self.add_key(BindingId::Write, "set, get or delete a key", None);
         let name = if node.is_paused() { "resume it" } else { "pause it" };
-        self.add_key(Key::char('P'), name, obstacle_if_down(node));
+        self.add_key(BindingId::PauseServer, name, obstacle_if_down(node));
 
         let about = "It answers at once, even if it is behind.";
         let peek_prompt = MenuAction::OpenPrompt(format!("peek {id} "), example_key(node));
         self.add(Some("peek"), "look into its store", about, peek_prompt, obstacle_if_down(node));
 
         let about = "It crashes, and loses its term, vote and log. Raft does not tolerate that.";
-        self.add_statement("wipe", &[&id], "wipe its disk", about, None);
+        self.add_action(on_server(id, NodeAction::Wipe), "wipe its disk", about, None);
 
         if chaos_obstacle(self.view).is_none() {
             let name = if self.view.simulation.chaos.is_some() {
@@ -216,7 +228,7 @@ impl MenuBuilder<'_> {
                 "cause random faults"
             };
             let about = "Crashes, splits and requests follow one another while the clock runs.";
-            self.add_statement("chaos", &[], name, about, None);
+            self.add(Some("chaos"), name, about, MenuAction::ToggleChaos, None);
         }
     }
 
@@ -239,11 +251,11 @@ impl MenuBuilder<'_> {
             Some(leader) if leader.id() == id => self.add_transfer_to_successor(leader),
             Some(leader) => {
                 let obstacle = self.transfer_obstacle(leader, id);
-                self.add_statement("transfer", &[&leader.id(), &id], name, about, obstacle);
+                self.add_action(transfer(leader.id(), id), name, about, obstacle);
             }
             None => {
                 let obstacle = Some(NO_LEADER.to_owned());
-                self.add_statement("transfer", &[&id], name, about, obstacle);
+                self.add_action(transfer(id, id), name, about, obstacle);
             }
         }
     }
@@ -257,10 +269,10 @@ impl MenuBuilder<'_> {
             other_voters.filter(|voter| self.transfer_obstacle(leader, *voter).is_none());
         if let Some(successor) = reachable.min_by_key(|voter| Reverse(leader.match_index(*voter))) {
             let name = format!("transfer leadership to {successor}");
-            self.add_statement("transfer", &[&id, &successor], &name, about, None);
+            self.add_action(transfer(id, successor), &name, about, None);
         } else {
             let obstacle = Some("no voter is ready".to_owned());
-            self.add_statement("transfer", &[&id], "transfer leadership", about, obstacle);
+            self.add_action(transfer(id, id), "transfer leadership", about, obstacle);
         }
     }
 
@@ -287,17 +299,17 @@ impl MenuBuilder<'_> {
         let obstacle =
             first_obstacle([obstacle_if(is_full, format!("{SERVERS_MAX} at most")), no_leader()]);
         let name = format!("add a new server, {new_id}");
-        self.add_statement("learner", &[&new_id], &name, about_joining, obstacle);
+        self.add_action(change(ChangeKind::Learner, new_id), &name, about_joining, obstacle);
 
         let about = "A learner that has caught up becomes a voter. For another one, select it.";
         let learners = members.learners;
         let learner = if learners.contains(id) { Some(id) } else { learners.iter().next() };
         if let Some(learner) = learner {
             let name = format!("promote {learner}: give it a vote");
-            self.add_statement("promote", &[&learner], &name, about, no_leader());
+            self.add_action(change(ChangeKind::Promote, learner), &name, about, no_leader());
         } else {
             let obstacle = Some("there is none".to_owned());
-            self.add_statement("promote", &[&id], "promote a learner", about, obstacle);
+            self.add_action(change(ChangeKind::Promote, id), "promote a learner", about, obstacle);
         }
 
         let is_member = members.all().contains(id);
@@ -308,12 +320,17 @@ impl MenuBuilder<'_> {
             obstacle_if(is_only_voter, "the only voter"),
             no_leader(),
         ]);
-        self.add_statement("remove", &[&id], "remove it from the cluster", about, obstacle);
+        self.add_action(
+            change(ChangeKind::Remove, id),
+            "remove it from the cluster",
+            about,
+            obstacle,
+        );
 
         let obstacle =
             first_obstacle([obstacle_if(is_member, format!("{id} is a member")), no_leader()]);
         let name = "add it to the cluster";
-        self.add_statement("learner", &[&id], name, about_joining, obstacle);
+        self.add_action(change(ChangeKind::Learner, id), name, about_joining, obstacle);
     }
 
     fn add_entry_rows(&mut self, node: NodeView<'_>, index: Index) {
@@ -327,51 +344,48 @@ impl MenuBuilder<'_> {
         let obstacle = first_obstacle([not_in_log.clone(), not_applied]);
         let name = "take a snapshot up to here";
         let about = "The snapshot replaces this entry and all before it.";
-        self.add_statement("snapshot", &[&id, &index], name, about, obstacle);
+        self.add_action(on_server(id, NodeAction::Snapshot(Some(index))), name, about, obstacle);
 
         let not_on_disk = obstacle_if(index > node.durable_index(), "not on the disk");
         let obstacle = first_obstacle([not_in_log, not_on_disk]);
         let about = "One bit flips. The server notices at its next restart.";
-        self.add_statement("rot", &[&id, &index], "damage it on the disk", about, obstacle);
+        let damage = on_server(id, NodeAction::Rot(index, Damage::Bit));
+        self.add_action(damage, "damage it on the disk", about, obstacle);
     }
 
     fn add_message_rows(&mut self, flight: &InFlight) {
         let about = "It arrives before all others.";
-        self.add_statement("deliver", &[&flight.number], "deliver it now", about, None);
-        self.add_key(Key::char('d'), "drop it", None);
-        self.add_key(Key::char('>'), "delay it by one tick", None);
-        self.add_key(Key::char('D'), "send a second copy", None);
+        let message = MessageChoice::Number(flight.number);
+        let deliver = Action::Message(message, Pick::First, MessageAction::Deliver);
+        self.add_action(deliver, "deliver it now", about, None);
+        self.add_key(BindingId::DropMessage, "drop it", None);
+        self.add_key(BindingId::DelayMessage, "delay it by one tick", None);
+        self.add_key(BindingId::DuplicateMessage, "send a second copy", None);
         let name = match holds_on(self.view.cluster, flight).first() {
             Some(hold) => action_text(&Action::Network(NetworkAction::Release(Some(*hold)))),
             None => "hold such messages".to_owned(),
         };
-        self.add_key(Key::char('o'), &name, None);
+        self.add_key(BindingId::HoldMessages, &name, None);
     }
 
-    fn add_statement(
-        &mut self,
-        verb: &'static str,
-        arguments: &[&dyn Display],
-        name: &str,
-        about: &str,
-        obstacle: Obstacle,
-    ) {
-        let line = arguments.iter().fold(verb.to_owned(), |line, next| format!("{line} {next}"));
-        self.add(Some(verb), name, about, MenuAction::Run(line), obstacle);
+    fn add_action(&mut self, action: Action, name: &str, about: &str, obstacle: Obstacle) {
+        let verb =
+            action_text(&action).split(' ').next().and_then(verb_named).map(|verb| verb.word);
+        self.add(verb, name, about, MenuAction::Run(Instruction::act(action)), obstacle);
     }
 
     /// Adds the row of a key. If `obstacle` is `None`, the keymap's reason to refuse the key is used, if it has one.
-    fn add_key(&mut self, key: Key, name: &str, obstacle: Obstacle) {
+    fn add_key(&mut self, id: BindingId, name: &str, obstacle: Obstacle) {
+        let key = self.view.keymap.key(id);
         let Some((binding, _)) = keymap::topmost_binding(key, self.view) else { return };
         // On a text, Enter advances instead of showing details.
-        let has_other_meaning =
-            key.code == KeyCode::Enter && binding.group != keymap::KeyGroup::Moving;
+        let has_other_meaning = id == BindingId::Details && !binding.is(id);
         if has_other_meaning || !binding.is_allowed(self.view) {
             return;
         }
-        let selected = self.view.selected().id().to_string();
-        // The keymap writes `NODE` for the selected server.
-        let refusal = (binding.refusal)(self.view).map(|reason| reason.replace("NODE", &selected));
+        let selected = self.view.selected().id();
+        let refusal =
+            (binding.refusal)(self.view).map(|reason| keymap::refusal_text(reason, selected));
         let about = words::sentence(binding.sentence);
         self.add(None, name, &about, MenuAction::Press(key), obstacle.or(refusal));
     }
@@ -391,6 +405,19 @@ impl MenuBuilder<'_> {
             self.rows.push(MenuRow { item, obstacle });
         }
     }
+}
+
+fn on_server(server: NodeId, action: NodeAction) -> Action {
+    Action::Node(NodeSelector::These(vec![server]), action)
+}
+
+fn transfer(from: NodeId, to: NodeId) -> Action {
+    Action::Submit(RequestTarget::Node(from), Request::Transfer { to })
+}
+
+/// A request to the leader for a membership change.
+fn change(what: ChangeKind, node: NodeId) -> Action {
+    Action::Submit(RequestTarget::Leader, Request::Members(MemberChange { what, node }))
 }
 
 /// The key to suggest for a read: the newest one in this server's store.

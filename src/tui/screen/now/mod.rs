@@ -79,7 +79,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let Some(situation) = situation else { return };
     for (offer, span) in placed_offers(view, situation, area.width) {
-        pen.go_to(span.start).text(&offer.keycap(), theme.ask());
+        pen.go_to(span.start).text(&offer.keycap(view), theme.ask());
         pen.skip(1).text(&offer.label, theme.text());
     }
 }
@@ -130,7 +130,7 @@ fn placed_offers<'a>(
     }
     let mut start = 1;
     for offer in offers::of(view, situation) {
-        let end = start + columns(&offer.keycap()) + 1 + columns(&offer.label);
+        let end = start + columns(&offer.keycap(view)) + 1 + columns(&offer.label);
         if end <= width {
             placed.push((offer, start..end));
             start = end + OFFER_GAP;
@@ -149,5 +149,5 @@ pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> O
     let column = position.x.checked_sub(area.x)?;
     let placed = placed_offers(view, situation(view)?, area.width);
     let (offer, _) = placed.into_iter().find(|(_, span)| span.contains(&column))?;
-    Some(offer.into_presses())
+    Some(offer.keys_for_click(view))
 }

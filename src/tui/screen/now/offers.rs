@@ -7,44 +7,52 @@ use crate::sim::cluster::NodeView;
 use crate::sim::explain::disturbance::Disturbance;
 use crate::sim::explain::situation::Situation;
 use crate::sim::explain::topics::Topic;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::{View, words};
 use crate::tui::toolkit::input::{Key, name};
 
-const PROMPT_KEY: char = ':';
-
-/// Keys to press one after another, and what they do.
+/// A suggested key, and what it does.
 pub(super) struct Offer {
-    keys: Vec<Key>,
+    /// The server that must be selected before the key is pressed.
+    server: Option<NodeId>,
+    binding: BindingId,
     pub(super) label: String,
 }
 
 impl Offer {
-    fn new(key: char, label: &str) -> Self {
-        Self { keys: vec![Key::char(key)], label: label.to_owned() }
+    fn new(binding: BindingId, label: &str) -> Self {
+        Self { server: None, binding, label: label.to_owned() }
     }
 
-    /// An offer that first selects a server, unless it is selected.
-    fn on(view: &View<'_>, server: NodeId, key: char, label: &str) -> Self {
-        let digit = words::selecting_digit(view, server).unwrap_or_default();
-        Self { keys: digit.chars().chain([key]).map(Key::char).collect(), label: label.to_owned() }
+    fn on(server: NodeId, binding: BindingId, label: &str) -> Self {
+        Self { server: Some(server), ..Self::new(binding, label) }
     }
 
     /// An offer to type a statement at the prompt. The statement is its label.
     fn statement(text: &str) -> Self {
-        Self::new(PROMPT_KEY, text)
+        Self::new(BindingId::CommandPrompt, text)
+    }
+
+    /// The server's digit, unless that server is already selected, and then the binding's key.
+    fn keys(&self, view: &View<'_>) -> Vec<Key> {
+        let digit = self.server.and_then(|server| words::selecting_digit(view, server));
+        let mut keys: Vec<_> = digit.unwrap_or_default().chars().map(Key::char).collect();
+        keys.push(view.keymap.key(self.binding));
+        keys
     }
 
     /// The keys, such as `[2 then x]`. The brackets keep them recognisable as keys in plain text.
-    pub(super) fn keycap(&self) -> String {
-        format!("[{}]", words::key_sequence(self.keys.iter().copied().map(name)))
+    pub(super) fn keycap(&self, view: &View<'_>) -> String {
+        format!("[{}]", words::key_sequence(self.keys(view).into_iter().map(name)))
     }
 
     /// The keys that a click on the offer presses. A statement is typed, and the user confirms it.
-    pub(super) fn into_presses(mut self) -> Vec<Key> {
-        if self.keys == [Key::char(PROMPT_KEY)] {
-            self.keys.extend(self.label.chars().map(Key::char));
+    pub(super) fn keys_for_click(&self, view: &View<'_>) -> Vec<Key> {
+        let mut keys = self.keys(view);
+        if self.binding == BindingId::CommandPrompt {
+            keys.extend(self.label.chars().map(Key::char));
         }
-        self.keys
+        keys
     }
 }
 
@@ -52,12 +60,13 @@ impl Offer {
 pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
     // Most other offers would leave the play.
     if view.simulation.narrator().can_continue() {
-        return vec![Offer::new('.', "run the play's next line")];
+        return vec![Offer::new(BindingId::NextStatement, "run the play's next line")];
     }
     let is_voting = view.topics().iter().any(|(_, topic)| topic == Topic::Election);
-    let step = if is_voting { Some(Offer::new('e', "step")) } else { None };
-    let follow =
-        view.server_in_repair().map(|id| Offer::on(view, id, 'J', &format!("follow {id}")));
+    let step = if is_voting { Some(Offer::new(BindingId::Step, "step")) } else { None };
+    let follow = view
+        .server_in_repair()
+        .map(|id| Offer::on(id, BindingId::FollowServer, &format!("follow {id}")));
     let mut offers = match situation {
         Situation::Disturbed { disturbance, .. } => match disturbance {
             // Running the clock would not help, so the remedies come first.
@@ -65,7 +74,9 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
                 let remedies = round_trip.remedies().map(|text| Offer::statement(&text));
                 return remedies.into_iter().chain(step).collect();
             }
-            Disturbance::Paused(id) => vec![Offer::on(view, id, 'P', &format!("resume {id}"))],
+            Disturbance::Paused(id) => {
+                vec![Offer::on(id, BindingId::PauseServer, &format!("resume {id}"))]
+            }
             _ => Vec::from_iter(heal(view)),
         },
         Situation::NoMajority { .. } => restart(view).into_iter().chain(heal(view)).collect(),
@@ -73,12 +84,16 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
             Vec::from_iter(towards_conflict(view, reached, successor))
         }
         Situation::NoLeader { favourite: Some(favourite), .. } => {
-            vec![Offer::on(view, favourite, 't', "start election")]
+            vec![Offer::on(favourite, BindingId::Elect, "start election")]
         }
         Situation::MinorityCutOff { .. } => Vec::from_iter(heal(view)),
-        Situation::Write { entry: None, .. } => vec![Offer::new('a', "stop writing")],
+        Situation::Write { entry: None, .. } => vec![Offer::new(BindingId::Load, "stop writing")],
         Situation::OldEntries { .. } | Situation::Surplus { .. } => {
-            [Offer::new('c', "write")].into_iter().chain(restart(view)).chain(heal(view)).collect()
+            [Offer::new(BindingId::Write, "write")]
+                .into_iter()
+                .chain(restart(view))
+                .chain(heal(view))
+                .collect()
         }
         Situation::Led { votes, .. } => experiments(view, votes.server()),
         _ => Vec::new(),
@@ -89,35 +104,43 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
         return offers;
     }
     if offers.is_empty() {
-        offers.push(Offer::new('s', "one tick"));
+        offers.push(Offer::new(BindingId::Tick, "one tick"));
     }
-    [Offer::new(' ', "run")].into_iter().chain(step).chain(follow).chain(offers).collect()
+    [Offer::new(BindingId::RunOrPause, "run")]
+        .into_iter()
+        .chain(step)
+        .chain(follow)
+        .chain(offers)
+        .collect()
 }
 
 fn restart(view: &View<'_>) -> Option<Offer> {
     let down = view.cluster.nodes().find(|node| !node.is_up())?;
-    Some(Offer::on(view, down.id(), 'r', &format!("restart {}", down.id())))
+    Some(Offer::on(down.id(), BindingId::Restart, &format!("restart {}", down.id())))
 }
 
 fn heal(view: &View<'_>) -> Option<Offer> {
     let has_cut = view.facts.has_cut_link();
-    if has_cut { Some(Offer::new('H', "heal the network")) } else { None }
+    if has_cut { Some(Offer::new(BindingId::Heal, "heal the network")) } else { None }
 }
 
 /// The offers for a cluster at rest. Those that the user has not tried yet come first.
 fn experiments(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
     let mut offers = Vec::from_iter(restart(view));
     if offers.is_empty() {
-        offers.push(Offer::on(view, leader, 'x', &format!("crash {leader}")));
-        offers
-            .extend(minority_split(view).map(|groups| Offer::new('p', &format!("split {groups}"))));
+        offers.push(Offer::on(leader, BindingId::Crash, &format!("crash {leader}")));
+        offers.extend(
+            minority_split(view)
+                .map(|groups| Offer::new(BindingId::Split, &format!("split {groups}"))),
+        );
         let has_restarted = view.cluster.nodes().any(|node| node.incarnation() > 1);
         if has_restarted {
             offers.reverse();
         }
     }
     let has_written = view.cluster.last_request().0 > 0;
-    offers.insert(if has_written { offers.len() } else { 0 }, Offer::new('c', "write"));
+    offers
+        .insert(if has_written { offers.len() } else { 0 }, Offer::new(BindingId::Write, "write"));
     offers
 }
 
@@ -128,7 +151,7 @@ fn towards_conflict<'a>(
     minority: Tally,
     successor: Option<NodeView<'a>>,
 ) -> Option<Offer> {
-    let write_to = |server| Offer::on(view, server, 'c', &format!("write to {server}"));
+    let write_to = |server| Offer::on(server, BindingId::Write, &format!("write to {server}"));
     let leader = view.cluster.node(minority.server())?;
     let has_stuck_write = leader.log().entry(leader.log().last_index()).is_some_and(|entry| {
         entry.payload != Payload::Noop

@@ -1,0 +1,247 @@
+//! Footer: the status line, the question of the key `<`, advice in an election, or else hints for the available keys.
+//! Clicking a hint presses its key.
+//!
+//! In free play, when no overlay, task or message has the user's attention, the hints have a fixed order. Otherwise
+//! [`ranking`] orders them.
+
+mod key_hint;
+mod ranking;
+pub(crate) mod urgency;
+
+use super::{advice, prompt, status_line};
+use crate::tui::context::keymap::{self, BindingId};
+use crate::tui::context::{View, words};
+use crate::tui::screen::network::inbox;
+use crate::tui::screen::presenter;
+use crate::tui::state::layout::Layout;
+use crate::tui::state::{Pane, StatusLine};
+use crate::tui::toolkit::input::Key;
+use crate::tui::toolkit::pen::{Pen, columns};
+use key_hint::KeyHint;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Position;
+
+/// The most characters of a statement in a hint.
+const STATEMENT_CHARS_MAX: usize = 28;
+/// The rank of the keys that advance the clock. In free play, keys of this rank or a better one are always urgent.
+const CLOCK_RANK: u8 = 2;
+/// The blank columns between two hints.
+const HINT_GAP: u16 = 2;
+
+/// The hints in free play, from left to right.
+const FOOTER_KEY_ORDER: &[BindingId] = &[
+    BindingId::RunOrPause,
+    BindingId::Tick,
+    BindingId::Write,
+    BindingId::Crash,
+    BindingId::Split,
+    BindingId::Details,
+    BindingId::Step,
+    BindingId::Back,
+    BindingId::Lessons,
+    BindingId::Actions,
+    BindingId::Explain,
+    BindingId::Quit,
+    BindingId::CommandPrompt,
+    BindingId::Undo,
+    BindingId::Elect,
+    BindingId::Deliver,
+    BindingId::FollowServer,
+    BindingId::Faster,
+    BindingId::Slower,
+];
+
+/// The blank columns before the hint at this index.
+fn gap_before(index: usize) -> u16 {
+    if index == 0 { 1 } else { HINT_GAP }
+}
+
+/// The key that a click in the footer presses.
+pub(crate) fn hit(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
+    if let Some(prompt) = &view.ui.prompt {
+        return prompt::hit(view, prompt, layout, position);
+    }
+    if !layout.keys.contains(position) || status(view).is_some() {
+        return None;
+    }
+    if let Some(receiver) = view.ui.receiver {
+        return inbox::question_key(view, receiver, layout.keys, position);
+    }
+    if advice::text(view, layout.keys.width).is_some() {
+        return None;
+    }
+    let mut end = layout.keys.x;
+    for (index, hint) in hints(view, layout).iter().enumerate() {
+        let start = end + gap_before(index);
+        end = start + hint.width();
+        if position.x < end {
+            return hint.key_at(position.x.saturating_sub(start));
+        }
+    }
+    None
+}
+
+pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
+    let theme = view.theme;
+    let area = layout.keys;
+    if let Some(status) = status(view) {
+        status_line::draw(&status, theme, area, buffer);
+        return;
+    }
+    let mut pen = Pen::on(buffer, area, 0, theme);
+    if let Some(receiver) = view.ui.receiver {
+        inbox::draw_question(view, receiver, &mut pen);
+        return;
+    }
+    if let Some(text) = advice::text(view, area.width) {
+        advice::draw(view, &text, &mut pen);
+        return;
+    }
+    for (index, hint) in hints(view, layout).iter().enumerate() {
+        let end = pen.column() + gap_before(index) + hint.width();
+        if hint.is_next {
+            pen.text(&format!(" {} ", hint.keys), theme.ask())
+                .text(" ", theme.text())
+                .text(&hint.label, theme.loud());
+        } else {
+            let is_refused = (hint.binding.refusal)(view).is_some();
+            let key_style = if is_refused { theme.faint() } else { theme.loud().bold() };
+            pen.skip(gap_before(index)).text(&hint.keys, key_style);
+            pen.text(" ", theme.text()).text(&hint.label, theme.label());
+        }
+        pen.go_to(end);
+    }
+}
+
+/// Whether the footer has something to say besides its hints for keys.
+pub(in crate::tui::screen) fn has_message(view: &View<'_>, width: u16) -> bool {
+    view.is_typing()
+        || status(view).is_some()
+        || view.ui.receiver.is_some()
+        || advice::text(view, width).is_some()
+}
+
+/// The status line, or else the progress of a long operation.
+fn status(view: &View<'_>) -> Option<StatusLine> {
+    if let Some(status) = &view.ui.status {
+        return Some(status.clone());
+    }
+    let text = match view.simulation.opening_progress() {
+        Some(progress) => format!("replaying: {progress}; Esc stops here"),
+        None => format!("searching: {}; Esc stops", view.simulation.current_search()?),
+    };
+    Some(StatusLine { text, is_alarm: false })
+}
+
+fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
+    if presenter::is_shown(view, layout) {
+        return Vec::new();
+    }
+    let repeat_label = repeat_label(view);
+    let is_repeating = repeat_label.is_some();
+    let is_free_play = view.top_pane().is_none()
+        && view.focused_message().is_none()
+        && view.playing_as.is_none()
+        && view.simulation.attempt().is_none()
+        && view.open_choices().is_none()
+        && !view.ui.has_answered;
+    let mut hints = if is_free_play && !is_repeating {
+        fixed_hints(view, layout.keys.width)
+    } else {
+        ranked_hints(view, repeat_label.as_deref(), layout.keys.width)
+    };
+
+    // If the window is waiting for the user, highlight the key to press next.
+    let waits_for_user =
+        view.ui.top_pane().is_some() || view.simulation.history().is_at_start() || is_repeating;
+    if let Some(first) = hints.first_mut() {
+        first.is_next = waits_for_user && !(is_free_play && view.ui.is_running);
+    }
+    hints
+}
+
+/// The hints in free play, in [`FOOTER_KEY_ORDER`]. If an urgent key does not fit, it replaces the last hint that is not
+/// urgent.
+fn fixed_hints(view: &View<'_>, width: u16) -> Vec<KeyHint> {
+    // If another binding shadows the key, the hint describes that binding.
+    let hint_of = |id: BindingId| {
+        let (binding, _) = keymap::topmost_binding(view.keymap.key(id), view)?;
+        Some(KeyHint::new(view, binding, None))
+    };
+    let mut hints = Vec::new();
+    for &id in FOOTER_KEY_ORDER {
+        // A hint that can change keeps the width of its longer form.
+        let (id, width_min) = match id {
+            BindingId::RunOrPause => (id, columns("space pause")),
+            BindingId::Crash if !view.selected().is_up() => {
+                (BindingId::Restart, columns("x crash"))
+            }
+            BindingId::Split if view.facts.has_cut_link() => (BindingId::Heal, columns("p split")),
+            _ => (id, 0),
+        };
+        let Some(hint) = hint_of(id) else { continue };
+        let label = if id == BindingId::Write { "set/get/del".to_owned() } else { hint.label };
+        hints.push(KeyHint { label, width_min, ..hint });
+    }
+    let mut urgent = keymap::footer(view);
+    urgent.retain(|binding| binding.rank <= CLOCK_RANK || (binding.is_urgent)(view));
+    for &binding in &urgent {
+        if !hints.iter().any(|hint| hint.binding.first_key() == binding.first_key()) {
+            hints.push(KeyHint::new(view, binding, None));
+        }
+    }
+    let help = hint_of(BindingId::Help);
+    let room =
+        (width + HINT_GAP - gap_before(0)).saturating_sub(help.as_ref().map_or(0, padded_width));
+    let total_width = |hints: &[KeyHint]| hints.iter().map(padded_width).sum::<u16>();
+    while total_width(&hints) > room {
+        let is_optional =
+            |hint: &KeyHint| !urgent.iter().any(|it| it.first_key() == hint.binding.first_key());
+        hints.remove(hints.iter().rposition(is_optional).unwrap_or(hints.len() - 1));
+    }
+    // The help is at the right edge.
+    let spare_width = room - total_width(&hints);
+    if let Some(last) = hints.last_mut() {
+        last.width_min = last.width() + spare_width;
+    }
+    hints.extend(help);
+    hints
+}
+
+/// Hints for the available keys, most important first, as many as fit.
+fn ranked_hints(view: &View<'_>, repeat_label: Option<&str>, width_max: u16) -> Vec<KeyHint> {
+    let mut hints = Vec::new();
+    for binding in ranking::ranked_bindings(view, repeat_label.is_some()) {
+        hints.push(KeyHint::new(view, binding, repeat_label));
+    }
+    // The hint for the help comes last, and is shown however narrow the footer is.
+    hints.sort_by_key(|hint| hint.binding.is(BindingId::Help));
+    let mut kept = ranking::urgent_stepping_keys(view);
+    kept.push(BindingId::Help);
+    let is_optional = |hint: &KeyHint| !kept.iter().any(|id| hint.binding.is(*id));
+    let mut width: u16 = hints.iter().map(padded_width).sum();
+    while width > width_max
+        && let Some(index) = hints.iter().rposition(is_optional)
+    {
+        width -= padded_width(&hints.remove(index));
+    }
+    hints
+}
+
+/// A hint's width, including the gap to its neighbour.
+fn padded_width(hint: &KeyHint) -> u16 {
+    hint.width() + HINT_GAP
+}
+
+/// In the past, the label of the key `s`: the recorded actions that it would repeat.
+fn repeat_label(view: &View<'_>) -> Option<String> {
+    let actions = view.simulation.known_next_actions()?;
+    if !matches!(view.top_pane(), None | Some(Pane::Text)) {
+        return None;
+    }
+    let actions = words::clipped(actions.as_bytes(), STATEMENT_CHARS_MAX);
+    Some(match view.simulation.history().tick_of_next_action() {
+        Some(tick) if tick > view.cluster.now() => format!("tick (at {tick}: {actions})"),
+        _ => format!("repeat: {actions}"),
+    })
+}
