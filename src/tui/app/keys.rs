@@ -280,11 +280,8 @@ impl App {
     /// Reports an effect that the screen does not show: a server was selected on the start screen, or the focus moved while
     /// a text or an overlay is open.
     fn report_hidden_effect(&mut self, selected_before: NodeId, focused_before: Pane) {
-        if self.ui.status.is_some() {
-            return;
-        }
         if self.ui.selected != selected_before && self.view().is_start() {
-            self.ui.say(format!("{} is selected", self.ui.selected));
+            self.ui.say_as_fallback(format!("{} is selected", self.ui.selected));
             return;
         }
         // The layout is still that of the frame before the key.
@@ -292,7 +289,7 @@ impl App {
         let is_hard_to_see =
             self.layout.reading.is_some() || self.layout.place(focused_before).is_none();
         if self.ui.focused_pane() != focused_before && is_hard_to_see && !has_just_opened_stores {
-            self.ui.say(format!("the focus is on {}", self.ui.focused_pane().name()));
+            self.ui.say_as_fallback(format!("the focus is on {}", self.ui.focused_pane().name()));
         }
     }
 }

@@ -246,8 +246,6 @@ impl App {
                 self.ui.say(format!("no effect: {}", reasons.join(", ")));
             }
             StatementOutcome::Broken(violations) => self.raise_alarm(violations),
-            // Keep the previous message.
-            StatementOutcome::PlayEnded if self.ui.status.is_some() => {}
             StatementOutcome::PlayEnded => self.report_end_of_play(),
             StatementOutcome::Reached => {
                 // Reopen the task, even if it was closed, to show that it is done.
@@ -371,9 +369,11 @@ impl App {
         self.ui.focus_next_pane(&self.layout, back);
         self.describe_selected_message();
         // The line above the servers has too little room to show that they have the focus.
-        if was_on_text && self.ui.status.is_none() {
+        if was_on_text {
             let pane = self.ui.focused_pane().name();
-            self.ui.say(format!("the focus is on {pane}: Enter shows details, Tab goes on"));
+            self.ui.say_as_fallback(format!(
+                "the focus is on {pane}: Enter shows details, Tab goes on"
+            ));
         }
     }
 

@@ -1,4 +1,6 @@
-//! The status line. Only this file sets or removes it.
+//! The status line. Only this file sets or removes it, and decides between two messages.
+//!
+//! A message replaces the previous one. The exception is a fallback message, which is shown only if there is no other.
 //!
 //! The next key removes the line. Without a key, it is removed when it may no longer be true, unless it is a warning.
 
@@ -57,6 +59,21 @@ impl Ui {
     /// Sets the status line to a warning.
     pub fn warn(&mut self, text: impl Into<String>) {
         self.set_status(StatusLine { text: text.into(), is_alarm: true }, None);
+    }
+
+    /// Shows a message of low priority, such as a hint. It never replaces another message. Returns whether it is shown.
+    pub(crate) fn say_as_fallback(&mut self, text: impl Into<String>) -> bool {
+        let is_shown = self.status.is_none();
+        if is_shown {
+            self.say(text);
+        }
+        is_shown
+    }
+
+    /// The last refused action, for the task's page to show. A message in the status line takes precedence, so that the
+    /// refusal is not on the screen twice.
+    pub(crate) fn refusal_for_task_page(&self) -> Option<&str> {
+        if self.status.is_some() { None } else { self.text.refusal.as_deref() }
     }
 
     pub(crate) fn say_about(&mut self, topic: StatusTopic, text: &str) {

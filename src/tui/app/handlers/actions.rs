@@ -168,13 +168,13 @@ impl App {
             Fact::Answered { outcome: Outcome::Refused(Refusal::NoLeader), .. }
         );
         // A load's client writes again by itself.
-        if is_current && is_refusal && self.ui.status.is_none() && view.load().is_none() {
+        if is_current && is_refusal && view.load().is_none() {
             let advice = match view.setup().node.election_ticks {
                 None => "; t makes a server ask for votes",
                 Some(_) if self.ui.is_running => "",
                 Some(_) => "; space lets the servers elect one",
             };
-            self.ui.say(format!("refused: there is no leader{advice}"));
+            self.ui.say_as_fallback(format!("refused: there is no leader{advice}"));
         }
     }
 

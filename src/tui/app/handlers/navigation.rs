@@ -28,12 +28,12 @@ impl App {
     pub(crate) fn describe_selected_message(&mut self) {
         let view = self.view();
         let has_overlay = view.top_pane().is_some_and(|top| top != Pane::Text);
-        if has_overlay || view.playing_as.is_some() || self.ui.status.is_some() {
+        if has_overlay || view.playing_as.is_some() {
             return;
         }
         if let Some(flight) = view.focused_message() {
             let message = describe(flight);
-            self.ui.say(format!("{message}: Enter twice delivers it, A lists more"));
+            self.ui.say_as_fallback(format!("{message}: Enter twice delivers it, A lists more"));
         }
     }
 

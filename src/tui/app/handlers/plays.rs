@@ -180,8 +180,11 @@ impl App {
 
     /// Reports that the play's last statement has run. Its last text may have come earlier.
     pub(crate) fn report_end_of_play(&mut self) {
-        self.ui.text.ended = Some(self.now);
-        self.ui.say(self.end_text());
+        let is_announced = self.ui.say_as_fallback(self.end_text());
+        // The next key may open the next lesson only if the user has been told that this one is over.
+        if is_announced {
+            self.ui.text.ended = Some(self.now);
+        }
     }
 
     fn end_text(&self) -> String {

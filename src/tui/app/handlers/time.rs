@@ -44,8 +44,8 @@ impl App {
         }
         let will_fork = !self.simulation.replays_known_path() && self.would_fork(action);
         self.move_in_time(movement)?;
-        if will_fork && self.ui.status.is_none() {
-            self.ui.say(NEW_BRANCH);
+        if will_fork {
+            self.ui.say_as_fallback(NEW_BRANCH);
         }
         Ok(())
     }
@@ -90,8 +90,8 @@ impl App {
         })?;
         let is_between_texts =
             self.simulation.narrator().is_lesson() && self.simulation.page().is_none();
-        if is_between_texts && self.ui.status.is_none() {
-            self.ui.say("you are between two pages of the lesson: n goes on");
+        if is_between_texts {
+            self.ui.say_as_fallback("you are between two pages of the lesson: n goes on");
         }
         Ok(())
     }
@@ -113,8 +113,8 @@ impl App {
         }
         let undone = self.simulation.history().undo_text().unwrap_or_default();
         self.move_in_time(|simulation| simulation.undo().map(drop))?;
-        if is_idle && !undone.is_empty() && self.ui.status.is_none() {
-            self.ui.say(format!("undone: {}", words::escaped(&undone)));
+        if is_idle && !undone.is_empty() {
+            self.ui.say_as_fallback(format!("undone: {}", words::escaped(&undone)));
         }
         Ok(())
     }

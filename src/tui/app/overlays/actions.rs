@@ -98,9 +98,9 @@ impl App {
         self.work(STATEMENT_STEPS_MAX);
         // This server exists only if the statement has added one. Otherwise the selection stays.
         self.ui.select(NodeId::at_slot(old_node_count), self.simulation.view().node_count());
-        if self.ui.status.is_none() && self.ui.alarm.is_none() {
+        if self.ui.alarm.is_none() {
             let outcome = self.menu_outcome_text(previous_request);
-            self.ui.say(format!("{statement}: {outcome}"));
+            self.ui.say_as_fallback(format!("{statement}: {outcome}"));
         }
         Ok(())
     }

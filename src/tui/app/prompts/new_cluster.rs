@@ -35,9 +35,7 @@ impl App {
         simulation.own_logs = cluster.own_logs;
         self.switch_to(simulation);
         self.ui.is_textbook_mode = cluster.is_textbook_mode;
-        if self.ui.status.is_none() {
-            self.ui.say(format!("{description}: u goes back to the run before"));
-        }
+        self.ui.say_as_fallback(format!("{description}: u goes back to the run before"));
     }
 
     /// Reads the settings after `:new`.
