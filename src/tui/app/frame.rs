@@ -1,4 +1,4 @@
-//! From an [`App`] to a frame: what is brought up to date first, the view, and the cells.
+//! Renders a frame: updates the derived state of an [`App`], lays out the screen, and draws it.
 
 use super::bindings::KEYMAP;
 use crate::raft::node::Role;
@@ -30,7 +30,7 @@ impl App {
     /// Lays out a screen of this size in cells, and clamps the cursors.
     pub(crate) fn lay_out_frame(&mut self, width: u16, height: u16) -> Layout {
         self.ui.size_class = SizeClass::of(width, height);
-        // Programs ask for the logs alone by setting these two public fields.
+        // Library users cannot set `logs_only`, so they request it by setting both `presents` and `zoom`.
         if self.ui.presents && self.ui.zoom {
             self.ui.zoom = false;
             self.ui.logs_only = true;
@@ -91,7 +91,7 @@ impl App {
             // Counting their rows is expensive, and their cursors are clamped when they are drawn or moved.
             Pane::Why if self.ui.follows_newest => false,
             Pane::Store if self.ui.focused_pane() != Pane::Store => false,
-            // Any search has a heading and one result.
+            // The help always has at least two rows, so this cursor is in range.
             Pane::Help if self.ui.pane_scroll(Pane::Help).cursor <= 1 => false,
             _ => layout.place(*pane).is_some() || Some(*pane) == top,
         };
@@ -104,7 +104,7 @@ impl App {
 
     /// Selects the played server or else the leader, unless the user has selected another server.
     fn follow_leader(&mut self) {
-        // The menu must not turn to another server under the cursor.
+        // While the action menu is open, keep the selection, or its actions would apply to a different server.
         let is_following = self.ui.follows_leader && self.ui.opened_pane() != Some(Pane::Actions);
         if let Some(played) = &self.ui.played
             && played.is_played()

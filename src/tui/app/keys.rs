@@ -1,4 +1,4 @@
-//! What a key does. [`App::handle_key`] has the stages that a key passes through, in their order.
+//! Dispatches a key press. [`App::handle_key`] lists the stages that a key passes through, in order.
 
 use super::bindings::conditions::{ONLY_OWN, shows_answers};
 use super::handlers::delivery::SenderAnswer;
@@ -17,7 +17,7 @@ const ENTER: Key = Key::plain(KeyCode::Enter);
 enum KeyMeaning {
     /// Its binding is available.
     Run(ResolvedKey),
-    /// It acts on a message, but none is selected. The message at this row of Network is the best candidate.
+    /// It acts on a message, but none is selected. The message at this row of the Network pane is the best candidate.
     ProposeMessage { row: usize },
     /// It is Esc, and nothing is open. It stops the pending work, or else is refused for this reason.
     StopWork(&'static str),
@@ -74,7 +74,7 @@ impl App {
         let timing = self.record_press(key);
         self.protect_unread_alarm(key, timing.previous_at)?;
 
-        // 4. People end a question with Enter, often before they have looked at the answer.
+        // 4. People often press Enter after typing a question into the help. That must not open a result unread.
         if key == ENTER && self.is_enter_after_help_query(previous_key) {
             return Err("these are the answers: arrows choose, Enter opens one".into());
         }
@@ -104,7 +104,8 @@ impl App {
         }
     }
 
-    /// The key that a full-width character stands for. The help's search gets the character itself, unless that is a key there.
+    /// Converts a full-width character to its ASCII key. In the help, the character stays as search text unless that
+    /// key is bound.
     fn normalize_key(&self, key: Key) -> Key {
         let twin = script::key_twin(key);
         let is_text = twin != key
@@ -113,7 +114,8 @@ impl App {
         if is_text { key } else { twin }
     }
 
-    /// In a play, `n` for Right and `N` for Left, if the arrow has nothing else to do.
+    /// In a play, translates Right and Left to the keys for the next and the previous page, unless the arrow has
+    /// another use now.
     fn page_key(&self, key: Key) -> Option<Key> {
         let is_forward = key == Key::plain(KeyCode::Right);
         if !is_forward && key != Key::plain(KeyCode::Left) {
@@ -124,7 +126,8 @@ impl App {
             return None;
         }
         let is_free = if shows_answers(&view) {
-            // The arrows select an answer. Only a lecturer gets past the last one, because a clicker has no other keys.
+            // The arrows select an answer. In the presenter view, Right on the last answer turns the page, because a
+            // clicker has no other keys.
             let is_on_last = ui.selected_answer.map(|answer| answer + 1) == view.open_choices();
             if is_forward { ui.presents && is_on_last } else { ui.selected_answer.is_none() }
         } else {
@@ -179,7 +182,8 @@ impl App {
         Ok(())
     }
 
-    /// Runs a key's handler. While a play runs to its next text, the key first skips to that text, which may use it up.
+    /// Runs a key's handler. If a play is animating towards its next page, skips to that page first, which may consume
+    /// the key.
     pub(crate) fn run_binding(&mut self, (binding, handler): ResolvedKey) {
         let keeps_walk = matches!(
             binding.kind,

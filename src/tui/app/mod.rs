@@ -1,4 +1,5 @@
-//! What keys do: all methods of [`App`], which turn an input into changes of the UI state and the simulation.
+//! Handles input. This module has all methods of [`App`], which turn an input into changes of the UI state and the
+//! simulation.
 //!
 //! Begin with `App::handle_key` in [`keys`]. Most keys have a row in [`bindings`], which gives their handler, or the reason why
 //! they are unavailable. The handlers are in [`handlers`], or in [`overlays`] for a list, the help or the alarm. Anything
@@ -154,7 +155,7 @@ impl App {
         let Some(result) = self.simulation.continue_opening(steps) else { return };
         match result {
             Ok(()) => {
-                // The clock of a reloaded lecture keeps its seconds.
+                // The saved focus has only whole minutes, so a reloaded lecture keeps its more precise clock.
                 let lecture = self.ui.lecture;
                 self.ui.restore_focus(&self.simulation.saved_focus, self.now);
                 self.ui.lecture = lecture.or(self.ui.lecture);
@@ -170,7 +171,7 @@ impl App {
 
     /// Queues new activity of server processes. Returns whether there was anything new.
     pub(crate) fn queue_server_activity(&mut self, activity: News) -> bool {
-        // The run that follows them may have been set aside for a play.
+        // The run that follows the server processes may have been set aside to open a play.
         let earlier = self.earlier_runs.iter_mut().map(|run| &mut run.simulation);
         for simulation in earlier.chain([&mut self.simulation]) {
             let follows_servers = simulation.server_backlog().is_some();
@@ -221,7 +222,7 @@ impl App {
         self.ui.warn(format!("{full}; {advice}"));
     }
 
-    /// Reports what a search found, once the run has followed that path and an alarm on it is read.
+    /// Shows a search's result, once the run has replayed the path that was found and the user has closed any alarm.
     pub(crate) fn report_search_result(&mut self) {
         if !self.simulation.is_busy()
             && self.ui.alarm.is_none()
@@ -368,7 +369,7 @@ impl App {
         self.ui.close_answers();
         self.ui.focus_next_pane(&self.layout, back);
         self.describe_selected_message();
-        // The line above the servers has too little room to show that they have the focus.
+        // The heading of the Logs pane has no room to show the focus, so the status line reports it.
         if was_on_text {
             let pane = self.ui.focused_pane().name();
             self.ui.say_as_fallback(format!(

@@ -20,7 +20,8 @@ const RUN_FRAME_TENTHS: u32 = 3;
 const STATEMENT_FRAME_TENTHS: u32 = 6;
 const TEXT_FRAME_TENTHS: u32 = 45;
 
-/// Renders the current frame. A frame with a text lasts longer. One that has only the logs is cropped to them.
+/// Renders the current frame. It lasts longer if it has a text to read. If only the logs are shown, it is cropped to
+/// them.
 pub fn picture(app: &mut App, size: (u16, u16)) -> Picture {
     let tenths =
         if app.simulation.is_at_text() { TEXT_FRAME_TENTHS } else { STATEMENT_FRAME_TENTHS };
@@ -47,7 +48,7 @@ fn cropped(frame: &Buffer) -> Buffer {
 /// Renders the open play from here to its end, one frame per statement. If that is too many, keeps only every second frame,
 /// then every fourth, and so on.
 pub fn frames_to_end(app: &mut App, size: (u16, u16)) -> Vec<Picture> {
-    // Each picture has its number among all frames, by which it is thinned out.
+    // Each picture is paired with its frame number, which decides whether it is dropped when there are too many.
     let mut pictures = vec![(0, picture(app, size))];
     let mut next_number = 1;
     let mut stride = 1;

@@ -1,4 +1,5 @@
-//! Decides by its contents whether a file may be replaced without asking. [`crate::user_files`] states the rule.
+//! Decides whether an existing file may be overwritten without asking, based on its contents. [`crate::user_files`]
+//! states the rule.
 
 use crate::raft::text::checksum::{self, PICTURE, RECORDING};
 use crate::session::Simulation;

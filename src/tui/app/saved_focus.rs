@@ -1,4 +1,4 @@
-//! The selection and the focus as the words that a session file keeps.
+//! Converts the selection and the focus to and from the words that a session file stores.
 
 use crate::sim::play::names::node_word;
 use crate::tui::screen::panes::PANES;
@@ -10,7 +10,7 @@ const LEADER: &str = "leader";
 const NEWEST: &str = "newest";
 /// Saved-focus word for the presenter view.
 const LARGE: &str = "large";
-/// Saved-focus words for Time being switched on or off.
+/// Saved-focus words for the Time pane being switched on or off.
 const MORE: &str = "more";
 const LESS: &str = "less";
 /// Saved-focus word for the state diagram.
@@ -72,7 +72,7 @@ impl Ui {
         }
         self.stores |= self.focused_pane() == Pane::Store;
         let diagram = if words.contains(&STATES) { Pane::States } else { Pane::Time };
-        // Sessions of earlier releases name either diagram `Time`.
+        // Session files of earlier releases say `Time` for the focus on either diagram.
         if self.focused_pane() == Pane::Time {
             self.focus_pane(diagram);
         }

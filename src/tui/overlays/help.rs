@@ -1,5 +1,5 @@
-//! Help overlay: the lines of [`help_search`] in columns. An answer stands below its question; any other line is shown in
-//! full at the bottom while it is selected.
+//! Draws the help: the lines of [`help_search`] in columns. An answer appears below its question. Any other line is
+//! shown in full at the bottom while it is selected.
 
 use super::help_search::{self, HelpAction, HelpItem};
 use crate::tui::context::keymap::help::HelpLine;
@@ -19,7 +19,7 @@ use ratatui::text::{Line, Span};
 const FOOTER_HEIGHT: u16 = 3;
 /// Width of the key column, which is right-aligned.
 const KEYS_WIDTH: u16 = 7;
-/// The same among the essential keys, which include `:textbook`.
+/// Width of the key column on the page of essential keys, where it must fit `:textbook`.
 const ESSENTIAL_KEYS_WIDTH: u16 = 9;
 /// From this width on, a list has two columns, each with room for any key's description.
 const TWO_COLUMNS_WIDTH_MIN: u16 = 180;
@@ -107,9 +107,9 @@ fn shows_essentials(view: &View<'_>) -> bool {
     view.ui.help_page == HelpPage::Main && view.ui.opened.typed.trim().is_empty()
 }
 
-/// The items in columns. Each has as many as fit whole.
+/// The layout of the items in columns. No item is split between two columns.
 struct HelpColumns {
-    /// Each item's column, and its area as if that were the first one.
+    /// Each item's column number, and its area before the column's horizontal offset is added.
     items: Vec<(usize, Rect)>,
     /// How many columns fit side by side.
     count: usize,
@@ -146,14 +146,14 @@ impl HelpColumns {
         let mut column = 0;
         let mut row = 0;
         for (index, item) in items.iter().enumerate() {
-            // A heading stays with an answer that fills the rest of the column.
+            // At the top of a column, truncate a long answer instead of moving it away from its heading.
             let room =
                 if row <= 1 { column_height.saturating_sub(row).max(1) } else { column_height };
             let height = (title_height(item) + cells(answer_lines(item, width).len())).min(room);
             if row + height > column_height {
                 column += 1;
                 row = 0;
-                // A heading does not stay behind alone.
+                // Move a heading to the new column together with its first item.
                 if let Some((heading_column, area)) = placed.last_mut()
                     && matches!(items[index - 1].line, HelpLine::Group(_))
                     && height < column_height
@@ -194,7 +194,7 @@ fn answer_lines(item: &HelpItem, width: u16) -> Vec<String> {
     item.wrapped_answer(width.saturating_sub(ANSWER_INDENT + 1).min(TEXT_WIDTH_MAX))
 }
 
-/// A passage of the manual has no title.
+/// 1, or 0 for a passage of the manual, which has no title.
 fn title_height(item: &HelpItem) -> u16 {
     u16::from(!matches!(&item.line, HelpLine::Key { about, .. } if about.is_empty()))
 }
@@ -226,7 +226,7 @@ fn draw(view: &View<'_>, inner: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// What stands at the bottom while an item is selected.
+/// The text at the bottom of the help while this item is selected.
 fn describe(view: &View<'_>, item: &HelpItem) -> String {
     let escape = match view.ui.help_page {
         HelpPage::Choice(_) => "Esc goes back to the choices.",

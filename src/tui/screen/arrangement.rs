@@ -9,9 +9,9 @@ use crate::tui::state::{DiagramChoice, Pane};
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::scroll::Extent;
 
-/// The height that Answers keeps, including its heading, even if some logs are then out of view.
+/// The height that the Answers pane keeps, including its heading, even if some logs are then out of view.
 const ANSWERS_HEIGHT_MIN: u16 = 5;
-/// Blank lines separate the logs if that leaves this height for Answers.
+/// Blank lines separate the logs if that leaves this height for the Answers pane.
 const ANSWERS_HEIGHT_AMPLE: u16 = 23;
 
 impl View<'_> {
@@ -84,7 +84,7 @@ impl View<'_> {
         if let ReadingSpace::Text(height) = needs.reading
             && with_rpc.is_tight_for_rpc()
         {
-            // The text does without its blank first line.
+            // Drop the text's blank first line to gain a row.
             with_rpc.shrink_text(height.saturating_sub(1));
         }
         with_rpc.make_room_for_rpc();

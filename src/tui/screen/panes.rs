@@ -1,4 +1,4 @@
-//! The table of all panes, and what is done through it: drawing them, and finding the target of a click.
+//! The table of all panes. This module uses it to draw them, and to find the target of a click.
 //!
 //! A session file names the focused pane by the last word of its name, so among the fixed panes that word must be unique,
 //! and must not change.
@@ -115,7 +115,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 fn draw_edges(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let mut areas: Vec<_> =
         layout.places.iter().map(|placed| placed.area).chain(layout.reading).collect();
-    // Completions cover Now and Why, with the heading between them.
+    // Completions cover the Now and Why panes, with the heading between them.
     if view.ui.prompt.as_ref().is_some_and(|prompt| !prompt.candidates().is_empty()) {
         areas.retain(|area| !area.intersects(layout.offers));
         areas.push(layout.offers);

@@ -1,4 +1,4 @@
-//! The whole state of a window. What changes it is in [`crate::tui::app`].
+//! The whole state of a window. The methods that change it are in [`crate::tui::app`].
 
 use super::Ui;
 use super::layout::Layout;

@@ -1,7 +1,7 @@
-//! Motion while the clock stands still: new messages glide out after a step by hand, and a play goes from scene to scene
-//! on the way to its next text. Servers glide too, when a partition reorders the ring.
+//! Animations while the clock is paused. New messages glide away from their senders after a manual step, and a play
+//! shows a series of scenes before its next page. Servers glide too, when a partition reorders the ring.
 //!
-//! This changes only when steps are run and drawn. Times are in microseconds.
+//! Animations affect only the timing of steps, never their results. Times are in microseconds.
 
 use crate::raft::ids::NodeId;
 use crate::raft::transport::MessageNumber;
@@ -15,13 +15,13 @@ const RESEATING_TIME: u64 = 400_000;
 const WAVE_TIME: u64 = 600_000;
 const FAULT_TIME: u64 = 500_000;
 const TICK_TIME: u64 = 60_000;
-/// The most time for all quiet ticks on the way to a text, and for the whole way.
+/// Limits on the animation between two pages: for all uneventful ticks together, and in total.
 const TICKS_TIME_MAX: u64 = 1_000_000;
 const TOTAL_TIME_MAX: u64 = 3_900_000;
-/// In a lecture, a whole audience has to follow.
+/// Lectures are animated more slowly, so that the whole audience can follow.
 const LECTURE_SLOWDOWN: u64 = 2;
 
-/// Messages on the move: new ones leave their senders, and those of a wave go on to their receivers.
+/// An animation of messages. New messages leave their senders, and those in `wave` travel on to their receivers.
 #[derive(Clone, Debug)]
 pub(crate) struct Glide {
     start: u64,
@@ -37,7 +37,7 @@ pub(crate) fn newest_message(cluster: ClusterView<'_>) -> Option<MessageNumber> 
 }
 
 impl Glide {
-    /// The messages after `last_shown` go to where they rest.
+    /// Moves the messages newer than `last_shown` from their senders to their positions in a still frame.
     pub(crate) fn to_rest(now: u64, last_shown: Option<MessageNumber>) -> Self {
         Self { start: now, end: now + STEP_TIME, last_shown, wave: Vec::new() }
     }
@@ -84,7 +84,7 @@ impl Seating {
     }
 }
 
-/// Paces the way to a play's next text.
+/// Times the scenes that lead to a play's next page.
 pub(crate) struct ScenePacer {
     /// The scenes to come, each with the time at which it ends.
     scenes: VecDeque<(Scene, u64)>,
@@ -134,7 +134,7 @@ impl ScenePacer {
         Some(Glide { start: now.min(end), end, last_shown, wave })
     }
 
-    /// The motion of the messages that are in flight at the text.
+    /// Returns the final animation, for the messages that are still in flight when the page appears.
     pub(crate) fn finish(self, now: u64) -> Glide {
         Glide::to_rest(now, self.last_shown)
     }

@@ -7,6 +7,6 @@ pub(crate) enum HelpPage {
     #[default]
     Main,
     AllKeys,
-    /// The full text of the search's choice with this position, from 0.
+    /// The full text of the search result at this index.
     Choice(usize),
 }

@@ -13,38 +13,39 @@ pub const SIZE_MIN: (u16, u16) = (40, 12);
 /// The largest size that is drawn, even if the terminal claims 65535x65535.
 pub const SIZE_MAX: (u16, u16) = (500, 200);
 
-/// From this width on, Store is a table with a place of its own, instead of a strip beside the logs.
+/// From this width on, the Store pane is a table with a place of its own, instead of a strip beside the logs.
 pub(crate) const WIDTH_FOR_STORE_TABLE: u16 = 120;
-/// From this width on, Store fits at the right edge beside a large Network.
+/// From this width on, the Store pane fits at the right edge beside a large Network pane.
 const WIDTH_FOR_THREE_COLUMNS: u16 = 190;
-/// In a narrower window, Store is below Network if there are this many rows below the logs.
+/// In a narrower window, the Store pane is below the Network pane if there are this many rows below the logs.
 const HEIGHT_FOR_STORE_BELOW: u16 = 21;
 
-/// From this width on, Network has at least [`NETWORK_WIDTH_MEDIUM`] columns.
+/// From this width on, the Network pane has at least [`NETWORK_WIDTH_MEDIUM`] columns.
 const WIDTH_FOR_MEDIUM_NETWORK: u16 = 100;
 const NETWORK_WIDTH_MEDIUM: u16 = 39;
-/// The columns that a growing Network leaves to the reading column.
+/// The columns that a growing Network pane leaves to the reading column.
 const READING_WIDTH_AMPLE: u16 = 66;
-/// The least width of Store at the right edge.
+/// The least width of the Store pane at the right edge.
 const STORE_WIDTH_MIN: u16 = 29;
 
-/// Minimum height of Why, including its heading.
+/// Minimum height of the Why pane, including its heading.
 const WHY_HEIGHT_MIN: u16 = 5;
-/// The same, if there is a text above it.
+/// Minimum height of the Why pane if there is a text above it.
 const WHY_HEIGHT_MIN_BELOW_TEXT: u16 = 7;
 /// With more rows than this below the servers, the client line stays even without requests, so the layout does not jump.
 const SPARE_HEIGHT_FOR_CLIENTS: u16 = 14;
-/// Rows reserved for Why. Only a long text on a small screen may take them.
+/// Rows reserved for the Why pane. Only a long text on a small screen may take them.
 const WHY_HEIGHT_RESERVED: u16 = 4;
-/// With fewer rows, Why is useless.
+/// With fewer rows, the Why pane is useless.
 const WHY_HEIGHT_USEFUL: u16 = 3;
-/// The height of Now while it shows an RPC. `FULL` fits all steps. `BRIEF` gives the deciding step two lines, and `MIN` one.
+/// Heights of the Now pane while it shows an RPC. `FULL` fits all of the receiver's checks. `BRIEF` has two lines for
+/// the deciding check, and `MIN` has one.
 const RPC_HEIGHT_FULL: u16 = 13;
 const RPC_HEIGHT_BRIEF: u16 = 7;
 const RPC_HEIGHT_MIN: u16 = 6;
-/// Maximum height of Time with spaced lanes.
+/// Maximum height of the Time pane with spaced lanes.
 const TIME_HEIGHT_MAX: u16 = 16;
-/// Rows of Time besides its lanes: the heading and the axis.
+/// Rows of the Time pane besides its lanes: the heading and the axis.
 const TIME_EXTRA_HEIGHT: u16 = 2;
 /// The first screen column that the third column of panes may use, and that column's maximum width.
 const THIRD_COLUMN_X: u16 = 141;
@@ -57,10 +58,10 @@ const THIRD_COLUMN_GAP: u16 = 3;
 const LOGS_HEADER_HEIGHT: u16 = 2;
 /// Rows below the logs that are kept for the newest event, however many servers there are.
 const NEWEST_EVENT_HEIGHT: u16 = 3;
-/// The height of States, including its heading: with a label on every arrow, and without.
+/// The height of the States pane, including its heading: with a label on every arrow, and without.
 pub(crate) const STATES_HEIGHT_LABELLED: u16 = 10;
 pub(crate) const STATES_HEIGHT_PLAIN: u16 = 7;
-/// The rows that a text gets even if that leaves Why fewer than [`WHY_HEIGHT_RESERVED`].
+/// The rows that a text gets even if that leaves the Why pane fewer than [`WHY_HEIGHT_RESERVED`].
 const TEXT_HEIGHT_MIN: u16 = 3;
 
 /// The rows that a diagram above a play's pages must leave to them. Every page of a lesson fits into these.
@@ -80,7 +81,8 @@ pub enum SizeClass {
     Normal,
     /// From 120x36: Time is shown from the start.
     Wide,
-    /// From 180x50: entries are two rows high, Time has the messages, and the selected server, clients and store get their own panes.
+    /// From 180x50: entries are two rows high, the Time pane has the messages, and the selected server, clients and
+    /// store get their own panes.
     Full,
 }
 
@@ -107,14 +109,14 @@ impl SizeClass {
     }
 }
 
-/// The space needed for reading matter, besides the panes.
+/// The space that a text or an overlay needs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum ReadingSpace {
     #[default]
     Nothing,
-    /// The welcome text. It takes the place of Now and Why, and that of Time unless both fit.
+    /// The welcome text. It takes the place of the Now and Why panes, and that of the Time pane unless both fit.
     Welcome,
-    /// A text of this many rows, including its heading, above Time and Why.
+    /// A text of this many rows, including its heading, above the Time and Why panes.
     Text(u16),
     /// The whole reading column.
     Column,
@@ -122,12 +124,12 @@ pub enum ReadingSpace {
     Screen,
 }
 
-/// What is read, as far as that changes the layout.
+/// The kinds of content in the reading column that need different layouts.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum ReadingKind {
-    /// A play's page, alarm or role play. Only Why may move when its height changes.
+    /// A play's page, alarm or role play. Only the Why pane may move when its height changes.
     Page,
-    /// A list with long rows. On a small screen it takes Network's place too.
+    /// A list with long rows. On a small screen it takes the Network pane's place too.
     LongList,
     Other,
 }
@@ -139,9 +141,9 @@ pub(crate) struct LayoutNeeds {
     pub(crate) reading: ReadingSpace,
     /// The pane that fills the window.
     pub(crate) zoom: Option<Pane>,
-    /// Clients and store replace Time and Why.
+    /// Clients and store replace the Time and Why panes.
     pub(crate) stores: bool,
-    /// Time or States. On the largest screens, either brings the third column with it.
+    /// The Time or States pane. On the largest screens, either brings the third column with it.
     pub(crate) diagram: Option<Pane>,
     /// A request is pending or has just been answered, or the open play has requests.
     pub(crate) has_request: bool,
@@ -171,9 +173,9 @@ pub(crate) struct Layout {
     pub(crate) header: Rect,
     /// The visible panes. Empty if the class is [`SizeClass::TooSmall`].
     pub(crate) places: Vec<PanePlace>,
-    /// The area for reading matter, including its heading.
+    /// The area for a text or an overlay, including its heading.
     pub(crate) reading: Option<Rect>,
-    /// The area for completions, including their heading. They replace Now and Why.
+    /// The area for completions, including their heading. They replace the Now and Why panes.
     pub(crate) offers: Rect,
     /// The footer: key hints, or the prompt.
     pub(crate) keys: Rect,
@@ -224,15 +226,16 @@ impl Layout {
         if is_free { Some(line) } else { None }
     }
 
-    /// Gives the first rows of Why to Now, unless Why would be left with too few.
+    /// Gives the first rows of the Why pane to the Now pane, unless the Why pane would be left with too few.
     pub(crate) fn make_room_for_now(&mut self, height: u16) {
         self.split_why(height, WHY_HEIGHT_MIN);
     }
 
-    /// The same for an RPC. The height does not depend on the RPC, so that Why stays in place from step to step.
+    /// Like [`Self::make_room_for_now`], but for showing an RPC. The height is the same for all RPCs, so that the Why
+    /// pane does not move between steps.
     pub(crate) fn make_room_for_rpc(&mut self) {
         let spare = |why_height| self.offers.height.saturating_sub(why_height);
-        // On the largest screens, Time leaves Why fewer rows.
+        // On the largest screens, the Time pane leaves the Why pane fewer rows.
         let why_height =
             if self.class == SizeClass::Full { WHY_HEIGHT_USEFUL } else { WHY_HEIGHT_RESERVED };
         let wanted = spare(why_height).clamp(RPC_HEIGHT_BRIEF, RPC_HEIGHT_FULL);
@@ -240,8 +243,8 @@ impl Layout {
         self.split_why(height, WHY_HEIGHT_USEFUL);
     }
 
-    /// Shortens the panes above a status of several rows, so that their lists keep the cursor in view. Network and Logs are
-    /// covered instead, because their contents would jump.
+    /// Shortens the panes above a status of several rows, so that their lists keep the cursor in view. The Network and
+    /// Logs panes are covered instead, because their contents would jump.
     pub(crate) fn make_room_for_status(&mut self, extra_height: u16) {
         let bottom = self.keys.y.saturating_sub(extra_height);
         let lists =
@@ -251,12 +254,12 @@ impl Layout {
         }
     }
 
-    /// Whether an RPC would leave Why with fewer rows than usual.
+    /// Whether an RPC would leave the Why pane with fewer rows than usual.
     pub(crate) fn is_tight_for_rpc(&self) -> bool {
         self.offers.height < RPC_HEIGHT_BRIEF + WHY_HEIGHT_MIN
     }
 
-    /// Gives Why the rows of the text above it, except for the first `height`.
+    /// Shrinks the text to `height` rows, and gives the rest to the Why pane below it.
     pub(crate) fn shrink_text(&mut self, height: u16) {
         if let Some(text) = &mut self.reading
             && let Some(why) = self.places.iter_mut().find(|placed| placed.pane == Pane::Why)
@@ -293,7 +296,7 @@ impl Layout {
     fn arrange(&mut self, body: Rect, needs: &LayoutNeeds) {
         let servers = cells(needs.servers).clamp(1, SIZE_MAX.1);
         let has_third_column = self.class == SizeClass::Full && needs.diagram.is_some();
-        // With a third column, Time is at the bottom, and takes the width of both columns.
+        // With a third column, the Time pane is at the bottom, and takes the width of both columns.
         let bottom_height = if !has_third_column {
             0
         } else if needs.diagram == Some(Pane::States) {
@@ -392,7 +395,8 @@ impl Layout {
         let (diagram, rest) = if height + PAGE_HEIGHT_MAX <= column.height {
             split_top(column, height)
         } else if pane == Pane::Time && self.class >= SizeClass::Wide {
-            // At this size Time may be shown by default, so it gives way to the longest page that may come.
+            // At this size the Time pane is on by default. Hide it for the whole play, because the longest page would
+            // not fit beside it.
             (Rect::ZERO, column)
         } else if fits_below_page {
             let (rest, diagram) = split_bottom(column, height_min);
@@ -404,7 +408,7 @@ impl Layout {
         self.arrange_column(rest, servers, &without_diagram);
     }
 
-    /// Divides the reading column among Text, Time and Why.
+    /// Divides the reading column among the Text, Time and Why panes.
     fn arrange_column(&mut self, column: Rect, servers: u16, needs: &LayoutNeeds) {
         let mut rest = column;
         let mut why_height_min = WHY_HEIGHT_MIN;
@@ -447,7 +451,8 @@ impl Layout {
             Some(Pane::States) => STATES_HEIGHT_PLAIN,
             Some(_) => servers + TIME_EXTRA_HEIGHT,
         };
-        // States, and Time on a small screen, appear only on request, and then they have priority over Why.
+        // The States pane, and the Time pane on a small screen, appear only on request, and then they have priority over the Why
+        // pane.
         let is_requested = wanted_height > 0
             && (needs.diagram == Some(Pane::States) || self.class < SizeClass::Wide);
         let left_for_why = if is_requested { WHY_HEIGHT_USEFUL } else { why_height_min };
@@ -469,7 +474,8 @@ pub fn below_heading(area: Rect) -> Rect {
     split_top(area, 1).1
 }
 
-/// The least width of Network, and the gap to its right. `has_spare_width` means that Store leaves room for a wide one.
+/// The least width of the Network pane, and the gap to its right. `has_spare_width` means that the Store pane leaves
+/// room for a wide one.
 fn network_columns(class: SizeClass, width: u16, has_spare_width: bool) -> (u16, u16) {
     match class {
         SizeClass::Full => (62, 2),
@@ -503,14 +509,15 @@ fn text_height(class: SizeClass, needed: u16, column_height: u16) -> u16 {
     if takes_whole_column { column_height } else { needed.max(usual_height).min(height_max) }
 }
 
-/// Height of Time, including clients and messages. Lanes are three rows apart if that fits, otherwise adjacent.
+/// Height of the Time pane, including clients and messages. Lanes are three rows apart if that fits, otherwise
+/// adjacent.
 fn time_height(servers: u16) -> u16 {
     let spaced_height = servers.saturating_mul(3).saturating_add(1);
     if spaced_height <= TIME_HEIGHT_MAX { spaced_height } else { servers.saturating_add(3) }
 }
 
-/// Rows per server in the logs. Two must leave enough of the height to Network, which needs more for many servers. Three must
-/// also leave enough for Time and a page.
+/// Rows per server in the logs. Uses two if that leaves enough height for the Network pane, and three if it also leaves
+/// enough for the Time pane and a page.
 fn lines_per_server(class: SizeClass, height: u16, servers: u16) -> u16 {
     let fits = |lines: u16, height_below: u16| {
         lines <= class.lines_per_server_max()

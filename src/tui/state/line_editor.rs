@@ -73,7 +73,7 @@ impl Edit {
 
 /// The cursor of a text field. By default, it is at the end.
 ///
-/// It does not own the text, because that of the help's search is a public field.
+/// The cursor does not own the text, because the help's search text is a released public field.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct LineCursor {
     bytes_after: usize,

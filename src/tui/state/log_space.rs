@@ -1,4 +1,5 @@
-//! The space that the servers, the logs and the store of a play need, so that the panes can keep their edges throughout it.
+//! Measures in advance how much space a play's servers, logs and store will need, so that the panes do not move during
+//! the play.
 
 use crate::raft::command::Command;
 use crate::raft::ids::Index;

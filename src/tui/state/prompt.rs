@@ -80,7 +80,7 @@ pub struct Prompt {
     recalled: Option<RecalledLine>,
     /// The text from this byte on is a suggestion: typing replaces it, and any other edit accepts it.
     suggested_from: Option<usize>,
-    /// The line was opened with text that a key supplied.
+    /// The prompt was opened with initial text, such as `filter ` for the key `f`.
     pub is_begun: bool,
     /// An existing file that is overwritten if the user enters its name now.
     pub may_write_over: Option<String>,
@@ -239,7 +239,8 @@ impl Prompt {
 
     /// Inserts the candidate below the highlighted one, or above it, wrapping around. Returns whether there was one.
     pub(crate) fn move_in_candidates(&mut self, down: bool) -> bool {
-        // A file is saved in the highlighted format, whereas any other candidate counts only once it is inserted.
+        // Down first inserts the highlighted candidate, as Tab does. In the save prompt, that candidate is already in
+        // effect, so Down moves to the next one.
         if down && self.kind != LineKind::Save {
             return self.complete();
         }
@@ -318,7 +319,7 @@ impl Prompt {
 
     /// Inserts typed text, replacing a suggestion if there is one.
     fn type_in(&mut self, text: &str) {
-        // A space after the suggested logs adds an entry to the last one, unless that is written as empty.
+        // A space keeps the suggestion, so the user can extend the last log, unless that log is `-`.
         let extends_logs = text == " " && self.kind == LineKind::Logs && !self.text.ends_with('-');
         let Some(from) = self.suggested_from.filter(|_| !extends_logs) else {
             self.insert(text);

@@ -1,4 +1,4 @@
-//! The RPCs that the window shows. Describing one takes a replay, so it is kept from frame to frame.
+//! Caches the descriptions of the RPCs on the screen, because computing one needs a replay.
 
 use crate::sim::cluster::EventId;
 use crate::sim::explain::rpc::RpcReport;
@@ -18,7 +18,7 @@ pub(crate) struct Stepping {
 /// The delivery that caused the event whose details are open.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct PastDelivery {
-    /// Branches reuse the numbers of events.
+    /// Includes the branch, because event ids are unique only within one.
     pub(crate) event: (BranchId, EventId),
     pub(crate) report: RpcReport,
 }

@@ -46,7 +46,7 @@ pub(super) struct StatusDetails {
 struct StatusExpiry {
     /// The time by which it has been read, on the window's clock.
     read_at: u64,
-    /// The leader when it was written. Most of what it can say about the cluster depends on that.
+    /// The leader when the message was set. Most messages about the cluster become false if the leader changes.
     leader: Option<NodeId>,
 }
 

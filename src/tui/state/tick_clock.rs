@@ -70,7 +70,7 @@ impl TickClock {
         }
         let mut topics = Topics::of(cluster).advancing(cluster);
         topics.retain(|topic| self.slow_ticks.get(topic).is_none_or(|it| *it < SLOW_TICKS_MAX));
-        // In role play, a slow heartbeat would give away that it must be rejected.
+        // In role play, slowing down for a heartbeat would reveal that the played server must reject it.
         if app.ui.played.is_some() {
             topics.retain(|topic| *topic == Topic::Election);
         }

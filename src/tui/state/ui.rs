@@ -115,7 +115,7 @@ pub struct AlarmOverlay {
     pub was_running: bool,
 }
 
-/// Which diagram the user wants to see above Why.
+/// Which diagram the user wants to see above the Why pane.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum DiagramChoice {
     /// The user has not chosen, so the size of the screen decides.
@@ -142,7 +142,7 @@ pub struct Ui {
     pub on_entry: bool,
     /// The focused pane fills the window.
     pub zoom: bool,
-    /// Clients and store replace Time and Why.
+    /// Clients and store replace the Time and Why panes.
     pub stores: bool,
     pub(crate) diagram: DiagramChoice,
     /// The server to which the key `<` delivers a message, while it waits for the sender's digit.
@@ -157,7 +157,7 @@ pub struct Ui {
     pub(crate) has_store_pane: bool,
     /// The key that has just raised an alarm, and whether a repeat of it has been ignored since.
     pub(crate) alarm_key: Option<(Key, bool)>,
-    /// The last alarm came before the end of a typed line.
+    /// The last alarm cancelled the rest of a typed command.
     pub(crate) has_alarm_ended_command: bool,
     /// The user has asked that new clusters do only what Figure 2 says.
     pub(crate) is_textbook_mode: bool,
@@ -176,11 +176,11 @@ pub struct Ui {
     // Overlays, from the bottom up. Only the topmost one gets the reading column.
     pub text: TextState,
     pub(crate) answers: Option<Box<AnswersPane>>,
-    /// This run plays one of the answers about the logs of an earlier run.
+    /// This run demonstrates an answer from the Answers pane of an earlier run.
     pub(crate) plays_answer: bool,
     /// The server that the user plays, if any.
     pub played: Option<PlayedServer>,
-    /// The position of a text, and a sentence on the play's own solution that is shown above it.
+    /// The position of a page in the play, and a description of the task's model solution to show above that page.
     pub model: Option<(usize, String)>,
     /// The last key answered a question. Until another key is used, the answer letters do not have their usual meaning.
     pub has_answered: bool,
@@ -415,7 +415,8 @@ impl Ui {
         let mut scroll = self.pane_scroll(pane);
         let stays_at_end = match pane {
             Pane::Logs if self.on_entry => false,
-            // An answer moves Why to the event that decided it, which is no reason for the logs to stay behind.
+            // A quiz answer moves the Why pane's cursor to an earlier event, but the logs should still show their
+            // newest entries.
             Pane::Logs => self.follows_newest || (self.text.reason.is_some() && self.is_on_text()),
             Pane::Why => self.follows_newest,
             _ => false,
@@ -440,7 +441,7 @@ impl Ui {
         self.follow_newest();
     }
 
-    /// Returns to the newest event. Returns whether Why was on an earlier one.
+    /// Returns to the newest event. Returns whether the Why pane was on an earlier one.
     pub fn follow_newest(&mut self) -> bool {
         self.walk = None;
         let was_on_earlier = !self.follows_newest;
@@ -515,7 +516,7 @@ impl Ui {
         }
     }
 
-    /// Shows clients and store instead of Time and Why, or switches back.
+    /// Shows clients and store instead of the Time and Why panes, or switches back.
     pub fn show_stores(&mut self, show: bool) {
         self.stores = show;
         if show {

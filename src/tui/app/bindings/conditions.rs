@@ -32,7 +32,8 @@ pub(super) fn ends_role_play(view: &View<'_>) -> bool {
     view.playing_as.is_some() && !is_answer_shown && !has_other_thing_to_close
 }
 
-/// Whether a text is shown that starting the clock would close. In a task or a saved run, time is meant to pass.
+/// Whether a page of the play is shown that starting the clock would close. Pages of tasks and saved runs do not count,
+/// because the clock is meant to run there.
 pub(super) fn shows_text_of_play(view: &View<'_>) -> bool {
     let is_part_of_story = matches!(
         view.simulation.page(),

@@ -95,7 +95,7 @@ impl App {
         let release = Action::Network(NetworkAction::Release(Some(hold)));
         let statement = action_text(&release);
         self.start_with_report(release, message)?;
-        // The usual report would not say that other messages go too, or that this one stays.
+        // The usual report would not mention that other messages are released too, or that this one is still held.
         let is_still_held = holds.len() > 1;
         let releases_others = hold != filter;
         if releases_others || is_still_held {
@@ -125,7 +125,7 @@ impl App {
 
     /// Starts an action, unless a command is still running or the task does not allow it.
     pub(crate) fn start_action(&mut self, action: Action) -> KeyResult {
-        // An action that is refused must leave the alarm, and the work that waits for it.
+        // Check this first, because a refused action must not close the alarm or drop the work that it has paused.
         self.admit_action(&action)?;
         self.close_alarm_to_act();
         self.check_idle()?;
@@ -167,7 +167,7 @@ impl App {
             event.fact,
             Fact::Answered { outcome: Outcome::Refused(Refusal::NoLeader), .. }
         );
-        // A load's client writes again by itself.
+        // The client started by `load` keeps writing, so its refusals are not reported.
         if is_current && is_refusal && view.load().is_none() {
             let advice = match view.setup().node.election_ticks {
                 None => "; t makes a server ask for votes",

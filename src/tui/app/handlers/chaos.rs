@@ -48,7 +48,8 @@ impl App {
             return;
         };
         let is_new = moment.steps > since.steps && self.simulation.history().has_passed(*moment);
-        // While the clock runs, Now has the report if it is on the screen, which leaves the key bar visible.
+        // While the clock runs, the Now pane shows the report. Repeating it in the status line would hide the key
+        // hints.
         let is_in_now = self.layout.place(Pane::Now).is_some() && !self.ui.presents;
         let needs_status =
             !self.ui.is_running || (!is_in_now && is_readable(self.ui.preferences.speed()));

@@ -1,4 +1,4 @@
-//! The key `v`, which cycles through the diagrams: Time, States, and then neither.
+//! The key `v`, which cycles through the diagrams: the Time pane, the States pane, and then neither.
 
 use crate::session::Simulation;
 use crate::tui::state::{App, DiagramChoice, Pane, Ui};

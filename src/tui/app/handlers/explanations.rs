@@ -99,7 +99,7 @@ impl App {
         )
     }
 
-    /// Moves Why's cursor to the walk's event, and selects what that event mentions.
+    /// Moves the Why pane's cursor to the walk's event, and selects what that event mentions.
     fn show_walk(&mut self, walk: CauseWalk) {
         self.ui.follows_newest = false;
         let rows = self.rows_during_walk(&walk);
@@ -113,7 +113,7 @@ impl App {
         self.select_what_event_mentions();
     }
 
-    /// Moves Why's cursor to an event, without starting a walk.
+    /// Moves the Why pane's cursor to an event, without starting a walk.
     pub(crate) fn select_event(&mut self, event: EventId) {
         let rows = feed_rows_with_pinned(&self.simulation, &self.ui.filter, None, Some(event));
         let row = line_of(event, &rows, self.simulation.feed(), None);
@@ -136,7 +136,7 @@ impl App {
         }
     }
 
-    /// Selects, in the other panes, the server, entry and message of the event under Why's cursor.
+    /// Selects, in the other panes, the server, entry and message of the event under the Why pane's cursor.
     pub fn select_what_event_mentions(&mut self) {
         let Some(event) = self.view().highlighted_event() else {
             return;

@@ -77,7 +77,7 @@ impl App {
         }
     }
 
-    /// The words that say what a copied command does not restore, if anything.
+    /// A suffix for the status message, if the copied command will not restore the task.
     pub(crate) fn copy_caveat(&self) -> &'static str {
         if self.simulation.attempt().is_some() { ", without the task" } else { "" }
     }

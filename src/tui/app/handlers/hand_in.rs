@@ -1,7 +1,7 @@
-//! Saving during a task: the file that a hand-in goes to, and what the student is told about it.
+//! Saves a hand-in, which is a student's solution to a task: chooses the file name, and reports the result.
 //!
-//! The prompt takes the student's name or a file's. If the student's file holds other work, the next free name is used.
-//! [`crate::session::course::grading`] makes the text.
+//! The prompt accepts the student's name or a file name. If the file named after the student holds other work, the next
+//! free name is used. [`crate::session::course::grading`] produces the contents.
 
 use super::export::{PLAY_EXTENSION, known_extension, slug};
 use crate::session::TaskState;

@@ -23,11 +23,11 @@ const LABELLED_KEYS_MAX: usize = 4;
 
 const TASK_WARNING: &str = "your turn: press n again to see how it is done";
 const QUESTION_WARNING: &str = "a question: press the letter of your answer, or n again to skip it";
-/// A presentation clicker has no letter keys.
+/// The warning in the presenter view. It mentions no letters, because a presentation clicker has none.
 const AUDIENCE_WARNING: &str = "a question: vote first, then n shows what happens";
 
-/// Rewords a refusal with keys instead of statements. Statements without a key are listed only if no statement has one,
-/// because they assume that the user knows the play language.
+/// Rewords a task's refusal so that it lists the allowed keys instead of the allowed statements. Falls back to
+/// statements only if none has a key, because students may not know the play language.
 pub(super) fn reword_with_keys(refusal: &ActionNotAllowed) -> ActionNotAllowed {
     let is_too_long =
         matches!(refusal, ActionNotAllowed::Only(allowed) if allowed.len() > LABELLED_KEYS_MAX);
@@ -123,8 +123,8 @@ impl App {
         self.now < shown_at.saturating_add(SEEN_MIN)
     }
 
-    /// Whether going on would show a task's solution without a warning. That takes two presses, because the same key brought
-    /// the user here.
+    /// Whether the next-page key must warn before it shows a task's solution. The user reached the task with that same
+    /// key, and may press it once too often.
     fn needs_second_press(&self, page: Option<Page>) -> bool {
         let attempt = self.simulation.attempt();
         let is_unsolved = matches!(page, Some(Page::Task(_)))
@@ -277,7 +277,7 @@ impl App {
         let is_in_task = self.simulation.attempt().is_some()
             || self.simulation.narrator().goal_ahead().is_some();
         for statement in statements {
-            // A goal may count messages, so `grade` refuses this too.
+            // Resetting the counters would cheat a goal that counts messages. `grade` refuses it too.
             if is_in_task && statement.what == Instruction::ResetCounters {
                 return Err(ActionNotAllowed::NotNamed("reset counters".into()).to_string());
             }
@@ -291,7 +291,7 @@ impl App {
         Ok(())
     }
 
-    /// Moves Why's cursor to the event that decided the answer.
+    /// Moves the Why pane's cursor to the event that decided the answer.
     pub(crate) fn select_deciding_event(&mut self) {
         let Some(Page::Reply(answer) | Page::Text(answer)) = self.ui.text.page else {
             return;

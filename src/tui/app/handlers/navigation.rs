@@ -17,14 +17,14 @@ use std::cmp::Reverse;
 const ROWS_PER_NOTCH: usize = 3;
 
 impl App {
-    /// Applies a motion. In Why, the other panes follow the cursor.
+    /// Applies a motion. In the Why pane, the other panes follow the cursor.
     pub fn move_by(&mut self, motion: Motion) {
         self.move_cursor(motion);
         self.select_what_event_mentions();
         self.describe_selected_message();
     }
 
-    /// Names the message under Network's cursor, which is hard to see where links cross.
+    /// Names the message under the Network pane's cursor, which is hard to see where links cross.
     pub(crate) fn describe_selected_message(&mut self) {
         let view = self.view();
         let has_overlay = view.top_pane().is_some_and(|top| top != Pane::Text);
@@ -37,8 +37,9 @@ impl App {
         }
     }
 
-    /// The row in Network of the message to propose to a key that needs one: the newest append, or else the next to arrive.
-    /// Prefers a receiver that is up, and then the selected one.
+    /// Chooses a message for a key that needs one when none is selected, and returns its row in the Network pane.
+    /// Prefers, in this order: a receiver that is up, an append, the selected receiver, the newest append, and the
+    /// earliest arrival.
     pub(in crate::tui::app) fn best_message_row(&self) -> Option<usize> {
         let cluster = self.simulation.view();
         let priority = |(row, flight): &(usize, &InFlight)| {
@@ -52,7 +53,7 @@ impl App {
         Some(row)
     }
 
-    /// Selects the message at this row of Network, so that a second press of the key acts on it.
+    /// Selects the message at this row of the Network pane, so that a second press of the key acts on it.
     pub(in crate::tui::app) fn propose_message(&mut self, row: usize, key: Key) {
         let Some(flight) = self.simulation.view().flights_by_arrival(0).nth(row) else { return };
         let text = format!(
@@ -115,7 +116,7 @@ impl App {
         }
     }
 
-    /// After `l` or `h` has moved nothing, the capital letter that the user probably meant.
+    /// If `l` or `h` could not move the cursor, returns a hint about the capital letter that the user probably meant.
     fn capital_key_hint(&self) -> &'static str {
         let (capital, hint) = match self.last_key().map(|key| key.code) {
             Some(KeyCode::Char('l')) => ('L', "; capital L lists the lessons"),
@@ -252,7 +253,7 @@ impl App {
         let motion = if up { back } else { forward };
         let extent = self.view().pane_extent(pane, &self.layout);
         let node_count = self.simulation.view().node_count();
-        // In Logs a notch is one step: there are few servers, and the selection moves with the cursor.
+        // In the Logs pane a notch is one step: there are few servers, and the selection moves with the cursor.
         let steps = if pane == Pane::Logs { 1 } else { ROWS_PER_NOTCH };
         for _ in 0..steps {
             self.ui.go(motion, node_count, extent);

@@ -40,7 +40,8 @@ impl App {
             TextState { page, since: self.now, ..TextState::default() },
         );
         self.ui.text.holds_up = previous.holds_up;
-        // Someone who steps through their own logs by hand needs Now more than the way back to the texts.
+        // A user who steps through their own logs needs the Now pane, so close the page that says how to return to the
+        // play.
         self.ui.text.is_closed = self.ui.plays_answer && page == Some(Page::LeftStory);
         self.ui.selected_answer = None;
         for pane in [Pane::Text, Pane::Alarm] {

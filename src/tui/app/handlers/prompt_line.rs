@@ -34,7 +34,7 @@ impl App {
         self.open_prompt(LineKind::Client, "").suggest(&format!("x={value}"));
     }
 
-    /// Opens the prompt for groups, with those that Now offers as a suggestion.
+    /// Opens the prompt for a partition, and suggests the same split as the Now pane.
     pub(in crate::tui::app) fn prompt_for_groups(&mut self) {
         self.open_prompt(LineKind::Groups, "");
         if self.layout.place(Pane::Now).is_some()

@@ -1,4 +1,4 @@
-//! Reloading the open play: by itself when its file is saved, or with `:reload` if that would replace the user's work.
+//! Reloads the open play when its file changes. If that would replace the user's work, waits for `:reload` instead.
 
 use crate::raft::text::visible;
 use crate::session::Simulation;
@@ -33,7 +33,8 @@ impl App {
         Ok(())
     }
 
-    /// Whether a change of the file can be handled now. A prompt would hide the message, and a running play has no place yet.
+    /// Whether a file change can be handled now. An open prompt would hide the message, and a play that is still
+    /// running has no position to restore yet.
     pub(crate) fn can_handle_file_change(&self) -> bool {
         let is_replaying = self.has_work()
             && (self.simulation.is_opening() || self.simulation.narrator().is_playing());
@@ -58,7 +59,7 @@ impl App {
         }
     }
 
-    /// Says so if the file differs from the open play.
+    /// Tells the user if the file differs from the open play.
     pub(super) fn offer_reload(&mut self) {
         if let Some(file) = reloading::file_of(&self.simulation)
             && file.noticed.is_some_and(|version| version != file.opened)
@@ -92,7 +93,7 @@ impl App {
             }
         };
         reloading::open_at_same_place(&mut simulation, &self.simulation);
-        // An answer moves Why to an event, which the new version may not have.
+        // The Why pane's cursor may be on an event that the new version does not have.
         self.ui.follow_newest();
         simulation.saved_focus = self.ui.focus_words();
         let old_ui = self.ui.clone();
@@ -101,7 +102,8 @@ impl App {
             self.switch_to(simulation);
             message.push_str("; to return to your run, go to the play's start and press u");
         } else {
-            // Otherwise every save would push an older session out of the reach of `--last`.
+            // Reuse the session file. Only the newest few are kept, so a new file per reload would evict other
+            // sessions.
             simulation.journal.file = self.simulation.journal.file;
             self.replace_simulation(simulation);
         }

@@ -48,7 +48,7 @@ impl App {
     pub(crate) fn play_as_server(&mut self, server: Option<NodeId>) {
         let was_playing = self.ui.played.is_some();
         match server {
-            // Nothing happens by itself in a replay.
+            // A replay only repeats recorded decisions, so there is nothing to ask.
             Some(_) if is_replay(self.simulation.view()) => {
                 self.ui.warn(
                     "server processes do not wait for answers: `be` works only in simulated runs",

@@ -47,7 +47,8 @@ impl App {
         Ok(())
     }
 
-    /// Moves the cursor to the next match: an earlier row in Why, a later one elsewhere. `back` reverses the direction.
+    /// Moves the cursor to the next match: an earlier row in the Why pane, a later one elsewhere. `back` reverses the
+    /// direction.
     fn search(&mut self, query: &str, back: bool) -> Result<(), String> {
         let Some(SearchHit { pane, row, row_count }) = self.next_hit(query, back) else {
             return Err(format!("no match for {query}"));
@@ -73,7 +74,7 @@ impl App {
         Ok(())
     }
 
-    /// Searches the active pane if it has rows of text, or else the focused one, or else Why.
+    /// Searches the active pane if it has rows of text, or else the focused one, or else the Why pane.
     fn next_hit(&self, query: &str, back: bool) -> Option<SearchHit> {
         let view = self.view();
         for pane in [self.ui.pane_in_use(), self.ui.focused_pane()] {

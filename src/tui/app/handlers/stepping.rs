@@ -1,4 +1,4 @@
-//! Single steps, and the RPCs that Now and the details show for them.
+//! Handlers for single steps. They also prepare the description of each step's RPC, for the Now and Details panes.
 
 use super::actions::NEW_BRANCH;
 use crate::session::Simulation;
@@ -47,9 +47,9 @@ impl App {
         self.move_in_time(|simulation| simulation.step_back().map(drop))
     }
 
-    /// Makes Now show the step that the caller is about to ask for.
+    /// Makes the Now pane show the step that the caller is about to ask for.
     pub(super) fn prepare_step_report(&mut self) {
-        // The key will be refused, or only lets the interrupted work go on.
+        // While work is pending, the key starts no new step: it is refused, or only resumes that work.
         if self.simulation.has_requested_work() {
             return;
         }
@@ -82,7 +82,7 @@ impl App {
         }
     }
 
-    /// Lets Now describe the cluster again, instead of the last step.
+    /// Lets the Now pane describe the cluster again, instead of the last step.
     pub(super) fn close_rpc(&mut self) {
         if let Some(stepping) = &mut self.ui.stepping {
             stepping.report = None;

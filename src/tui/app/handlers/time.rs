@@ -14,7 +14,7 @@ use crate::tui::state::prompt::{Candidate, Prompt};
 use crate::tui::toolkit::scroll::Motion;
 use std::collections::BTreeSet;
 
-/// In Why, Left or Right crosses the whole run in this many presses.
+/// In the Why pane, Left or Right crosses the whole run in this many presses.
 const SCRUB_PRESSES: u64 = 20;
 
 impl App {
@@ -38,7 +38,7 @@ impl App {
         movement: fn(&mut Simulation) -> Result<(), TravelError>,
         action: Action,
     ) -> KeyResult {
-        // The work that waits for an alarm resumes by itself.
+        // If an alarm has paused some work, closing the alarm is enough to resume it.
         if self.simulation.has_requested_work() && self.ui.alarm.take().is_some() {
             return Ok(());
         }
@@ -143,7 +143,7 @@ impl App {
         self.report_travel(result);
     }
 
-    /// Moves back or forward by a fraction of the whole run, for Left and Right in Why.
+    /// Moves back or forward by a fraction of the whole run, for Left and Right in the Why pane.
     pub fn scrub(&mut self, motion: Motion) {
         let now = self.simulation.view().now().0;
         let end = self.simulation.history().end_tick().0;

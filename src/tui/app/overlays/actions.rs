@@ -105,7 +105,8 @@ impl App {
         Ok(())
     }
 
-    /// What became of a statement that has just run. `previous_request` is the newest request from before it.
+    /// Describes the outcome of the statement that has just run. `previous_request` is the last request before that
+    /// statement.
     fn menu_outcome_text(&self, previous_request: RequestId) -> String {
         let newest_request = self.simulation.requests().iter().next_back();
         let Some(request) = newest_request.filter(|request| request.id > previous_request) else {

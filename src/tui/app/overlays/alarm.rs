@@ -14,7 +14,7 @@ use crate::tui::toolkit::scroll::Scroll;
 const STEP_KEYS: [BindingId; 2] = [BindingId::Tick, BindingId::Step];
 
 impl App {
-    /// Opens the alarm, and ends the command that caused it. A play or a found path is paused instead.
+    /// Opens the alarm, and cancels the command that caused it. A play, or a path from `:find`, is only paused.
     pub(in crate::tui::app) fn raise_alarm(&mut self, violations: Vec<Violation>) {
         let only_waits = self.simulation.outlasts_alarm() || self.found.is_some();
         self.show_alarm(violations);

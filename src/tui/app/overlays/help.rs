@@ -65,7 +65,8 @@ impl App {
         }
     }
 
-    /// Opens a choice. Any other line is only selected, because running it may change the cluster.
+    /// Handles a click. A search result opens its full text. Any other line is only selected, because running it may
+    /// change the cluster.
     pub(in crate::tui::app) fn click_help_line(&mut self, line: usize) {
         match matching_items(&self.view()).get(line).and_then(HelpItem::choice) {
             Some(position) => self.open_help_choice(position),
@@ -141,7 +142,8 @@ impl App {
         *self.ui.pane_scroll_mut(Pane::Help) = Scroll { cursor, top: 0 };
     }
 
-    /// Whether Enter, right after `previous_key`, only ends a question. It must not take the answer off the screen.
+    /// Whether Enter directly follows the typing of a question. Such an Enter is a habit, and must not hide the
+    /// answers.
     pub(in crate::tui::app) fn is_enter_after_help_query(&self, previous_key: Option<Key>) -> bool {
         let has_just_typed =
             previous_key.is_some_and(|key| key.types() || key.code == KeyCode::Backspace);

@@ -12,7 +12,7 @@ use crate::tui::overlays::lists::lessons::{
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::scroll::Scroll;
 
-/// What the typed text begins with while digits choose a figure instead of a lesson.
+/// Marks the typed number as that of a figure instead of a lesson.
 const FIGURE_PREFIX: &str = "f";
 
 impl App {

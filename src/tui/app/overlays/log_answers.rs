@@ -14,7 +14,7 @@ use crate::tui::state::{App, PendingLogs, StatusTopic};
 const COMPUTING: &str = "computing the answers about these logs; Esc stops";
 
 impl PendingLogs {
-    /// The logs of a saved run that began with the user's own logs, whose answers were not saved with it.
+    /// If a saved run began with the user's own logs, starts analysing them again, because answers are not saved.
     pub(in crate::tui::app) fn of_saved_run(simulation: &Simulation) -> Option<Self> {
         let logs = simulation.own_logs.clone()?;
         Some(Self { analysis: Analysis::new(logs), opens_run: false })
@@ -56,7 +56,8 @@ impl App {
         let answers = analysis.finish();
         if opens_run {
             self.ui.clear_status();
-            // Logs that servers cannot hold have no valid play. The answers say why.
+            // If no server could hold these logs, the play does not parse. Open an empty cluster; the answers explain
+            // the problem.
             let simulation = open_play_text(&answers.start_play());
             let nodes = answers.logs().by_server().count() as u64;
             let empty = |_| Simulation::new(Setup { nodes, ..Setup::textbook() });
@@ -89,7 +90,7 @@ impl App {
         self.update_log_answers();
     }
 
-    /// A warning about impossible presets would repeat an answer, or give a hidden one away.
+    /// Removes the warning that the initial logs are impossible. It would repeat an answer, or reveal a hidden one.
     fn clear_preset_warning(&mut self) {
         if self.ui.status_topic() == Some(StatusTopic::ImpossibleLogs) {
             self.ui.clear_status();
@@ -129,7 +130,8 @@ impl App {
     fn play_answer(&mut self, text: &str, selected: Option<NodeId>) {
         match open_play_text(text) {
             Ok(simulation) => {
-                // If the play starts from the user's logs, its session can bring their answers back.
+                // If the play starts from the user's logs, store them with it, so that a restored session can show the
+                // answers again.
                 let has_same_start =
                     Logs::of(simulation.view()) == Logs::of(self.simulation.view());
                 let own_logs = self.simulation.own_logs.clone().filter(|_| has_same_start);

@@ -1,4 +1,4 @@
-//! Refusals of typed lines that name the statement or the key to use instead.
+//! Builds the error messages for typed lines. Each suggests a statement or a key to use instead.
 
 use super::new_cluster::advise_new_cluster;
 use crate::raft::ids::NodeId;
@@ -163,7 +163,7 @@ impl App {
         }
         let resembles_no_verb =
             !word.eq_ignore_ascii_case("cluster") && window_verbs::nearest_verb(word).is_none();
-        // A verb such as `show` describes many keys, so the other words must fit too.
+        // A word such as `show` occurs in the help of many keys, so the rest of the line must occur there too.
         let fits = |sentence: &str| rest.split_whitespace().all(|it| is_one_of(it, sentence));
         let key = help::key_named(word, &view).or_else(|| {
             help::key_described_by(word, &view)

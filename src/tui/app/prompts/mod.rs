@@ -1,4 +1,4 @@
-//! What a typed line means. [`reading`] turns it into a [`Plan`], which [`preview`] describes while the user types, and
+//! Interprets a typed line. [`reading`] turns it into a [`Plan`], which [`preview`] describes while the user types, and
 //! which [`App::run_plan`] carries out on Enter. So the preview and the action cannot disagree.
 
 mod hints;

@@ -68,7 +68,7 @@ impl App {
     }
 }
 
-/// The refusal of a line that only a header can have.
+/// The error for a setting that can only be chosen when a cluster is created.
 pub(super) fn advise_new_cluster(header: &str) -> String {
     format!("this setting needs a new cluster: type `new {header}`")
 }

@@ -214,7 +214,7 @@ fn describe_request(request: &Request) -> String {
     }
 }
 
-/// The key for what a verb such as `pause` or `x` means in other programs.
+/// Advice for a user who expects a verb to work as in other programs, for example `pause` to stop the clock.
 fn other_meaning(action: &NodeAction) -> &'static str {
     match action {
         NodeAction::Pause | NodeAction::Resume => {

@@ -23,7 +23,8 @@ impl App {
         }
         let parts = split_unquoted(line, ";");
         match parts[..] {
-            // The body of a `repeat` is the rest of the line, and a name must be unique within it.
+            // These lines cannot be parsed part by part: `repeat` applies to the rest of the line, and the names after
+            // `as` must be unique across it.
             _ if parts.iter().any(|part| is_one_of(first_word(part).0, "repeat")) => {
                 return Err(error);
             }
@@ -38,7 +39,8 @@ impl App {
         let mut statements = Vec::new();
         for part in parts {
             let plan = self.read_command(part)?;
-            // The earlier statements may change the leader, which only a play's own `leader` allows for.
+            // Shorthand resolves `leader` now, but earlier statements on the line may change the leader. Only the play
+            // language resolves it when the statement runs.
             let needs_leader = part.to_ascii_lowercase().contains("leader")
                 && !client::is_explicit(part)
                 && self.simulation.parse(part).is_err();
@@ -50,7 +52,8 @@ impl App {
         Ok(Plan::Statements(statements))
     }
 
-    /// Parses a line of the play language, but refuses one that a play reads differently than a person does.
+    /// Parses a line of the play language. Refuses lines that parse but probably mean something else, such as a value
+    /// with `#`, which starts a comment.
     pub(super) fn read_as_play(&self, line: &str) -> Result<Vec<Statement>, String> {
         let statements = self
             .simulation

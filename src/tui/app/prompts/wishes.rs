@@ -13,7 +13,7 @@ const REBOOT_VERBS: &str = "reboot bounce reset";
 const INSPECTION_VERBS: &str =
     "show print inspect view display describe dump cat log state status info details";
 const DELAY_VERBS: &str = "slow slowdown throttle delay lag latency";
-/// Words that may stand around a server without changing the wish.
+/// Words that can be ignored around a server's name.
 const FILLER: &str = "the a of to for me now please server node";
 const ELECTION_FILLER: &str = "leader lead candidate be become as new";
 const INSPECTION_FILLER: &str = "log logs state status info details about on";
@@ -33,7 +33,7 @@ impl App {
         if is_one_of(verb, "random inject") && is_one_of(rest, "faults failures crashes") {
             return Some("did you mean `chaos on`?".to_owned());
         }
-        // In `delay 3` the number is no server, and neither is `leader` in `make s2 leader`.
+        // Skip words that only look like servers, such as `3` in `delay 3` and `leader` in `make s2 leader`.
         let is_filler = |word: &str| {
             is_one_of(word, FILLER)
                 || (is_election && is_one_of(word, ELECTION_FILLER))

@@ -128,10 +128,10 @@ fn has_words(text: &str, search: &str) -> bool {
     search.split_whitespace().all(|word| has_word(&text.to_lowercase(), word))
 }
 
-/// Whether a word, without its suffix, begins one of the text. Both must be lower case.
+/// Whether any word of `text` starts with the stem of `word`. Both must be lower case.
 pub(crate) fn has_word(text: &str, word: &str) -> bool {
     let is_word_start = |start: usize| !text[..start].ends_with(char::is_alphabetic);
-    // Most texts lack it, and `contains` finds that out much faster.
+    // Most texts do not contain the word at all, and `contains` is much faster than `match_indices`.
     text.contains(stem(word))
         && text.match_indices(stem(word)).any(|(start, _)| is_word_start(start))
 }

@@ -308,7 +308,8 @@ pub fn needs_message(key: Key, view: &View<'_>) -> bool {
 
 /// The key's binding in the topmost mode that has one, unless another has priority.
 pub(crate) fn topmost_binding(key: Key, view: &View<'_>) -> Option<ResolvedKey> {
-    // Ctrl-U has a row of its own, so that the key bar lists it.
+    // While the help has a search, editing keys edit it. Ctrl-U goes through its binding instead, so that the footer
+    // lists it.
     let is_editing_key = || key != Key::ctrl('u') && Edit::of_key(key).is_some();
     if view.holds_search() && (key.types() || is_editing_key()) {
         return None;

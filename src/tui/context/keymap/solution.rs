@@ -1,4 +1,4 @@
-//! The solution of a task as the keys that a student presses.
+//! Translates a task's solution into the keys that a student would press.
 //!
 //! Keys do not do exactly what the solution's statements do: `flush` takes no time, but a student waits. So the keys are
 //! tried on a copy of the run, and offered only if they reach the goal.
@@ -21,7 +21,7 @@ use crate::sim::play::statement::{Instruction, Statement};
 
 /// The most ticks that one wait may take.
 const WAIT_TICKS_MAX: u64 = 500;
-/// A longer wait is left to the running clock.
+/// The most presses of `s` to suggest. For a longer wait, the student is told to run the clock.
 const TICK_KEYS_MAX: usize = 6;
 
 /// The keys that solve the current task from its start: `3 then x (crash s3), space (wait)`. They always select a

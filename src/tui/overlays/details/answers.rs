@@ -53,7 +53,7 @@ fn answers_about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
 pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
     let (first, others) = view.ui.opened.answers.split_first()?;
     let mut sheet = Sheet::titled(first.question.clone());
-    // `Answer` is frozen, so only its text can tell what kind of question it answers.
+    // `Answer` is a released type and cannot get a field for the kind of question, so look at its text.
     if first.question.starts_with("why") {
         sheet.group("because");
     }

@@ -70,7 +70,7 @@ const ESSENTIAL_KEYS: [(&str, &[(Control, &str)]); 4] = [
     ),
 ];
 
-/// The lines that do not depend on the window. Every key that is typed searches them.
+/// The lines that do not depend on the window's state. They are cached, because the search runs after every keystroke.
 static FIXED_LINES: LazyLock<Vec<(HelpItem, String)>> = LazyLock::new(|| {
     let mut lines = titled("Statements", statement_lines());
     lines.extend(titled("Settings", setting_lines()));
@@ -126,7 +126,7 @@ fn with_search_texts(lines: Vec<HelpItem>) -> Vec<(HelpItem, String)> {
         let HelpLine::Key { keys, label, about, .. } = &item.line else {
             return (item, String::new());
         };
-        // The key of a statement or a play only says where to find it.
+        // Statements and plays are all listed under `:` or `L`, so those keys should not match a search.
         let own_keys = if matches!(item.action, HelpAction::Key(_)) { keys.as_str() } else { "" };
         let text = [own_keys, label, about].join(" ").to_lowercase();
         (item, text)

@@ -151,7 +151,7 @@ fn obstacle_if_down(node: NodeView<'_>) -> Obstacle {
     obstacle_if(!node.is_up(), format!("{} is down", node.id()))
 }
 
-/// Where the user is, if chaos is not available there.
+/// If chaos is unavailable, returns a phrase that says where, such as "in a task".
 pub(crate) fn chaos_obstacle(view: &View<'_>) -> Option<&'static str> {
     if view.simulation.folder_of_servers().is_some() || view.is_replay() {
         Some("with server processes")
@@ -209,7 +209,7 @@ impl MenuBuilder<'_> {
         self.add_transfer_row(id);
         self.add_membership_rows(id);
 
-        // The actions without a key come first, so that a small screen shows them all.
+        // These have keys, so they come late. A small screen then shows the actions that only the menu offers.
         self.add_key(BindingId::Write, "set, get or delete a key", None);
         let name = if node.is_paused() { "resume it" } else { "pause it" };
         self.add_key(BindingId::PauseServer, name, obstacle_if_down(node));

@@ -21,7 +21,8 @@ pub(crate) fn advice(view: &View<'_>) -> Option<Advice> {
 
 fn can_follow_advice(view: &View<'_>) -> bool {
     let simulation = view.simulation;
-    // A play has its own story, and in the past the key `s` repeats what the user did next.
+    // Advice would contradict a play or a task. After going back in time, `s` repeats recorded actions, so predictions
+    // would be wrong.
     let has_script = simulation.narrator().can_continue()
         || simulation.attempt().is_some()
         || simulation.known_next_actions().is_some();

@@ -73,7 +73,7 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     Pen::on(buffer, right_area, 0, theme).line(&safety);
 }
 
-/// Names the mode of replication, if it is not that of a new window and a top line of this width has room.
+/// The name of the replication mode. `None` for the default mode, or if the header is too narrow.
 pub(in crate::tui::screen) fn mode_name(view: &View<'_>, width: u16) -> Option<&'static str> {
     if width < WIDTH_WITH_MODE {
         None
@@ -211,8 +211,8 @@ fn stale_leader_field(view: &View<'_>) -> Option<Line<'static>> {
     Some(stale_badge(view.theme, term, text))
 }
 
-/// Status fields for a cluster of real server processes: that the window shows another moment than their current one, or
-/// else which of them are missing or silent.
+/// Status fields for real server processes. If the window is not showing their present, the fields say so. Otherwise
+/// they list the servers that are missing or silent.
 fn process_status(view: &View<'_>) -> Vec<String> {
     let simulation = view.simulation;
     let mut fields = Vec::new();
@@ -274,7 +274,8 @@ fn connectivity_field(view: &View<'_>) -> Line<'static> {
     ])
 }
 
-/// Violations and rules that are off, which are shown at any width, or else whether chaos is at work.
+/// The field for violations and disabled rules, which is shown at any width. If there are none, it shows whether chaos
+/// is on.
 fn safety_field(view: &View<'_>, width: u16) -> Line<'static> {
     let theme = view.theme;
     let is_wide = width >= WIDTH_WITH_SAFETY_TEXT;

@@ -1,4 +1,5 @@
-//! Prompt rendering: the line being typed, its preview or error right above it, and the completions, which cover Why.
+//! Prompt rendering: the line being typed, its preview or error right above it, and the completions, which cover the
+//! Why pane.
 
 use super::logs_preview;
 use crate::raft::text::visible;

@@ -1,8 +1,9 @@
-//! Now: a few lines above Why that say what the cluster is doing, and which keys are worth pressing. Why lists
-//! single events, whereas Now summarises the current state.
+//! The Now pane summarises what the cluster is doing, and suggests keys to press. The Why pane below it lists single
+//! events.
 //!
-//! [`crate::sim::explain::situation`] determines the situation, [`sentences`] describes it, and [`offers`] chooses the keys. A
-//! deletion that is the latest news takes the place of those sentences. While the user steps, [`rpc`] fills the pane instead.
+//! [`crate::sim::explain::situation`] determines the situation, [`sentences`] describes it, and [`offers`] chooses the
+//! keys. If a server has just deleted entries, the pane reports that instead. While the user steps, [`rpc`] fills the
+//! pane.
 
 pub(crate) mod offers;
 mod rpc;
@@ -30,7 +31,8 @@ const WIDTH_FOR_TWO_LINES: u16 = 50;
 const EXTRA_HEIGHT: u16 = 2;
 const OFFER_GAP: u16 = 2;
 
-/// Whether Now is shown. This does not depend on the situation, because Why would move each time that Now appeared.
+/// Whether the Now pane is shown. This does not depend on the situation, because the Why pane would move each time that
+/// the Now pane appeared.
 pub(super) fn is_wanted(view: &View<'_>) -> bool {
     let is_in_lesson =
         view.hides_majority() || view.simulation.attempt().is_some() || view.ui.has_answered;
@@ -41,7 +43,7 @@ pub(super) fn is_wanted(view: &View<'_>) -> bool {
         && view.facts.is_standard_raft()
 }
 
-/// The height of Now in a column of this width.
+/// The height of the Now pane in a column of this width.
 pub(super) fn height(width: u16) -> u16 {
     EXTRA_HEIGHT + if width < WIDTH_FOR_TWO_LINES { 3 } else { 2 }
 }
@@ -84,8 +86,8 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// The sentences about a deletion, or else about the situation. After its first seconds, a deletion shares the pane with a
-/// situation that is not at rest, and gives way if there is no room for both.
+/// Chooses the sentences to show. A deletion of log entries fills the pane for its first seconds, and while nothing
+/// else is happening. Otherwise its first sentence precedes those about the situation, if there is room for both.
 fn all_sentences<'a>(view: &View<'a>, situation: Option<Situation<'a>>, area: Rect) -> Vec<String> {
     let mut deletion = view.deletion_sentences();
     let current = situation.map(|it| sentences::of(view, it)).unwrap_or_default();
@@ -99,7 +101,7 @@ fn all_sentences<'a>(view: &View<'a>, situation: Option<Situation<'a>>, area: Re
     if fitting_count(&both, area) > deletion.len() { both } else { current }
 }
 
-/// What chaos did last. While it is at work, this takes the place of the offers.
+/// The last action of chaos. While chaos runs, this replaces the suggested keys.
 fn chaos_report<'a>(view: &View<'a>) -> Option<&'a str> {
     let (report, moment) = view.simulation.chaos.as_ref()?.report.as_ref()?;
     let is_current = view.simulation.history().has_passed(*moment) && !view.simulation.is_in_past();

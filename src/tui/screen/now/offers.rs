@@ -1,4 +1,5 @@
-//! The keys that Now offers. A user who always takes the first offer sees a write, a crash, a restart, a split and a repair.
+//! The keys that the Now pane offers. A user who always takes the first offer sees a write, a crash, a restart, a split
+//! and a repair.
 
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::log::Payload;
@@ -99,7 +100,7 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
         _ => Vec::new(),
     };
     if view.ui.is_running {
-        // They come last, so that the other offers do not move with every election of a minority.
+        // Put these last, so that the other offers do not shift each time a cut-off server starts an election.
         offers.extend(step.into_iter().chain(follow));
         return offers;
     }

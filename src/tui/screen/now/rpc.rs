@@ -1,4 +1,4 @@
-//! Now while the user steps: the RPC that was just delivered.
+//! Draws the RPC that was just delivered into the Now pane, while the user steps through a run.
 
 use crate::sim::explain::rpc::RpcReport;
 use crate::tui::context::View;

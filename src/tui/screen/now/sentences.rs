@@ -1,4 +1,4 @@
-//! The sentences of Now. Later sentences are left out if there is no room, so each must be true without them.
+//! The sentences of the Now pane. Later sentences are left out if there is no room, so each must be true without them.
 
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::Entry;

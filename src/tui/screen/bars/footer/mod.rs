@@ -1,5 +1,5 @@
-//! Footer: the status line, the question of the key `<`, advice in an election, or else hints for the available keys.
-//! Clicking a hint presses its key.
+//! Draws the footer. It shows the first of these that applies: the status line, the choice of a message to deliver,
+//! advice in an election, or hints for the available keys. Clicking a hint presses its key.
 //!
 //! In free play, when no overlay, task or message has the user's attention, the hints have a fixed order. Otherwise
 //! [`ranking`] orders them.
@@ -233,7 +233,7 @@ fn padded_width(hint: &KeyHint) -> u16 {
     hint.width() + HINT_GAP
 }
 
-/// In the past, the label of the key `s`: the recorded actions that it would repeat.
+/// If the user has gone back in time, returns a label for the tick key that names the recorded actions it would repeat.
 fn repeat_label(view: &View<'_>) -> Option<String> {
     let actions = view.simulation.known_next_actions()?;
     if !matches!(view.top_pane(), None | Some(Pane::Text)) {
