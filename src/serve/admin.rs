@@ -1,4 +1,5 @@
-//! Administration of a running cluster: its members, its leader, its records, and the request for a backup.
+//! Sends administrative requests to a running cluster: to change its members or its leader, to begin new records, or to
+//! get a backup.
 //!
 //! Every request is signed with the secret in the file `cluster`, so only somebody who can read that file can ask.
 
@@ -28,8 +29,8 @@ pub enum AdminError {
     /// Nothing has changed, and asking again will not help.
     #[error("{0}")]
     Refused(String),
-    /// No server, or no leader, has answered in time, or a file could not be written. The sentence says whether a change
-    /// may still happen.
+    /// No server or no leader answered in time, or a file could not be written. The message says whether a change may
+    /// still happen.
     #[error("{0}")]
     Unavailable(String),
 }
@@ -43,7 +44,8 @@ pub struct Admin {
     contacts: Vec<String>,
     /// The address at which a server of another cluster has answered.
     foreign_address: Option<String>,
-    /// An address at which the last round of questions was hung up on, as a server with handshake 1 does.
+    /// An address whose server hung up during the last `fetch_members`. Servers that speak only version 1 of the
+    /// handshake do that.
     legacy_address: Option<String>,
 }
 
@@ -82,18 +84,18 @@ impl Admin {
         Ok(())
     }
 
-    /// The members as the leader knows them; without a leader, as another server does.
+    /// Returns the leader's list of members, or another server's list if no leader answers.
     pub fn members(&mut self) -> Result<MemberList, AdminError> {
         Ok(self.fetch_members()?.reply.list)
     }
 
-    /// Adds a server as a learner. The leader gives it its vote once it runs and has caught up.
+    /// Adds a server as a learner. The leader promotes it to voter once it is running and has caught up.
     pub fn add(&mut self, server: NodeId, address: &str) -> Result<(), AdminError> {
         let address = read_address(address).map_err(AdminError::Refused)?;
         self.change(&Change::Add(server.0, address.to_string()))
     }
 
-    /// Removes a server for good. If it runs, it ends.
+    /// Removes a server permanently. If the server is running, it shuts down.
     pub fn remove(&mut self, server: NodeId) -> Result<(), AdminError> {
         self.change(&Change::Remove(server.0))
     }
@@ -103,9 +105,11 @@ impl Admin {
         self.change(&Change::Lead(server.0))
     }
 
-    /// Deletes the records, so that a new run begins. Running servers restart within their processes, and the others
-    /// follow when they meet them. The records of servers in this folder that are down are deleted at once. If none
-    /// runs, that is all, and the result is false.
+    /// Deletes the servers' input records, so that a new recording (a *run*) begins. Returns `false` if no server is
+    /// running.
+    ///
+    /// One running server is told to restart within its process, and the others do the same when they next connect to
+    /// it. The records of stopped servers in this folder are deleted directly.
     pub fn new_run(&mut self) -> Result<bool, AdminError> {
         let mut has_begun = false;
         for address in self.contacts.clone() {
@@ -122,7 +126,7 @@ impl Admin {
         Ok(has_begun)
     }
 
-    /// The address under which a server was added. `contact`: one more server to ask.
+    /// Asks the cluster for the address with which `server` was added. `contact` is an extra address to ask first.
     pub(super) fn address_of(
         &mut self,
         server: NodeId,
@@ -185,7 +189,10 @@ impl Admin {
         last_report.ok_or_else(|| self.no_answer_error())
     }
 
-    /// Only a leader is sent the change: a server that takes it and never answers may have begun it.
+    /// Repeats a change request until it is done, is refused or times out.
+    ///
+    /// The request goes only to a known leader, because after any unanswered request we must assume that the change has
+    /// begun.
     fn change(&mut self, change: &Change) -> Result<(), AdminError> {
         let mut report = self.fetch_members()?;
         let deadline = Instant::now() + self.change_timeout();
@@ -240,8 +247,8 @@ impl Admin {
         }
     }
 
-    /// Returns the leader, and a connection on which it sends a backup. `on_wait` is told what this is waiting for, and
-    /// ends it by failing.
+    /// Returns the leader, and a connection on which it sends a backup. Between attempts, `on_wait` is called with a
+    /// status message, and can cancel the request by returning an error.
     pub(super) fn request_backup(
         &mut self,
         mut on_wait: impl FnMut(&str) -> anyhow::Result<()>,
@@ -294,7 +301,7 @@ impl Admin {
         4 * election_timeout.max(ANSWER_TIMEOUT)
     }
 
-    /// A command for this cluster, as a message quotes it.
+    /// Formats a `granary-tui` command for an error message, with a reminder about `--data` if that is needed.
     fn quote_command(&self, arguments: &str) -> String {
         let absolute = |path: &Path| std::path::absolute(path).ok();
         let is_default = absolute(&self.data_dir) == absolute(Path::new("granary"));
@@ -302,7 +309,7 @@ impl Admin {
         format!("`granary-tui {arguments}`{data_hint}")
     }
 
-    /// Asks once. The servers that the answer names become contacts, and its leader is asked next.
+    /// Sends one request. The members listed in the reply are added to `contacts`, with the leader first.
     fn ask(&mut self, address: &str, request: AdminRequest) -> Result<AdminReply, Unanswered> {
         self.call(address, request).map(|(_, reply)| reply)
     }
@@ -382,7 +389,7 @@ fn check_address_is_free(change: &Change, list: &MemberList) -> Result<(), Admin
     Ok(())
 }
 
-/// What keeps the cluster from changing, as far as one server can tell.
+/// Explains why the cluster cannot make a change, as far as this reply shows.
 fn describe_obstacle(reply: &AdminReply) -> String {
     if let Some(obstacle) = &reply.obstacle {
         return obstacle.clone();
@@ -404,7 +411,7 @@ fn describe_obstacle(reply: &AdminReply) -> String {
     }
 }
 
-/// `subject`: who runs that release, with the verb.
+/// `subject` begins the message, as in "s1, the leader, runs".
 fn earlier_release_error(subject: &str) -> AdminError {
     AdminError::Refused(format!(
         "{subject} an earlier release, which cannot send a backup. Upgrade it, or stop the servers and name their folders \

@@ -1,4 +1,4 @@
-//! The advice that ends a message about a dead end. Each piece must work when it is followed.
+//! Advice to append to error messages, telling the operator how to recover. Every suggested step must really work.
 
 use crate::raft::ids::NodeId;
 use anyhow::{Error, anyhow};
@@ -6,14 +6,15 @@ use rustix::io::Errno;
 use std::io;
 use std::path::Path;
 
-/// For a server whose folder cannot be put right.
+/// For a server whose folder cannot be repaired.
 pub const REPLACE_SERVER: &str = "replace this server: see \"A disk died\" in `granary-tui help servers`. Without a \
     majority of other servers, use `granary-tui backup --from`";
 /// For a change that only a new cluster can make.
 pub const NEW_CLUSTER: &str = "use `granary-tui backup` and `granary-tui restore`";
 pub const LOST_MAJORITY: &str = "If a majority is lost for good, `granary-tui backup --from` recovers the store from the remaining folders";
 pub const SEE_BACKUP: &str = "see \"Backup and restore\" in `granary-tui help servers`";
-/// For a restored cluster. A new restore would drop the writes that it has taken since.
+/// For a restored cluster whose files do not match. It asks for a new backup because restoring the old one again would
+/// lose later writes.
 pub const RESTORE_AGAIN: &str = "If `granary-tui restore` was interrupted, or was run on each machine, restore again, \
     once, into an empty folder, and copy the result to every machine. If the cluster has taken writes since, use a new backup";
 
@@ -31,7 +32,7 @@ pub fn removed_message(id: NodeId) -> String {
     )
 }
 
-/// Adds advice to an error that ends a server or its start, if the system has withheld something that it needs.
+/// Adds advice to a fatal error that is caused by a full or read-only disk, a resource limit or missing permissions.
 pub fn with_system_advice(error: Error, id: NodeId) -> Error {
     let mut causes = error.chain().filter_map(|cause| cause.downcast_ref::<io::Error>());
     let advice = match causes.find_map(Errno::from_io_error) {

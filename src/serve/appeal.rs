@@ -1,8 +1,10 @@
-//! The start of a server that a peer has refused: it asks that peer again, before it writes or votes.
+//! Handles the startup of a server that a peer has refused for having lost durable state. The server asks that peer
+//! again before it writes or votes.
 //!
-//! A refusal must hold while the peer is down, or a restart would get an old copy past it. But the peer may have been
-//! wrong, or the right files may have been put back since. So only that peer can lift it, unless it has been removed:
-//! a majority without this server has then committed all that the peer could have relied on.
+//! The refusal stays in force while the peer is down; otherwise an old copy of the folder could get in by restarting.
+//! But the peer may have been wrong, or the right files may have been put back, so the peer can lift its refusal. The
+//! refusal also ends if the peer is removed, because a majority without this server has then committed everything that
+//! the peer could have relied on.
 
 use super::UPKEEP_PERIOD;
 use super::admin::Admin;
@@ -33,10 +35,11 @@ pub fn explain(id: NodeId, peer: NodeId, amnesia: Amnesia) -> String {
     )
 }
 
-/// Asks the peer that has refused this folder, if one has. Returns the reasons why no refusal stands any more.
+/// If a peer has refused this folder, asks that peer again. Fails if the refusal still stands, and otherwise returns
+/// the reasons why it was lifted.
 ///
-/// If the file `server` does not say which peer that was, all members must accept it. With `moved` (the option
-/// `--moved`), those that answer are enough.
+/// If the file `server` does not name the peer, all members must accept the folder. With `moved` (the option
+/// `--moved`), the members that answer are enough.
 pub fn ask_refusing_peers(
     inspection: &Inspection,
     data_dir: &Path,
@@ -72,7 +75,7 @@ pub fn ask_refusing_peers(
             };
             let call = Call::Link(Hello { to: peer.0, ..hello.clone() });
             match dialer.call(&call).map(|(_, reply)| reply) {
-                // A peer looks at the run only after it has accepted the folder.
+                // `LaterRun` also means acceptance: a peer checks the run number only after the folder has passed.
                 Ok(CallReply::Peer(_) | CallReply::Refused(CallRefusal::LaterRun(_))) => {
                     silent_peers.remove(&peer);
                     reasons.push(format!("{peer} accepts it now"));
@@ -119,11 +122,13 @@ fn explain_silence(file: &ServerFile, amnesia: Amnesia, silent: NodeSet) -> Stri
     )
 }
 
-/// The credentials of the life that was refused. A new life would have to be saved first.
+/// Returns the credentials of the process that was refused. New credentials would have to be saved first, and nothing
+/// may be written yet.
 fn credentials(file: &ServerFile, disk: &Recovered) -> Credentials {
     let log = Watermark { term: disk.hard_state.term.0, index: disk.log.last_index().0 };
     let mut credentials = file.credentials.clone();
-    // What that life learned from other peers does not make up for what it had forgotten.
+    // Report the current log only if it was replaced. Otherwise, entries that the refused process got from other peers
+    // would hide its loss.
     let is_the_refused_log = file.refused_by.as_ref().is_some_and(|refuser| refuser.log == log);
     if !is_the_refused_log {
         credentials.began_with = Some(log);
@@ -131,7 +136,7 @@ fn credentials(file: &ServerFile, disk: &Recovered) -> Credentials {
     credentials
 }
 
-/// The peer that has refused this folder; if that was not noted, all other members.
+/// Returns the peer that refused this folder, or all other members if `file` does not name one.
 fn peers_to_ask(file: &ServerFile, disk: &Recovered, cluster: &ClusterSpec) -> Addresses {
     let KnownMembers { members, mut addresses } = KnownMembers::of(disk, cluster);
     if let Some(refuser) = &file.refused_by {

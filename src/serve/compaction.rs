@@ -1,8 +1,9 @@
-//! Log compaction: when a server takes a snapshot, and the background work that keeps it from pausing.
+//! Compacts the log: decides when to take a snapshot, and writes it in the background.
 //!
-//! A copy of the store costs nothing, so a thread writes that while the server goes on. The thread then writes the
-//! entries that were committed meanwhile to the next log. The node hears of the snapshot only when little is left.
-//! If clients write as fast as the disk can, that moment never comes, unless the event loop leaves the disk some time.
+//! Cloning the store is cheap, so a thread writes a clone while the server keeps running. The thread then writes the
+//! entries that were committed meanwhile to a new log file. The node gets the snapshot once that file has nearly caught
+//! up. If clients saturate the disk, it would never catch up, so the event loop then throttles them: see
+//! [`Compactor::is_outrun`].
 
 use super::disk::files::TempFile;
 use super::disk::log_file::{NewLog, StagedSnapshot};
@@ -17,14 +18,14 @@ use anyhow::Result;
 use std::convert::identity;
 use std::time::{Duration, Instant};
 
-/// Once the next log lacks at most this many bytes of entries, the event loop writes them itself. It must be more than
-/// one turn of the loop adds, or a thread would never get that close.
+/// Once the new log lacks at most this many bytes of entries, the event loop writes them itself. The limit must exceed
+/// the bytes that one turn of the loop can add, or the thread would never reach it.
 const MISSING_BYTES_MAX: u64 = 12 << 20;
-/// The most times that a thread appends to the next log. If clients write as fast as it does, it never catches up.
+/// The maximum number of catch-up rounds for the new log, in case clients write as fast as the thread does.
 const ROUNDS_MAX: u32 = 8;
 /// While a follower catches up, compaction waits until the log has this multiple of [`Compactor::threshold`].
 const CATCH_UP_FACTOR: u64 = 3;
-/// New writes outrun a snapshot if the log grows by more than the threshold divided by this while it is written.
+/// Clients are throttled if the log grows by more than `threshold / OUTRUN_DIVISOR` while a snapshot is being written.
 const OUTRUN_DIVISOR: u64 = 8;
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
@@ -53,7 +54,7 @@ enum Stage {
     Written(Box<WrittenSnapshot>),
 }
 
-/// A snapshot that is durable, and that the node does not know yet.
+/// A snapshot that is on disk but has not been handed to the node yet.
 #[derive(Debug)]
 pub struct WrittenSnapshot {
     snapshot: Snapshot,
@@ -76,7 +77,7 @@ impl Compactor {
         self.log_bytes.max(snapshot_file::estimate_length(replica.store()))
     }
 
-    /// Takes the next step, if one is due. `reachable`: the peers that are worth waiting for.
+    /// Moves to the next [`Stage`], if possible. Compaction waits only for followers in `reachable`.
     pub fn advance(&mut self, replica: &mut Replica, reachable: NodeSet) {
         self.stage = match std::mem::replace(&mut self.stage, Stage::Idle) {
             Stage::Idle if self.is_snapshot_due(replica) => {
@@ -141,7 +142,7 @@ impl Compactor {
         let node = replica.node();
         let snapshot_index = written.snapshot.last.index;
         if node.snapshot_position(snapshot_index).is_none() {
-            // The leader's snapshot has overtaken it.
+            // A later snapshot from the leader was installed meanwhile.
             in_background(move || drop(written));
             return Stage::Idle;
         }
@@ -164,7 +165,7 @@ impl Compactor {
         Stage::Idle
     }
 
-    /// Whether new writes outrun the snapshot that is being written, or a follower that catches up.
+    /// Whether clients write too fast for the snapshot thread, or for a follower that is catching up.
     pub fn is_outrun(&self, replica: &Replica, reachable: NodeSet) -> bool {
         if let Stage::Writing { log_bytes_before } = self.stage {
             let growth = replica.log().len().saturating_sub(log_bytes_before);
@@ -184,7 +185,7 @@ impl Compactor {
         self.stage = Stage::Written(written);
     }
 
-    /// The log stays as it is, and it is tried again later.
+    /// Abandons this compaction, and allows another after [`RETRY_AFTER`].
     pub fn on_failure(&mut self) {
         self.stage = Stage::Idle;
         self.retry_at = Some(Instant::now() + RETRY_AFTER);

@@ -1,40 +1,41 @@
-//! The limit on open files, and how a server shares it out. Its files and its peers come first.
+//! Divides the available file descriptors among their uses. The server's files and peers take priority over clients.
 
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 const CLIENTS_MIN: u64 = 2;
 const CLIENTS_MAX: u64 = 4096;
-/// For the standard streams, the event loop and the folder, while a snapshot is written, a first log is copied and a
-/// backup is sent.
+/// Descriptors for the standard streams, the event loop and the server's files. They suffice to write a snapshot, copy
+/// the log and send a backup at the same time.
 const OWN_DESCRIPTORS: u64 = 24;
 /// A connection each way, and one for a snapshot.
 const DESCRIPTORS_PER_PEER: u64 = 3;
-/// This many peers are allowed for even if there are fewer, since servers can be added.
+/// Descriptors are reserved for at least this many peers, since servers can be added later.
 const PEERS_MIN: u64 = 2;
-/// The bounds of the lobby, and also of the handshakes.
+/// Bounds on both [`Descriptors::lobby`] and [`Descriptors::handshakes`].
 const CALLERS_MIN: u64 = 3;
 const CALLERS_MAX: u64 = 32;
-/// What clients leave to all the rest, unless the cluster is large or the limit is very low.
+/// The number of descriptors that clients may not use. A large cluster reserves more, and a very low limit fewer.
 const USUAL_RESERVE: u64 = 128;
 
 /// The most connections of each kind that a server keeps open.
 #[derive(Clone, Copy, Debug)]
 pub struct Descriptors {
     pub clients: usize,
-    /// Connections that cannot be clients, and have not said yet whether they are peers.
+    /// Connections that would be refused as clients, but may still turn out to be peers.
     pub lobby: usize,
     pub handshakes: usize,
 }
 
 impl Descriptors {
-    /// The shares for a cluster of this many members. It raises the process's limit, if it may.
+    /// Computes the limits for a cluster of this many members, after raising the process's limit if possible.
     pub fn share_out(members: usize) -> Self {
         let peers = (members as u64).saturating_sub(1).max(PEERS_MIN);
         let essential = OWN_DESCRIPTORS + DESCRIPTORS_PER_PEER * peers;
         let reserve = USUAL_RESERVE.max(essential + 2 * CALLERS_MAX);
         let limit = raise_limit(CLIENTS_MAX + reserve);
         let spare = limit.saturating_sub(essential);
-        // Under a very low limit, clients get half of what can be spared, and callers a quarter for each stage.
+        // Under a very low limit, clients get half of the spare descriptors; the lobby and handshakes get a quarter
+        // each.
         let clients = limit.saturating_sub(reserve).max(spare / 2).clamp(CLIENTS_MIN, CLIENTS_MAX);
         let callers = (spare / 4).clamp(CALLERS_MIN, CALLERS_MAX);
         let [clients, callers] =

@@ -1,13 +1,13 @@
-//! The event loop of a server process, with group commit. One thread has all sockets, the replica and its files.
+//! Runs the event loop of a server process, with group commit. One thread owns all sockets, the replica and its files.
 //!
 //! A turn handles all inputs that have arrived, and then releases their effects in this order:
 //!
-//! 1. The inputs are written to the record.
-//! 2. Messages and replies that need not wait for the disk leave. Followers write while the leader does.
+//! 1. The inputs are written to the record, the file from which they can be replayed.
+//! 2. Messages and replies that need not wait for the disk are sent, so followers write in parallel with the leader.
 //! 3. The log is written and synced, once for all saves.
-//! 4. That is recorded too, and what waited for it leaves.
+//! 4. The sync is recorded too, and the messages and replies that waited for it are sent.
 //!
-//! Nothing leaves before its cause is recorded. So the records explain every message and reply that was received, even
+//! Nothing is sent before its cause is recorded. So the records explain every message and reply that was received, even
 //! after `kill -9`.
 
 use super::backup::sender::{BackupCall, BackupSender};
@@ -40,11 +40,11 @@ use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
 const EVENTS_MAX: usize = 1024;
-/// Syncs of this size keep a disk busy. If they outrun a snapshot or a follower, the loop sleeps after each one for
-/// twice as long as it took, but at most for a tick.
+/// Syncs of this size keep a disk busy. While a snapshot or a follower cannot keep up, the loop sleeps after each such
+/// sync for twice the sync's duration, but at most for a tick.
 const LARGE_SYNC_BYTES: usize = 256 << 10;
-/// The record leaves this multiple of the log's usual length free on the disk: for the log while a follower catches up,
-/// and for the next snapshot.
+/// The record must leave this multiple of the compaction threshold free on disk. The space is for the next snapshot,
+/// and for the log to grow while a follower catches up.
 const DISK_RESERVE_FACTOR: u64 = 6;
 const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 
@@ -54,7 +54,7 @@ pub struct EventLoop {
     pub mailbox: Mailbox<Mail>,
     mail: Receiver<Mail>,
     env: Environment,
-    /// It is dropped before `folder`, which holds the lock on its files.
+    /// Declared before `folder`, so that the replica's files are closed before the folder is unlocked.
     replica: Replica,
     folder: Folder,
     compactor: Compactor,
@@ -72,7 +72,7 @@ pub struct EventLoop {
     warned_at: Option<Instant>,
 }
 
-/// What other threads tell the event loop.
+/// A message from another thread to the event loop.
 #[derive(Debug)]
 pub enum Mail {
     Peer(PeerMail),
@@ -81,7 +81,7 @@ pub enum Mail {
     Stop,
 }
 
-/// Why a life of the server ends.
+/// Why the replica stops: to exit, or to restart with a new record.
 enum LifeEnd {
     Exit(Exit),
     Refused { by: NodeId, amnesia: Amnesia },
@@ -172,8 +172,8 @@ impl EventLoop {
         self.folder.id()
     }
 
-    /// After an error the server must not go on: a write or a sync that failed is not tried again, except
-    /// once if the disk was full.
+    /// Serves until the server stops. Every error is fatal: a failed write or sync is never retried, except once if the
+    /// disk was full.
     pub fn run(mut self) -> Result<Exit> {
         let mut events = Events::with_capacity(EVENTS_MAX);
         loop {
@@ -197,7 +197,7 @@ impl EventLoop {
                     self.replica = self.replica.restart(&mut self.folder, &self.env)?;
                     self.links.restart(&self.folder);
                     self.upkeep_timer.next = Instant::now();
-                    // A new server only joins the run that the others are in.
+                    // A new server is merely adopting its peers' run number, which is not worth a notice.
                     let is_new_server = self.replica.node().log().last_index().0 == 0;
                     if !is_new_server {
                         self.env.notifier.info(format!("{} begins a new run", self.folder.id()));
@@ -207,7 +207,7 @@ impl EventLoop {
         }
     }
 
-    /// Waits for something to do, and hands all inputs to the replica. Returns why this life ends, if it does.
+    /// Waits for work, and hands all inputs to the replica. Returns `Some` if the replica must stop.
     fn turn(&mut self, events: &mut Events) -> Result<Option<LifeEnd>> {
         self.wait(events)?;
         while let Ok(mail) = self.mail.try_recv() {
@@ -280,7 +280,7 @@ impl EventLoop {
         Ok(())
     }
 
-    /// When there is work even if no socket has an event.
+    /// Returns the time at which the loop must wake even without a socket event.
     fn next_wakeup(&self, now: Instant) -> Instant {
         if self.clients.has_work() || self.listener.has_work() {
             return now;

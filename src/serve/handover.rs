@@ -1,12 +1,13 @@
-//! The planned stop of a leader: it hands over first, so that its clients need not wait for an election timeout.
+//! Transfers leadership before a leader shuts down, so that clients need not wait for an election timeout.
 //!
-//! It serves them until a roll call has shown which voters keep up. Their commands wait only during the transfer.
+//! The leader keeps serving while a [roll call](super::roll_call) finds the voters that are up to date. Commands are
+//! delayed only during the transfer itself.
 
 use super::membership::{Membership, best_successor};
 use super::roll_call::Attendance;
 use std::time::{Duration, Instant};
 
-/// However long the ticks are, a person or a service manager is waiting for the exit.
+/// Limits the handover even if ticks are long, because a person or a service manager is waiting for the exit.
 const TIMEOUT_MAX: Duration = Duration::from_secs(3);
 
 #[derive(Debug)]
@@ -20,7 +21,7 @@ impl Handover {
         Self { began_at: Instant::now(), timeout: election_timeout.min(TIMEOUT_MAX) }
     }
 
-    /// Takes the next step. Returns whether the server may stop: it knows its successor, or will get none.
+    /// Takes the next step. Returns `true` once the server may stop, because it knows the new leader or has given up.
     pub fn advance(&self, membership: &mut Membership<'_>) -> bool {
         let node = membership.replica.node();
         let elapsed = self.began_at.elapsed();
@@ -30,7 +31,7 @@ impl Handover {
             return true;
         }
         if !membership.replica.is_leader() {
-            // The clients that waited are sent to the successor.
+            // Keep running until the new leader is known, so that waiting clients can be redirected to it.
             return node.leader().is_some();
         }
         if node.transferring().is_some_and(|transfer| reachable_voters.contains(transfer.to)) {
@@ -38,7 +39,7 @@ impl Handover {
         }
         let candidates = match membership.roll_call.ask(voters, node) {
             Attendance::Majority(present) => present.intersection(reachable_voters),
-            // With long ticks, the next heartbeat may come too late.
+            // Stop waiting for the roll call. It needs a heartbeat, which may come too late if ticks are long.
             _ if elapsed >= self.timeout / 2 => reachable_voters,
             _ => return false,
         };

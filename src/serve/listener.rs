@@ -28,7 +28,7 @@ const ACCEPTS_PER_TURN: usize = 16;
 /// How much of a refused connection's input is read and dropped at once.
 const DISCARD_BYTES: usize = 64 << 10;
 
-/// A connection whose caller has sent its hello, or why the handshake has failed.
+/// An incoming connection whose caller has sent its part of the handshake, or the error.
 pub type IncomingCall = anyhow::Result<(TcpStream, Caller)>;
 
 #[derive(Debug)]
@@ -56,7 +56,7 @@ pub struct Listener {
 #[derive(Debug)]
 struct Visitor {
     socket: Socket,
-    /// The error reply that it is owed; `None` once that is sent.
+    /// The error reply to send if this is a client; `None` once it has been sent.
     pending_refusal: Option<&'static str>,
     /// The periods of upkeep since it was accepted.
     upkeeps: u32,
@@ -112,7 +112,7 @@ impl Listener {
         for token in std::mem::take(&mut self.woken) {
             self.classify(token, clients);
         }
-        // No connection is pushed out of the lobby in the turn that accepted it, before it could be heard.
+        // Accept no more than the lobby holds, so that no connection is evicted before its first byte could be read.
         for _ in 0..ACCEPTS_PER_TURN.min(self.limits.lobby) {
             if !self.may_accept {
                 return;
@@ -232,7 +232,8 @@ impl Visitor {
         self.pending_refusal.is_none()
     }
 
-    /// Sends its error, once, and drops what it has sent: closing on unread bytes could destroy that reply.
+    /// Sends the error reply once, and discards pending input. Closing a socket with unread input resets the
+    /// connection, which could lose the reply.
     fn refuse(&mut self) {
         if let Some(refusal) = self.pending_refusal.take() {
             let _ = self.socket.write(refusal.as_bytes());

@@ -1,5 +1,4 @@
-//! Background threads and their mailbox. Work that blocks for long runs in a thread of its own, and its result wakes
-//! the event loop. Each part of the server has its own kind of mail, so this file knows none of them.
+//! Runs blocking work in background threads. Each thread posts its result to a mailbox, which wakes the event loop.
 
 use anyhow::Result;
 use mio::Waker;
@@ -8,10 +7,11 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, channel};
 use std::{fmt, thread};
 
-/// These threads make no deep calls, and a small stack counts under a limit on address space.
+/// A small stack is enough for these threads, and helps if address space is limited.
 const STACK_BYTES: usize = 256 << 10;
 
-/// Takes mail of the type `M` for the event loop. A [`super::Stopper`] has one, and may be used in `catch_unwind`.
+/// Sends messages of type `M` to the event loop. It is `RefUnwindSafe` so that [`super::Stopper`] can be used in
+/// `catch_unwind`.
 pub struct Mailbox<M>(Arc<dyn Fn(M) + Send + Sync + RefUnwindSafe>);
 
 impl<M: Send + 'static> Mailbox<M> {
@@ -24,7 +24,7 @@ impl<M: Send + 'static> Mailbox<M> {
         (Self(Arc::new(post)), receiver)
     }
 
-    /// The same mailbox, for one part of the server. `wrap` turns that part's mail into an `M`.
+    /// Returns a mailbox that converts each message with `wrap`, and posts it to this one.
     pub fn for_part<P: 'static>(&self, wrap: fn(P) -> M) -> Mailbox<P> {
         let mailbox = self.clone();
         Mailbox(Arc::new(move |mail| mailbox.post(wrap(mail))))
@@ -63,7 +63,8 @@ impl<M> fmt::Debug for Mailbox<M> {
 
 /// Does slow work without making the loop wait: even freeing a large store can take as long as an election.
 pub fn in_background(work: impl FnOnce() + Send + 'static) {
-    // Without a thread, the closure's values are dropped here, and the next start deletes what is left.
+    // If no thread can be started, the closure is dropped here. Files that it would have deleted are removed at the
+    // next startup.
     let _ = thread_builder().spawn(work);
 }
 

@@ -1,6 +1,6 @@
-//! Membership changes on the leader's side: the answers to [`super::admin`], and the promotion of learners.
+//! Changes the membership on the leader: answers the requests of [`super::admin`], and promotes learners.
 //!
-//! A request never waits. The caller repeats it until the change is committed, with whichever server leads by then.
+//! Every request is answered at once. The caller repeats it, to the current leader, until the change is committed.
 
 use super::peers::admin_call::{AdminReply, AdminRequest, AdminStatus, Change, Member, MemberList};
 use super::peers::handshake::Version;
@@ -12,10 +12,10 @@ use crate::raft::log::config::majority_of;
 use crate::raft::node::{ChangeKind, MemberChange, RaftNode, Role};
 use crate::sim::follow::cluster_file::read_address;
 
-/// A learner gets its vote when it lacks less than this. The node's own rule counts entries, which may be large.
+/// A learner is promoted only if it lags by at most this many bytes. The node's own check counts entries, however large
+/// they are.
 const LAG_BYTES_MAX: u64 = 16 << 20;
 
-/// The parts of the server that a change of members uses.
 pub struct Membership<'a> {
     pub replica: &'a mut Replica,
     pub links: &'a Links,
@@ -134,7 +134,8 @@ impl Membership<'_> {
         match self.roll_call.ask(voters, node) {
             Attendance::Pending => AdminStatus::Later,
             Attendance::Missing(missing) => refuse(describe_missing(missing)),
-            // A leader that removed itself would leave the others to wait for an election timeout.
+            // Transfer leadership first. If the leader removed itself, the others would have to wait for an election
+            // timeout.
             Attendance::Majority(present) if id == node.id() => {
                 if let Some(successor) = best_successor(node, present) {
                     self.replica.transfer(successor);
@@ -170,7 +171,7 @@ impl Membership<'_> {
     }
 }
 
-/// The one of these followers that has the most of the leader's log.
+/// Returns the follower with the highest match index.
 pub fn best_successor(leader: &RaftNode, followers: NodeSet) -> Option<NodeId> {
     followers.iter().max_by_key(|follower| Some(leader.progress(*follower)?.match_index))
 }
@@ -179,7 +180,7 @@ fn describe_missing(missing: NodeSet) -> String {
     format!("{} did not confirm the committed entries in time", missing.listed())
 }
 
-/// Gives a learner its vote, if one has caught up; returns that learner.
+/// Promotes one learner that has caught up, if there is any, and returns it.
 pub fn promote(replica: &mut Replica, links: &Links) -> Option<NodeId> {
     let node = replica.node();
     let learners = node.members().learners.intersection(links.reachable());
@@ -198,13 +199,13 @@ fn can_promote(node: &RaftNode, learner: NodeId) -> bool {
     match_index >= node.log().base().index && lag.payload_bytes() <= LAG_BYTES_MAX
 }
 
-/// Whether the node would take a change now. It is asked first, because in a replay even a refused change would add its
-/// server to the run.
+/// Whether the node would accept a membership change now. Check this before submitting one: even a refused change is
+/// recorded, and a replay would then create the new server.
 fn may_change(node: &RaftNode) -> bool {
     node.role() == Role::Leader && obstacle(node).is_none()
 }
 
-/// Why a leader can take no change now.
+/// Explains why a leader cannot accept a membership change now. Returns `None` if it can, or if the node does not lead.
 fn obstacle(node: &RaftNode) -> Option<String> {
     if node.role() != Role::Leader {
         return None;

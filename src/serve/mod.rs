@@ -35,8 +35,8 @@
 //! A *life* of a server lasts from one start to the next. Its *record* is the file of its inputs, and the records of
 //! all servers together make up a *run*. The *founders* are the servers that the cluster was created with.
 //!
-//! A start only reads at first: `disk::inspection` checks the folder, and `appeal` asks a peer that has refused it.
-//! Then `disk::folder` writes.
+//! At startup, `disk::inspection` checks the folder. If a peer has refused the folder earlier, `appeal` asks that peer
+//! again. Only then does `disk::folder` write.
 
 mod admin;
 mod advice;
@@ -98,9 +98,9 @@ pub struct Options {
     pub join: Option<String>,
     /// Accept a folder that was moved after a crash, or new addresses of the founders.
     pub moved: bool,
-    /// A leader refuses writes that would make the store larger: its keys and values, and 128 bytes for each key.
+    /// The store's size limit, beyond which a leader refuses writes. It counts keys, values, and 128 bytes per key.
     pub store_bytes: u64,
-    /// A snapshot is taken when the log has this length, or that of the store if it is larger.
+    /// A snapshot is taken when the log reaches this size or the store's size, whichever is larger.
     pub log_bytes: u64,
     /// The record ends at this length.
     pub record_bytes: u64,
@@ -123,7 +123,7 @@ impl Options {
     }
 }
 
-/// A line for the person who runs a server.
+/// A message for the operator.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Notice {
     Info(String),
@@ -142,13 +142,13 @@ impl fmt::Display for Notice {
 #[non_exhaustive]
 pub enum Exit {
     Stopped,
-    /// It is no longer a member.
+    /// The server was removed from the cluster.
     Removed,
-    /// A peer has found that its folder was lost or is an old copy, as this sentence says.
+    /// A peer has found that this server's folder was lost or is an old copy. The string explains this to the operator.
     Refused(String),
 }
 
-/// A server that has its port and its folder.
+/// A server that has bound its port and locked its folder, and is ready to run.
 #[derive(Debug)]
 pub struct ServerProcess(EventLoop);
 
@@ -157,8 +157,9 @@ pub struct ServerProcess(EventLoop);
 pub struct Stopper(Mailbox<Mail>);
 
 impl ServerProcess {
-    /// Checks the folder, reads the log and opens the port. A start that is refused has changed nothing in the server's
-    /// folder. It also raises the process's limit on open files, if that is too low for all clients.
+    /// Checks the folder, reads the log and opens the port. If a check fails, the server's folder is unchanged.
+    ///
+    /// Also raises the process's limit on open files, if that is too low for all clients.
     pub fn start(
         options: &Options,
         notify: impl Fn(Notice) + Send + Sync + 'static,
@@ -189,7 +190,7 @@ impl ServerProcess {
             socket => socket?,
         };
 
-        // Nothing was written up to here, and nothing is refused from here on.
+        // All checks have passed. This is the first write to the server's folder.
         let (mut folder, files) = Folder::open(inspection, &cluster.setup, &notifier)?;
         if !is_founder {
             folder.set_address(&address);
@@ -216,7 +217,8 @@ impl ServerProcess {
         Stopper(self.0.mailbox.clone())
     }
 
-    /// Serves until it is stopped. An error: a file could not be written, or a leader contradicts a committed entry.
+    /// Serves until the server is stopped. Fails if a file cannot be written, or if a leader contradicts a committed
+    /// entry.
     pub fn run(self) -> Result<Exit> {
         let id = self.0.id();
         self.0.run().map_err(|error| with_system_advice(error, id))
@@ -224,8 +226,8 @@ impl ServerProcess {
 }
 
 impl Stopper {
-    /// The server syncs its log, records a clean stop, and returns from [`ServerProcess::run`]. A leader first hands over,
-    /// for an election timeout at most; a second call cuts that short.
+    /// Tells the server to sync its log, record a clean stop, and return from [`ServerProcess::run`]. A leader first
+    /// spends up to an election timeout on transferring leadership; a second call ends that wait.
     pub fn stop(&self) {
         self.0.post(Mail::Stop);
     }
@@ -250,8 +252,8 @@ impl fmt::Debug for Notifier {
     }
 }
 
-/// Reads the file `cluster`, or creates it. Nothing is created unless the port is free, so a second try may name
-/// another.
+/// Reads the file `cluster`, or creates it. The file is created only if the port is free, so that the user can retry
+/// with a different port.
 fn open_cluster(data_dir: &Path, options: &Options) -> Result<ClusterSpec> {
     const RESTORE_CLUSTER: &str = "Put the file back as it was, or copy it from another server. If no copy is left, \
         `granary-tui backup --from` recovers the store from the servers' folders";
@@ -289,7 +291,8 @@ fn has_run(data_dir: &Path, id: NodeId) -> bool {
     folder.join("server").exists() || folder.join("log").exists()
 }
 
-/// A founder's address is in the file `cluster`. Any other server asks the cluster, at its first start.
+/// Returns this server's address. A founder's is in the file `cluster`; an added server asks the cluster at its first
+/// start.
 fn address_of(
     inspection: &Inspection,
     data_dir: &Path,
@@ -306,7 +309,8 @@ fn address_of(
     Ok(Admin::open(data_dir)?.address_of(id, options.join.as_deref())?)
 }
 
-/// If the port of a server without a folder is taken, its replacement may have it.
+/// Fails if the cluster has removed this server. That would explain a port in use: the replacement may be listening
+/// there.
 fn check_is_not_replaced(id: NodeId, data_dir: &Path) -> Result<()> {
     let is_removed = Admin::open(data_dir).is_ok_and(|mut admin| admin.is_removed(id));
     ensure!(!is_removed, removed_message(id));

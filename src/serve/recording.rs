@@ -1,4 +1,4 @@
-//! A recording: the records in a cluster's folder, read as one run, a frame at a time.
+//! Replays the inputs that a cluster's servers have recorded, merging their records into one simulated run.
 
 mod growth;
 mod open_record;
@@ -25,21 +25,21 @@ use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// Inputs are held back for this long after they turn up, since an earlier input of another server may not be recorded yet.
+/// How long a new input is held back, because another server may not have recorded an earlier input yet.
 const HOLD_BACK_MS: u64 = 300;
-/// An input whose cause is missing for longer than this is reported.
+/// How long an input may wait for its cause, such as the sending of a message, before the gap is reported.
 const MISSING_MS: u64 = 2000;
-/// One call of [`Recording::news`] gives actions that take about this much memory, so that a window stays responsive.
+/// The approximate memory limit for the actions from one call of [`Recording::news`]. It keeps the window responsive.
 const NEWS_BYTES: u64 = 16 << 20;
 
-/// The run of a cluster's server processes, from their records. They may still be running.
+/// A replay of the inputs that a cluster's server processes have recorded. The servers may still be running.
 #[derive(Debug)]
 pub struct Recording {
     data_dir: PathBuf,
-    /// The number of the run.
+    /// The run number, which `granary-tui new-run` increments.
     run: u64,
     replayer: Replayer,
-    /// The replay has other rules than the servers had, so even correct records may not fit.
+    /// Whether the replay uses different rules from the servers, so that it may diverge even from correct records.
     has_other_rules: bool,
     records: BTreeMap<NodeId, OpenRecord>,
     /// `None` once [`Self::check`] or [`Self::simulation`] has taken it.
@@ -49,7 +49,7 @@ pub struct Recording {
     opened_at: Instant,
     /// How many inputs have been replayed.
     inputs: u64,
-    /// Why it cannot be followed any further.
+    /// Why the replay cannot continue, once it has ended.
     end_reason: Option<String>,
 }
 
@@ -57,7 +57,7 @@ pub struct Recording {
 #[derive(Debug)]
 struct InitialState {
     run: Run,
-    /// A play's header can express it.
+    /// Whether a play's header can describe this state.
     fits_play_header: bool,
 }
 
@@ -75,7 +75,7 @@ pub struct Checked {
     /// The state that the run ends in.
     pub run: Run,
     pub verdict: Verdict,
-    /// What was checked, in a sentence; or why the records do not fit together.
+    /// A sentence that says what was checked, or an error if the records cannot be replayed.
     pub summary: Result<String, String>,
 }
 
@@ -85,7 +85,7 @@ impl Recording {
         data.join("cluster").is_file()
     }
 
-    /// Opens the latest run in a folder. `rules` may switch off rules, to see whether the records still fit.
+    /// Opens the latest run in a folder. `rules` can switch off rules of Raft, to see whether the replay then diverges.
     pub fn open(data: &Path, rules: impl FnOnce(Rules) -> Rules) -> Result<Self> {
         cluster_file::require(data)?;
         let mut records = BTreeMap::new();
@@ -96,7 +96,7 @@ impl Recording {
                 records.insert(id, record);
             }
         }
-        // A server that has been down since a new run began still has its record of an earlier one.
+        // Ignore records of earlier runs, left by servers that have been down since `new-run`.
         let run = records.values().map(|record| record.reader.run).max().unwrap_or_default();
         records.retain(|_, record| record.reader.run == run);
         let starts = records.values().map(|record| &record.reader.first);
@@ -124,8 +124,8 @@ impl Recording {
         })
     }
 
-    /// Replays all that is recorded so far, and judges the invariants. It keeps no history. `budget`: the most server
-    /// ticks and deliveries.
+    /// Replays everything recorded so far and checks the invariants, without keeping a history. `budget` limits the
+    /// number of server ticks and deliveries.
     pub fn check(mut self, budget: u64, observer: &mut dyn Observer) -> Checked {
         self.initial_state = None;
         // There is no play, so each batch of events counts as one line.
@@ -173,8 +173,10 @@ impl Recording {
         self.replayer.run().clone()
     }
 
-    /// The run so far, for a window, as a play of this name. Steps that do not fit into `memory` bytes are dropped: the
-    /// oldest, but not those around the tick `wanted`. Call it once, and then [`Self::news`].
+    /// Replays everything recorded so far into a simulation called `name`. Call this once, and then poll
+    /// [`Self::news`].
+    ///
+    /// If the steps need more than `memory` bytes, the oldest are dropped, except those around the tick `wanted`.
     pub fn simulation(&mut self, name: &str, memory: u64, wanted: Option<Tick>) -> Simulation {
         let InitialState { run, fits_play_header } =
             self.initial_state.take().unwrap_or_else(|| InitialState {
@@ -188,13 +190,13 @@ impl Recording {
         steps.into_simulation(name)
     }
 
-    /// Why the run ends before the servers did: a record has ended, or the records do not fit together.
+    /// Returns why the replay has ended early, if it has: a server stopped recording, or the records are inconsistent.
     pub fn why_over(&self) -> Option<&str> {
         self.end_reason.as_deref()
     }
 
-    /// What the servers did since the last call, except for their very latest inputs, and which of them are silent. An
-    /// error: they cannot be followed any further.
+    /// Returns what the servers have done since the last call, and which of them are silent. The newest inputs are left
+    /// for a later call. Fails if the replay has ended.
     pub fn news(&mut self) -> Result<News, String> {
         if let Some(reason) = &self.end_reason {
             return Err(reason.clone());
@@ -240,7 +242,7 @@ impl Recording {
         })
     }
 
-    /// How long a server has recorded nothing, if it has stopped or that is too long for one that runs.
+    /// Returns how long a server has recorded nothing, if it has stopped cleanly or has been silent for [`SILENCE_MS`].
     fn silence_ms(&self, server: NodeId, clock_ms: u64) -> Option<u64> {
         let Some(record) = self.records.get(&server) else {
             return Some(now_ms().saturating_sub(self.begin_ms)).filter(|ms| *ms >= SILENCE_MS);
@@ -252,7 +254,7 @@ impl Recording {
         Some(record.silence_ms(clock_ms)).filter(|ms| has_stopped || *ms >= SILENCE_MS)
     }
 
-    /// After a replay, the recording is over if that has failed or if a record has ended.
+    /// Sets `end_reason` if the replay has failed or a server has stopped recording.
     fn update_end_reason(&mut self, replay_error: Option<Error>) {
         self.end_reason = match replay_error {
             Some(error) => Some(format!("{error:#}")),
@@ -269,7 +271,8 @@ impl Recording {
         if end == ReplayEnd::StoppedByCaller {
             return Ok(());
         }
-        // A cause is recorded before its effect, so an input that still waits at a second look has lost its cause.
+        // A cause is recorded before its effect. So if a cause is still missing after rereading the records, it is
+        // lost.
         let Some(missing) = self.replayer.missing() else { return Ok(()) };
         thread::sleep(Duration::from_millis(HOLD_BACK_MS));
         self.refresh()?;
@@ -285,7 +288,7 @@ impl Recording {
         Ok(())
     }
 
-    /// Replays the inputs that turned up before a time, and calls `should_continue` after each.
+    /// Replays the inputs that were first seen before `before_ms`, and calls `should_continue` after each.
     fn replay(
         &mut self,
         before_ms: u64,
@@ -360,7 +363,7 @@ impl Recording {
     }
 }
 
-/// The disk of every server that existed when the run began, as far as it has a record.
+/// Returns the initial disk of each server that existed when the run began, or `None` for a server without a record.
 fn first_disks(
     cluster: &ClusterSpec,
     records: &BTreeMap<NodeId, OpenRecord>,
@@ -381,7 +384,7 @@ fn first_disks(
         }
         disks.insert(*id, disk);
     }
-    // The founders of a restored cluster all begin alike, so those that have not started yet can be followed too.
+    // The founders of a restored cluster begin with identical disks, so fill in those that have not started yet.
     let is_as_restored = |disk: &&Recovered| {
         let snapshot = disk.snapshot.as_ref().map(|snapshot| FirstSnapshot::of(snapshot.point()));
         snapshot.is_some() && snapshot == cluster.restored && disk.log.last() == disk.log.base()

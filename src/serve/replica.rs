@@ -1,7 +1,7 @@
-//! The replica: a [`Server`] on a log file, with every input recorded. It knows no sockets.
+//! Runs a [`Server`] on a log file, and records every input for replay. This module does no network I/O.
 //!
-//! Inputs only buffer their effects. The event loop then calls [`Replica::flush_record`] before anything leaves, and
-//! [`Replica::sync`] once for all saves.
+//! The effects of inputs are buffered. The event loop then calls [`Replica::flush_record`] before it sends anything,
+//! and [`Replica::sync`] once for all saves.
 
 use super::disk::folder::{Folder, OpenedFiles};
 use super::disk::found_record::FoundRecord;
@@ -32,8 +32,8 @@ use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::sync::Arc;
 
-/// Entries in one append. Together with [`INFLIGHT_MAX`] this is well above what clients may have in flight, so a
-/// follower that is behind gains on them.
+/// The maximum number of entries in one append. Multiplied by [`INFLIGHT_MAX`], it far exceeds the limit on pending
+/// commands, so a lagging follower can catch up under load.
 const BATCH_ENTRIES_MAX: u64 = 2048;
 /// Unanswered appends to one follower.
 const INFLIGHT_MAX: u64 = 32;
@@ -59,10 +59,10 @@ pub struct Replica {
 /// The state of the last [`Replica::confirm_leadership`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Confirmation {
-    /// There was none in this life, or it has failed.
+    /// No confirmation was requested since the replica started, or the last one failed.
     None,
     Waiting(RequestId),
-    /// The store has every write that was acknowledged before it began.
+    /// The store has every write that was acknowledged before the confirmation was requested.
     Confirmed,
 }
 
@@ -73,10 +73,10 @@ struct ProcessHost {
     unsynced_saves: VecDeque<SaveNumber>,
     outgoing: Vec<Envelope>,
     answers: Vec<(RequestId, Outcome)>,
-    /// The delete that is about to be answered, if it has found no key.
+    /// The request that is answered next, if it is a delete of a missing key.
     deleted_nothing: Option<RequestId>,
     confirmation: Confirmation,
-    /// Something was saved, sent or answered whose cause is not in the record's file yet.
+    /// Whether anything was saved, sent or answered since the last [`Replica::flush_record`].
     has_output: bool,
 }
 
@@ -135,7 +135,7 @@ impl Host for ProcessHost {
     }
 }
 
-/// The settings that all lives of a server process share.
+/// The settings that stay the same when the replica restarts within its process.
 #[derive(Debug)]
 pub struct Environment {
     pub cluster: ClusterSpec,
@@ -144,7 +144,7 @@ pub struct Environment {
 }
 
 impl Replica {
-    /// Begins a life from an opened log. The start is recorded before any peer can hear of it.
+    /// Starts a replica from an opened log. The start is recorded before anything is sent to a peer.
     pub fn start(files: OpenedFiles, folder: &mut Folder, env: &Environment) -> Result<Self> {
         let OpenedFiles { log, recovered, found_bytes, record } = files;
         let setup = &env.cluster.setup;
@@ -188,7 +188,7 @@ impl Replica {
         let config = Config { voters };
         let node_config =
             NodeConfig { id, config, settings, rules: setup.rules, forced_timeout: None };
-        // The replay counts lives from the beginning of the record.
+        // Seed the timers as the replay will: it counts only the starts in this record.
         let recorded_lives = recorder.checkpoint().starts;
         let mut rng = SeededRng::new(setup.seed, Purpose::Timers, id.0, recorded_lives);
         let server = Server::start(node_config, recovered, &mut rng);
@@ -205,7 +205,7 @@ impl Replica {
         })
     }
 
-    /// Begins the next life and a new record, without reading the log again. Everything must be synced.
+    /// Restarts the replica with a new record, without reading the log again. All saves must be synced.
     pub fn restart(self, folder: &mut Folder, env: &Environment) -> Result<Self> {
         let Self { server, host, recorder, .. } = self;
         // The old record must stop writing before the new one takes its files.
@@ -250,12 +250,12 @@ impl Replica {
         self.host.outgoing.drain(..)
     }
 
-    /// The answers so far, and the server, whose store answers the reads among them.
+    /// Drains the answers. Also returns the server, so that the caller can serve confirmed reads from its store.
     pub fn take_answers(&mut self) -> (impl Iterator<Item = (RequestId, Outcome)>, &Server) {
         (self.host.answers.drain(..), &self.server)
     }
 
-    /// This life ends: that is recorded, and the requests that still wait are answered "unknown".
+    /// Records a clean stop, and answers all pending requests with "unknown".
     pub fn stop(&mut self) {
         self.host.log.trim();
         self.recorder.push(&Item::Stop);
@@ -296,7 +296,7 @@ impl Replica {
         self.with_staged(staged, |replica| replica.receive(arrival, envelope));
     }
 
-    /// A command for the log. A `SET` waits for [`Self::end_batch`].
+    /// Submits a command to the log. `SET`s are batched until [`Self::end_batch`].
     pub fn request(&mut self, command: &Command<'_>) -> RequestId {
         let is_set = matches!(command, Command::Set { .. });
         if !is_set {
@@ -329,7 +329,7 @@ impl Replica {
         self.batch_requests = batch_requests;
     }
 
-    /// A read without an entry: its answer shows that the store is current.
+    /// Starts a read that bypasses the log. A successful answer confirms that the store is up to date.
     pub fn read(&mut self, key: &Arc<[u8]>) -> RequestId {
         let request = self.next_request();
         self.submit_read(request, key);
@@ -396,7 +396,7 @@ impl Replica {
         !self.host.unsynced_saves.is_empty()
     }
 
-    /// Makes all saves durable, and the saves that follow from that.
+    /// Syncs all saves, including any new ones that the node makes in response.
     pub fn sync(&mut self, folder: &mut Folder) -> Result<SyncOutcome> {
         self.flush_record();
         let outcome = self.host.log.sync(self.server.node.log(), folder)?;
@@ -404,7 +404,7 @@ impl Replica {
         for _ in 0..self.host.unsynced_saves.len() {
             self.on_synced();
         }
-        // A server that is its own majority wins an election with the sync of its vote, and appends a no-op.
+        // For example, a single voter wins its election once its vote is synced, and then appends a no-op.
         while self.has_unsynced() {
             self.flush_record();
             self.host.log.sync(self.server.node.log(), folder)?;
@@ -426,7 +426,7 @@ impl Replica {
 
     /// Runs an input that may save the snapshot whose files are `staged`.
     fn with_staged(&mut self, staged: StagedSnapshot, input: impl FnOnce(&mut Self)) {
-        // The input may free a whole log and a whole store. This copy moves that work to the background.
+        // The input may drop the whole log and store, which is slow. This clone keeps them alive, for a thread to free.
         let old_server = self.server.clone();
         self.host.log.stage(Some(staged));
         input(self);

@@ -1,7 +1,7 @@
-//! A roll call: which followers confirm the leader's committed entries now.
+//! Checks which followers are responding and have all committed entries, before a change of members or leader.
 //!
-//! A connection proves nothing. A follower may be paused, or have no space for the snapshot that it needs, and a
-//! majority that counts on it commits nothing more, not even the change that would repair it.
+//! An open connection is not enough: a follower may be paused, or have no space for a snapshot. If the new majority
+//! depended on that follower, the cluster could commit nothing more, not even a change back.
 
 use crate::raft::ids::{Index, NodeSet, Term};
 use crate::raft::log::config::majority_of;
@@ -19,7 +19,7 @@ pub struct RollCall {
 #[derive(Debug)]
 struct Round {
     term: Term,
-    /// The commit index when it began.
+    /// The leader's commit index when the round began.
     index: Index,
     /// The servers that have confirmed `index`, the leader included.
     present: NodeSet,
@@ -38,14 +38,14 @@ pub enum Attendance {
 }
 
 impl RollCall {
-    /// An administrator asks far more often than this, so a request after such a pause begins a new round.
+    /// A round is abandoned if it is not polled for this long. Callers that are still waiting poll far more often.
     const ABANDONED_AFTER: Duration = Duration::from_millis(500);
 
     pub fn new(timeout: Duration) -> Self {
         Self { timeout, round: None }
     }
 
-    /// Whether a majority of these voters has confirmed since the leader first asked. A verdict ends the round.
+    /// Polls the current round, or begins one. The round ends once a majority of `voters` has confirmed, or time is up.
     pub fn ask(&mut self, voters: NodeSet, leader: &RaftNode) -> Attendance {
         let now = Instant::now();
         let term = leader.hard_state().term;

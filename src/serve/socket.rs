@@ -1,4 +1,4 @@
-//! Sockets: a connection that never blocks, and the addresses behind a host name.
+//! Wraps non-blocking sockets, and resolves, binds and connects to addresses.
 
 use mio::event::Event;
 use mio::net::{TcpListener, TcpStream};
@@ -8,18 +8,18 @@ use std::io::{self, ErrorKind, IoSlice, Read, Write};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, ToSocketAddrs};
 use std::time::{Duration, Instant};
 
-/// Connections that wait to be accepted: all clients may come at once. The system may allow fewer.
+/// The listen backlog, large enough for all clients to connect at once. The system may lower it.
 const BACKLOG: i32 = 4096;
 /// The address that `/etc/hosts` gives a machine's own name on Debian and Ubuntu.
 const DEBIAN_HOSTNAME_IP: Ipv4Addr = Ipv4Addr::new(127, 0, 1, 1);
 
-/// A connection and its readiness. The system reports only changes, so readiness is remembered until it is used up.
+/// A non-blocking connection. Events are edge-triggered, so readiness is remembered until an operation would block.
 #[derive(Debug)]
 pub struct Socket {
     pub stream: TcpStream,
     pub is_readable: bool,
     pub is_writable: bool,
-    /// The peer has closed its end. Unread data may come before the end of the stream, which is reported only once.
+    /// Whether the peer has closed its end. That event comes only once, perhaps while there is still data to read.
     pub has_hung_up: bool,
 }
 
@@ -30,7 +30,7 @@ impl Socket {
         Ok(Self { stream, is_readable: false, is_writable: true, has_hung_up: false })
     }
 
-    /// Takes a connection over from a thread.
+    /// Makes a blocking connection non-blocking, and registers it.
     pub fn adopt(
         stream: std::net::TcpStream,
         registry: &Registry,
@@ -40,7 +40,7 @@ impl Socket {
         Self::register(TcpStream::from_std(stream), registry, token)
     }
 
-    /// Hands the connection to a thread.
+    /// Deregisters the connection and makes it blocking, for use in a thread.
     pub fn into_blocking(mut self, registry: &Registry) -> io::Result<std::net::TcpStream> {
         registry.deregister(&mut self.stream)?;
         let stream = std::net::TcpStream::from(self.stream);
@@ -90,7 +90,7 @@ fn zero_if_blocked(error: io::Error, is_ready: &mut bool) -> io::Result<usize> {
     Ok(0)
 }
 
-/// IPv4 comes first: that is where Redis clients look for `localhost`.
+/// Resolves an address, with IPv4 first, because Redis clients use IPv4 for `localhost`.
 fn resolve(address: &str) -> io::Result<Vec<SocketAddr>> {
     let mut addresses: Vec<_> = address.to_socket_addrs()?.collect();
     addresses.sort_by_key(SocketAddr::is_ipv6);
@@ -116,7 +116,7 @@ fn destination_ip(address: &str) -> Option<IpAddr> {
     })
 }
 
-/// An IPv6 address comes without its brackets, as Redis writes it.
+/// Splits an address. An IPv6 host is returned without brackets, as Redis writes it.
 pub fn host_and_port(address: &str) -> (&str, u16) {
     let (host, port) = address.rsplit_once(':').unwrap_or((address, ""));
     (host.trim_matches(['[', ']']), port.parse().unwrap_or_default())
@@ -133,7 +133,7 @@ pub fn listen(address: &str, peers: &[&str]) -> io::Result<TcpListener> {
             Err(error) if error.kind() == ErrorKind::AddrNotAvailable => last_error = error,
             Err(error) => return Err(error),
             Ok(listener) => {
-                // mio has no argument for the backlog, but a second call may change it.
+                // mio has no argument for the backlog, but calling `listen` again changes it.
                 rustix::net::listen(&listener, BACKLOG)?;
                 return Ok(listener);
             }
@@ -142,7 +142,7 @@ pub fn listen(address: &str, peers: &[&str]) -> io::Result<TcpListener> {
     Err(last_error)
 }
 
-/// A listener's address as it was given, and as it was bound if that reads differently.
+/// Formats the configured address, followed by the bound address if that differs.
 pub fn describe(listener: &TcpListener, address: &str) -> String {
     match listener.local_addr() {
         Ok(local) if local.to_string() == address => address.to_owned(),
@@ -163,8 +163,8 @@ fn is_machine_name(host: &str) -> bool {
     !is_localhost && host.parse::<IpAddr>().is_err()
 }
 
-/// Where to listen if the machine's name means `loopback` here. Other machines know it by an address that cannot be
-/// looked up here, so for their sake the server listens at all of them.
+/// Chooses the IP address to bind when this machine's name resolves locally to `loopback`. Remote peers resolve the
+/// name to an address that is unknown here, so if there are any, the server listens on all interfaces.
 fn interface_for(loopback: IpAddr, peers: &[&str]) -> IpAddr {
     for peer in peers {
         match destination_ip(peer) {
@@ -173,7 +173,7 @@ fn interface_for(loopback: IpAddr, peers: &[&str]) -> IpAddr {
             Some(IpAddr::V4(_)) | None => return Ipv4Addr::UNSPECIFIED.into(),
         }
     }
-    // A single founder cannot know yet where its peers will be.
+    // A cluster of one server may get remote peers later.
     if peers.is_empty() && loopback == DEBIAN_HOSTNAME_IP {
         return Ipv4Addr::UNSPECIFIED.into();
     }

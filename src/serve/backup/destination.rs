@@ -89,8 +89,8 @@ impl Destination {
         self.path.is_none()
     }
 
-    /// Returns the header of the backup that would be replaced, if any. An error message is meant to follow the file's
-    /// name.
+    /// Returns the header of the backup that would be replaced, if any. The caller puts the file's name before an
+    /// error, such as "cannot be read".
     pub fn earlier_backup(&self) -> Result<Option<Head>> {
         let Some(path) = self.path.as_deref().filter(|path| path.exists()) else { return Ok(None) };
         let file = File::open(path).context("cannot be read")?;
@@ -114,7 +114,7 @@ impl Destination {
         })
     }
 
-    /// Makes an error name the destination, because the temporary file's name would mean nothing to the user.
+    /// Replaces the temporary file's name in an error with the destination's name, which the user knows.
     fn explain<T>(&self, result: Result<T>) -> Result<T> {
         let cause = result.map_err(|error| anyhow::Error::msg(error.root_cause().to_string()));
         cause.with_context(cannot("write", &self.name))
@@ -166,8 +166,8 @@ impl Sink<'_> {
                 kept_message = user_files::keep_unless(path, |old| {
                     Decoder::open(old).is_ok_and(|(_, earlier)| head.supersedes(&earlier))
                 })?;
-                // Only the owner of a real backup is kept. Otherwise another user could get the data by leaving an empty file
-                // here.
+                // Copy the owner of the replaced file only if it is a real backup. Otherwise another user could get the
+                // data by leaving an empty file here.
                 if kept_message.is_none()
                     && let Ok(earlier) = path.metadata()
                     && earlier.len() > 0
@@ -186,7 +186,7 @@ impl Sink<'_> {
     }
 }
 
-/// Whether a file begins like a write-ahead log. A damaged folder may have nothing else to show that it is a server's.
+/// Whether a file begins like a write-ahead log. This protects the log of a folder whose file `server` is lost.
 fn is_log(path: &Path) -> bool {
     begins_with(path, &wal::HEADER).unwrap_or(false)
 }
@@ -197,8 +197,8 @@ fn begins_with(path: &Path, prefix: &[u8]) -> io::Result<bool> {
     Ok(start == prefix)
 }
 
-/// Whether a name is `-`, or resolves to descriptor 1 as `/dev/stdout` does. Returns false if the file behind that
-/// descriptor cannot take a stream but can be replaced.
+/// Whether `file` is `-`, or resolves to descriptor 1 as `/dev/stdout` does. In the second case, returns `false` if
+/// standard output is redirected to a file that cannot be streamed to but can be replaced, such as an earlier backup.
 pub fn is_stdout(file: &Path) -> bool {
     if file.as_os_str() == streams::NAME {
         return true;

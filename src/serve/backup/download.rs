@@ -56,7 +56,7 @@ fn download(
         Ok(opened) => opened,
         Err(error) => return Ok(Download::BrokenOff(error)),
     };
-    // This is not left to the leader, which may run an earlier release.
+    // Set the cluster's fingerprint here, because a leader that runs an earlier release could not.
     head.set_cluster(secret);
     let mut draft = destination.begin(head)?;
     loop {

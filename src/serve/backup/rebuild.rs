@@ -1,4 +1,4 @@
-//! Recovers a damaged folder's log and snapshot by replaying its records.
+//! Checks whether a damaged folder's log and snapshot can be rebuilt by replaying the servers' recorded inputs.
 //!
 //! This module does a trial replay, and suggests the commands for a real one only if it would recover more data.
 
@@ -13,8 +13,8 @@ use crate::session::saved::saving::shell_word;
 use crate::sim::play::BUDGET;
 use std::path::{Path, PathBuf};
 
-/// Returns advice on how to recover more than `taken`, the best store in the folders themselves. `taken_keys` is the
-/// number of keys in that store, if it has been loaded.
+/// Returns advice if a replay may recover more than `taken`, the best store that can be read directly from the folders.
+/// `taken_keys` is the number of keys in that store, if it has been loaded.
 pub fn advice(
     damaged: &StoppedFolder,
     taken: Option<Source>,
@@ -71,9 +71,11 @@ fn cluster_folder(folder: &Path) -> Option<PathBuf> {
     [folder.parent()?.to_owned(), folder.join("..")].into_iter().find(has_it)
 }
 
-/// Returns the shell commands that replay the records and back up the result. They copy `cluster` so that the backup
-/// gets its settings. `run` fails on a record that is cut short, but still writes the log. `work` is the number of
-/// ticks and deliveries in the replay.
+/// Returns the shell commands that replay the records and back up the result. `work` is the number of ticks and
+/// deliveries in the replay.
+///
+/// The file `cluster` is copied so that the backup includes the settings. A `;` follows `granary-tui run` because that
+/// command fails on a truncated record but still writes the log.
 fn commands(data: &Path, id: NodeId, work: u64) -> String {
     let name = data.to_string_lossy();
     let data = shell_word(&name);

@@ -190,7 +190,8 @@ fn elect<'a, 'f>(
 }
 
 impl Salvaged<'_> {
-    /// Fails if the destination is a backup that may hold more than this store. A damaged one may still be repaired.
+    /// Fails if the destination is a backup that may hold more than this store. That includes a damaged backup, which
+    /// the user may still be able to repair.
     fn check_may_replace(&self, destination: &Destination, file: &Path) -> Result<()> {
         let reason = match destination.earlier_backup() {
             Ok(Some(earlier)) if !self.supersedes(&earlier) => format!("has {}", earlier.summary()),
@@ -209,17 +210,18 @@ impl Salvaged<'_> {
         )
     }
 
-    /// Whether this store has all that an earlier backup has. This assumes the same cluster; the destination keeps any
-    /// other backup under a new name.
+    /// Whether this store has everything in an earlier backup, assuming that both are from the same cluster.
+    /// ([`Destination`] renames another cluster's backup instead of overwriting it.)
     fn supersedes(&self, earlier: &Head) -> bool {
         let head = &self.contents.head;
-        // An old copy can have the longer log, if the cluster has since gone back to an earlier backup.
+        // A higher index proves nothing here: keys may be missing, or the folder may date from before the cluster went
+        // back to an earlier backup.
         if self.lacks_keys || self.may_be_old_copy {
             return head.term == earlier.term
                 && head.index == earlier.index
                 && head.keys >= earlier.keys;
         }
-        // A higher term is not enough: old copies can elect leaders of their own.
+        // A higher term is not enough: servers that run from old copies of their folders can also hold elections.
         head.term >= earlier.term && head.index >= earlier.index
     }
 }

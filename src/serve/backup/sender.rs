@@ -1,7 +1,8 @@
 //! Sends a backup from the leader of a running cluster.
 //!
-//! The leader confirms that it leads, as for a read. Then a thread sends a copy of the store, which costs only the old
-//! values of the keys that are written meanwhile. To bound that memory, there is one backup at a time.
+//! The leader first confirms its leadership, as for a read. Then a thread sends a copy-on-write clone of the store,
+//! which needs extra memory only for keys that are overwritten meanwhile. To bound that memory, only one backup is sent
+//! at a time.
 
 use crate::raft::log::LogPosition;
 use crate::serve::disk::backup_file::{Contents, Encoder};
@@ -37,14 +38,15 @@ impl BackupSender {
             call.decline(AdminStatus::Busy);
             return;
         }
-        // An earlier confirmation does not cover later writes, and its caller may have given up.
+        // The new call replaces a waiting one, whose caller may have given up. It needs its own confirmation, to cover
+        // the writes acknowledged in between.
         if let Some(earlier) = self.waiting.replace(call) {
             earlier.decline(AdminStatus::Later);
         }
         replica.confirm_leadership();
     }
 
-    /// Answers the waiting call once leadership is confirmed or lost. All inputs so far must be in the record.
+    /// Answers the waiting call once leadership is confirmed or lost. Call [`Replica::flush_record`] first.
     pub fn advance(&mut self, replica: &Replica, cluster: &ClusterSpec) {
         let confirmation = replica.confirmation();
         let is_decided = !matches!(confirmation, Confirmation::Waiting(_));
@@ -53,7 +55,7 @@ impl BackupSender {
             call.decline(AdminStatus::Later);
             return;
         }
-        // The store has only moved forward since it was confirmed.
+        // The store may have applied more entries since the confirmation, which is harmless.
         let index = replica.node().applied_index();
         let term = replica.node().log().term_at(index).unwrap_or_default();
         let store = replica.store().clone();

@@ -27,7 +27,7 @@ pub fn open_stdout() -> Result<File> {
         !output.is_file() || output.len() == 0,
         "standard output is a file that is not empty, but a backup needs a file of its own"
     );
-    // Some systems give every socket the inode 0, and /dev/null may well be shared.
+    // Compare only files and pipes: some systems give every socket the inode 0, and sharing /dev/null is harmless.
     let is_shared = (output.dev(), output.ino()) == (errors.dev(), errors.ino())
         && (output.is_file() || output.file_type().is_fifo());
     ensure!(

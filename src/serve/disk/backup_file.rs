@@ -1,10 +1,10 @@
-//! The bytes of a backup, in its file and on the way from the leader. They are written and read a frame at a time.
+//! Encodes and decodes backups, one frame at a time. Files and downloads from the leader have the same format.
 //!
 //! ```text
 //! GRBK 1 | head | part of a snapshot's file | part .. | end
 //! ```
 //!
-//! The end has the checksum of all bytes before it, so a backup that is cut short never passes for a smaller one.
+//! The end frame has the checksum of all bytes before it, so a truncated backup is always detected.
 
 use crate::raft::ids::{Index, NodeSet, Term};
 use crate::raft::log::codec::{
@@ -30,23 +30,23 @@ const HEAD: u8 = 0;
 const PART: u8 = 1;
 const END: u8 = 2;
 
-/// What a backup says about itself.
+/// A backup's metadata, which is stored in its first frame.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Head {
     /// The index and the term of the last entry that the store has applied.
     pub index: u64,
     pub term: u64,
     pub keys: u64,
-    /// About the length of all parts together.
+    /// The estimated total length of all parts.
     pub bytes: u64,
-    /// `None` if the backup is from a folder that did not show them.
+    /// `None` if the backup was made from a stopped server's folder, and the settings could not be found.
     pub settings: Option<Settings>,
-    /// A fingerprint of the cluster. `None` if a folder did not show it, and in backups up to version 0.1.8.
+    /// A fingerprint of the cluster. `None` if the cluster was unknown, and in backups up to version 0.1.8.
     pub cluster: Option<u64>,
 }
 
 impl Head {
-    /// Names the cluster by half of a keyed hash, which is too little to find its secret from.
+    /// Sets the cluster's fingerprint. Only 32 bits of the hash are kept, so the secret cannot be recovered from it.
     pub fn set_cluster(&mut self, secret: u64) {
         self.cluster = Some(SipHasher24::new_with_keys(secret, 0).hash(&MAGIC) >> 32);
     }
@@ -80,9 +80,9 @@ pub struct Contents {
 }
 
 impl Contents {
-    /// Leaves out the secret, the members and their addresses.
+    /// Prepares a store for a backup, leaving out the cluster's secret, its members and their addresses.
     pub fn new(last: LogPosition, mut store: Store, cluster: Option<&ClusterSpec>) -> Self {
-        // No log can name a snapshot of nothing.
+        // A log cannot refer to a snapshot at index 0 or term 0, so even an empty store claims the first entry.
         let last =
             LogPosition { index: last.index.max(Index::FIRST), term: last.term.max(Term(1)) };
         let settings = cluster.map(|cluster| {
@@ -140,7 +140,7 @@ impl Encoder {
     }
 }
 
-/// Reads and checks a backup. An error is the rest of a sentence about it, such as "is cut short".
+/// Reads and checks a backup. The caller puts the backup's name before an error, such as "is cut short".
 pub struct Decoder<R> {
     source: R,
     /// The last frame that was read.
@@ -205,7 +205,7 @@ impl<R: Read> Decoder<R> {
         self.frame.clear();
     }
 
-    /// Appends to `frame`, and returns how many bytes there were.
+    /// Appends up to `count` bytes to `frame`, and returns the number read.
     fn read_up_to(&mut self, count: usize) -> Result<usize> {
         self.frame.reserve(count);
         let result = self.source.by_ref().take(count as u64).read_to_end(&mut self.frame);

@@ -58,13 +58,13 @@ pub fn propose(options: &Options) -> Result<ClusterSpec> {
     Ok(ClusterSpec { secret: files::random(), tick_ms, addresses, setup, restored: None })
 }
 
-/// Writes the file, unless another server comes first.
+/// Creates the file `cluster`. Does nothing if another server has created it first.
 pub fn create(data_dir: &Path, cluster: &ClusterSpec) -> Result<()> {
     files::create_directory(data_dir)?;
     files::create_once(&data_dir.join("cluster"), cluster.to_string().as_bytes())
 }
 
-/// Options that describe the cluster may be repeated, but not changed.
+/// Fails if `--at`, `--tick` or `--seed` differs from the value that the cluster was created with.
 pub fn check(data_dir: &Path, cluster: &ClusterSpec, options: &Options) -> Result<()> {
     let addresses = parse_addresses(options)?;
     let are_the_founders = addresses.len() == cluster.addresses.len()

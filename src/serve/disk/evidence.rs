@@ -1,5 +1,5 @@
-//! What the files of a server's folder say about each other: whether one of them is older than the rest, and whether the
-//! whole folder is a copy. Nothing here writes.
+//! Cross-checks the files of a server's folder, to detect a file that is older than the rest, or a folder that is a
+//! copy. This module never writes.
 
 use super::files::Lock;
 use super::found_record::FoundRecord;
@@ -17,7 +17,7 @@ use anyhow::{Result, bail, ensure};
 use std::path::{Path, PathBuf};
 use thiserror::Error;
 
-/// A folder has one wrong file, so putting the right one back cures it.
+/// The error for a single missing, old or damaged file. Putting the right file back fixes it.
 #[derive(Debug, Error)]
 #[error("{0}")]
 pub struct WrongFile(pub String);
@@ -29,10 +29,11 @@ pub struct Evidence<'a> {
 }
 
 impl Evidence<'_> {
-    /// A snapshot that has more than the log, if the log may have lost the frame that names it. `has_loss`: the log is
-    /// known to be short.
+    /// Returns the path of a snapshot that is ahead of the log, if that suggests that the log is old or truncated.
+    /// `has_loss` says that the log is already known to have lost data.
     ///
-    /// Otherwise only a crash during a transfer from the leader leaves such a file, and the leader sends it again.
+    /// A crash while installing the leader's snapshot leaves such a file too. That is harmless, because the leader
+    /// sends the snapshot again.
     pub fn unnamed_snapshot(&self, log: &WalContents, has_loss: bool) -> Result<Option<PathBuf>> {
         let saved_end = self.server.stopped_at.or(self.progress.log);
         let is_current = saved_end.is_some_and(|saved_end| LogEnd::of(log).follows(saved_end));
@@ -46,7 +47,8 @@ impl Evidence<'_> {
         Ok(ahead.map(|index| snapshot_file::path(&log_path, index)))
     }
 
-    /// After a crash, only the file system can tell the folder from a copy that was taken earlier.
+    /// After a crash, fails if the folder is a copy. An outdated copy has valid contents, so this compares inodes and
+    /// timestamps.
     pub fn check_is_original(&self, lock: &Lock) -> Result<()> {
         let Some(fingerprint) = &self.server.running else { return Ok(()) };
         let folder_name = self.folder.display();
@@ -69,7 +71,8 @@ impl Evidence<'_> {
         Ok(())
     }
 
-    /// An old file `server` would make the peers refuse a folder that has lost nothing else.
+    /// Fails if the file `server` is older than the other files. Peers would otherwise refuse the whole folder,
+    /// although only this file is wrong.
     pub fn check_server_file(&self, log: &WalContents) -> Result<()> {
         let end = LogEnd::of(log);
         let has_log_grown = self
@@ -102,7 +105,7 @@ impl Evidence<'_> {
         Ok(())
     }
 
-    /// How the log falls short of what the other files say it had, if it does.
+    /// Describes the loss if the other files show that the log once held more.
     pub fn log_loss(
         &self,
         log: &WalContents,
@@ -116,8 +119,8 @@ impl Evidence<'_> {
         if rules.all_hold() { self.lost_entries(log) } else { None }
     }
 
-    /// How the log falls short of the end that other files have saved, if it does. The log alone cannot show this: one
-    /// that was cut short looks like one whose last write was torn.
+    /// Describes the loss if the log ends before a position saved in the other files. The log alone cannot show this,
+    /// because truncation looks like a torn write.
     fn lost_bytes(&self, log: &WalContents, record: &FoundRecord) -> Option<String> {
         let end = LogEnd::of(log);
         let saved_ends = [self.server.stopped_at, self.synced_end(end, record)];
@@ -144,8 +147,8 @@ impl Evidence<'_> {
             (Some(saved_end), FoundRecord::Whole(record)) if saved_end.salt == actual_end.salt => {
                 Some(LogEnd { length: saved_end.length.max(record.synced_log_bytes), ..saved_end })
             }
-            // These files note no end, but the record has the log's length at a clean stop. If a
-            // power cut has taken that frame, an earlier one may be about a longer log that was replaced since.
+            // Earlier releases did not save the log's end, so use the length in the record's stop frame. Other frames
+            // will not do if a power cut has lost that one: compaction may have shortened the log since.
             (None, FoundRecord::Whole(record))
                 if is_from_earlier_release
                     && self.server.has_stopped_cleanly()

@@ -1,4 +1,4 @@
-//! File operations of a server: private to their owner, durable where they say so, with errors that name the file.
+//! File helpers for a server. Only the owner can read new files, and errors name the file.
 
 use crate::user_files::{TempPath, folder_of};
 use anyhow::{Context, Result};
@@ -9,7 +9,7 @@ use std::io::{self, ErrorKind, Read, Seek, SeekFrom, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-/// A number from the system's generator, which nobody can guess from earlier ones.
+/// Returns an unpredictable number from the operating system's generator.
 pub fn random() -> u64 {
     getrandom::u64().expect("the system has a random number generator")
 }
@@ -47,7 +47,7 @@ pub fn length(path: &Path) -> Result<Option<u64>> {
     }
 }
 
-/// How many bytes of a file come before the first that cannot be read.
+/// Returns the number of bytes that can be read before the first I/O error.
 pub fn readable_length(path: &Path) -> u64 {
     let Ok(mut file) = File::open(path) else { return 0 };
     // A longer read may fail as a whole for one bad sector.
@@ -72,7 +72,7 @@ pub fn sync(file: &File) -> io::Result<()> {
 pub fn sync_name(path: &Path) -> Result<()> {
     let directory = folder_of(path);
     let handle = match File::open(directory) {
-        // A directory that may be written but not listed cannot be opened, so only a sync of everything reaches it.
+        // A directory without read permission cannot be opened, so sync all file systems instead.
         Err(error) if error.kind() == ErrorKind::PermissionDenied => {
             rustix::fs::sync();
             return Ok(());
@@ -128,14 +128,14 @@ pub fn create_once(path: &Path, bytes: &[u8]) -> Result<()> {
     sync_name(path)
 }
 
-/// The lock of a folder.
+/// The result of trying to lock a folder.
 #[derive(Debug)]
 pub enum Lock {
-    /// This process has it, for as long as the file is open.
+    /// This process holds the lock until the file is closed.
     Held(File),
-    /// Another process has it.
+    /// Another process holds the lock.
     Busy,
-    /// Its file does not exist.
+    /// The lock file does not exist.
     Missing,
 }
 
@@ -144,12 +144,12 @@ pub fn lock(folder: &Path) -> Result<Lock> {
     lock_with(private_options().create(false), FlockOperation::NonBlockingLockExclusive, folder)
 }
 
-/// Keeps a folder's server from starting, but not others from reading. It also works on a read-only disk.
+/// Takes a shared lock, which keeps the server from starting but allows other readers. Works on a read-only disk.
 pub fn lock_for_reading(folder: &Path) -> Result<Lock> {
     lock_with(File::options().read(true), FlockOperation::NonBlockingLockShared, folder)
 }
 
-/// Locks a folder whose lock was [`Lock::Missing`]. If it exists now, another process has come first.
+/// Creates and locks a missing lock file. Returns [`Lock::Busy`] if another process has created it first.
 pub fn create_lock(folder: &Path) -> Result<Lock> {
     lock_with(private_options().create_new(true), FlockOperation::NonBlockingLockExclusive, folder)
 }
@@ -212,8 +212,9 @@ pub fn read_at(
     file.take(max_bytes as u64).read_to_end(buffer)
 }
 
-/// A file that is being written under a temporary name, and is deleted unless it is kept. After a crash, the next start
-/// deletes those in a server's folder, but not one beside a backup.
+/// A temporary file that is deleted on drop unless it has been renamed.
+///
+/// If a crash leaves one in a server's folder, the next startup deletes it. One left beside a backup is never deleted.
 #[derive(Debug)]
 pub struct TempFile {
     pub file: File,
@@ -223,7 +224,8 @@ pub struct TempFile {
 
 impl TempFile {
     const SUFFIX: &str = ".tmp";
-    /// A sync of the log may have to wait for the unsynced bytes of other files, so their number is kept small.
+    /// The file is synced after this many bytes, because a sync of the log may have to wait for other files' unsynced
+    /// data.
     const UNSYNCED_BYTES_MAX: usize = 4 << 20;
 
     /// A new file whose name begins with that of `sibling`.
@@ -234,7 +236,7 @@ impl TempFile {
         Self::at(path.into())
     }
 
-    /// The name of the sibling, if [`Self::beside`] may have made this name.
+    /// The inverse of [`Self::beside`]: returns `log` for `log.0123abcd.tmp`, and `None` for a name of another form.
     pub fn sibling_of(name: &str) -> Option<&str> {
         let (sibling, random) = name.strip_suffix(Self::SUFFIX)?.rsplit_once('.')?;
         u32::from_str_radix(random, 16).is_ok().then_some(sibling)
@@ -261,7 +263,7 @@ impl TempFile {
         sync(&self.file).with_context(cannot("sync", self.path()))
     }
 
-    /// Renames it to its final name, durably. It must have been synced.
+    /// Gives the file its final name, and syncs the directory. Call [`Self::sync`] first.
     pub fn keep_as(self, path: &Path) -> Result<()> {
         self.rename_to(path)?;
         sync_name(path)

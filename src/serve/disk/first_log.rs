@@ -1,7 +1,8 @@
-//! The first log: a copy of the log and the snapshot that a record began with, which compaction will replace.
+//! Copies the log and snapshot that a server had when its input record began. A replay starts from this *first log*,
+//! and compaction will replace the originals.
 //!
-//! It must be a real copy. People empty the files of a record to make room, and through a hard link they would empty
-//! the store. A thread copies while the server goes on, and until it is done a replay reads the originals.
+//! Hard links would not do: an operator who truncates the record's files to free space would destroy the store. A
+//! thread makes the copy while the server runs. Until it has finished, a replay reads the originals.
 
 use super::files::{self, TempFile, cannot};
 use super::record_space::{self, FIRST_LOG, NEARLY_FULL};
@@ -16,7 +17,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::{self, JoinHandle};
 
-/// The files of a first log that are still to be copied. Dropping it cancels that, and the next start tries again.
+/// A pending or running copy of the first log. Dropping it cancels the copy, and the next startup tries again.
 #[derive(Debug, Default)]
 pub struct FirstLogCopy {
     /// The files that no thread has taken yet.
@@ -25,11 +26,11 @@ pub struct FirstLogCopy {
     is_cancelled: Arc<AtomicBool>,
 }
 
-/// A file that is open, so that it keeps its bytes even if it is replaced.
+/// A file to copy. It is held open, so it stays readable even if compaction replaces it.
 #[derive(Debug)]
 struct Original {
     file: File,
-    /// How much of it is copied. The server only writes after that.
+    /// The number of bytes to copy. The server only appends, so these do not change.
     length: u64,
     copy_path: PathBuf,
 }
@@ -47,7 +48,8 @@ impl FirstLogCopy {
         Ok(())
     }
 
-    /// Plans the copies that are missing. The live log must still be the first one, which begins after `base`.
+    /// Plans the copies that are missing. The log, whose snapshot ends at `base`, must not have been compacted since
+    /// the record began.
     pub fn add_missing(&mut self, folder: &Path, base: Index) -> Result<()> {
         let log = folder.join("log");
         let first_log = folder.join(FIRST_LOG);
@@ -89,7 +91,8 @@ impl FirstLogCopy {
 }
 
 impl Drop for FirstLogCopy {
-    /// Waits for one chunk at most: a copy must not appear in the folder of a later record, or of another process.
+    /// Cancels the thread and waits for it, which takes one chunk at most. Otherwise the copy could appear after a new
+    /// record or another process has taken over the folder.
     fn drop(&mut self) {
         self.is_cancelled.store(true, Ordering::Relaxed);
         if let Some(thread) = self.thread.take() {

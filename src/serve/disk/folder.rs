@@ -1,6 +1,7 @@
-//! A server's folder while it runs: its lock, and the files `server` and `progress`.
+//! Holds the lock on a running server's folder, and maintains the files `server` and `progress`.
 //!
-//! [`Folder::open`] is the second step of a start, and the first that writes. [`super::inspection`] comes before it.
+//! At startup, [`super::inspection`] checks the folder before [`Folder::open`] writes to it. A *life* lasts from one
+//! start of a server to the next: see [`crate::serve::identity`].
 
 use super::files::{self, Lock, TempFile, cannot};
 use super::found_record::FoundRecord;
@@ -35,23 +36,25 @@ pub struct Folder {
     saved_progress: ProgressFile,
     progress_file: File,
     record_space: RecordSpace,
-    /// With a rule of Raft switched off, a disk may lack what its server has promised.
+    /// Whether all rules of Raft are on. If not, a peer's disk may lack what it promised, so watermarks are not
+    /// checked.
     has_all_rules: bool,
     _lock: File,
 }
 
-/// What a life begins with.
+/// The files and the recovered state that a server starts with.
 #[derive(Debug)]
 pub struct OpenedFiles {
     pub log: LogFile,
     pub recovered: Recovered,
-    /// The length of the log as it was found, with a torn end but without zeros.
+    /// The log's length at startup, including a torn write but not trailing zeros.
     pub found_bytes: u64,
     pub record: FoundRecord,
 }
 
 impl Folder {
-    /// Creates a folder, or clears away what a crash has left in it. A refusal by a peer must have been lifted.
+    /// Creates the folder, or cleans it up after a crash. This erases a peer's refusal, so the caller must have checked
+    /// that it was lifted.
     pub fn open(
         inspection: Inspection,
         setup: &Setup,
@@ -91,12 +94,13 @@ impl Folder {
         let salts = log_file::salts(setup.seed, id);
         let end = log.map(|log| log.end);
         let log_file = LogFile::open(folder.path.join("log"), end, recovered.hard_state, salts)?;
-        // Only now is the log durable as it was read. Until then, the disk may have one that names an earlier snapshot.
+        // Delete old snapshots only now that the log is synced. Before that, a power cut could bring back a log that
+        // needs one.
         remove_earlier_snapshots(&log_file.path, recovered.log.base().index)?;
         Ok((folder, OpenedFiles { log: log_file, recovered, found_bytes, record }))
     }
 
-    /// Moves a torn write out of the log. Returns the length that the log had with it.
+    /// Moves a torn write from the log to a file beside it. Returns the log's length including the torn write.
     fn cut_torn_end(&self, log: FoundLog, notifier: &Notifier) -> Result<u64> {
         let path = self.path.join("log");
         let file = files::open(&path)?;
@@ -107,7 +111,7 @@ impl Folder {
         while torn_write.last() == Some(&0) {
             torn_write.pop();
         }
-        // No promise rests on a torn write, so the start does not depend on its copy.
+        // A torn write was never acknowledged, so failing to keep a copy is only worth a warning.
         if !torn_write.is_empty()
             && let Err(error) =
                 files::write(&path.with_extension(format!("cut-{length}")), &torn_write)
@@ -136,7 +140,7 @@ impl Folder {
         self.server_file.run
     }
 
-    /// The next life records this run.
+    /// Sets the run number for the record that the next life begins.
     pub fn set_run(&mut self, run: u64) {
         self.server_file.run = run;
     }
@@ -164,7 +168,7 @@ impl Folder {
         Ok(())
     }
 
-    /// Saves that the file `next` is about to replace the log, so that a start after a crash accepts either of them.
+    /// Notes on disk that the file `next` is about to replace the log, so that either file is accepted after a crash.
     pub fn expect_log(&mut self, next: &Path) -> Result<()> {
         self.server_file.running = Some(FolderFingerprint::of(&self.path)?.with_next_log(next)?);
         self.save_server_file()
@@ -178,17 +182,17 @@ impl Folder {
         self.save_server_file()
     }
 
-    /// Saves that a peer has refused this folder, so that the next start asks that peer first. The end of the log is
-    /// not saved, since a later log may be put in its place.
+    /// Notes on disk that a peer has refused this folder, so that the next startup asks that peer first. The log's end
+    /// is not saved, because the operator may put a newer log in its place.
     pub fn close_as_refused(&mut self, amnesia: Amnesia, refused_by: RefusedBy) {
         self.server_file.running = None;
         self.server_file.refused = Some(amnesia);
         self.server_file.refused_by = Some(refused_by);
-        // If this cannot be saved, the peer will say it again.
+        // If this write fails, the peer simply refuses the folder again.
         let _ = self.save_server_file();
     }
 
-    /// Whether a peer may still speak the first version of the handshake, which proves less.
+    /// Whether to allow the unsigned first version of the handshake with this peer.
     pub fn may_be_legacy(&self, peer: NodeId) -> bool {
         let was_never_seen_upgraded =
             self.server_file.peers.get(&peer.0).is_none_or(|life| life.is_legacy);
@@ -202,7 +206,7 @@ impl Folder {
             .is_some_and(|(_, founders)| server.slot() < founders.len())
     }
 
-    /// Checks a peer's credentials. Its new life is durable here before this returns. The outer error is a failed
+    /// Checks a peer's credentials, and saves them durably if they are new and accepted. The outer error is a failed
     /// write, the inner one a refusal.
     pub fn check_peer(
         &mut self,
@@ -218,7 +222,7 @@ impl Folder {
         if let Some(met) = met {
             let verdict = credentials.check(met, watermark);
             let is_other_folder = verdict == Err(Amnesia::LostFolder);
-            // Founders begin together, so the empty folder that one has met first was the right one.
+            // Founders start together with empty folders, so the folder that we saw first is the peer's real one.
             if is_other_folder && self.is_founder(peer) && self.is_founder(self.id()) {
                 return Ok(verdict);
             }
@@ -228,7 +232,7 @@ impl Folder {
                 return Ok(verdict);
             }
             if is_other_folder {
-                // The watermark is that of the wrong folder.
+                // Forget the watermark, which came from the wrong folder.
                 self.progress.peers.remove(&peer.0);
             }
         }
@@ -294,8 +298,8 @@ impl Folder {
     }
 }
 
-/// Deletes the snapshots before the one that the log names. A later one always stays: if the log is old or has been cut,
-/// it is the only copy of the store.
+/// Deletes the snapshots before the one that the log names. Later snapshots are kept: if the log is old or truncated,
+/// one of them may be the only copy of the store.
 fn remove_earlier_snapshots(log: &Path, named: Index) -> Result<()> {
     for index in snapshot_file::indexes(log)?.into_iter().filter(|index| *index < named) {
         let path = snapshot_file::path(log, index);

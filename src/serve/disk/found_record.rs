@@ -1,4 +1,6 @@
-//! What a start finds of its record. Nothing here writes, and no state of the record keeps a server from starting.
+//! Reads the server's input record at startup, and reports its state.
+//!
+//! This module never writes, and a missing or damaged record never keeps a server from starting.
 
 use super::progress_file::Checkpoint;
 use super::record_reader::{DamagedRecord, RecordReader};
@@ -8,37 +10,37 @@ use crate::sim::follow::{Item, Start};
 use anyhow::{Error, Result};
 use std::path::Path;
 
-/// Why a record that is too short has ended. It names no cause, since a power cut and a full disk leave the same
-/// traces.
+/// The reason given for a truncated record. It names no cause, because a power cut and a full disk look the same
+/// afterwards.
 pub const LACKS_END: &str = "its end is missing";
 
 #[derive(Debug)]
 pub enum FoundRecord {
-    /// There is none of this run.
+    /// There is no record, or only one with a different run number.
     None,
     Whole(Box<WholeRecord>),
-    /// It cannot go on, and is left as it is.
+    /// The record cannot be continued, and is left unchanged.
     Ended {
         checkpoint: Checkpoint,
         reason: String,
     },
 }
 
-/// A record that is whole, except perhaps for a torn write at its end.
+/// A record that is intact, except perhaps for a torn write at its end.
 #[derive(Debug)]
 pub struct WholeRecord {
     pub first: Start,
-    /// The last index of the snapshot that its first log begins after.
+    /// The last index of the server's snapshot when the record began; 0 if it had none.
     pub first_base: Index,
-    /// It includes the last whole frame.
+    /// The checkpoint after the last complete frame.
     pub checkpoint: Checkpoint,
     /// The length of the log at the last sync after the saved checkpoint; 0 if there was none.
     pub synced_log_bytes: u64,
-    /// It has frames after the checkpoint, and the last of them does not end a life.
+    /// Whether there are frames after the saved checkpoint, and the last one has no [`Item::Stop`].
     pub lacks_stop: bool,
 }
 
-/// What the last frame of a record says.
+/// Whether a record's last frame has closed it.
 enum LastFrame {
     /// More frames may follow.
     Open,
@@ -47,7 +49,7 @@ enum LastFrame {
 }
 
 impl FoundRecord {
-    /// Reads what follows the checkpoint in the file `progress`.
+    /// Reads the record from `saved` onwards, which is the checkpoint in the file `progress`.
     pub fn read(folder: &Path, run: u64, saved: &Checkpoint) -> Self {
         let path = folder.join("record");
         let had_frames = path.exists() && *saved != Checkpoint::default();
@@ -98,8 +100,8 @@ impl FoundRecord {
 impl WholeRecord {
     /// Reads to the end, and updates the fields from each frame.
     fn read_frames(&mut self, reader: &mut RecordReader) -> Result<LastFrame> {
-        // A sync covers all that earlier frames wrote. The frame before the checkpoint does not count, since a shorter
-        // log may have replaced its log.
+        // The log's length after the previous frame, which the next sync makes durable. Ignore the length from before
+        // the checkpoint: the log may have been replaced by a shorter one.
         let mut written_log_bytes = 0;
         while let Some(frame) = reader.next()? {
             for item in &frame.items {

@@ -1,7 +1,7 @@
-//! The first step of a start: it reads and checks a server's whole folder, and writes nothing.
+//! Reads and checks a server's whole folder at startup, without writing to it.
 //!
-//! An [`Inspection`] exists only for a folder that has passed, and [`Folder::open`](super::folder::Folder::open), the
-//! step that writes, needs one. So a start that is refused here can be cured by putting the right file back.
+//! [`Folder::open`](super::folder::Folder::open), which writes, needs the [`Inspection`] of a folder that has passed.
+//! So a rejected folder is unchanged, and the operator can fix it by putting the right file back.
 //! [`crate::serve::identity`] has the checks between peers.
 //!
 //! The files are `log` (Raft's durable state), `server` (its identity), `progress` (how far it and its peers had got),
@@ -26,7 +26,7 @@ use crate::sim::follow::cluster_file::ClusterSpec;
 use anyhow::{Error, Result, anyhow, bail, ensure};
 use std::path::{Path, PathBuf};
 
-/// All that a folder holds.
+/// The contents of a folder that has passed all checks.
 #[derive(Debug)]
 pub struct Inspection {
     pub(super) path: PathBuf,
@@ -38,22 +38,22 @@ pub struct Inspection {
     pub(super) log: Option<FoundLog>,
     pub(super) recovered: Recovered,
     pub(super) record: FoundRecord,
-    /// Damage that the server can live with.
+    /// Messages about damage that does not prevent a start.
     pub(super) warnings: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct FoundLog {
     pub end: LogEnd,
-    /// The length of the torn write after that.
+    /// The length of the torn write after `end`.
     pub torn_bytes: u64,
-    /// The offset up to which a mark in the log proves that it is durable.
+    /// A save mark in the log proves that everything before this offset was synced.
     pub proven: u64,
 }
 
 impl Inspection {
-    /// Locks, reads and checks a folder, which need not exist. `moved`: its owner vouches that its files belong
-    /// together and are the latest.
+    /// Locks, reads and checks a folder, which need not exist. With `moved` (the option `--moved`), the operator
+    /// vouches that the files belong together and are current.
     pub fn of(data_dir: &Path, id: NodeId, cluster: &ClusterSpec, moved: bool) -> Result<Self> {
         let path = data_dir.join(id.to_string());
         Self::read(path.clone(), id, cluster, moved).map_err(|error| match error.downcast() {
@@ -145,13 +145,14 @@ pub(super) fn already_running_error(id: NodeId, folder: &Path) -> Error {
     anyhow!("{id} is already running: another process has locked {}", folder.display())
 }
 
-/// A restore writes `server` last, and only a start writes the other two.
+/// Whether `restore` was interrupted here. It writes `server` last, and only a running server creates `progress` and
+/// `record`.
 fn is_unfinished_restore(folder: &Path, cluster: &ClusterSpec) -> bool {
     let has_file = |name: &&str| folder.join(name).exists();
     cluster.restored.is_some() && !["server", "progress", "record"].iter().any(has_file)
 }
 
-/// What to do about a folder whose right file is gone.
+/// Returns the advice for an operator who has no good copy of a wrong file.
 fn way_out(folder: &Path, id: NodeId, cluster: &ClusterSpec) -> String {
     let has_met_peers = ServerFile::peek(folder).is_some_and(|server| !server.peers.is_empty());
     if has_met_peers || cluster.setup.nodes > 1 || id != NodeId(1) {
@@ -163,7 +164,7 @@ fn way_out(folder: &Path, id: NodeId, cluster: &ClusterSpec) -> String {
     )
 }
 
-/// A file that cannot be read is a wrong file, unless it only has the wrong permissions.
+/// Turns a read error into a [`WrongFile`], unless it is a permission error.
 fn blame_file(error: Error) -> Error {
     if files::is_forbidden(&error) { error } else { WrongFile(format!("{error:#}")).into() }
 }
@@ -199,7 +200,7 @@ fn has_been_used(folder: &Path) -> Result<bool> {
     Ok(log_bytes > NEW_FILE_BYTES || !files::find_all(folder, is_created_later)?.is_empty())
 }
 
-/// `None`: the folder is new, and its log has still to be created.
+/// Reads the log. Returns `None` if the folder is new and has no log yet.
 fn read_log(
     folder: &Path,
     server: &ServerFile,
@@ -263,7 +264,8 @@ fn check_has_first_snapshot(
     Ok(())
 }
 
-/// Checks that the founders may leave their old addresses. Returns a warning if other members cannot follow them.
+/// Handles changed founder addresses, which are an error without `moved`. Returns a warning if the cluster also has
+/// added servers, whose addresses cannot change.
 fn check_move(
     folder: &Path,
     old_addresses: &[String],
@@ -307,7 +309,7 @@ fn pin_cluster(
     let file_name = path.display();
     let id = NodeId(file.server);
     let count = addresses.len();
-    // A file of the first version names no members, but its record does, and so do the peers that it has met.
+    // The first version of `server` lists no founders. Check against the record and the known peers instead.
     let original = file.cluster.clone().or_else(|| recorded_cluster(folder, &addresses));
     if file.cluster.is_none()
         && let Some(peer) = file.peers.keys().find(|peer| **peer > cluster.setup.nodes)

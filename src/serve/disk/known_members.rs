@@ -1,4 +1,4 @@
-//! The members of a cluster as a server's disk knows them, before its node runs.
+//! Reads a cluster's members from a server's snapshot and log, before its node runs.
 
 use crate::raft::ids::NodeSet;
 use crate::raft::log::addresses::Addresses;
@@ -10,7 +10,7 @@ use crate::sim::follow::cluster_file::ClusterSpec;
 pub struct KnownMembers {
     /// The voters and learners after the last entry, committed or not.
     pub members: NodeSet,
-    /// Those of every server that was ever a member.
+    /// The addresses of all current and former members.
     pub addresses: Addresses,
 }
 

@@ -1,8 +1,8 @@
-//! The write-ahead log in a file. Its bytes are those of a simulated disk, even after a snapshot has shortened it.
+//! Writes the write-ahead log to a file. The file matches a simulated disk byte for byte, even after compaction.
 //!
-//! Saves are buffered, and go out in one write. A save that names a snapshot may instead replace the file with a
-//! [`NewLog`] that begins after it. The snapshot's file is durable first, and the old one is deleted last, so a crash
-//! at any point leaves a log and the snapshot that it names.
+//! Saves are buffered and written together. A save that includes a snapshot may instead replace the file with a
+//! [`NewLog`] that begins after the snapshot. The new snapshot is synced first and the old one is deleted last, so a
+//! crash at any point leaves a log and the snapshot that it needs.
 
 use super::files::{self, TempFile, cannot};
 use super::folder::Folder;
@@ -25,23 +25,23 @@ use std::path::{Path, PathBuf};
 const BUFFER_BYTES: usize = 4 << 20;
 /// On Linux, a write to a file that is opened with `O_DSYNC` is also its `fdatasync`.
 const IS_EVERY_WRITE_SYNCED: bool = cfg!(target_os = "linux");
-/// While small saves keep coming, the file ends in up to this many zeros. A sync that does not change the file's length
-/// need not write its inode, and takes half the time.
+/// The maximum number of zeros preallocated at the end of the file while small saves keep coming. A sync that does not
+/// change the file's length need not write the inode, and takes half the time.
 const ZEROS_BYTES_MAX: u64 = 256 << 10;
-/// Saves below this size are small. It is also the fewest zeros that are written at once.
+/// Only saves below this size cause preallocation. This is also the smallest preallocation.
 const SMALL_SAVE_BYTES: u64 = ZEROS_BYTES_MAX / 16;
-/// Zeros are written for this multiple of the bytes that were saved since the last upkeep.
+/// The number of zeros to preallocate per byte saved since the last [`LogFile::trim_if_idle`].
 const ZEROS_PER_RECENT_BYTE: u64 = 8;
 /// A new log is written out whenever this many bytes of it are encoded.
 const NEW_LOG_WRITE_BYTES: usize = BLOCK_BYTES / 4;
-/// A log's position in the sequence of salts is searched for among this many.
+/// The maximum number of salts to draw when searching the sequence for an existing log's salt.
 const SALTS_MAX: usize = 1 << 22;
 
 #[derive(Debug)]
 pub struct LogFile {
     pub path: PathBuf,
     file: File,
-    /// The simulated disk's sequence of salts, positioned after this file's.
+    /// Generates the salts that identify log files, as the simulated disk does. The next draw is for the next file.
     salts: SeededRng,
     salt: u64,
     hard_state: HardState,
@@ -60,7 +60,7 @@ pub struct LogFile {
     buffered_snapshot: Option<(SnapshotPoint, StagedSnapshot)>,
 }
 
-/// How a sync has gone. Either way, all saves are durable.
+/// The result of a successful sync. In both cases, all saves are durable.
 #[derive(Debug)]
 pub enum SyncOutcome {
     Synced,
@@ -68,14 +68,15 @@ pub enum SyncOutcome {
     NotShortened(anyhow::Error),
 }
 
-/// A snapshot's file that is durable, and perhaps the beginning of the log after it.
+/// The files prepared for a snapshot: the synced snapshot itself, and optionally the start of the log that follows it.
 #[derive(Debug)]
 pub struct StagedSnapshot {
     pub snapshot: TempFile,
     pub log: Option<NewLog>,
 }
 
-/// A log that begins after a snapshot, as one save with all entries since. Committed entries can be written ahead.
+/// A replacement log under construction. It holds a single save, with all entries after a snapshot. Committed entries
+/// cannot change, so they can be appended in advance.
 #[derive(Debug)]
 pub struct NewLog {
     file: TempFile,
@@ -141,7 +142,7 @@ impl LogFile {
         self.salts.clone().bits()
     }
 
-    /// Sets the files for the snapshot that the next input may save; returns those that were not used.
+    /// Sets the files to use if a save includes a snapshot. Returns the previously staged files if they were not used.
     pub fn stage(&mut self, staged: Option<StagedSnapshot>) -> Option<StagedSnapshot> {
         std::mem::replace(&mut self.staged, staged)
     }
@@ -225,8 +226,8 @@ impl LogFile {
         Ok(())
     }
 
-    /// Writes zeros after the buffered saves: real ones, since a sync into a hole has to write the file's extents. A
-    /// short burst of saves gets few of them.
+    /// Preallocates space after the buffered saves, in proportion to the recent writes. A sparse hole would not help,
+    /// because a sync into it must still write the file's extents.
     fn write_zeros(&mut self) {
         let recent_bytes = self.len().saturating_sub(self.synced_bytes_at_upkeep);
         let count = recent_bytes
@@ -234,11 +235,11 @@ impl LogFile {
             .clamp(SMALL_SAVE_BYTES, ZEROS_BYTES_MAX);
         self.zeros_end = self.len() + count;
         let zeros = vec![0; usize::try_from(count).unwrap_or_default()];
-        // If the file cannot grow, the write of the saves says so.
+        // Ignore errors: if the disk is full, writing the saves will report it.
         let _ = self.file.write_all_at(&zeros, self.len());
     }
 
-    /// Writes a durable file that can replace this one. `None` if that would have more than half the length.
+    /// Writes and syncs a replacement for this log. Returns `None` unless that would at least halve the log's length.
     fn write_shorter_log(
         &self,
         point: SnapshotPoint,
@@ -327,7 +328,7 @@ impl NewLog {
     }
 
     fn finish(&mut self, hard_state: HardState) -> Result<()> {
-        // A last mark says that all before it is synced, so that damage there cannot pass for a torn write.
+        // A final mark declares everything before it synced, so that damage there is not mistaken for a torn write.
         let mut bytes = Vec::new();
         let offset = self.length;
         let mark = SaveMark { own_offset: offset, synced: offset, salt: self.salt };
@@ -347,7 +348,7 @@ impl NewLog {
     }
 }
 
-/// The salts of a server's log files, one after the other: those that its simulated disk has.
+/// Returns the generator of salts for a server's log files. The server's simulated disk uses the same sequence.
 pub fn salts(seed: u64, id: NodeId) -> SeededRng {
     SeededRng::new(seed, Purpose::Disk, id.0, 0)
 }

@@ -1,4 +1,4 @@
-//! Reading a write-ahead log and its snapshot from their files. Nothing here writes.
+//! Reads a write-ahead log and its snapshot from their files. This module never writes.
 
 use super::files::{self, cannot};
 use super::snapshot_file;
@@ -29,7 +29,7 @@ pub struct DamagedLog {
 pub struct LogEnd {
     /// A random number that distinguishes the file from those that it has replaced.
     pub salt: u64,
-    /// The last index of the snapshot that it names.
+    /// The last index of the log's snapshot.
     pub base: u64,
     pub length: u64,
 }
@@ -39,8 +39,8 @@ impl LogEnd {
         Self { salt: contents.salt, base: contents.log.base().index.0, length: contents.length }
     }
 
-    /// Whether this can be the same or a later state of a log that ended at `earlier`. A file only grows, until one with
-    /// a later snapshot replaces it.
+    /// Whether a log that ended at `earlier` can have reached this state. A log file only grows, until compaction
+    /// replaces it with a file that has a later snapshot.
     pub fn follows(self, earlier: Self) -> bool {
         if self.salt == earlier.salt {
             self.length >= earlier.length
@@ -50,7 +50,7 @@ impl LogEnd {
     }
 }
 
-/// Adds the snapshot that a log names.
+/// Loads the snapshot that the log refers to, and returns both.
 pub fn with_snapshot(path: &Path, contents: WalContents) -> Result<Recovered> {
     let WalContents { hard_state, log, snapshot, .. } = contents;
     let snapshot = match snapshot {
@@ -60,7 +60,7 @@ pub fn with_snapshot(path: &Path, contents: WalContents) -> Result<Recovered> {
     Ok(Recovered { hard_state, log, snapshot, ..Recovered::default() })
 }
 
-/// Reads a log block by block, so that it is in memory only once. `None`: its creation was never finished.
+/// Reads a log block by block, to avoid a second copy in memory. Returns `None` if the file's creation was interrupted.
 pub fn read(path: &Path, length: u64, setup: &Setup) -> Result<Option<WalContents>> {
     let strictness =
         if setup.rules.all_hold() { Strictness::Strict } else { Strictness::RaftRuleBroken };
@@ -87,7 +87,7 @@ pub fn read(path: &Path, length: u64, setup: &Setup) -> Result<Option<WalContent
         // A block is the last if it is not full, or does not begin with a whole frame.
         let is_last = end == frames_start;
         if is_last {
-            // Whether an end is torn or damaged depends on all that follows it.
+            // Read all the rest: whether a bad frame is a torn write or damage depends on what follows it.
             end = read_block(offset, usize::MAX, &mut bytes)?;
         }
         contents = match contents {

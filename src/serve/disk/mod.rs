@@ -1,9 +1,9 @@
-//! The files of a server process. `granary-tui help formats` has their bytes.
+//! Reads and writes the files of a server process. `granary-tui help formats` describes their formats.
 //!
 //! A start has two steps: [`inspection`] reads and checks the whole folder, and only then does [`folder`] write to it.
 //!
 //! A *life* lasts from one start of a server to the next. The *record* is the file of a server's inputs, from which its
-//! run can be replayed: see [`recorder`]. It is not a record of the log.
+//! run can be replayed: see [`recorder`]. It is unrelated to the `WalRecord`s in the log.
 
 pub mod backup_file;
 pub mod cluster_file;

@@ -1,7 +1,8 @@
-//! The file `progress`: how far a server, its files and its peers are known to have got.
+//! Encodes the file `progress`, which holds lower bounds on a server's log, its input record and its peers' logs. They
+//! are used to detect lost data.
 //!
-//! It only has facts that are durable elsewhere, so it need not be synced: an old one proves less, and a damaged one
-//! proves nothing.
+//! The file is never synced, because it only repeats facts that are durable elsewhere. If it is old or damaged, fewer
+//! losses are detected.
 
 use super::log_reader::LogEnd;
 use crate::raft::log::codec::{Writer, frame_at};
@@ -13,9 +14,9 @@ use std::path::Path;
 
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct ProgressFile {
-    /// The random number of the folder that it belongs to.
+    /// The random id of the folder that this file belongs to.
     pub folder: u64,
-    /// The life that wrote it. An old file may lack this, and the end of the log.
+    /// The number of times that the server had started. Files from earlier releases lack this field and `log`.
     #[serde(default)]
     pub life: u64,
     #[serde(default)]
@@ -27,27 +28,27 @@ pub struct ProgressFile {
     pub record: Checkpoint,
 }
 
-/// How far a record is known to be whole, so that a start only reads what follows.
+/// A position up to which the input record is known to be intact. At startup, only the rest is read.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Checkpoint {
-    /// The time of its first start, which tells records apart.
+    /// When the record began, in milliseconds since 1970. This identifies the record.
     pub began_ms: u64,
     pub length: u64,
-    /// How many starts of the server it has.
+    /// The number of server starts in the record.
     pub starts: u64,
-    /// The length of the log after its last frame.
+    /// The log's length according to the record's last frame.
     pub log_bytes: u64,
-    /// Why it has ended.
+    /// Why recording has stopped, if it has.
     pub ended: Option<String>,
 }
 
 impl ProgressFile {
-    /// The file of a folder, if it has one that is intact.
+    /// Reads the file in `folder`. Returns `None` if it is missing or damaged.
     pub fn peek(folder: &Path) -> Option<Self> {
         Self::decode(&fs::read(folder.join("progress")).ok()?)
     }
 
-    /// `None`: it is damaged.
+    /// Returns `None` if the bytes are damaged.
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         let length_min = 1;
         let json = frame_at(bytes, 0, length_min)?;

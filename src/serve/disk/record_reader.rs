@@ -1,6 +1,6 @@
-//! The record reader: it reads frame by frame, while the server may still be writing.
+//! Reads a server's input record frame by frame, while the server may still be writing it.
 //!
-//! A frame that is not whole is the end of the record if a write can have been torn there. Otherwise it is damage.
+//! An invalid frame counts as the end of the record if a torn write can explain it, and otherwise as damage.
 
 use super::files::{self, cannot};
 use crate::raft::ids::Index;
@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use thiserror::Error;
 
 const BLOCK_BYTES: usize = 64 << 10;
-/// No frame is empty. An empty one would be all zeros, like a lost sector.
+/// Frames are never empty: an empty frame would be all zeros, like a lost sector.
 const FRAME_PAYLOAD_MIN: usize = 1;
 
 #[derive(Debug, Error)]
@@ -31,10 +31,10 @@ pub struct DamagedRecord {
 #[derive(Debug)]
 pub struct RecordReader {
     pub path: PathBuf,
-    /// The start that the record begins with.
+    /// The record's first item, which describes the server's start.
     pub first: Start,
     pub run: u64,
-    /// The last index of the snapshot that the first log begins after.
+    /// The last index of the server's snapshot when the record began; 0 if it had none.
     pub base: Index,
     file: File,
     /// The offset of the next frame.
@@ -50,7 +50,7 @@ pub struct RecordReader {
 }
 
 impl RecordReader {
-    /// `None`: there is no record, or not even its first frame is whole.
+    /// Returns `None` if the file is missing or its first frame is incomplete.
     pub fn open(path: PathBuf) -> Result<Option<Self>> {
         let file = match File::open(&path) {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
@@ -112,7 +112,7 @@ impl RecordReader {
         (self.offset..=self.end).contains(&offset)
     }
 
-    /// Goes on at an offset where a frame begins.
+    /// Continues reading at `offset`, which must be the start of a frame.
     pub fn skip_to(&mut self, offset: u64) {
         self.offset = offset;
         self.consumed = self.buffer.len();
@@ -183,8 +183,8 @@ fn damaged(path: &Path, problem: &str) -> DamagedRecord {
     DamagedRecord { path: path.to_owned(), problem: problem.to_owned() }
 }
 
-/// Checks that a frame which was not whole can be the end of the record. It is read again, since its server may have
-/// finished it meanwhile, or replaced it after a crash.
+/// Fails if the invalid frame at `offset` is damage rather than the end of the record. The frame is read again, because
+/// the server may have finished it meanwhile, or replaced it after a crash.
 fn check_is_end(file: &File, offset: u64, path: &Path) -> Result<()> {
     const FRAME_BYTES_MAX: usize = FRAME_HEAD_BYTES + FRAME_PAYLOAD_MAX;
     let length = file.metadata().with_context(cannot("read", path))?.len();
@@ -199,7 +199,8 @@ fn check_is_end(file: &File, offset: u64, path: &Path) -> Result<()> {
     Ok(())
 }
 
-/// A record is not synced, so a power cut can leave zeros in place of its last sectors.
+/// Whether `rest` is at most one unfinished frame, followed by sectors of zeros. A power cut can cause that, because
+/// the record is never synced.
 fn is_lost_in_power_cut(rest: &[u8], offset: u64) -> bool {
     let Some(last_nonzero) = rest.iter().rposition(|byte| *byte != 0) else { return true };
     let sector_end = (offset + last_nonzero as u64 + 1).next_multiple_of(SECTOR_BYTES);
@@ -207,8 +208,8 @@ fn is_lost_in_power_cut(rest: &[u8], offset: u64) -> bool {
     rest.get(..surviving_bytes).is_some_and(is_unfinished_frame)
 }
 
-/// Whether these bytes can be the beginning of one frame. A whole frame with a damaged length looks the same, except
-/// that its checksum already matches, or that another whole frame ends the bytes.
+/// Whether `rest` is a truncated frame. A complete frame with a corrupt length looks similar, but then either its
+/// checksum matches or `rest` ends with another valid frame.
 fn is_unfinished_frame(rest: &[u8]) -> bool {
     let Some((length, crc, payload)) = frame_head_at(rest, 0) else { return true };
     let is_last_frame = |offset: usize| {

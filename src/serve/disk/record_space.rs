@@ -1,4 +1,5 @@
-//! The space that a record takes on the disk. When the disk is full, the record gives way before the log does.
+//! Manages the disk space of a server's input record. If the disk is full, the record is emptied to make room for the
+//! log.
 
 use super::files::{self, Lock, TempFile};
 use super::folder::local_servers;
@@ -10,12 +11,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// The name of the log that a record began with. The name of its snapshot begins the same.
+/// The file name for the copy of the log that a record began with. It is also the prefix of the copied snapshot's name.
 pub const FIRST_LOG: &str = "record.log";
-/// Why a record ends that would take the room of the log.
+/// The reason given when recording stops to leave space for the log.
 pub const NEARLY_FULL: &str = "the disk is nearly full";
 
-/// Shared by the recorder and by all that write the other files of its folder.
+/// A handle through which any writer in the server's folder can empty the record.
 #[derive(Clone, Debug)]
 pub struct RecordSpace {
     folder: PathBuf,
@@ -28,8 +29,8 @@ impl RecordSpace {
         Self { folder: folder.to_owned(), is_given_up: Arc::default() }
     }
 
-    /// Writes something. If the disk is full, it empties the record and writes once more. `write` must write all its
-    /// bytes again, since the system may have dropped those of the failed attempt.
+    /// Calls `write`. If the disk is full, empties the record and retries once. `write` must then write all its bytes
+    /// again, because the system may have dropped those of the failed attempt.
     pub fn retry_if_full<T>(&self, mut write: impl FnMut() -> Result<T>) -> Result<T> {
         let error = match write() {
             Ok(value) => return Ok(value),
@@ -39,8 +40,8 @@ impl RecordSpace {
         if has_freed_space { write() } else { Err(error) }
     }
 
-    /// Empties the record if an error says that the disk is full; returns whether it did. The empty file stays, so
-    /// that the next start does not begin a record in the middle of the run.
+    /// Empties the record if `error` means that the disk is full, and returns whether it did. The empty file is kept,
+    /// so that a restart does not begin a new record in the middle of the run.
     pub fn give_up_if_full(&self, error: &Error) -> bool {
         if !files::is_disk_full(error) {
             return false;
@@ -60,7 +61,7 @@ impl RecordSpace {
     }
 
     fn delete_first_log(&self) -> Result<()> {
-        // A thread has an unfinished copy open, so deleting that would free nothing yet.
+        // Truncate unfinished copies first: a thread has them open, so deleting them would free no space yet.
         let is_unfinished = |name: &str| is_first_log(name) && TempFile::sibling_of(name).is_some();
         for path in files::find_all(&self.folder, is_unfinished)? {
             let _ = File::options().write(true).truncate(true).open(path);
@@ -74,20 +75,20 @@ impl RecordSpace {
     }
 }
 
-/// Whether this is the name of the log that a record began with, of its snapshot, or of an unfinished copy of either.
+/// Whether `name` is [`FIRST_LOG`], its snapshot, or a temporary file for either.
 pub fn is_first_log(name: &str) -> bool {
     snapshot_file::log_name(TempFile::sibling_of(name).unwrap_or(name)) == FIRST_LOG
 }
 
 /// Deletes a record, and the state that it began with.
 pub fn delete(folder: &Path) -> Result<()> {
-    // An open handle moves the slow part of deleting into the background.
+    // Blocks are freed when the last handle closes, which is slow. So hold the files open, and close them in a thread.
     let record = File::options().write(true).open(folder.join("record"));
     let first_paths = files::find_all(folder, is_first_log)?;
     let first_log: Vec<_> = first_paths.iter().map(File::open).collect();
     files::remove_all(folder, |name| name == "record")?;
     files::remove_all(folder, is_first_log)?;
-    // Where space is short it is needed now, even if a window has the record open.
+    // If space is short, free it at once by truncating, because a reader may keep the record open.
     if let Ok(record) = &record
         && let Ok(disk) = rustix::fs::fstatvfs(record)
         && free_bytes(&disk) < length_of(record)
@@ -98,7 +99,7 @@ pub fn delete(folder: &Path) -> Result<()> {
     Ok(())
 }
 
-/// The folders beside a file `cluster` whose servers do not run. They cannot start while this exists.
+/// The locked folders of a cluster's stopped servers. These servers cannot start until the value is dropped.
 #[derive(Debug)]
 pub struct StoppedServers {
     folders: Vec<(PathBuf, Lock)>,

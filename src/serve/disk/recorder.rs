@@ -1,7 +1,8 @@
-//! The recorder: it writes a server's inputs to its record, before anything that follows from them leaves.
+//! Writes a server's inputs to its *record*, from which they can be replayed. An input is written before any message or
+//! answer that it causes is sent.
 //!
-//! A record that cannot go on ends, and the server goes on: serving clients matters more than a replay. A record that begins on
-//! a log that is not empty keeps a copy of it: see [`super::first_log`].
+//! If recording fails, the record ends but the server keeps running: serving clients matters more than a replay. If the
+//! log is not empty when a record begins, [`super::first_log`] copies it.
 
 use super::files::{self, cannot};
 use super::first_log::FirstLogCopy;
@@ -22,7 +23,7 @@ use std::time::Instant;
 
 /// How long inputs without any output may stay in the buffer, in milliseconds.
 const BUFFERED_MS: u64 = 1000;
-/// Items become a frame at this size. A frame has at most 16 MiB.
+/// Buffered items are written as a frame once they reach this size. A frame holds at most 16 MiB.
 const BUFFERED_BYTES: usize = 1 << 20;
 /// Space below the limit for the final frame.
 const FINAL_FRAME_BYTES: u64 = 128;
@@ -32,14 +33,14 @@ const SPACE_CHECK_BYTES: u64 = 64 << 10;
 #[derive(Debug)]
 pub struct Recorder {
     path: PathBuf,
-    /// `None` once it has ended.
+    /// `None` once the record has ended.
     file: Option<File>,
     first_log: FirstLogCopy,
     checkpoint: Checkpoint,
     /// The record ends at this length.
     limit: u64,
     space: RecordSpace,
-    /// The bytes that it must leave free on the disk.
+    /// The disk space that the record must leave free, in bytes.
     reserve: u64,
     /// The record's length when the disk's free space was last checked.
     space_checked_at: u64,
@@ -49,14 +50,14 @@ pub struct Recorder {
     frame: Vec<u8>,
     /// The ticks that are not in `items` yet.
     ticks: u64,
-    /// When this life began. The wall clock is read only then, since it may be set forward or back.
+    /// When the server started. Times are measured from here, because the wall clock can jump.
     began_at: Instant,
-    /// When it last wrote, in milliseconds since `began_at`.
+    /// When the last frame was written, in milliseconds since `began_at`.
     last_write_ms: u64,
     notifier: Notifier,
 }
 
-/// The life that begins, as far as its record is concerned.
+/// The information that the recorder needs when a server starts.
 pub struct NewLife<'a> {
     pub folder: &'a Path,
     pub start: &'a Start,
@@ -66,7 +67,7 @@ pub struct NewLife<'a> {
 }
 
 impl Recorder {
-    /// Goes on with the record that was found, or begins one.
+    /// Continues the record that was found, or begins a new one.
     pub fn open(
         found_record: FoundRecord,
         life: &NewLife<'_>,
@@ -106,7 +107,7 @@ impl Recorder {
                 recorder.end(reason);
             }
         }
-        // Even a record that has ended must share no bytes with the store.
+        // Even if the record has ended, its files must not be hard links to the live log and snapshot.
         let result = recorder.first_log.replace_links(life.folder);
         recorder.end_if_failed(result);
         recorder.checkpoint.starts = recorder.checkpoint.starts.saturating_add(1);
@@ -126,10 +127,11 @@ impl Recorder {
         Ok(())
     }
 
-    /// Opens the record to go on with it, and cuts off a torn end.
+    /// Opens the record for appending, and cuts off a torn write.
     fn resume(&mut self, record: &WholeRecord, life: &NewLife<'_>) -> Result<()> {
         self.checkpoint = record.checkpoint.clone();
-        // The last life may have ended before its copy did, or run a release that made none.
+        // The copy of the first log may be missing: the previous process was interrupted, or ran a release that made
+        // none.
         if has_earlier_state(&record.first) && life.base == record.first_base {
             self.first_log.add_missing(life.folder, life.base)?;
         }
@@ -159,7 +161,7 @@ impl Recorder {
         self.push_with(|items| put_item(items, item));
     }
 
-    /// Takes an item that is written straight into the buffer.
+    /// Like [`Self::push`], but `put` encodes the item directly into the buffer.
     pub fn push_with(&mut self, put: impl FnOnce(&mut Vec<u8>)) {
         if self.file.is_some() {
             self.push_ticks();
@@ -176,7 +178,8 @@ impl Recorder {
         self.items.len() >= BUFFERED_BYTES
     }
 
-    /// If nothing was written for a while, writes what is buffered, even if that is nothing: silence means an outage.
+    /// Writes a frame if none was written for [`BUFFERED_MS`], even without inputs. Readers assume that a server is
+    /// down if its record stops growing.
     pub fn flush_if_overdue(&mut self, log_bytes: u64) {
         if elapsed_ms(self.began_at) - self.last_write_ms < BUFFERED_MS {
             return;
@@ -268,7 +271,7 @@ impl Recorder {
     fn end(&mut self, reason: String) {
         self.items.clear();
         put_item(&mut self.items, &Directive::End(reason.clone()).into());
-        // On a full disk even this may not fit, but the checkpoint says it too.
+        // This can fail on a full disk, but the checkpoint also stores the reason.
         let _ = self.write_frame(self.checkpoint.log_bytes);
         if let Some(file) = self.file.take() {
             let _ = file.set_len(self.checkpoint.length);

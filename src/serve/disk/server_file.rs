@@ -1,7 +1,8 @@
-//! The file `server`: who a server is, which lives of its peers it has met, and how its last life ended.
+//! Encodes the file `server`: a server's identity, the last known identities of its peers, and how it last stopped. A
+//! *life* lasts from one start of a server to the next.
 //!
-//! It is replaced as a whole, and is durable before any peer hears of it. It decides which peers are refused, so it has
-//! a checksum.
+//! The file is replaced atomically, and synced before its contents are sent to a peer. It has a checksum, because
+//! damage could make the server refuse healthy peers.
 
 use super::files::{self, cannot};
 use super::log_reader::LogEnd;
@@ -24,30 +25,31 @@ pub struct ServerFile {
     pub server: u64,
     /// The cluster's secret and founders when the folder was created; `None` in a file of the first version.
     pub cluster: Option<(u64, Vec<String>)>,
-    /// Where it listens, unless it is a founder.
+    /// The server's address. `None` for a founder, whose address is in the file `cluster`.
     #[serde(default)]
     pub address: Option<String>,
     pub credentials: Credentials,
-    /// The number of the run that it records.
+    /// The number of the current recording, which `granary-tui new-run` increments.
     #[serde(default)]
     pub run: u64,
     #[serde(default)]
     pub is_removed: bool,
-    /// The folder was made by a server that spoke handshake 1, so its peers may still speak that.
+    /// Whether the folder was created by a release with version 1 of the handshake. Peers may then still use that
+    /// version.
     #[serde(default)]
     pub is_upgraded: bool,
-    /// Set while the server runs, and so after a crash.
+    /// Set at startup and cleared at a clean stop, so it is still set after a crash.
     pub running: Option<FolderFingerprint>,
-    /// Where the log ended at a clean stop. A file without a checksum lacks it.
+    /// Where the log ended at a clean stop. Absent in old files that have no checksum.
     #[serde(default)]
     pub stopped_at: Option<LogEnd>,
     /// Why a peer has refused this folder.
     pub refused: Option<Amnesia>,
-    /// Which peer that was. A file without a checksum lacks it.
+    /// The peer that refused this folder. Absent in old files that have no checksum.
     #[serde(default)]
     pub refused_by: Option<RefusedBy>,
     pub peers: BTreeMap<u64, KnownLife>,
-    /// The peers that have promised nothing in the life that `peers` has.
+    /// The peers that have connected in their latest life, but have not yet sent a message that this server relies on.
     #[serde(default)]
     pub unheard: BTreeMap<u64, UnheardLives>,
 }
@@ -56,18 +58,19 @@ pub struct ServerFile {
 pub struct RefusedBy {
     pub server: u64,
     pub address: Option<String>,
-    /// The term and the last index of the refused log. If a start finds different ones, a log was put back.
+    /// The term and the last index at the time of the refusal. If they differ at startup, the log has been replaced.
     pub log: Watermark,
 }
 
-/// The files as the file system knows them. A copy has the same bytes, but a different fingerprint.
+/// File system metadata that distinguishes a folder from a copy of it.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct FolderFingerprint {
-    /// The log's inode and time of creation: inodes alone are reused.
+    /// The log's inode and creation time. The inode alone is not enough, because inodes are reused.
     log: (u64, u64),
-    /// The same for the file that is about to replace it, or has.
+    /// The same for the file that compaction is about to rename to `log`, or already has.
     next_log: Option<(u64, u64)>,
-    /// When the lock's inode last changed. No server writes to it, but a copy over the existing files does.
+    /// The lock file's ctime. Servers never write to that file, so a change suggests that a copy has overwritten the
+    /// folder.
     lock: (i64, i64),
 }
 
@@ -78,18 +81,18 @@ impl ServerFile {
         Self { server: id.0, credentials, ..Self::default() }
     }
 
-    /// Notes the secret and the founders, which the file `cluster` must keep.
+    /// Stores the cluster's secret and founders, so that later edits to the file `cluster` are detected.
     pub fn pin(&mut self, cluster: &ClusterSpec) {
         let addresses = cluster.addresses.iter().map(ToString::to_string).collect();
         self.cluster = Some((cluster.secret, addresses));
     }
 
-    /// The file of a folder, if it has one that is intact.
+    /// Reads the file in `folder`. Returns `None` if it is missing or damaged.
     pub fn peek(folder: &Path) -> Option<Self> {
         Self::decode(&fs::read(folder.join("server")).ok()?)
     }
 
-    /// `None`: it is damaged.
+    /// Returns `None` if the bytes are damaged.
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         let is_json = bytes.starts_with(b"{");
         if !is_json {
@@ -128,12 +131,12 @@ impl ServerFile {
         }
     }
 
-    /// What can be checked in a file that has no checksum. Unknown field names are
-    /// refused, so a newer file whose key `checksum` is damaged does not pass for an old one.
+    /// Sanity-checks an old file that has no checksum. Unknown fields are rejected, so that a newer file with a damaged
+    /// key `checksum` is not mistaken for an old one.
     fn is_plausible(&self, fields: &Map<String, Value>, bytes: &[u8]) -> bool {
         let known_fields = self.fields();
-        // If two peers have the same number, the parser has dropped one of them, and the fields are shorter than the
-        // file.
+        // Comparing lengths detects duplicate keys, such as two peers with the same number, which the parser silently
+        // drops.
         let compact_length = bytes.iter().filter(|byte| !byte.is_ascii_whitespace()).count();
         fields.keys().all(|name| known_fields.contains_key(name))
             && Value::from(fields.clone()).to_string().len() == compact_length
@@ -146,7 +149,8 @@ fn checksum(fields: &Map<String, Value>) -> u32 {
     crc32fast::hash(Value::from(fields.clone()).to_string().as_bytes())
 }
 
-/// One line for the server itself, then one for each peer: name, folder, life and draw.
+/// Parses the original text format: a line for the server itself, then one per peer. Each has a name and the fields of
+/// a [`KnownLife`].
 fn decode_first_version(text: &str) -> Option<ServerFile> {
     let mut lines = text.strip_suffix('\n')?.lines();
     let (server, KnownLife { folder, life, draw, .. }) = decode_first_version_line(lines.next()?)?;

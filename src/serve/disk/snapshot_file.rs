@@ -13,7 +13,7 @@ use std::path::{Path, PathBuf};
 /// The overhead of a key in a snapshot.
 const BYTES_PER_KEY: u64 = 33;
 
-/// Where `granary-tui wal` looks for the snapshot of a log.
+/// Returns the path of a log's snapshot, such as `log.snapshot-102`. `granary-tui wal` expects the same name.
 pub fn path(log: &Path, last: Index) -> PathBuf {
     let mut path = log.as_os_str().to_owned();
     path.push(format!(".snapshot-{last}"));
@@ -36,7 +36,7 @@ pub fn write(log: &Path, snapshot: &Snapshot) -> Result<TempFile> {
     Ok(file)
 }
 
-/// About the length that a snapshot of this store has.
+/// Estimates the size of a snapshot of this store, in bytes.
 pub fn estimate_length(store: &Store) -> u64 {
     let key_count = store.iter().len() as u64;
     let bytes_saved_per_key = KEY_OVERHEAD_BYTES as u64 - BYTES_PER_KEY;
@@ -85,7 +85,7 @@ pub fn load_watched(
     })
 }
 
-/// Checks the snapshot that a log names by its checksum, without loading it. Returns what is wrong with it.
+/// Verifies a snapshot's checksum without loading the snapshot. Returns a description of the damage, if any.
 pub fn find_damage(log: &Path, point: SnapshotPoint) -> Result<Option<String>> {
     let path = path(log, point.last.index);
     let file = match File::open(&path) {
@@ -109,12 +109,12 @@ pub fn find_damage(log: &Path, point: SnapshotPoint) -> Result<Option<String>> {
     })
 }
 
-/// The keys before the damage in the snapshot that a log names; `None` if its beginning is lost too.
+/// Loads a damaged snapshot up to the damage. Returns `None` if even its beginning is unreadable.
 pub fn load_intact_part(log: &Path, point: SnapshotPoint) -> Option<Snapshot> {
     let path = path(log, point.last.index);
     let file = File::open(&path).ok()?.take(files::readable_length(&path));
     let mut reader = SnapshotReader::default();
-    // The damage is known already.
+    // Ignore the error: the caller knows that the file is damaged.
     let _ = for_each_chunk(file, |chunk| Ok(reader.push(chunk)?));
     reader.into_intact_part().filter(|snapshot| snapshot.last == point.last)
 }

@@ -1,6 +1,6 @@
-//! The folder of a stopped server, of any release, as the source of a backup. Nothing here writes.
+//! Reads a stopped server's folder, from any release, to make a backup. This module never writes.
 //!
-//! A start refuses a folder that it cannot trust. This takes what it can get, and says what is wrong.
+//! Unlike a starting server, it accepts a damaged folder: it recovers as much as it can, and reports the damage.
 
 use super::evidence::Evidence;
 use super::files::{self, Lock};
@@ -27,21 +27,21 @@ use std::path::{Path, PathBuf};
 #[derive(Debug)]
 pub struct StoppedFolder {
     pub path: PathBuf,
-    /// Its cluster's file, from beside the folder or from its record.
+    /// The cluster's configuration, from the file `cluster` beside the folder or from the server's input record.
     pub cluster: Option<ClusterSpec>,
     /// `None` if it is missing or damaged.
     server: Option<ServerFile>,
     progress: ProgressFile,
-    /// Its server cannot start meanwhile.
+    /// Keeps the server from starting while the folder is read.
     _lock: Lock,
 }
 
-/// What a folder's log and snapshots have to give.
+/// The result of checking a folder's log and snapshots.
 #[derive(Debug, Default)]
 pub struct Survey {
-    /// `None` if no store can be built from them.
+    /// `None` if no store can be recovered.
     pub source: Option<Source>,
-    /// What is wrong with them, as a sentence that names the file.
+    /// A description of the damage that names the file.
     pub damage: Option<String>,
     /// The server's term.
     term: u64,
@@ -64,7 +64,7 @@ pub struct Source {
 #[derive(Debug)]
 pub struct LoadedStore {
     pub store: Store,
-    /// How many keys the snapshot gave.
+    /// The number of keys loaded from the snapshot.
     pub snapshot_keys: u64,
     /// The voters after the last entry; empty if the folder does not show them.
     pub voters: NodeSet,
@@ -93,7 +93,7 @@ impl StoppedFolder {
         self.server.as_ref().map(|server| NodeId(server.server))
     }
 
-    /// Whether it is as a restore has written it. Its server may have run from a copy, on another machine.
+    /// Whether no server has run from this folder since `restore` wrote it. A copy may have run on another machine.
     pub fn is_unused(&self) -> bool {
         is_unused(&self.path)
     }
@@ -106,12 +106,12 @@ impl StoppedFolder {
         }
     }
 
-    /// The last entry that its server is known to have committed. It may have got further.
+    /// Returns a lower bound on the server's commit index.
     pub fn known_commit(&self) -> Index {
         Index(self.progress.own.index)
     }
 
-    /// Why it may not be its server's latest folder, by its own files or by those of the `others`.
+    /// Returns a reason to suspect that this folder is outdated, based on its own files and on the `others`.
     pub fn doubt(&self, survey: &Survey, others: &[Self]) -> Option<String> {
         let Some(server) = &self.server else {
             return Some("its file `server` is missing or damaged".to_owned());
@@ -286,7 +286,7 @@ impl StoppedFolder {
 }
 
 fn is_unused(folder: &Path) -> bool {
-    // A start creates `progress`, so an old file `server` alone proves nothing.
+    // The file `server` could be an old copy, so also check for `progress`, which every start creates.
     ServerFile::peek(folder).is_some_and(|server| server.is_unused())
         && !folder.join("progress").exists()
 }
@@ -309,7 +309,8 @@ fn check_is_server_folder(path: &Path) -> Result<()> {
     bail!("{name} is a cluster's folder. Name its servers: {}", options.join(" "))
 }
 
-/// The file `cluster` beside a folder, unless the folder's own files show a different secret; otherwise the recorded one.
+/// Reads the file `cluster` beside a folder. If that is unreadable or has the wrong secret, returns the copy in the
+/// server's input record.
 fn find_cluster(folder: &Path, server: Option<&ServerFile>) -> Option<ClusterSpec> {
     let record = RecordReader::open(folder.join("record")).ok().flatten();
     let recorded = record.and_then(|record| ClusterSpec::read(&record.first.cluster).ok());

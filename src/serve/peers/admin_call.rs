@@ -1,17 +1,17 @@
-//! What an administrator asks a server, and its reply, as they travel in a handshake.
+//! Defines administrative requests and their replies, which are sent as part of a handshake.
 
 use crate::raft::ids::NodeId;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
-/// How long either side of a backup waits for the other. The receiver syncs as it goes.
+/// How long either side of a backup waits for the other. This allows for the receiver's disk syncs.
 pub const BACKUP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A cluster's members, as one server knows them.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct MemberList {
-    /// The number of that server. It is the leader's, if one could be found.
+    /// The number of the server that made this list: the leader, if one could be found.
     pub reported_by: u64,
     /// The leader's number.
     pub leader: Option<u64>,
@@ -25,10 +25,10 @@ pub struct Member {
     /// False for a learner.
     pub is_voter: bool,
     pub address: String,
-    /// Whether the reporting server has a connection with it.
+    /// Whether the reporting server is connected to this member.
     pub is_reachable: bool,
-    /// How many of the leader's entries it is not known to have. Only the leader knows, once the member has
-    /// accepted an append from it.
+    /// The number of entries by which this member's match index trails the leader's log. `None` unless the leader is
+    /// reporting and the member has accepted one of its appends.
     pub lag: Option<u64>,
 }
 
@@ -59,13 +59,13 @@ pub enum Change {
 pub struct AdminReply {
     pub status: AdminStatus,
     pub list: MemberList,
-    /// The newest version of the handshake that the server speaks; 0 if its release does not say.
+    /// The newest version of the handshake that the server speaks; 0 from releases without this field.
     #[serde(default)]
     pub handshake: u8,
-    /// The number that the next new server gets, if the server's release says.
+    /// The number for the next new server; `None` from releases without this field.
     #[serde(default)]
     pub next_number: Option<u64>,
-    /// Why a leader can take no change now. Its list may then include a change that is never committed.
+    /// Why the leader cannot accept a change now. If this is set, `list` may include a change that is never committed.
     #[serde(default)]
     pub obstacle: Option<String>,
     /// False for the releases that hang up on [`AdminRequest::Backup`].
@@ -78,7 +78,7 @@ impl AdminReply {
         self.list.leader == Some(self.list.reported_by)
     }
 
-    /// Whether its list is sure to be current and committed, so that a refusal may be based on it.
+    /// Whether `list` is known to be current and committed, so that it can justify refusing a request.
     pub fn is_decisive(&self) -> bool {
         self.is_from_leader() && self.obstacle.is_none()
     }

@@ -1,7 +1,7 @@
 //! The two ends of a connection that carries messages one way: `number u64 | frame`, where number 0 is a keepalive.
 //!
-//! The receiver sends single bytes back as its keepalive. So each end learns that the other is gone within an election
-//! timeout, however long TCP would go on retransmitting.
+//! The receiver sends single bytes back as its keepalive. So each end detects a dead peer within an election timeout,
+//! however long TCP would keep retransmitting.
 
 use crate::raft::ids::NodeId;
 use crate::raft::log::codec::{FRAME_HEAD_BYTES, FRAME_PAYLOAD_MAX, frame_head_at};
@@ -12,33 +12,33 @@ use std::collections::VecDeque;
 use std::io::{self, ErrorKind};
 use std::time::{Duration, Instant};
 
-/// Appends to a follower that no commit waits for are held back this long, to travel with the next one. The wait is
-/// short, because a pause in appends may mean that clients are waiting for a slower follower.
+/// How long an append is delayed for batching, if its follower is not needed for a majority. The delay is short because
+/// that follower is needed after all if another one stalls.
 const HOLD_STEP: Duration = Duration::from_millis(2);
-/// The longest that an append is held back in all.
+/// The maximum total delay of an append.
 const HOLD_MAX: Duration = Duration::from_millis(20);
 /// Appends are no longer held back once their entries have this many bytes.
 const HOLD_BYTES_MAX: u64 = 64 << 10;
-/// Beyond this, messages without entries are lost. Those with entries are bounded by the leader's window.
+/// Once the queue is this long, messages without entries are dropped. The leader's in-flight limit bounds the others.
 const QUEUE_MAX: usize = 4096;
 const BUFFER_BYTES: usize = 128 << 10;
-/// A connection moves this much in one turn of the event loop, at most.
+/// The maximum number of bytes that a connection reads or writes in one turn of the event loop.
 const BYTES_PER_TURN: usize = 6 << 20;
 const NUMBER_BYTES: usize = size_of::<u64>();
 /// How many of the receiver's one-byte keepalives are read at once.
 const KEEPALIVES_PER_READ: usize = 64;
-/// The number that a keepalive has in place of a message's. No frame follows it.
+/// The message number that marks a keepalive. No frame follows it.
 const KEEPALIVE_NUMBER: u64 = 0;
 
 /// The state that both kinds of connection share.
 #[derive(Debug)]
 pub struct Endpoint {
     pub socket: Socket,
-    /// The number of the peer's life, which is different after each of its starts.
+    /// The peer's incarnation number, which increases each time it starts.
     pub life: u64,
-    /// The peer speaks handshake 1, so it neither sends nor expects keepalives.
+    /// Whether the peer speaks version 1 of the handshake, and so neither sends nor expects keepalives.
     pub is_legacy: bool,
-    /// Periods of upkeep since the peer was heard.
+    /// The number of upkeep periods since anything arrived from the peer.
     pub silent_upkeeps: u32,
 }
 
@@ -54,7 +54,7 @@ impl Endpoint {
 #[derive(Debug)]
 pub struct Outbound {
     pub endpoint: Endpoint,
-    /// Messages with their numbers. They share the log's memory until the socket can take their bytes.
+    /// Numbered messages. They are encoded only when the socket is writable, and share the log's memory until then.
     queue: VecDeque<(u64, Envelope)>,
     /// Encoded messages.
     buffer: Vec<u8>,
@@ -63,12 +63,12 @@ pub struct Outbound {
     hold: Option<Hold>,
 }
 
-/// A delay of the queue, while it has only appends that may wait.
+/// A batching delay. It applies only while every queued message is an append that may wait.
 #[derive(Clone, Copy, Debug)]
 struct Hold {
     since: Instant,
     until: Instant,
-    /// The bytes of their entries.
+    /// The total size of the delayed entries.
     bytes: u64,
 }
 
@@ -97,7 +97,7 @@ impl Outbound {
         Self { endpoint, queue: VecDeque::new(), buffer: Vec::new(), written: 0, hold: None }
     }
 
-    /// `may_hold`: no client waits for this peer's answer.
+    /// Queues a message. `may_hold` allows delaying an append, because no commit depends on this peer's reply.
     pub fn push(&mut self, number: u64, envelope: Envelope, may_hold: bool, now: Instant) {
         let entry_bytes = match &envelope.message {
             Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {
@@ -128,7 +128,7 @@ impl Outbound {
         }
     }
 
-    /// When it next has something to write; `None` if it has nothing, or waits for the socket.
+    /// Returns when the next write is due, or `None` if there is nothing to write or the socket is full.
     pub fn next_write_at(&self, now: Instant) -> Option<Instant> {
         let has_work = !self.buffer.is_empty() || !self.queue.is_empty();
         if !has_work || !self.endpoint.socket.is_writable {
@@ -183,7 +183,8 @@ impl Inbound {
         Self { endpoint, buffer: Vec::new(), consumed: 0, read_this_turn: 0 }
     }
 
-    /// The next message from one server to another; `None` once this turn has no more.
+    /// Returns the next message, or `None` if there are no more in this turn of the event loop. Fails unless its sender
+    /// and receiver are `from` and `to`.
     pub fn next(&mut self, from: NodeId, to: NodeId) -> io::Result<Option<(Arrival, Envelope)>> {
         loop {
             let rest = &self.buffer[self.consumed..];

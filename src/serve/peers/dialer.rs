@@ -1,7 +1,9 @@
-//! Calling a peer, in the newest version of the handshake that it speaks. This blocks, and runs in threads.
+//! Connects to a peer, using the newest version of the handshake that the peer speaks. This blocks, so it runs in
+//! background threads.
 //!
-//! Earlier versions give away a checksum of the cluster's secret, and anybody who listens at a peer's address can hang
-//! up as an earlier release does. So hanging up is not enough to be called in an earlier version.
+//! Earlier versions leak a checksum of the cluster's secret, so downgrades need care. An earlier release hangs up on
+//! the current handshake, but so could an attacker at the peer's address. So a hang-up alone causes no downgrade,
+//! unless [`Dialer::may_be_legacy`] is set.
 
 use super::admin_call::AdminRequest;
 use super::handshake::{self, Call, CallRefusal, CallReply, ClusterKey, Version};
@@ -20,7 +22,7 @@ pub struct Dialer {
     pub connect_timeout: Duration,
     /// How long a read or a write may take.
     pub timeout: Duration,
-    /// The peer may still speak handshake 1, which cannot prove anything.
+    /// Whether falling back to the unsigned version 1 is allowed.
     pub may_be_legacy: bool,
 }
 
@@ -32,8 +34,8 @@ impl Dialer {
         }
     }
 
-    /// Asks for the members first: that request has no checksum, and its signed reply proves who listens and which
-    /// version it speaks. Only then is the call made in an earlier version.
+    /// Retries with an earlier version, after checking that the peer needs it. The check is a request for the member
+    /// list, which leaks no checksum. The signed reply proves the peer's identity and version.
     fn call_earlier_release(&self, call: &Call) -> io::Result<(TcpStream, CallReply)> {
         let mut stream = self.connect()?;
         match handshake::call_admin(&mut stream, self.key, AdminRequest::List) {
@@ -43,7 +45,7 @@ impl Dialer {
             Ok(CallReply::Admin(reply)) if reply.handshake < Version::Current as u8 => {
                 self.call_in(Version::Second, call)
             }
-            // It speaks the current version, and was too busy for the first call.
+            // The peer speaks the current version, and hung up only because it was busy.
             Ok(CallReply::Admin(_)) => Err(ErrorKind::ConnectionAborted.into()),
             Ok(_) => Ok((stream, CallReply::Refused(CallRefusal::OtherCluster))),
             Err(error) if error.kind() == ErrorKind::Unsupported && self.may_be_legacy => {

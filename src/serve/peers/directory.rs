@@ -12,14 +12,14 @@ use std::sync::Arc;
 pub struct Directory {
     /// Every server that the file `cluster`, the snapshot or the log names, removed ones included.
     addresses: Addresses,
-    /// The addresses that callers gave for themselves.
+    /// The addresses that peers sent in their handshakes.
     announced: Addresses,
-    /// The servers whose removal is applied here. Their numbers are never used again.
+    /// The servers whose removal this server has applied. Their numbers are never reused.
     pub removed: NodeSet,
     built_from: Option<LogState>,
 }
 
-/// All that a [`Directory`] depends on. It is built again when this changes.
+/// The state that a [`Directory`] was built from. The directory is rebuilt when this changes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct LogState {
     last_change: Option<LogPosition>,
@@ -65,7 +65,7 @@ impl Directory {
         self.addresses.get(&server).or_else(|| self.announced.get(&server))
     }
 
-    /// The servers that may take part, as far as is known here.
+    /// Returns all known servers that have not been removed.
     pub fn servers(&self) -> NodeSet {
         let ids = self.addresses.keys().chain(self.announced.keys());
         ids.copied().collect::<NodeSet>().difference(self.removed)

@@ -25,7 +25,7 @@ pub const FIRST_BYTE: u8 = 0;
 /// The length of a legacy hello. The opening is padded to it, so that an old server hangs up at once.
 const OPENING_BYTES: usize = 53;
 const SIGNED_BYTES_MAX: u32 = 64 << 10;
-/// The verdicts in a legacy hello.
+/// The values of the verdict byte in a legacy hello.
 const LEGACY_ACCEPTED: u8 = 0;
 const LEGACY_REFUSED: u8 = 1;
 
@@ -33,20 +33,20 @@ const LEGACY_REFUSED: u8 = 1;
 pub enum Version {
     /// One unsigned hello each way.
     Legacy = 1,
-    /// Signed, but a hello's checksum covers the secret, and so gives half of it away.
+    /// Signed, but the checksum in a hello covers the secret, and so leaks 32 of its 64 bits.
     Second = 2,
     Current = 3,
 }
 
-/// What a handshake needs of the file `cluster`.
+/// The values from the file `cluster` that a handshake needs.
 #[derive(Clone, Copy, Debug)]
 pub struct ClusterKey {
     secret: u64,
     /// The CRC-32 of the file as the program prints it, with zeros for the secret.
     pub checksum: u32,
-    /// The same with the secret, which earlier versions send instead.
+    /// The CRC-32 of the file with the real secret. Earlier versions send this instead of `checksum`.
     secret_checksum: u32,
-    /// The cluster began with a backup, so its folders were made along with the secret.
+    /// Whether the cluster was restored from a backup. That changes the advice for a peer with a different secret.
     pub is_restored: bool,
 }
 
@@ -60,7 +60,7 @@ pub struct Hello {
     pub credentials: Credentials,
     /// Where the sender listens: a server that is behind may not have the entry with this address yet.
     pub address: String,
-    /// The number of the run that the sender records.
+    /// The number of the sender's current recording, which `granary-tui new-run` increments.
     pub run: u64,
 }
 
@@ -78,9 +78,9 @@ pub enum Call {
 /// An `InstallSnapshot` message without its snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct SnapshotOffer {
-    /// The life of the receiver that it is meant for.
+    /// The receiver's expected [`Credentials::life`]. The offer is refused if the receiver has restarted.
     pub life: u64,
-    /// Its number among the messages to that receiver.
+    /// The message's sequence number on this link.
     pub number: u64,
     pub term: u64,
     pub last_index: u64,
@@ -103,11 +103,11 @@ pub enum CallReply {
 #[serde(rename_all = "kebab-case")]
 pub enum CallRefusal {
     OtherCluster,
-    /// The call was meant for another server, or another life.
+    /// The call was meant for a different server, or for this one before it restarted.
     WrongReceiver,
     Amnesia(Amnesia),
     Removed,
-    /// The listener records this later run.
+    /// The listener has this higher [`Hello::run`], which the caller must adopt.
     LaterRun(u64),
 }
 
@@ -115,7 +115,7 @@ pub enum CallRefusal {
 #[derive(Debug)]
 pub struct Caller {
     pub call: Call,
-    /// The caller has shown that it knows the secret. A legacy hello only has the file's checksum to show.
+    /// Whether the caller has proved that it knows the secret. Always false for a legacy hello.
     pub is_signed: bool,
     version: Version,
     nonce: u64,
@@ -172,7 +172,8 @@ impl CallReply {
     }
 }
 
-/// Calls a server. [`ErrorKind::Unsupported`]: it hung up on the opening, as one that lacks this version does.
+/// Performs the caller's side of a handshake. Fails with [`ErrorKind::Unsupported`] if the server hangs up after the
+/// first message, as it does if it lacks this version.
 pub fn call(
     stream: &mut (impl Read + Write),
     key: ClusterKey,
@@ -190,7 +191,8 @@ pub fn call(
     Ok(reply)
 }
 
-/// An administrator's call has no checksum, so it uses version 2, which every server that signs can read.
+/// Sends an administrative request. It contains no checksum to leak, so it uses version 2, which more releases
+/// understand.
 pub fn call_admin(
     stream: &mut (impl Read + Write),
     key: ClusterKey,
@@ -232,7 +234,7 @@ fn call_legacy(stream: &mut (impl Read + Write), hello: &Hello) -> io::Result<Ca
     })
 }
 
-/// Reads a caller's hello.
+/// Performs the listener's side of a handshake, up to the reply, which [`Caller::answer`] sends.
 pub fn accept(stream: &mut (impl Read + Write), key: ClusterKey) -> io::Result<Caller> {
     let opening: [u8; OPENING_BYTES] = read_array(stream)?;
     let signed_version = [Version::Current, Version::Second]
@@ -270,7 +272,7 @@ impl Caller {
         let bytes = match (self.version, &reply, &self.call) {
             (Version::Legacy, CallReply::Peer(hello), _) => encode_legacy(hello, LEGACY_ACCEPTED),
             (Version::Legacy, _, Call::Link(caller_hello)) => {
-                // The caller's own checksum goes back: a stranger must not learn the right one.
+                // Echo the caller's checksum, so that an attacker does not learn the right one.
                 let mut echo =
                     Hello { from: caller_hello.to, to: caller_hello.from, ..caller_hello.clone() };
                 self.key.translate(Some(&mut echo), self.version);

@@ -1,7 +1,8 @@
-//! The links of one server to its peers: dialling, numbering messages, and replacing connections that have gone silent.
+//! Manages a server's connections to its peers: dials them, numbers messages, and replaces silent connections.
 //!
-//! Messages to a peer without a connection are lost, as Raft allows. Messages are numbered all the same, so that a
-//! record can say which of them arrived. [`admission`] decides who may connect.
+//! Messages to a peer without a connection are dropped, as Raft allows. They are still numbered, so that a replay can
+//! tell which ones arrived. [`admission`] decides which peers may connect. A *life* lasts from one start of a server to
+//! the next.
 
 mod admission;
 
@@ -35,12 +36,12 @@ use std::time::{Duration, Instant};
 
 pub use admission::PeerNotice;
 
-/// Tokens below this one are those of links: two for each server.
+/// The number of `mio` tokens reserved for links, starting at 0: two per server.
 #[expect(clippy::cast_possible_truncation, reason = "it is a small number")]
 pub const TOKENS: usize = 2 * NODES_MAX as usize;
 /// A connection may be silent for the shortest election timeout, but at least this long.
 const TIMEOUT_MIN: Duration = Duration::from_millis(500);
-/// An attempt to connect is given up early and made afresh, since TCP waits ever longer between its own retries.
+/// The minimum timeout for connecting. It is short because a new attempt is quicker than TCP's exponential backoff.
 const CONNECT_TIMEOUT_MIN: Duration = Duration::from_millis(300);
 /// A peer is reported once it has been out of reach for this many times [`Links::timeout`].
 const OUTAGE_TIMEOUTS: u32 = 5;
@@ -51,12 +52,12 @@ const KEEPALIVES_PER_TIMEOUT: u32 = 3;
 pub struct Links {
     pub directory: Directory,
     peers: BTreeMap<NodeId, Peer>,
-    /// This life's hello, without a receiver.
+    /// The template for this server's hellos; `to` is set for each call.
     own_hello: Hello,
     key: ClusterKey,
     /// How long a connection may be silent.
     timeout: Duration,
-    /// The number of upkeeps so far, which times the keepalives.
+    /// The number of calls to [`Self::upkeep`], used to schedule keepalives.
     upkeeps: u32,
     /// The followers whose answers complete a majority.
     needed_followers: NodeSet,
@@ -73,16 +74,16 @@ struct Peer {
     inbound: Option<Inbound>,
     is_dialing: bool,
     dial_after: Option<Instant>,
-    /// How many messages this life has sent there, lost ones included.
+    /// The number of messages sent to this peer since this server started, including dropped ones.
     sent_count: u64,
-    /// The random number of the life that has called last.
+    /// The random id of the peer's life, from its latest inbound connection.
     draw: u64,
     last_message: LastArrival,
     last_snapshot: LastArrival,
-    /// The snapshot that is being sent there.
+    /// The snapshot that is being sent to this peer.
     sending: Option<(SnapshotOffer, TransferGuard)>,
     outage: Option<Outage>,
-    /// The last warning about it.
+    /// Kept so that the same warning is not repeated.
     last_warning: Option<String>,
 }
 
@@ -97,7 +98,8 @@ struct LastArrival {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Freshness {
     New,
-    /// A late message from an older connection. It is dropped, so that a record shows which messages never arrived.
+    /// A late message from an older connection. It is dropped, so that a gap in the recorded numbers always means a
+    /// lost message.
     Stale,
 }
 
@@ -150,7 +152,7 @@ impl Links {
         }
     }
 
-    /// The server has begun another life, which has no connections yet.
+    /// Drops all connections and takes the new credentials, after the replica has restarted.
     pub fn restart(&mut self, folder: &Folder) {
         self.own_hello.credentials = folder.credentials().clone();
         self.own_hello.run = folder.run();
@@ -162,7 +164,7 @@ impl Links {
         NodeId(self.own_hello.from)
     }
 
-    /// A server's address. A new server knows its own before it is in the directory.
+    /// Returns a server's address. This server's own address is known even before it is in the directory.
     pub fn address(&self, server: NodeId) -> Option<&str> {
         match self.directory.address(server) {
             Some(address) => Some(address),
@@ -188,7 +190,7 @@ impl Links {
         alive
     }
 
-    /// The reachable peers that speak handshake 1.
+    /// Returns the reachable peers that speak version 1 of the handshake.
     pub fn legacy(&self) -> NodeSet {
         self.peers_where(|peer| {
             peer.outbound.as_ref().is_some_and(|outbound| outbound.endpoint.is_legacy)
@@ -211,7 +213,7 @@ impl Links {
         }
     }
 
-    /// When there is something to read or write without a new event.
+    /// Returns the next time at which a link must read or write without waiting for a socket event.
     pub fn next_work_at(&self, now: Instant) -> Option<Instant> {
         let next_work_at = |peer: &Peer| match &peer.inbound {
             Some(inbound) if inbound.endpoint.socket.is_readable => Some(now),
@@ -279,8 +281,8 @@ impl Links {
         }
     }
 
-    /// The followers that a leader does not need for a majority. Their appends wait a moment and travel together, which
-    /// saves them most syncs. If a needed one falls behind, a spare one overtakes it and takes its place.
+    /// Returns the followers that the leader does not need for a majority. Their appends are briefly delayed and
+    /// batched, which saves them most syncs. If a needed follower falls behind a spare one, the two swap roles.
     fn spare_followers(&mut self, node: &RaftNode) -> NodeSet {
         if node.role() != Role::Leader || node.transferring().is_some() {
             return NodeSet::EMPTY;
@@ -307,8 +309,8 @@ impl Links {
         members.all().difference(needed)
     }
 
-    /// Begins a transfer, unless the same one is running: the node repeats a snapshot after an election timeout.
-    /// Returns whether it has begun one.
+    /// Starts sending a snapshot, and returns whether it did. The node resends a snapshot after an election timeout, so
+    /// a repeat of the running transfer is ignored.
     fn send_snapshot(&mut self, to: NodeId, offer: SnapshotOffer, snapshot: Arc<Snapshot>) -> bool {
         if self.legacy().contains(to) {
             self.warn_about(
@@ -347,7 +349,7 @@ impl Links {
         true
     }
 
-    /// The receiver of a snapshot syncs as it goes, which may take longer than a heartbeat would.
+    /// Longer than the usual timeout, because the receiver of a snapshot pauses to sync it.
     fn transfer_timeout(&self) -> Duration {
         3 * self.timeout
     }
@@ -372,7 +374,7 @@ impl Links {
         }
     }
 
-    /// Sends keepalives, closes silent connections and those of removed servers, and dials where there is none.
+    /// Sends keepalives, closes connections to silent or removed peers, and dials the peers that are not connected.
     pub fn upkeep(&mut self, replica: &mut Replica, folder: &Folder, now: Instant) {
         let silent_upkeeps_max =
             u32::try_from(self.timeout.as_millis() / UPKEEP_PERIOD.as_millis()).unwrap_or(u32::MAX);
@@ -429,7 +431,7 @@ impl Links {
         );
     }
 
-    /// Reports a peer that stays out of reach, and its return.
+    /// Tells the operator if a peer stays unreachable, and again when it is back.
     fn update_outage(
         &mut self,
         id: NodeId,

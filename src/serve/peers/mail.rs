@@ -1,4 +1,4 @@
-//! What the threads that talk to peers report to the event loop.
+//! Defines the results that dialling and snapshot threads send to the event loop.
 
 use super::handshake::CallReply;
 use super::transfer::ReceivedSnapshot;
@@ -6,7 +6,7 @@ use crate::raft::ids::NodeId;
 use anyhow::Result;
 use std::net::TcpStream;
 
-/// `life` is the life of this server that began the work.
+/// `life` is this server's incarnation number when the work began. Results from before a restart are ignored.
 #[derive(Debug)]
 pub enum PeerMail {
     /// A call to a peer has ended.

@@ -1,4 +1,4 @@
-//! A peer that stays out of reach: since when, and why.
+//! Tracks how long a peer has been unreachable, and describes the cause.
 
 use super::handshake::{CallRefusal, CallReply};
 use anyhow::Result;
@@ -6,7 +6,7 @@ use std::io::{self, ErrorKind};
 use std::net::TcpStream;
 use std::time::{Duration, Instant};
 
-/// Calls to a peer have failed, without a success in between.
+/// A period in which every call to a peer has failed.
 #[derive(Debug)]
 pub struct Outage {
     since: Instant,
@@ -18,7 +18,8 @@ impl Outage {
         Self { since: Instant::now(), is_reported: false }
     }
 
-    /// A restart of the peer is not worth a warning, and one warning is enough.
+    /// Whether to warn now. An outage is reported once, and only after `grace_period`, so that a quick restart causes
+    /// no warning.
     pub fn needs_report(&self, grace_period: Duration) -> bool {
         !self.is_reported && self.since.elapsed() >= grace_period
     }

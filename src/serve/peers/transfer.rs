@@ -1,5 +1,5 @@
-//! The transfer of a snapshot: in chunks, on a connection and in threads of its own, so that heartbeats never wait for
-//! it. The receiver's node gets it as one message, once it is whole and durable.
+//! Sends and receives snapshots. Each transfer has its own connection and threads, so it never delays heartbeats. The
+//! receiving node gets the snapshot as one message, once it is complete and on disk.
 
 use super::dialer::Dialer;
 use super::handshake::{Call, CallReply, Hello, SnapshotOffer};

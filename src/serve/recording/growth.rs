@@ -1,5 +1,5 @@
-//! The growth of a record, timed by the reader's own steady clock. The wall clocks of the reader and the servers may
-//! differ, and may be set at any moment.
+//! Tracks when a server's record file grows, using the reader's monotonic clock. Wall clocks may differ between
+//! machines, and can jump.
 
 use crate::sim::follow::replayer::SILENCE_MS;
 use std::collections::VecDeque;
@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 /// All times are in milliseconds since the recording was opened.
 #[derive(Debug)]
 pub struct Growth {
-    /// The lengths that the record was seen to reach, and when, as far as it is still to be read. Never empty.
+    /// The file's observed lengths, oldest first. Those that the reader has passed are removed. Never empty.
     sightings: VecDeque<Sighting>,
     /// The file's age when it was opened; `None` once it has grown.
     age_ms: Option<u64>,
@@ -32,7 +32,7 @@ impl Growth {
         }
     }
 
-    /// When the bytes up to an offset turned up. Offsets must be asked for in ascending order.
+    /// Returns when the file was first seen to reach `offset`. Offsets must not decrease between calls.
     pub fn seen_ms(&mut self, offset: u64) -> u64 {
         while self.sightings.len() > 1 && self.sightings[0].length < offset {
             self.sightings.pop_front();
@@ -40,8 +40,10 @@ impl Growth {
         self.sightings[0].at_ms
     }
 
-    /// How long the record has not grown. `frame_age_ms`: the age of its last frame by the wall clock, which tells more
-    /// about a copy, but is believed only if the file itself has long been silent.
+    /// Returns the time since the record last grew.
+    ///
+    /// `frame_age_ms` is the last frame's age by the wall clock. For a copied file it is more accurate than the
+    /// modification time, but it is trusted only if the file has also been unchanged for [`SILENCE_MS`].
     pub fn silence_ms(&self, now_ms: u64, frame_age_ms: u64) -> u64 {
         let last_ms = self.sightings.back().map_or(0, |last| last.at_ms);
         let watched_ms = now_ms.saturating_sub(last_ms);

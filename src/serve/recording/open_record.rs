@@ -1,5 +1,6 @@
-//! One record of a recording. By itself, half a record looks like that of a server that was killed, so its end is
-//! checked against what the other files of its folder say.
+//! Feeds one server's input record to the replayer.
+//!
+//! A truncated record looks like that of a killed server, so its end is checked against the other files in the folder.
 
 use super::growth::Growth;
 use crate::raft::ids::NodeId;
@@ -28,21 +29,21 @@ pub struct OpenRecord {
     growth: Growth,
     id: NodeId,
     folder: PathBuf,
-    /// Read before the record's length, so that a running server's record is never behind it.
+    /// This is read before the record's length, so that a growing record never seems too short.
     expectation: Expectation,
-    /// The last life that was seen to start.
+    /// The server's incarnation number at the last [`Item::Start`] read.
     life: u64,
-    /// The last life that was seen to stop.
+    /// The server's incarnation number at the last [`Item::Stop`] read.
     stopped_life: u64,
     /// The replayer has been told that the record has ended.
     has_ended: bool,
 }
 
-/// What the files `server` and `progress` say about a record. They may be missing or damaged too.
+/// The state that the record should have, according to the files `server` and `progress`, if they are readable.
 #[derive(PartialEq, Eq, Debug)]
 struct Expectation {
     run: Option<u64>,
-    /// The server's last life, if that has stopped cleanly.
+    /// The server's latest incarnation number, if it stopped cleanly.
     stopped_life: Option<u64>,
     checkpoint: Checkpoint,
 }
@@ -71,8 +72,9 @@ impl Expectation {
 }
 
 impl OpenRecord {
-    /// `None`: the server has no record yet, or one that cannot be read but is from before `run` anyway. Here and
-    /// below, `clock_ms` is the time since the recording was opened.
+    /// Opens a server's record. Returns `None` if there is none yet, or if it is unreadable but older than `run`.
+    ///
+    /// In all methods, `clock_ms` is the time since the recording was opened.
     pub fn open(data_dir: &Path, id: NodeId, run: u64, clock_ms: u64) -> Result<Option<Self>> {
         let folder = data_dir.join(id.to_string());
         let path = folder.join("record");
@@ -106,7 +108,7 @@ impl OpenRecord {
         }))
     }
 
-    /// Reads on to where the record ends now.
+    /// Makes newly written frames available to [`Self::feed`].
     pub fn refresh(&mut self, clock_ms: u64) -> Result<()> {
         self.expectation = Expectation::read(&self.folder);
         self.reader.refresh()?;
@@ -119,7 +121,7 @@ impl OpenRecord {
         self.growth.silence_ms(clock_ms, now_ms().saturating_sub(self.written_ms))
     }
 
-    /// Whether the last life that was read has stopped cleanly.
+    /// Whether the last start that was read is followed by a clean stop.
     pub fn has_stopped(&self) -> bool {
         self.life > 0 && self.stopped_life == self.life
     }
@@ -148,7 +150,7 @@ impl OpenRecord {
                 Item::Stop => self.stopped_life = self.life,
                 _ => {}
             }
-            // The frame's length of the log applies after its last item.
+            // `frame.log_bytes` is the log's length after the frame's last item.
             let log_bytes = if items.peek().is_none() { Some(frame.log_bytes) } else { None };
             replayer.queue(self.id, self.time(), item, log_bytes);
         }
@@ -178,12 +180,13 @@ impl OpenRecord {
         }
         let lacks_stop = stopped_life.is_some_and(|life| self.stopped_life < life);
         let is_behind = lacks_stop || checkpoint.began_ms > began_ms;
-        // The other files may already be about a new run.
+        // If the record has been replaced, the other files describe its successor.
         ensure!(!is_behind || self.reader.is_replaced(), incomplete_message(self.id));
         Ok(())
     }
 
-    /// The server's disk when the record began. If it names one of the `loaded` snapshots, it shares that one's memory.
+    /// Loads the server's disk as it was when the record began. Reuses a snapshot from `loaded` if possible, to save
+    /// memory.
     pub fn first_disk(&self, setup: &Setup, loaded: &[Arc<Snapshot>]) -> Result<Recovered> {
         let began_empty = self.reader.first.hard_state.term.0 == 0;
         if began_empty {
@@ -196,7 +199,8 @@ impl OpenRecord {
             .map_err(|error| with_advice(&error))
     }
 
-    /// Until a file is copied, the live one has the same bytes. Servers that made no copy never shortened a log.
+    /// Reads the copies of the first log and snapshot, or the live files if there are no copies. That is safe because
+    /// compaction waits for the copy, and releases that made no copy never compacted.
     fn read_first_disk(&self, setup: &Setup, loaded: &[Arc<Snapshot>]) -> Result<Recovered> {
         let copy = self.folder.join(FIRST_LOG);
         let live = self.folder.join("log");

@@ -1,8 +1,8 @@
-//! One client's connection: its requests in, its replies out, and the order between them.
+//! Serves one Redis client: reads its requests, and writes the replies in order.
 //!
-//! A connection's commands take effect in their order. Writes are ordered by the log, and reads by the leader's
-//! read queue, but nothing orders one path against the other. So a `GET` that follows a write goes through the log too,
-//! and any other switch between the paths waits until the earlier commands are answered.
+//! A connection's commands must take effect in order. The log orders writes, and the leader's read queue orders reads,
+//! but nothing orders reads against writes. So a `GET` that follows a pending write goes through the log too. Any other
+//! switch between reading and writing waits until the earlier commands are answered.
 
 use super::clients::{Admission, Backend, CommandId, SharedLoad, Work};
 use super::commands::{self, RedisCommand};
@@ -18,26 +18,26 @@ use std::io::{self, ErrorKind};
 use std::ops::ControlFlow;
 use std::time::{Duration, Instant};
 
-/// Every client may buffer this much input. More counts against the memory that all share.
+/// Each client may buffer this much input. Anything more counts against the shared memory limit.
 const INPUT_BYTES: usize = 16 << 10;
 /// With this much unread output, a client's further requests wait.
 const OUTPUT_BYTES_MAX: usize = 256 << 10;
-/// The most output of one client that counts against the shared memory. A longer reply is mostly values that the store
-/// holds anyway, and must not stop other clients for as long as it takes to read.
+/// At most this much of a client's output counts against the shared memory limit. A longer reply mostly shares its
+/// values with the store, and must not block other clients while it is sent.
 const OUTPUT_SHARE_MAX: usize = 16 << 20;
 const UNANSWERED_MAX: usize = 1024;
-/// A client gets this many requests and reads in one turn, so that others are served too.
+/// The maximum number of requests and socket reads per client in one turn of the event loop, for fairness.
 const STEPS_PER_TURN: usize = 1024;
 const HASHING_PER_TURN: Duration = Duration::from_millis(1);
 
-/// What a client waits for, when it cannot go on now.
+/// The reason why a client cannot make progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Wait {
-    /// For its socket, or for the answer to one of its own commands.
+    /// It waits for its socket, or for the answer to one of its own commands.
     Itself,
-    /// For other clients' commands, or for a leader that hands over.
+    /// It waits for other clients' commands, or for a leadership transfer.
     Server,
-    /// For some of the shared memory to become free.
+    /// It waits for some of the shared memory to become free.
     Memory,
     /// It has had its share of this turn of the event loop.
     NextTurn,
@@ -56,7 +56,8 @@ enum Phase {
     Open,
     /// The client has sent its last byte, and may still read.
     HalfClosed,
-    /// No more requests are taken. Further input is dropped: closing on unread bytes could destroy the last reply.
+    /// No more requests are accepted. Input is read and discarded, because closing a socket with unread input could
+    /// lose the last reply.
     Ending,
     /// The last reply is written, and the client should hang up.
     Lingering,
@@ -76,22 +77,23 @@ pub struct Client {
     version: u8,
     /// The name that the client has given itself; empty if none.
     name: Vec<u8>,
-    /// Between `MULTI` and `EXEC`. Clients send what is in between without waiting, so all of it must be refused.
+    /// Whether the client is between `MULTI` and `EXEC`. Transactions are not supported, but clients pipeline them, so
+    /// every command in between must be refused too.
     in_transaction: bool,
     /// The replies from the oldest unanswered command onwards; `None` for a command that is unanswered.
     replies: VecDeque<Option<RedisReply>>,
-    /// The number of the command that the first of `replies` is for.
+    /// The sequence number of the command that `replies[0]` answers.
     first_reply_number: usize,
     /// Unanswered commands that go through the log.
     logged_count: usize,
-    /// The writes among those.
+    /// The number of writes included in `logged_count`.
     write_count: usize,
     /// Unanswered reads that bypass the log.
     read_count: usize,
     output: ReplyQueue,
     /// The copy of the store that is being hashed for `INFO`.
     store_to_hash: Option<Store>,
-    /// Periods of upkeep since it read or wrote anything.
+    /// The number of upkeep periods since the last read or write on the socket.
     pub idle_upkeeps: u32,
 }
 
@@ -118,7 +120,7 @@ impl Client {
         }
     }
 
-    /// Its share of the memory that all clients have in common.
+    /// Returns the bytes that this client counts against the shared memory limit.
     pub fn held_bytes(&self) -> usize {
         self.input.capacity().saturating_sub(INPUT_BYTES) + self.output.len().min(OUTPUT_SHARE_MAX)
     }
@@ -135,7 +137,7 @@ impl Client {
         !self.replies.is_empty()
     }
 
-    /// Takes no more requests. The last reply follows those of the commands in flight, so it is not mistaken for one.
+    /// Stops accepting requests. `last_reply` is queued after the replies to pending commands, to keep the order.
     pub fn end(&mut self, last_reply: Option<RedisReply>) {
         self.phase = Phase::Ending;
         self.input = Vec::new();
@@ -153,7 +155,7 @@ impl Client {
         }
     }
 
-    /// Reads and begins commands until it has to wait. An error: the connection is gone.
+    /// Reads and starts commands until the client has to wait. Fails if the connection is lost.
     pub fn serve(&mut self, load: &mut SharedLoad, backend: &mut Backend<'_>) -> io::Result<Wait> {
         for _ in 0..STEPS_PER_TURN {
             let needed_bytes = if self.is_ending() {
@@ -161,7 +163,8 @@ impl Client {
                 self.consumed = self.input.len();
                 1
             } else if self.output.len() >= OUTPUT_BYTES_MAX {
-                // A client that writes a whole pipeline before it reads would hang, unless its requests are kept.
+                // If the socket is full, keep buffering requests. Otherwise a client that sends a whole pipeline before
+                // reading would deadlock.
                 if self.socket.is_writable {
                     return Ok(Wait::Itself);
                 }
@@ -235,8 +238,8 @@ impl Client {
         self.consumed = 0;
     }
 
-    /// Reads once, into a buffer that can hold `needed` unconsumed bytes and may grow by `free_memory`. Breaks if the
-    /// client has to wait instead.
+    /// Reads from the socket once, after making room for `needed` unconsumed bytes. The buffer may grow by at most
+    /// `free_memory`. Returns `Break` if the client has to wait.
     fn read(&mut self, needed: usize, free_memory: usize) -> io::Result<ControlFlow<Wait>> {
         if !self.socket.is_readable || self.phase == Phase::HalfClosed {
             return Ok(ControlFlow::Break(Wait::Itself));
@@ -248,7 +251,7 @@ impl Client {
         }
         if self.consumed + needed > self.input.capacity() {
             self.drop_consumed_input();
-            // A buffer that must grow does so by half at least, so that many small steps take linear time.
+            // Grow by at least half, so that the total cost of copying stays linear.
             let new_size = if needed < self.input.capacity() {
                 needed
             } else {
@@ -306,7 +309,7 @@ impl Client {
                 load.begin_read(query, holds_memory, command_id, backend)?;
                 self.read_count += 1;
             }
-            // A read after commands in the log waits for their answers, and so does all that is answered locally.
+            // The remaining reads, and commands that are answered locally, wait until earlier commands are answered.
             _ if self.has_unanswered() => return Err(Wait::Itself),
             _ if self.output.len() > INPUT_BYTES && load.free_memory() == 0 => {
                 return Err(Wait::Memory);
@@ -324,8 +327,9 @@ impl Client {
         Ok(())
     }
 
-    /// `INFO` has the store's hash, and to hash a large store at once could take as long as an election. So a copy is
-    /// hashed in slices; the store shares the result for all that has not changed since.
+    /// Precomputes the store's hash for `INFO`, a little in each turn, because hashing a large store at once could take
+    /// as long as an election. It works on a clone, which shares its cached hashes with the unchanged parts of the
+    /// store.
     fn hash_store(&mut self, store: &Store) -> Result<(), Wait> {
         let copy = self.store_to_hash.get_or_insert_with(|| store.clone());
         let start = Instant::now();
@@ -396,10 +400,10 @@ impl Client {
         }
     }
 
-    /// Finds out whether a client that has hung up is gone, before a read is carried out for it. An error: it is.
+    /// Fails if the client has disconnected, so that an expensive read can be skipped.
     ///
-    /// One that has only sent its last byte still waits for its replies, and nothing but a write tells the two apart.
-    /// So the first byte of the reply goes ahead; on one machine, a closed socket refuses it at once.
+    /// A half-closed connection still expects replies, and only a write distinguishes it from a closed one. So this
+    /// sends the reply's first byte early. The client is local, so a closed socket rejects the byte at once.
     pub fn probe(&mut self, command_number: usize, query: &Query) -> io::Result<()> {
         if !self.socket.has_hung_up {
             return Ok(());
@@ -414,7 +418,7 @@ impl Client {
         }
     }
 
-    /// Takes the reply to a command, and queues all replies that no unanswered command comes before.
+    /// Stores a command's reply, and moves replies to the output up to the first unanswered command.
     pub fn answer(&mut self, command_number: usize, work: &Work, reply: RedisReply) {
         match work {
             Work::Read(_) => self.read_count -= 1,
@@ -432,7 +436,7 @@ impl Client {
         }
     }
 
-    /// Writes replies; returns whether it can now take more requests. An error: the connection is gone.
+    /// Writes replies, and returns whether [`Self::serve`] should be called again. Fails if the connection is lost.
     pub fn flush(&mut self) -> io::Result<bool> {
         // In this state, `serve` has stopped to wait for this flush.
         let was_full = self.output.len() >= OUTPUT_BYTES_MAX && self.socket.is_writable;

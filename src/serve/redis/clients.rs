@@ -1,7 +1,8 @@
-//! The clients of a server, and the limits that they share: connections, commands in flight, memory and the store's
+//! Schedules a server's clients, and enforces their shared limits on connections, pending commands, memory and store
 //! size.
 //!
-//! At a limit on commands or memory, clients wait. Only one that holds memory and does nothing with it is disconnected.
+//! At the limit on commands or memory, clients wait. A client is disconnected only if it is idle while holding memory
+//! that others need.
 
 use super::client::{Client, Wait};
 use super::cursors::Cursors;
@@ -19,23 +20,23 @@ use std::collections::{BTreeMap, HashMap, VecDeque};
 use std::io;
 use std::time::{Duration, Instant};
 
-/// Buffers beyond each client's own, for all of them together.
+/// The limit on all clients' buffers together, not counting a small input buffer per client.
 const MEMORY_BYTES: usize = 64 << 20;
-/// Commands that wait for their entry.
+/// The maximum number of pending commands that go through the log.
 const LOGGED_MAX: usize = 8192;
-/// The bytes of those commands. Commands of up to [`SMALL_COMMAND_BYTES`] may go on to twice as much.
+/// The limit on those commands' total size. It is doubled when admitting a command of at most [`SMALL_COMMAND_BYTES`].
 const LOGGED_BYTES_MAX: usize = 4 << 20;
 const SMALL_COMMAND_BYTES: usize = 256;
-/// Reads that wait for the leader to confirm its leadership, counted by [`Query::weight`]. Light and
-/// heavy ones each have this much, so that a `GET` does not queue behind scans.
+/// The limit on the total [`Query::weight`] of pending reads. Light and heavy reads are counted separately, so that a
+/// `GET` does not queue behind scans.
 const READ_WEIGHT_MAX: usize = 1024;
-/// Periods of upkeep in which a client may hold scarce memory without using it, or put off hanging up.
+/// The number of idle upkeep periods after which a client is disconnected, if it holds scarce memory or should have
+/// hung up.
 const IDLE_UPKEEPS_MAX: u32 = 20;
-/// A turn of the event loop spends this long on requests, and as long on replies. The other clients wait for the next
-/// turn, so that thousands of busy ones cannot hold up the heartbeats.
+/// The time limit for handling requests, and separately for writing replies, in one turn of the event loop. It keeps
+/// thousands of busy clients from delaying heartbeats.
 const TIME_SLICE: Duration = Duration::from_millis(5);
 
-/// The parts of the server that commands use.
 pub struct Backend<'a> {
     pub replica: &'a mut Replica,
     pub links: &'a Links,
@@ -54,7 +55,7 @@ pub enum Admission {
     Refused(RedisReply),
 }
 
-/// What a command in flight does.
+/// The kind of a pending command.
 #[derive(Debug)]
 pub enum Work {
     Set,
@@ -70,7 +71,7 @@ struct PendingCommand {
     /// The hash slot of its key, for a redirect.
     slot: u16,
     bytes: usize,
-    /// The most that it can add to the store.
+    /// An upper bound on the bytes that this command adds to the store.
     growth: u64,
 }
 
@@ -82,7 +83,7 @@ pub struct SharedLoad {
     /// The pending commands that go through the log.
     logged_count: usize,
     logged_bytes: usize,
-    /// The most that those can add to the store.
+    /// The sum of [`PendingCommand::growth`] over all pending commands.
     growth: u64,
     /// The weight of the pending reads of each kind.
     light_read_weight: usize,
@@ -110,18 +111,19 @@ pub struct Clients {
     load: SharedLoad,
     /// Clients that may be able to continue.
     ready: Vec<usize>,
-    /// Clients that wait for others.
+    /// Clients that are blocked by a shared limit or a leadership transfer.
     parked: Vec<usize>,
     /// Clients that may have replies to write.
     to_flush: VecDeque<usize>,
-    /// The ready clients that are being served. All of them get their turn before any gets another.
+    /// The ready clients left in the current round. Each is served once before the next round begins.
     round: VecDeque<usize>,
     /// A client has had to wait for memory since the last upkeep.
     lacks_memory: bool,
     cursors: Cursors,
 }
 
-/// A client that may be disconnected. The greatest goes first: a lingering one, then the one with the most memory.
+/// An idle client that may be disconnected. The field order sets the priority: clients that should have hung up go
+/// first, then those with the most memory.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Idler {
     is_lingering: bool,
@@ -167,7 +169,7 @@ impl SharedLoad {
         let is_full = growth > 0 && replica.store().memory().held + total_growth > store_bytes_max;
         if is_full && replica.is_leader() {
             if self.logged_count > 0 {
-                // The commands in flight may write the same key twice, or free some space.
+                // Wait for the exact size: pending commands may write the same key twice, or free some space.
                 return Err(Wait::Server);
             }
             return Ok(Admission::Refused(RedisReply::Error(format!(
@@ -183,7 +185,8 @@ impl SharedLoad {
         Ok(Admission::Accepted)
     }
 
-    /// Begins a read. While memory is scarce, only a client that holds none may, and only of one key.
+    /// Starts a read. If the shared memory is used up, only single-key reads from clients that hold no memory may
+    /// start.
     pub fn begin_read(
         &mut self,
         query: Query,
@@ -361,7 +364,8 @@ impl Clients {
                         self.remove(id);
                         continue;
                     }
-                    // The store has only moved forward since the read was confirmed, and the client's next write waits.
+                    // Reading the current store is linearizable: it is at least as new as when the read was confirmed,
+                    // and this client's next write has not started.
                     query.answer(&server.store, &mut self.cursors)
                 }
                 (Outcome::Value(value), _) => RedisReply::Bulk(value),
@@ -380,7 +384,7 @@ impl Clients {
         }
     }
 
-    /// Writes replies, for one time slice. The inputs that caused them must be in the record already.
+    /// Writes replies for one time slice. Call [`Replica::flush_record`] first.
     pub fn flush(&mut self) {
         let deadline = Instant::now() + TIME_SLICE;
         let memory_before = self.load.memory;

@@ -28,7 +28,7 @@ pub enum RedisCommand<'a> {
     Exec,
     Discard,
     Quit,
-    /// The reply is known already.
+    /// A command that the parser has already answered, such as `PING` or an invalid one.
     Reply(RedisReply),
 }
 
@@ -86,7 +86,7 @@ const COMMANDS: &[CommandSpec] = &[
     spec("cluster", -2, "stale", 0, parse_cluster_args),
     spec("command", -1, "stale", 0, parse_command_args),
     spec("config", -2, "stale", 0, parse_config_args),
-    // A read goes to the leader all the same.
+    // These two have no effect: reads always go to the leader.
     spec("readonly", 1, "fast", 0, |_| Ok(RedisCommand::Reply(RedisReply::OK))),
     spec("readwrite", 1, "fast", 0, |_| Ok(RedisCommand::Reply(RedisReply::OK))),
     // These two take any arguments: even after a malformed `MULTI`, the commands up to `EXEC` must be refused.
@@ -138,7 +138,7 @@ fn split_subcommand<'a, 'w>(args: &'w Args<'a>) -> (String, &'w Args<'a>) {
     (quote(args[0]).to_ascii_lowercase(), &args[1..])
 }
 
-/// The error for arguments that fit no subcommand. If the name is one of `subcommands`, their number was wrong.
+/// Returns the error for an unknown subcommand, or for one of `subcommands` with the wrong number of arguments.
 fn unknown_subcommand(command: &str, args: &Args<'_>, subcommands: &[&str]) -> String {
     let (name, _) = split_subcommand(args);
     if subcommands.contains(&name.as_str()) {
@@ -151,7 +151,7 @@ fn unknown_subcommand(command: &str, args: &Args<'_>, subcommands: &[&str]) -> S
     )
 }
 
-/// A key that is too long is kept as the empty one, which cannot exist either.
+/// Copies keys. An overlong key is replaced by the empty key, since neither can exist in the store.
 fn owned_keys(args: &Args<'_>) -> Vec<Arc<[u8]>> {
     args.iter().map(|arg| parse_key(arg).unwrap_or_default().into()).collect()
 }

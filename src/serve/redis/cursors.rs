@@ -1,9 +1,9 @@
-//! The cursors of `SCAN`. A cursor must be a number, and a key's rank changes as others come and go, so the server
-//! remembers the key at which a page has ended.
+//! Maps `SCAN` cursors to keys. A cursor must be a number, but a key's position changes with inserts and deletes, so
+//! the server remembers the last key of each page.
 //!
-//! All scans share these keys: a page ends at a known one if it can. So their number depends on the store, and not on
-//! how many scans there are, and no scan pushes out the cursor of another. Only keys that keep being replaced by new
-//! ones fill the table. An unknown cursor begins again, since a scan may repeat keys but must not miss any.
+//! All scans share one table, and a page ends at a key that already has a cursor if possible. So the table grows with
+//! the store, not with the number of scans, and fills up only if keys keep being replaced by new ones. An unknown
+//! cursor restarts the scan, which may repeat keys but must not miss any.
 
 use crate::serve::disk::files::random;
 use std::collections::{BTreeMap, VecDeque};
@@ -12,14 +12,14 @@ use std::sync::Arc;
 
 /// Beyond this, the oldest cursors are forgotten.
 const BYTES_MAX: usize = 32 << 20;
-/// The memory of a cursor, beside its key.
+/// The memory overhead of a cursor, excluding its key.
 const CURSOR_BYTES: usize = 96;
 /// The first cursor is below 2^51, so that all later ones are exact in JavaScript's numbers too.
 const FIRST_CURSOR_BITS: u32 = 51;
 
 #[derive(Debug)]
 pub struct Cursors {
-    /// The oldest cursor. Random, so that those of another server are unknown.
+    /// The oldest cursor. Numbering starts at random, so that another server's cursors are not valid here.
     first_cursor: u64,
     /// The key at which each page has ended, in the order of their cursors.
     last_keys: VecDeque<Arc<[u8]>>,
@@ -39,8 +39,8 @@ impl Default for Cursors {
 }
 
 impl Cursors {
-    /// The shortest page that may end at this key, so that the cursors for all `total` keys take a quarter of the
-    /// table.
+    /// Returns the minimum number of keys in a page that ends at `key`. With such pages, a scan of all `total` keys
+    /// fills at most a quarter of the table.
     pub fn min_page_length(key: &[u8], total: usize) -> usize {
         total.saturating_mul(key.len() + CURSOR_BYTES).div_ceil(BYTES_MAX / 4)
     }
@@ -50,7 +50,8 @@ impl Cursors {
         self.last_keys.get(position).map(AsRef::as_ref)
     }
 
-    /// The cursor for a page that begins at `first` and may go up to `last`, and the key at which it really ends.
+    /// Chooses where a page ends, between `first` and `last`, preferring a key that already has a cursor. Returns the
+    /// cursor and the key.
     pub fn cursor_for_page(&mut self, first: &[u8], last: &[u8]) -> (u64, Arc<[u8]>) {
         let mut known_keys = self.cursor_by_key.range::<[u8], _>((Included(first), Included(last)));
         if let Some((key, cursor)) = known_keys.next_back() {

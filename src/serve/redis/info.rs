@@ -1,4 +1,4 @@
-//! The reply to `INFO`. Fields that Redis has too are in the section where tools look for them.
+//! Builds the reply to `INFO`. Standard fields are in the same sections as in Redis, so that tools find them.
 
 use super::status::Capacity;
 use crate::serve::replica::Replica;

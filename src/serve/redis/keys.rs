@@ -10,7 +10,7 @@ use std::sync::Arc;
 pub const SCAN_KEYS_MAX: usize = 100_000;
 /// The work that one query may spend on backtracking to a `*` of its pattern, in bytes compared.
 const BACKTRACKING_MAX: usize = 10_000_000;
-/// Retries that fail within this many bytes are ordinary, and are not counted.
+/// This many bytes of each retry do not count towards [`BACKTRACKING_MAX`].
 const SHORT_RETRY_BYTES: usize = 8;
 /// A page of `SCAN` ends once its keys have this many bytes.
 const PAGE_BYTES_MAX: usize = 4 << 20;
@@ -45,7 +45,7 @@ impl Query {
         }
     }
 
-    /// The key under which a run shows this read.
+    /// Returns the key that represents this read in a replay: its first key, or `*`.
     pub fn display_key(&self) -> Arc<[u8]> {
         match self.first_key() {
             Some(key) if (1..=KEY_BYTES_MAX).contains(&key.len()) => Arc::clone(key),
@@ -67,7 +67,7 @@ impl Query {
         self.weight() > LIGHT_KEYS_MAX
     }
 
-    /// The first byte of its answer, if that is known without the work.
+    /// Returns the reply's first byte, if that is known without running the query.
     pub fn first_reply_byte(&self) -> Option<u8> {
         match self {
             Self::MGet(_) | Self::Scan { .. } => Some(b'*'),
@@ -102,7 +102,6 @@ impl Query {
     }
 }
 
-/// All keys that match.
 fn all_matching(store: &Store, pattern: &[u8]) -> RedisReply {
     let mut matching_keys = Vec::new();
     let mut work = 0;
@@ -117,7 +116,7 @@ fn all_matching(store: &Store, pattern: &[u8]) -> RedisReply {
     RedisReply::keys(matching_keys.into_iter())
 }
 
-/// The next cursor, and the keys of a page that match. A page looks at one key at least, if one is left.
+/// Returns the next cursor and the matching keys of one page. At least one key is examined, if any is left.
 fn scan<'a>(
     store: &'a Store,
     cursors: &mut Cursors,
@@ -151,7 +150,7 @@ fn scan<'a>(
     (0, matching_keys)
 }
 
-/// The number of keys up to and including this one, which may have been deleted.
+/// Counts the keys up to and including `last`, which need not exist any more.
 fn rank_after(store: &Store, last: &[u8]) -> usize {
     let mut low = 0;
     let mut high = store.iter().len();
@@ -176,8 +175,8 @@ pub fn matches(pattern: &[u8], key: &[u8]) -> bool {
     matches_counting_work(pattern, key, &mut 0)
 }
 
-/// Redis' patterns: `*`, `?`, `[a-z]`, `[^a]` and `\`. Only the last star is ever tried again, so no pattern explodes.
-/// The cost of those retries is added to `work`.
+/// Matches a Redis pattern with `*`, `?`, `[a-z]`, `[^a]` and `\`. It backtracks only to the last star, so it never
+/// takes exponential time. The cost of backtracking is added to `work`.
 fn matches_counting_work(mut pattern: &[u8], mut key: &[u8], work: &mut usize) -> bool {
     // The pattern after the last star, and the part of the key that it is being tried on.
     let mut retry = None;
@@ -223,7 +222,8 @@ fn match_one(pattern: &[u8], byte: u8) -> Option<&[u8]> {
     if is_match { Some(rest) } else { None }
 }
 
-/// Whether a byte is in the class that a pattern begins with, and the pattern after the `]`, which may be missing.
+/// Matches `byte` against a character class, given the pattern after the `[`. Also returns the pattern after the `]`,
+/// which is empty if the class is not closed.
 fn match_class(mut pattern: &[u8], byte: u8) -> (bool, &[u8]) {
     let mut is_in_class = false;
     loop {

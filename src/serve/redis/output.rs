@@ -1,11 +1,11 @@
-//! Replies, and the queue of their bytes for one client.
+//! Encodes Redis replies, and queues their bytes for one client.
 
 use crate::serve::socket::Socket;
 use std::collections::VecDeque;
 use std::io::{self, IoSlice, Write};
 use std::sync::Arc;
 
-/// A value of this size is sent from the store's own memory, so that many clients can wait for it.
+/// Values of at least this size are shared with the store instead of being copied for each client.
 const SHARED_BYTES_MIN: usize = 256;
 /// Small replies gather in chunks of this size.
 const CHUNK_BYTES: usize = 16 << 10;
@@ -21,13 +21,14 @@ pub enum RedisReply {
     Error(String),
     Integer(i64),
     Bulk(Arc<[u8]>),
-    /// A report for people, which version 3 marks as such.
+    /// Human-readable text: a verbatim string in RESP3, and a bulk string in RESP2.
     Text(String),
     Nil,
     Array(Vec<RedisReply>),
     Set(Vec<RedisReply>),
     Map(Vec<(&'static str, RedisReply)>),
-    /// The count and the encoded bytes of an array of bulk strings: there may be millions.
+    /// An array of bulk strings, as its length and its bytes. It is encoded in advance because it may have millions of
+    /// keys.
     Keys(usize, Vec<u8>),
 }
 
@@ -92,7 +93,7 @@ impl ReplyQueue {
         let is_resp2 = version == 2;
         match reply {
             RedisReply::Status(text) => self.put(&[b"+", text.as_bytes(), b"\r\n"]),
-            // A client's own bytes may be quoted in it.
+            // The text may quote the client's input, so remove line breaks, which would end the reply.
             RedisReply::Error(text) => {
                 self.put(&[b"-", text.replace(['\r', '\n'], " ").as_bytes(), b"\r\n"]);
             }

@@ -1,9 +1,9 @@
 //! The RESP parser. A request is an array of bulk strings.
 //!
-//! Redis also takes commands as plain lines, but that is what a web page can make a browser send. So the only such
-//! command is `PING`, and any other line ends the connection.
+//! Redis also accepts inline commands, as plain lines of text. A malicious web page can make a browser send those, so
+//! only `PING` is accepted inline, and any other line ends the connection.
 
-/// A longer request is skipped and refused. It has room for the longest key with the longest value.
+/// Longer requests are skipped and refused. The limit allows for the longest key with the longest value.
 pub const REQUEST_BYTES_MAX: usize = 2 << 20;
 pub const ARGS_MAX: usize = 1 << 16;
 /// Redis' own bounds, beyond which a request is a protocol error.
@@ -31,13 +31,15 @@ pub struct Parser {
     /// The input is checked up to here.
     offset: usize,
     args_left: usize,
-    /// The request is too large, and this many bytes of its current argument are still to come.
+    /// Set while an oversized request is being skipped: the number of bytes left in its current argument.
     skipping: Option<usize>,
 }
 
 impl Parser {
-    /// After any result but [`Parsed::Partial`], the next call must begin after those bytes, or with the same request
-    /// again. An error is the text of a protocol error.
+    /// Parses the start of `input`, or returns the text of a protocol error.
+    ///
+    /// Unless the result is [`Parsed::Partial`], the caller must drop the reported bytes before the next call. It may
+    /// instead keep a complete request, to parse it again later.
     pub fn parse(&mut self, input: &[u8]) -> Result<Parsed, String> {
         if self.args_left == 0 && self.skipping.is_none() {
             if input.first() != Some(&b'*') {
@@ -97,7 +99,7 @@ impl Parser {
         }
     }
 
-    /// The result when the input ends within a request. The checked part of one that is too large is dropped at once.
+    /// Handles input that ends within a request. If the request is oversized, its bytes so far are dropped at once.
     fn on_end_of_input(&mut self, needed: usize) -> Parsed {
         if self.skipping.is_some() && self.offset > 0 {
             Parsed::Skipped(std::mem::take(&mut self.offset))

@@ -2,9 +2,9 @@
 //!
 //! To a cluster client, the leader is the one master with all slots, and the other members are its replicas.
 //!
-//! While a server knows no leader, it names itself as the master. A client that is given no master forgets all servers,
-//! and one that is given the dead leader may keep trying that address. One that comes here gets `CLUSTERDOWN` until the
-//! election is over, and then `MOVED`. The slot map only routes clients: Raft still decides whether a command is served.
+//! A server that knows no leader names itself as the master. With no master, a client would forget all servers; with
+//! the dead leader, it might keep trying that address. This way, the client gets `CLUSTERDOWN` here until the election
+//! is over, and then `MOVED`. The slot map only routes clients: Raft still decides whether a command is served.
 
 use super::info::InfoSections;
 use super::output::RedisReply;
@@ -24,7 +24,7 @@ pub enum StatusReport {
     State,
 }
 
-/// The numbers of `INFO` that the replica does not know.
+/// The client count and the limits, which `INFO` reports.
 #[derive(Clone, Copy, Debug)]
 pub struct Capacity {
     pub clients: usize,
@@ -32,7 +32,7 @@ pub struct Capacity {
     pub store_bytes_max: u64,
 }
 
-/// `leader`, unless this server has no connection with it: a client could probably not reach it either.
+/// Returns `leader` only if this server is connected to it. Otherwise a client probably could not reach it either.
 fn reachable_leader(leader: Option<NodeId>, links: &Links) -> Option<NodeId> {
     leader.filter(|leader| links.alive().contains(*leader))
 }

@@ -22,10 +22,10 @@ use std::time::{Duration, Instant};
 /// How long to wait before calling again, after a call that either side has refused.
 const REDIAL_DELAY: Duration = Duration::from_secs(1);
 
-/// A finding of a handshake that ends this life of the server.
+/// A result of a handshake that makes this server exit or restart.
 #[derive(Clone, Copy, Debug)]
 pub enum PeerNotice {
-    /// A peer has found that this server's folder has forgotten what it once held.
+    /// A peer has found that this server has lost durable state.
     Amnesia { found_by: NodeId, amnesia: Amnesia },
     /// This server was removed from the cluster.
     Removed,
@@ -34,7 +34,8 @@ pub enum PeerNotice {
 }
 
 impl Links {
-    /// Handles the result of a call that this server made to peer `id`, during its own life number `life`.
+    /// Handles the result of dialling peer `id`. It is ignored if this server has restarted since its life number
+    /// `life`.
     pub fn on_dialed(
         &mut self,
         id: NodeId,
@@ -74,14 +75,14 @@ impl Links {
     fn open_outbound(&mut self, stream: TcpStream, hello: &Hello, replica: &mut Replica) {
         let id = NodeId(hello.from);
         let Ok(endpoint) = self.register(stream, hello, Direction::Outbound) else { return };
-        // Messages made before the link was up are lost. Flush them while there is no link, so that the record has them
-        // before `Up`.
+        // Drop the pending messages while the link is still down. Their causes are recorded before `Up`, so a replay
+        // treats them as lost.
         self.enqueue(replica, Instant::now());
         replica.recorder.push(&Item::Up { to: id, life: endpoint.life });
         self.peers.entry(id).or_default().outbound = Some(Outbound::new(endpoint));
     }
 
-    /// A peer calls, for a link or with a snapshot.
+    /// Accepts or refuses a peer that wants to open a link or send a snapshot.
     pub fn on_incoming_call(
         &mut self,
         mut stream: TcpStream,
@@ -150,14 +151,15 @@ impl Links {
         let Ok(endpoint) = self.register(stream, hello, Direction::Inbound) else { return };
         self.directory.set_announced_address(id, &hello.address);
         let peer = self.peers.entry(id).or_default();
-        // The connection to a life that is over would swallow messages until it is found to be silent.
+        // If the peer has restarted, close the old outbound connection, which would lose messages until it timed out.
         let is_stale = |old: &Outbound| {
             old.endpoint.life < endpoint.life || (old.endpoint.is_legacy && !endpoint.is_legacy)
         };
         if peer.outbound.as_ref().is_some_and(is_stale) {
             peer.hang_up(id, replica);
         }
-        // An old copy of its folder may have used the number of this life, or a higher one.
+        // If the peer ran from an old copy of its folder in between, its life number may not have increased. Reset
+        // `last_message`, or its new messages would count as stale.
         let draw = hello.credentials.known_life().draw;
         if std::mem::replace(&mut peer.draw, draw) != draw
             && peer.last_message.life >= endpoint.life
