@@ -41,7 +41,7 @@ pub struct StartArgs {
 }
 
 impl StartArgs {
-    /// The settings of a new cluster, or those that `--do` starts from. `usual` applies without `--textbook`.
+    /// Returns the settings for a new cluster or for `--do`. They are based on `usual`, unless `--textbook` is given.
     pub fn defaults(&self, usual: &Setup) -> Setup {
         let setup = if self.textbook { Setup::textbook() } else { usual.clone() };
         Setup {

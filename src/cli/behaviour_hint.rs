@@ -1,10 +1,10 @@
-//! The hint for a play that fails only because the servers have been corrected since it was written.
+//! Detects a play that fails only because Granary's Raft has been corrected since the play was written.
 
 use granary::node::Behaviour;
 use granary::play::Play;
 use granary::session::{NoObserver, Verdict, run_play};
 
-/// For a play that fails: names the newest earlier behaviour with which it passes, if there is one.
+/// Returns a hint that names the newest earlier [`Behaviour`] with which a failing play passes, if there is one.
 pub fn behaviour_hint(play: &Play, budget: u64) -> Option<String> {
     let passes_with = |behaviour: &Behaviour| {
         let mut play = play.clone();

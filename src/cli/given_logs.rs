@@ -17,7 +17,7 @@ pub fn read(argument: &OsStr) -> Result<Logs> {
     let name = display_name(argument);
     let path = Path::new(argument);
     let text = argument.to_string_lossy();
-    // `/` and `//` are directories, but here they are separators.
+    // `/` and `//` name the root directory, but here they are separators between logs.
     if argument == STDIN || (path.exists() && !text.trim_matches('/').is_empty()) {
         if path.is_dir() {
             return Err(anyhow!("{name}: this is a directory, not a file of logs"));
@@ -55,12 +55,13 @@ fn read_file(name: &OsStr) -> Result<Logs> {
     };
     let advice = format!("line {}: this is not valid UTF-8; save the file as UTF-8", invalid + 1);
     ensure!(logs.is_ok(), advice);
-    // Only a label or a comment is affected.
+    // The logs were parsed, so the invalid bytes can only be in a label or a comment.
     output::print_error(&format!("{}: warning: {advice}", display_name(name)));
     Ok(logs?)
 }
 
-/// Puts a space before logs that begin with an empty one, such as `- / 1`, so that clap takes them for a value.
+/// Puts a space before an argument such as `- / 1`, whose first log is empty, so that clap does not read it as an
+/// option.
 pub fn protect_leading_dash(args: &mut [OsString]) {
     let is_explain = args.get(1).is_some_and(|command| command == "explain");
     for position in 2..args.len() {

@@ -146,7 +146,8 @@ fn try_parse(args: &[OsString]) -> Result<Cli, clap::Error> {
     Cli::from_arg_matches(&matches)
 }
 
-/// Reads `granary-tui figure 7` as `granary-tui figure-7`. The window takes one file, so the two words mean nothing else.
+/// Rewrites `granary-tui figure 7` as `granary-tui figure-7`. This is unambiguous, because the window takes only one
+/// file.
 fn join_figure(args: &mut Vec<OsString>) {
     let [_, word, number, ..] = &args[..] else { return };
     let (Some(word), Some(number)) = (word.to_str(), number.to_str()) else { return };
@@ -175,7 +176,8 @@ fn join_lesson(args: &mut Vec<OsString>) -> Result<(), String> {
     Ok(())
 }
 
-/// Reads `help run --help` as `help --help`. A question may name options, so clap would take this one for a word of it.
+/// Rewrites `help run --help` as `help --help`. A help topic may contain options, so clap would treat `--help` as part
+/// of the topic.
 fn drop_topic_before_help_option(args: &mut Vec<OsString>) {
     let [_, command, words @ ..] = &args[..] else { return };
     let mut words = words.iter().take_while(|word| *word != "--");
@@ -186,8 +188,9 @@ fn drop_topic_before_help_option(args: &mut Vec<OsString>) {
     }
 }
 
-/// `backup`, `restore` and `explain` were names for a play or a folder before they were commands. If there is one, and no file is given
-/// for the command, this moves the name behind `--`, where only the window takes it.
+/// Keeps `granary-tui backup` opening a play or folder called `backup`, if one exists and the other arguments suit the
+/// window. The same goes for `restore` and `explain`. The name is moved behind `--`, where clap does not read it as a
+/// command.
 fn prefer_existing_play(args: &mut Vec<OsString>) {
     let [program, name, options @ ..] = &args[..] else { return };
     let path = Path::new(name);
@@ -202,7 +205,7 @@ fn prefer_existing_play(args: &mut Vec<OsString>) {
     let is_for_window = match Cli::try_parse_from(&for_window) {
         Ok(_) => true,
         Err(error) if is_help(&error) => false,
-        // The error to show is that of the side that knows the options.
+        // Show the window's error only if the window recognises the options and the command does not.
         Err(error) => !is_unknown(error) && Cli::try_parse_from(&*args).is_err_and(is_unknown),
     };
     if is_for_window {
@@ -210,7 +213,7 @@ fn prefer_existing_play(args: &mut Vec<OsString>) {
     }
 }
 
-/// The error for a first word that resembles a command and names nothing to open. Clap would take it for a play.
+/// Returns an error if the first argument looks like a misspelled command, and is not a file or a play.
 fn misspelled_command(args: &[OsString]) -> Option<String> {
     let word = args.get(1)?.to_str()?;
     if word.starts_with('-') || CliCommand::has_subcommand(word) || sources::exists(word.as_ref()) {
@@ -231,8 +234,8 @@ fn is_help(error: &clap::Error) -> bool {
     )
 }
 
-/// Prints clap's help or error. Clap quotes invalid arguments verbatim, so an error is produced again from sanitized
-/// arguments; the only line breaks left are then clap's own.
+/// Prints clap's help or error, and returns the exit code. Clap quotes invalid arguments verbatim, so they are
+/// sanitized and parsed again, to keep their line breaks out of the message.
 fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     let is_error = error.use_stderr();
     // There is no point in correcting the arguments of a command that cannot run here.
@@ -260,7 +263,7 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     SUCCESS
 }
 
-/// The error for a word after the window's file. Clap would call it a subcommand.
+/// Returns the error for an extra argument after the window's file. Clap's own error would call it a subcommand.
 fn stray_word(error: &clap::Error, args: &[OsString]) -> Option<String> {
     if error.kind() != ErrorKind::ArgumentConflict {
         return None;

@@ -79,18 +79,18 @@ fn run(
     }
 }
 
-/// Lets the operation delete its unfinished files before a signal ends the program. A second signal ends it at once.
-/// Returns where the first one's number is stored.
+/// Catches signals, so that the operation can delete its unfinished files. A second signal ends the program at once.
+/// The result holds the first signal's number, or 0.
 fn catch_signals(writes_to_stdout: bool) -> io::Result<Arc<AtomicUsize>> {
     let number = Arc::new(AtomicUsize::new(0));
-    // A stream leaves nothing to delete, and its write may block for good.
+    // With standard output, exit on the first signal: there is no file to delete, and a write may block forever.
     let ends_at_once = Arc::new(AtomicBool::new(writes_to_stdout));
     for signal in with_hangup(&[SIGINT, SIGTERM]) {
         flag::register_conditional_default(signal, Arc::clone(&ends_at_once))?;
         flag::register(signal, Arc::clone(&ends_at_once))?;
         flag::register_usize(signal, Arc::clone(&number), signal.unsigned_abs() as usize)?;
     }
-    // This one is ignored, so that a write beyond `ulimit -f` fails with an error.
+    // Ignore SIGXFSZ, so that a write beyond `ulimit -f` fails with an error.
     flag::register(SIGXFSZ, Arc::default())?;
     Ok(number)
 }

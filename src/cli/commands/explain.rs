@@ -1,5 +1,5 @@
-//! The `explain` command: prints the answers about some logs, or the play for one of them. `granary::explain::logs`
-//! decides and words them.
+//! The `explain` command: says whether given logs can occur, who can win and what is safe, or prints a play that
+//! demonstrates an answer. The analysis is in `granary::explain::logs`.
 
 use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::given_logs;
@@ -113,7 +113,7 @@ fn server_and_index(text: &str) -> Result<(String, Index), &'static str> {
 fn find_server(logs: &Logs, name: &str) -> Result<NodeId> {
     let names: Vec<_> =
         (0..logs.labels().len()).map(|slot| logs.name(NodeId::at_slot(slot))).collect();
-    // Other spellings, such as `2`, are ambiguous if the logs have other labels.
+    // Accept `2` for `s2` only if a log has that label. With other labels, a bare number would be ambiguous.
     let usual_name = values::server(name).ok().map(|number| NodeId(number).to_string());
     let label =
         usual_name.and_then(|usual| names.iter().find(|label| label.eq_ignore_ascii_case(&usual)));
@@ -160,7 +160,8 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         out.line(&note);
         out.line("");
     }
-    // Logs that need a larger cluster are an excerpt. If it has a leader, the question is about the repair.
+    // Logs that need a larger cluster are probably an excerpt from an exercise on log repair, so print the repair
+    // first.
     let starts_with_repair = answers.larger_cluster().is_some();
     if let Some(repair) = repair.filter(|_| starts_with_repair) {
         out.line(&repair.question);

@@ -59,7 +59,8 @@ fn print_play(name: &OsStr) -> Result<u8> {
     Ok(SUCCESS)
 }
 
-/// Why `grade` would not accept the play's own solution. `None` if it would, or if the play is not an exercise.
+/// Returns why `grade` would reject an exercise's own solution. Returns `None` if the solution passes, or the play is
+/// not an exercise.
 pub fn objection_to_solution(play: &Play) -> Option<String> {
     if !play.statements.iter().any(|statement| statement.what.is_goal()) {
         return None;
@@ -68,8 +69,8 @@ pub fn objection_to_solution(play: &Play) -> Option<String> {
     Some(format!("its own solution would not be accepted: {objection}"))
 }
 
-/// Prints an exercise up to its solution. Fails if the solution does not reach the goal, which nobody would notice
-/// otherwise.
+/// Prints an exercise without its solution. Runs the solution first and fails if it misses the goal, because the
+/// printed copy cannot be checked.
 fn print_exercise(file: &OsStr) -> Result<u8> {
     let name = sources::display_name(file);
     let text = sources::read_bytes(file).with_context(|| name.clone())?;

@@ -62,8 +62,8 @@ fn options(args: &ServeArgs) -> Options {
     options
 }
 
-/// Adds SIGHUP to the signals to catch, except under `nohup`, which ignores it. Only Linux lets us check that without
-/// changing it; elsewhere the signal is left as it is.
+/// Returns `signals` plus SIGHUP, unless SIGHUP is being ignored, as under `nohup`. The check needs Linux's `/proc`, so
+/// other systems never add SIGHUP.
 pub(super) fn with_hangup(signals: &[i32]) -> Vec<i32> {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let hex_mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
@@ -85,7 +85,8 @@ fn print_line(text: &str) {
     let _ = writeln!(std::io::stdout(), "{}", visible(text));
 }
 
-/// Lists or changes the members, and returns the exit code. A list that no leader has confirmed is printed, but fails.
+/// Lists or changes the members, and returns the exit code. If no leader answers, the list is still printed, but the
+/// code is [`FAILED`].
 pub fn members(args: &MembersArgs) -> u8 {
     let mut is_leaderless = false;
     let code = administer(&args.folder, |admin| {

@@ -1,18 +1,18 @@
-//! The layout of the program's own `-h` and `--help`: first the window, then the commands.
+//! Lays out the top-level `-h` and `--help`, with the window's options before the commands.
 
 use super::examples::EXAMPLES;
 use super::manual::pages;
 use crate::cli::wrap::{definition, wrapped};
 use clap::Command;
 
-/// The examples that stand at the top.
+/// The number of examples shown at the top.
 const FIRST_EXAMPLES: usize = 2;
-/// The commands that have a line of their own in `-h`, which must fit a screen of 24 lines.
+/// The number of commands that get their own line in `-h`, which must fit in 24 lines.
 const COMMON_COMMANDS: usize = 9;
 const EXAMPLE_COLUMNS: usize = 40;
 const COMMAND_COLUMNS: usize = 13;
 
-/// Clap would list all commands before the options, so they are hidden from it and listed here.
+/// Moves the commands after the options. Clap would list them first, so this hides them and appends its own list.
 pub fn with_window_first(program: Command) -> Command {
     let mut commands: Vec<_> = program.get_subcommands().collect();
     commands.sort_by_key(|command| command.get_display_order());

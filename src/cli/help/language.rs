@@ -177,7 +177,7 @@ impl LanguagePage {
     }
 }
 
-/// A field's syntax, and an instance of it.
+/// Returns a field's syntax, such as `kv.KEY`, and a concrete field for the example.
 fn usage_and_instance(row: &FieldRow) -> (String, Field) {
     let word = row.word;
     match &row.shape {

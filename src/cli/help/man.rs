@@ -33,7 +33,7 @@ fn page(program: Command) -> Result<String> {
     Ok(page)
 }
 
-/// `clap_mangen` prints no text for options that are hidden from the short help.
+/// Unhides all options, because `clap_mangen` prints no text for those hidden from the short help.
 fn unhidden(command: Command) -> Command {
     command.mut_args(|arg| arg.hide_short_help(false)).mut_subcommands(unhidden)
 }
@@ -140,7 +140,7 @@ fn see_also_section() -> String {
     format!(".SH \"SEE ALSO\"\n{}\n", escape(&text))
 }
 
-/// Escapes what roff would obey, or would print as a character that a shell does not accept.
+/// Escapes roff's control characters. Also escapes `-` and `'`, whose typographic forms would break pasted commands.
 fn escape(text: &str) -> String {
     let mut escaped = String::new();
     if text.starts_with('.') {

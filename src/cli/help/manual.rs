@@ -7,14 +7,13 @@ use granary::tui::manual::{Block, blocks};
 use granary::tui::sheets::wrap_beside;
 use std::fmt::Write as _;
 
-/// The indent of code blocks.
 const INDENT: &str = "    ";
 /// The spaces between two columns of a table.
 const COLUMN_GAP: usize = 2;
 /// The minimum width of a table's last column. If the other columns leave less, the table is wider than the page.
 const LAST_COLUMN_MIN: usize = 16;
 
-/// The pages of the manual, and those that are made from tables.
+/// Returns the names of all help pages: those of the manual, and the generated ones.
 pub fn pages() -> Vec<&'static str> {
     PAGES.iter().map(|(name, _)| *name).chain(["keys", "language", "json", "faults"]).collect()
 }
@@ -53,7 +52,8 @@ pub fn table(topic: &str, heading: &str) -> Option<Vec<Vec<String>>> {
     })
 }
 
-/// Indents a code block, unless only the indent would make it too wide. Wrapping would break commands that are pasted.
+/// Appends a code block, indented unless the indent is what makes it too wide. Code is never wrapped, so that it can be
+/// pasted.
 fn push_code(lines: &[&str], output: &mut Vec<String>) {
     let width = lines.iter().map(|line| line.chars().count()).max().unwrap_or(0);
     let columns = usize::from(HELP_COLUMNS);

@@ -30,7 +30,7 @@ start-up file:
   ~/.zshrc, after compinit    eval "$(granary-tui completions zsh)"
   ~/.config/fish/config.fish  granary-tui completions fish | source"#;
 
-/// With a slash in its argument, every `man` reads that file. The one of macOS has no `-l`.
+/// The example uses `./` because every `man` treats an argument with a slash as a file, whereas macOS lacks `man -l`.
 const MAN_HELP: &str = "To read it:\n  granary-tui man > granary-tui.1\n  man ./granary-tui.1";
 
 /// Adds the help texts that are built at run time to the derived definition.
@@ -50,8 +50,8 @@ pub fn with_full_help(program: Command) -> Command {
         .mut_subcommand("fuzz", |fuzz| fuzz.after_long_help(fuzz::page()))
 }
 
-/// The `help` command: prints a page of the manual, the help on a command, the language or the whole program, or else what
-/// the window's search finds for these words.
+/// The `help` command: prints the page or the command's help that `words` name, or else searches the help for them.
+/// Without words, prints the top-level help.
 pub fn print(mut program: Command, words: &[String]) -> Result<u8> {
     let text = match words.join(" ").as_str() {
         _ if words.is_empty() => with_window_first(program).render_long_help().to_string(),

@@ -15,13 +15,14 @@ use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{self, ChildStderr, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
 
-/// The longest line of a child. The trace adds a few fields to it.
+/// The maximum length of a line from a child. It leaves room for the fields that the trace adds.
 pub const MESSAGE_BYTES_MAX: usize = LINE_BYTES_MAX - 1024;
-/// How much may wait for a child that does not read; further messages are lost.
+/// The limit on input queued for a child. Further messages are dropped.
 const INPUT_BYTES_MAX: usize = 1 << 20;
 /// How much is read from a pipe at a time.
 const READ_BYTES_MAX: usize = 1 << 16;
-/// How many generations of descendants are killed at the end, so that one that keeps forking cannot hold it up.
+/// The maximum number of generations of descendants to kill, so that a process that keeps forking cannot block the
+/// exit.
 const GENERATIONS_MAX: usize = 100;
 
 /// A running node, in a process group of its own.
@@ -105,7 +106,8 @@ impl NodeProcess {
         fds
     }
 
-    /// Does not reap the child: until it is reaped, no other process can get the id of its group.
+    /// Whether the child has exited. It is not reaped, so its process group id cannot be reused before the group is
+    /// killed.
     pub fn has_ended(&self) -> bool {
         let options = WaitIdOptions::EXITED | WaitIdOptions::NOHANG | WaitIdOptions::NOWAIT;
         waitid(WaitId::Pid(Pid::from_child(&self.process)), options)
@@ -134,7 +136,7 @@ impl Drop for NodeProcess {
     }
 }
 
-/// A pipe that is read as lines. Of a line that is too long, only the beginning is kept.
+/// A pipe that is read line by line. Overlong lines are truncated.
 pub struct LinePipe<P> {
     pipe: P,
     /// The beginning of a line whose end has not been read yet.
@@ -147,7 +149,7 @@ impl<P: Read> LinePipe<P> {
         Self { pipe, partial: Vec::new(), has_ended: false }
     }
 
-    /// The lines that one read completes. A single read leaves time for the other children.
+    /// Reads once, so as not to starve the other children, and returns the lines that are now complete.
     pub fn read_lines(&mut self) -> Vec<Vec<u8>> {
         let mut buffer = vec![0; READ_BYTES_MAX];
         let count = match self.pipe.read(&mut buffer) {
@@ -178,18 +180,18 @@ fn is_temporary(error: &io::Error) -> bool {
     matches!(error.kind(), ErrorKind::WouldBlock | ErrorKind::Interrupted)
 }
 
-/// Ensures that no process outlives the run, even if this program is killed: a shell waits until a pipe from this program
-/// closes, and then kills the process groups on the last line that it has read.
+/// Ensures that no node outlives this program, even after `kill -9`. A shell reads lists of process groups from a pipe.
+/// When the pipe closes, the shell kills the groups in the last list.
 pub struct Watchdog {
     shell: process::Child,
-    /// Children from before the run, such as the `tee` of `> >(tee out)`.
+    /// Children that existed before the run and must not be killed, such as the `tee` of `> >(tee out)`.
     inherited: Vec<Pid>,
 }
 
 impl Watchdog {
     pub fn start() -> io::Result<Self> {
         let inherited = child_pids();
-        // A process that leaves its group and loses its parent then becomes a child of this program.
+        // Adopt orphaned descendants, so that they can be killed even if they have left their process group.
         #[cfg(target_os = "linux")]
         let _ = rustix::process::set_child_subreaper(Some(rustix::process::getpid()));
         let script = r#"while read -r line; do groups=$line; done; for group in $groups; do kill -s KILL -- "-$group"; done"#;
@@ -214,7 +216,7 @@ impl Watchdog {
 }
 
 impl Drop for Watchdog {
-    /// All children must have been killed before.
+    /// The nodes must already have been killed.
     fn drop(&mut self) {
         let _ = self.shell.kill();
         let _ = self.shell.wait();

@@ -1,4 +1,4 @@
-//! The client of `lin-kv`, Maelstrom's key-value workload. It only fills the logs: no answer is awaited or checked.
+//! Generates requests for `lin-kv`, Maelstrom's key-value workload. They only fill the logs: answers are not checked.
 
 use rand::RngExt;
 use rand::rngs::Xoshiro256PlusPlus;

@@ -1,4 +1,4 @@
-//! The driver's loop: it reads from the nodes, delivers what is due, plays the client, and writes and judges the trace.
+//! Runs the main loop of `drive`: relays the nodes' messages, sends client requests, and writes and judges the trace.
 //!
 //! A node is identified by its index. Times are milliseconds since the start of the run.
 
@@ -23,7 +23,7 @@ use std::path::Path;
 use std::process::ExitStatus;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
-/// How long a node may take to answer `init`. Also how long it may later ignore all messages before that is reported.
+/// The time limit for answering `init`. A node that later ignores all messages for this long is reported as silent.
 const SILENCE_MS_MAX: u64 = 10_000;
 /// A node is reported as silent only if it has ignored at least this many messages.
 const IGNORED_MESSAGES_MIN: u64 = 10;
@@ -34,16 +34,16 @@ const SHORT_DOWNTIME_MS: u64 = 100;
 const LONG_DOWNTIME_MS: u64 = 1500;
 /// The longest wait for the pipes.
 const WAIT_MS_MAX: u64 = 10;
-/// The time between two progress lines: on a terminal, and the minimum elsewhere.
+/// The time between progress updates on a terminal, and the minimum time between them without a terminal.
 const REDRAW_INTERVAL_MS: u64 = 200;
 const PLAIN_INTERVAL_MS_MIN: u64 = 1000;
 /// The run ends when its trace has this many bytes.
 const TRACE_BYTES_MAX: usize = 256 << 20;
-/// The sender of `init`, and that of the requests.
+/// The Maelstrom client names under which `init` and the requests are sent.
 const INITIALIZER: &str = "c0";
 const CLIENT: &str = "c1";
 
-/// What a node can do wrong. The remarks about a node are printed in this order.
+/// A kind of misbehaviour by a node. The remarks about a node are printed in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum RemarkKind {
     InputFull,
@@ -80,7 +80,7 @@ pub struct Driver<'a> {
     client: Client,
     next_message_id: u64,
     next_progress_at: u64,
-    /// The lines of the first remark of each kind about each node.
+    /// The lines to print, by node and kind. Only the first remark of each kind is kept.
     remarks: BTreeMap<(usize, RemarkKind), Vec<String>>,
     /// Whether the run ended at [`TRACE_BYTES_MAX`].
     is_trace_full: bool,
@@ -116,8 +116,8 @@ impl<'a> Driver<'a> {
         Ok(driver)
     }
 
-    /// Runs until the time is up, the judge has decided, or `is_stopped`. The time counts from when no node is starting
-    /// any more.
+    /// Runs until the time is up, the judge has decided, or `is_stopped` returns true. The time limit starts once every
+    /// node has answered `init` or died.
     pub fn run(&mut self, is_stopped: impl Fn() -> bool) -> Result<()> {
         let mut ready_at = None;
         while !is_stopped() && !self.judge.has_ended() {
@@ -326,7 +326,7 @@ impl<'a> Driver<'a> {
 
     /// Records a message between two nodes, and puts it on the network.
     fn send(&mut self, from: usize, to: usize, mut message: Value) -> Result<()> {
-        // A node that forwards a client's request keeps the client as its source.
+        // Fill in `src` only if it is missing: a node that forwards a request keeps the client as the source.
         if !message["src"].is_string() {
             message["src"] = self.nodes[from].name.clone().into();
         }
@@ -460,8 +460,8 @@ impl<'a> Driver<'a> {
         count(self.kill_count, "kill", "kills")
     }
 
-    /// If an update is due, redraws the status line; without a terminal, prints a line for each tenth of the run. Also
-    /// flushes the trace, so that the file has all that the line counts.
+    /// If an update is due, redraws the status line, or without a terminal prints a line for each tenth of the run.
+    /// Also flushes the trace, so that the file matches the totals shown.
     fn show_progress(&mut self, elapsed: Option<u64>) -> Result<()> {
         if self.now < self.next_progress_at {
             return Ok(());

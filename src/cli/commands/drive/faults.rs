@@ -1,14 +1,14 @@
-//! The network between the nodes, and what goes wrong when. Times are milliseconds since the start of the run.
+//! Simulates a faulty network between the nodes. Times are milliseconds since the start of the run.
 //!
-//! Nothing is known of a node's timeouts. So delays and cuts come in all sizes, from a few milliseconds to seconds.
-//! The run is divided into phases of random length. Each has its own limit on delays, and may have a cut or a kill.
+//! The nodes' timeouts are unknown, so delays and partitions last from milliseconds to seconds. The run is divided into
+//! phases of random length. Each phase has its own limit on delays, and may cut off or kill nodes.
 
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// With this many bytes of a node in flight, its output is not read until some have arrived.
+/// Once a node has this many bytes in flight, its output is not read until some are delivered.
 const IN_FLIGHT_BYTES_MAX: usize = 1 << 20;
 /// How many of ten messages are late.
 const LATE_IN_TEN: i32 = 3;
@@ -28,9 +28,9 @@ pub struct DelayedMessage {
 }
 
 pub struct FaultyNetwork {
-    /// For single messages. The number of draws depends on the nodes' timing.
+    /// The generator for message delays and requests. The number of draws depends on the nodes' timing.
     pub rng: Xoshiro256PlusPlus,
-    /// For cuts and kills only, so that a seed gives the same sequence of them.
+    /// A separate generator for the phases, so that a seed always gives the same sequence of cuts and kills.
     schedule_rng: Xoshiro256PlusPlus,
     /// Ordered by when they are due, and then by when they were sent.
     in_flight: BTreeMap<(u64, u64), DelayedMessage>,
@@ -87,7 +87,7 @@ impl FaultyNetwork {
         None
     }
 
-    /// Drops all messages from and to a node that has crashed. After a restart it reuses message ids, and would take old
+    /// Drops all messages from and to a crashed node. A restarted node reuses message ids, so it would mistake old
     /// replies for new ones.
     pub fn disconnect(&mut self, node: usize) {
         self.in_flight.retain(|_, message| {

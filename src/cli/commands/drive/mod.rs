@@ -38,7 +38,7 @@ pub fn run(args: &DriveArgs) -> Result<u8> {
     };
     let trace_path = folder.join("run.log");
     let mut driver = Driver::start(args, &folder, &trace_path).inspect_err(|_| {
-        // The nodes have never run, so the folder has only what was just put there.
+        // The run never began, so remove the files that were just created.
         if folder_existed {
             clear_folder(&folder);
         } else {

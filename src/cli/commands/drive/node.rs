@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 /// How much of a node's standard error is saved.
 const STDERR_BYTES_MAX: usize = 16 << 20;
-/// How many of its last lines are shown if the node dies, and how much of each.
+/// The number of final lines of standard error shown when a node dies, and the length limit for each.
 const TAIL_LINES: usize = 5;
 const TAIL_LINE_BYTES_MAX: usize = 200;
 

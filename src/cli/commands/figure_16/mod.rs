@@ -1,6 +1,6 @@
 //! `granary-tui figure-16`: repeats the measurement in Figure 16 of the Raft paper, and prints it beside the paper's numbers.
 //!
-//! The settings are those that the paper states. None was chosen to bring the results closer.
+//! The settings come from the paper. None was tuned to match its results.
 
 mod plot;
 mod trial;

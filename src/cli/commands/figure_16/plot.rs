@@ -2,7 +2,7 @@
 
 use super::trial::{Downtimes, GIVE_UP_MS, MsRange};
 
-/// The width of the timeouts before the bars, and of the bars.
+/// The widths of the timeout column and of the bars.
 const TIMEOUT_COLUMNS: usize = 9;
 const BAR_COLUMNS: usize = 55;
 /// The left end of the axis.
@@ -27,7 +27,7 @@ pub struct Glyphs {
     range: char,
     middle_half: char,
     median: char,
-    /// The range goes on beyond the axis.
+    /// Marks a range that extends beyond the axis.
     beyond: char,
 }
 
@@ -103,7 +103,7 @@ fn bar(downtimes: &Downtimes, glyphs: Glyphs) -> String {
     cells.iter().collect()
 }
 
-/// The column of a downtime. `None`, a trial that was given up, is at the right end.
+/// Returns the column for a downtime. `None` (no leader was elected in time) maps to the right end.
 #[expect(
     clippy::cast_precision_loss,
     clippy::cast_possible_truncation,

@@ -63,8 +63,8 @@ impl Experiment {
         Ok(downtimes)
     }
 
-    /// The state before a crash: s1 leads, and has just sent a heartbeat to all. Only s2 and s3 have logs that can win
-    /// without it, and the logs stay different because s1 gets no replies to its appends.
+    /// Returns a play that sets up the state before the crash: s1 leads, and has just sent a heartbeat. Of the
+    /// followers, only s2 and s3 can win an election. Replies to s1's appends are dropped, so the logs stay different.
     fn play(self) -> Result<Play> {
         let Self { timeout, delay } = self;
         let text = format!(

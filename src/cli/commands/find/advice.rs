@@ -35,7 +35,7 @@ pub struct Advice {
     pub commands: Vec<String>,
 }
 
-/// Advice for a search that found nothing from the state `from`.
+/// Returns advice after a search that started at `from` and found nothing.
 pub fn advice(args: &FindArgs, from: &Simulation) -> Option<Advice> {
     let condition = parse_condition(&args.condition, NODES_MAX).ok()?;
     if args.budget < TRIAL_BUDGET && try_reach(&mut from.clone(), &condition) {
@@ -142,8 +142,8 @@ fn is_unused_name(file: &str) -> bool {
     Path::new(file).symlink_metadata().is_err()
 }
 
-/// A chain of conditions that ends with `condition`, each found from the state where the one before holds. Also returns the
-/// final state.
+/// Searches for `condition` by way of weaker conditions, each search starting where the last one ended. Returns the
+/// conditions in order, and the final state.
 fn search_in_stages(
     from: &Simulation,
     condition: &Condition,
@@ -198,8 +198,8 @@ fn weaker_conditions(condition: &Condition, from: &Simulation) -> Vec<Condition>
     candidates
 }
 
-/// A condition with a smaller lower bound that does not hold yet. Tries two thirds of the number first, and then halves the
-/// distance to the number.
+/// Weakens a lower bound to one that still does not hold. Tries two thirds of the number first, and then keeps halving
+/// the gap: for 9, it tries 6 and 8.
 fn with_smaller_bound(
     bound: Bound,
     make_condition: impl Fn(Bound) -> Condition,
@@ -221,7 +221,7 @@ fn with_smaller_bound(
     None
 }
 
-/// Whether the condition already holds: a search of one state looks only at the present one.
+/// Whether the condition already holds. A search with a budget of 1 checks only the current state.
 fn holds(condition: &Condition, simulation: &Simulation) -> bool {
     try_reach_within(&mut simulation.clone(), condition, 1)
 }

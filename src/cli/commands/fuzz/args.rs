@@ -12,10 +12,8 @@ use std::ops::Range;
 use std::path::PathBuf;
 use std::thread;
 
-/// The maximum of `--jobs`.
 const JOBS_MAX: u64 = 256;
 
-/// The default of `--out`.
 pub const OUT_DEFAULT: &str = ".";
 
 #[derive(Args, Debug)]

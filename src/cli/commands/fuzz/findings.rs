@@ -167,7 +167,7 @@ fn print_saved(saved: &SavedPlay, out: &mut Output) {
 /// A path quoted for a shell.
 fn quoted(path: &Path) -> String {
     let name = path.display().to_string();
-    // On Windows, a folder's final backslash needs the care that file names get.
+    // On Windows, a final backslash would escape the closing quote. `shell_word` handles that.
     if name.ends_with('\\') { shell_word(&name) } else { in_shell_quotes(&name) }
 }
 

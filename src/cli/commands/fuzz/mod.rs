@@ -145,7 +145,7 @@ impl Search<'_> {
             drop(sender);
             let receive = AssertUnwindSafe(|| reporter.receive(&self.next_to_report, &receiver));
             panic::catch_unwind(receive).unwrap_or_else(|panic| {
-                // Nothing will be reported any more, so the workers must not wait for that.
+                // The reporter has panicked, so stop the workers, which would otherwise wait for it forever.
                 self.stop.store(true, Ordering::Relaxed);
                 panic::resume_unwind(panic)
             });
@@ -211,7 +211,7 @@ impl Reporter<'_> {
     /// end.
     fn receive(&mut self, next_to_report: &AtomicU64, receiver: &Receiver<SeedOutcome>) {
         let mut next_seed = next_to_report.load(Ordering::Relaxed);
-        // `Search::wait_for_earlier_seeds` bounds its size.
+        // `Search::wait_for_earlier_seeds` bounds the size of this map.
         let mut out_of_order = BTreeMap::new();
         loop {
             match receiver.recv_timeout(POLL_INTERVAL) {

@@ -1,4 +1,4 @@
-//! Finds and grades the hand-ins of a class, in folders as course platforms export them.
+//! Finds and grades a class's submissions (*hand-ins*), in the folder layouts that course platforms export.
 
 use crate::cli::sources;
 use granary::play::parse_bytes;
@@ -14,7 +14,7 @@ const NO_HAND_IN: &str = "this folder has no hand-in";
 const NOT_UTF8: &str = "this is not UTF-8: save the file as UTF-8 text";
 /// The most levels of subfolders that are read. Opening a folder gets slower with its depth.
 const DEPTH_MAX: usize = 64;
-/// The list of students in an export of Gradescope.
+/// The file that lists the students in a Gradescope export.
 const GRADESCOPE_METADATA: &str = "submission_metadata.yml";
 
 /// A student's file or folder, with its grade.
@@ -34,7 +34,7 @@ impl Entry {
     }
 }
 
-/// What an entry has turned out to be.
+/// The kind of file or folder that an [`Entry`] describes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// A hand-in, which may be damaged.
@@ -49,11 +49,11 @@ pub enum Kind {
 pub struct Class<'a> {
     exercise: &'a Exercise,
     pub hand_ins: Vec<Entry>,
-    /// The files and folders that do not count. The grade of each has the reason.
+    /// The files and folders that are not graded. Each one's `grade` holds the reason.
     pub skipped: Vec<Entry>,
     /// The real path of the folder that the user named.
     root: PathBuf,
-    /// The real paths of the folders that have been read from there.
+    /// The real paths of the subfolders of `root` that have been read.
     visited: BTreeSet<PathBuf>,
 }
 
@@ -68,8 +68,8 @@ impl<'a> Class<'a> {
         }
     }
 
-    /// Grades a file, or a folder with all its subfolders. Each file directly in the folder counts, whatever its
-    /// extension: mail programs and editors change them.
+    /// Grades a file, or a folder with all its subfolders. Every file directly in the folder is graded, because mail
+    /// programs and editors can change a file's extension.
     pub fn add(&mut self, path: &Path) {
         if !path.is_dir() {
             if !path.ends_with(GRADESCOPE_METADATA) {
@@ -132,7 +132,7 @@ impl<'a> Class<'a> {
             self.add_subfolder(&folder, &name, depth + 1);
         }
         if self.hand_ins.len() == hand_ins_before {
-            // The folder probably stands for one student, so its contents become part of its entry.
+            // This is probably one student's folder, so report it once, and list its skipped files in the reason.
             let mut reason = NO_HAND_IN.to_owned();
             for entry in self.skipped.drain(skipped_before..) {
                 let why = entry.grade.outcome.to_string();
@@ -171,14 +171,15 @@ impl<'a> Class<'a> {
         entry
     }
 
-    /// Bytes that are not UTF-8 are tolerated outside the steps, as in a name that an editor has saved in Windows-1252.
+    /// Grades a file's contents. Invalid UTF-8 is tolerated outside the solution's steps, for example in a name saved
+    /// as Windows-1252.
     fn grade_text(&self, path: &Path, name: String, bytes: &[u8]) -> Entry {
         let text = String::from_utf8_lossy(bytes);
         let kind = if text.contains("mark hand-in") { Kind::HandIn } else { Kind::OtherFile };
         let is_utf8 = str::from_utf8(bytes).is_ok();
         let play = match parse_bytes(text.as_bytes()) {
             Ok(play) => play,
-            // For a letter or a picture, a syntax error would not help.
+            // The file is probably a document or a picture, so a syntax error would not help.
             Err(error) if error.place == SourcePosition::START => {
                 let reason = "this is not a play; students save one by pressing W during the task";
                 return Entry::unreadable(path, name, kind, reason);

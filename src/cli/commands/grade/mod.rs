@@ -66,7 +66,7 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
     let Class { mut hand_ins, mut skipped, .. } = class;
     let folders: BTreeSet<_> =
         hand_ins.iter().chain(&skipped).map(|entry| entry.path.parent()).collect();
-    // After `grade exercise.play hand-ins/*`, only its folder may tell whose file it is.
+    // Show full paths: after `grade exercise.play hand-ins/*`, the folder may be all that identifies the student.
     let is_for_programs = args.json || args.csv;
     if !is_for_programs && args.files.len() > 1 && folders.len() > 1 {
         for entry in hand_ins.iter_mut().chain(&mut skipped) {
@@ -92,7 +92,7 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
         if matches!(grade.outcome, Judgement::Reached(_)) {
             reached_count += 1;
         }
-        // Short solutions can be identical without copying, so this does not affect the verdict.
+        // Point out identical solutions, but keep the verdict: short ones can match without any copying.
         let same_as = first_file_by_steps.get(&grade.steps).copied();
         if same_as.is_none() && !grade.steps.is_empty() {
             first_file_by_steps.insert(&grade.steps, file_name);
@@ -161,7 +161,8 @@ fn print_record(line: &GradeLine<'_>, args: &GradeArgs, out: &mut Output) {
     }
 }
 
-/// In JSON and CSV, only a folder gets a record, since it may stand for a student. Its verdict is one that all readers know.
+/// Reports a skipped entry. In JSON and CSV only folders get a record, since a folder may represent a student. The
+/// verdict is `unreadable`, so that consumers need not handle an extra value.
 fn print_skipped(entry: &Entry, args: &GradeArgs, out: &mut Output) {
     let line = format!("{}: {}", entry.name, entry.grade.outcome);
     if !args.json && !args.csv {

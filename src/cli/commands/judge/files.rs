@@ -54,8 +54,8 @@ pub fn open(file: &OsStr) -> Result<Box<dyn BufRead>, String> {
     Ok(Box::new(BufReader::with_capacity(READ_BUFFER_BYTES, file)))
 }
 
-/// The command line that reads the same trace in the same way; `leading_args` come first. `None` if a name would not open
-/// its file again: standard input, a pipe, or a name that had to be escaped.
+/// Returns a command that reads this trace again with the same options, after `leading_args`. Returns `None` for
+/// standard input, a pipe, or a file whose name had to be escaped.
 pub fn command_line(
     leading_args: &[&str],
     names: &[String],
@@ -71,7 +71,7 @@ pub fn command_line(
         parts.push("--merge".to_owned());
     }
     for name in names {
-        // A bare word may be the name of a command or of a built-in play.
+        // Put `./` before a bare word, which could be mistaken for a command or a built-in play.
         let folder = if name.contains('.') || name.contains(is_separator) { "" } else { "./" };
         parts.push(shell_word(&format!("{folder}{name}")));
     }

@@ -1,4 +1,4 @@
-//! The judge's reports for a program: one line for each trace.
+//! Formats the judge's reports as JSON, one line per trace.
 
 use super::files::JudgedTrace;
 use crate::cli::json::{Record, records};

@@ -1,4 +1,4 @@
-//! `judge`: traces of other people's Raft, from files or standard input, and an exit code for all of them.
+//! The `judge` command: checks traces of other Raft implementations, from files or standard input.
 //!
 //! `granary::judge` does the judging. [`text`] prints a report for a person, [`json`] for a program.
 

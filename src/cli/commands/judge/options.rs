@@ -29,7 +29,7 @@ pub struct FieldArgs {
     pub fields: Vec<(String, FieldSpelling)>,
 }
 
-/// Keeps the text beside its meaning, so that the option can be printed again.
+/// Parses the value of `--field`. Also returns the original text, for use in suggested commands.
 fn parse_spelling(text: &str) -> Result<(String, FieldSpelling), String> {
     Ok((text.to_owned(), text.parse()?))
 }
@@ -39,7 +39,7 @@ impl FieldArgs {
         self.fields.iter().map(|(_, spelling)| spelling.clone()).collect()
     }
 
-    /// These options again, as words for a shell.
+    /// Formats these options for a shell command.
     pub fn shell_words(&self) -> Vec<String> {
         self.fields.iter().map(|(text, _)| field_option(text)).collect()
     }
@@ -47,7 +47,7 @@ impl FieldArgs {
 
 /// The option `--field` with the value `text`, quoted for a shell if necessary.
 fn field_option(text: &str) -> String {
-    // After a space, a leading dash would begin the next option.
+    // Use `=` if the value starts with a dash, which would otherwise be read as another option.
     let separator = if text.starts_with('-') { '=' } else { ' ' };
     let is_plain = text.chars().all(|c| c.is_alphanumeric() || "._-:=".contains(c));
     let value = if is_plain { text.to_owned() } else { in_shell_quotes(text) };
@@ -66,7 +66,7 @@ pub struct TraceArgs {
 }
 
 impl TraceArgs {
-    /// Whether an option says that the file is a trace.
+    /// Whether `--merge` or `--field` is given, which implies that the input is a trace.
     pub fn are_given(&self) -> bool {
         !self.merge.is_empty() || !self.field_args.fields.is_empty()
     }

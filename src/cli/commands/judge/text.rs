@@ -1,4 +1,4 @@
-//! The judge's reports for a person. Of many traces, each likely cause is shown once, with its shortest proof.
+//! Prints the judge's reports as text. If several traces have the same likely cause, only the best proof is shown.
 
 use super::files::{JudgedTrace, command_line};
 use super::options::FieldArgs;
@@ -6,7 +6,6 @@ use crate::cli::output::Output;
 use granary::judge::{Note, TraceLine, TraceOutcome, TraceVerdict};
 use granary::tui::sheets::wrap_hanging;
 
-/// The width of the paragraphs.
 const COLUMNS: u16 = 100;
 /// How many other traces with the same cause are named.
 const OTHERS_MAX: usize = 5;
@@ -18,7 +17,7 @@ struct Proof<'a> {
 }
 
 impl Proof<'_> {
-    /// Different mistakes can break the same rule. Their advice tells them apart.
+    /// Also compares the advice, because different mistakes can break the same rule.
     fn has_same_cause(&self, other: &Self) -> bool {
         self.verdict.causes[0] == other.verdict.causes[0]
             && self.trace.judgement.advice() == other.trace.judgement.advice()
@@ -74,7 +73,7 @@ pub fn print(traces: &[JudgedTrace], field_args: &FieldArgs, shows_stalls: bool,
     }
 }
 
-/// Of several proofs with the same likely cause, prints the best, and says where the others are.
+/// Prints the best of several proofs with the same likely cause, and the locations of the others.
 fn print_best_proof(proofs: &mut [Proof<'_>], field_args: &FieldArgs, out: &mut Output) {
     // Prefer a proof that holds even if a line is missing, and then a short one.
     proofs.sort_by_key(|proof| (proof.trace.judgement.missing_line.is_some(), proof.verdict.line));
@@ -141,7 +140,7 @@ fn has_stalled(trace: &JudgedTrace) -> bool {
     trace.judgement.outcome == TraceOutcome::NothingProved && trace.judgement.progress.has_stalled
 }
 
-/// For one of many traces: the totals and notes, and of a stall only its first hint.
+/// Prints the short report used when there are several traces: totals, notes, and the first hint if the run stalled.
 fn print_in_brief(trace: &JudgedTrace, out: &mut Output) {
     let judgement = &trace.judgement;
     let stall = if has_stalled(trace) { ", but the run stalls" } else { "" };

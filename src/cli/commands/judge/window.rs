@@ -1,4 +1,4 @@
-//! A trace in the window, or one frame of it as text.
+//! Opens a trace in the window, or prints one frame of that window.
 
 use super::files::{command_line, open};
 use crate::cli::commands::window::args::WindowArgs;
@@ -15,7 +15,7 @@ use granary::tui::theme::Palette;
 use granary::tui::trace::TraceWindow;
 use std::path::Path;
 
-/// Opens the trace that the options name, and returns the exit code; `None` if no line of the file belongs to a trace.
+/// Opens the trace that the options name, and returns the exit code. Returns `None` if the file is not a trace.
 pub fn open_trace(args: &WindowArgs) -> Result<Option<u8>> {
     let has_trace_options = args.trace.are_given();
     let files: Vec<_> = args.start.file.iter().chain(&args.trace.merge).collect();

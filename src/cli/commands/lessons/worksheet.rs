@@ -74,7 +74,7 @@ fn print_sheet(name: &str, play: Play, out: &mut Output) {
                 print_heading(chapter.take(), out);
                 print_question(number, question, out);
             }
-            // If the play comes back to this mark, it continues from here in more than one way.
+            // A later `back` to this mark shows an alternative outcome, so ask students to predict the logs for both.
             Instruction::Mark(mark) => {
                 let comes_back = statements[statements_done..].iter().any(
                     |later| matches!(&later.what, Instruction::Back(target) if target == mark),

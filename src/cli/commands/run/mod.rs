@@ -167,7 +167,7 @@ fn run_named_play(mut named_play: NamedPlay, args: &RunArgs, out: &mut Output) -
     (run, passed && !fails_strict)
 }
 
-/// Replays and reports the records of server processes. They pass only if they also fit together.
+/// Replays and reports the records of server processes. Incomplete or inconsistent records also fail.
 fn run_records(name: &str, recording: Recording, args: &RunArgs, out: &mut Output) -> (Run, bool) {
     // Records can fail, like a play with expectations.
     let has_expectations = true;

@@ -28,10 +28,10 @@ use serde_json::Map;
 /// The warning for a play without expectations, such as a truncated file.
 const EXPECTS_NOTHING: &str = "it expects nothing";
 
-/// Follows a violation that none of the play's expectations caught.
+/// Appended to the verdict if an invariant was violated but no expectation failed.
 const EXPECTATIONS_HOLD: &str = "; all of the play's expectations hold";
 
-/// For the records of server processes: what was checked, or why they do not fit together. `None` for a play.
+/// The result of replaying the records of server processes: a summary or an error. `None` for a play.
 pub type RecordsSummary<'a> = Option<&'a Result<String, String>>;
 
 /// The observer that prints one play's output.
@@ -48,7 +48,7 @@ pub struct Report<'a> {
     /// A violation that the play did not expect.
     unexpected: Option<Violation>,
     requests: RequestLog,
-    /// With `--messages`, until the play goes back.
+    /// Set with `--messages`, and cleared at the play's first `back` statement.
     trace_writer: Option<TraceWriter>,
 }
 
@@ -112,8 +112,8 @@ impl<'a> Report<'a> {
         self.out.flush();
     }
 
-    /// If the play failed, but not by an invariant, prints the violation that it did not expect, which is usually the
-    /// cause. `--trace` has printed it already.
+    /// If a statement failed or the budget ran out, prints any unexpected invariant violation, which is usually the
+    /// cause. With `--trace` it has already been printed.
     fn print_likely_cause(&mut self, verdict: &Verdict) {
         let needs_no_alarm =
             self.args.trace || *verdict == Verdict::Held || failed_by_invariant(verdict);
@@ -222,7 +222,7 @@ impl<'a> Report<'a> {
         self.out.json(&record.to_json(Some(self.name)));
     }
 
-    // Out of line, because its setup would cost every step of every run: 2% of an idle tick.
+    // Kept out of line: if inlined, its setup would run at every step, and cost 2% of an idle tick.
     #[cold]
     fn print_messages(&mut self, events: &[ClusterEvent], view: ClusterView<'_>) {
         let Some(writer) = &mut self.trace_writer else { return };
@@ -323,7 +323,7 @@ impl Observer for Report<'_> {
     }
 }
 
-/// The remark on a statement without effect. Some reasons need no prefix, or describe a partial effect.
+/// Describes why a statement had no effect. Omits "no effect:" if the reason is clear alone, or the effect was partial.
 fn remark_text(reason: NoEffect) -> String {
     match reason {
         NoEffect::Damaged(_) | NoEffect::QuietTicks(_) | NoEffect::SyncPending(_) => {
@@ -356,7 +356,7 @@ fn store_fields(node: NodeView<'_>) -> Pairs {
     let mut others = Map::new();
     for (key, entry) in node.store().iter() {
         let name = for_json(key);
-        // An escaped key must not displace one that is really spelled that way.
+        // If a binary key is escaped as `\xff` and a text key is literally `\xff`, keep the text key.
         if is_text(key) || !texts.contains_key(&name) {
             texts.insert(name, for_json(&entry.value).into());
         }

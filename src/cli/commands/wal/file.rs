@@ -9,11 +9,11 @@ use std::fs::File;
 use std::io::{self, Read, Write};
 use std::path::Path;
 
-/// The size limit for a file. The log of a server with the largest store that is allowed by default has half of that.
+/// The size limit for a file: twice the largest log that a server writes with the default limit on its store.
 const FILE_BYTES_MAX: u64 = 8 << 30;
 /// The size limit for standard input, whose length is not known in advance.
 const STDIN_BYTES_MAX: u64 = 256 << 20;
-/// This much of a file is enough to see that it is something else.
+/// The number of bytes to read before checking the file's header.
 const FIRST_BYTES: u64 = 4096;
 
 pub struct WalFile {
@@ -35,8 +35,7 @@ pub fn is_in_server_folder(name: &OsStr) -> bool {
     path.ends_with("log") && path.with_file_name("server").is_file()
 }
 
-/// Reads a whole regular file, or standard input. Of a file that does not begin with `header`, it reads only the
-/// beginning.
+/// Reads a whole regular file, or standard input. Stops early if a file does not begin with `header`.
 pub fn read(name: &OsStr, header: &[u8]) -> Result<WalFile> {
     if name == STDIN {
         return Ok(WalFile { bytes: read_stdin()?, is_changing: false });

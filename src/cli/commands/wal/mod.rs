@@ -168,7 +168,6 @@ fn read_snapshot(log: &OsStr, point: SnapshotPoint) -> Result<Snapshot, String> 
     }
 }
 
-/// Prints one file.
 struct WalPrinter<'a> {
     name: String,
     bytes: &'a [u8],
@@ -176,7 +175,7 @@ struct WalPrinter<'a> {
     /// What is wrong with the snapshot's file.
     snapshot_error: Option<String>,
     strictness: Strictness,
-    /// If so, a restart also depends on the other files of the folder.
+    /// Whether the log belongs to a server process, whose restart also depends on the other files in its folder.
     is_in_server_folder: bool,
     is_json: bool,
     out: &'a mut Output,

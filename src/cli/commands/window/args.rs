@@ -95,12 +95,12 @@ pub struct WindowArgs {
 }
 
 impl WindowArgs {
-    /// The settings of a new cluster, or those that `--do` starts from, unless an option changes them.
+    /// Returns the default settings for a new cluster or for `--do`.
     pub fn default_setup(&self) -> Setup {
         if self.logs.is_some() {
             Setup::textbook()
         } else if self.start.statements.is_some() {
-            // The statements are a play, and mean the same as in a file.
+            // `--do` is a play, so it gets the same defaults as a play in a file.
             Setup::default()
         } else {
             Setup::paper()
@@ -113,5 +113,6 @@ impl WindowArgs {
     }
 }
 
-/// `None` follows the terminal's background. The alias keeps clap from treating the field as an option without a default.
+/// `None` means that the palette follows the terminal's background. The alias hides the `Option` from clap, which would
+/// otherwise treat it as an optional argument.
 type ChosenPalette = Option<Palette>;

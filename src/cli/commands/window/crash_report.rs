@@ -7,7 +7,7 @@ use granary::session::Simulation;
 use granary::session::saved::saving::{crash_report, open_at_end};
 use granary::tui::terminal::{files, panics};
 
-/// The name of the saved play, unless it is taken.
+/// The base name of the file in which the run is saved.
 const PLAY_NAME: &str = "granary-bug";
 
 pub fn save_and_print(simulation: &Simulation) {

@@ -9,8 +9,8 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
-/// Fails if writing `file` would replace a play, or if its folder is missing. If `has_input` is false, it also fails for
-/// the name of a play, which was probably meant as the input.
+/// Fails if writing `file` would overwrite a play, or if its folder is missing. Without an input, it also rejects a
+/// play's name, as in `--svg figure-7`, which was probably meant as the input.
 pub(super) fn check(file: &Path, format: &str, has_input: bool) -> Result<()> {
     let name = display_name(file.as_os_str());
     let is_play = if files::is_stdout(file) {
@@ -29,7 +29,7 @@ pub(super) fn check(file: &Path, format: &str, has_input: bool) -> Result<()> {
     files::check_folder(file).with_context(|| format!("{name} cannot be written"))
 }
 
-/// Whether a file is named like a play, and is not an earlier picture or recording. A play that cannot be opened counts too.
+/// Whether `file` is an existing `.play` file, unless its contents show that `--svg` or `--cast` wrote it.
 fn holds_play(file: &Path) -> bool {
     let has_play_extension =
         file.extension().is_some_and(|extension| extension.eq_ignore_ascii_case("play"));

@@ -1,4 +1,4 @@
-//! The commands that are printed when the window closes, and that reopen its runs.
+//! When the window closes, prints the commands that reopen its runs.
 
 use crate::cli::os;
 use crate::cli::output::{self, Output};
@@ -21,7 +21,7 @@ pub fn print(app: App, run_files: &mut RunFiles) {
     let mut runs = app.into_runs().enumerate().peekable();
     while let Some((position, (mut simulation, file))) = runs.next() {
         let is_current = runs.peek().is_none();
-        // The file of an earlier run may have just been written, but `--last` must open the current one.
+        // `--last` opens the newest session file. Make that the current run's, even if another was just written.
         if is_current {
             run_files.make_newest(&simulation);
         }
@@ -30,10 +30,10 @@ pub fn print(app: App, run_files: &mut RunFiles) {
         let was_reset = simulation.history().is_at_start() && simulation.undo().unwrap_or(false);
         let is_untouched = simulation.history().is_at_start();
         let is_needed = if is_current {
-            // The user already has the command with which the window was opened.
+            // Print nothing for an untouched first run: the user's original command reopens it.
             !is_untouched || position > 0
         } else {
-            // An earlier play that was only read can be reopened from the list of lessons.
+            // Skip an earlier play that the user only stepped through: the list of lessons reopens it.
             !is_untouched && (file.is_some() || line_in_play(&simulation).is_none())
         };
         if !is_needed {
@@ -62,7 +62,8 @@ pub fn print(app: App, run_files: &mut RunFiles) {
     }
 }
 
-/// The command that reopens a run. If a command line cannot hold the run or its task, the command names its session file.
+/// Returns the command that reopens a run. It names the session file if the run or its task cannot be given on a
+/// command line.
 fn command(
     simulation: &mut Simulation,
     saved_as: Option<&str>,

@@ -55,7 +55,7 @@ fn option_flags(option: &OptionSyntax) -> String {
     flags
 }
 
-/// The lines for the values of a command or an option, from number `from` on. The first is number 1.
+/// Returns the `complete` arguments for the values of a command or option, starting at the 1-based position `from`.
 fn value_lines(owner: &str, values: &Values, from: usize) -> Vec<String> {
     let mut lines = Vec::new();
     for (number, value) in (1..).zip(&values.list) {

@@ -1,7 +1,7 @@
 //! Shell completions, made from the definition of the command line.
 //!
-//! Clap's own scripts cannot offer "a command or a file", or "a file or a built-in play". So each of bash, zsh and fish has a
-//! fixed script here, and a module that adds the commands to it, as [`syntax`] describes them.
+//! Clap's generated scripts cannot offer "a command or a file", or "a file or a built-in play". So bash, zsh and fish
+//! each have a script template, which a module fills in from [`syntax`].
 
 mod bash;
 mod fish;

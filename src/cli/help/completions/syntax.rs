@@ -1,4 +1,4 @@
-//! What may follow each command and each option, and what to offer there. It is the same for all shells.
+//! Extracts commands, options and completion candidates from clap's definition, in a form that all shells share.
 
 use crate::cli::commands::lessons;
 use crate::cli::help::{all_commands, topics};
@@ -6,7 +6,7 @@ use clap::builder::{PossibleValue, StyledStr};
 use clap::{Arg, ArgAction, Command, ValueHint};
 use granary::session::all_shipped;
 
-/// What to offer for one value: words, and the markers below, which the scripts expand.
+/// The completion candidates for one value: literal words, and markers such as [`FILES`], which the scripts expand.
 pub type Offers = Vec<String>;
 
 pub const FILES: &str = "@files";
@@ -15,7 +15,7 @@ pub const PROGRAMS: &str = "@programs";
 pub const PLAYS: &str = "@plays";
 
 pub struct CommandSyntax {
-    /// The words that lead to it, such as `granary-tui members add`.
+    /// The full command, such as `granary-tui members add`.
     pub path: String,
     /// Each name, with its description.
     pub subcommands: Vec<(String, String)>,
@@ -36,7 +36,7 @@ pub struct OptionSyntax {
 #[derive(Default)]
 pub struct Values {
     pub list: Vec<Value>,
-    /// Whether any number of the last one may follow.
+    /// Whether the last value can be repeated.
     pub is_open_ended: bool,
 }
 
@@ -45,7 +45,7 @@ pub struct Value {
     pub offers: Offers,
 }
 
-/// The syntax of `program`, which must be built, and then that of every command.
+/// Returns the syntax of `program`, followed by that of every subcommand. Call [`Command::build`] first.
 pub fn of(program: &Command) -> Vec<CommandSyntax> {
     all_commands(program).into_iter().map(|command| command_syntax(command, program)).collect()
 }
@@ -103,7 +103,8 @@ fn values(arg: &Arg, program: &Command) -> Values {
     Values { list: list.collect(), is_open_ended: count.max_values() > names.len() }
 }
 
-/// Follows from the words that the argument accepts, else from the value's name in the help, else from its hint.
+/// Chooses a value's completion candidates: by its possible values if it has any, then by its name, then by its
+/// [`ValueHint`].
 fn offers(arg: &Arg, value_name: &str, program: &Command) -> Offers {
     let choices = arg.get_possible_values();
     let words = match (value_name, arg.get_value_hint()) {

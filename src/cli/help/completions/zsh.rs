@@ -76,7 +76,7 @@ fn value_spec(value: &Value) -> String {
     format!(":{name}:{{_granary-tui-offer {}}}", value.offers.join(" "))
 }
 
-/// Escapes what would end a part of a specification.
+/// Escapes the characters that are special in an `_arguments` specification.
 fn escaped(text: &str) -> String {
     text.replace('\\', "\\\\").replace(']', "\\]").replace(':', "\\:")
 }
