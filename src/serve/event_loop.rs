@@ -286,10 +286,7 @@ impl EventLoop {
             return now;
         }
         let next_timer = self.tick_timer.next.min(self.upkeep_timer.next);
-        match self.links.next_work_at(now) {
-            Some(links_work_at) => links_work_at.min(next_timer),
-            None => next_timer,
-        }
+        self.links.next_work_at(now).map_or(next_timer, |work_at| work_at.min(next_timer))
     }
 
     /// Releases the effects of all inputs so far: steps 1 to 4 at the top of this file.

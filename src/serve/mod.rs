@@ -178,8 +178,10 @@ impl ServerProcess {
         let lifted_refusals =
             appeal::ask_refusing_peers(&inspection, &data_dir, &cluster, &address, options.moved)?;
         let socket = listen(id, &address, &cluster);
+        // The port may be in use because this server was removed, and its replacement listens there.
         if socket.is_err() && inspection.is_new() {
-            check_is_not_replaced(id, &data_dir)?;
+            let is_removed = Admin::open(&data_dir).is_ok_and(|mut admin| admin.is_removed(id));
+            ensure!(!is_removed, removed_message(id));
         }
         let is_founder = id.0 <= cluster.setup.nodes;
         let socket = match socket {
@@ -307,14 +309,6 @@ fn address_of(
         return Ok(address.clone());
     }
     Ok(Admin::open(data_dir)?.address_of(id, options.join.as_deref())?)
-}
-
-/// Fails if the cluster has removed this server. That would explain a port in use: the replacement may be listening
-/// there.
-fn check_is_not_replaced(id: NodeId, data_dir: &Path) -> Result<()> {
-    let is_removed = Admin::open(data_dir).is_ok_and(|mut admin| admin.is_removed(id));
-    ensure!(!is_removed, removed_message(id));
-    Ok(())
 }
 
 fn listen(id: NodeId, address: &str, cluster: &ClusterSpec) -> Result<mio::net::TcpListener> {

@@ -9,6 +9,7 @@ use super::{elapsed_ms, now_ms};
 use crate::raft::ids::{NodeId, Tick};
 use crate::raft::log::wire::addresses_of;
 use crate::raft::node::Rules;
+use crate::raft::node::event::words::count;
 use crate::raft::storage::Recovered;
 use crate::session::following::kept_steps::{KeptSteps, action_bytes};
 use crate::session::{Observer, Simulation, Verdict};
@@ -347,11 +348,7 @@ impl Recording {
     fn summary(&self) -> String {
         let inputs = self.inputs;
         let invariants = INVARIANTS.len();
-        let records = if self.records.len() == 1 {
-            "1 record".to_owned()
-        } else {
-            format!("{} records", self.records.len())
-        };
+        let records = count(self.records.len() as u64, "record", "records");
         let end = self.describe_record_end().map(|end| format!("; {end}")).unwrap_or_default();
         let violations = self.replayer.run().checker().violations().len();
         let verdict = if violations == 0 {

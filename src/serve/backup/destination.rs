@@ -12,7 +12,6 @@ use crate::user_files;
 use anyhow::{Context, Result, anyhow, ensure};
 use std::fs::File;
 use std::io::{self, Read, Write};
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug)]
@@ -69,7 +68,7 @@ impl Destination {
             })?;
         }
         let folder = user_files::folder_of(&path);
-        let is_source = |source: &PathBuf| is_same_folder(source, folder);
+        let is_source = |source: &PathBuf| files::is_same_file(source, folder);
         ensure!(
             ServerFile::peek(folder).is_none() && !sources.iter().any(is_source),
             "{name} is in a server's folder: write the backup somewhere else"
@@ -214,9 +213,4 @@ fn replaceable_file(descriptor: &Path) -> Option<PathBuf> {
     let is_replaceable =
         metadata.is_file() && (metadata.len() == 0 || begins_with(&path, &MAGIC).ok()?);
     is_replaceable.then_some(path)
-}
-
-fn is_same_folder(first: &Path, second: &Path) -> bool {
-    let identity = |path: &Path| path.metadata().ok().map(|folder| (folder.dev(), folder.ino()));
-    identity(first).is_some_and(|first| Some(first) == identity(second))
 }

@@ -4,14 +4,14 @@
 //! Hard links would not do: an operator who truncates the record's files to free space would destroy the store. A
 //! thread makes the copy while the server runs. Until it has finished, a replay reads the originals.
 
-use super::files::{self, TempFile, cannot};
+use super::files::{self, TempFile, cannot, is_same_file};
 use super::record_space::{self, FIRST_LOG, NEARLY_FULL};
 use super::snapshot_file;
 use crate::raft::ids::Index;
 use crate::raft::snapshot::CHUNK_BYTES;
 use anyhow::{Context, Result, anyhow, ensure};
 use std::fs::{self, File};
-use std::os::unix::fs::{FileExt, MetadataExt};
+use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -117,9 +117,4 @@ impl Original {
         copy.sync()?;
         copy.keep_as(&self.copy_path)
     }
-}
-
-fn is_same_file(a: &Path, b: &Path) -> bool {
-    let identity = |path| fs::metadata(path).ok().map(|metadata| (metadata.dev(), metadata.ino()));
-    identity(a).is_some_and(|a| Some(a) == identity(b))
 }

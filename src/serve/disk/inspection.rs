@@ -237,10 +237,8 @@ fn read_progress(
         ));
     }
     let folder_id = server.credentials.folder;
-    match progress {
-        Some(progress) if progress.folder == folder_id => Ok(progress),
-        _ => Ok(ProgressFile { folder: folder_id, ..ProgressFile::default() }),
-    }
+    let own_progress = progress.filter(|progress| progress.folder == folder_id);
+    Ok(own_progress.unwrap_or(ProgressFile { folder: folder_id, ..ProgressFile::default() }))
 }
 
 /// Checks that a founder of a restored cluster has the store that the cluster began with, or a later one.

@@ -48,7 +48,7 @@ pub struct Survey {
 }
 
 /// The files that make up a store.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub struct Source {
     pub last: LogPosition,
     snapshot: Option<SnapshotPoint>,
@@ -145,13 +145,7 @@ impl StoppedFolder {
     pub fn survey(&self) -> Result<Survey> {
         let log_path = self.log_path();
         let (contents, mut damage) = self.read_intact_part()?;
-        let mut source = Source {
-            last: LogPosition::default(),
-            snapshot: None,
-            lacks_keys: false,
-            uses_copy: false,
-            log_bytes: 0,
-        };
+        let mut source = Source::default();
         let mut log = RaftLog::default();
         let mut term = 0;
         if let Some(contents) = contents {

@@ -17,7 +17,6 @@ use crate::serve::replica::Replica;
 use crate::serve::socket::Socket;
 use mio::event::Event;
 use std::collections::{BTreeMap, HashMap, VecDeque};
-use std::io;
 use std::time::{Duration, Instant};
 
 /// The limit on all clients' buffers together, not counting a small input buffer per client.
@@ -76,7 +75,7 @@ struct PendingCommand {
 }
 
 /// The commands in flight, and the memory in use.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct SharedLoad {
     pub capacity: Capacity,
     pending: BTreeMap<RequestId, PendingCommand>,
@@ -105,7 +104,7 @@ struct Connection {
     needs_flush: bool,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Clients {
     connections: HashMap<usize, Connection>,
     load: SharedLoad,
@@ -260,26 +259,8 @@ impl Connection {
 impl Clients {
     pub fn new(clients_max: usize, store_bytes_max: u64) -> Self {
         let capacity = Capacity { clients: 0, clients_max, store_bytes_max };
-        let load = SharedLoad {
-            capacity,
-            pending: BTreeMap::new(),
-            logged_count: 0,
-            logged_bytes: 0,
-            growth: 0,
-            light_read_weight: 0,
-            heavy_read_weight: 0,
-            memory: 0,
-        };
-        Self {
-            connections: HashMap::new(),
-            load,
-            ready: Vec::new(),
-            parked: Vec::new(),
-            to_flush: VecDeque::new(),
-            round: VecDeque::new(),
-            lacks_memory: false,
-            cursors: Cursors::default(),
-        }
+        let load = SharedLoad { capacity, ..SharedLoad::default() };
+        Self { load, ..Self::default() }
     }
 
     pub fn len(&self) -> usize {
@@ -391,7 +372,7 @@ impl Clients {
         while let Some(id) = pop_before(deadline, &mut self.to_flush) {
             let Some(connection) = self.connections.get_mut(&id) else { continue };
             connection.needs_flush = false;
-            let can_continue: io::Result<bool> = connection.client.flush();
+            let can_continue = connection.client.flush();
             connection.recount_memory(&mut self.load);
             match can_continue {
                 Ok(true) => connection.wake(id, &mut self.ready),

@@ -272,36 +272,24 @@ fn parse_client_name(name: &[u8]) -> Result<&[u8], String> {
 
 fn parse_client_args<'a>(args: &Args<'a>) -> Result<RedisCommand<'a>, String> {
     let (name, rest) = split_subcommand(args);
-    Ok(match (&*name, rest) {
-        ("setname", [name]) => RedisCommand::SetName(parse_client_name(name)?),
-        ("getname", []) => RedisCommand::GetName,
-        ("id", []) => RedisCommand::Id,
-        ("setinfo", [_, _]) => RedisCommand::Reply(RedisReply::OK),
-        _ => {
-            return Err(unknown_subcommand(
-                "client",
-                args,
-                &["setname", "getname", "id", "setinfo"],
-            ));
-        }
-    })
+    match (&*name, rest) {
+        ("setname", [name]) => Ok(RedisCommand::SetName(parse_client_name(name)?)),
+        ("getname", []) => Ok(RedisCommand::GetName),
+        ("id", []) => Ok(RedisCommand::Id),
+        ("setinfo", [_, _]) => Ok(RedisCommand::Reply(RedisReply::OK)),
+        _ => Err(unknown_subcommand("client", args, &["setname", "getname", "id", "setinfo"])),
+    }
 }
 
 fn parse_cluster_args<'a>(args: &Args<'a>) -> Result<RedisCommand<'a>, String> {
     let (name, rest) = split_subcommand(args);
-    Ok(match (&*name, rest) {
-        ("slots", []) => RedisCommand::Report(StatusReport::Slots),
-        ("nodes", []) => RedisCommand::Report(StatusReport::Nodes),
-        ("info", []) => RedisCommand::Report(StatusReport::State),
-        ("keyslot", [key]) => RedisCommand::Reply(RedisReply::count(keys::slot(key))),
-        _ => {
-            return Err(unknown_subcommand(
-                "cluster",
-                args,
-                &["slots", "nodes", "info", "keyslot"],
-            ));
-        }
-    })
+    match (&*name, rest) {
+        ("slots", []) => Ok(RedisCommand::Report(StatusReport::Slots)),
+        ("nodes", []) => Ok(RedisCommand::Report(StatusReport::Nodes)),
+        ("info", []) => Ok(RedisCommand::Report(StatusReport::State)),
+        ("keyslot", [key]) => Ok(RedisCommand::Reply(RedisReply::count(keys::slot(key)))),
+        _ => Err(unknown_subcommand("cluster", args, &["slots", "nodes", "info", "keyslot"])),
+    }
 }
 
 fn parse_command_args<'a>(args: &Args<'a>) -> Result<RedisCommand<'a>, String> {

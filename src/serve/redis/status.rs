@@ -25,7 +25,7 @@ pub enum StatusReport {
 }
 
 /// The client count and the limits, which `INFO` reports.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub struct Capacity {
     pub clients: usize,
     pub clients_max: usize,
