@@ -19,9 +19,7 @@ pub fn read(argument: &OsStr) -> Result<Logs> {
     let text = argument.to_string_lossy();
     // `/` and `//` name the root directory, but here they are separators between logs.
     if argument == STDIN || (path.exists() && !text.trim_matches('/').is_empty()) {
-        if path.is_dir() {
-            return Err(anyhow!("{name}: this is a directory, not a file of logs"));
-        }
+        ensure!(!path.is_dir(), "{name}: this is a directory, not a file of logs");
         return read_file(argument).with_context(|| name);
     }
     let looks_like_file = !text.contains(char::is_whitespace) && text.contains(char::is_alphabetic);

@@ -2,6 +2,7 @@
 
 use super::output::Output;
 use granary::tui::sheets::wrap_beside;
+use unicode_width::UnicodeWidthStr;
 
 /// The maximum width of help.
 pub const HELP_COLUMNS: u16 = 80;
@@ -16,6 +17,11 @@ pub fn paragraph(margin: &str, text: &str, out: &mut Output) {
     for line in wrapped(margin, text) {
         out.line(&line);
     }
+}
+
+/// Pads `text` with spaces to `width` terminal columns.
+pub fn padded(text: &str, width: usize) -> String {
+    format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
 }
 
 /// Appends an entry of a definition list: `name`, padded to `name_columns`, with `text` wrapped beside it.

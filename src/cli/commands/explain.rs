@@ -6,7 +6,7 @@ use crate::cli::given_logs;
 use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
 use crate::cli::values;
-use crate::cli::wrap::paragraph;
+use crate::cli::wrap::{padded, paragraph};
 use anyhow::{Context, Result};
 use clap::{Args, ValueHint};
 use granary::explain::logs::{
@@ -145,10 +145,6 @@ fn entry_at(logs: &Logs, name: &str, index: Index) -> Result<(Term, Index)> {
     let term = logs.terms()[server.slot()].get(usize::try_from(index.0 - 1)?).copied();
     let term = term.with_context(|| format!("{}'s log has no #{index}", logs.name(server)))?;
     Ok((term, index))
-}
-
-fn padded(text: &str, width: usize) -> String {
-    format!("{text}{}", " ".repeat(width - text.width()))
 }
 
 fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {

@@ -1,5 +1,6 @@
 //! The `plays` command: lists the built-in plays, prints one, or prints an exercise without its solution.
 
+use super::lessons::parse_shipped;
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
 use crate::cli::sources::{self, NamedPlay};
@@ -36,8 +37,7 @@ pub fn run(args: &PlaysArgs) -> Result<u8> {
 fn list_plays() -> Result<u8> {
     let mut out = Output::with_pager();
     for shipped in LESSONS.iter().chain(CHALLENGES).chain(SHIPPED) {
-        let play = parse_play(shipped.text)
-            .map_err(|error| anyhow!("the built-in play {}:{error}", shipped.name))?;
+        let play = parse_shipped(shipped)?;
         let title = play.title.unwrap_or_default();
         out.line(&format!("{}: {title}", shipped.name));
         paragraph(INDENT, &visible(&play.about.unwrap_or_default()), &mut out);

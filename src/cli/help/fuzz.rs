@@ -8,13 +8,12 @@ use granary::storage::DISK_FLAWS;
 const NAME_COLUMNS: usize = 26;
 
 pub fn page() -> String {
-    let mut lines = Vec::new();
     let intro = "Each seed chooses a cluster, its settings and its kinds of faults. While the faults last, \
                  every step is checked against the invariants. Then the faults end for a random majority but not for the other \
                  servers, and that majority must make progress. Each finding is shortened and saved as a play. A seed's \
                  outcome depends on nothing but the seed and these options, so ranges of seeds can be shared out. The \
                  exit code is 0 if nothing was found, 1 if something was or a run ran out of memory, and 130 if the search was interrupted first.";
-    lines.extend(wrapped("", intro));
+    let mut lines = wrapped("", intro);
     let profiles = PROFILES.iter().map(|row| {
         let sentence = format!("{} {} ticks with faults.", row.sentence, row.ticks);
         (row.word, sentence)

@@ -13,17 +13,14 @@ const EVENT_FIELDS: &str = include_str!("../../../assets/events.txt");
 const NAME_COLUMNS: usize = 18;
 
 pub fn run_page() -> String {
-    let mut lines = Vec::new();
-    push_paragraph(
-        &format!(
-            "JSON lines: with `run --json` every line is one object, in version {SCHEMA_VERSION} of this schema. Within \
-             a version, names and meanings do not change; fields, events and kinds of lines may be added. A server is written \"s1\"; \
-             keys and values are their real text, in JSON's own escapes, so that no line contains a control character. One that is \
-             not UTF-8 is written like \\xff, and its bytes follow in `key_hex`, `value_hex`, `found_hex` or `kv_hex`. Releases up to \
-             0.1.8 escaped keys and values twice."
-        ),
-        &mut lines,
+    let intro = format!(
+        "JSON lines: with `run --json` every line is one object, in version {SCHEMA_VERSION} of this schema. Within \
+         a version, names and meanings do not change; fields, events and kinds of lines may be added. A server is written \"s1\"; \
+         keys and values are their real text, in JSON's own escapes, so that no line contains a control character. One that is \
+         not UTF-8 is written like \\xff, and its bytes follow in `key_hex`, `value_hex`, `found_hex` or `kv_hex`. Releases up to \
+         0.1.8 escaped keys and values twice."
     );
+    let mut lines = wrapped("", &intro);
     push_heading("Every event has, in this order:", &mut lines);
     for row in &KEY_NAMES {
         push_field(row, &mut lines);
@@ -69,25 +66,21 @@ pub fn fuzz_page() -> String {
 }
 
 fn records_page(intro: &str, rows: &[RecordRow]) -> String {
-    let mut lines = Vec::new();
     let intro = format!(
         "With --json {intro}, in version {SCHEMA_VERSION} of this schema. It has `v`, and by its `record`:"
     );
-    push_paragraph(&intro, &mut lines);
+    let mut lines = wrapped("", &intro);
     push_records(rows, &mut lines);
     lines.join("\n")
 }
 
 pub fn wal_page() -> String {
-    let mut lines = Vec::new();
-    push_paragraph(
-        &format!(
-            "JSON lines: with --json every line is one object, in version {SCHEMA_VERSION} of this schema. It has `v`, \
-             `record`, the file's name as `file`, and by its `record`, with those in brackets only where they mean \
-             something. `log` is an array of entries. The kinds of lines:"
-        ),
-        &mut lines,
+    let intro = format!(
+        "JSON lines: with --json every line is one object, in version {SCHEMA_VERSION} of this schema. It has `v`, \
+         `record`, the file's name as `file`, and by its `record`, with those in brackets only where they mean \
+         something. `log` is an array of entries. The kinds of lines:"
     );
+    let mut lines = wrapped("", &intro);
     push_records(wal::RECORDS, &mut lines);
     lines.join("\n")
 }
@@ -129,9 +122,5 @@ fn push_definition(name: &str, text: &str, lines: &mut Vec<String>) {
 
 fn push_heading(text: &str, lines: &mut Vec<String>) {
     lines.push(String::new());
-    push_paragraph(text, lines);
-}
-
-fn push_paragraph(text: &str, lines: &mut Vec<String>) {
     lines.extend(wrapped("", text));
 }

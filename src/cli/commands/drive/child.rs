@@ -115,11 +115,7 @@ impl NodeProcess {
     }
 
     /// Kills the child's process group, and returns the child's exit status.
-    pub fn kill(mut self) -> Option<ExitStatus> {
-        self.kill_and_reap()
-    }
-
-    fn kill_and_reap(&mut self) -> Option<ExitStatus> {
+    pub fn kill(&mut self) -> Option<ExitStatus> {
         let options = WaitIdOptions::EXITED | WaitIdOptions::NOHANG | WaitIdOptions::NOWAIT;
         let pid = Pid::from_child(&self.process);
         // This fails only if the child has already been reaped.
@@ -132,7 +128,7 @@ impl NodeProcess {
 
 impl Drop for NodeProcess {
     fn drop(&mut self) {
-        self.kill_and_reap();
+        self.kill();
     }
 }
 

@@ -204,12 +204,8 @@ impl<'a> Driver<'a> {
 
     /// Kills a node's process. Returns its exit status, if that is known.
     fn stop(&mut self, index: usize, restart_at: Option<u64>) -> Result<Option<ExitStatus>> {
-        let state =
-            std::mem::replace(&mut self.nodes[index].state, ProcessState::Down { restart_at });
-        let status = match state {
-            ProcessState::Starting { child, .. } | ProcessState::Up(child) => child.kill(),
-            ProcessState::Down { .. } => None,
-        };
+        let status = self.nodes[index].child().and_then(NodeProcess::kill);
+        self.nodes[index].state = ProcessState::Down { restart_at };
         self.update_watchdog();
         self.network.disconnect(index);
         self.record(json!({"raft": "crash", "node": self.nodes[index].name}))?;

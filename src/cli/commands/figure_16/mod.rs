@@ -78,7 +78,7 @@ const PAPER_RESULTS: [PaperResult; 5] = [
 
 /// Prints the report, which is short enough for a terminal of 24 rows.
 pub fn run(is_ascii: bool) -> Result<u8> {
-    let glyphs = Glyphs::new(is_ascii);
+    let glyphs = if is_ascii { Glyphs::ASCII } else { Glyphs::UNICODE };
     let mut out = Output::open();
     out.line("Figure 16: time without a leader after a crash, in ms. Five simulated servers,");
     out.line(&format!("15 ms per round trip, 1000 trials each.  {}", glyphs.legend()));

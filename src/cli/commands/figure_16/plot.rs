@@ -32,27 +32,22 @@ pub struct Glyphs {
 }
 
 impl Glyphs {
-    pub fn new(is_ascii: bool) -> Self {
-        if is_ascii {
-            Self {
-                left_end: '|',
-                right_end: '|',
-                range: '-',
-                middle_half: '=',
-                median: '#',
-                beyond: '>',
-            }
-        } else {
-            Self {
-                left_end: '├',
-                right_end: '┤',
-                range: '─',
-                middle_half: '▒',
-                median: '█',
-                beyond: '▸',
-            }
-        }
-    }
+    pub const ASCII: Self = Self {
+        left_end: '|',
+        right_end: '|',
+        range: '-',
+        middle_half: '=',
+        median: '#',
+        beyond: '>',
+    };
+    pub const UNICODE: Self = Self {
+        left_end: '├',
+        right_end: '┤',
+        range: '─',
+        middle_half: '▒',
+        median: '█',
+        beyond: '▸',
+    };
 
     pub fn legend(self) -> String {
         let Self { left_end, right_end, range, middle_half, median, .. } = self;

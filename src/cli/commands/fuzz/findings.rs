@@ -49,11 +49,7 @@ impl<'a> Findings<'a> {
         Self { args, options, stop_condition, first_by_alarm: BTreeMap::new() }
     }
 
-    /// Reports a seed's finding, if it has one.
-    pub fn report(&mut self, outcome: &SeedOutcome, out: &mut Output) {
-        let Some(alarm) = outcome.ending.alarm(self.stop_condition) else {
-            return;
-        };
+    pub fn report(&mut self, alarm: Alarm, outcome: &SeedOutcome, out: &mut Output) {
         let seed = outcome.swarm.setup.seed;
         let first_finding = self.first_by_alarm.get(&alarm);
         let saved = match first_finding {

@@ -238,12 +238,10 @@ impl Reporter<'_> {
             return;
         }
         self.summary.add(outcome);
-        if outcome.ending.alarm(self.stop_condition).is_none() {
-            return;
-        }
+        let Some(alarm) = outcome.ending.alarm(self.stop_condition) else { return };
         self.finding_count += 1;
         self.progress.clear();
-        self.findings.report(outcome, self.out);
+        self.findings.report(alarm, outcome, self.out);
         if self.out.is_closed() || self.stops_at_first {
             self.stop.store(true, Ordering::Relaxed);
         }

@@ -7,6 +7,7 @@ use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, NamedPlay};
+use crate::cli::wrap::padded;
 use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use class::{Class, Entry, Kind};
@@ -87,11 +88,7 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
         out.write_raw(CSV_HEADER.as_bytes());
     }
     let mut first_file_by_steps = BTreeMap::new();
-    let mut reached_count = 0;
     for entry @ Entry { name: file_name, grade, .. } in &hand_ins {
-        if matches!(grade.outcome, Judgement::Reached(_)) {
-            reached_count += 1;
-        }
         // Point out identical solutions, but keep the verdict: short ones can match without any copying.
         let same_as = first_file_by_steps.get(&grade.steps).copied();
         if same_as.is_none() && !grade.steps.is_empty() {
@@ -117,6 +114,8 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
     for entry in &skipped {
         print_skipped(entry, args, &mut out);
     }
+    let has_reached = |entry: &&Entry| matches!(entry.grade.outcome, Judgement::Reached(_));
+    let reached_count = hand_ins.iter().filter(has_reached).count();
     if !is_for_programs {
         let suffix =
             if skipped.is_empty() { String::new() } else { format!(", {} skipped", skipped.len()) };
@@ -133,10 +132,6 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
 fn column_width(names: impl Iterator<Item = impl AsRef<str>>) -> usize {
     let widths = names.map(|name| name.as_ref().width());
     widths.filter(|width| *width <= NAME_COLUMNS_MAX).max().unwrap_or(0)
-}
-
-fn padded(text: &str, width: usize) -> String {
-    format!("{text}{}", " ".repeat(width.saturating_sub(text.width())))
 }
 
 fn csv_row(line: &GradeLine<'_>) -> String {

@@ -78,7 +78,7 @@ fn print_best_proof(proofs: &mut [Proof<'_>], field_args: &FieldArgs, out: &mut 
     // Prefer a proof that holds even if a line is missing, and then a short one.
     proofs.sort_by_key(|proof| (proof.trace.judgement.missing_line.is_some(), proof.verdict.line));
     let Some((best, others)) = proofs.split_first() else { return };
-    print_proof(best.trace, best.verdict, field_args, out);
+    print_proof(best, field_args, out);
     if others.is_empty() {
         return;
     }
@@ -93,12 +93,8 @@ fn print_best_proof(proofs: &mut [Proof<'_>], field_args: &FieldArgs, out: &mut 
     out.line(&format!("  Same likely cause: {}", locations.join(", ")));
 }
 
-fn print_proof(
-    trace: &JudgedTrace,
-    verdict: &TraceVerdict,
-    field_args: &FieldArgs,
-    out: &mut Output,
-) {
+fn print_proof(proof: &Proof<'_>, field_args: &FieldArgs, out: &mut Output) {
+    let Proof { trace, verdict } = proof;
     let cause = verdict.causes[0];
     out.line(&format!(
         "{}: {} ({}) is the likely cause: {}",

@@ -203,7 +203,7 @@ fn print_lessons(name: &str, out: &mut Output) -> Result<()> {
     Ok(())
 }
 
-fn parse_shipped(shipped: &ShippedPlay) -> Result<Play> {
+pub(super) fn parse_shipped(shipped: &ShippedPlay) -> Result<Play> {
     parse_play(shipped.text).map_err(|error| anyhow!("the built-in play {}:{error}", shipped.name))
 }
 

@@ -26,13 +26,10 @@ use std::ffi::OsStr;
 
 pub fn run(args: &RunArgs) -> u8 {
     let (inputs, mut errors) = read_all(args);
-    let wal_targets = match wal_targets(args, &inputs) {
-        Ok(wal_targets) => wal_targets,
-        Err(error) => {
-            errors.push(error);
-            Vec::new()
-        }
-    };
+    let wal_targets = wal_targets(args, &inputs).unwrap_or_else(|error| {
+        errors.push(error);
+        Vec::new()
+    });
     if !errors.is_empty() {
         print_errors(&errors, args);
         return USAGE_ERROR;

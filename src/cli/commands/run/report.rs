@@ -186,7 +186,7 @@ impl<'a> Report<'a> {
             record.verdict = if is_over_budget { "over-budget" } else { "failed" };
             record.line = Some(position.line);
             record.column = Some(position.column);
-            record.why = Some(reason.clone());
+            record.why = Some(reason);
             record.failed = match verdict {
                 Verdict::Held => Some("record"),
                 Verdict::Failed { failure, .. } => Some(failure_kind(failure)),

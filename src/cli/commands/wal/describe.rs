@@ -7,7 +7,7 @@ use granary::log::wire::{SnapshotPoint, WalRecord, decode_command, members_of};
 use granary::log::{Entry, HardState, Members, Payload, RaftLog};
 use granary::node::event::words::{count, nodes};
 use granary::snapshot::Snapshot;
-use granary::text::{for_json, hex_unless_text, short};
+use granary::text::{for_json, hex, hex_unless_text, short};
 use serde::{Serialize, Serializer};
 use serde_json::json;
 use std::fmt::Write as _;
@@ -151,7 +151,8 @@ pub fn hex_dump(start: usize, bytes: &[u8]) -> Vec<String> {
     for (row, chunk) in prefix.chunks(DUMP_LINE_BYTES).enumerate() {
         let offset = start + row * DUMP_LINE_BYTES;
         let ascii: String = chunk.iter().map(|byte| printable(*byte)).collect();
-        lines.push(format!("{offset:>9}  {:HEX_COLUMNS$} |{ascii}|", hex(chunk, " ")));
+        let digits: String = chunk.iter().map(|byte| hex(&[*byte]) + " ").collect();
+        lines.push(format!("{offset:>9}  {digits:HEX_COLUMNS$} |{ascii}|"));
     }
     if !rest.is_empty() {
         lines.push(format!("{:9}  ... {} more bytes", "", rest.len()));
@@ -161,15 +162,7 @@ pub fn hex_dump(start: usize, bytes: &[u8]) -> Vec<String> {
 
 /// The first few `bytes` in hexadecimal, for JSON.
 pub fn hex_prefix(bytes: &[u8]) -> String {
-    hex(&bytes[..bytes.len().min(DUMP_BYTES_MAX)], "")
-}
-
-fn hex(bytes: &[u8], separator: &str) -> String {
-    let mut text = String::new();
-    for byte in bytes {
-        let _ = write!(text, "{byte:02x}{separator}");
-    }
-    text
+    hex(&bytes[..bytes.len().min(DUMP_BYTES_MAX)])
 }
 
 fn printable(byte: u8) -> char {
