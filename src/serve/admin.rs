@@ -143,7 +143,7 @@ impl Admin {
         if let Some(member) = reply.member(server) {
             return Ok(member.address.clone());
         }
-        if !reply.is_decisive() {
+        if !reply.is_authoritative() {
             let reason = describe_obstacle(&reply);
             return Err(AdminError::Unavailable(format!(
                 "{must_ask}, so try again later: {reason}"
@@ -165,7 +165,7 @@ impl Admin {
     /// Whether the leader knows that a server is not a member.
     pub(super) fn is_removed(&mut self, server: NodeId) -> bool {
         let Ok(MembersReport { reply, .. }) = self.fetch_members() else { return false };
-        reply.is_decisive() && reply.member(server).is_none()
+        reply.is_authoritative() && reply.member(server).is_none()
     }
 
     /// Asks one server after the other, until the leader answers. Without a leader, returns the last answer.
@@ -202,7 +202,7 @@ impl Admin {
             let MembersReport { address, reply } = &report;
             let is_ready = match change {
                 Change::Lead(_) => reply.is_from_leader(),
-                Change::Add(..) | Change::Remove(_) => reply.is_decisive(),
+                Change::Add(..) | Change::Remove(_) => reply.is_authoritative(),
             };
             if is_ready {
                 // The check resolves host names, which may be slow, so it is repeated only if the members change.

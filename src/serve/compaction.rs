@@ -3,7 +3,7 @@
 //! Cloning the store is cheap, so a thread writes a clone while the server keeps running. The thread then writes the
 //! entries that were committed meanwhile to a new log file. The node gets the snapshot once that file has nearly caught
 //! up. If clients saturate the disk, it would never catch up, so the event loop then throttles them: see
-//! [`Compactor::is_outrun`].
+//! [`Compactor::should_throttle`].
 
 use super::disk::files::TempFile;
 use super::disk::log_file::{NewLog, StagedSnapshot};
@@ -25,8 +25,8 @@ const MISSING_BYTES_MAX: u64 = 12 << 20;
 const ROUNDS_MAX: u32 = 8;
 /// While a follower catches up, compaction waits until the log has this multiple of [`Compactor::threshold`].
 const CATCH_UP_FACTOR: u64 = 3;
-/// Clients are throttled if the log grows by more than `threshold / OUTRUN_DIVISOR` while a snapshot is being written.
-const OUTRUN_DIVISOR: u64 = 8;
+/// Clients are throttled if the log grows by more than `threshold / THROTTLE_DIVISOR` while a snapshot is written.
+const THROTTLE_DIVISOR: u64 = 8;
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
 /// The result of a thread of the compactor.
@@ -166,10 +166,10 @@ impl Compactor {
     }
 
     /// Whether clients write too fast for the snapshot thread, or for a follower that is catching up.
-    pub fn is_outrun(&self, replica: &Replica, reachable: NodeSet) -> bool {
+    pub fn should_throttle(&self, replica: &Replica, reachable: NodeSet) -> bool {
         if let Stage::Writing { log_bytes_before } = self.stage {
             let growth = replica.log().len().saturating_sub(log_bytes_before);
-            if growth > self.threshold(replica) / OUTRUN_DIVISOR {
+            if growth > self.threshold(replica) / THROTTLE_DIVISOR {
                 return true;
             }
         }

@@ -28,7 +28,7 @@ pub struct Descriptors {
 
 impl Descriptors {
     /// Computes the limits for a cluster of this many members, after raising the process's limit if possible.
-    pub fn share_out(members: usize) -> Self {
+    pub fn for_cluster(members: usize) -> Self {
         let peers = (members as u64).saturating_sub(1).max(PEERS_MIN);
         let essential = OWN_DESCRIPTORS + DESCRIPTORS_PER_PEER * peers;
         let reserve = USUAL_RESERVE.max(essential + 2 * CALLERS_MAX);

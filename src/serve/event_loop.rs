@@ -136,7 +136,7 @@ impl EventLoop {
             mailbox.for_part(Mail::Peer),
             env.notifier.clone(),
         );
-        let descriptors = Descriptors::share_out(replica.node().members().all().len());
+        let descriptors = Descriptors::for_cluster(replica.node().members().all().len());
         let listener = Listener::new(
             socket,
             descriptors,
@@ -302,7 +302,7 @@ impl EventLoop {
             self.on_compaction_failure(&error);
         }
         self.flush_output();
-        if is_large && self.compactor.is_outrun(&self.replica, self.links.reachable()) {
+        if is_large && self.compactor.should_throttle(&self.replica, self.links.reachable()) {
             std::thread::sleep((2 * sync_start.elapsed()).min(self.tick_timer.period));
         }
         Ok(())
@@ -373,7 +373,7 @@ impl EventLoop {
                 }
             }
             PeerMail::SnapshotReceived(Err(error)) => {
-                self.folder.record_space().give_up_if_full(&error);
+                self.folder.record_space().empty_if_full(&error);
                 self.warn_once_a_minute(format!("{error:#}"));
             }
         }
@@ -447,7 +447,7 @@ impl EventLoop {
     }
 
     fn on_compaction_failure(&mut self, error: &anyhow::Error) {
-        self.folder.record_space().give_up_if_full(error);
+        self.folder.record_space().empty_if_full(error);
         self.compactor.on_failure();
         self.warn_once_a_minute(format!(
             "{} cannot compact its log, and will try again: {error:#}",

@@ -108,12 +108,17 @@ impl Credentials {
         if has_shrunk { Err(Amnesia::OldCopy) } else { Ok(()) }
     }
 
-    /// Whether this life replaces `met`, the last accepted one, after [`Self::check`] has failed. It must have started with
-    /// a longer log, which shows that `met` ran from an old copy or an empty folder.
-    pub fn supersedes(&self, met: KnownLife, unheard: UnheardLives, watermark: Watermark) -> bool {
+    /// Whether this life replaces `known`, the last accepted one, after [`Self::check`] has failed. It must have
+    /// started with a longer log, which shows that `known` ran from an old copy or an empty folder.
+    pub fn supersedes(
+        &self,
+        known: KnownLife,
+        unheard: UnheardLives,
+        watermark: Watermark,
+    ) -> bool {
         let Some(start) = self.began_with else { return false };
         let has_more = start.index > unheard.began_with.index;
-        if self.folder != met.folder {
+        if self.folder != known.folder {
             // The known terms belong to the other folder, so they are not lower bounds for this one.
             return has_more && unheard.before.is_none();
         }

@@ -102,19 +102,19 @@ impl Destination {
     pub fn begin(&self, head: Head) -> Result<Draft<'_>> {
         let mut sink = self.open()?;
         let mut encoder = Encoder::default();
-        let length = self.explain(sink.append(&encoder.head(&head)))?;
+        let length = self.name_error(sink.append(&encoder.head(&head)))?;
         Ok(Draft { destination: self, head, sink, encoder, length })
     }
 
     fn open(&self) -> Result<Sink<'_>> {
         Ok(match &self.path {
-            Some(path) => Sink::File(self.explain(TempFile::beside(path))?, path),
+            Some(path) => Sink::File(self.name_error(TempFile::beside(path))?, path),
             None => Sink::Stream(streams::open_stdout()?),
         })
     }
 
     /// Replaces the temporary file's name in an error with the destination's name, which the user knows.
-    fn explain<T>(&self, result: Result<T>) -> Result<T> {
+    fn name_error<T>(&self, result: Result<T>) -> Result<T> {
         let cause = result.map_err(|error| anyhow::Error::msg(error.root_cause().to_string()));
         cause.with_context(cannot("write", &self.name))
     }
@@ -122,7 +122,7 @@ impl Destination {
 
 impl Draft<'_> {
     pub fn append(&mut self, part: &[u8], progress: &mut Progress<'_>) -> Result<()> {
-        self.length += self.destination.explain(self.sink.append(self.encoder.part(part)))?;
+        self.length += self.destination.name_error(self.sink.append(self.encoder.part(part)))?;
         let activity = format!("writing {}", self.destination.name.display());
         progress.show_bytes(&activity, self.length, self.head.bytes)
     }
@@ -130,8 +130,8 @@ impl Draft<'_> {
     /// Gives the file its final name. Returns what to tell the user, beginning with a summary that names `origin`.
     pub fn finish(mut self, origin: &str) -> Result<Vec<Notice>> {
         let destination = self.destination;
-        self.length += destination.explain(self.sink.append(self.encoder.end()))?;
-        let kept_message = destination.explain(self.sink.finish(&self.head))?;
+        self.length += destination.name_error(self.sink.append(self.encoder.end()))?;
+        let kept_message = destination.name_error(self.sink.finish(&self.head))?;
         if let Some(path) = &destination.path {
             let name = destination.name.display();
             files::sync_name(path)

@@ -81,7 +81,7 @@ fn record_advice(
     progress: &mut Progress<'_>,
 ) -> Option<String> {
     let accept_damage = true;
-    let taken = elect(candidates, accept_damage).map(|(_, source)| source);
+    let taken = best_log(candidates, accept_damage).map(|(_, source)| source);
     let mut damaged = candidates.iter().filter(|candidate| candidate.survey.damage.is_some());
     damaged.find_map(|candidate| rebuild::advice(candidate.folder, taken, taken_keys, progress))
 }
@@ -125,7 +125,7 @@ fn salvage<'a>(
     accept_damage: bool,
     progress: &mut Progress<'_>,
 ) -> Result<Option<Salvaged<'a>>> {
-    let Some((winner, source)) = elect(candidates, accept_damage) else { return Ok(None) };
+    let Some((winner, source)) = best_log(candidates, accept_damage) else { return Ok(None) };
     let folder = winner.folder;
     let activity = format!("reading {}", folder.path.display());
     progress.show(&activity)?;
@@ -176,7 +176,7 @@ fn salvage<'a>(
 }
 
 /// Returns the most up-to-date log, preferring those that yield a complete store. A tie goes to the first intact log.
-fn elect<'a, 'f>(
+fn best_log<'a, 'f>(
     candidates: &'a [Candidate<'f>],
     accept_damage: bool,
 ) -> Option<(&'a Candidate<'f>, Source)> {

@@ -34,7 +34,7 @@ impl Evidence<'_> {
     ///
     /// A crash while installing the leader's snapshot leaves such a file too. That is harmless, because the leader
     /// sends the snapshot again.
-    pub fn unnamed_snapshot(&self, log: &WalContents, has_loss: bool) -> Result<Option<PathBuf>> {
+    pub fn snapshot_ahead_of(&self, log: &WalContents, has_loss: bool) -> Result<Option<PathBuf>> {
         let saved_end = self.server.stopped_at.or(self.progress.log);
         let is_current = saved_end.is_some_and(|saved_end| LogEnd::of(log).follows(saved_end));
         let may_be_from_leader = is_current || !self.server.peers.is_empty();

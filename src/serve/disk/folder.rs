@@ -217,18 +217,18 @@ impl Folder {
             Some(watermark) if self.has_all_rules => *watermark,
             _ => Watermark::default(),
         };
-        let met = self.server_file.peers.get(&peer.0).copied();
+        let known = self.server_file.peers.get(&peer.0).copied();
         let unheard = self.server_file.unheard.get(&peer.0).copied();
-        if let Some(met) = met {
-            let verdict = credentials.check(met, watermark);
+        if let Some(known) = known {
+            let verdict = credentials.check(known, watermark);
             let is_other_folder = verdict == Err(Amnesia::LostFolder);
             // Founders start together with empty folders, so the folder that we saw first is the peer's real one.
             if is_other_folder && self.is_founder(peer) && self.is_founder(self.id()) {
                 return Ok(verdict);
             }
             let was_wrong_folder =
-                unheard.is_some_and(|unheard| credentials.supersedes(met, unheard, watermark));
-            if (verdict.is_err() && !was_wrong_folder) || met == credentials.known_life() {
+                unheard.is_some_and(|unheard| credentials.supersedes(known, unheard, watermark));
+            if (verdict.is_err() && !was_wrong_folder) || known == credentials.known_life() {
                 return Ok(verdict);
             }
             if is_other_folder {
@@ -236,7 +236,7 @@ impl Folder {
                 self.progress.peers.remove(&peer.0);
             }
         }
-        let before = unheard.map_or(met, |unheard| unheard.before);
+        let before = unheard.map_or(known, |unheard| unheard.before);
         match credentials.began_with {
             Some(began_with) => {
                 self.server_file.unheard.insert(peer.0, UnheardLives { before, began_with })

@@ -63,7 +63,7 @@ impl Inspection {
             ),
             Ok(WrongFile(problem)) => anyhow!(
                 "{problem}. Nothing was changed. Put the current file back; if there is none, {}",
-                way_out(&path, id, cluster)
+                recovery_advice(&path, id, cluster)
             ),
             Err(error) => error,
         })
@@ -88,7 +88,7 @@ impl Inspection {
                 evidence.check_run()?;
             }
             let loss = evidence.log_loss(contents, &record, cluster.setup.rules);
-            if let Some(snapshot) = evidence.unnamed_snapshot(contents, loss.is_some())? {
+            if let Some(snapshot) = evidence.snapshot_ahead_of(contents, loss.is_some())? {
                 let log = path.join("log");
                 bail!(WrongFile(format!(
                     "{} is old or cut short: it ends before {} does",
@@ -117,7 +117,7 @@ impl Inspection {
         });
         let recovered = match contents {
             Some(contents) => {
-                log_reader::with_snapshot(&path.join("log"), contents).map_err(blame_file)?
+                log_reader::with_snapshot(&path.join("log"), contents).map_err(to_wrong_file)?
             }
             None => Recovered::default(),
         };
@@ -153,7 +153,7 @@ fn is_unfinished_restore(folder: &Path, cluster: &ClusterSpec) -> bool {
 }
 
 /// Returns the advice for an operator who has no good copy of a wrong file.
-fn way_out(folder: &Path, id: NodeId, cluster: &ClusterSpec) -> String {
+fn recovery_advice(folder: &Path, id: NodeId, cluster: &ClusterSpec) -> String {
     let has_met_peers = ServerFile::peek(folder).is_some_and(|server| !server.peers.is_empty());
     if has_met_peers || cluster.setup.nodes > 1 || id != NodeId(1) {
         return REPLACE_SERVER.to_owned();
@@ -165,7 +165,7 @@ fn way_out(folder: &Path, id: NodeId, cluster: &ClusterSpec) -> String {
 }
 
 /// Turns a read error into a [`WrongFile`], unless it is a permission error.
-fn blame_file(error: Error) -> Error {
+fn to_wrong_file(error: Error) -> Error {
     if files::is_forbidden(&error) { error } else { WrongFile(format!("{error:#}")).into() }
 }
 
@@ -208,7 +208,7 @@ fn read_log(
 ) -> Result<Option<WalContents>> {
     let path = folder.join("log");
     let contents = match files::length(&path)? {
-        Some(length) => log_reader::read(&path, length, &cluster.setup).map_err(blame_file)?,
+        Some(length) => log_reader::read(&path, length, &cluster.setup).map_err(to_wrong_file)?,
         None => None,
     };
     if contents.is_none() && (server.credentials.life > 0 || has_been_used(folder)?) {

@@ -21,12 +21,12 @@ pub const NEARLY_FULL: &str = "the disk is nearly full";
 pub struct RecordSpace {
     folder: PathBuf,
     /// The record was emptied, and the recorder does not know yet.
-    is_given_up: Arc<AtomicBool>,
+    was_emptied: Arc<AtomicBool>,
 }
 
 impl RecordSpace {
     pub fn new(folder: &Path) -> Self {
-        Self { folder: folder.to_owned(), is_given_up: Arc::default() }
+        Self { folder: folder.to_owned(), was_emptied: Arc::default() }
     }
 
     /// Calls `write`. If the disk is full, empties the record and retries once. `write` must then write all its bytes
@@ -36,13 +36,13 @@ impl RecordSpace {
             Ok(value) => return Ok(value),
             Err(error) => error,
         };
-        let has_freed_space = self.give_up_if_full(&error);
+        let has_freed_space = self.empty_if_full(&error);
         if has_freed_space { write() } else { Err(error) }
     }
 
     /// Empties the record if `error` means that the disk is full, and returns whether it did. The empty file is kept,
     /// so that a restart does not begin a new record in the middle of the run.
-    pub fn give_up_if_full(&self, error: &Error) -> bool {
+    pub fn empty_if_full(&self, error: &Error) -> bool {
         if !files::is_disk_full(error) {
             return false;
         }
@@ -53,7 +53,7 @@ impl RecordSpace {
             return false;
         }
         let Ok(()) = record.set_len(0) else { return false };
-        self.is_given_up.store(true, Ordering::Relaxed);
+        self.was_emptied.store(true, Ordering::Relaxed);
         let _ = self.delete_first_log();
         // Some file systems hand out freed blocks only after a sync.
         let _ = files::sync(&record);
@@ -70,8 +70,8 @@ impl RecordSpace {
     }
 
     /// Whether the record was emptied since the last call.
-    pub fn take_given_up(&self) -> bool {
-        self.is_given_up.swap(false, Ordering::Relaxed)
+    pub fn take_emptied(&self) -> bool {
+        self.was_emptied.swap(false, Ordering::Relaxed)
     }
 }
 

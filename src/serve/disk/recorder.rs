@@ -90,14 +90,14 @@ impl Recorder {
             last_write_ms: 0,
             notifier,
         };
-        let is_given_up = life.space.take_given_up();
+        let was_emptied = life.space.take_emptied();
         match found_record {
             FoundRecord::None => {
                 if let Err(error) = recorder.begin(life) {
                     recorder.end(format!("{error:#}"));
                 }
             }
-            _ if is_given_up => recorder.end_as_given_up(),
+            _ if was_emptied => recorder.end_as_emptied(),
             FoundRecord::Whole(record) => match recorder.resume(&record, life) {
                 Ok(()) => recorder.end_unless_continued_by(&record, life.start),
                 Err(error) => recorder.end(format!("{error:#}")),
@@ -192,7 +192,7 @@ impl Recorder {
 
     /// Writes the buffered items. `log_bytes` is the length of the log after their effects.
     pub fn flush(&mut self, log_bytes: u64) {
-        self.end_if_given_up();
+        self.end_if_emptied();
         self.push_ticks();
         if self.items.is_empty() {
             return;
@@ -213,7 +213,7 @@ impl Recorder {
     /// Housekeeping. `reserve`: the space that log and snapshots need on the disk.
     pub fn upkeep(&mut self, reserve: u64) {
         self.reserve = reserve;
-        self.end_if_given_up();
+        self.end_if_emptied();
         let result = self.first_log.advance(reserve);
         self.end_if_failed(result);
     }
@@ -233,9 +233,9 @@ impl Recorder {
         self.file.as_ref().is_none_or(|file| record_space::has_room(file, growth, self.reserve))
     }
 
-    fn end_if_given_up(&mut self) {
-        if self.space.take_given_up() {
-            self.end_as_given_up();
+    fn end_if_emptied(&mut self) {
+        if self.space.take_emptied() {
+            self.end_as_emptied();
         }
     }
 
@@ -247,7 +247,7 @@ impl Recorder {
         }
     }
 
-    fn end_as_given_up(&mut self) {
+    fn end_as_emptied(&mut self) {
         self.first_log = FirstLogCopy::default();
         self.file = None;
         self.checkpoint.length = 0;

@@ -79,7 +79,7 @@ impl AdminReply {
     }
 
     /// Whether `list` is known to be current and committed, so that it can justify refusing a request.
-    pub fn is_decisive(&self) -> bool {
+    pub fn is_authoritative(&self) -> bool {
         self.is_from_leader() && self.obstacle.is_none()
     }
 
