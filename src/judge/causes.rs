@@ -1,4 +1,4 @@
-//! Causes: the rules that a verdict can blame, and what to look for in one's own code.
+//! Defines the causes that a verdict can blame, each with advice on where to look for the bug.
 
 use crate::raft::node::RuleName;
 use crate::sim::check::Invariant;
@@ -39,7 +39,7 @@ impl LikelyCause {
         }
     }
 
-    /// What it demands, in a few words.
+    /// Summarises the rule or invariant in a few words.
     pub fn brief(self) -> &'static str {
         match self {
             // A trace shows appends, not the commands of clients.
@@ -53,11 +53,11 @@ impl LikelyCause {
         }
     }
 
-    /// The built-in play that shows what it is for.
+    /// The name of the built-in play that shows why the rule or invariant is needed.
     pub fn play(self) -> String {
         let rule = match self {
             Self::Rule(rule) => rule,
-            // No one rule stands for it; this play is about the guarantee itself.
+            // No single rule corresponds to this invariant, so use the play about the guarantee itself.
             Self::Invariant(Invariant::StateMachineSafety) => return "figure-3".to_owned(),
             Self::Invariant(Invariant::CommitQuorum) => RuleName::MatchStartsUnknown,
             Self::Invariant(Invariant::LogMatching) => RuleName::OnlyLeaderAppends,
@@ -67,7 +67,7 @@ impl LikelyCause {
         format!("rules/{rule}")
     }
 
-    /// What to look for in one's own code.
+    /// Advice on where to look for the bug in the traced program.
     pub fn advice(self) -> &'static str {
         match ADVICE.iter().find(|(word, _)| *word == self.word()) {
             Some((_, advice)) => advice,

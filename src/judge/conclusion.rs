@@ -1,4 +1,5 @@
-//! From records to a conclusion: when a verdict stands, when it waits, and when a trace cannot be judged.
+//! Decides a trace's outcome: whether an accusation is final or must wait for more lines, or the trace cannot be
+//! judged.
 
 use super::facts::JudgingEnd;
 use super::facts::accusation::Accusation;
@@ -37,7 +38,8 @@ impl Judge {
         self.pending.as_deref().or_else(|| self.facts.open_rejection())
     }
 
-    /// The outcome of the accusation if no more lines follow; `None` if there is none, or a gap is open.
+    /// The outcome of the accusation if no more lines follow. Returns `None` if there is no accusation, or if its proof
+    /// relies on a kind of line that the trace has not shown yet.
     fn settled_outcome(&self) -> Option<TraceOutcome> {
         let accusation = self.accusation()?;
         let mut unclear = self.facts.coverage.unclear.iter();
@@ -50,7 +52,7 @@ impl Judge {
         Some(TraceOutcome::Broken(Box::new(accusation.verdict.clone())))
     }
 
-    /// The judgement on the records so far. `torn_lines`: the lines in which the files break off.
+    /// The judgement on the records so far. `torn_lines` are the truncated lines at the ends of the files.
     pub(super) fn conclude(&self, torn_lines: impl Iterator<Item = TraceLine>) -> TraceJudgement {
         let outcome = self.current_outcome();
         let mut notes = self.facts.notes();

@@ -1,4 +1,4 @@
-//! The judgement: the report on a trace, with what its verdict rests on and how its fields were read.
+//! The result of judging a trace: the report, the verdict's assumptions, and how unfamiliar fields were interpreted.
 
 use super::mistakes::Mistake;
 use super::report::{Doubt, Note, StallFacts, Totals, TraceOutcome, TraceReport};
@@ -9,12 +9,13 @@ use super::report::{Doubt, Note, StallFacts, Totals, TraceOutcome, TraceReport};
 pub struct TraceJudgement {
     pub outcome: TraceOutcome,
     pub totals: Totals,
-    /// Things that are worth knowing and change no exit code.
+    /// Observations that do not affect the exit code.
     pub notes: Vec<Note>,
-    /// What the run was last seen doing.
+    /// The run's last commit and what followed it, for diagnosing a stall.
     pub progress: StallFacts,
-    /// If the verdict rests on a line not being there: a sentence, without its full stop, on which line would clear
-    /// the server. `None` if the lines that are there prove it, or if there is no verdict.
+    /// If the verdict assumes that the trace omits nothing, this sentence (without a full stop) describes the omitted
+    /// line that would prove the server correct. `None` if the verdict needs no such assumption, or if there is no
+    /// verdict.
     pub missing_line: Option<String>,
     /// How the fields without a known spelling were read: one phrase for each type of message.
     pub reading: Vec<String>,
@@ -22,7 +23,7 @@ pub struct TraceJudgement {
 }
 
 impl TraceJudgement {
-    /// For a trace of which no line can be read, such as a file that does not open.
+    /// Creates the judgement for a trace that cannot be read at all, such as a file that does not open.
     pub fn unread(why: String) -> Self {
         Self {
             outcome: TraceOutcome::CannotJudge(Doubt { line: None, why }),
@@ -35,8 +36,9 @@ impl TraceJudgement {
         }
     }
 
-    /// What to look for in one's own code; `None` if there is no verdict. Where the trace tells apart several mistakes
-    /// with the same likely cause, this is more exact than [`super::LikelyCause::advice`].
+    /// Advice on where to look for the bug in the traced program; `None` if there is no verdict. If the trace
+    /// distinguishes between several mistakes with the same likely cause, this is more specific than
+    /// [`super::LikelyCause::advice`].
     pub fn advice(&self) -> Option<&'static str> {
         let TraceOutcome::Broken(verdict) = &self.outcome else { return None };
         match self.mistake {

@@ -19,7 +19,7 @@ pub enum Mistake {
 }
 
 impl Mistake {
-    /// What to look for in one's own code.
+    /// Advice on where to look for this mistake in the traced program.
     pub fn advice(self) -> &'static str {
         match self {
             Self::WrongFirstIndex => {

@@ -1,5 +1,5 @@
-//! The judge: reads the messages of anybody's Raft, and names the first line that proves a rule broken. Use it to check
-//! a trace from your own tests, without running `granary-tui judge`.
+//! The judge reads a message trace from any Raft implementation, and reports the first line that proves a rule broken.
+//! Use it to check a trace from your own tests, without running `granary-tui judge`.
 //!
 //! ```text
 //!   lines ──▶ read ──▶ records ──▶ facts ──▶ TraceJudgement
@@ -83,11 +83,12 @@ impl TraceJudgement {
 #[derive(Debug)]
 pub struct Judge {
     reader: TraceReader,
-    /// For the lines that are given one at a time.
+    /// The read position for [`Self::line`]. Merged files have their own cursors.
     cursor: FileCursor,
     facts: TraceFacts,
     record_count: u64,
-    /// The first accusation. It becomes the outcome once its gaps are closed: see `facts::gaps`.
+    /// The first accusation. It becomes the outcome once the trace has shown every kind of line that the proof relies
+    /// on: see `facts::gaps`.
     pending: Option<Box<Accusation>>,
     /// The outcome, once later records cannot change it. The reader may still find that it has misread a field.
     outcome: Option<TraceOutcome>,
@@ -139,7 +140,8 @@ impl Judge {
         self.judgement_with(self.cursor.torn_line().into_iter())
     }
 
-    /// The conclusion, unless a field seems to be misread. `torn_lines` are the lines in which the files break off.
+    /// Returns the judgement so far, or "cannot judge" if a field seems to be misread. `torn_lines` are the truncated
+    /// lines at the ends of the files.
     fn judgement_with(&self, torn_lines: impl Iterator<Item = TraceLine>) -> TraceJudgement {
         let judgement =
             TraceJudgement { reading: self.reader.reading(), ..self.conclude(torn_lines) };

@@ -10,7 +10,7 @@ use std::hash::BuildHasherDefault;
 )]
 pub type LookupMap<K, V> = std::collections::HashMap<K, V, BuildHasherDefault<StateHasher>>;
 
-/// Keeps at least the `CAPACITY` keys that were used last, and at most twice as many.
+/// Keeps at least the `CAPACITY` most recently inserted keys, and at most twice as many.
 #[derive(Debug)]
 pub struct Recent<V, const CAPACITY: usize> {
     /// The current generation. When it is full it replaces `old`, whose keys are then forgotten.

@@ -1,4 +1,4 @@
-//! A record: one line of a trace, whichever way it was spelled. Indexes are still numbered as the trace numbers them.
+//! Defines records: parsed trace lines, independent of the trace's field names. Indexes keep the trace's own numbering.
 
 use super::recent::LookupMap;
 use crate::raft::hash::hash_of;
@@ -20,9 +20,9 @@ pub type ValueHash = u64;
 pub struct TraceLine {
     /// Its position in the order of judging, from 1; 0 until it is judged.
     pub(super) order: u64,
-    /// Which of the merged files, from 0.
+    /// The file's position among the merged files, from 0.
     pub file: u32,
-    /// From 1.
+    /// The line number in that file, from 1.
     pub number: u32,
 }
 
@@ -77,7 +77,7 @@ impl NameTable {
         });
     }
 
-    /// A command as it is shown in a sentence; `None` if no `apply` line has had it.
+    /// A command as it is shown in a sentence; `None` if it has not appeared in an `apply` line.
     pub fn command(&self, digest: ValueHash) -> Option<&str> {
         self.commands.get(&digest).map(|text| &**text)
     }
@@ -117,17 +117,18 @@ pub struct TraceRecord {
 
 #[derive(Clone, Debug)]
 pub enum TraceEvent {
-    /// A server's process begins. `wiped`: it may have lost what it had promised.
+    /// A server's process starts. If `wiped` is set, it may have lost its persistent state.
     Start {
         server: NameId,
         wiped: bool,
-        /// The index that its state machine expects first. With it, every index has an `apply` line.
+        /// The index that the state machine expects first. If it is given, the trace promises an `apply` line for every
+        /// index.
         next_apply: Option<Index>,
     },
     Crash {
         server: NameId,
     },
-    /// The servers whose votes and copies this one counts from now on.
+    /// From now on, `server` counts majorities among `voters`.
     Members {
         server: NameId,
         voters: Vec<NameId>,
@@ -136,7 +137,7 @@ pub enum TraceEvent {
         server: NameId,
         index: Index,
         content: Applied,
-        /// It comes from a process that has crashed, whose threads may run on.
+        /// Whether the line comes from a crashed instance of the server, whose threads may still be running.
         has_crashed: bool,
     },
     Send(TracedMessage),
@@ -147,7 +148,7 @@ pub enum TraceEvent {
     Unreadable(String),
 }
 
-/// What reaches a state machine.
+/// The command or snapshot that a server hands to its state machine.
 #[derive(Clone, Copy, Debug)]
 pub enum Applied {
     Command(Option<ValueHash>),
@@ -172,9 +173,9 @@ pub struct TracedMessage {
 pub enum Body {
     Request(RequestBody),
     Reply(ReplyBody),
-    /// Its type says that it changes no vote and no log, so no other line needs to show it.
+    /// A type of message that changes no vote and no log, so a `recv` line needs no matching `send` line.
     Ignored,
-    /// It is no message of Raft, or the line has only its id.
+    /// Either not a Raft message, or a line that gives only the message's id.
     Other,
 }
 
@@ -183,7 +184,7 @@ pub enum RequestKind {
     PreVote,
     Vote,
     Append,
-    /// A heartbeat that names no entry.
+    /// A heartbeat without prevLogIndex and prevLogTerm.
     Heartbeat,
     Snapshot,
 }
@@ -199,13 +200,13 @@ impl RequestKind {
 pub struct RequestBody {
     pub kind: RequestKind,
     pub term: Term,
-    /// The entry that it names: the last one of a candidate or a snapshot, or the one before an append.
+    /// lastLogIndex in a vote request, prevLogIndex in an append, or lastIncludedIndex in a snapshot.
     pub index: Option<Index>,
     pub index_term: Option<Term>,
     pub commit: Option<Index>,
     /// The number of entries; `None` if it has no field for them.
     pub count: Option<i64>,
-    /// Empty if the trace has only their number.
+    /// Empty if the trace gives only the number of entries.
     pub entries: Vec<EntryBody>,
 }
 
@@ -218,21 +219,23 @@ pub struct EntryBody {
 
 #[derive(Clone, Debug)]
 pub struct ReplyBody {
-    /// The kind of request that its type names.
+    /// The kind of request that is answered, if the reply's type shows it.
     pub kind: Option<RequestKind>,
     pub term: Option<Term>,
-    /// Whether it says yes. If that is unclear: the error to show if the answer turns out to be needed.
+    /// Whether the request succeeded. `Err` means that this is unclear, and is reported only if the judge needs to
+    /// know.
     pub success: Result<bool, String>,
     pub match_index: Option<Index>,
     /// Its other positive numbers, which may be hints about the sender's log.
     pub hints: Option<HintRange>,
-    /// Its sender answers at once, as a program without threads does. So it answers the last request that arrived.
+    /// Whether the sender answers at once, as a single-threaded program does. If so, this reply answers the last
+    /// request that arrived.
     pub is_prompt: bool,
-    /// The choices of the reading that it was read with.
+    /// The guesses about field meanings that were used to parse this reply.
     pub choices: ChoiceSet,
 }
 
-/// Some choices of a reading, with a bit for the position of each.
+/// A bit set of the reader's guesses about field meanings: bit `i` stands for `Reading::choices[i]`.
 pub type ChoiceSet = u64;
 
 /// The smallest and the largest of the numbers in a reply that may be hints.
@@ -262,7 +265,7 @@ impl TracedMessage {
         key(self.from, self.to, self.is_reply, id)
     }
 
-    /// The key of the request that this reply names.
+    /// The key of the request that this reply answers; `None` if the reply has no id.
     pub fn request_key(&self) -> Option<ValueHash> {
         let is_reply = false;
         Some(key(self.to, self.from, is_reply, self.id?))

@@ -1,4 +1,5 @@
-//! The report on a trace: a verdict, a doubt, or that nothing is proved.
+//! Defines the report on a trace, which says that a rule is broken, that nothing is proved, or that it cannot be
+//! judged.
 
 use super::causes::LikelyCause;
 use super::record::TraceLine;
@@ -6,14 +7,14 @@ use crate::raft::node::event::words::count;
 use crate::sim::check::Invariant;
 use std::fmt;
 
-/// All that is known after the last line, or after the first that proves a rule broken.
+/// The findings at the end of the trace, or at the first line that proves a rule broken.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct TraceReport {
     pub outcome: TraceOutcome,
     pub totals: Totals,
-    /// Things that are worth knowing and change no exit code.
+    /// Observations that do not affect the exit code.
     pub notes: Vec<Note>,
-    /// What the run was last seen doing.
+    /// The run's last commit and what followed it, for diagnosing a stall.
     pub progress: StallFacts,
 }
 
@@ -25,7 +26,7 @@ pub enum TraceOutcome {
     CannotJudge(Doubt),
 }
 
-/// Why a trace cannot be judged, with what would help.
+/// The reason why a trace cannot be judged, with advice on how to fix the trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Doubt {
     pub line: Option<TraceLine>,
@@ -59,7 +60,7 @@ pub struct Evidence {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Totals {
-    /// Lines of the trace, without those of the log around it.
+    /// The number of trace lines, not counting other log output between them.
     pub lines: u64,
     pub servers: u64,
     /// Vote requests, appends, heartbeats and snapshots.
@@ -70,13 +71,13 @@ pub struct Totals {
     pub committed: u64,
 }
 
-/// Something worth knowing that accuses no server: the first line at which it was seen, and how often it was.
+/// An observation that accuses no server, with the line of its first occurrence and the number of occurrences.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Note {
     pub line: TraceLine,
     pub text: String,
     pub times: u64,
-    /// It may explain a stall or a failed test, but runs that pass have it too.
+    /// Whether this is only a hint: it may explain a stall or a failed test, but also occurs in runs that pass.
     pub is_hint: bool,
 }
 
@@ -87,7 +88,7 @@ pub struct StallFacts {
     pub has_stalled: bool,
     /// The last line that shows a new commit.
     pub since: Option<TraceLine>,
-    /// That commit, and what has followed.
+    /// Describes that commit and what followed it.
     pub summary: String,
     /// The leader at that line, and the latest ones after it.
     pub leaders: Vec<Evidence>,
@@ -172,7 +173,7 @@ impl TraceVerdict {
         verdict
     }
 
-    /// Adds causes that are less likely than those that it has.
+    /// Appends causes, which rank as less likely than the existing ones. Skips duplicates.
     #[must_use]
     pub(super) fn blaming<C: Into<LikelyCause>>(
         mut self,

@@ -1,4 +1,4 @@
-//! The trace writer: Granary's own runs as traces, as examples of the format and to test the judge with.
+//! Writes Granary's own runs as traces, which serve as examples of the format and as tests of the judge.
 
 use super::recent::Recent;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
@@ -21,7 +21,7 @@ const TEXT_BYTES_MAX: usize = 40;
 /// A message that was sent, with the id that it has in the trace.
 #[derive(Clone, Copy, Debug)]
 struct SentMessage {
-    /// Its own number, or that of the request that it answers.
+    /// A request's own message number or, for a reply, the number of its request.
     id: u64,
     from: NodeId,
     term: Term,
@@ -33,7 +33,7 @@ struct SentMessage {
 pub struct TraceWriter {
     has_begun: bool,
     messages: Recent<SentMessage, 100_000>,
-    /// For each server, the requests that it has decided and not yet answered, and whether it said yes.
+    /// For each server, the requests that it has handled but not yet replied to, and whether each succeeded.
     decisions: BTreeMap<NodeId, Vec<(SentMessage, bool)>>,
     /// The voters that each server has in its latest `members` line; empty until the voters first change.
     voters: BTreeMap<NodeId, NodeSet>,
@@ -98,7 +98,8 @@ impl TraceWriter {
                     self.wiped.insert(node);
                 }
                 self.decisions.remove(&node);
-                // This step's commands were looked up in what the crash has left of the log, so they may be wrong.
+                // The commands in this step's `apply` lines were read from the log after the crash, so they may be
+                // wrong.
                 let own_lines = lines.iter_mut().filter(|line| line["node"] == name(node));
                 for line in own_lines.filter_map(Value::as_object_mut) {
                     line.remove("command");
@@ -182,7 +183,7 @@ impl TraceWriter {
         for (key, value) in fields(message.summary) {
             body[key] = value;
         }
-        // A message that was lost at once has only the number of its entries.
+        // If the append was lost at once, its entries are no longer available, and only their count is written.
         if let Some(Message::AppendEntries(append)) =
             view.message_in_flight(number).map(|flight| &flight.envelope.message)
         {
@@ -194,7 +195,7 @@ impl TraceWriter {
     }
 }
 
-/// Whether a decision answers a request with yes or with no; `None` if it answers none.
+/// Returns `Some(true)` if the event accepts a request, `Some(false)` if it refuses one, and `None` otherwise.
 fn answer_of(decision: &Event) -> Option<bool> {
     match decision {
         Event::VoteGranted { .. } | Event::PrevoteGranted { .. } | Event::Acknowledged { .. } => {
@@ -208,7 +209,7 @@ fn answer_of(decision: &Event) -> Option<bool> {
     }
 }
 
-/// Whether a reply is the one that was decided for a request.
+/// Whether `reply` can be the answer to `request`, given that the server's decision was `is_yes`.
 fn is_reply_to(reply: &SentMessage, request: &SentMessage, is_yes: bool) -> bool {
     use MessageSummary as Summary;
     match (request.summary, reply.summary) {

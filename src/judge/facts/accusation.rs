@@ -9,9 +9,9 @@ use crate::judge::report::TraceVerdict;
 #[derive(Clone, Debug)]
 pub struct Accusation {
     pub verdict: TraceVerdict,
-    /// Describes the missing line that would clear the server. `None` if the verdict is certain.
+    /// Describes the missing line that would prove the server correct. `None` if the verdict is certain.
     pub missing_line: Option<String>,
-    /// The verdict holds once all of these are closed.
+    /// Possible omissions in the trace. The verdict is final only once later lines have ruled out all of them.
     pub gaps: Vec<Gap>,
     /// The specific mistake, if the trace shows one. It is more precise than the verdict's first cause.
     pub mistake: Option<Mistake>,
@@ -57,7 +57,7 @@ impl TraceFacts {
         }
     }
 
-    /// The sentence on which line would clear a server. In `event`, "it" is the accused server.
+    /// Says which missing trace line would prove the server correct. The text of `event` refers to that server as "it".
     pub(super) fn missing_line_text(&self, id: NameId, event: &str) -> String {
         format!("To clear {}, the trace would have to show that {event}", self.names.of(id))
     }

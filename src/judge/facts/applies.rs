@@ -1,5 +1,5 @@
-//! Applied commands: none before it is committed, and one command for each index (§5.3, §5.4.3). For their order, see
-//! [`super::apply_order`].
+//! Checks that servers apply only committed entries, and all apply the same command at each index (§5.3, §5.4.3).
+//! [`super::apply_order`] checks the order.
 
 use super::accusation::Accusation;
 use super::commits::SentEntry;
@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 /// How many causes are named for an entry that one server has stored at the wrong index.
 const MISPLACED_ENTRY_CAUSES_MAX: usize = 3;
 
-/// An `apply` line. Its index is as the trace writes it.
+/// An `apply` line. Its index uses the trace's numbering.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ApplyLine {
     pub server: NameId,
@@ -60,7 +60,7 @@ impl TraceFacts {
     ) -> CheckResult {
         self.check_committed(id, written_index)?;
         let applied = ApplyLine { server: id, index: written_index, command, line: self.line };
-        // A server that is wrong about its position often has the wrong command too, so the order comes first.
+        // Check the order first: a server that applies the wrong index often has the wrong command as a consequence.
         self.check_order(applied)?;
         let first = self.applies.first_lines.entry(written_index).or_insert(applied);
         if first.command.is_none() && command.is_some() {
@@ -73,7 +73,8 @@ impl TraceFacts {
         }
     }
 
-    /// Compares an applied command with the committed entry, and with `first`, the first line that has its index.
+    /// Compares an applied command with the committed entry, and with `first`, the first `apply` line for the same
+    /// index.
     fn check_command(
         &mut self,
         applied: ApplyLine,

@@ -1,12 +1,13 @@
-//! Unusual applies, which may explain a failed test. Each becomes a note, or only a hint if the run continues after it.
-//! None is a verdict, because a trace may end for any reason.
+//! Records unusual `apply` lines, which may explain a failed test. Each becomes a note, or only a hint if the run
+//! continues after it. None is a verdict, because a trace may end for any reason.
 
 use super::TraceFacts;
 use crate::judge::mistakes::Mistake;
 use crate::judge::record::Index;
 use crate::judge::report::Note;
 
-/// Most testers stop as soon as they reject an apply, but the tester of 2026 continues for a few entries.
+/// How many more entries may be committed after a test harness has rejected an apply. Most harnesses stop at once, but
+/// that of MIT 6.5840 in 2026 continues for a few entries.
 const ENTRIES_AFTER_OBJECTION_MAX: Index = 20;
 
 /// An apply that a correct server may make too, but that may also be why a test has failed.
@@ -16,25 +17,25 @@ pub(super) enum OddityKind {
     FirstSkips,
     GoesBack(Mistake),
     SnapshotOffByOne,
-    /// Only a snapshot that no line shows can explain it.
+    /// The server skips indexes, which is correct only if it applied a snapshot that the trace does not show.
     Jumps,
 }
 
 #[derive(Debug)]
 pub(super) struct Oddity {
     note: Note,
-    /// The highest index that was announced or applied when it last happened.
+    /// The highest index that had been announced as committed or applied at the oddity's latest occurrence.
     commit_index: Index,
 }
 
 impl Oddity {
-    /// Whether the run has gone on too far for a tester to have objected.
+    /// Whether the run has continued for so long since the oddity that the test harness must have accepted it.
     fn was_tolerated(&self, kind: OddityKind, commit_index: Index) -> bool {
         let entries_max = match kind {
             OddityKind::FirstSkips | OddityKind::GoesBack(_) | OddityKind::SnapshotOffByOne => {
                 ENTRIES_AFTER_OBJECTION_MAX
             }
-            // With the tester of 2026, neither can occur.
+            // Neither can occur with the 2026 harness, and the others stop at once.
             OddityKind::AfterCrash | OddityKind::Jumps => 0,
         };
         commit_index - self.commit_index > entries_max
@@ -45,7 +46,7 @@ impl TraceFacts {
     pub(super) fn record_oddity(&mut self, kind: OddityKind, text: String) {
         let commit_index = self.stalls.commit_index;
         match self.apply_order.oddities.get_mut(&kind) {
-            // Keep the first occurrence, because that is the one that a tester reports.
+            // Keep the first occurrence, because that is the one that a test harness reports.
             Some(first) if !first.was_tolerated(kind, commit_index) => {
                 first.note.times += 1;
                 first.commit_index = commit_index;

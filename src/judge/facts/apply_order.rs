@@ -1,4 +1,4 @@
-//! The order in which a server applies: what a tester calls "apply out of order" (§5.3, §7).
+//! Checks that each server applies entries in order (§5.3, §7). Test harnesses report "apply out of order" otherwise.
 //!
 //! A `start` line with `next_apply` promises a line for every index and every snapshot, so any jump is a mistake. Without
 //! it, a jump may pass over entries without a command, or stand for a snapshot that no line shows.
@@ -32,7 +32,7 @@ enum MarkKind {
     Command,
 }
 
-/// An `apply` line that does not have the next index.
+/// An `apply` line whose index does not directly follow the previous one.
 #[derive(Clone, Copy, Debug)]
 struct Jump {
     from: Mark,
@@ -46,10 +46,11 @@ struct Progress {
     is_complete: bool,
     highest: Option<Mark>,
     latest: Option<Mark>,
-    /// The index of the latest line that continues what it applied before a restart. A thread of the old process may
-    /// write such lines after the new process has started.
+    /// The last index that the server applied before its restart. It can still rise, because a thread of the old
+    /// process may write `apply` lines after the new process has started.
     before_restart: Option<Index>,
-    /// The committable index when it started, counted from 1. Its saved snapshot cannot go beyond that.
+    /// The highest index that could be committed when the server started, counted from 1. Its saved snapshot cannot go
+    /// beyond that.
     committed_at_start: Index,
     /// The last snapshot that has reached it: its last index, counted from 1, and the line.
     received_snapshot: Option<(Index, TraceLine)>,
@@ -62,7 +63,8 @@ pub struct ApplyOrder {
     progress: BTreeMap<NameId, Progress>,
     /// The jumps over indexes that no server has applied yet, keyed by the first skipped index that no snapshot can cover.
     jumps: BTreeMap<Index, Jump>,
-    /// A server has passed over an entry in mid-run, so this program does not write a line for each.
+    /// Whether a server has skipped an index after its first apply, which suggests that this program does not write an
+    /// `apply` line for every entry.
     leaves_out_entries: bool,
     /// At most one oddity of each kind.
     pub(super) oddities: BTreeMap<OddityKind, Oddity>,
@@ -129,7 +131,8 @@ impl TraceFacts {
         }
     }
 
-    /// Names as the first cause a snapshot that is off by one, if a server acts as if its log reached that index, counted from 1.
+    /// Blames a snapshot that the server applied with an off-by-one index, if that wrong index is `index` (counted from
+    /// 1). This would explain why the server acts as if its log reached `index`.
     pub(super) fn blame_misnumbered_snapshot(
         &self,
         verdict: TraceVerdict,
@@ -146,8 +149,8 @@ impl TraceFacts {
             .blaming([Invariant::SnapshotExact])
     }
 
-    /// A process applies after its crash. That does harm only if it shares the state machine with its successor, which
-    /// no trace shows.
+    /// Notes an `apply` line from a crashed instance of a restarted server. That is a bug only if the old and new
+    /// instances share a state machine, which the trace cannot show.
     pub(super) fn watch_crashed_apply(&mut self, id: NameId, index: Index, content: Applied) {
         let has_started =
             self.apply_order.progress.get(&id).is_some_and(|progress| progress.highest.is_some());
@@ -199,7 +202,8 @@ impl TraceFacts {
         Ok(())
     }
 
-    /// A state machine may ignore an index that it already has, so this is a verdict only if the command is wrong too.
+    /// Handles a server that has gone back to an earlier index. A state machine may ignore an index that it already
+    /// has, so this is a verdict only if the command is wrong too.
     fn check_step_back(&mut self, jump: Jump, is_complete: bool) -> CheckResult {
         let Jump { from, to } = jump;
         let goes_back = to.index <= from.index;
@@ -221,7 +225,7 @@ impl TraceFacts {
         if ends_step_back {
             return Ok(());
         }
-        // If this line goes forwards, it was a snapshot that went back.
+        // If this line moves forwards, the step back was made earlier, by applying an old snapshot.
         let mistake = if goes_back { self.mistake_behind(jump) } else { Mistake::OldSnapshot };
         let text = format!(
             "{}, and then applies #{}. A tester that expects #{} calls that \"apply out of order\". In your code: {}",
@@ -234,14 +238,15 @@ impl TraceFacts {
         Ok(())
     }
 
-    /// A server may leave out entries that have no command, and those that a snapshot may cover.
+    /// Checks an `apply` line that skips indexes. A server may skip entries without a command, and those that a
+    /// snapshot may cover.
     fn check_jump(&mut self, jump: Jump, before: &Progress) -> CheckResult {
         let Jump { from, to } = jump;
         let is_first = before.latest.is_some_and(Mark::is_start);
         if is_first && from.kind == MarkKind::Start && self.apply_order.leaves_out_entries {
             return Ok(());
         }
-        // A state machine that is on disk goes on where it was before the restart.
+        // A persistent state machine continues from where it was before the restart.
         let kept = before.before_restart.filter(|index| from.is_start() && *index < to.index);
         let reached = kept.unwrap_or(from.index);
         let first_unexplained = reached.max(self.unlogged_snapshot_max(jump, before)) + 1;
@@ -302,7 +307,8 @@ impl TraceFacts {
         Some(SentEntry { position, command, line })
     }
 
-    /// Whether the appends show that an entry has a command. The first one of a term may be a leader's empty entry.
+    /// Whether the appends prove that an entry has a command. A term's first entry never counts, since it may be a
+    /// no-op.
     fn has_command(&self, index: Index) -> bool {
         let Some(SentEntry { position, command, .. }) = self.sent_entry(index) else {
             return false;
@@ -350,7 +356,7 @@ impl TraceFacts {
         self.unless_missing(verdict, id, &event).caused_by(self.mistake_behind(jump))
     }
 
-    /// The verdict on a server whose lines are complete, and that does not apply the next index.
+    /// Accuses a server of applying a different index from the one that its state machine expects next.
     fn accuse_of_wrong_next(&self, jump: Jump) -> Accusation {
         let Jump { from, to } = jump;
         let id = to.server;
@@ -414,7 +420,7 @@ impl TraceFacts {
         verdict.citing(line, format!("a snapshot up to #{} reaches {name}", self.as_applied(index)))
     }
 
-    /// `is_complete`: the server's `start` line tells where its state machine begins.
+    /// Describes a mark's line. `is_complete` means that the server's `start` line gave `next_apply`.
     fn mark_text(&self, id: NameId, mark: Mark, is_complete: bool) -> String {
         let name = self.names.of(id);
         let index = mark.index;

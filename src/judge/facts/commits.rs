@@ -1,4 +1,4 @@
-//! Commits: what a leader may announce, and what a server may apply (§5.3, §5.4.2, §5.4.3).
+//! Checks that no entry is announced as committed, or applied, before it can be committed (§5.3, §5.4.2, §5.4.3).
 
 use super::accusation::Accusation;
 use super::entry_indexes::MisplacedEntry;
@@ -15,7 +15,7 @@ use crate::raft::node::RuleName as Rule;
 use crate::sim::check::Invariant;
 use std::collections::BTreeMap;
 
-/// Without these kinds of lines, every commit would look too early.
+/// If a trace omits the entries of appends or the replies to leaders, every commit looks premature.
 const COMMIT_GAPS: [Gap; 2] = [Gap::Entries, Gap::RepliesToLeaders];
 
 /// An entry with its command, and the first line that sent it.
@@ -44,7 +44,7 @@ pub struct Commits {
 }
 
 impl Commits {
-    /// From this line on, the entries up to an index may be committed.
+    /// Records that the entries up to `index` may be committed from `line` on.
     pub(super) fn allow_up_to(&mut self, index: Index, line: TraceLine) {
         if index > self.committable {
             self.committable = index;
@@ -52,7 +52,8 @@ impl Commits {
         }
     }
 
-    /// Returns the first command that was sent as this entry, and its line.
+    /// Records the command that an entry was sent with, unless it has one already. Returns the stored command and its
+    /// line.
     pub(super) fn record_command(
         &mut self,
         entry: Position,
@@ -162,7 +163,7 @@ impl TraceFacts {
         (is_leader && self.logs.base(term).is_none()) || self.servers[&id].may_be_alone(id)
     }
 
-    /// A leader sends its commit index.
+    /// Checks and records the commit index in a leader's request.
     pub(super) fn announce_commit(&mut self, id: NameId, term: Term, index: Index) -> CheckResult {
         if self.may_commit_unseen(id, term) {
             self.commits.allow_up_to(index, self.line);
@@ -290,7 +291,7 @@ impl TraceFacts {
         verdict
     }
 
-    /// A server applies the entry with this index, as the trace writes it.
+    /// Checks that an applied entry can be committed. `written_index` uses the trace's numbering.
     pub(super) fn check_committed(&mut self, id: NameId, written_index: Index) -> CheckResult {
         let index = self.numbering.applied(written_index);
         let term = self.servers[&id].highest_sent.term;
@@ -384,7 +385,7 @@ impl TraceFacts {
         verdict
     }
 
-    /// A new leader has every entry that was committed in a lower term (§5.4).
+    /// Checks that a new leader has every entry that was committed in a lower term (§5.4).
     pub(super) fn check_completeness(&self, id: NameId, term: Term) -> CheckResult {
         let entry = self.commits.announced;
         let announcement = self.commits.announced_by;
@@ -405,7 +406,8 @@ impl TraceFacts {
             .violating(Invariant::LeaderCompleteness);
         let held = Position { term: announcement.term, ..self.commits.announced };
         verdict = self.blame_wiped_holder(verdict, held, term);
-        // A follower that loses the entry is caught when it votes. A leader is not, as it may send before it saves.
+        // Suspect the earlier leader if it restarted and then voted for this one. A follower that lost the entry would
+        // have been accused when it voted, but a leader is not, because it may send entries before it saves them.
         if let Some(&ObservedLeader { leader: voter, .. }) =
             self.leaderships.get(&announcement.term)
             && voter != id
@@ -435,8 +437,8 @@ impl TraceFacts {
         Err(accuse_about_logs(Accusation::certain(self.blame_lost_commit(verdict))))
     }
 
-    /// Names as the first cause a server that had confirmed an index to the leader of `held.term`, lost its disk, and then voted for
-    /// the leader of `term`.
+    /// Looks for a server that confirmed `held.index` to the leader of `held.term`, lost its disk, and then voted for
+    /// the leader of `term`. If there is one, blames its restart.
     pub(super) fn blame_wiped_holder(
         &self,
         verdict: TraceVerdict,

@@ -1,4 +1,5 @@
-//! Elections: one vote in a term, no vote for a log that is behind, and no leader without a majority (§5.2, §5.4.1).
+//! Checks elections: one vote per term, no vote for a log that is behind, and no leader without a majority (§5.2,
+//! §5.4.1).
 
 use super::accusation::Accusation;
 use super::gaps::Gap;
@@ -12,7 +13,7 @@ use crate::judge::report::TraceVerdict;
 use crate::raft::node::RuleName as Rule;
 use crate::sim::check::Invariant;
 
-/// The mistakes that make two majorities disjoint, or a server count the wrong voters, once the members change.
+/// Membership rules. Breaking one can make two majorities disjoint, or make a server count the wrong voters.
 pub(super) const MEMBERS_RULES: [Rule; 6] = [
     Rule::OnlyVotersCount,
     Rule::ConfigWhenAppended,
@@ -22,10 +23,10 @@ pub(super) const MEMBERS_RULES: [Rule; 6] = [
     Rule::OwnTermCommitBeforeChange,
 ];
 
-/// How many votes that arrive again are remembered for a campaign.
+/// The most duplicate votes that are remembered per campaign.
 const REPEATED_VOTES_MAX: usize = 100;
 
-/// The mistakes that make a candidate think that it has won.
+/// Breaking one of these rules can make a candidate wrongly believe that it has won.
 const ELECTION_RULES: [Rule; 4] =
     [Rule::Majority, Rule::VotesOfThisTerm, Rule::VotesCountedOnce, Rule::AliveOrNot];
 
@@ -52,7 +53,7 @@ impl TraceFacts {
         self.numbering.candidate(index, last_term)
     }
 
-    /// A server asks for a vote.
+    /// Records and checks a vote request that a server sends.
     pub(super) fn on_vote_request(&mut self, request: TracedRequest) -> CheckResult {
         let TracedRequest { from: id, term, named_entry: last_entry, line, .. } = request;
         let server = self.server(id);
@@ -87,7 +88,7 @@ impl TraceFacts {
             let verdict = self.verdict(id, "lacks an entry that it must still have", &action());
             let is_replaced = last_entry.index >= server.floor.log.index;
             let verdict = if is_replaced {
-                // An append cuts a log, but only a restart can bring back the entries that it had before.
+                // Blame only a restart: a late append can truncate the log, but cannot bring back replaced entries.
                 self.blame_explaining_step(verdict, id, server.floor, |_| false)
                     .blaming(CORRUPT_LOG_RULES)
             } else {
@@ -144,7 +145,8 @@ impl TraceFacts {
         let is_for_leader = leader == Some(candidate) && server.leader_terms.contains(&term);
         let vote = Vote { candidate, line: self.line, is_for_leader };
         let first = *server.votes.entry(term).or_insert(vote);
-        // Some programs set votedFor to the leader. A vote for it elects no other server.
+        // Some programs set votedFor to the term's leader. Such a vote is harmless, because it cannot elect a second
+        // one.
         let may_precede_vote_for_leader = first.is_for_leader && request_line < first.line;
         if first.candidate == candidate || is_for_leader || may_precede_vote_for_leader {
             return Ok(());
@@ -260,14 +262,15 @@ impl TraceFacts {
         } else if is_newest && campaign.repeated_votes.len() < REPEATED_VOTES_MAX {
             campaign.repeated_votes.push((voter, line));
         }
-        // A request that was made after the election ended may name a later log.
+        // Prefer the log in a request that earned a vote: a request built after the election may describe a later log.
         if !campaign.has_won && reply.named_entry.term < reply.term {
             campaign.last_entry = reply.named_entry;
         }
         self.count_votes(id, reply.term);
     }
 
-    /// From the moment that a majority has arrived, a candidate may lead and add entries.
+    /// Marks a campaign as won once votes from a majority have arrived. From then on, the server may lead and add
+    /// entries.
     pub(super) fn count_votes(&mut self, id: NameId, term: Term) {
         let Some(campaign) = self.servers[&id].campaigns.get(&term) else { return };
         if campaign.has_won || !self.is_majority(id, &supporters(id, campaign)) {
@@ -276,7 +279,7 @@ impl TraceFacts {
         let last_entry = campaign.last_entry;
         let first_winner = *self.winners.entry(term).or_insert(id);
         if !self.leaderships.contains_key(&term) {
-            // Two may seem to win while the members change. The first append will show which one did.
+            // During a membership change, two candidates may seem to win. The first append will show which one did.
             if first_winner == id {
                 self.set_base(term, last_entry);
             } else {
@@ -445,14 +448,14 @@ impl TraceFacts {
             .blaming(self.members_rules())
     }
 
-    /// The rules about members, if the trace has changed them.
+    /// Returns [`MEMBERS_RULES`] if the trace has `members` lines, and nothing otherwise.
     pub(super) fn members_rules(&self) -> impl Iterator<Item = Rule> {
         let rules: &[Rule] = if self.coverage.has_members { &MEMBERS_RULES } else { &[] };
         rules.iter().copied()
     }
 }
 
-/// The servers whose votes a candidate has, its own included unless it has given that away.
+/// The servers that have voted for a candidate. Includes the candidate, unless it has since voted for a rival.
 fn supporters(id: NameId, campaign: &Campaign) -> Vec<NameId> {
     let mut supporters: Vec<_> = campaign.votes.iter().map(|(voter, _)| *voter).collect();
     if campaign.vote_for_rival.is_none() {

@@ -30,8 +30,9 @@ impl TraceFacts {
         Some(Position::new(self.numbering.index(own_index), last.term?))
     }
 
-    /// Called if a server sends a different command at a position than `first_line` did. If the earlier entry was
-    /// misplaced, this accuses its sender instead, because possibly no log ever had that command at this position.
+    /// Handles a server that sends a different command at `position` than `first_line` did. If the entry in
+    /// `first_line` was misplaced, accuses the sender of that line instead: its command may never have been at
+    /// `position` in any log.
     pub(super) fn check_misplaced_entry(
         &self,
         id: NameId,
@@ -55,7 +56,8 @@ impl TraceFacts {
         Err(Accusation::certain(verdict).caused_by(Mistake::EntriesOutOfPlace).into())
     }
 
-    /// Entries that carry other indexes than their positions in the append may be meant to go somewhere else.
+    /// Marks the trace as unclear if an entry's index field disagrees with its position in the append, because the
+    /// judge cannot tell at which index the entry belongs.
     pub(super) fn doubt_entry_indexes(&mut self, body: &RequestBody) {
         let prev = body.index.unwrap_or(0);
         for (entry, expected_index) in body.entries.iter().zip(prev + 1..) {

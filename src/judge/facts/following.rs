@@ -57,7 +57,7 @@ impl TraceFacts {
         Ok(())
     }
 
-    /// A server never goes back to a lower term.
+    /// Checks that a reply does not show its sender going back to a lower term.
     fn check_term(
         &self,
         id: NameId,
@@ -233,7 +233,7 @@ impl TraceFacts {
         indexes.into_iter().find(|index| (request.first_index..=highest_plausible).contains(index))
     }
 
-    /// Whether a server may have had other entries where an append puts its own.
+    /// Whether the server's log may have conflicted with the entries of an append.
     fn may_conflict(&self, id: NameId, received: &UnansweredRequest) -> bool {
         let server = &self.servers[&id];
         let request = &received.request;
@@ -242,7 +242,7 @@ impl TraceFacts {
                 self.logs.common_prefix(log, Position::of_leader(request.term)).index;
             log.term != request.term && shared_index < log.index.min(request.last_index)
         };
-        // Another append may have replaced them since this one arrived.
+        // Another append may have replaced the conflicting entries since this one arrived.
         request.has_entries()
             && (server.last_narrowing.line > received.line || server.possible_logs().any(conflicts))
     }
@@ -257,7 +257,8 @@ impl TraceFacts {
         let TracedRequest { term, named_entry: prev, .. } = received.request;
         let line = self.line;
         let server = &self.servers[&id];
-        // A server may reject whatever its snapshot covers, and any committed entry may be in one.
+        // A server may reject an append whose previous entry it has compacted, and any committed entry may be
+        // compacted.
         let may_be_in_snapshot = prev.index <= server.commit_max_with_unanswered();
         let is_about_log = body.term == Some(term) && server.highest_sent.term <= term;
         let fits = is_about_log && self.logs.surely_holds(received.floor.log, prev);
@@ -337,7 +338,7 @@ impl TraceFacts {
             verdict = verdict
                 .citing(line, format!("{name} rejects a matching append for the first time"));
         }
-        // If a late request could have deleted just this entry, that is no coincidence, so the verdict does not wait.
+        // A late request that could have deleted this very entry is strong evidence, so the verdict is not deferred.
         let has_late_request = suspects
             .iter()
             .any(|(_, suspect)| matches!(suspect, Suspect::Append(_) | Suspect::Snapshot(_)));

@@ -1,6 +1,7 @@
-//! Gaps in a trace: things that it may have failed to write down, so that a correct server would look wrong.
+//! Tracks *gaps*: information that a trace may omit altogether, which would make a correct server look wrong.
 //!
-//! A verdict that depends on a gap waits. A later line may close the gap; if none does, the trace cannot be judged.
+//! A verdict that depends on a gap is deferred. A later line can *close* the gap by showing that the trace does record
+//! such information. If none does, the trace cannot be judged.
 
 use super::TraceFacts;
 use super::sent_messages::TracedRequest;
@@ -10,11 +11,11 @@ use std::collections::BTreeMap;
 
 /// If more requests than this arrive and no reply does, lines must be missing.
 const ARRIVALS_WITHOUT_REPLY_MAX: u64 = 20;
-/// Requests from crashed servers are doubted only if there are more than this many.
+/// Up to this many requests from crashed servers are tolerated before a `start` line is assumed to be missing.
 const REQUESTS_AFTER_CRASH_MAX: u64 = 10 * ARRIVALS_WITHOUT_REPLY_MAX;
 /// A trace cannot pass if it has fewer requests than this for each line that was not understood.
 const REQUESTS_PER_SKIPPED_LINE_MIN: u64 = 10;
-/// How many different things that were not understood are kept.
+/// The most distinct reasons that [`Coverage::unclear`] keeps.
 const UNCLEAR_MAX: usize = 8;
 
 #[derive(Clone, Debug)]
@@ -31,7 +32,7 @@ pub enum Gap {
     Voters { term: Term, group: Vec<NameId> },
 }
 
-/// Which kinds of lines a trace has been seen to write.
+/// Records which kinds of lines and fields have appeared in the trace.
 #[derive(Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a fact of its own")]
 pub struct Coverage {
@@ -49,7 +50,7 @@ pub struct Coverage {
     after_crash: BTreeMap<NameId, (TraceLine, u64)>,
     /// A server has accepted an append without entries.
     pub(super) has_accepted_heartbeat: bool,
-    /// A server has rejected such an append although it fits its log.
+    /// A server has rejected an append without entries, although the append matched its log.
     pub(super) has_rejected_matching_heartbeat: bool,
     /// A server has replied with success to an append from a stale term.
     pub(super) has_stale_success: bool,
@@ -106,7 +107,7 @@ impl TraceFacts {
         if self.servers[&id].configs.is_empty() { Some(Gap::Voters { term, group }) } else { None }
     }
 
-    /// What would close a gap; `None` if it is closed.
+    /// Says what to add to the trace to close a gap; `None` if the gap is closed.
     pub fn advice_for_open_gap(&self, gap: &Gap) -> Option<String> {
         let replies_advice = |request: &str| {
             format!(
@@ -135,7 +136,8 @@ impl TraceFacts {
         }
     }
 
-    /// Advice if a group is a majority of the servers that took part in a term's election.
+    /// Returns advice if `group` is a majority of the servers that took part in the election of `term`. The other
+    /// servers may then be non-voters, or second names for the same servers.
     fn voters_advice(&self, term: Term, group: &[NameId]) -> Option<String> {
         let took_part = |id: &NameId| {
             let terms = self.servers[id].election_terms;

@@ -1,4 +1,4 @@
-//! Leaders: each must have been elected, and all its messages of a term must come from one log (§5.3).
+//! Checks that each leader was elected, and that all its requests in a term come from one log (§5.3).
 
 use super::accusation::Accusation;
 use super::entry_indexes::MisplacedEntry;
@@ -22,7 +22,7 @@ pub struct ObservedLeader {
     pub last_line: TraceLine,
     /// For each follower, the reply that confirms the most entries among those that have arrived.
     pub copies: Vec<KnownCopy>,
-    /// A reply that named a match index beyond what its sender can have.
+    /// The sender and arrival line of a reply whose match index is higher than the sender can have.
     pub overstated: Option<(NameId, TraceLine)>,
 }
 
@@ -91,11 +91,13 @@ impl TraceFacts {
         }
     }
 
-    /// The term of the leader whose log a request is taken from. That is the request's own term, unless a thread of a
-    /// stale leader reads the log after a later leader has changed it. Such a request does what that leader's would.
+    /// Returns the term of the leader whose log a request was built from. That is the request's own term, unless a
+    /// thread of a stale leader reads the log after a later leader has changed it. Such a request has the same effect
+    /// as one from the later leader.
     fn source_term(&self, request: &TracedRequest, body: &RequestBody) -> Term {
         let server = &self.servers[&request.from];
-        // A server that has answered the later leader in its own old term has not stepped down at all.
+        // Only unanswered requests count: a server that answered the later leader with its old term has not stepped
+        // down.
         let has_unanswered_later_leader = server.leader_term > request.term
             && server.unanswered.iter().any(|received| received.request.term > request.term);
         let may_have_stepped_down =
@@ -171,7 +173,7 @@ impl TraceFacts {
         self.commits.allow_up_to(unseen.index, self.line);
     }
 
-    /// A server sends an append, a heartbeat or a snapshot.
+    /// Checks an append, a heartbeat or a snapshot that a server sends.
     pub(super) fn on_leader_request(
         &mut self,
         request: TracedRequest,
@@ -247,7 +249,8 @@ impl TraceFacts {
         Accusation::certain(verdict).into()
     }
 
-    /// Names as the first cause a server that has voted in a term, lost its disk, and voted for another candidate.
+    /// Looks for a server that voted in `term`, lost its disk, and voted for another candidate. If there is one, blames
+    /// its restart.
     fn blame_wiped_vote(&self, verdict: TraceVerdict, term: Term) -> TraceVerdict {
         for (&voter, server) in &self.servers {
             if let Some(first) = server.wiped_votes.get(&term)
@@ -413,7 +416,8 @@ impl TraceFacts {
         verdict.citing(received.line, format!("a message of term {} reaches {name}", received.term))
     }
 
-    /// A server that leads the same term again after a restart has lost its term, or at least its log.
+    /// Blames a restart since the server began to lead `term`. A server that leads the same term again after a restart
+    /// has lost its term, or at least its log.
     fn blame_restart_as_leader(
         &self,
         verdict: TraceVerdict,

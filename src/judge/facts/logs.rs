@@ -19,7 +19,7 @@ impl Position {
     /// The last index of a log whose end is not known.
     const ENDLESS: Index = 1 << 60;
 
-    /// An index or a term below 1 names no entry.
+    /// Returns [`Self::EMPTY`] if the index or the term is below 1.
     pub fn new(index: Index, term: Term) -> Self {
         if index > 0 && term > 0 { Self { index, term } } else { Self::EMPTY }
     }
@@ -42,7 +42,8 @@ impl Position {
 #[derive(Clone, Copy, Debug)]
 struct TermBase {
     base: Position,
-    /// The base of an ancestor, spaced as in a skew binary list: a search takes logarithmic time.
+    /// A jump pointer to the base of an ancestor term. The jumps are spaced as in a skew binary list, so a search takes
+    /// logarithmic time.
     skip: Position,
     depth: u64,
 }
@@ -65,7 +66,8 @@ impl Logs {
         }
     }
 
-    /// Where the parent's skip and the skip after it are equally long, a new term skips over both.
+    /// If the parent's jump and the jump after it are equally long, returns the target of the second, so that a new
+    /// term jumps over both.
     fn far_skip(&self, base: Position) -> Option<Position> {
         let parent = self.bases.get(&base.term)?;
         let ancestor = self.bases.get(&parent.skip.term)?;
@@ -98,7 +100,7 @@ impl Logs {
         self.shorten(log, |_| true)
     }
 
-    /// A prefix of the log that surely reaches an index: the exact one, if the trace shows the term of that entry.
+    /// Returns the prefix of `log` up to `index`, or a longer one if the trace does not show the term of that entry.
     pub fn prefix_through(&self, log: Position, index: Index) -> Position {
         if index <= 0 {
             return Position::EMPTY;

@@ -1,4 +1,5 @@
-//! Causes for a log that is outside its bounds: which step can have deleted an entry, or kept a wrong one.
+//! Finds the likely cause when a server lacks an entry that it must have (its *floor*), or has one that it cannot have
+//! received (beyond its *ceiling*). [`super::server`] defines these two bounds.
 
 use super::accusation::Accusation;
 use super::gaps::Gap;
@@ -10,7 +11,8 @@ use crate::judge::report::TraceVerdict;
 use crate::raft::node::RuleName as Rule;
 use std::mem::discriminant;
 
-/// The mistakes that give a server a log which no leader ever had. They can show anywhere, and much later.
+/// Breaking one of these rules gives a server a log that no leader ever had. The symptom can appear in any check, and
+/// much later.
 pub(super) const CORRUPT_LOG_RULES: [Rule; 5] = [
     Rule::ConflictReplaced,
     Rule::ConflictRemovesSuffix,
@@ -20,7 +22,7 @@ pub(super) const CORRUPT_LOG_RULES: [Rule; 5] = [
 ];
 
 impl TraceFacts {
-    /// The steps that can have deleted an entry of a floor: the first of each kind, the likeliest first.
+    /// Returns the steps that can have deleted the entry at `lost_index`: one of each kind, the likeliest first.
     pub(super) fn suspects(
         &self,
         id: NameId,
@@ -28,7 +30,7 @@ impl TraceFacts {
         lost_index: Index,
     ) -> Vec<(TraceLine, Suspect)> {
         let server = &self.servers[&id];
-        // A vote request of its own may show that it still had the entries.
+        // If one of the server's vote requests shows that it still had the entries, only later steps are suspects.
         let mut campaigns = server.campaigns.range(floor.log.term..).map(|(_, campaign)| campaign);
         let proof = campaigns.rfind(|it| self.logs.surely_holds(it.last_entry, floor.log));
         let since = proof.map_or(floor.since, |campaign| campaign.line.max(floor.since));
@@ -58,7 +60,7 @@ impl TraceFacts {
         suspects
     }
 
-    /// Completes a verdict on a server that acts as if it lacked the entry at an index of its floor.
+    /// Completes the verdict on a server that must have the entry at `lost_index`, but acts as if it did not.
     pub(super) fn explain_loss(
         &self,
         verdict: TraceVerdict,
@@ -71,7 +73,8 @@ impl TraceFacts {
         let verb = if floor.is_own { "leads and sends" } else { "confirms" };
         let mut verdict = verdict
             .citing(floor.line, format!("{name} {verb} {}", self.numbering.log(floor.proved_log)));
-        // If the line itself is the likeliest mistake, the steps before it are only cited.
+        // If the verdict already has a likelier cause, earlier steps are cited as evidence but not marked as the
+        // suspect.
         let had_cause_already = !verdict.causes.is_empty();
         let suspects = self.suspects(id, floor, lost_index);
         for &(line, suspect) in &suspects {
@@ -154,7 +157,7 @@ impl TraceFacts {
             .blaming(rules.iter().copied())
     }
 
-    /// What a server did in a step that may have deleted entries.
+    /// Describes a step that may have deleted entries.
     fn suspect_text(&self, suspect: Suspect) -> String {
         let written = |index| self.numbering.written(index);
         match suspect {
@@ -196,7 +199,8 @@ impl TraceFacts {
         verdict.citing(start.line, text)
     }
 
-    /// Cites the first of the appends that would have made a log just this long, had their entries been stored twice.
+    /// Checks whether storing repeated appends twice would make the server's log end exactly at `last.index`. If so,
+    /// blames the first of those appends.
     pub(super) fn cite_repeat(
         &self,
         verdict: TraceVerdict,
@@ -236,7 +240,7 @@ impl TraceFacts {
         verdict
     }
 
-    /// A verdict on a server that acts as if it had an entry which no line has brought it.
+    /// Accuses a server that acts as if it had an entry which, according to the trace, it never received.
     pub(super) fn accuse_of_unreceived_entry(
         &self,
         mut verdict: TraceVerdict,

@@ -1,4 +1,4 @@
-//! The facts that a trace has proved so far, and the first line that contradicts them.
+//! Tracks the facts that a trace has proved so far, and finds the first line that contradicts them.
 //!
 //! The judge does not compare the trace with a reference Raft, because correct implementations differ in many ways. Every
 //! check allows for three effects of threads. A request takes effect at any moment between its `recv` line and its reply. A
@@ -282,7 +282,7 @@ impl TraceFacts {
         Ok(())
     }
 
-    /// Whether a message that no line has sent is one of Raft's, and not a client's.
+    /// Whether a received message without a `send` line is a Raft message, rather than a client's.
     fn is_raft_message(&self, message: &TracedMessage) -> bool {
         let is_between_servers =
             self.servers.contains_key(&message.from) && self.servers.contains_key(&message.to);
@@ -308,8 +308,9 @@ impl TraceFacts {
         }
     }
 
-    /// `is_newest` marks the newest, and so likeliest, of the replies that match a `recv` line. The others count towards
-    /// majorities too, but are not blamed for being late, repeated or overstated.
+    /// Handles a reply that arrives at server `id`. Several sent replies can match one `recv` line, and `is_newest`
+    /// marks the newest, which is the likeliest. The others count towards majorities too, but are never cited as the
+    /// cause of a bug.
     fn on_reply_arrival(&mut self, id: NameId, from: NameId, reply: &TracedReply, is_newest: bool) {
         let line = self.line;
         let all_requests = self.stalls.all_requests;
@@ -388,7 +389,7 @@ impl TraceFacts {
         self.is_quorum(id, group, |in_group, voters| 2 * in_group > voters)
     }
 
-    /// `2 of 5 servers (n1 and n2)`: the members of a group that a server may count.
+    /// Describes the members of `group` that are voters for server `id`: `2 of 5 servers (n1 and n2)`.
     fn tally(&self, id: NameId, group: &[NameId]) -> String {
         let initial_voters: Vec<_> = self.initial_voters().collect();
         let voters = self.servers[&id].configs.last().unwrap_or(&initial_voters);
@@ -397,8 +398,8 @@ impl TraceFacts {
         format!("{} of {} servers ({})", counted.len(), voters.len(), self.names.list(&counted))
     }
 
-    /// A verdict on the present line, which it cites. `proved` is the charge, and `action` is what the server does in
-    /// this line. Both are put after the server's name.
+    /// Creates a verdict on the current line, and cites that line. `proved` describes the violation, and `action`
+    /// describes what the server does in this line. The server's name is put before both.
     fn verdict(&self, id: NameId, proved: &str, action: &str) -> TraceVerdict {
         self.bare_verdict(id, proved).citing(self.line, format!("{} {action}", self.names.of(id)))
     }
@@ -415,7 +416,7 @@ impl TraceFacts {
         }
     }
 
-    /// Adds a note on the present line. If the topic has one already, it is only counted.
+    /// Adds a note on the current line. If there already is a note on `topic`, increments its count instead.
     fn add_note(&mut self, topic: &'static str, text: impl FnOnce(&Self) -> String) {
         if let Some(note) = self.notes.get_mut(topic) {
             note.times += 1;

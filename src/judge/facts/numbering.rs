@@ -1,10 +1,11 @@
-//! Index numbering: an empty log ends at -1, 0 or 1, and vote requests may count differently from appends.
+//! Converts between a trace's log indexes and the judge's. Depending on the program, an empty log ends at -1, 0 or 1,
+//! and vote requests may count differently from appends.
 
 use super::logs::Position;
 use crate::judge::record::{Index, Term};
 use std::ops::RangeInclusive;
 
-/// The indexes at which a trace may let an empty log end. The one that it uses is its *origin*.
+/// The possible last indexes of an empty log. The one that a trace uses is its *origin*.
 const ORIGINS: RangeInclusive<Index> = -1..=1;
 
 /// Learns the numbering from the first messages, and turns the trace's indexes into ones that begin at 1.
@@ -15,7 +16,7 @@ pub struct Numbering {
     append_origin: Option<Index>,
     /// The first commit index in the trace, capped at the highest value that can mean "nothing is committed".
     first_commit: Option<Index>,
-    /// A candidate's log has shown which of the two origins its request counts from.
+    /// Whether a vote request has shown which of the two origins applies to vote requests.
     pub is_settled: bool,
 }
 

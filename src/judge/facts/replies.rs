@@ -93,7 +93,8 @@ impl TraceFacts {
         Err(JudgingEnd::Unreadable(why))
     }
 
-    /// Decides whether a reply is a success. One with a higher term makes a leader step down, so it counts as a rejection.
+    /// Decides whether a reply is a success. A reply with a higher term makes the leader step down, so it counts as a
+    /// rejection.
     fn interpret(
         &mut self,
         id: NameId,
@@ -122,7 +123,8 @@ impl TraceFacts {
         TracedReply { success: false, ..self.summarize(id, request, body, may_have_taken_entries) }
     }
 
-    /// Takes the request that a reply without an id answers: one of its kind that has come from that server.
+    /// Removes and returns the request that a reply without an id answers: an unanswered request of the matching kind
+    /// from the reply's destination.
     fn take_request_without_id(
         &mut self,
         message: &TracedMessage,
@@ -157,7 +159,8 @@ impl TraceFacts {
                 && waiting[*position].request.has_same_effect(&first.request)
         };
         if positions.iter().all(is_like_first) {
-            // The next reply may be the one to the first copy, so that must stay.
+            // Remove the last of the equal requests and keep the first, because a later reply may be the one that
+            // answers it.
             server.unanswered.remove(*positions.last()?);
             return Some(first);
         }
@@ -240,7 +243,7 @@ impl TraceFacts {
         }
     }
 
-    /// The highest index that the leader of a term could read into a reply.
+    /// The highest match index that the leader of `term` could infer from a reply.
     fn claimed_index(&self, term: Term, body: &ReplyBody) -> Index {
         // Any number in the reply could be a match index. The caller limits it to what the server can really have.
         let largest_number = body.hints.map(|hints| hints.max).max(body.match_index);

@@ -14,12 +14,13 @@ const SMALLEST_CLUSTER: usize = 3;
 pub struct Runs {
     /// The term and the log of the first vote request.
     first_campaign: Option<(Term, Position)>,
-    /// The first restart after that request and after the latest request of any leader.
+    /// The first restart since both the first vote request and the latest request from a leader.
     first_restart: Option<TraceLine>,
     /// The servers that have restarted since the last request of any kind.
     restarted_together: BTreeSet<NameId>,
     has_had_leader: bool,
-    /// A server that has started since `first_restart` has begun the first election again.
+    /// Whether a server that has started since `first_restart` has asked for votes with the term and log of
+    /// `first_campaign`.
     repeats_first_election: bool,
 }
 

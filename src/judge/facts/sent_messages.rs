@@ -6,9 +6,9 @@ use crate::judge::record::{Index, NameId, RequestKind, Term, TraceLine, ValueHas
 
 /// How many newer messages may be sent while one is still in flight or waits for its reply.
 pub const IN_FLIGHT_MAX: usize = 50_000;
-/// How many newer messages may arrive between two copies of one.
+/// A duplicate delivery is recognised if at most this many other messages have arrived since the original.
 const ARRIVED_MAX: usize = 20_000;
-/// How many different messages with one id are kept. Ids repeat after restarts, and copies get replies of their own.
+/// The most messages that are kept per id. Ids repeat after restarts, and a duplicated request gets several replies.
 const SAME_ID_MAX: usize = 4;
 
 /// A request, with indexes from 1.
@@ -50,7 +50,7 @@ impl TracedRequest {
     }
 }
 
-/// A reply, with what the judge needs of its request.
+/// A reply, together with the fields of its request that the judge needs.
 #[derive(Clone, Copy, Debug)]
 pub struct TracedReply {
     pub kind: RequestKind,
@@ -61,7 +61,7 @@ pub struct TracedReply {
     /// The term that the reply itself carries, if any.
     pub reply_term: Option<Term>,
     pub success: bool,
-    /// How much of the leader's log it lets the leader count as copied.
+    /// The highest match index that the leader may derive from this reply.
     pub credited_index: Index,
     /// Whether it reports success with a match index above `credited_index`.
     pub is_overstated: bool,
@@ -77,7 +77,7 @@ impl TracedReply {
     pub(super) fn supersedes(&self, other: &Self) -> bool {
         let is_same_request = self.request_line == other.request_line
             || (self.term == other.term && self.kind == other.kind);
-        // Any success outranks any rejection; between two of a kind, the credited index decides.
+        // Any success outranks any rejection. Otherwise the credited index decides.
         let rank = |reply: &Self| (reply.success, reply.credited_index);
         is_same_request && rank(self) >= rank(other)
     }
@@ -159,7 +159,7 @@ impl SentMessages {
         matches
     }
 
-    /// The newest message of a key that has arrived, or else the newest.
+    /// Among the messages with this key, returns the newest that has arrived, or the newest of all if none has.
     pub fn get(&self, key: ValueHash) -> Option<SentMessage> {
         let same_id = self.arrived.get(key).or_else(|| self.in_flight.get(key))?;
         same_id.iter().max_by_key(|sent| sent.has_arrived).copied()

@@ -1,7 +1,8 @@
-//! What the trace proves about one server: its term, its votes, and two bounds on its log.
+//! Tracks what the trace proves about one server: its term, its votes, and two bounds on its log.
 //!
-//! The *floor* is the log that it must have: the entries that it confirmed, except those that a later leader may have
-//! replaced. The *ceiling* is the set of logs that it may have, given the entries that reached it and were not replaced.
+//! The *floor* is the log that the server must have: the entries that it confirmed, except those that a later leader
+//! may have replaced. The *ceiling* is the set of logs that it may have, given the entries that it received and that
+//! were not replaced.
 
 use super::logs::{Logs, Position};
 use super::sent_messages::{TracedReply, TracedRequest};
@@ -33,9 +34,10 @@ pub struct Floor {
     pub log: Position,
     /// The line that proves it.
     pub line: TraceLine,
-    /// The log that this line names. `log` is a prefix of it: a later leader may have replaced the rest.
+    /// The log that the server confirmed or sent in `line`. `log` is a prefix of it: a later leader may have replaced
+    /// the rest.
     pub proved_log: Position,
-    /// The server had it at some moment between `since` and `line`.
+    /// The server had `proved_log` at some moment between `since` and `line`.
     pub since: TraceLine,
     /// Whether the server sent these entries as leader, rather than confirmed them as follower.
     pub is_own: bool,
@@ -60,9 +62,9 @@ pub struct UnansweredRequest {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Suspect {
     Restart,
-    /// It accepted an append that ends at this index.
+    /// The server accepted an append that ends at this index.
     Append(Index),
-    /// It rejected an append that follows this index.
+    /// The server rejected an append with this prevLogIndex.
     Rejection(Index),
     Snapshot(Index),
 }
@@ -75,7 +77,7 @@ pub struct Vote {
     pub is_for_leader: bool,
 }
 
-/// A reply that lets the leader of a term count its log as copied up to an index.
+/// A reply that lets the leader of `term` raise the sender's match index to `index`.
 #[derive(Clone, Copy, Debug)]
 pub struct Confirmation {
     pub term: Term,
@@ -89,17 +91,18 @@ pub struct Repeat {
     pub line: TraceLine,
     pub first_index: Index,
     pub last_index: Index,
-    /// Where the log ended before it.
+    /// The log's last index before this append.
     pub old_last_index: Index,
 }
 
 impl Repeat {
-    /// How many of its entries the server had.
+    /// The number of entries in the append that the server already had.
     pub fn overlap(&self) -> Index {
         self.last_index.min(self.old_last_index) - self.first_index + 1
     }
 
-    /// Where one of its entries would be if the whole append had been added to the end of the log.
+    /// The index that the entry for `index` would get if the server wrongly added the whole append to the end of its
+    /// log.
     pub fn duplicate_index(&self, index: Index) -> Option<Index> {
         if (self.first_index..=self.last_index).contains(&index) {
             Some(self.old_last_index + 1 + index - self.first_index)
@@ -128,15 +131,15 @@ pub struct Campaign {
 #[derive(Clone, Copy, Debug)]
 pub struct Start {
     pub line: TraceLine,
-    /// The server had run before it.
+    /// Whether the server had run before this line.
     pub is_restart: bool,
 }
 
-/// A request of a leader, answered with a lower term.
+/// A leader's request that a server answered with a lower term, instead of adopting the leader's.
 #[derive(Clone, Copy, Debug)]
 pub struct UnadoptedTerm {
     pub kind: RequestKind,
-    /// The request's term and its arrival.
+    /// The request's term, and the line in which it arrived.
     pub request: TermAtLine,
     pub reply: TermAtLine,
 }
@@ -185,7 +188,7 @@ pub struct TracedServer {
     pub saved_floor: Floor,
     /// Its log is a prefix of one of these, apart from entries whose leader the trace does not show.
     pub ceiling: Vec<Position>,
-    /// When an append last took a log out of the ceiling.
+    /// The latest accepted append that ruled out one of the logs in `ceiling`.
     pub last_narrowing: TermAtLine,
     /// An upper bound on its commit index, and so on the last index of its snapshot.
     pub commit_max: Index,
@@ -194,16 +197,17 @@ pub struct TracedServer {
     pub repeats: VecDeque<Repeat>,
     /// Of its replies to the leader with the highest term, the one that confirms the most entries.
     pub best_confirmation: Option<Confirmation>,
-    /// Its latest success reply to entries from a stale term: the line, and its log if it did store them.
+    /// The server's latest success reply to entries from a stale term: the reply's line, and the log that the server
+    /// has if it did store them.
     pub stale_success: Option<(TraceLine, Position)>,
     /// The line in which it rejected an append that matches its log, without being accused. A second such rejection is
     /// suspicious.
     pub tolerated_rejection_at: Option<TraceLine>,
     /// Its latest sets of voters; none if the trace names none.
     pub configs: Vec<Vec<NameId>>,
-    /// Its first `members` line did not name it, so it is not one of the initial voters.
+    /// Whether the server joined later: its first `members` line did not list it as a voter.
     pub has_joined: bool,
-    /// An append has replaced entries that it may have had.
+    /// Whether an accepted append may have replaced conflicting entries.
     pub had_conflict: bool,
     pub last_refusal: Option<Refusal>,
     /// When the last message reached it, measured by the number of requests that all servers had sent until then.
@@ -275,7 +279,7 @@ impl TracedServer {
         }
     }
 
-    /// How far its commit index may reach, with the requests that wait for a reply.
+    /// An upper bound on the server's commit index, assuming that its unanswered requests have taken effect.
     pub fn commit_max_with_unanswered(&self) -> Index {
         self.unanswered
             .iter()
@@ -299,7 +303,8 @@ impl TracedServer {
         self.configs.drain(..excess);
     }
 
-    /// A request arrives. If it is a current leader's, the server may from now on delete what that leader lacks.
+    /// Records the arrival of a request. One from a current leader lowers the floors, because the server may now delete
+    /// any entry that this leader lacks.
     pub fn receive(
         &mut self,
         key: ValueHash,
@@ -385,7 +390,8 @@ impl TracedServer {
         }
     }
 
-    /// Removes the logs that an accepted append rules out, which are those without `entry`, the last one that it confirmed.
+    /// Removes from the ceiling the logs that lack `entry`, the last entry that the server confirmed in accepting an
+    /// append.
     pub fn narrow_ceiling(&mut self, entry: Position, accepted: TermAtLine, logs: &Logs) {
         let old_len = self.ceiling.len();
         if self.leader_term <= accepted.term && self.has_bounded_ceiling() {
@@ -396,7 +402,7 @@ impl TracedServer {
         }
     }
 
-    /// The ceiling, with what the requests that wait for a reply may have added.
+    /// The logs in the ceiling, and those that unanswered requests may have produced.
     pub fn possible_logs(&self) -> impl Iterator<Item = Position> {
         let waiting = self.unanswered.iter().map(|received| received.request.max_log);
         self.ceiling.iter().copied().chain(waiting)

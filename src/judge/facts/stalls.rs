@@ -10,17 +10,19 @@ use crate::judge::report::{Evidence, Note, StallFacts};
 use crate::raft::node::event::words::count;
 use std::collections::BTreeMap;
 
-/// A run has stalled if it ends with this many requests for each server that lead to no commit.
+/// A run has stalled if it ends with this many requests per server that lead to no commit.
 const STALLED_REQUESTS_PER_SERVER: u64 = 10;
 /// How many leaders are listed.
 const LEADERS_MAX: usize = 5;
-/// How many rejections in a row make a hint.
+/// This many rejections in a row trigger a hint.
 const REJECTIONS_FOR_HINT: u64 = 20;
-/// How many unanswered requests at the end of a run make a note. Correct servers reach this too, so it proves nothing.
+/// This many unanswered requests at the end of a run trigger a note. Correct servers reach this too, so it proves
+/// nothing.
 const UNANSWERED_FOR_NOTE: u64 = 10;
-/// How many elections without a commit make a hint.
+/// This many elections without a commit trigger a hint.
 const ELECTIONS_FOR_HINT: u64 = 10;
-/// How many make a stall, even if no leader has anything to commit. Tests of elections cause up to about 20 on purpose.
+/// This many elections without a commit count as a stall, even if no leader has anything to commit. Election tests
+/// cause up to about 20 on purpose.
 const ELECTIONS_FOR_STALL: u64 = 50;
 
 #[derive(Debug, Default)]
@@ -36,7 +38,7 @@ pub struct Stalls {
     uncommitted_requests: u64,
     /// For each follower, the rejections in a row that its leader has seen.
     rejections: BTreeMap<NameId, RejectionStreak>,
-    /// For each server, the last vote that it refused although its log is no better.
+    /// For each server, the last vote that it refused although the candidate's log was at least as up to date.
     refused_votes: BTreeMap<NameId, RefusedVote>,
     /// For each server, the requests that have reached it while it was up, since its last reply or its start.
     unanswered: BTreeMap<NameId, Unanswered>,
@@ -44,9 +46,9 @@ pub struct Stalls {
     pub(super) all_requests: u64,
     /// The line of the latest request of any leader.
     leader_request_line: TraceLine,
-    /// A server has replied to a request of a leader that has no entries. Some programs never do.
+    /// Whether any server has replied to a heartbeat. Some programs never do.
     answers_heartbeats: bool,
-    /// The program answers each request at once, or never. It has no lock to wait for.
+    /// Whether the program is single-threaded and answers each request at once or never, so that it cannot deadlock.
     is_prompt: bool,
     elections: Elections,
 }
@@ -57,7 +59,7 @@ struct Elections {
     count: u64,
     first_term: Term,
     last_line: TraceLine,
-    /// The highest term in which a vote request has arrived, and the servers at both ends of these requests.
+    /// The highest term in which a vote request has arrived, and the senders and receivers of that term's requests.
     term: Term,
     participants: Vec<NameId>,
 }
@@ -73,7 +75,7 @@ struct RefusedVote {
 struct Unanswered {
     first_line: TraceLine,
     count: u64,
-    /// How many of them have no entries and are from a leader.
+    /// How many of the unanswered requests are heartbeats.
     heartbeats: u64,
 }
 
@@ -81,7 +83,8 @@ struct Unanswered {
 struct RejectionStreak {
     term: Term,
     count: u64,
-    /// The entries before the first and the latest rejected append, and when the latest rejection arrived.
+    /// The prevLogIndex of the first and the latest rejected append, and the line in which the latest rejection
+    /// arrived.
     first_prev: Index,
     latest_prev: Index,
     line: TraceLine,
@@ -106,7 +109,7 @@ impl Stalls {
         self.is_prompt |= is_prompt;
     }
 
-    /// A server has replied or started, so its count of unanswered requests begins again.
+    /// Resets a server's count of unanswered requests, after it has replied or started.
     pub(super) fn reset_unanswered(&mut self, id: NameId) {
         if let Some(unanswered) = self.unanswered.get_mut(&id) {
             *unanswered = Unanswered::default();
@@ -131,7 +134,7 @@ fn is_heartbeat(request: &TracedRequest) -> bool {
 }
 
 impl TraceFacts {
-    /// A request reaches a server that is up. `is_stale`: it is from a term that the server has left.
+    /// Records a request that reaches a running server. `is_stale` means that the server is already in a higher term.
     pub(super) fn watch_arrival(&mut self, id: NameId, request: &TracedRequest, is_stale: bool) {
         // Many programs ignore stale requests and pre-votes.
         if !is_stale && request.kind != RequestKind::PreVote {
@@ -214,7 +217,7 @@ impl TraceFacts {
         let line = self.line;
         let streak =
             match self.stalls.rejections.get(&follower).filter(|streak| streak.term == term) {
-                // The append had left before the leader knew of the last rejection.
+                // The leader sent this append before the previous rejection arrived, so it had no chance to back off.
                 Some(streak) if reply.request_line < streak.line => return,
                 Some(streak) => {
                     RejectionStreak { count: streak.count + 1, latest_prev: prev, line, ..*streak }
@@ -265,8 +268,8 @@ impl TraceFacts {
         }
     }
 
-    /// A hint on a vote that was refused for no visible reason. The server's own vote request may be written later, so
-    /// this is known only at the end.
+    /// Returns a hint about a vote that was refused for no visible reason. This is decided only at the end of the
+    /// trace, because the server may have voted for itself and logged its own vote request later.
     pub(super) fn refused_vote_hint(&self) -> Option<Note> {
         let mut refused_votes = self.stalls.refused_votes.iter();
         let (id, &RefusedVote { line, term, candidate }) = refused_votes
@@ -296,7 +299,8 @@ impl TraceFacts {
                 self.names.of(*id),
                 first_line.number
             );
-            // A server that still makes requests, or that has no threads, is more likely to ignore them on purpose.
+            // If the server has since sent a higher term, or has no threads, it probably ignores the requests on
+            // purpose.
             let may_hang =
                 !self.stalls.is_prompt && self.servers[id].highest_sent.line < first_line;
             if may_hang {
@@ -311,8 +315,9 @@ impl TraceFacts {
         self.silence_notes().iter().any(|note| !note.is_hint)
     }
 
-    /// The highest committed index, and the line that shows it. If replies allow a higher one, that counts only until any
-    /// leader sends another request, because the leader may never have committed it.
+    /// Returns the highest committed index, and the line that shows it. An index that replies have made committable,
+    /// but that no server has announced, counts only until a leader sends another request: the leader may never have
+    /// committed it.
     pub(super) fn last_commit(&self) -> (Index, Option<TraceLine>) {
         let Commits { committable, committable_at, .. } = self.commits;
         let is_recent = committable_at > Some(self.stalls.leader_request_line);

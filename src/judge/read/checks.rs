@@ -1,8 +1,9 @@
-//! The checks of a reading: whether the fields behave like what they were taken for. A wrong field can accuse a correct
-//! Raft. A *reading* is the list of *choices*: the meanings given to names without a known spelling.
+//! Checks that fields behave as their guessed meanings require, because a misread field can make a correct Raft look
+//! wrong. A *choice* is the meaning given to one name without a known spelling, and the *reading* is the list of all
+//! choices.
 //!
-//! Each check is something that holds in nearly every message of any Raft, also of one with a mistake. It counts only if
-//! it tests a field without a known spelling. The checks miss some wrong readings, so they cannot be used to find one.
+//! Each check is a property of nearly every message in any Raft, even a buggy one. A failure counts only if the check
+//! involves a choice. Some wrong readings pass all checks, so the checks cannot be used to search for the right one.
 
 use super::fields::Source;
 use super::reading::{Choice, Part, Reading, phrases};
@@ -19,7 +20,7 @@ use crate::raft::hash::hash_of;
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::Hash;
 
-/// How many records are checked, from the last one that was read in a new way.
+/// How many records are checked after each new choice.
 const CHECKED_RECORDS: u64 = 2000;
 /// A check that fails in more than this share of its cases refuses the reading.
 const FAILED_PERCENT_MAX: usize = 30;
@@ -50,7 +51,7 @@ enum Check {
 }
 
 impl Check {
-    /// What must hold, and the fields that it tests.
+    /// Returns a description of the checked property, and the fields that it involves.
     fn property_and_fields(self) -> (&'static str, &'static [TraceField]) {
         const TERM: TraceField = TraceField::Term;
         match self {
@@ -109,7 +110,7 @@ impl Check {
 
     /// Whether this check can show that a choice is wrong.
     fn can_refute(self, choice: &Choice) -> bool {
-        // Three things are called term, and two are called last_index.
+        // Requests, replies and entries each have a term. Vote requests and snapshots each have a last index and term.
         let is_about_reply_term =
             matches!(self, Self::VoteHasNoHigherTerm | Self::ReplyTermIsCurrent);
         let is_about_snapshot = self == Self::SnapshotHasEntries;
@@ -189,8 +190,8 @@ struct Tally {
 }
 
 impl Tally {
-    /// Whether the check fails too often for a bug in the traced program: in many cases, or every time.
-    /// `is_strict`: one failure is enough, as when `--field` overrules a known spelling.
+    /// Whether the check fails too often (in many cases, or every time) to be explained by a bug in the traced program.
+    /// With `is_strict`, one failure is enough, as when `--field` overrules a known spelling.
     fn refuses(&self, is_strict: bool) -> bool {
         let failed = self.failed.len();
         let is_common =
@@ -207,7 +208,7 @@ struct Campaign {
     has_vote: bool,
 }
 
-/// A request, as far as its reply is checked against it.
+/// The parts of a request that its reply is checked against.
 #[derive(Clone, Copy, Debug)]
 struct RequestSummary {
     kind: RequestKind,
@@ -223,12 +224,12 @@ struct AppendReply {
     is_yes: bool,
 }
 
-/// What the checked records have shown.
+/// The state collected from the records checked so far.
 #[derive(Debug, Default)]
 struct Observations {
     line: TraceLine,
     tallies: BTreeMap<Check, Tally>,
-    /// The servers whose every request was seen, and that need another's vote.
+    /// The servers that were observed from their start and are not the only voter, so any election they win is visible.
     fully_seen_servers: BTreeSet<NameId>,
     /// The observations began with the trace's first record.
     is_from_start: bool,
@@ -237,7 +238,7 @@ struct Observations {
     /// The term and the command of each entry, by the leader's term and the entry's index.
     terms: BTreeMap<(Term, Index), Term>,
     commands: BTreeMap<(Term, Index), ValueHash>,
-    /// How far the own index of an append's first entry is from `prev_index`.
+    /// The difference between the index field of an append's first entry and `prev_index`.
     own_index_offset: Option<Index>,
     highest_index: Index,
     highest_term: Term,
@@ -246,11 +247,12 @@ struct Observations {
     replies: BTreeMap<ValueHash, AppendReply>,
     /// The last of these replies that has arrived, by leader and follower.
     last_replies: BTreeMap<(NameId, NameId), AppendReply>,
-    /// The choices that the replies to each kind of request were read with. A reply need not say which it answers.
+    /// The choices used to parse replies, by kind of request. They are collected here because a reply alone may not
+    /// show which kind it answers.
     vote_reply_choices: ChoiceSet,
     append_reply_choices: ChoiceSet,
-    /// For replies without ids: the last request that has arrived, by its ends and by whether a leader sent it, and how
-    /// many such requests wait for a reply.
+    /// Used to match replies without ids. Maps (sender, receiver, is from a leader) to the last request that arrived,
+    /// and the number of such requests that are unanswered.
     last_arrivals: BTreeMap<(NameId, NameId, bool), (RequestSummary, u64)>,
 }
 
@@ -262,7 +264,7 @@ pub struct ReadingChecks {
     records_left: u64,
     /// How many choices there were at the last record.
     choice_count: usize,
-    /// The lines that brought a choice and are not judged yet. Merged files are read far ahead.
+    /// The lines that caused a new choice and have not been judged yet. Merged files are read far ahead.
     awaited: Vec<TraceLine>,
     refusal: Option<Doubt>,
 }
@@ -281,7 +283,7 @@ impl Default for ReadingChecks {
 }
 
 impl ReadingChecks {
-    /// A line has been read in a new way.
+    /// Registers a line that caused a new choice. Checking stays open until that line has been judged.
     pub fn await_line(&mut self, line: TraceLine) {
         self.awaited.push(line);
     }
@@ -316,7 +318,7 @@ impl ReadingChecks {
         self.refusal.is_some()
     }
 
-    /// Why the reading cannot be right, by the records so far.
+    /// Returns the reason why the reading is wrong, if the records so far give one.
     pub fn refusal(&self, reading: &Reading) -> Option<Doubt> {
         if self.refusal.is_some() {
             return self.refusal.clone();
@@ -369,8 +371,9 @@ impl Observations {
         }
     }
 
-    /// The request that a reply answers. Without an id, that is the last one to arrive, and it is sure only if no other
-    /// one waits.
+    /// Returns the request that a reply answers, and whether the match is certain. A reply without an id is matched
+    /// with the last request to arrive, which is certain only if no other is unanswered or the program always answers
+    /// at once.
     fn answered(
         &mut self,
         message: &TracedMessage,
@@ -550,7 +553,7 @@ impl Observations {
             let is_known = !self.is_from_start || index <= self.highest_index + 1;
             self.record(Check::MatchIsEnd, case, index >= request.end && is_known);
         }
-        // Replies without ids look alike when they arrive.
+        // Replies without ids can share a key, so their `recv` lines may be impossible to tell apart.
         if request.has_entries && (message.id.is_some() || reply.is_prompt) {
             self.replies.insert(message.key(), AppendReply { answered: request, is_yes });
         }

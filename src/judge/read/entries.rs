@@ -1,4 +1,4 @@
-//! The entries of a request: a list or its length, a struct around either, or a single entry.
+//! Reads the entries of a request. A trace may give a list, its length, an object that wraps either, or a single entry.
 
 use super::TraceReader;
 use super::fields::{Fields, RawField, Source};
@@ -16,7 +16,8 @@ impl TraceReader {
         if fields.has(Entries) {
             return;
         }
-        // A long list may be written as its length, which is harder to recognise.
+        // Reuse the key that held entries before: a long list may be written as its length, which is harder to
+        // recognise.
         if let Some(raw) = fields.unknown.iter().find(|raw| Some(raw.key) == self.nested_entries) {
             fields.assign(Entries, *raw, Source::Words);
             return;
@@ -37,7 +38,8 @@ impl TraceReader {
         }
     }
 
-    /// The field of an object that has the entries, or the object itself if it is one entry. `None` if it may be both.
+    /// Returns the field of `object` that holds the entries, or `object` itself if it is a single entry. `None` if that
+    /// is ambiguous.
     fn entries_in<'j>(
         &mut self,
         object: RawField<'j>,
@@ -46,7 +48,8 @@ impl TraceReader {
         let entry = self.entry_fields(object.value());
         let is_list = |raw: &RawField<'_>| matches!(raw.value(), Json::List(_));
         if entry.has(Term) {
-            // With only an index beside its term, it names a position. With a list, that may be the entries.
+            // An object with only a term and an index is a log position. One with a term and a list may wrap the
+            // entries.
             let has_content = !entry.unknown.is_empty() && !entry.unknown.iter().any(is_list);
             let is_entry = has_content
                 || entry.has(TraceField::Command)
@@ -81,7 +84,7 @@ impl TraceReader {
         is_named_so && prev_object.is_none_or(|prev_object| prev_object.key != object.key)
     }
 
-    /// How many entries a request has, and those that it spells out.
+    /// Returns the number of entries in a request, and the entries themselves if the trace lists them.
     pub(super) fn read_entries(
         &mut self,
         fields: &Fields<'_>,
@@ -110,7 +113,7 @@ impl TraceReader {
         Ok((i64::try_from(items.len()).ok(), entries.collect()))
     }
 
-    /// `index` is the one that follows from the entry's position in its append.
+    /// Reads one entry. `index` is the log index that its position in the append implies.
     fn read_entry(&mut self, item: &Json<'_>, index: Index) -> EntryBody {
         if let Some((command, term)) = libraries::pysyncobj_entry(item, index) {
             self.reading.record_quirk(Entries, "an entry is a list of command, index and term");
@@ -144,7 +147,8 @@ impl TraceReader {
         fields
     }
 
-    /// A program that sends one entry at a time leaves it at its zero value in a heartbeat.
+    /// Reads an entry that is not in a list. A program that sends one entry at a time puts a zeroed entry in its
+    /// heartbeats.
     fn read_single_entry(&mut self, item: &Json<'_>) -> (Option<i64>, Vec<EntryBody>) {
         let entry = self.read_entry(item, 0);
         if entry.term.is_none_or(|term| term <= 0) {
@@ -158,8 +162,8 @@ impl TraceReader {
         (Some(1), vec![entry])
     }
 
-    /// Some programs put a dummy first in the list. It is dropped if its own index shows that, and any other entry that
-    /// cannot be where it stands is a reason to doubt the reading.
+    /// Removes the dummy entry that some programs put first in the list, if its index field identifies it. Reports the
+    /// trace as unclear if any other entry's index or term is impossible at its position.
     pub(super) fn drop_dummy(
         &mut self,
         fields: &Fields<'_>,

@@ -18,7 +18,8 @@ impl TraceReader {
         let server = self.intern_name(field(event, "nid")?)?;
         let name = field(event, "name")?.text().unwrap_or_default();
         if name == "InitState" {
-            // A message is traced before the state behind it is saved, so a restart may take it back.
+            // etcd traces a message before it saves the state that the message reports, so a restart may lose that
+            // state.
             self.events.push(TraceEvent::Start { server, wiped: true, next_apply: None });
         }
         let voters = field(event, "conf")?.items().first().map(Json::items).unwrap_or_default();
@@ -79,7 +80,7 @@ fn read_body(message: &Json<'_>) -> Result<Body, String> {
         "MsgVote" => request(RequestKind::Vote, Some(index), log_term, None, None),
         "MsgApp" => request(RequestKind::Append, Some(index), log_term, commit, Some(entry_count)),
         "MsgHeartbeat" => request(RequestKind::Heartbeat, None, None, commit, None),
-        // A snapshot is written as that many entries after an empty log.
+        // etcd traces a snapshot up to index N as N entries after an empty log.
         "MsgSnap" => request(RequestKind::Snapshot, Some(entry_count), None, None, None),
         "MsgVoteResp" => reply(RequestKind::Vote, None),
         "MsgAppResp" => reply(RequestKind::Append, Some(index)),

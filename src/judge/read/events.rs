@@ -1,4 +1,4 @@
-//! The object of a line: which event it names, and the servers that it is about.
+//! Reads the outer object of a trace line: the kind of event, and the servers involved.
 
 use super::fields::{Fields, option_word};
 use super::json::Json;
@@ -73,7 +73,8 @@ impl TraceReader {
         })
     }
 
-    /// An ordinary log may have a key `raft` too. It matters only if the line names a server.
+    /// Handles an unknown value of the key `raft`. Ordinary log output may use that key too, so the line is ignored
+    /// unless it names a server.
     fn handle_unknown_event(&mut self, word: &str, fields: &Fields<'_>) -> Result<(), String> {
         let word = option_word(word);
         let advice = format!(
@@ -97,7 +98,7 @@ impl TraceReader {
         }
     }
 
-    /// Advice for an object without the key `raft` that has other parts of a trace's line.
+    /// Returns advice for an object that resembles a trace line but lacks the key `raft`.
     pub(super) fn near_miss_advice(
         &self,
         object: &Json<'_>,

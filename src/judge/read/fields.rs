@@ -1,4 +1,4 @@
-//! The fields of one object by their meanings, and the advice for when one is missing.
+//! Stores the fields of one JSON object by meaning, and words the error for a missing field.
 
 use super::json::{Json, JsonMember};
 use super::spellings::{KeyHash, TraceField};
@@ -9,12 +9,12 @@ const LISTED_MAX: usize = 16;
 /// The most characters of a name that are printed.
 const NAME_CHARS_MAX: usize = 200;
 
-/// A field as the line has it.
+/// A field as it appears in the trace, before it is given a meaning.
 #[derive(Clone, Copy, Debug)]
 pub struct RawField<'j> {
     /// The hash of its whole path.
     pub key: KeyHash,
-    /// The object that it is in, by its position in [`Fields::parents`].
+    /// The enclosing object, as an index into [`Fields::parents`].
     pub parent: Option<usize>,
     pub member: &'j JsonMember<'j>,
 }
@@ -46,10 +46,10 @@ pub enum Source {
 /// A field with a meaning.
 #[derive(Clone, Copy, Debug)]
 pub struct KnownField<'j> {
-    /// Of two fields with one meaning, that of the lower rank counts.
+    /// If two fields have the same meaning, the one with the lower rank is used.
     pub rank: u8,
     pub source: Source,
-    /// The value in the line, or the flag that `--field NAME:VALUE` makes of it.
+    /// The field's value. With `--field NAME:VALUE`, a boolean that says whether the value equals `VALUE`.
     pub value: &'j Json<'j>,
     pub raw: RawField<'j>,
 }
@@ -92,8 +92,8 @@ impl<'j> Fields<'j> {
 
     #[cold]
     fn choose(&mut self, field: TraceField, current: KnownField<'j>, offered: KnownField<'j>) {
-        // A program may have a `MsgId` or a `Type` of its own beside the trace's. Its id means nothing to the judge, but
-        // its type may say more, so that is looked at first.
+        // A message may have the program's own `MsgId` or `Type` beside the trace format's `msg_id` or `type`. On a
+        // tie, prefer the format's id, which links the lines, but the program's type, which may be more specific.
         let wins_tie = match field {
             TraceField::Id | TraceField::ReplyTo => offered.raw.name() == field.word(),
             TraceField::Type => current.raw.name() == field.word(),
@@ -143,7 +143,7 @@ impl<'j> Fields<'j> {
         option_word(&names.join("."))
     }
 
-    /// An error if the field is there and is not a whole number.
+    /// Returns the field's number, or `None` if it is missing or `null`. Fails if it is not a whole number.
     pub fn number(&self, field: TraceField) -> Result<Option<i64>, String> {
         let Some(value) = self.get(field) else { return Ok(None) };
         if let Some(number) = value.number() {
@@ -163,7 +163,8 @@ impl<'j> Fields<'j> {
         Err(self.advice(subject, &missing))
     }
 
-    /// Says which fields are missing and which are unknown. It does not pair them: a wrong pair gives a wrong verdict.
+    /// Lists the missing and the unknown fields. It does not suggest which is which, because a wrong guess would lead
+    /// to a wrong verdict.
     pub fn advice(&self, subject: &str, missing: &[TraceField]) -> String {
         let words: Vec<_> = missing.iter().map(|field| field.word()).collect();
         let problem = format!("{subject} has no field for {}", words.join(" or "));
@@ -201,7 +202,8 @@ fn sample(value: &Json<'_>) -> String {
     }
 }
 
-/// A name as part of an option that can be pasted into a shell. `--field` ignores punctuation, so none needs quotes.
+/// Sanitises a name for a suggested `--field` option. Since `--field` ignores punctuation, characters that would need
+/// shell quotes become `_`.
 pub fn option_word(name: &str) -> String {
     let is_safe = |character: char| {
         character.is_alphanumeric() || !character.is_ascii() || "._-".contains(character)

@@ -1,4 +1,5 @@
-//! JSON values that borrow their text. Most of a trace's time is spent here, and `serde_json::Value` copies every key.
+//! JSON values that borrow their text. Parsing takes most of the judge's time, and `serde_json::Value` copies every
+//! key.
 
 use crate::judge::record::ValueHash;
 use crate::raft::hash::hash_of;
@@ -10,7 +11,7 @@ use std::fmt;
 const NUMBER_MAX: i128 = 1 << 53;
 /// The longest text that is read as a number. Any number of 64 bits fits.
 const NUMBER_CHARS_MAX: usize = 20;
-/// How many members an object has room for before it grows.
+/// The initial capacity for an object's members.
 const USUAL_MEMBERS: usize = 8;
 
 /// A key of an object, and its value.
@@ -66,7 +67,7 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// The number times a factor, rounded down.
+    /// The number times a factor, rounded towards zero.
     #[expect(
         clippy::cast_possible_truncation,
         clippy::cast_precision_loss,
@@ -107,8 +108,8 @@ impl<'a> Json<'a> {
         self.members().iter().find_map(|(_, value)| value.assignment())
     }
 
-    /// A hash that survives what encoders do to a value on its way: keys in another order, `5` as `"5"` or `5.0`, and
-    /// `null` as `""`, `[]` or a missing key. All those empty values have the digest 0. The tags 1 to 5 keep the
+    /// Hashes the value, ignoring differences between encoders: the order of keys, `5` versus `"5"` or `5.0`, and
+    /// `null` versus `""`, `[]` or a missing key. All those empty values have the digest 0. The tags 1 to 5 keep the
     /// kinds of values apart.
     pub fn digest(&self) -> ValueHash {
         if let Some(number) = self.integer() {
@@ -134,8 +135,8 @@ impl<'a> Json<'a> {
     }
 }
 
-/// The object that a text begins with, without the commas that stand before a closing bracket, and its length in the
-/// text. `None` if it does not end.
+/// Removes trailing commas from the object at the start of `text`. Returns the result and the object's original length,
+/// or `None` if the object is never closed.
 pub fn without_trailing_commas(text: &str) -> Option<(String, usize)> {
     let mut repaired = String::new();
     let mut depth = 0;

@@ -1,4 +1,4 @@
-//! What the names of fields cannot tell about the messages of etcd, raft-rs, openraft and `PySyncObj`.
+//! Handles the quirks of etcd, raft-rs, openraft and `PySyncObj` that cannot be inferred from field names.
 
 use super::TraceReader;
 use super::fields::{Fields, RawField};
@@ -8,7 +8,7 @@ use super::spellings::TraceField;
 use crate::judge::record::{Index, NameId, Term};
 use crate::raft::hash::hash_of;
 
-/// The types of etcd and raft-rs, which give them the same numbers. All others change neither a vote nor a log.
+/// The message type numbers that etcd and raft-rs share. Unlisted types change neither a vote nor a log.
 const NUMBERED_TYPES: [(i64, &str); 9] = [
     (3, "MsgApp"),
     (4, "MsgAppResp"),
@@ -20,7 +20,7 @@ const NUMBERED_TYPES: [(i64, &str); 9] = [
     (17, "MsgPreVote"),
     (18, "MsgPreVoteResp"),
 ];
-/// The highest number that is taken for such a type.
+/// The highest number that is accepted as a message type of etcd or raft-rs.
 const NUMBERED_TYPES_MAX: i64 = 23;
 
 /// The last index of an empty log in openraft, whose first entry is #0.
@@ -33,7 +33,8 @@ fn find_unknown<'j>(fields: &Fields<'j>, names: &[&str]) -> Option<RawField<'j>>
     fields.unknown.iter().copied().find(|unknown| names.contains(&unknown.name()))
 }
 
-/// Whether this is the one struct that etcd and raft-rs have for all types. Its requests have a `reject` too.
+/// Whether a message is from etcd or raft-rs. They use one struct for all types, so even requests have a `reject`
+/// field.
 pub fn is_etcd_message(word: Option<&str>, fields: &Fields<'_>) -> bool {
     word.is_some_and(|word| word.starts_with("Msg")) && has_log_term(fields)
 }
@@ -56,7 +57,8 @@ pub fn numbered_type(value: &Json<'_>, fields: &Fields<'_>) -> Option<&'static s
     }
 }
 
-/// While a server of raft-rs asks for a snapshot, it rejects every append, and also sends such a no unasked.
+/// Whether a raft-rs reply asks for a snapshot. A server that wants one rejects every append, and also sends rejections
+/// that answer no request.
 pub fn requests_snapshot(fields: &Fields<'_>) -> bool {
     let field = find_unknown(fields, &["request_snapshot", "requestSnapshot"]);
     field.and_then(|field| field.value().number()).is_some_and(|index| index > 0)
@@ -77,7 +79,8 @@ pub fn pysyncobj_entry<'j>(item: &'j Json<'j>, index: Index) -> Option<(&'j Json
     }
 }
 
-/// `PySyncObj` sends a large entry in pieces, without a field for entries. The entry counts with the last piece.
+/// The number of entries in one piece of a large entry, which `PySyncObj` sends without an entries field: 1 for the
+/// last piece, and 0 for the others.
 pub fn entries_in_piece(fields: &Fields<'_>) -> Option<i64> {
     let step = find_unknown(fields, &["transmission"])?.value().text()?;
     if step == "finish" { Some(1) } else { Some(0) }
@@ -111,7 +114,8 @@ pub fn openraft_reply(fields: &Fields<'_>) -> Option<OpenraftReply> {
     })
 }
 
-/// Whether a term stands beside a `node_id`. openraft then orders votes by both, so a term may have several leaders.
+/// Whether the term is in the same object as a `node_id`. openraft then orders votes by both, so a term may have
+/// several leaders.
 fn is_ranked_by_node(fields: &Fields<'_>) -> bool {
     let parent = fields.known(TraceField::Term).and_then(|term| fields.parent_of(term.raw));
     parent.is_some_and(|parent| {
@@ -119,7 +123,7 @@ fn is_ranked_by_node(fields: &Fields<'_>) -> bool {
     })
 }
 
-/// The key of a server's vote in a term, or without a server that of the term's leader.
+/// The key in `openraft_claims` for the vote of `voter` in `term` or, if `voter` is `None`, for the leader of `term`.
 fn claim_key(term: Term, voter: Option<NameId>) -> u64 {
     hash_of((term, voter))
 }
@@ -131,7 +135,7 @@ impl TraceReader {
         }
     }
 
-    /// Called for a reply that says yes. In openraft, such a reply has a term only if it is a vote.
+    /// Records the vote in a success reply. In openraft, a success reply has a term only if it is a vote.
     pub(super) fn watch_openraft_vote(
         &mut self,
         link: Link,
@@ -154,7 +158,8 @@ impl TraceReader {
         term.is_some_and(|term| self.openraft_claims.get(claim_key(term, None)) == Some(&server))
     }
 
-    /// Records who gets a term or a vote. Reports the trace as unclear if another server has it already.
+    /// Records `server` as a term's leader or a vote's recipient. Reports the trace as unclear if a different server is
+    /// already recorded.
     fn record_claim(&mut self, claim_key: u64, server: NameId) {
         match self.openraft_claims.get(claim_key) {
             Some(holder) if *holder != server => self.report_unclear(SEVERAL_LEADERS.to_owned()),

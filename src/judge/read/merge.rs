@@ -1,4 +1,5 @@
-//! Merging files into one trace. Each keeps its own order, and a message arrives only after it was sent; clocks play no part.
+//! Merges files into one trace. The merge keeps each file's order, and puts a message's `send` line before its `recv`
+//! line. It ignores timestamps.
 
 use super::LINE_BYTES_MAX;
 use super::{FileCursor, TraceReader};
@@ -16,7 +17,7 @@ const REMEMBERED_SENDS: usize = 100_000;
 struct File<R> {
     source: Option<Lines<R>>,
     cursor: FileCursor,
-    /// Its logical clock: later than all that its records so far depend on.
+    /// The file's Lamport clock, which exceeds the time of every record that its merged records depend on.
     clock: u64,
 }
 
@@ -38,21 +39,21 @@ fn report_read_error(cursor: &mut FileCursor, error: &io::Error) {
 /// How safe it is to take a record now, from the safest to the least safe.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Readiness {
-    /// It is no arrival, or its message was sent and is not sent again.
+    /// The record is not a `recv` line, or its message has been sent and no upcoming record sends it again.
     Ready,
-    /// It may be the later copy that arrives.
+    /// The request has been sent, but an upcoming record sends it again, and the `recv` line may be for that copy.
     RequestSentAgain,
-    /// A reply's later copy may say more, so replies wait longer than requests.
+    /// The same for a reply. The later copy may confirm more entries, so replies wait longer than requests.
     ReplySentAgain,
-    /// No line sends anything from there, so it comes from a client.
+    /// The sender has no `send` lines at all, so it is probably a client.
     FromUnknownSender,
-    /// No line sends it, so the judge will complain.
+    /// The sender is known, but has no `send` line for this message. The judge will report that.
     NeverSent,
-    /// A record that was read ahead sends it.
+    /// The message's `send` line has been read ahead, but not merged yet.
     NotSentYet,
 }
 
-/// The record with the lowest turn is next.
+/// The priority of a file's next record. The lowest is merged first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Turn {
     readiness: Readiness,
@@ -88,7 +89,7 @@ impl<R: BufRead> Merge<R> {
         }
     }
 
-    /// The lines at which files break off.
+    /// The truncated lines at the ends of the files.
     pub fn torn_lines(&self) -> impl Iterator<Item = TraceLine> {
         self.files.iter().filter_map(|file| file.cursor.torn_line())
     }

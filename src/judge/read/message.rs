@@ -1,4 +1,5 @@
-//! A message: its type, its id, and whether it is a reply. [`super::request`] and [`super::reply`] read the rest.
+//! Reads a message's type and id, and decides whether it is a reply. [`super::request`] and [`super::reply`] read the
+//! rest.
 
 use super::TraceReader;
 use super::fields::{Fields, option_word};
@@ -14,16 +15,16 @@ const CACHED_TYPES_MAX: usize = 32;
 /// How many unknown boolean fields are watched for a change of value.
 const WATCHED_FLAGS_MAX: usize = 100;
 
-/// An append of Raft has at least this many numbers, whatever they are called.
+/// An `AppendEntries` request has at least this many numeric fields, whatever they are called.
 const APPEND_NUMBERS_MIN: usize = 3;
 
-/// What the type of a message says.
+/// The facts that can be inferred from a message's type name.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct MessageType {
     pub meaning: Option<TypeWord>,
-    /// `Some(false)` if it is surely a request's, whatever fields it has.
+    /// Whether the type is a reply's or a request's; `None` if the fields have to decide.
     pub is_reply: Option<bool>,
-    /// It says "the reply to a vote request" and nothing else, unlike `vote_denied`.
+    /// Whether the name just means "vote reply". A name with further words, such as `vote_denied`, does not.
     pub is_plain_vote_reply: bool,
     /// Its sender answers each request at once, or never.
     pub is_prompt: bool,
@@ -36,7 +37,8 @@ pub struct Link {
     pub to: NameId,
 }
 
-/// Whether a type is that of a reply. The short suffixes count only as words: `AppendEntires` is a request.
+/// Whether a type name denotes a reply. Short suffixes such as `res` must be whole words, so that the misspelt
+/// `AppendEntires` is still a request.
 fn is_reply_type(word: &str) -> bool {
     let words = split(word);
     let (Some(first), Some(last)) = (words.first(), words.last()) else { return false };
@@ -48,7 +50,7 @@ fn is_reply_type(word: &str) -> bool {
 }
 
 impl TraceReader {
-    /// `is_sent`: this is a `send` line, which must have all fields of the message. A `recv` line needs only the id.
+    /// Reads a message. A `send` line (`is_sent`) must have all its fields, whereas a `recv` line needs only the id.
     pub(super) fn read_message(
         &mut self,
         link: Link,
@@ -90,7 +92,8 @@ impl TraceReader {
         let reply_to = fields.get(TraceField::ReplyTo);
         let has_any =
             |wanted: &[TraceField]| wanted.iter().any(|field| fields.get(*field).is_some());
-        // Where a reply repeats its request, the two differ only in that the request has `null` for an answer.
+        // Some programs repeat the request's fields in the reply. The request then differs only by its `null` success
+        // field.
         self.has_null_answers |=
             fields.has(TraceField::Success) && !has_any(&[TraceField::Success]);
         let looks_like_reply = has_any(&[TraceField::Success, TraceField::Reject])
@@ -116,7 +119,8 @@ impl TraceReader {
             None if id.is_none() && word.is_none() => {
                 Err(fields.advice("this message", &[TraceField::Id]))
             }
-            // A client's request that a server passes on may keep the client, or its first server, as its sender.
+            // A forwarded client request may still name the client or the first server as its sender, so no `send` line
+            // would match.
             None if word.is_some() && !fields.has(TraceField::Term) => Ok(Body::Ignored),
             None => Ok(Body::Other),
         };
@@ -151,7 +155,8 @@ impl TraceReader {
         tag.map(|(key, _)| Cow::from(&**key))
     }
 
-    /// A second field for the type that names a message of Raft. The first may be the program's own, such as `Type`.
+    /// Looks for a second type field whose value names a Raft message. The first may be the program's own, such as
+    /// `Type`.
     fn other_type_word<'j>(&mut self, fields: &Fields<'j>) -> Option<&'j str> {
         for unknown in &fields.unknown {
             if let Some(word) = unknown.value().text()
@@ -164,7 +169,8 @@ impl TraceReader {
         None
     }
 
-    /// If the program's own type changes between vote requests, some of them may be pre-votes.
+    /// Reports the trace as unclear if the program's own type field differs between vote requests: some may be
+    /// pre-votes.
     fn watch_own_type(&mut self, word: &str, message_type: MessageType, fields: &Fields<'_>) {
         let is_vote_request = message_type.meaning == Some(TypeWord::Raft(RequestKind::Vote))
             && message_type.is_reply.is_none()
@@ -183,7 +189,7 @@ impl TraceReader {
         }
     }
 
-    /// What a type's name says. A trace has only a few types, so the results are cached.
+    /// Interprets a type name. A trace has only a few types, so the results are cached.
     fn classify_type(&mut self, word: &str) -> MessageType {
         if let Some((_, cached)) =
             self.type_cache.iter().find(|(cached_word, _)| cached_word == word)
@@ -212,7 +218,8 @@ impl TraceReader {
         message_type
     }
 
-    /// Handles a message of an unknown type. Without a term it is a client's; with one it may have changed a vote or a log.
+    /// Handles a message of an unknown type. If it has no term, it is assumed to be a client's. Otherwise it is
+    /// reported, because it may have changed a vote or a log.
     fn handle_unknown_type(
         &mut self,
         word: Option<&str>,
@@ -250,8 +257,8 @@ impl TraceReader {
         Ok(())
     }
 
-    /// An unknown flag that changes may turn a vote into a pre-vote, or a yes into a no. `usual_value` is the value that
-    /// raises no doubt; without it, the first one seen.
+    /// Reports the trace as unclear if an unknown boolean field has an unexpected value, because that may mark a
+    /// pre-vote or a rejection. The expected value is `usual_value`, or else the first one seen.
     pub(super) fn watch_flags(
         &mut self,
         fields: &Fields<'_>,
@@ -283,7 +290,7 @@ impl TraceReader {
     }
 }
 
-/// A client's command may be called append too, but it has hardly any numbers.
+/// Whether an "append" is a client's command rather than `AppendEntries`. Such a command has hardly any numeric fields.
 fn is_client_append(message_type: MessageType, fields: &Fields<'_>) -> bool {
     let numbers = || fields.unknown.iter().filter(|unknown| unknown.value().number().is_some());
     message_type.meaning == Some(TypeWord::Raft(RequestKind::Append))

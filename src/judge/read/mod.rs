@@ -1,7 +1,9 @@
-//! The reader: lines of any log in, records out. It skips what is not a trace, and says what it cannot understand.
+//! Parses the lines of a program's log into trace records. It skips other output, and reports trace lines that it
+//! cannot understand.
 //!
-//! This file finds the objects in a line. A field is known by one of its [`spellings`], or else by the [`words`] of its
-//! name. Whatever has no known spelling goes into the [`reading`], which must pass the [`checks`] before a verdict stands.
+//! This file finds the JSON objects in a line. A field is recognised by one of its known [`spellings`], or else its
+//! meaning is guessed from the [`words`] in its name. The list of such guesses is the [`reading`], which must pass the
+//! [`checks`] before a verdict is final.
 
 mod checks;
 mod entries;
@@ -39,9 +41,9 @@ pub const LINE_BYTES_MAX: usize = 4 << 20;
 const TOO_LONG: &str = "this line is longer than 4 MiB; write the number of entries instead of a long list, and leave \
                         out the data of snapshots";
 
-/// How many braces of a line may look like JSON and turn out not to be. Each attempt can take the whole line.
+/// The most opening braces per line that may look like JSON but fail to parse. Each attempt can scan the whole line.
 const FALSE_STARTS_MAX: usize = 16;
-/// How many different things that are not understood are named.
+/// The most distinct problems that are reported as unclear.
 const UNCLEAR_MAX: usize = 8;
 /// How deep a trace's object may be nested in a logger's own JSON.
 const NESTING_MAX: usize = 3;
@@ -50,7 +52,7 @@ const NAME_CHARS_MAX: usize = 60;
 /// How many characters of a command's label are kept.
 const LABEL_CHARS_MAX: usize = 16;
 
-/// Whether a text has a piece of a trace's line that is not complete JSON.
+/// The result of scanning a text: `Torn` if it contains a fragment of a trace line that is not complete JSON.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Scanned {
     Intact,
@@ -65,11 +67,11 @@ impl Scanned {
     }
 }
 
-/// What the files of one trace have in common.
+/// The parser, with the state that all files of one trace share.
 #[derive(Debug)]
 pub struct TraceReader {
     field_names: FieldNames,
-    /// The trace's names, on loan while a line is read.
+    /// The caller's name table, swapped in while a line is read.
     names: NameTable,
     /// The events of the line that is being read.
     events: Vec<TraceEvent>,
@@ -77,32 +79,32 @@ pub struct TraceReader {
     ms: Option<i64>,
     /// Lines that belong to the trace and were not understood.
     pub skipped_lines: u64,
-    /// A type of message that was taken for a client's.
+    /// The first unknown message type without a term. Such messages are assumed to be clients'.
     pub other_type: Option<String>,
     /// The first words of each command, if the window will show them.
     pub labels: Option<BTreeMap<ValueHash, String>>,
-    /// The file's [`FileCursor::unfinished`], on loan while a line is read.
+    /// The current file's [`FileCursor::unfinished`], swapped in while a line is read.
     unfinished: String,
     reading: Reading,
     checks: ReadingChecks,
-    /// What each spelling of a type was found to mean.
+    /// The meaning of each type name seen so far.
     type_cache: Vec<(String, MessageType)>,
-    /// What was reported as not understood.
+    /// The problems that were already reported as unclear.
     unclear: BTreeSet<String>,
-    /// The value that raises no doubt, for each unknown flag in a kind of message.
+    /// The expected value of each unknown boolean field, by kind of message and key.
     watched_flags: BTreeMap<(&'static str, KeyHash), bool>,
     has_appends: bool,
-    /// The field of a nested object that has had entries.
+    /// The key under which a nested list of entries was last found.
     nested_entries: Option<KeyHash>,
-    /// The last list that had real entries began with a dummy.
+    /// Whether the latest list with real entries began with a dummy entry.
     has_dummy_before_entries: bool,
-    /// The highest index that an entry has had in a field of its own.
+    /// The highest value seen in the index field of an append's last entry.
     entry_index_max: Option<Index>,
-    /// A message has had `null` in its field for success.
+    /// Whether any message has had `null` in its success field.
     has_null_answers: bool,
-    /// The first value that a vote request has had in a second field for its type.
+    /// If vote requests have a type field of the program's own beside the trace's, its first value.
     own_vote_type: Option<String>,
-    /// What would make a trace of the first JSON that looks like a part of one.
+    /// Advice on fixing the first JSON object that resembles a trace line but is not one.
     near_miss: Option<String>,
     empty_log: EmptyLog,
     vote_style: Option<VoteStyle>,
@@ -115,7 +117,7 @@ pub struct TraceReader {
 #[derive(Debug, Default)]
 pub struct FileCursor {
     pub line: TraceLine,
-    /// A line that breaks off. That does no harm if it is the last one of its process.
+    /// A truncated line. It is harmless if it is the last line that its process wrote.
     torn: Option<TraceLine>,
     /// The pieces so far of a line that `go test -json` has split.
     unfinished: String,
@@ -127,7 +129,7 @@ impl FileCursor {
         Self { line: TraceLine { file, ..TraceLine::default() }, ..Self::default() }
     }
 
-    /// The line in which the file breaks off, if it ends here.
+    /// Returns the truncated last line, if any, assuming that the file ends here.
     pub fn torn_line(&self) -> Option<TraceLine> {
         if self.torn.is_none() && is_piece_of_trace(&self.unfinished) {
             Some(self.line)
@@ -172,7 +174,7 @@ impl TraceReader {
         }
     }
 
-    /// Checks the reading with a record. Records must come in the order in which they are judged.
+    /// Tests the guessed field meanings against a record. Records must come in the order in which they are judged.
     pub fn check(&mut self, line: TraceLine, event: &TraceEvent) {
         self.checks.check_record(&self.reading, line, event);
     }
@@ -183,12 +185,12 @@ impl TraceReader {
         self.checks.is_open() || self.field_names.unseen_value_error(has_verdict).is_some()
     }
 
-    /// Whether the reading is refused, whatever follows.
+    /// Whether the guessed field meanings have failed a check, so that no further line can help.
     pub fn has_refused(&self) -> bool {
         self.checks.has_refused()
     }
 
-    /// Why the reading cannot be trusted, by the records so far.
+    /// Returns the reason why a field seems to be misread, if the records so far give one.
     pub fn misreading(&self, has_verdict: bool) -> Option<Doubt> {
         let unseen =
             self.field_names.unseen_value_error(has_verdict).map(|why| Doubt { line: None, why });
@@ -206,7 +208,7 @@ impl TraceReader {
         )
     }
 
-    /// What was not read by a known spelling, in a phrase for each type of message.
+    /// Describes how the fields without a known spelling were interpreted, in one phrase per type of message.
     pub fn reading(&self) -> Vec<String> {
         reading::phrases(&self.reading.choices)
     }
@@ -254,7 +256,8 @@ impl TraceReader {
         }
     }
 
-    /// Reads every object of a trace in a text. `depth` counts the strings and objects of loggers around it.
+    /// Reads every trace object in `text`. `depth` is the number of a logger's strings and objects that enclose the
+    /// text.
     fn scan(&mut self, text: &str, depth: usize) -> Result<Scanned, String> {
         if depth == 0
             && let Some(value) = text.trim_start().strip_prefix("\"raft\": ")
@@ -367,7 +370,8 @@ impl TraceReader {
         Ok(scanned)
     }
 
-    /// Reads an event of `go test -json`, which cuts a line into pieces of 1 KiB. One without output ends a test.
+    /// Reads an event of `go test -json`, which cuts a line into pieces of 1 KiB. An event without output ends the
+    /// test, and so also the current line.
     fn read_go_test_output(&mut self, output: Option<&str>) -> Result<Scanned, String> {
         self.unfinished.push_str(output.unwrap_or("\n"));
         if self.unfinished.len() > LINE_BYTES_MAX {
@@ -419,7 +423,8 @@ fn has_src_and_dest(fields: &Fields<'_>) -> bool {
     fields.get(TraceField::Src).is_some() && fields.get(TraceField::Dest).is_some()
 }
 
-/// The rest of a quoted value that has JSON in it, as loggers write `msg="{\"raft\":...}"`, and its length when quoted.
+/// Unescapes JSON that a logger has quoted, as in `msg="{\"raft\":...}"`. `rest` starts at the brace. Returns the text
+/// up to the closing quote, and the number of bytes of `rest` that were consumed.
 fn unquoted(rest: &str) -> Option<(String, usize)> {
     if !rest.starts_with("{\\\"") {
         return None;
@@ -430,7 +435,7 @@ fn unquoted(rest: &str) -> Option<(String, usize)> {
     Some((value.text()?.to_owned(), length_without_added_quote))
 }
 
-/// Whether the text from a brace that begins no JSON to the next brace was part of a line of a trace.
+/// Whether a fragment of invalid JSON, from one opening brace to the next, looks like part of a trace line.
 fn is_piece_of_trace(piece: &str) -> bool {
     let markers =
         ["\"raft\":", "\"raft\\\":", "\"Raft\":", "\"msg_id\":", "\"in_reply_to\":", "\"nid\":"];

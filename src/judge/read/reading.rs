@@ -1,4 +1,5 @@
-//! The reading of a trace: all that was not read by a known spelling. It is checked, and printed under a verdict.
+//! Records a trace's *reading*: the meanings chosen for names without a known spelling. The reading is checked for
+//! plausibility, and printed under a verdict.
 
 use super::fields::{Fields, RawField, Source, option_word};
 use super::json::Json;
@@ -19,7 +20,7 @@ pub enum Part {
 }
 
 impl Part {
-    /// The beginning of its phrase.
+    /// The words that introduce this part's choices in [`phrases`].
     fn prefix(self) -> &'static str {
         match self {
             Self::Line => "",
@@ -33,14 +34,14 @@ impl Part {
     }
 }
 
-/// One thing that was read by its words, by `--field`, or as the quirk of a library.
+/// One interpretation of the trace: guessed from a name's words, given by `--field`, or assumed for a known library.
 #[derive(Debug)]
 pub struct Choice {
     pub part: Part,
     pub field: TraceField,
     pub source: Source,
     subject: Subject,
-    /// `index is prev_index`.
+    /// The description for the user, such as `index is prev_index`.
     text: String,
 }
 
@@ -61,11 +62,11 @@ pub struct Reading {
 }
 
 impl Reading {
-    /// Records those of these fields that have no known spelling.
+    /// Records a choice for each field in `used` that was not recognised by a known spelling.
     pub fn record_fields(&mut self, part: Part, fields: &Fields<'_>, used: &[TraceField]) {
         for field in used {
             let Some(known) = fields.known(*field) else { continue };
-            // A null only stands for an object, whose fields are recorded where they appear.
+            // Skip `null`: it replaces an object, whose fields are recorded from the lines that have them.
             if known.source != Source::Spelling && !matches!(known.value, Json::Null) {
                 let text = || format!("{} is {}", fields.path(known.raw), field.word());
                 self.record(part, *field, known.source, Subject::Key(known.raw.key), text);
@@ -73,7 +74,7 @@ impl Reading {
         }
     }
 
-    /// Records that a text in a reply is taken for a yes or a no.
+    /// Records that a string in a reply is interpreted as success or failure.
     pub fn record_answer<'j>(&mut self, fields: &Fields<'j>, raw: RawField<'j>, is_yes: bool) {
         let text = || {
             let value = short(raw.value().to_string().as_bytes());
@@ -88,7 +89,7 @@ impl Reading {
         );
     }
 
-    /// Records that a library's quirk is assumed. `field` is the one that is misread if the trace does not have it.
+    /// Records that a library's quirk is assumed. If the assumption is wrong, `field` is misread.
     pub fn record_quirk(&mut self, field: TraceField, text: &'static str) {
         self.record(Part::Line, field, Source::Words, Subject::Quirk(text), || text.to_owned());
     }

@@ -1,4 +1,4 @@
-//! A reply: whether it says yes, its term, and the numbers that may describe its sender's log.
+//! Reads a reply: whether it reports success (a *yes*), its term, and any numbers that may describe its sender's log.
 
 use super::TraceReader;
 use super::fields::{Fields, Source};
@@ -20,7 +20,7 @@ const YES_TEXTS: [&str; 3] = ["success", "granted", "votegranted"];
 /// A longer text is not read as a yes or a no.
 const ANSWER_BYTES_MAX: usize = 40;
 
-/// How the replies to vote requests have said yes so far.
+/// How the traced program distinguishes a granted vote from a refused one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum VoteStyle {
     /// Every reply has a field for success.
@@ -44,7 +44,7 @@ impl TraceReader {
         self.reading.used = 0;
         self.field_names.fill_in(fields, Term, words::REPLY_TERM);
         let mut term = fields.number(Term)?;
-        // A reply that repeats its request has its own term beside its answer.
+        // If a reply repeats its request's fields, the reply's own term is in the same object as the success field.
         if self.has_null_answers
             && let Some(answer) = fields.known(Success).and_then(|it| fields.parent_of(it.raw))
         {
@@ -70,7 +70,8 @@ impl TraceReader {
         if success == Ok(true) {
             self.watch_flags(fields, "replies that say yes", None);
             self.watch_openraft_vote(link, term, fields);
-            // A reply without a type may have an `index` that is a hint, and is 0 in a yes.
+            // Read a bare `index` as the match index only if the type is known. Otherwise it may be a conflict hint,
+            // which is 0 on success.
             if kind == Some(RequestKind::Append) && !fields.has(Match) {
                 fields.release(&[LastIndex, PrevIndex]);
                 self.field_names.fill_in(fields, Match, words::BARE_INDEX);
@@ -79,7 +80,8 @@ impl TraceReader {
         let mut match_index = fields.get(Match).and_then(Json::number);
         match openraft {
             Some(OpenraftReply::PartialSuccess(index)) => match_index = Some(index),
-            // It has heard of a rival in the same term, which says nothing about its log.
+            // The sender has heard of a rival in the same term. Drop the term, so that this is not read as a log
+            // mismatch.
             Some(OpenraftReply::HigherVote) if self.leads_in_openraft(link.to, term) => {
                 term = None;
             }
@@ -89,7 +91,7 @@ impl TraceReader {
             if !fields.has(TraceField::ReplyTo) {
                 return Ok(Body::Ignored);
             }
-            // Without a term, a no says nothing about the log.
+            // Drop the term, so that the rejection is not read as a log mismatch.
             term = None;
         }
         self.reading.record_fields(Part::Reply, fields, &[Term, Success, Reject, Match]);
@@ -117,7 +119,7 @@ impl TraceReader {
         {
             fields.assign(Success, flag, Source::Words);
         }
-        // `--field` comes before a known spelling of the opposite.
+        // Prefer the success field, unless only the reject field was named with `--field`.
         let is_custom =
             |field| fields.known(field).is_some_and(|known| known.source != Source::Spelling);
         let by_priority = if is_custom(Reject) && !is_custom(Success) {
@@ -212,7 +214,7 @@ fn text_as_answer(text: &str) -> Option<bool> {
     if is_no { Some(false) } else { None }
 }
 
-/// The range of a reply's other positive numbers.
+/// The range of the positive numbers in a reply's index fields and unknown fields.
 fn hints(fields: &Fields<'_>) -> Option<HintRange> {
     let positions =
         [Match, LastIndex, PrevIndex, Commit].into_iter().filter_map(|field| fields.get(field));

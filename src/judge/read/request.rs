@@ -1,4 +1,4 @@
-//! A request: Figure 2's fields of a vote request, an append or a snapshot. One that is needed and missing is an error.
+//! Reads the fields of a vote request, an append or a snapshot (Figure 2). A missing required field is an error.
 
 use super::TraceReader;
 use super::fields::{Fields, Source};
@@ -16,10 +16,11 @@ use std::collections::BTreeSet;
 /// How many lengths of appends to an empty log are remembered.
 const LENGTHS_MAX: usize = 64;
 
-/// Which index a `null` stands for: the one before the first entry, which may be #0 or #1.
+/// The index that `null` stands for in a trace: -1 if the first entry is #0, or 0 if it is #1.
 #[derive(Debug)]
 pub enum EmptyLog {
-    /// Taken for 0, as in the paper. These numbers of entries have followed it.
+    /// Not known yet, and assumed to be 0, as in the paper. Holds the entry counts of appends with a `null` previous
+    /// index.
     Assumed(BTreeSet<i64>),
     Settled(Index),
 }
@@ -78,7 +79,8 @@ impl TraceReader {
         self.request_with_entry(kind, fields, [LastIndex, LastTerm])
     }
 
-    /// `kind` is what its type says. The fields decide whether it is an append, a heartbeat or a snapshot.
+    /// Reads a request whose type name suggests `kind`. Its fields decide whether it is an append, a heartbeat or a
+    /// snapshot.
     fn read_append(
         &mut self,
         kind: RequestKind,
@@ -93,7 +95,7 @@ impl TraceReader {
         let has_entries = fields
             .get(Entries)
             .is_some_and(|entries| !entries.items().is_empty() || entries.number() > Some(0));
-        // Some programs have one type for both, and leave the log out of a heartbeat.
+        // Some programs use one type for appends and heartbeats, and leave the log fields out of a heartbeat.
         let is_heartbeat = match kind {
             RequestKind::Heartbeat => !has_entries && (is_absent(PrevIndex) || is_absent(PrevTerm)),
             // Both fields are there, but as `null`.
@@ -132,13 +134,14 @@ impl TraceReader {
         fields.release(&[LastIndex, LastTerm, Match]);
         self.field_names.fill_in(fields, PrevIndex, words::PREV_INDEX);
         self.field_names.fill_in(fields, PrevTerm, words::PREV_TERM);
-        // Where all types share one struct, a heartbeat has these two as well, and they mean nothing.
+        // If all types share one struct, a heartbeat also has `index` and `log_term`, but they mean nothing there.
         if kind == RequestKind::Append {
             self.field_names.fill_in_bare(fields, [PrevIndex, PrevTerm]);
         }
     }
 
-    /// Whether an append names no entry and brings none. Until one append was read, unknown names may be the reason.
+    /// Whether an "append" without a previous entry and without entries is really a snapshot. Until a normal append has
+    /// been read, those fields may just have unknown names, so another field must then mention a snapshot.
     fn is_snapshot_in_append(&mut self, fields: &Fields<'_>) -> bool {
         if [PrevIndex, PrevTerm, Entries].into_iter().any(|field| fields.has(field)) {
             return false;
@@ -159,7 +162,7 @@ impl TraceReader {
         for (field, patterns) in
             [(LastIndex, words::SNAPSHOT_INDEX), (LastTerm, words::SNAPSHOT_TERM)]
         {
-            // Beside `LastSnapshotIndex`, a `LastLogIndex` is the end of the leader's log.
+            // If there is both a `LastSnapshotIndex` and a `LastLogIndex`, the latter is the end of the leader's log.
             let is_log_end = fields.known(field).is_some_and(|known| {
                 known.source == Source::Spelling
                     && self.field_names.words(fields, known.raw).path & SNAPSHOT == 0
@@ -184,7 +187,7 @@ impl TraceReader {
         Ok(body)
     }
 
-    /// A request with its term and the entry that these two fields name. A `null` is the empty log.
+    /// Reads a request's term, and the log position in `index_field` and `term_field`. `null` means the empty log.
     fn request_with_entry(
         &mut self,
         kind: RequestKind,
@@ -255,7 +258,7 @@ impl TraceReader {
     }
 }
 
-/// Fails with advice unless a request has a term, and these fields. They may be `null`.
+/// Fails with advice unless a request has a term and the `needed` fields. The latter may be `null`.
 fn require_term_and(
     fields: &Fields<'_>,
     subject: &str,

@@ -1,4 +1,5 @@
-//! Known spellings: what a key of a trace means. Case and punctuation do not count, and `--field` adds custom names.
+//! Maps the known spellings of a trace's keys to their meanings. Case and punctuation are ignored, and `--field` adds
+//! custom names.
 
 use super::fields::{Fields, KnownField, RawField, Source, option_word};
 use super::json::Json;
@@ -23,7 +24,8 @@ struct FieldRow {
     spellings: &'static str,
 }
 
-/// Declares [`TraceField`] and its spellings. Of two spellings in one object the earlier counts; the first is its name.
+/// Declares [`TraceField`] and its spellings. A field's first spelling is its canonical name. If an object uses two
+/// spellings of one field, the one listed earlier wins.
 macro_rules! fields {
     ($($field:ident in $($scope:ident)|+ = $spellings:literal;)*) => {
         /// What a key can mean.
@@ -70,7 +72,7 @@ fields! {
     Ignore in Body | Entry = "ignore leadership_transfer leader_transfer transfer force done";
 }
 
-/// Outside an entry, these name the term of some entry and not that of the sender.
+/// Spellings of `term` that apply only inside an entry. In a message body, they do not mean the sender's term.
 const ENTRY_SPELLINGS: [&str; 2] = ["log_term", "entry_term"];
 
 /// Keys whose objects count as part of the body.
@@ -81,9 +83,9 @@ const WRAPPERS: [&str; 11] = [
 
 /// The rank of a name from `--field`. Known spellings follow it, from 1.
 const CUSTOM_RANK: u8 = 0;
-/// Added to the rank of a spelling inside a wrapper, so that one outside comes first.
+/// Added to the rank of a key inside a wrapper, so that a key outside the wrapper wins.
 const WRAPPED_RANK: u8 = 100;
-/// How many paths have their words kept.
+/// The capacity of the cache for [`FieldNames::words`].
 const CACHED_PATHS_MAX: usize = 4096;
 /// How many other values are named if the value of a `--field NAME:VALUE` never occurs.
 const OTHER_VALUES_MAX: usize = 6;
@@ -101,7 +103,7 @@ impl TraceField {
     }
 }
 
-/// What the value of `raft` says.
+/// The kind of event, as given by the value of the key `raft`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum EventWord {
     Start,
@@ -123,7 +125,7 @@ const EVENT_WORDS: [(EventWord, &str); 7] = [
     (EventWord::Ignore, "ignore"),
 ];
 
-/// What the type of a message says.
+/// The meaning of a message's type name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TypeWord {
     Raft(RequestKind),
@@ -131,7 +133,7 @@ pub enum TypeWord {
     Ignore,
 }
 
-/// A type is known by the first of these words that it contains.
+/// A type name gets the meaning of the first row with a word that the name contains.
 const TYPE_WORDS: [(TypeWord, &str); 6] = [
     (TypeWord::Raft(RequestKind::PreVote), "prevote prerequestvote"),
     (TypeWord::Raft(RequestKind::Vote), "vote"),
@@ -147,7 +149,8 @@ pub fn normalize(name: &str) -> String {
 }
 
 fn normalized_bytes(name: &str) -> impl Iterator<Item = u8> {
-    /// Each byte in lower case, or 0 if it does not count. Every key of a trace passes here.
+    /// Maps each byte to lower case, or to 0 if it is ignored. This is a table because it is used for every key of a
+    /// trace.
     static FOLDED: [u8; 256] = {
         let mut folded = [0; 256];
         let mut byte = u8::MAX;
@@ -162,7 +165,7 @@ fn normalized_bytes(name: &str) -> impl Iterator<Item = u8> {
     name.bytes().map(|byte| FOLDED[usize::from(byte)]).filter(|byte| *byte != 0)
 }
 
-/// The FNV hash of a name's letters. The key of a nested field continues that of its parent.
+/// The FNV hash of a normalised name. For a nested field, it covers the names along the whole path.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct KeyHash(u64);
 
@@ -193,7 +196,8 @@ enum SpellingKind {
     Type(KeyHash, TypeWord),
 }
 
-/// `NAME:VALUE=MEANING`: a flag that is true if the key has this value, and what the trace has had there so far.
+/// An option `NAME:VALUE=MEANING`, which sets `flag` if the key has this value. Also tracks the values seen, to detect
+/// typos.
 #[derive(Clone, Debug)]
 struct CustomFlag {
     key: KeyHash,
@@ -206,11 +210,11 @@ struct CustomFlag {
 }
 
 impl CustomFlag {
-    /// Returns whether a value is this one, and remembers what has occurred.
+    /// Returns whether `value` is the option's value, and records that it was seen.
     fn observe(&mut self, value: &Json<'_>) -> bool {
         let text = value.to_string();
         let is_equal = text == self.value;
-        // `true` is no typo, even if the flag is always false.
+        // For a boolean field, `NAME:true` is not a typo even if the field is always false.
         let is_boolean = matches!(value, Json::Bool(_)) && self.value.parse::<bool>().is_ok();
         self.has_occurred |= is_equal || is_boolean;
         if !self.has_occurred && self.other_values.len() < OTHER_VALUES_MAX {
@@ -335,7 +339,7 @@ impl FieldNames {
         self.events.iter().find(|(event_key, _)| *event_key == key).map(|(_, event)| *event)
     }
 
-    /// What `--field type:WORD` says of a type.
+    /// The meaning that `--field type:WORD` gives to a type name.
     pub fn custom_type(&self, word: &str) -> Option<TypeWord> {
         let key = KeyHash::of(word);
         self.custom.iter().find_map(|spelling| match spelling {
@@ -371,7 +375,8 @@ impl FieldNames {
         meaning.is_some_and(|(_, field)| *field == TraceField::Type)
     }
 
-    /// Whether a `--field` gives this meaning to a field. Several may name it, each for another type of message.
+    /// Whether a `--field` option gives `raw` the meaning `field`. One key can have several meanings, each for a
+    /// different type of message.
     pub fn has_custom_meaning(&self, raw: RawField<'_>, field: TraceField) -> bool {
         self.custom.iter().any(|spelling| match *spelling {
             SpellingKind::Field(key, meaning) if meaning == field => {
@@ -381,8 +386,9 @@ impl FieldNames {
         })
     }
 
-    /// Why a `--field NAME:VALUE` is not to be trusted: the field has had only other values. No verdict may rest on
-    /// that. A trace may pass without a rare value, but not if every reply was read as a no.
+    /// Returns an error if the `VALUE` of a `--field NAME:VALUE` never occurs although the field does, which suggests a
+    /// typo. With a verdict, that is always an error. Without one, the value may just be rare, so it is an error only
+    /// if no reply was read as a success.
     pub fn unseen_value_error(&self, has_verdict: bool) -> Option<String> {
         let flags = || {
             self.custom.iter().filter_map(|spelling| match spelling {
@@ -411,7 +417,7 @@ impl FieldNames {
         fields
     }
 
-    /// The words of a field's path. Every line has the same few paths, so they are kept.
+    /// The words of a field's path. Every line has the same few paths, so they are cached.
     pub fn words(&mut self, fields: &Fields<'_>, raw: RawField<'_>) -> NameWords {
         if let Some(words) = self.words.get(&raw.key) {
             return *words;
@@ -477,7 +483,8 @@ impl FieldNames {
         }
     }
 
-    /// The value itself, or the flag that `--field NAME:VALUE` makes of it.
+    /// If `--field NAME:VALUE` options name this key, returns whether one of them matches `value`. Otherwise returns
+    /// `value`.
     fn apply_custom_flag<'j>(&mut self, key: KeyHash, value: &'j Json<'j>) -> &'j Json<'j> {
         let mut result = value;
         let mut has_matched = false;

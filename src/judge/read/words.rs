@@ -1,7 +1,9 @@
-//! Names without a known spelling, read by their words: `LeaderPrevLogIndex`, `last_log_id.leader_id.term`.
+//! Guesses the meaning of an unknown field from the words in its name, as in `LeaderPrevLogIndex` or
+//! `last_log_id.leader_id.term`.
 //!
-//! What a name means depends on the type of its message. A field is taken only if it is the one candidate, and
-//! [`super::checks`] then tests the choice. Values play no part in it, because fields mimic one another.
+//! The meaning depends on the type of message. A field is chosen only if no other fits equally well, and
+//! [`super::checks`] then tests the choice. Values are checked only for their type, because different fields often hold
+//! similar numbers.
 
 use super::fields::{Fields, RawField, Source};
 use super::json::Json;
@@ -25,9 +27,9 @@ pub const ID: Words = 1 << 8;
 pub const VOTE: Words = 1 << 9;
 pub const YES: Words = 1 << 10;
 pub const NO: Words = 1 << 11;
-/// It names something that Figure 2's messages do not have.
+/// Words for things that Figure 2's messages do not have, such as `next` or `hint`.
 pub const FOREIGN: Words = 1 << 12;
-/// It says whose field this is, or nothing at all.
+/// Words that only name the field's owner, such as `leader`, or add no meaning, such as `msg`.
 pub const FILLER: Words = 1 << 13;
 pub const UNKNOWN: Words = 1 << 14;
 
@@ -100,7 +102,7 @@ fn kinds_of(word: &str) -> Words {
     }
     match kinds {
         0 => UNKNOWN,
-        // `xterm` is not just a term.
+        // A word that only ends in `term`, such as the conflict hint `xterm`, has an unknown part too.
         TERM if !word.starts_with("term") => TERM | UNKNOWN,
         INDEX if !word.starts_with('i') => INDEX | UNKNOWN,
         kinds => kinds,
@@ -121,9 +123,9 @@ fn matches_glob(word: &str, glob: &str) -> bool {
 #[derive(Clone, Copy, Debug)]
 pub struct NameWords {
     pub path: Words,
-    /// Those of its last part.
+    /// The words of the path's last segment.
     pub last: Words,
-    /// It holds the whole message, so its name says nothing about the fields in it.
+    /// Whether the field wraps the whole message, so that its name says nothing about the fields inside.
     pub is_wrapper: bool,
 }
 
@@ -160,7 +162,7 @@ const fn exactly(words: Words) -> Pattern {
     pattern(words, Words::MAX)
 }
 
-/// Words that make a name mean another position than the wanted one. A pattern allows those that it requires.
+/// Words that say which log position a name refers to. A pattern forbids all of them except those that it requires.
 const OTHER_POSITIONS: Words = COMMIT | SNAPSHOT | NODE | PREV | LAST;
 const NOT_OWN_TERM: Words = PREV | LAST | COMMIT | LOG | SNAPSHOT | INDEX;
 
@@ -214,7 +216,7 @@ impl Pattern {
     }
 
     fn fits(self, field: TraceField, words: Words, value: &Json<'_>) -> bool {
-        // `"prev": null` stands where an object with an index and a term would.
+        // `"prev": null` replaces an object with an index and a term, so its path lacks the words `index` and `term`.
         let is_null_position = matches!(value, Json::Null)
             && self.required & (PREV | LAST) != 0
             && words & (INDEX | TERM) == 0;
@@ -279,7 +281,8 @@ impl FieldNames {
         }
     }
 
-    /// Fills in a position from fields named just `log_term` and `index`. Without the former, `index` may number a server.
+    /// Fills in a log position from fields named just `log_term` and `index`. If there is no `log_term`, `index` is not
+    /// used, because it may be a server's number.
     pub fn fill_in_bare(
         &mut self,
         fields: &mut Fields<'_>,
@@ -294,7 +297,8 @@ impl FieldNames {
         }
     }
 
-    /// The one flag of a reply whose name says that it means yes, such as `IsVote`; without a flag, the one number.
+    /// Finds a reply's only boolean field whose name suggests success, such as `IsVote`. If there is no such boolean,
+    /// finds the only such integer field.
     pub fn success_flag<'j>(&mut self, fields: &Fields<'j>) -> Option<RawField<'j>> {
         const OTHER_SUBJECT: Words = NO | PREV | LAST | INDEX | TERM | COMMIT | SNAPSHOT;
         let mut flags = Vec::new();
@@ -306,7 +310,7 @@ impl FieldNames {
             }
             match unknown.value() {
                 Json::Bool(_) => flags.push(*unknown),
-                // `VotedFor` is a server, and `VoteCount` no answer.
+                // Exclude names such as `VotedFor` and `VoteCount`, which hold a server or a count.
                 Json::Integer(_) if words.last & (FOREIGN | ID | NODE) == 0 => {
                     numbers.push(*unknown);
                 }

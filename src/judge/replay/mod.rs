@@ -1,4 +1,5 @@
-//! Replay: a judged trace as steps for the window. Each step keeps what was proved about its server at that line.
+//! Turns a judged trace into steps that the window can replay. Each step stores what the trace has proved about its
+//! server up to that line.
 
 mod recorder;
 
@@ -15,7 +16,7 @@ use std::io::BufRead;
 pub use super::facts::sent_messages::SentContent;
 pub use super::record::RequestKind;
 
-/// What a server's latest messages show it to be.
+/// A server's role, as inferred from its latest messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum SeenRole {
     /// It has neither led, followed nor asked for votes in this term since its last start.
@@ -72,7 +73,7 @@ pub enum LogCell<'a> {
 pub enum Certainty {
     MayHave,
     MustHave,
-    /// It must have it, and a leader has announced it as committed.
+    /// The server must have the entry, and a leader has announced it as committed.
     Committed,
 }
 
@@ -84,7 +85,7 @@ pub enum StepKind {
     Members,
     /// The index as the trace writes it.
     Apply(Index),
-    /// `arrives`: how many steps later; `None` if no step shows that.
+    /// The message arrives `arrives` steps later; `None` if no step shows its arrival.
     Send {
         to: NameId,
         content: SentContent,
@@ -101,7 +102,7 @@ pub enum StepKind {
 #[derive(Clone, Debug)]
 pub struct TraceStep {
     pub line: TraceLine,
-    /// Its time in milliseconds; that of a wall clock counts from the file's first line.
+    /// The time in milliseconds. Wall-clock times are made relative to the file's first line.
     pub ms: Option<i64>,
     pub text: Box<str>,
     pub server: NameId,
@@ -109,11 +110,11 @@ pub struct TraceStep {
     pub act: StepKind,
     /// What is proved about its server after this step.
     pub known: ProvedState,
-    /// It changes a role or a term, refuses a vote or rejects an append.
+    /// Whether the step changes a role or a term, refuses a vote or rejects an append.
     pub is_notable: bool,
     /// The highest entry that a leader has announced as committed by this step.
     committed: Position,
-    /// What an `apply` line says besides its index.
+    /// The flags `snapshot` and `crashed` of an `apply` line.
     applies_snapshot: bool,
     is_from_crashed_process: bool,
 }
@@ -124,7 +125,7 @@ pub struct TraceReplay {
     /// In the order of their names.
     pub servers: Vec<NameId>,
     pub judgement: TraceJudgement,
-    /// A part of [`Self::judgement`], under the name that was released.
+    /// A copy of part of [`Self::judgement`], kept for compatibility.
     #[doc(hidden)]
     pub report: TraceReport,
     /// Whether earlier steps were left out.
@@ -246,7 +247,7 @@ impl TraceReplay {
         Some(label)
     }
 
-    /// What a step's line says, and nothing about why.
+    /// Describes what happens in a step, without giving reasons.
     pub fn sentence(&self, step: &TraceStep) -> String {
         let names = &self.judge.facts.names;
         let action = match step.act {

@@ -16,7 +16,7 @@ const STEPS_MAX: usize = 100_000;
 /// How much of each line is kept, in bytes.
 const TEXT_BYTES_MAX: usize = 1000;
 
-/// A larger time is a date, which is shown relative to the file's first line.
+/// A larger value of `ms` is treated as a wall-clock time, and shown relative to the file's first line.
 const WALL_CLOCK_MIN: i64 = 1_000_000_000;
 
 #[derive(Default)]
@@ -30,7 +30,7 @@ pub(super) struct StepRecorder {
     furthest_sent: BTreeMap<Term, Position>,
     /// For each file, the numbers and texts of the lines that were read and are not judged yet.
     texts: BTreeMap<u32, VecDeque<(u32, Box<str>)>>,
-    /// For each file, the time from which its clock is shown.
+    /// For each file, the offset that is subtracted from its times.
     epochs: BTreeMap<u32, i64>,
 }
 
@@ -179,11 +179,12 @@ fn state_after(
     ProvedState { role, term, vote, applied, floor: proved_floor(server), ceiling }
 }
 
-/// A server's role is what it last acted as: a message that has only reached it proves nothing.
+/// Infers a server's role from the messages that it sends. A received message proves nothing, as it may not be handled
+/// yet.
 fn role_after(step: &StepKind, previous: ProvedState, term: Term) -> SeenRole {
     match step {
         StepKind::Start | StepKind::Restart => SeenRole::Unknown,
-        // A request may have been made before the server moved on.
+        // Ignore requests from lower terms: they may have been built before the server's term rose.
         StepKind::Send { content: SentContent::Request(request), .. } if request.term >= term => {
             match request.kind {
                 RequestKind::PreVote => SeenRole::Unknown,
@@ -211,7 +212,7 @@ fn proved_floor(server: &TracedServer) -> Position {
     if server.is_down {
         return server.saved_floor.log;
     }
-    // The log that it asked for votes with stays until a leader reaches it.
+    // A candidate keeps the log in its vote request until it hears from a leader.
     let term = server.highest_sent.term;
     if let Some(campaign) = server.campaigns.get(&term)
         && server.restart_after(campaign.line).is_none()
