@@ -200,7 +200,7 @@ fn is_crash_of_same_node(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     earlier.node == event.node && earlier.fact.is_crash()
 }
 
-/// This is the cause of a node counting itself, which it does once its own disk has synced.
+/// A node counts its own vote or copy once its disk has synced, so the sync is the cause of that event.
 fn is_sync_of_same_node(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     earlier.node == event.node && matches!(earlier.fact, Fact::Durable { .. })
 }

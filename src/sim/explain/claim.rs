@@ -1,4 +1,4 @@
-//! Claims: the assertions of answers, panes and sheets, as values.
+//! Defines claims: the statements that explanations make about the cluster, as values that tests can check.
 //!
 //! [`Facts`] makes a claim whenever it returns something for display, and [`Facts::observed_by`] collects them. The tests
 //! check each claim against a second Raft implementation, and each prediction by running on. After a variant is added,
@@ -31,7 +31,7 @@ pub enum Claim {
     Replies(u64, Tally),
     /// The voters that a server reaches in both directions.
     Reached(Tally),
-    /// The best reach of any server that could lead.
+    /// The voters that the best-connected possible leader reaches.
     BestReach(Tally),
     /// Whether nothing new can be committed until a fault is repaired. If false, a server that could lead reaches a
     /// majority. That does not promise that waiting brings a leader.
@@ -48,7 +48,7 @@ pub enum Claim {
         with: Index,
         leader: NodeId,
     },
-    /// Whether an entry is committed depends on this leader: no leader of a lower term commits it.
+    /// The entry's commitment depends on this leader: no leader of a lower term will commit it.
     DependsOn(LogPosition, NodeId),
     /// Whether a server uses the configuration in its entry at an index.
     InForce(NodeId, Index, bool),
@@ -75,7 +75,8 @@ pub enum Claim {
     Timer(NodeId, TimerStatus),
     /// The number of requests that wait at a server.
     Waiting(NodeId, usize),
-    /// The reference server, the servers whose stores differ from its, the first differing keys, and whether more differ.
+    /// The reference server, the servers whose stores differ from the reference, the first differing keys, and whether
+    /// more keys differ.
     StoresDiffer(NodeId, NodeSet, Vec<Vec<u8>>, bool),
     /// A leader that hears nothing more steps down after this many ticks of its own clock.
     StepsDown(NodeId, u64),

@@ -57,7 +57,7 @@ impl<'a> Facts<'a> {
     /// Whether nothing new can be committed until a fault is repaired.
     pub fn has_no_quorum(&self) -> bool {
         let best = self.reach.best();
-        // With `alive-or-not` off, the majority shrinks as the others fall silent.
+        // With `alive-or-not` off, silent servers stop counting, so the required majority shrinks.
         let majority_shrinks =
             !self.view.rules().is_on(RuleName::AliveOrNot) && !best.counted().is_empty();
         let has_no_quorum =
@@ -104,8 +104,8 @@ impl<'a> Facts<'a> {
 }
 
 impl Explanation {
-    /// Replaces "too few copies" if the entry is from before `leader_term`, which the event does not carry. More copies
-    /// would not commit such an entry (Figure 8). Call it only if `commit-own-term-only` was on.
+    /// Corrects the reason "too few copies" for an entry from before `leader_term`: more copies would not commit it
+    /// (Figure 8). The event does not carry the leader's term. Call this only if `commit-own-term-only` was on.
     pub(crate) fn allow_for_leader_term(&mut self, event: &ClusterEvent, leader_term: Term) {
         if let Fact::Node(Event::CommitHeld { index, term, why, .. }) = event.fact
             && matches!(why, CommitHold::Minority { .. })

@@ -1,5 +1,5 @@
-//! Faults other than crashes and clean splits. While there is one, most short statements about the cluster have exceptions,
-//! so [`super::situation`] names the fault instead.
+//! Detects faults other than crashes and clean network partitions. Such a fault makes most simple summaries of the
+//! cluster unreliable, so [`super::situation`] names the fault instead.
 
 use super::facts::Facts;
 use crate::raft::ids::{NodeId, NodeSet};
@@ -36,7 +36,8 @@ impl SlowRoundTrip {
         2 * (self.delay_max + self.sync_ticks)
     }
 
-    /// Two statements: one shortens the round trip, and the other lengthens the election timeout.
+    /// Returns two play statements that fix the problem: one shortens the round trip, the other lengthens the election
+    /// timeout.
     pub(crate) fn remedies(self) -> [String; 2] {
         let faster = if self.delay_max > self.sync_ticks { "set delay 1" } else { "set sync 0" };
         [faster.to_owned(), format!("set election {}..{}", 2 * self.ticks(), 4 * self.ticks())]
@@ -109,8 +110,8 @@ impl Facts<'_> {
             || !self.reach.apart().into_iter().any(|group| self.has_cut_within(group))
     }
 
-    /// Whether a link between two existing servers is cut. A server stays marked as isolated if its links are healed one
-    /// by one.
+    /// Whether a link between two existing servers is cut. This tests each link, because a server stays marked as
+    /// isolated even after all its links have been healed one by one.
     pub(crate) fn has_cut_link(&self) -> bool {
         self.has_cut_within(NodeSet::first(self.view.node_count() as u64))
     }

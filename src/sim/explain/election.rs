@@ -1,4 +1,4 @@
-//! Contested elections: whether the vote is split, and which delivery would split it.
+//! Analyses an election with several candidates: whether the vote is split, and which delivery would split it.
 //!
 //! The advice is tried on a fork of the cluster, so it allows for delays, losses and the voters' logs.
 
@@ -15,7 +15,7 @@ use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffe
 
 /// How far a forecast looks ahead, in ticks.
 const FORECAST_TICKS_MAX: u64 = 20;
-/// With more messages in flight, there is no advice: a frame has to stay cheap.
+/// With more messages in flight than this, no advice is computed, because that would slow down drawing.
 const FLIGHTS_MAX: usize = 200;
 
 /// What the user can do about an election in which a voter has yet to choose.
@@ -30,11 +30,11 @@ pub(crate) struct Advice {
 /// What the user can change about a voter's vote, and whether that splits the election.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Choice {
-    /// The vote will be split as it is.
+    /// The vote will be split without any intervention.
     Wait,
     /// The voter could hear `rival` first, which leads to a split vote, perhaps with more such deliveries.
     Split { rival: NodeId },
-    /// The voter could hear `rival` first, but a split vote takes another candidate, such as `new_candidate`.
+    /// The voter could hear `rival` first, but a split vote needs one more candidate, such as `new_candidate`.
     AddCandidate { rival: NodeId, new_candidate: NodeId },
     /// The voter could hear `rival` first, but that leads to no split vote.
     Prefer { rival: NodeId },
@@ -81,7 +81,7 @@ pub(crate) fn advice(election: Election<'_>) -> Option<Advice> {
     Some(Advice { voter, first_candidate, choice })
 }
 
-/// The voters whose votes are in flight to a candidate. Empty unless it has rivals, and the vote is not split.
+/// The voters whose votes are in flight to a candidate. Empty if the candidate has no rivals, or if the vote is split.
 pub(crate) fn votes_in_flight(election: Election<'_>, candidate: NodeView<'_>) -> NodeSet {
     if !election.is_contested() {
         return NodeSet::EMPTY;
@@ -148,11 +148,12 @@ pub(crate) struct Election<'a> {
 }
 
 impl<'a> Election<'a> {
-    /// `last_won_term` comes from the events: crashes and lost disks can remove every sign of a leader from the servers.
+    /// Returns the election in progress, if any. The caller takes `last_won_term` from the events, because crashes and
+    /// lost disks can remove every sign of a leader from the servers.
     pub(crate) fn open(view: ClusterView<'a>, last_won_term: Term) -> Option<Self> {
         let term = view.nodes().map(|node| node.hard_state().term).max()?;
         let election = Self { view, term };
-        // A preset has had its leaders without any event.
+        // An entry from this term also proves that it had a leader. For preset logs, no event shows that.
         let has_entry = view.nodes().any(|node| node.log().last().term == term);
         let is_open = term > last_won_term && !has_entry && election.candidates().next().is_some();
         if is_open { Some(election) } else { None }
@@ -282,14 +283,14 @@ impl<'a> Election<'a> {
     }
 }
 
-/// A vote that will go to the first candidate whose request arrives.
+/// A predicted vote: `voter` will vote for `candidate`, whose request reaches it first.
 #[derive(Clone, Copy)]
 struct Ballot {
     voter: NodeId,
     candidate: NodeId,
 }
 
-/// How an election goes on if only time passes.
+/// The predicted course of an election if the user does not intervene.
 struct Forecast {
     term: Term,
     /// The votes that are still to be given, in their order.
@@ -333,8 +334,8 @@ impl Forecast {
         Self { term, ballots, is_split: is_split(outcome.view(), term, &buffer.events), outcome }
     }
 
-    /// A vote for the front runner, and the weakest rival that would get it if its request came first. `view` is the
-    /// cluster from which the forecast was run.
+    /// Finds a predicted vote for the front runner that a rival would get if the rival's request arrived first. Returns
+    /// the vote and the weakest such rival. `view` is the cluster from which the forecast was run.
     fn vote_to_redirect(&self, view: ClusterView<'_>) -> Option<(Ballot, NodeId)> {
         let election = Election { view, term: self.term };
         let mut rivals: Vec<_> = election.candidates().map(NodeView::id).collect();
@@ -363,7 +364,7 @@ fn is_decided(view: ClusterView<'_>, term: Term, events: &[ClusterEvent]) -> boo
     view.nodes().any(decides) || is_split(view, term, events)
 }
 
-/// Whether the vote of `term`, which had no leader before these events of a forecast, is split after them.
+/// Whether the vote of `term` is split after a forecast's `events`. The term must have had no leader before them.
 fn is_split(view: ClusterView<'_>, term: Term, events: &[ClusterEvent]) -> bool {
     let won_terms = events.iter().filter_map(|event| match event.fact {
         Fact::Node(Event::Leader { term, .. }) => Some(term),

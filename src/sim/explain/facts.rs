@@ -1,6 +1,6 @@
 //! Facts about the cluster at one moment: the single source for sentences, answers and panes, so that they never disagree.
 //!
-//! The global truth and a server's knowledge of it have separate functions. Predictions state only what is certain:
+//! Separate functions report what is true globally and what a server knows. A prediction states its condition, as in
 //! "replaced if s2 reaches it". [`super::why`] builds its answers from these facts.
 
 use super::claim::Claim;
@@ -87,7 +87,8 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Adds what only an observer of the whole run knows: that no rule was ever off, and no disk has failed.
+    /// Records whether Raft's guarantees apply: no rule was ever off, and no disk has failed. Only an observer of the
+    /// whole run can know that.
     pub(crate) fn with_guarantees(self, has_guarantees: bool) -> Self {
         Self { has_guarantees: has_guarantees && self.view.setup().disk_flaw.is_none(), ..self }
     }
@@ -202,8 +203,8 @@ impl<'a> Facts<'a> {
             && self.view.nodes().any(|node| node.log().base().index >= index)
     }
 
-    /// Whether a different entry is committed at this entry's index, on any server. Until then nothing is decided: even a
-    /// leader's entry can be overwritten.
+    /// Whether any server has committed a different entry at this entry's index. Differing from the leader's log is not
+    /// enough, because even a leader's uncommitted entry can be overwritten.
     pub fn conflicts(&self, entry: Entry<'_>) -> bool {
         self.other_committed(entry).is_some() || self.is_only_in_snapshots(entry.index)
     }
@@ -252,8 +253,8 @@ impl<'a> Facts<'a> {
         self.in_higher_term(node).is_enough()
     }
 
-    /// Whether a server still leads although the others have moved on: there is a leader in a higher term, or it reaches
-    /// a majority but most of its voters are in a higher term.
+    /// Whether a server still leads although the others have moved on. Either another leader has a higher term, or this
+    /// server reaches a majority but most of its voters are in a higher term.
     pub fn is_stale_leader(&self, node: NodeView<'_>) -> bool {
         if node.role() != Some(Role::Leader) {
             return false;
@@ -283,7 +284,7 @@ impl<'a> Facts<'a> {
     pub fn can_count(&self, leader: NodeView<'_>, index: Index) -> bool {
         let may_reply = self.servers_where(|node| self.may_acknowledge(leader, node, index));
         let holders = self.counted_soon(leader, index).union(may_reply);
-        // With `alive-or-not` off, the majority shrinks as the others fall silent.
+        // With `alive-or-not` off, silent servers stop counting, so the required majority shrinks.
         self.reach.tally(leader.id()).of(holders).is_enough()
             || !self.view.rules().is_on(RuleName::AliveOrNot)
     }

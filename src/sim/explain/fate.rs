@@ -1,4 +1,4 @@
-//! The fate of one entry: whether it is committed, and if not, why not and what it waits for.
+//! Describes the status of one entry: whether it is committed, and if not, what it is waiting for.
 
 use super::claim::Claim;
 use super::facts::{Facts, Phrase, UncommittedReason};
@@ -34,7 +34,7 @@ impl<'a> Facts<'a> {
         Phrase::new(format!("{on_holders}; {long}"), format!("on {copies}, {short}"))
     }
 
-    /// What to add about a committed entry, with a leading semicolon; usually nothing.
+    /// Returns a remark to append to a committed entry's status, starting with a semicolon. It is usually empty.
     fn remark_on_committed(&self, node: NodeView<'a>, entry: Entry<'a>) -> String {
         let informed_servers = self.know_commit_of(entry);
         if let Some(Entry { index, term, .. }) = self.other_committed(entry) {
@@ -92,8 +92,8 @@ impl<'a> Facts<'a> {
         None
     }
 
-    /// The entry whose copies a leader counts to commit one of its entries: that one, or the first from its own term
-    /// after it; `None` if it has none.
+    /// Returns the entry whose copies a leader must count to commit `entry`: either `entry` itself, or the first later
+    /// entry from the leader's own term. Returns `None` if there is no such entry.
     pub(crate) fn entry_to_count(
         &self,
         leader: NodeView<'a>,
@@ -171,7 +171,8 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Describes when the leader will overwrite an entry of `node` that it lacks. `leader_entry` is its own at that index.
+    /// Describes when the leader will overwrite an entry that `node` has and the leader lacks. `leader_entry` is the
+    /// leader's entry at that index.
     pub(super) fn describe_overwrite(
         &self,
         node: NodeView<'a>,
@@ -216,7 +217,7 @@ impl<'a> Facts<'a> {
         if counted_entry.index == entry.index {
             return Phrase::new(long, short);
         }
-        // The counts are those of the later entry. Beside this one's copies, they would seem to be about it.
+        // The short form omits the counts, which belong to `counted_entry` and could be mistaken for those of `entry`.
         let waits = format!("waits for #{}", counted_entry.index);
         Phrase::new(format!("it {waits}: {long}"), waits)
     }

@@ -21,7 +21,7 @@ pub fn fields(event: &ClusterEvent) -> Map<String, Value> {
     for name in TEXT_FIELDS {
         let Some(Value::String(text)) = fields.get(name) else { continue };
         let escaped = exact(text.as_bytes());
-        // Bytes that are not text are in that form already.
+        // A field with a `_hex` companion is not UTF-8, and is already escaped.
         if fields.shift_remove(&format!("{name}_hex")).is_none() {
             fields[name] = escaped.into();
         }
@@ -29,7 +29,7 @@ pub fn fields(event: &ClusterEvent) -> Map<String, Value> {
     fields
 }
 
-/// Like [`fields`], with the real text of keys and values.
+/// Like [`fields`], but does not escape keys and values that are valid UTF-8.
 fn json_fields(event: &ClusterEvent) -> Map<String, Value> {
     let serialized =
         to_value(&event.fact).expect("an event has only numbers and strings, so it serializes");
@@ -47,7 +47,7 @@ fn json_fields(event: &ClusterEvent) -> Map<String, Value> {
     fields
 }
 
-/// An event as a line of text: tick, node, life, keyword, detail, then its fields as `name=value`.
+/// Formats an event as text: tick, node, life (process number), keyword, detail, then its fields as `name=value`.
 ///
 /// A missing value is `-` in the first five columns and `none` in a field. Node sets are in braces, as in plays, and
 /// external text is quoted.

@@ -1,6 +1,6 @@
-//! Event references: the node, message and log entry that an event mentions, which the window highlights.
+//! Finds the node, message and log entry that an event mentions, so that the window can highlight them.
 //!
-//! Each kind of event declares its own, in [`Fact::mentions`].
+//! [`Fact::mentions`] declares them for each kind of event.
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::MessageNumber;
@@ -14,11 +14,11 @@ pub use crate::sim::old_names::explain_mentions::*;
 pub struct Mentions {
     pub node: Option<NodeId>,
     pub message: Option<MessageNumber>,
-    /// The entry; of several, the last.
+    /// The entry's index. If the event mentions several entries, this is the last.
     pub entry: Option<Index>,
 }
 
-/// What an event refers to. If it names no message, the one that caused it counts.
+/// Returns the node, message and entry that an event refers to. The message defaults to the one that caused the event.
 pub fn mentions(event: &ClusterEvent) -> Mentions {
     let causing_message = match event.cause {
         Cause::Message(number) => Some(number),

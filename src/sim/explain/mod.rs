@@ -92,8 +92,8 @@ impl Explanation {
         if self.has_although { self.because.clone() } else { format!("because {}", self.because) }
     }
 
-    /// Says whether a vote for another server is new or repeated. The released event cannot gain a field for that. `before`
-    /// is the voter's term and vote before the request arrived.
+    /// Adds to the reason for a vote whether that vote is new or repeated. The event does not say, and a new field
+    /// would break its public API. `before` is the voter's term and vote before the request arrived.
     pub(crate) fn mention_earlier_vote(
         &mut self,
         event: &ClusterEvent,
@@ -114,8 +114,8 @@ impl Explanation {
     }
 }
 
-/// Whether an event says that a reply is not used. If that reply has changed its receiver's term, a description of the
-/// step leaves this event out: the change is the reply's effect.
+/// Whether an event says that a reply was ignored. If the reply raised its receiver's term, it did have an effect, so
+/// descriptions of that step omit this event.
 pub(crate) fn dismisses_reply(event: &ClusterEvent) -> bool {
     matches!(
         event.fact,

@@ -27,13 +27,13 @@ pub struct Reach {
     running: NodeSet,
     /// The latest configuration.
     members: Members,
-    /// An empty tally of the authority: the server that has the latest configuration.
+    /// An empty tally over the voters of the *authority*, which is the server with the latest configuration.
     authority: Tally,
     /// An empty tally for each node in node order; the authority's if the node is down or has no configuration.
     tallies: Vec<Tally>,
     /// The running nodes that lead or may start an election, except those that have missed a committed change.
     contenders: NodeSet,
-    /// The nodes that reach a majority which would refuse them for their logs. They are not among the contenders.
+    /// The nodes that reach a majority, but whose logs are too far behind to win its votes. They are not contenders.
     unelectable: NodeSet,
 }
 
@@ -70,7 +70,8 @@ fn is_contender(view: ClusterView<'_>, node: NodeView<'_>) -> bool {
     (raft.role() == Role::Leader || raft.may_campaign().is_ok()) && !is_outdated(view, node)
 }
 
-/// The latest configuration, with an empty tally of its holder: the leader, or else the most up-to-date server.
+/// Returns the latest configuration, and an empty tally over its voters. It is taken from the leader, or else from the
+/// most up-to-date server.
 fn latest_config(view: ClusterView<'_>) -> (Members, Tally) {
     let leader =
         view.leader().and_then(|id| view.node(id)).filter(|leader| !is_outdated(view, *leader));
@@ -151,7 +152,8 @@ impl Reach {
         reach
     }
 
-    /// Whether a node reaches a majority, but too few of it would follow it, and no entries are coming to update its log.
+    /// Whether a node reaches a majority, but too few of those voters would support it, and no entries are coming to
+    /// update its log.
     fn is_unelectable(&self, view: ClusterView<'_>, node: NodeView<'_>) -> bool {
         let reached = self.tally(node.id());
         let would_follow = |voter: &NodeView<'_>| {
@@ -167,8 +169,8 @@ impl Reach {
             && self.incoming_configs(view, node).next().is_none()
     }
 
-    /// The configurations that a node can learn from entries that are in flight to it, or that a leader has for it. Empty
-    /// only if no entries are coming, because the sender's configuration counts even if it is the node's own.
+    /// The configurations that a node can learn from entries in flight, or from entries that a leader has yet to send
+    /// it. The sender's configuration is always included, so the result is empty only if no entries are coming.
     fn incoming_configs(
         &self,
         view: ClusterView<'_>,
@@ -200,7 +202,7 @@ impl Reach {
         view.has_changed_members() && view.nodes().any(would_reach_majority)
     }
 
-    /// The nodes that reach a majority which would refuse them for their logs.
+    /// The nodes that reach a majority, but whose logs are too far behind to win its votes.
     pub(super) fn unelectable(&self) -> NodeSet {
         self.unelectable
     }
@@ -210,7 +212,7 @@ impl Reach {
         self.members
     }
 
-    /// An empty tally of the server that has the latest configuration.
+    /// An empty tally over the voters of the latest configuration.
     pub(crate) fn authority(&self) -> Tally {
         self.authority
     }

@@ -11,7 +11,8 @@ use crate::sim::cluster::NodeView;
 use std::fmt;
 use strum::IntoStaticStr;
 
-/// A server's membership according to its own log. If that log does not name it, the cluster's state gives the reason.
+/// A server's membership according to its own log. The last three variants say why that log does not list the server,
+/// based on the state of the whole cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, IntoStaticStr)]
 pub enum MemberStatus {
     Voter,
@@ -110,7 +111,7 @@ impl Facts<'_> {
         is_in_force
     }
 
-    /// If `node` is up and wrongly believes it is a member: the server whose later configuration omits it.
+    /// If `node` is up and wrongly believes that it is a member, returns the server whose later configuration omits it.
     pub(crate) fn left_out_by(&self, node: NodeView<'_>) -> Option<NodeId> {
         let id = node.id();
         let believes_it_is_member = node.raft()?.members().all().contains(id);
@@ -166,11 +167,11 @@ impl Facts<'_> {
     /// could postpone that. `None` if check-quorum cannot make it step down.
     pub fn steps_down(&self, leader: NodeView<'_>) -> Option<(u64, NodeSet)> {
         let raft = leader.raft().filter(|raft| raft.settings().checkquorum)?;
-        // Its clock is paused too, and the replies that wait for it will count when it resumes.
+        // A paused leader's clock does not run, and the replies queued for it will count when it resumes.
         if leader.is_paused() {
             return None;
         }
-        // With `alive-or-not` off, the majority shrinks as the others fall silent.
+        // With `alive-or-not` off, silent servers stop counting, so the required majority shrinks.
         let rules = raft.rules();
         if !rules.is_on(RuleName::QuorumKeepsLeading) || !rules.is_on(RuleName::AliveOrNot) {
             return None;
@@ -184,7 +185,8 @@ impl Facts<'_> {
             }
         }
         silences.sort_unstable();
-        // Among the voters heard most recently, the one that completes the majority decides.
+        // The leader steps down once the voter that completes its majority, counting from the most recently heard, has
+        // been silent for too long.
         let deciding_position = other_voters.needed().checked_sub(1)?;
         let (deciding_silence, _) = *silences.get(deciding_position)?;
         let ticks_left =

@@ -46,7 +46,7 @@ pub(crate) enum Situation<'a> {
     Rivals { candidates: NodeSet, voters: Tally },
     /// A leader in the majority has yet to adopt a higher term.
     Outdated { leader: NodeId, higher_term: Term, yields_to_any_message: bool },
-    /// The leader is replicating this entry for a client. `entry` is `None` if a client writes all the time.
+    /// The leader is replicating this entry for a client. `entry` is `None` under a continuous write load.
     Write { reached: Tally, entry: Option<Entry<'a>> },
     /// Every server that the leader reaches has a client's entry, but the leader has not committed it yet.
     Copied { reached: Tally, entry: Entry<'a>, holders: NodeSet },
@@ -58,7 +58,7 @@ pub(crate) enum Situation<'a> {
     MinorityCutOff { reached: Tally, minority: NodeSet },
     /// The leader has no entry from its own term, and so cannot advance its commit index over the older ones (§5.4.2).
     OldEntries { leader: NodeView<'a> },
-    /// A follower has the leader's whole log and more, which no append conflicts with.
+    /// A follower has the leader's whole log plus extra entries, which stay until an append conflicts with them.
     Surplus { leader: NodeView<'a>, follower: NodeView<'a> },
     /// The cluster is at rest. `is_secure` is true if heartbeats will reach every server before a timer runs out.
     Led { votes: Tally, is_secure: bool },
@@ -122,7 +122,7 @@ impl<'a> Facts<'a> {
         let has_repair_message = topics.iter().any(
             |(_, topic)| matches!(topic, Topic::Repair { follower, .. } if follower == node.id()),
         );
-        // With pipelining, nextIndex is also ahead of a follower that only waits for an append.
+        // With pipelining, nextIndex runs ahead of the appends in flight, so it does not predict a rejection.
         let will_reject = !self.view.rules().is_pipelining()
             && node.hard_state().term <= leader.hard_state().term
             && fails_next_check(leader, node);
@@ -164,7 +164,7 @@ impl<'a> Majority<'a, '_> {
         self.facts.view.messages_in_flight().map(|flight| &flight.envelope)
     }
 
-    /// The highest term that one of its servers is in, or will hear of from a message in flight.
+    /// The highest term that a server in the majority is in, or will learn from a message in flight.
     fn term(&self) -> Term {
         let incoming = self.envelopes().filter(|envelope| self.servers.contains(envelope.to));
         let own_terms = self.nodes().map(|node| node.hard_state().term);
@@ -313,7 +313,7 @@ impl<'a> Majority<'a, '_> {
         let supporters = self.facts.servers_where(|voter| {
             let id = voter.id();
             let on_disk = voter.durable_hard_state();
-            // A vote that has left counts even if the voter has entered a higher term since.
+            // A vote that was already sent counts even if the voter has since entered a higher term.
             if candidate.votes().contains(id) || self.replies(id, candidate).any(grants_vote) {
                 true
             } else if on_disk.term >= term && on_disk.vote.is_some() {
@@ -342,8 +342,8 @@ impl<'a> Majority<'a, '_> {
         votes.of(votes.counted().difference(self.absent_voters(candidate))).is_enough()
     }
 
-    /// Whether a candidate loses once the refusals that wait for their senders' disks are sent. Until then, a crash could
-    /// erase them, so it has not lost yet.
+    /// Whether a candidate will lose once the refusals that are waiting for a disk sync are sent. It has not lost yet,
+    /// because a crash could still discard those refusals.
     fn will_be_refused(&self, candidate: NodeView<'a>) -> bool {
         let asked = self.asked_by(candidate);
         let refusing = self.facts.servers_where(|voter| {
@@ -407,7 +407,8 @@ impl<'a> Majority<'a, '_> {
         Some(Situation::Write { reached, entry: Some(entry) })
     }
 
-    /// Without a no-op, old entries stay uncommitted or unreplaced until the leader's first write.
+    /// Detects old entries that stay uncommitted or unreplaced until the first write, because the leader appended no
+    /// no-op.
     fn awaited_write(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
         let last = leader.log().last();
         if last.term == leader.hard_state().term || self.facts.view.load().is_some() {
@@ -446,7 +447,7 @@ impl<'a> Majority<'a, '_> {
                 .all(|node| node.messages_waiting() == 0 && !may_get_vote(node));
         let is_voting = self.topics.iter().any(|(_, topic)| topic == Topic::Election);
         let best = self.nodes().max_by_key(rank)?;
-        // A heartbeat that arrives first makes the voters refuse a pre-vote, and a reply from a higher term ends it.
+        // A pre-vote can still fail: voters refuse it after a heartbeat, and a reply from a higher term cancels it.
         let may_be_refused = self.facts.view.setup().node.prevote
             && (!are_timers_undisturbed || best.hard_state().term < self.term());
         let is_ready = !is_voting && !may_be_refused && self.would_get_majority(best);

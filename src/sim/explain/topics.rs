@@ -1,7 +1,7 @@
-//! The messages that matter: which of those in flight belong to an election, a log repair or a client's request. The
-//! window slows down for them and names them. All others are routine.
+//! Classifies the messages in flight by *topic*: an election, a log repair or a client's request. The window slows down
+//! for such messages and names them. All others are routine.
 //!
-//! This is read from the cluster alone, so it is the same however a moment was reached.
+//! Topics depend only on the cluster's current state, not on its history.
 
 use super::reach::Reach;
 use crate::raft::ids::{Index, NodeId, Term};
@@ -12,7 +12,8 @@ use crate::raft::transport::{
 use crate::sim::cluster::{ClusterView, NodeView};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// With more messages in flight, none stands out: each frame would have to read them all.
+/// With more messages in flight than this, none gets a topic, because classifying them for each frame would be too
+/// slow.
 const FLIGHTS_MAX: usize = 1000;
 
 /// What a message is about. Two messages have equal topics if they belong to the same repair or write.
@@ -21,18 +22,18 @@ pub(crate) enum Topic {
     Election,
     /// A leader is about to learn of a higher term.
     StaleLeader(NodeId),
-    /// `match_index` is where the leader's knowledge of this log ends, which tells one repair from the next.
+    /// A leader is repairing a follower's log. Its `match_index` for that follower distinguishes successive repairs.
     Repair {
         follower: NodeId,
         match_index: Index,
     },
-    /// The client of this entry has not been answered.
+    /// The client that submitted the entry at this index is still waiting for its answer.
     Write(Index),
     /// A client waits for this round of heartbeats.
     Read(u64),
 }
 
-/// The messages that matter at one moment, each with its topic.
+/// The topic of each message in flight that is not routine.
 #[derive(Clone, Default)]
 pub(crate) struct Topics(BTreeMap<MessageNumber, Topic>);
 
@@ -42,7 +43,7 @@ impl Topics {
         if view.flight_count() > FLIGHTS_MAX {
             return Self(topics);
         }
-        // The followers whose logs an earlier arrival will change, so that a later check cannot be foreseen.
+        // Followers whose log an earlier message will change. We cannot predict their next consistency check.
         let mut changing_logs = BTreeSet::new();
         for flight in view.flights_by_arrival(0) {
             let Some(exchange) = Exchange::of(view, &flight.envelope) else { continue };
@@ -74,8 +75,8 @@ impl Topics {
         self.0.iter().map(|(number, topic)| (*number, *topic))
     }
 
-    /// The topics that the next tick brings closer to an end. That leaves out what is held or stuck, the elections of a
-    /// minority, and the writes of a client that never stops.
+    /// Returns the topics that make progress in the next tick. This excludes held or undeliverable messages, elections
+    /// in a minority, and writes under a continuous load.
     pub(crate) fn advancing(&self, view: ClusterView<'_>) -> BTreeSet<Topic> {
         if self.0.is_empty() {
             return BTreeSet::new();
@@ -198,7 +199,8 @@ impl<'a> Exchange<'a> {
         Topic::Repair { follower, match_index: self.requester.match_index(follower) }
     }
 
-    /// The repair that brings a follower up to `last` without a rejection. The batches of a long one share a topic.
+    /// The topic of a repair that brings a follower up to `last` without a rejection. Batches that end below the commit
+    /// index share one topic.
     fn catch_up(&self, last: Index) -> Topic {
         if last < self.requester.commit_index() {
             return Topic::Repair { follower: self.responder.id(), match_index: Index::ZERO };
@@ -206,16 +208,16 @@ impl<'a> Exchange<'a> {
         self.repair()
     }
 
-    /// Whether the leader sends the entries after `prev` until they are acknowledged. It then repairs a log that has missed
-    /// them without any rejection.
+    /// Whether the leader resends the entries after `prev` until they are acknowledged. A follower that missed them
+    /// then catches up without rejecting anything.
     fn is_retried_from(&self, prev: Index) -> bool {
         !self.view.rules().is_pipelining()
             && self.requester.next_index(self.responder.id()) == prev.next()
     }
 
-    /// Whether an acknowledgement of the entries after `prev`, up to `last`, covers some that were committed without it.
+    /// Whether a reply for the entries after `prev`, up to `last`, acknowledges entries that are already committed.
     fn has_caught_up(&self, prev: Index, last: Index) -> bool {
-        // While a client writes all the time, that is true of every reply that is a little slow.
+        // Under a continuous write load, every slightly slow reply would qualify.
         self.view.load().is_none()
             && self.is_retried_from(prev)
             && last.min(self.responder.commit_index()) > prev
@@ -240,7 +242,7 @@ impl<'a> Exchange<'a> {
         if is_stale { Some(Topic::StaleLeader(leader.id())) } else { None }
     }
 
-    /// Such a request is rejected without a look at the log.
+    /// Whether the request's term is stale, so that the receiver rejects it without checking its log.
     fn is_from_lower_term(&self) -> bool {
         self.envelope.term < self.responder.hard_state().term
     }

@@ -1,4 +1,5 @@
-//! The three answers, as values and as sentences. The command line and the window both show these rows.
+//! Computes and words the three answers about given logs: whether they can occur, who can win the next election, and
+//! which entries are safe. The command line and the window show the same rows.
 
 use super::given::{Logs, SERVERS_MAX, State};
 use super::occurrence::{Decision, Occurrence};
@@ -7,12 +8,13 @@ use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::node::event::words::entries;
 use crate::raft::text::join_with;
 
-/// The budget of each of the three searches.
+/// The work budget for each of the three phases of a [`Decision`].
 const SEARCH_WORK: u64 = 100_000_000;
-/// The budget for each larger cluster. It is small, because those searches need not prove that there is no run.
+/// The work budget for each attempt with a larger cluster. It is small, because such an attempt only looks for an
+/// example run, and need not prove that none exists.
 const LARGER_CLUSTER_WORK: u64 = 2_000_000;
 
-/// The work on the answers. It takes small steps, so that a window can go on reading keys.
+/// An incremental computation of the [`Answers`]. It takes small steps, so that the window stays responsive.
 #[derive(Clone, Debug)]
 pub struct Analysis {
     answers: Answers,
@@ -37,7 +39,8 @@ impl Analysis {
         Self { answers, decision, servers }
     }
 
-    /// Does about this much work, and returns the answers if they are complete. Slicing does not change them.
+    /// Does about `work` units of work, and returns the answers if they are complete. They do not depend on the step
+    /// size.
     pub fn advance(&mut self, work: u64) -> Option<&Answers> {
         let mut done = 0;
         while let Some(decision) = &mut self.decision {
@@ -50,7 +53,8 @@ impl Analysis {
         Some(&self.answers)
     }
 
-    /// Records a result. Logs that cannot occur may be part of a larger cluster, so this returns the next search, if any.
+    /// Records a search's result. If the logs cannot occur at this cluster size, returns a search for the next larger
+    /// size.
     fn record(&mut self, occurrence: Occurrence) -> Option<Decision> {
         let answers = &mut self.answers;
         if self.servers == answers.logs.servers.len() {
@@ -59,7 +63,7 @@ impl Analysis {
             answers.larger_cluster = Some(self.servers);
             return None;
         }
-        // An even size never helps: the one additional vote is also needed for the majority.
+        // Skip even sizes: the extra server adds one vote, but also raises the majority by one.
         self.servers += 1 + self.servers % 2;
         if answers.occurs() != Verdict::No || self.servers > SERVERS_MAX {
             return None;
@@ -95,7 +99,7 @@ impl Verdict {
     }
 }
 
-/// What a row answers.
+/// The question that a row answers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Subject {
@@ -113,7 +117,7 @@ pub enum Subject {
 pub struct Row {
     pub subject: Subject,
     pub verdict: Verdict,
-    /// The question above this row, if it is the first to answer it.
+    /// The question to print above this row. Only the first row for each question has one.
     pub heading: Option<String>,
     /// A server's [name](Logs::name), or `#1-2 (term 1)`. It is empty for [`Subject::Occurrence`].
     pub label: String,
@@ -148,7 +152,8 @@ impl Answers {
         }
     }
 
-    /// If the logs cannot occur as a whole cluster, the size of one in which they can. Its other logs are empty.
+    /// If the logs cannot occur as a whole cluster, returns a larger size at which they can. The added servers' logs
+    /// are empty.
     pub fn larger_cluster(&self) -> Option<usize> {
         self.larger_cluster
     }
@@ -159,7 +164,7 @@ impl Answers {
         if is_proved { Some(self.term()) } else { None }
     }
 
-    /// The last term that was tried, if the logs cannot occur by then, but later terms remain open.
+    /// Returns a term if the logs provably cannot occur by its end, but later terms were not searched in full.
     pub fn term_bound(&self) -> Option<Term> {
         if let Occurrence::NotUpTo(term) = self.occurrence { Some(term) } else { None }
     }
@@ -178,7 +183,8 @@ impl Answers {
         state.ok_or_else(|| self.occurrence_text())
     }
 
-    /// Whether the logs can occur. Unless they cannot, a row for each server follows, and then the rows of the entries.
+    /// Returns the rows to display. The first says whether the logs can occur. Unless the answer is no, one row per
+    /// server follows, and then the rows about entries.
     pub fn rows(&self) -> Vec<Row> {
         let mut text = self.occurrence_text();
         if self.occurs() != Verdict::No

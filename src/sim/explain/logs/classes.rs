@@ -18,7 +18,8 @@
 //! | `1 1 1 1`, `1 1 1 1 1`, ... | ends at #3 | ends in term 1 |
 //! | `1 2`, `1 1 2 2`, ... | ends before #3 | ends in term 2 |
 //!
-//! A class may do whatever one of its logs could do. So the search misses no run, but a run that it finds must be checked.
+//! A class is allowed every step that any of its logs could take. So the search misses no run, but may find an
+//! impossible one, and must check each result with real logs.
 
 use super::class_set::{ClassId, ClassSet};
 use super::tree::{LogEnd, LogTree};
@@ -75,8 +76,8 @@ impl Classes {
         let mut classes = Self { tree: tree.clone(), stages, all: Vec::new() };
         let runs = tree.logs.iter().flat_map(|log| tree.runs(*log));
         let mut all_surviving: BTreeSet<_> = runs.chain([LogEnd::EMPTY]).collect();
-        // A prefix that ends between boundaries only matters as the start of a lost tail. The longest one stands for all
-        // that end between the same two boundaries. `merged` lists the prefixes that stand for more than themselves.
+        // A prefix that ends between boundaries matters only as the start of a lost tail. The longest one represents
+        // all that end between the same two boundaries. `merged` lists the representatives of more than one prefix.
         let mut merged = Vec::new();
         if with_lost_tails {
             for boundary in all_surviving.clone().into_iter().skip(1) {
@@ -144,7 +145,8 @@ impl Classes {
             let Class { surviving, has_lost_tail, stage, .. } = self.all[id];
             let is_merged = merged.contains(&surviving);
             self.all[id].repairable = self.set_where(|other| {
-                // Two lost tails of one class may differ, and a tail may begin before the longest prefix of its class ends.
+                // Even a log that seems to contain this one may change: two lost tails of one class may differ, and a
+                // tail may branch off before the end of the prefix that represents its class.
                 let may_branch_earlier =
                     is_merged && other.has_lost_tail && other.surviving == surviving;
                 has_lost_tail || may_branch_earlier || !other.prefixes.contains(id)

@@ -1,13 +1,16 @@
-//! Which entries can still be lost, and how. This needs no search.
+//! Determines which entries can still be lost, and how. This needs no search.
 //!
 //! An entry is lost once a server without it wins. More servers can win later than can win now, because a leader can
 //! *lower* a follower's last term, by replacing its entries with older ones.
 //!
-//! Let the *trunk* be the common prefix of the servers that can win now, and the *step* the lowest entry that follows the
-//! trunk in one of their logs. A leader among them replaces nothing in the trunk of another, so it lowers none of them
-//! below the step. They are too many for any majority to leave them all out, so no log below the step can ever win. Every
-//! log above the step can: see [`lower_voters`]. If such a log lacks the step, the trunk or the step changes, and the
-//! argument starts again. Otherwise the trunk is exactly what is safe.
+//! Call the servers that can win now the *winners*. The *trunk* is the common prefix of their logs. The *step* is the
+//! entry with the lowest term that directly follows the trunk in a winner's log. A log is *below* or *above* the step
+//! if it is less or more up-to-date than a log that ends with the step.
+//!
+//! A winner that leads never overwrites the trunk, so it cannot lower another winner below the step. Every majority
+//! includes a winner, so no further log below the step can ever win. Every log above the step can: see
+//! [`lower_voters`]. If such a log lacks the step, letting it win changes the trunk or the step, and the argument
+//! repeats. Otherwise the safe entries are exactly the trunk.
 //!
 //! In `1 2 6 / 1 5 / 1 5 / 3 / -`, the first three servers can win. The trunk is `1`, and the step is #2 from term 2. If s1
 //! wins and gives s2 and s3 only `1 2`, they will vote for s4, so even #1 can be lost.
@@ -41,7 +44,8 @@ impl LogTree {
         Some(self.loss(entry, self.last_term())?.last()?.leader)
     }
 
-    /// Rounds after `term` at whose end no server has the entry; `None` if it is safe. The last leader lacks the entry.
+    /// Returns rounds after `term` that remove `entry` from every server, or `None` if it is safe. The last round's
+    /// leader lacks the entry.
     pub(super) fn loss(&self, entry: LogEnd, term: Term) -> Option<Vec<Round>> {
         let mut future = Future::after(self, term);
         loop {
@@ -111,8 +115,8 @@ impl Future {
 
 /// Lowers the logs above the outsider's to the step, until the outsider can win.
 ///
-/// The holder can only lower servers that lack the step. If those are too few, the rival first takes the step from the
-/// others.
+/// The holder can only lower servers that lack the step. If those are too few, the rival first leads a term and
+/// overwrites the step on the others.
 fn lower_voters(future: &mut Future, Lowering { step, outsider, holder, rival }: Lowering) {
     let tree = &future.tree;
     let mut above = tree.servers_where(|log| log > tree.log(outsider));
@@ -125,7 +129,7 @@ fn lower_voters(future: &mut Future, Lowering { step, outsider, holder, rival }:
     }
     let rival_step = tree.entry_at(tree.log(rival), step.index);
     if rival_step > tree.log(holder) {
-        // With an entry from a new term, the holder still gets the votes of those that take the rival's entry.
+        // The holder first appends an entry, so that servers with the rival's entry will still vote for it.
         future.lead(holder, 1, NodeSet::EMPTY, step);
     }
     future.lead(rival, 0, with_step, rival_step);

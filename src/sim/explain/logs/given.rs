@@ -38,7 +38,7 @@ impl Assignment {
         Self { key: format!("k{index}"), value: format!("t{term}") }
     }
 
-    /// An entry's command, unless it is made up, or cannot be written in this form.
+    /// Returns an entry's command, unless it is the default from [`Self::made_up`] or cannot be written as `key=value`.
     pub(crate) fn of(entry: Entry<'_>) -> Option<Self> {
         let Ok(Command::Set { key, value }) = decode_command(entry.payload.as_bytes()) else {
             return None;
@@ -149,7 +149,7 @@ impl Logs {
         Some(Self { servers: logs, leader: None, reading_notes: Vec::new(), assumed_entries: 0 })
     }
 
-    /// Writes all that was given on one line. Omits the labels if they cannot be parsed back.
+    /// Writes the logs, the leader and the servers' state on one line. Omits the labels if they cannot be parsed back.
     pub(crate) fn to_line(&self) -> String {
         let is_same = |line: &String| {
             Self::parse(line)
@@ -166,7 +166,7 @@ impl Logs {
         lines.find(is_same).unwrap_or_else(|| self.line_with(&[], self.leader, by_position))
     }
 
-    /// `name` is what a vote calls a server.
+    /// Writes the logs on one line. `name` formats the server in a `votedFor` value.
     fn line_with(
         &self,
         labels: &[Option<&str>],
@@ -241,13 +241,14 @@ impl Logs {
         self.label_note().into_iter().chain(self.reading_notes.iter().cloned()).collect()
     }
 
-    /// Sentences on how the text was read: what was ignored or ambiguous, and what became of the indexes.
+    /// Notes on how the text was parsed: what was ignored or ambiguous, and whether indexes were shifted or filled in.
     pub fn reading_notes(&self) -> &[String] {
         &self.reading_notes
     }
 
-    /// The lines of a table: the indexes, and a row for each server. The names get colons if [`Self::parse`] needs
-    /// them. If that does not help, the servers are numbered, and a comment gives their names.
+    /// Formats the logs as a table that [`Self::parse`] reads back: a header of indexes, and a row per server. Adds
+    /// colons to the names if the parser needs them. If that is not enough, uses `s1`, `s2`, ... and lists the names in
+    /// a comment.
     pub fn table(&self) -> Vec<String> {
         let read =
             |table: &[String]| Self::parse(&table.join("\n")).ok().map(|logs| logs.to_string());
@@ -299,8 +300,8 @@ impl Logs {
         &self.servers[server.slot()]
     }
 
-    /// The logs as a tree. If they form none, they are added one at a time, starting with the stated leader's, and the error
-    /// gives a reason for each log that does not fit.
+    /// Builds the tree of the logs. If they contradict each other, the error gives a reason for each log that conflicts
+    /// with the ones before it, starting from the stated leader's.
     pub(super) fn state(&self) -> Result<State, String> {
         let mut servers: Vec<_> = self.servers().collect();
         self.state_of(&servers).map_err(|_| {
@@ -343,7 +344,7 @@ impl Logs {
     }
 }
 
-/// Logs that servers can hold, and the command of each entry that has one.
+/// Mutually consistent logs, and the command of each entry that has one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct State {
     pub(super) tree: LogTree,

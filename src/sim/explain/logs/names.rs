@@ -1,4 +1,4 @@
-//! What the answers call each server: the user's label if there is one, and otherwise `s1`, `s2` and so on.
+//! Names the servers in the answers: by the user's label if there is one, and otherwise `s1`, `s2` and so on.
 
 use super::given::Logs;
 use crate::raft::ids::{NodeId, NodeSet};
@@ -18,8 +18,8 @@ impl Logs {
         }
     }
 
-    /// The server that a user means by a name. An exact label comes first, then `s1`, `s2` and so on, and then the only
-    /// label that matches apart from case and punctuation, either as a whole or in one word.
+    /// Resolves a name that the user typed. Tries an exact label, then `s1`, `s2` and so on, and then a unique label
+    /// that matches, whole or in one word, when case and punctuation are ignored.
     pub fn server_named(&self, name: &str) -> Option<NodeId> {
         let simplified = |text: &str| text.to_lowercase().replace([' ', '(', ')', '.', '_'], "");
         let is_similar = |text: &str| simplified(text) == simplified(name);
@@ -45,7 +45,7 @@ impl Logs {
         names.join(if has_long_name { ", " } else { " " })
     }
 
-    /// A sentence that says which label is which server of a play, unless that is obvious.
+    /// A sentence that maps the user's labels to the names `s1`, `s2`, ... used in plays; `None` if they are the same.
     pub(super) fn label_note(&self) -> Option<String> {
         let renamed: Vec<_> = self
             .servers()

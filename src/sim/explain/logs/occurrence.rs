@@ -1,4 +1,4 @@
-//! Whether logs can occur, and by which term: a sequence of searches, each with a budget of its own.
+//! Decides whether logs can occur, and by which term. It searches in three phases, each with its own budget.
 //!
 //! 1. Most logs need no entry that is later overwritten everywhere, so a small search without such entries comes first.
 //! 2. If it fails, each term is tried by itself, in order to name the election that cannot have happened.
@@ -12,7 +12,7 @@ use crate::raft::log::LogPosition;
 use crate::raft::node::event::words::place;
 use std::sync::Arc;
 
-/// Without a proof for all terms, the answer is "no" only if this many terms after the last entry's were tried.
+/// If the search cannot cover all terms, it answers "no" only after trying this many terms beyond the logs' highest.
 const LATE_TERMS_MIN: u64 = 3;
 /// The work of preparing a search, and of checking a run that it has found.
 const SETUP_WORK: u64 = 5_000;
@@ -38,7 +38,7 @@ enum Phase {
     Full,
 }
 
-/// A decision in progress.
+/// An incremental computation of an [`Occurrence`].
 #[derive(Clone, Debug)]
 pub(super) struct Decision {
     tree: LogTree,

@@ -1,4 +1,4 @@
-//! The plays that start from the given logs, or act out an answer on the real servers.
+//! Generates plays (scripts for the simulator) that start from the given logs, or demonstrate an answer about them.
 
 use super::answers::{Answers, joined};
 use super::given::{Assignment, Logs, State};
@@ -11,9 +11,9 @@ use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::event::words::{entries, nodes};
 use crate::raft::text::in_quotes;
 
-/// The settings that leave out the no-op and the skipping of terms, as the answers do. Every play here has them.
+/// Settings for every play here. They match the answers' assumptions: no no-op entry, and nextIndex goes back by one.
 const COMMON_SETTINGS: [&str; 2] = ["set noop off", "set backtrack one"];
-/// The settings for a run that the user may carry on from the given logs.
+/// The settings for a run that the user may continue from the given logs.
 const PRESET_SETTINGS: [&str; 1] = ["set pipeline off"];
 /// The settings with which a play controls every election, and every entry that a follower gets.
 const ROUND_SETTINGS: [&str; 3] = ["set pipeline off", "set election off", "set batch 1"];
@@ -52,7 +52,8 @@ impl Answers {
         lines.join("\n") + "\n"
     }
 
-    /// The text of a play in which this server starts the next election. The error says why there is none.
+    /// Returns the text of a play in which `candidate` starts the next election, or the reason why there is no such
+    /// play.
     #[cfg(feature = "tui")]
     pub(crate) fn election_play(&self, candidate: NodeId) -> Result<String, String> {
         let state = self.possible_state()?;
@@ -86,7 +87,7 @@ impl Answers {
         Ok(script.text())
     }
 
-    /// The text of a play that produces these logs from empty ones. The error says why there is none.
+    /// Returns the text of a play that produces these logs from empty ones, or the reason why there is no such play.
     pub fn origin_play(&self) -> Result<String, String> {
         let Occurrence::Yes { rounds, .. } = &self.occurrence else {
             return Err(self.occurrence_text());
@@ -106,7 +107,8 @@ impl Answers {
         Ok(script.text())
     }
 
-    /// The text of a play after which no server has these entries of a term. The error says why there is none.
+    /// Returns the text of a play that removes the entries `first..=last` of `term` from every server, or the reason
+    /// why there is no such play.
     pub fn loss_play(&self, term: Term, first: Index, last: Index) -> Result<String, String> {
         let state = self.possible_state()?;
         let first = LogEnd { term, index: first };
@@ -233,7 +235,7 @@ impl<'a> Script<'a> {
         self.line(format!("\nnote {}", in_quotes(&sentences.join(" ")).replace("$i", "\\$i")));
     }
 
-    /// All servers hear the candidate, so they stay in the same term. No append is delivered yet.
+    /// Writes an election. Every server gets the vote request, so all end in the same term. No append is delivered yet.
     fn election(&mut self, candidate: NodeId) {
         self.line(if self.tree.logs.len() == 1 {
             format!("elect {candidate}")
@@ -253,7 +255,7 @@ impl<'a> Script<'a> {
         }
     }
 
-    /// Uses up the terms before `term` with elections that lead to nothing.
+    /// Uses up the terms before `term` with elections that change no log.
     fn skip_to(&mut self, term: Term, candidate: NodeId) {
         let count = term.0 - self.term.next().0;
         if count == 0 {
@@ -354,7 +356,7 @@ impl<'a> Script<'a> {
             return;
         }
         self.begin_in(Term(term.0 - 1));
-        // The requests leave before the note, so that single steps from there follow this election.
+        // Send the vote requests before the note, so that a user who single-steps from the note sees this election.
         self.line(format!("elect {leader}"));
         self.note(&format!("These are the given logs. First, {leader} wins term {term}."));
         self.line(deliver_votes(leader));

@@ -1,4 +1,4 @@
-//! The warning for presets that no run can produce.
+//! Warns if a play's `preset` lines give the servers logs or votes that no run of Raft can produce.
 
 use super::given::SERVERS_MAX;
 use super::occurrence::{Decision, Occurrence};
@@ -7,7 +7,7 @@ use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::HardState;
 use crate::sim::cluster::Setup;
 
-/// The budget of each search. It is small, because every play with presets pays for it.
+/// The budget of each search. It is small, because the check runs for every play that has presets.
 const SEARCH_WORK: u64 = 200_000;
 /// Logs with more terms than this are not checked.
 const TERMS_MAX: usize = 10_000;
@@ -68,7 +68,7 @@ fn impossible_logs(tree: &LogTree, states: &[HardState]) -> Option<String> {
 
 /// Why some votes are impossible.
 pub(super) struct VoteObjection {
-    /// What the votes do: `cannot occur`.
+    /// Completes the sentence "the preset votes ...", for example with `cannot occur`.
     summary: &'static str,
     pub(super) reason: String,
 }

@@ -1,4 +1,4 @@
-//! How a leader repairs the other logs (§5.3), and whether it can be the leader at all.
+//! Works out how a leader repairs the other logs (§5.3), and whether that server can be the leader at all.
 //!
 //! The node's own rules decide each step. As in an exam, each `prevLogIndex` is tried once, although a real leader
 //! repeats a check if the reply is slow.
@@ -20,21 +20,21 @@ use crate::raft::transport::AppendOutcome;
 #[non_exhaustive]
 pub struct Repair {
     pub leader: NodeId,
-    /// The term that it leads, as stated by its label or else as assumed.
+    /// The leader's term: the one in its label, or else an assumed one.
     pub term: Term,
     /// `How does s1 repair the other logs?`
     pub question: String,
-    /// Why it cannot be the current leader of these servers. If it only lacks votes, `followers` has the repair in a
-    /// larger cluster; otherwise `followers` is empty.
+    /// The reason that `leader` cannot be the current leader, if any. If it only lacks votes, `followers` describes the
+    /// repair in a larger cluster; otherwise `followers` is empty.
     pub objection: Option<String>,
-    /// The sentences on its term and on `nextIndex`.
+    /// Sentences that state the assumed term and the initial `nextIndex`.
     pub assumption: String,
     pub followers: Vec<FollowerRepair>,
     /// The sentences that follow the rows, such as what the leader can commit.
     pub conclusions: Vec<String>,
 }
 
-/// What happens to one follower's log.
+/// The repair of one follower's log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub struct FollowerRepair {
@@ -47,7 +47,8 @@ pub struct FollowerRepair {
     pub rejected_by_term: Vec<Index>,
     pub deletes: Vec<Index>,
     pub appends: Vec<Index>,
-    /// The entries after the leader's whole log. They conflict with nothing until the leader appends a new entry.
+    /// The follower's entries beyond the end of the leader's log. They are deleted only once the leader appends a new
+    /// entry.
     pub deletes_later: Vec<Index>,
     /// `rejects prevLogIndex 4, 3; accepts 2`
     pub checks: String,
@@ -98,7 +99,8 @@ impl Answers {
         repair
     }
 
-    /// A stated leader without a stated term leads the term of its last entry, if that is possible.
+    /// The term that `leader` is assumed to lead. If the user calls it the leader but gives no term, that is the term
+    /// of its last entry where possible. Any other server first has to win a new term.
     pub(super) fn term_led_by(&self, leader: NodeId) -> Term {
         let next_term = self.term().next();
         let Some(stated) = self.logs.leader.filter(|stated| stated.server == leader) else {
@@ -118,7 +120,7 @@ impl Answers {
         self.term_objection(leader, term).or_else(|| self.vote_objection(leader, term))
     }
 
-    /// An objection that holds in a cluster of any size.
+    /// Returns a reason why `leader` cannot lead `term` in a cluster of any size.
     fn term_objection(&self, leader: NodeId, term: Term) -> Option<String> {
         let name = self.logs.name(leader);
         let own_last = self.logs.log(leader).last();
@@ -142,7 +144,7 @@ impl Answers {
         })
     }
 
-    /// An objection that more servers would remove.
+    /// Returns a reason why `leader` cannot lead `term` unless the cluster has more servers.
     fn vote_objection(&self, leader: NodeId, term: Term) -> Option<String> {
         let name = self.logs.name(leader);
         let tree = self.state.as_ref()?.tree.at_election(term);
@@ -220,7 +222,7 @@ impl Answers {
                 "{name} cannot commit {all} by counting copies: it first needs an entry from its own term."
             ));
         }
-        // In a part of a cluster, the size of a majority is unknown.
+        // If the logs are only part of a cluster, the size of a majority is unknown.
         let is_whole_cluster = self.occurs() != Verdict::No && self.objection_to(leader).is_none();
         let state = self.state.as_ref().filter(|_| is_whole_cluster);
         Some(match state.and_then(|state| state.tree.last_committable(leader)) {
@@ -251,8 +253,8 @@ impl FollowerRepair {
 }
 
 impl LogTree {
-    /// Removes the entries from `term`, to get logs on which its election can be checked. Every server that voted for its
-    /// leader would also do so with these logs. No entry may be from a later term.
+    /// Removes the entries from `term`, to approximate the logs at that term's election. Every server that voted for
+    /// the term's leader would also do so with these logs. No entry may be from a later term.
     pub(super) fn at_election(&self, term: Term) -> Self {
         let mut tree = self.clone();
         for log in tree.logs.iter_mut().filter(|log| log.term == term) {

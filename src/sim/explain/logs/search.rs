@@ -55,7 +55,7 @@ struct Election {
     after: ClassId,
 }
 
-/// How far back a state is. The search continues with the lowest value.
+/// How far back in time a state is. The search expands the state with the lowest `Depth` first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct Depth {
     /// The elections undone in the last stage.
@@ -89,7 +89,7 @@ struct Summary {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct Task {
     depth: Depth,
-    /// A state that allows more is more likely to succeed.
+    /// The total size of the state's sets. States with larger sets are likelier to succeed, so they go first.
     size: Reverse<u32>,
     state: usize,
     leader: usize,
@@ -139,7 +139,8 @@ impl Search {
             existing.intersection(classes.set_where(|class| class.prefixes.contains(leaf)))
         };
         let mut sets: Vec<_> = leaves.iter().map(holders_of).collect();
-        // A log never becomes empty again. Apart from that, the servers are interchangeable.
+        // A log never becomes empty again, so a server whose given log is empty always had an empty log. The other
+        // servers are interchangeable.
         sets.resize(tree.servers_where(|log| log != LogEnd::EMPTY).len(), existing);
         sets.resize(tree.logs.len(), ClassSet::only(classes.of(LogEnd::EMPTY)));
         Self::starting_at(classes, sets, stage)
@@ -159,7 +160,7 @@ impl Search {
         }
     }
 
-    /// All runs with fewer elections than this after the last entry's term have been tried.
+    /// The search's progress: it has tried all runs with fewer late elections than this.
     pub(super) fn late_elections(&self) -> u64 {
         self.late_elections
     }
@@ -287,13 +288,14 @@ impl Search {
             set.union(repairable).intersection(existing)
         });
         sets[election.leader] = ClassSet::only(election.before);
-        // An election in a gap is optional, so it must allow some log that was not allowed without it.
+        // An election in a gap is optional, so skip it unless it adds a log to some server's set.
         let is_useless =
             is_gap && sets.iter().zip(later_sets).all(|(set, later)| set.is_subset(later));
         if is_useless || sets[..self.servers()].contains(&ClassSet::EMPTY) {
             return;
         }
-        // Step 3: some servers vote for the leader with any of their logs. Choose the rest of the majority.
+        // Step 3: some servers would vote for the leader whichever of their logs they have. Choose the rest of the
+        // majority.
         let voters = classes.all[election.before].voters;
         let certain = sets[..self.servers()].iter().filter(|set| set.is_subset(voters)).count();
         let missing = classes.tree.votes(NodeId(1)).needed().saturating_sub(certain);
@@ -316,7 +318,8 @@ impl Search {
         }
     }
 
-    /// Replays a run that was found, with real logs. Returns `None` if that fails, since classes allow more than logs do.
+    /// Replays a found run with real logs. Returns `None` if that fails, which can happen because classes
+    /// over-approximate.
     pub(super) fn rounds(&self, found: usize) -> Option<Vec<Round>> {
         let classes = &*self.classes;
         let mut tree = LogTree::empty(self.servers());

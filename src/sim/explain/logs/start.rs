@@ -1,7 +1,8 @@
-//! The state in which servers start from the given logs: each one's term, vote and commit index, and the leader.
+//! Chooses the initial state of a cluster that starts from the given logs: each server's term, vote and commit index,
+//! and the leader.
 //!
-//! Given values are kept unless the servers could not hold them, or they would violate an invariant. The other
-//! values are chosen to fit. The answers depend on none of this.
+//! The user's values are kept unless the servers could not hold them, or they would violate an invariant. Missing
+//! values are chosen to fit. The answers about the logs do not depend on this state.
 
 use super::answers::{Answers, Verdict};
 use super::given::{GivenState, GivenVote, Logs};
@@ -10,7 +11,7 @@ use super::tree::LogTree;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::HardState;
 
-/// What `preset` lines say besides the logs.
+/// The servers' initial state apart from their logs, as written in a play's `preset` lines.
 pub(super) struct Start {
     /// The term, the vote and the commit index of each server.
     pub(super) servers: Vec<(HardState, Index)>,
@@ -18,7 +19,7 @@ pub(super) struct Start {
 }
 
 impl Start {
-    /// All servers are followers in this term, and know nothing else.
+    /// All servers are followers in `term`, with no vote and commit index 0.
     pub(super) fn in_term(servers: usize, term: Term) -> Self {
         Self { servers: vec![(HardState { term, vote: None }, Index::ZERO); servers], leader: None }
     }
@@ -50,7 +51,7 @@ impl Answers {
         self.start().1
     }
 
-    /// The start, and the notes on it.
+    /// Returns the initial state, and notes on the values that were ignored or assumed.
     pub(super) fn start(&self) -> (Start, Vec<String>) {
         let Some(state) = &self.state else {
             let note = "The given state was ignored, because servers cannot hold these logs.";
@@ -59,7 +60,8 @@ impl Answers {
         };
         let first = self.draft(&state.tree, self.preset_term());
         let objection = first.objection();
-        // Votes without terms may belong to an election after the last one that the logs show.
+        // If the state is impossible, try one term later: votes given without a term may be from an election that left
+        // no entries.
         let later = objection.is_some().then(|| self.draft(&state.tree, self.preset_term().next()));
         if let Some(later) = later.filter(|later| later.objection().is_none()) {
             return later.finish();
@@ -88,7 +90,8 @@ impl Answers {
         draft
     }
 
-    /// The term in which servers start without a leader, so that the next election is for the term in the leader's label.
+    /// The servers' initial term if they start without a leader. If a label gives the leader's term, the next election
+    /// is for that term where possible.
     pub(super) fn preset_term(&self) -> Term {
         let before_label = self.logs.leader_term().map(|term| Term(term.0.saturating_sub(1)));
         self.term().max(before_label.unwrap_or_default())
@@ -117,7 +120,7 @@ struct Leader {
     others_term: Term,
 }
 
-/// The given values, while they are checked and completed.
+/// A [`Start`] under construction: the user's values while they are checked and completed.
 struct Draft<'a> {
     answers: &'a Answers,
     logs: &'a Logs,
@@ -163,7 +166,7 @@ impl Draft<'_> {
         self.tree.votes(NodeId(1)).of(servers).is_enough()
     }
 
-    /// Drops the given values of a server that are set in `values`, with a note.
+    /// Discards each of a server's given values that is `Some` in `values`, and adds a note with the reason.
     fn ignore(&mut self, server: NodeId, values: GivenState, reason: &str) {
         let state = &mut self.states[server.slot()];
         state.term.take_if(|_| values.term.is_some());
@@ -180,7 +183,7 @@ impl Draft<'_> {
         self.ignore(server, GivenState { vote, ..GivenState::default() }, reason);
     }
 
-    /// A vote belongs to its term, so it is dropped too.
+    /// Discards a server's given term, and also its vote, which belongs to that term.
     fn ignore_term(&mut self, server: NodeId, reason: &str) {
         self.ignore(
             server,
@@ -189,7 +192,7 @@ impl Draft<'_> {
         );
     }
 
-    /// A vote without a term belongs to the term in which its candidate has voted for itself.
+    /// If a server has a vote but no term, gives it the term in which its candidate voted for itself.
     fn infer_terms_of_voters(&mut self) {
         for voter in self.tree.servers() {
             if self.states[voter.slot()].term.is_none()
@@ -251,7 +254,7 @@ impl Draft<'_> {
         }
     }
 
-    /// Gives a candidate the votes of a term that are not given, as far as the logs allow. Returns those voters.
+    /// Fills in the missing votes of `term` with `candidate`, where the logs allow that. Returns those voters.
     fn assume_votes(&mut self, candidate: NodeId, term: Term) -> NodeSet {
         let open =
             self.servers_where(|it| self.term(it) == term && self.states[it.slot()].vote.is_none());
@@ -262,7 +265,8 @@ impl Draft<'_> {
         voters
     }
 
-    /// Adds the votes that follow from the given values: a candidate's own, and those that keep a term to one leader.
+    /// Adds the votes that the given values imply: each candidate's own vote, and votes that stop a second server from
+    /// winning a term that already had a leader.
     fn complete_votes(&mut self) {
         for voter in self.tree.servers() {
             if let Some(candidate) = self.vote(voter)
@@ -302,7 +306,8 @@ impl Draft<'_> {
         })
     }
 
-    /// A committed entry is on a majority, and every leader that its server can follow has it.
+    /// Discards impossible commit indexes. A committed entry must be on a majority, and in the log of every leader that
+    /// the server could follow.
     fn check_commit_indexes(&mut self) {
         let tree = self.tree;
         for server in tree.servers() {
@@ -325,7 +330,8 @@ impl Draft<'_> {
         }
     }
 
-    /// A note if no run produces these values. They are still used, because exercises are often that careless.
+    /// Returns a note if no run produces these values. They are used anyway, because exercises often give impossible
+    /// states.
     fn objection(&self) -> Option<String> {
         if !self.logs.has_state() {
             return None;
@@ -346,7 +352,8 @@ impl Draft<'_> {
         Some(format!("The given state is used, but it cannot occur{assumption}: {reason}."))
     }
 
-    /// The repair in the answers assumes that every follower accepts the leader's term.
+    /// Adds a note if a follower has a higher term than the leader, because the answer about log repair assumes that
+    /// none has.
     fn warn_if_leader_is_stale(&mut self) {
         let Some(leader) = self.leader.filter(|leader| leader.others_term == leader.term) else {
             return;
@@ -371,9 +378,10 @@ impl Draft<'_> {
         }
         let last = self.tree.log(server);
         match self.leader.filter(|leader| leader.server == server && leader.term == last.term) {
-            // No reply will ever make a single server count its copies.
+            // A lone leader receives no replies that would advance its commit index, so it starts with everything
+            // committed.
             Some(_) if self.states.len() == 1 => last.index,
-            // The followers have learnt their commit indexes from this leader.
+            // The followers learnt their commit indexes from this leader, so its own is at least as high.
             Some(leader) => {
                 let followers = self.servers_where(|it| self.term(it) == leader.term);
                 let indexes = followers.iter().filter_map(|it| self.states[it.slot()].commit_index);

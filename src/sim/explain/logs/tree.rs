@@ -1,4 +1,4 @@
-//! The logs of all servers as one tree, the rules that make them a tree, and the round that changes them.
+//! Represents the logs of all servers as one tree, and checks that they form one. A [`Round`] advances it by one term.
 //!
 //! A term has one leader, so its entries form one chain that begins after that leader's earlier log. The last entry of a
 //! log therefore identifies the whole log (§5.3).
@@ -34,7 +34,7 @@ impl LogEnd {
     }
 }
 
-/// One term that has a leader.
+/// The changes that one term's leader makes to the logs.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Round {
     pub(super) term: Term,

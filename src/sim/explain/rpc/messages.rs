@@ -1,4 +1,4 @@
-//! The messages that a step received and sent, with their arguments under the paper's names.
+//! Describes the messages that a step received and sent, using the paper's names for their arguments.
 
 use super::{Delivery, Importance, ObservedStep, RpcRow};
 use crate::raft::ids::{NodeId, NodeSet, Term};
@@ -45,7 +45,7 @@ fn repetition(delivery: &Delivery<'_>) -> Option<&'static str> {
             ) => *peer == receiver,
             _ => false,
         }),
-        // The first requests leave when the election begins, or when its term is on disk.
+        // The first vote requests are sent when the election begins or its term is synced. Any others are repeats.
         MessageKind::Vote => {
             !delivery.step.sending.is_empty()
                 && !has(&|fact| {
@@ -89,7 +89,7 @@ fn name(kind: MessageKind) -> &'static str {
     }
 }
 
-/// Only the fields that the paper has. The sender stands for `leaderId` and `candidateId`.
+/// Lists a message's fields that the paper defines, except `leaderId` and `candidateId`, which equal the sender.
 fn arguments(
     term: Term,
     summary: MessageSummary,
@@ -142,7 +142,7 @@ enum Fate {
     Lost(Loss),
 }
 
-/// The replies of a step with their results, and then its requests by name.
+/// Describes what a step sent: first each reply with its fields, then the requests, grouped by RPC name.
 pub(super) fn sent_rows(step: ObservedStep<'_>, sender: NodeId, is_delivery: bool) -> Vec<RpcRow> {
     let mut rows = Vec::new();
     let mut broadcasts: Vec<((&str, Fate), NodeSet)> = Vec::new();
@@ -199,7 +199,8 @@ fn outgoing(step: ObservedStep<'_>, sender: NodeId, is_delivery: bool) -> Vec<(O
         let newly_waiting = outbox(step.after, sender).skip(waited.count());
         messages.extend(newly_waiting.map(|message| (message, Fate::WaitsForDisk)));
     } else if is_delivery {
-        // A disk that has just become fast also releases the replies to earlier requests.
+        // If the sync delay has just been removed, this sync also releases replies to earlier requests. Leave those
+        // out.
         for earlier in waited {
             if let Some(position) = messages.iter().position(|(message, _)| *message == earlier) {
                 messages.remove(position);

@@ -1,4 +1,4 @@
-//! One step of a cluster in the terms of Figure 2: the RPC that arrived, what its receiver did, and what it sent.
+//! Describes one step of a cluster in the terms of Figure 2: the RPC that arrived, and what its receiver did and sent.
 //!
 //! Every outcome comes from the step's events. The cluster before and after the step only supplies values that no event
 //! carries. [`requests`] has the receiver's numbered steps, [`replies`] what a reply changes, and [`messages`] the arguments.
@@ -29,7 +29,8 @@ pub(crate) struct RpcReport {
 }
 
 impl RpcReport {
-    /// Where the delivered RPC is specified. Pipelining gives other numbers than Figure 2, so it is named instead.
+    /// The part of the paper or dissertation that specifies the delivered RPC. Returns `pipelined` instead of
+    /// `Figure 2` if pipelining is on, because the indexes then differ from the figure's.
     pub(crate) fn source(&self) -> Option<&'static str> {
         self.delivered.map(|kind| match kind {
             MessageKind::Vote
@@ -58,7 +59,7 @@ pub(crate) struct ObservedStep<'a> {
     pub(crate) after: ClusterView<'a>,
     /// The events of the earlier step that put the delivered message in flight, if they are known.
     pub(crate) sending: &'a [ClusterEvent],
-    /// Words an event. Only the caller knows who acts on the cluster.
+    /// Explains an event. The caller supplies this, because the wording depends on who is controlling the cluster.
     pub(crate) explain: &'a dyn Fn(&ClusterEvent) -> Explanation,
 }
 
@@ -72,7 +73,7 @@ impl<'a> ObservedStep<'a> {
             None => self.outcome_rows(),
         };
         for rule in self.events.iter().filter_map(|event| event.off) {
-            // Repeated votes still count after their rule has been switched on again.
+            // Say "was" if the rule is on again: votes that were counted twice while it was off still count.
             let is = if self.before.rules().is_on(rule) { "was" } else { "is" };
             let text = format!("the rule {} {is} off", rule.row().word);
             let row = RpcRow::new(Importance::Decisive, text).warning();
@@ -104,7 +105,7 @@ impl<'a> ObservedStep<'a> {
         Some(Delivery { step: self, number, envelope, before, after })
     }
 
-    /// What happened, in the words of Why. This serves wherever Figure 2 has no steps to show.
+    /// Describes the step's events with the sentences of the Why pane. Used where Figure 2 has no numbered steps.
     fn outcome_rows(self) -> Vec<RpcRow> {
         let mut rows = Vec::new();
         for (position, event) in self.events.iter().enumerate() {
@@ -184,8 +185,8 @@ impl Delivery<'_> {
         rows
     }
 
-    /// What the message does to the receiver's election timer. `None` if it has no timer, or if the message is of a kind
-    /// that does not concern it.
+    /// Describes the message's effect on the receiver's election timer. Returns `None` if the receiver has no timer, or
+    /// if this kind of message never affects it.
     fn timer_row(&self) -> Option<RpcRow> {
         let receiver = self.envelope.to;
         let timer = self.after.election_timer()?;
@@ -195,7 +196,8 @@ impl Delivery<'_> {
                 format!("{receiver} starts its election timer"),
             ));
         };
-        // No event reports a reset, and the new timer can happen to equal the old one.
+        // Infer a reset from the receiver's decision: no event reports one, and the new timer may equal the old one by
+        // chance.
         let has_earned_reset = self.has(|event| match event {
             Event::AppendRefused { why, .. } => !matches!(why, AppendDenial::StaleTerm { .. }),
             Event::Acknowledged { .. } | Event::VoteGranted { .. } => true,
@@ -218,7 +220,8 @@ impl Delivery<'_> {
         None
     }
 
-    /// What happens before the numbered steps: a higher term is adopted, or a candidate finds the leader of its own.
+    /// Describes a change that precedes the numbered steps: the receiver adopts a higher term, or is a candidate and
+    /// steps down for the leader of its own term.
     fn term_row(&self, importance: Importance) -> Option<RpcRow> {
         let receiver = self.envelope.to;
         let text = self.find(|event| match event {
@@ -241,14 +244,15 @@ impl Delivery<'_> {
         Some(RpcRow::new(importance, text))
     }
 
-    /// The receiver's vote once it has dealt with the message's term. No event reports that a vote is cleared.
+    /// The receiver's vote after it has adopted the message's term. This is inferred, because no event reports a
+    /// cleared vote.
     fn vote_in_term(&self) -> Option<NodeId> {
         let is_cleared = self.has(|event| matches!(event, Event::TermAdopted { .. }))
             && self.step.before.rules().is_on(RuleName::VoteClearedInNewTerm);
         if is_cleared { None } else { self.before.hard_state().vote }
     }
 
-    /// The receiver's decisions, each with its event of the cluster.
+    /// The receiver's node events, each with the [`ClusterEvent`] that wraps it.
     fn decisions(&self) -> impl Iterator<Item = (Event, &ClusterEvent)> {
         self.step.events.iter().filter_map(|event| match event.fact {
             Fact::Node(decision) => Some((decision, event)),

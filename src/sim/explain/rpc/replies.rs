@@ -1,4 +1,4 @@
-//! What a reply changes: a candidate's votes, or a leader's `nextIndex`, `matchIndex` and `commitIndex`.
+//! Describes how a reply changes a candidate's votes, or a leader's `nextIndex`, `matchIndex` and `commitIndex`.
 
 use super::Importance::{Change, Decisive, Detail, Routine};
 use super::{Delivery, RpcRow};
@@ -8,7 +8,7 @@ use crate::raft::node::event::{AckIgnoreReason, StepDown};
 use crate::raft::node::{Event, Role};
 use crate::sim::cluster::{ClusterEvent, NodeView};
 
-/// `None` if the receiver ignored the reply.
+/// Describes the effect of a vote reply. Returns `None` if the receiver ignored it.
 pub(super) fn vote(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
     let receiver = delivery.envelope.to;
     let mut rows = Vec::new();
@@ -52,7 +52,8 @@ pub(super) fn vote(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
     if rows.is_empty() { None } else { Some(rows) }
 }
 
-/// For the reply to an append or a snapshot. `None` unless the receiver handled it as the leader of its term.
+/// Describes the effect of a reply to an append or a snapshot. Returns `None` unless the receiver handled it as the
+/// leader of its term.
 pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
     use AckIgnoreReason::{Installing, Known, Overtaken};
     let step = delivery.step;
@@ -117,7 +118,7 @@ fn change(name: &str, old: Index, new: Index) -> RpcRow {
 
 fn rejection_rows(follower: NodeId, prev: Index, conflict_term: Term, next: Index) -> Vec<RpcRow> {
     let mut rows = vec![RpcRow::new(Change, format!("{follower} rejected prevLogIndex {prev}"))];
-    // Figure 2 goes back by one entry.
+    // Figure 2 goes back by only one entry, so explain a larger jump.
     if next < prev {
         let text = match conflict_term {
             Term::ZERO => format!("its hint skips entries that {follower} lacked (§5.3)"),
@@ -128,7 +129,8 @@ fn rejection_rows(follower: NodeId, prev: Index, conflict_term: Term, next: Inde
     rows
 }
 
-/// `None` if the leader has crashed or stepped down, and so has no `nextIndex` any more.
+/// Describes the change of `nextIndex`. Returns `None` if the leader has crashed or stepped down, and so no longer has
+/// one.
 fn next_index_row(
     delivery: &Delivery<'_>,
     old: Index,

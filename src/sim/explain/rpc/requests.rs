@@ -1,6 +1,8 @@
-//! The receiver's steps for `AppendEntries` and `RequestVote`, numbered as in Figure 2, up to the one that fails.
+//! Describes the receiver's steps for `AppendEntries` and `RequestVote`, numbered as in Figure 2, up to the one that
+//! fails.
 //!
-//! With a rule off, a server goes on where Figure 2 stops. So a step states its values, and never infers them from the outcome.
+//! With a rule off, a server may accept a request that fails a check. So each row compares the actual values, instead
+//! of inferring the check's result from the reply.
 
 use super::Importance::{Change, Decisive, Detail, Routine};
 use super::{Delivery, RpcRow};
@@ -11,7 +13,7 @@ use crate::raft::node::event::{AppendDenial, VoteDenial};
 use crate::raft::node::{Event, RuleName};
 use crate::raft::transport::AppendEntries;
 
-/// `None` if the receiver ignored the request.
+/// Describes how the receiver handled an append. Returns `None` if it ignored the request.
 pub(super) fn append_entries(
     delivery: &Delivery<'_>,
     append: &AppendEntries,
@@ -100,7 +102,7 @@ fn deletion(delivery: &Delivery<'_>, append: &AppendEntries) -> RpcRow {
             Some(format!("no entry conflicts, but {receiver} deletes {}", entries(from, last)))
         }
         Event::Truncated { from, mut last, mine, theirs } => {
-            // The event includes the entries that the node then puts back.
+            // With the rule off, the node restores the entries beyond this append, but the event still lists them.
             if !delivery.step.before.rules().is_on(RuleName::ConflictRemovesSuffix) {
                 last = last.min(last_new_index(append));
             }
@@ -157,7 +159,7 @@ fn commit(delivery: &Delivery<'_>, append: &AppendEntries) -> RpcRow {
     RpcRow::step("5", if new.is_some() { Change } else { Routine }, text)
 }
 
-/// `None` if the receiver ignored the request.
+/// Describes how the receiver handled a vote request. Returns `None` if it ignored the request.
 pub(super) fn request_vote(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
     let candidate = delivery.envelope.from;
     let voter = delivery.envelope.to;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// Where space is short, the least important rows are left out.
+/// A row's priority. If space is short, the least important rows are left out.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum Importance {
     /// A check that passed, or a value that stayed the same.
@@ -16,7 +16,7 @@ pub(crate) enum Importance {
     Decisive,
 }
 
-/// A step's number, a text, and named values. Each may be empty.
+/// One row of an RPC's description: a step number, a text, and named values. Each may be empty.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct RpcRow {
     /// The number of the receiver's step in Figure 2, or a range such as `1-2`.
@@ -26,7 +26,7 @@ pub(crate) struct RpcRow {
     pub(crate) text: String,
     pub(crate) fields: Vec<(&'static str, String)>,
     pub(crate) importance: Importance,
-    /// It reports a refusal, a deletion or a fault.
+    /// Whether the row reports a refusal, a deletion or a fault.
     pub(crate) is_warning: bool,
 }
 
@@ -61,7 +61,7 @@ impl RpcRow {
 }
 
 impl fmt::Display for RpcRow {
-    /// The row as a screen reader says it.
+    /// Formats the row for a screen reader.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if !self.number.is_empty() && !self.continues_step {
             write!(f, "step {}: ", self.number)?;

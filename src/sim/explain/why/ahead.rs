@@ -79,10 +79,10 @@ impl Prediction {
     }
 }
 
-/// The first wanted event if only time passes. Without one, the error is the number of ticks that were searched.
+/// Predicts the first wanted event if only time passes. If none occurs, the error is the number of ticks searched.
 ///
-/// Every sentence that promises something for waiting asks this first. It has a budget of its own, so that it takes
-/// nothing from an answer's advice.
+/// Call this before telling the user that waiting will have some result. It has its own work budget, so it does not use
+/// up the budget for an answer's advice.
 pub(crate) fn wait_for(
     view: ClusterView<'_>,
     is_wanted: impl FnMut(&ClusterEvent, ClusterView<'_>) -> bool,
@@ -174,8 +174,9 @@ impl<'a> Lookahead<'a> {
         Self { view, work_left: Cell::new(WORK_MAX), ticks_covered: Cell::new(0) }
     }
 
-    /// Ways to reach the wanted event: waiting, and any of `suggestions` that is faster. Failing those, repairs: a
-    /// single one if possible, or else as many as it takes. Each way is a line of statements, and its predicted result.
+    /// Finds ways to reach the wanted event, each as a line of statements with its predicted result. Tries waiting, and
+    /// each of `suggestions` that is faster. If none works, tries repairing one fault, and then as many faults as it
+    /// takes.
     pub(crate) fn advice(
         &self,
         suggestions: &[Suggestion],

@@ -120,7 +120,8 @@ fn explain_no_leader(
     add_wait_for_leader(cx, answer);
 }
 
-/// What a leader lacks to commit its next entry itself, whatever other servers know of that entry.
+/// Explains what a leader still needs to commit its next entry, even if another server has already committed that
+/// entry.
 pub(super) fn answer_for_leader(cx: &AnswerContext<'_>, leader: NodeView<'_>) -> Answer {
     let mut answer = Answer::default();
     let Some(entry) = leader.log().entry(leader.commit_index().next()) else { return answer };
@@ -312,8 +313,8 @@ fn explain_older_term(
     answer.add_missing(format!("an entry from term {leader_term} after it, on {needed}"));
 }
 
-/// The leader is counting copies of `counted_entry` to commit `entry`. Reports which disks hold one, and whether the
-/// leader knows.
+/// Explains that the leader needs a majority for `counted_entry` to commit `entry`. Reports which disks hold a copy,
+/// and which of those copies the leader knows of.
 fn explain_counting(
     cx: &AnswerContext<'_>,
     leader: NodeView<'_>,

@@ -26,7 +26,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
     let id = node.id();
     answer.reasons.extend(cx.left_out_reason(node));
     add_slow_round_trip(cx, answer);
-    // Whether to add how the voters would reply if it asked them now.
+    // Whether to report how the voters would reply if this server asked them now.
     let mut show_prospects = false;
     if let Some(raft) = node.raft()
         && let Some(votes) = cx.facts.votes(node)
@@ -57,11 +57,12 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
     }
     let can_win = answer.advise(cx, &[Suggestion::elect(id)], &is_event(id, EventKind::Leader));
     if show_prospects {
-        // Advice that only lets time pass or starts the election repairs nothing, so the server wins unaided.
+        // The server wins unaided if waiting or starting an election is enough, without repairing any fault.
         let unaided_statements = ["tick".to_owned(), format!("elect {id}")];
         let wins_unaided =
             answer.next.iter().any(|step| unaided_statements.contains(&step.statement));
-        // The requests of a chosen successor are not ordinary ones: voters heed them although they hear a leader.
+        // Voters grant a transfer target's request even while they have a leader, so ordinary predictions do not apply
+        // to it.
         let is_successor = explain_transfer_to(cx, node, answer);
         if !(is_successor && wins_unaided) {
             explain_prospects(cx, node, wins_unaided, answer);
@@ -178,7 +179,7 @@ fn rule_off_at_election(cx: &AnswerContext<'_>, leader: NodeId) -> &'static str 
     }
 }
 
-/// For a candidate or pre-candidate: the votes it has, and why each other voter's is missing. Refusals come first.
+/// Reports the votes that a candidate or pre-candidate has, and why each other vote is missing, with refusals first.
 /// Returns whether any voter has refused.
 fn explain_candidate(
     cx: &AnswerContext<'_>,
@@ -376,7 +377,7 @@ fn vote_messages(candidate: NodeId, voter: NodeId, is_prevote: bool) -> [VoteMes
     ]
 }
 
-/// For a follower: its leader and its timer.
+/// Reports a follower's leader and election timer.
 fn explain_follower(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
     let term = node.hard_state().term;
@@ -405,7 +406,7 @@ fn explain_prospects(
 ) {
     let id = node.id();
     let reached = cx.facts.reached(node);
-    // A vote, and a request for one, leave a server only once they are on its disk.
+    // A server sends a vote or a vote request only after it has synced its term and vote.
     let rules = cx.facts.view.rules();
     let waits_for_disk =
         rules.is_on(RuleName::VoteSurvivesCrash) || rules.is_on(RuleName::TermSurvivesCrash);

@@ -1,8 +1,10 @@
-//! Whether an entry of a live run can still be lost. [`crate::sim::explain::logs`] decides that for the logs alone.
+//! Decides whether an entry in a running cluster can still be lost. It builds on [`crate::sim::explain::logs`], which
+//! considers only the logs.
 //!
-//! What the logs allow is possible in the run too, because all servers may restart and all messages may be lost. The
-//! converse fails: a stale leader, a candidate, a message or an unfinished write can do more than the logs show. So an
-//! entry is called safe only if none of those matters. Where neither answer is certain, there is no sentence.
+//! If the logs alone allow a loss, so does the cluster, because all servers may restart and all messages may be lost.
+//! The converse is false: a stale leader, a candidate, a message in flight or an unsynced write can cause a loss that
+//! the logs do not show. So an entry is called safe only if none of those can affect it. If neither answer is certain,
+//! none is given.
 
 use super::Answer;
 use crate::raft::ids::{Index, Term};
@@ -13,7 +15,7 @@ use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::Facts;
 use crate::sim::explain::logs::{LogEnd, LogTree, joined};
 
-/// What is certain about the future of an entry.
+/// A definite prediction about whether an entry can be lost.
 pub(super) enum Outlook {
     Safe,
     /// The text names a server that could win without the entry.
@@ -43,7 +45,7 @@ pub(super) fn outlook(facts: &Facts<'_>, entry: Entry<'_>) -> Option<Outlook> {
     if index <= committed.index {
         return if facts.is_committed(entry) { Some(Outlook::Safe) } else { None };
     }
-    // The records of server processes may lag behind their disks.
+    // A replay of real server processes may lag behind their disks, so its logs prove nothing.
     if view.has_changed_members()
         || view.is_replay()
         || view.nodes().any(|node| node.damage().is_some())
@@ -68,8 +70,8 @@ pub(super) fn outlook(facts: &Facts<'_>, entry: Entry<'_>) -> Option<Outlook> {
     if is_safe { Some(Outlook::Safe) } else { None }
 }
 
-/// The last entry that a leader of this run has committed. What the presets only declare to be committed does not count,
-/// and neither does an entry whose term is not above all terms in the preset logs.
+/// The last entry that a leader committed during this run. Returns the empty log unless that entry's term is above all
+/// terms in the preset logs, because a preset can merely declare entries committed.
 fn last_committed(facts: &Facts<'_>) -> LogEnd {
     let presets = facts.view.setup().presets.iter();
     let preset_term = presets.map(|preset| preset.log.last().term).max().unwrap_or(Term::ZERO);
@@ -86,8 +88,9 @@ fn contains(log: &RaftLog, entry: LogEnd) -> bool {
     log.term_at(entry.index) == Some(entry.term)
 }
 
-/// The logs in memory, without the details up to `committed`. A log that lacks that entry can never win and refuses no
-/// vote to one that has it, so it counts as empty. Returns `None` if a snapshot hides later entries.
+/// Builds a tree of the in-memory logs, treating everything up to `committed` as one run of entries. A server without
+/// `committed` can never win, and would vote for any server that has it, so its log counts as empty. Returns `None` if
+/// a snapshot hides later entries.
 fn tree_after(view: ClusterView<'_>, committed: LogEnd) -> Option<LogTree> {
     let mut logs = Vec::new();
     for log in view.nodes().map(NodeView::log) {
@@ -137,8 +140,8 @@ fn describe_loss(view: ClusterView<'_>, tree: &LogTree, entry: LogEnd) -> Option
     ))
 }
 
-/// Whether no server without the entry can get a log that ends later than the entry, or make another server delete it.
-/// The entry must be safe by the logs alone.
+/// Whether an entry that is safe by the logs alone is also safe in the running cluster. That requires that no server
+/// without the entry can get a more up-to-date last entry, or make another server delete the entry.
 fn is_settled(view: ClusterView<'_>, tree: &LogTree, entry: LogEnd) -> bool {
     let is_harmless = |node: NodeView<'_>| {
         let log = tree.log(node.id());

@@ -69,7 +69,7 @@ fn answer_past_message(cx: &AnswerContext<'_>, message: MessageNumber) -> Answer
     answer
 }
 
-/// The status of the first message from `from` to `to` whose term and contents are wanted.
+/// Describes the first message in flight from `from` to `to` that satisfies `is_wanted`.
 pub(super) fn describe_first_flight(
     cx: &AnswerContext<'_>,
     from: NodeId,

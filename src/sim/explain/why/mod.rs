@@ -3,8 +3,8 @@
 //! An [`Answer`] draws on the current state ([`Facts`]), recent events ([`EventHistory`]) and a lookahead on a fork
 //! ([`ahead`]), and never guesses. Each sentence makes clear whether it states a server's knowledge, the global truth or a
 //! prediction. Every recommendation was tried on a fork. This module is independent of keys and screens. Each question has
-//! its own file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`]. What they say about
-//! waiting comes from `outlook`.
+//! its own file: [`leading`], [`refusals`], [`commits`], [`waiting`], [`quiet`], [`messages`]. They share `outlook`,
+//! which predicts what happens if the user only waits.
 
 pub(crate) mod ahead;
 pub mod commits;
@@ -104,7 +104,7 @@ pub struct NextStep {
     pub so: String,
 }
 
-/// The inputs of an answer: present, past and future.
+/// The inputs of an answer: the current state, past events, and a lookahead.
 pub(crate) struct AnswerContext<'a> {
     pub(crate) facts: Facts<'a>,
     pub(crate) history: &'a dyn EventHistory,
@@ -207,7 +207,7 @@ impl Answer {
         self.add_rule_reason(cx.counting_rule(), text);
     }
 
-    /// Adds the reason of an event. Its rule is not cited if that was switched off only after the event.
+    /// Adds a reason based on an event. It cites the event's rule, unless that rule has been switched off since.
     pub(crate) fn add_event_reason(
         &mut self,
         cx: &AnswerContext<'_>,

@@ -1,4 +1,5 @@
-//! What waiting brings, and what is in the way if it brings nothing. Each statement is tried on a fork first.
+//! Predicts what happens if the user only waits, and names the obstacles if nothing does. Each prediction is tested on
+//! a fork of the cluster.
 
 use super::ahead::{HORIZON_TICKS_MIN, is_event, wait_for};
 use super::{Answer, AnswerContext};
@@ -12,8 +13,8 @@ use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
 use crate::sim::explain::server_status::TimerStatus;
 
-/// An election that neither ends nor makes way for another: the candidate keeps asking voters whose votes do not reach
-/// it, and each request restarts their timers.
+/// A livelocked election. The candidate keeps asking voters whose votes never reach it, and each request resets their
+/// timers, so they start no election of their own.
 #[derive(Clone, Copy)]
 pub(crate) struct Stall {
     pub(crate) candidate: NodeId,
@@ -68,15 +69,15 @@ impl Facts<'_> {
     }
 }
 
-/// `waiting brings no leader in the next 57 ticks`; `None` if it brings one.
+/// Returns a sentence such as `waiting brings no leader in the next 57 ticks`, or `None` if a leader will be elected.
 pub(super) fn describe_wait_for_leader(view: ClusterView<'_>) -> Option<String> {
     let ticks_searched = wait_for(view, is_event(None, EventKind::Leader)).err()?;
     Some(format!("waiting brings no leader in the next {}", ticks(ticks_searched)))
 }
 
-/// If there is no leader and waiting brings none, says so, and names what is in the way.
+/// If there is no leader and none will be elected by waiting, says so and names the obstacles.
 pub(super) fn add_wait_for_leader(cx: &AnswerContext<'_>, answer: &mut Answer) {
-    // A fork knows nothing of what server processes will do.
+    // A fork cannot predict what real server processes will do, so skip replays.
     if cx.facts.leader.is_none()
         && !cx.facts.view.is_replay()
         && let Some(text) = describe_wait_for_leader(cx.facts.view)
@@ -106,7 +107,7 @@ pub(super) fn add_election_obstacles(cx: &AnswerContext<'_>, answer: &mut Answer
         if node.clock_rate() == 0 {
             answer.add_reason(format!("{id}'s clock is stopped"));
         }
-        // Without a quorum, the links of one server explain nothing.
+        // If no server reaches a majority, one candidate's links are not the cause, so they are not listed.
         if id != candidate
             && (stall.is_some() || !facts.has_no_quorum())
             && let Some(obstacle) = facts.out_of_reach(candidate, id)
@@ -122,7 +123,8 @@ pub(super) fn add_election_obstacles(cx: &AnswerContext<'_>, answer: &mut Answer
     }
 }
 
-/// Describes a server's election timer. Says that it runs out only if nothing restarts it first, and then appends `suffix`.
+/// Describes a server's election timer. If the lookahead shows it running out without a reset, says so and appends
+/// `suffix`.
 pub(super) fn describe_timer(cx: &AnswerContext<'_>, node: NodeView<'_>, suffix: &str) -> String {
     let view = cx.facts.view;
     let timer = cx.facts.timer(node);
@@ -132,7 +134,7 @@ pub(super) fn describe_timer(cx: &AnswerContext<'_>, node: NodeView<'_>, suffix:
         event.node == Some(node.id()) && (is_timeout(event) || restarting_message(event).is_some())
     };
     let Ok(end) = wait_for(view, ends_countdown) else { return time_left };
-    // Within a tick, its clock may not have had its turn yet.
+    // In the middle of a tick, the server's clock may not have advanced yet, so allow one tick less.
     let is_on_time = (after - u64::from(view.is_mid_tick())..=after).contains(&end.ticks_ahead);
     match restarting_message(&end.event) {
         None if is_on_time => format!("{timer}{suffix}"),

@@ -56,7 +56,8 @@ pub(super) fn answer(cx: &AnswerContext<'_>) -> Answer {
     answer
 }
 
-/// Says that waiting does not bring what the cluster lacks: a leader, a commit, or else any progress. `None` if it does.
+/// Returns a sentence if waiting will not produce what the cluster needs next: a leader, a commit, or else any
+/// progress.
 fn describe_futile_wait(cx: &AnswerContext<'_>) -> Option<String> {
     let view = cx.facts.view;
     let Some(leader) = cx.facts.leader else { return describe_wait_for_leader(view) };
@@ -93,7 +94,8 @@ fn is_progress(event: &ClusterEvent) -> bool {
     )
 }
 
-/// Whether an event is more than routine traffic. Attempts and refusals can go on for ever without any progress.
+/// Whether an event is more than routine traffic. Unlike [`is_progress`], this includes elections and refusals, which
+/// can repeat for ever without any progress.
 fn is_significant(event: &ClusterEvent) -> bool {
     let is_attempt = matches!(
         event.fact,

@@ -50,7 +50,7 @@ pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut An
         }
         Role::Follower | Role::Learner => explain_follower(cx, node, answer),
     }
-    // The servers that it needs. One that cannot lead needs no majority, only its leader.
+    // Find the servers that this one must reach: a majority or, if it cannot lead, only the leader.
     let can_lead = raft.role() == Role::Leader || raft.may_campaign().is_ok();
     let mut needed_servers = NodeSet::EMPTY;
     if !can_lead {
@@ -195,7 +195,8 @@ fn explain_held_messages(cx: &AnswerContext<'_>, id: NodeId, answer: &mut Answer
     }
 }
 
-/// For a request that waits for no entry: reports its answer, or the transfer that it waits for.
+/// Explains a request that is not waiting for a log entry: reports its answer, or the leadership transfer that it waits
+/// for.
 fn explain_last_event(cx: &AnswerContext<'_>, request: RequestId, answer: &mut Answer) {
     let concerns_request = |event: &ClusterEvent| match event.fact {
         Fact::Asked { request: id, .. } | Fact::Answered { request: id, .. } => id == request,

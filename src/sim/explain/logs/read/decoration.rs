@@ -1,4 +1,5 @@
-//! Removes what only decorates logs: typography, margins, comments, rules, bullets and full stops. Lines keep their numbers.
+//! Strips decoration from pasted logs: typographic characters, comment and quotation marks, horizontal rules, bullets
+//! and full stops. Line numbers are preserved.
 
 use super::labels::identifies;
 use super::tokens::{Token, is_blank, starts_with_digit, tokens};
@@ -59,7 +60,7 @@ pub(super) fn normalized(text: &str) -> String {
     plain
 }
 
-/// Removes the marks of a comment or a quotation, if every line has them.
+/// Removes a comment or quotation prefix such as `//` or `>`, if every line has it.
 fn without_margin(text: &str) -> String {
     for mark in ["///", "//!", "//", "# ", ">", "%"] {
         let lines = text.split('\n').map(|line| {
@@ -84,7 +85,8 @@ fn is_decoration(line: &str) -> bool {
     is_comment || is_rule || line.starts_with("sep=") || line.trim_matches(' ').is_empty()
 }
 
-/// Clears `[` and `]` on lines of their own around the logs. Around a list that a program has printed, they stay.
+/// Removes a `[` line and a `]` line that enclose all the logs, unless they are part of a list that a program has
+/// printed.
 fn clear_outer_brackets(lines: &mut [&str]) {
     let content: Vec<_> =
         lines.iter().map(|line| line.trim()).filter(|line| !line.is_empty()).collect();
@@ -130,7 +132,7 @@ fn is_bulleted_list(lines: &[&str]) -> bool {
             .all(|line| !line.contains(char::is_numeric) || line.trim_end().ends_with(':'))
 }
 
-/// Outside a list, a dash before a term is an empty cell, so it stays.
+/// Removes a line's bullet. Outside a bulleted list, a dash before a term means an empty cell, and is kept.
 fn without_bullet(line: &str, is_list: bool) -> &str {
     let has_label =
         |item: &str| item.starts_with(|first: char| first.is_alphabetic() || first == '(');

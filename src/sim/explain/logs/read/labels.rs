@@ -1,4 +1,4 @@
-//! What a label says: whether it names a server or several, and whether that server is the leader.
+//! Interprets the label before a log: whether it names one server or several, and whether that server is the leader.
 
 use super::LogsError;
 use super::rows::{Row, is_lone_command};
@@ -10,7 +10,7 @@ use crate::sim::explain::logs::given::{GivenLog, SERVERS_MAX, StatedLeader, TERM
 pub(super) const NOUNS: [&str; 5] = ["server", "node", "peer", "replica", "s"];
 /// Words that describe a role, as in `old leader for term 2`.
 const ROLES: [&str; 6] = ["leader", "follower", "candidate", "for", "old", "new"];
-/// Words that head the indexes or a column, and so name no server by themselves.
+/// Words used as row or column headings. On their own, they do not name a server.
 const CAPTIONS: [&str; 23] = [
     "",
     "index",
@@ -88,7 +88,7 @@ pub(super) fn is_caption(label: &str) -> bool {
     label.split(' ').all(|word| CAPTIONS.contains(&bare(word).as_str()))
 }
 
-/// Whether a label is of a kind that needs no colon.
+/// Whether a label consists only of familiar words, such as `S1` or `old leader`, and so is recognised without a colon.
 pub(super) fn is_usual(label: &str) -> bool {
     label
         .split(' ')
@@ -107,7 +107,8 @@ pub(super) fn identifies(word: &str) -> bool {
 /// The label at the start of a text, if it names several servers.
 pub(super) fn shared_label(text: &str) -> Option<&str> {
     let label = &text[..text.find([':', '=', '|', '\t', '[', '('])?];
-    // Without a colon and a space after it, `S1, 2` could be a label and a term. So could `S1, 2: x=3` and `S1, 2 -> 3`.
+    // A bare number counts as a server only if the label clearly ends in `: `. In `S1, 2`, `S1, 2: x=3` and
+    // `S1, 2 -> 3`, the 2 could instead be the term of S1's first entry.
     let has_arrow = label.ends_with(' ') && label.split(',').next().is_some_and(identifies);
     let after_colon =
         text[label.len()..].strip_prefix(": ").and_then(|rest| rest.split(' ').next());
@@ -173,7 +174,7 @@ fn words_of(text: &str) -> Vec<String> {
     runs.filter(|run| run[0].is_alphanumeric()).map(String::from_iter).collect()
 }
 
-/// The term in a label such as `S1 term 4`. That of `old leader for term 4` need not be the server's term now.
+/// The current term in a label such as `S1 term 4`. Ignores `old leader for term 4`, where the term may be a past one.
 pub(super) fn term_in_label(label: &str) -> Option<Term> {
     words_of(label).windows(3).find_map(|words| {
         let is_current = words[1] == "term" && !["for", "of"].contains(&words[0].as_str());

@@ -56,7 +56,8 @@ pub(super) fn find_logs(
     Ok(header)
 }
 
-/// Copies a row for each server that its label names. Ranges do not overlap, so `a-b` beside `a-c` is just a name.
+/// Copies a row for each server that its label names. Real ranges do not overlap, so if both `a-b` and `a-c` occur,
+/// each is the name of one server.
 fn expand_shared_rows(rows: &mut Vec<Row>, notes: &mut Vec<String>) {
     let labels: Vec<_> =
         rows.iter().filter_map(|row| row.label.clone()).take(SERVERS_MAX + 1).collect();
@@ -122,7 +123,8 @@ pub(super) fn notes(rows: &[Row], followers_line: Option<usize>) -> Vec<String> 
     notes
 }
 
-/// Figures often label only the leader. Once another log has a label, all of them need one.
+/// Whether every log must have a label. Figures often label only the leader, so this is true only if another log has
+/// one.
 fn needs_labels(rows: &[Row]) -> bool {
     let mut labels = rows.iter().filter_map(|row| row.label.as_deref());
     labels.any(|label| !is_caption(label) && !label.to_lowercase().starts_with("leader"))
@@ -140,7 +142,7 @@ fn is_server_name(row: &Row) -> bool {
 struct Gap {
     line: usize,
     longest_line: usize,
-    /// False if the logs do not keep to those columns anyway.
+    /// Whether the logs are aligned well enough for the empty column to look deliberate.
     is_evident: bool,
 }
 
@@ -169,7 +171,7 @@ fn find_gap(rows: &[Row]) -> Option<Gap> {
                     && cells[1].start >= cells[0].end + 3
                     && row.has_brackets == longest.has_brackets
             });
-        // A longer label also moves the first entry, but it leaves no space in the first column.
+        // A long label can also push the first entry to the right, but then the label itself reaches the first column.
         let has_first_gap = uses_first_column
             && is_server(row)
             && positions.first() > Some(&0)
@@ -220,7 +222,8 @@ fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>) {
         if may_be_indexes && first_index(&row) == Some(1) {
             continue;
         }
-        // Where logs need no labels, a lone `leader:` is an empty log, unless the followers begin further down.
+        // Join a lone label to the log below it only if that log needs a label, or comes before the caption
+        // `followers`. Otherwise `leader:` is an empty log.
         let lacks_label = row.label.is_none() && (needs_labels || followers_line > Some(row.line));
         if above.is_blank() && !above.has_cells && lacks_label {
             row.remarks.append(&mut above.remarks);
@@ -268,7 +271,7 @@ fn clear_corner(rows: &mut [Row]) -> Option<String> {
             .as_deref()
             .is_some_and(|label| !label.starts_with(corner) && Style::of(label) != Style::Other)
     };
-    // `main: 1 2` above `copy1:` and `copy2:` is a log, because all three names are the user's own.
+    // `main: 1 2` above `copy1:` and `copy2:` is a log, not a header: all three labels are custom names.
     let is_own_name = first.has_colon && !others.iter().all(Row::has_usual_label);
     let stands_out = !is_own_name
         && others.len() > 1
@@ -355,7 +358,7 @@ fn take_header(
         return Err(header
             .error("this row is neither a header of consecutive indexes nor a log with a label"));
     };
-    // A table's corner cell has a column below it, even if the labels there are plain numbers.
+    // If the header has a corner cell, the column below that cell holds labels, even if they are plain numbers.
     let has_corner = header.has_cells && (header.label.is_some() || header.indent > 0);
     let has_no_labels = rows.iter().all(|row| row.label.is_none() && row.indent == 0);
     if has_corner && has_no_labels && first_column_counts(&rows.iter().collect::<Vec<_>>()) {

@@ -1,4 +1,4 @@
-//! The first step of reading logs: from a text to pieces of lines.
+//! The first step of parsing logs: splits the text into *pieces*, which usually hold one log each.
 
 use super::labels::{bare, shared_label};
 use super::quotes::excerpt;
@@ -9,20 +9,20 @@ use super::{LogsError, decoration};
 pub(super) const OPENING: [char; 3] = ['[', '{', '('];
 pub(super) const CLOSING: [char; 3] = [']', '}', ')'];
 
-/// What `|` separates in a text of only one line.
+/// The meaning of `|` in a text of only one line.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Bars {
     BetweenLogs,
     BetweenCells,
 }
 
-/// A line, or a part of one between separators of servers.
+/// A line or, if several logs share a line, the part between two separators such as `/`.
 #[derive(Clone)]
 pub(super) struct Piece {
     pub(super) line: usize,
     pub(super) text: String,
     pub(super) tokens: Vec<Token>,
-    /// Whether a Markdown table has its ruler below this line.
+    /// Whether the next line is a Markdown table's `|---|` row.
     pub(super) is_above_ruler: bool,
 }
 
@@ -66,7 +66,7 @@ pub(super) fn pieces(
         if is_table {
             text = text.trim_start_matches(' ').strip_prefix('|').unwrap_or(text);
         }
-        // The slash in `S2/S3:` separates no logs.
+        // Replace the slash in a label like `S2/S3:`, so that it is not taken for a separator between logs.
         let text = text.replacen(
             '/',
             ",",
@@ -97,8 +97,8 @@ pub(super) fn pieces(
     Ok(pieces)
 }
 
-/// Appends each line that has only variables to the log above it. Below the last log, such a line could also be about all
-/// servers, so it must be indented, or an earlier log must have such a line too.
+/// Appends each line that has only variables to the log above it. After the last log, such a line could also apply to
+/// all servers, so it is an error unless it is indented or an earlier log has such a line too.
 fn join_variables(lines: &mut Vec<Line>) -> Result<(), LogsError> {
     let end_of_logs = lines.iter().rposition(|line| !has_only_markers(&line.text));
     let begins_with_variables = lines.first().is_some_and(|line| has_only_markers(&line.text));
@@ -110,7 +110,7 @@ fn join_variables(lines: &mut Vec<Line>) -> Result<(), LogsError> {
         }
         let Some(above) = lines.last_mut() else { continue };
         is_about_one_log |= Some(position) < end_of_logs || line.indent > above.indent;
-        // After variables in the first line, the others may also stand above their logs.
+        // If the text begins with variables, each such line could instead belong to the log below it.
         if !is_about_one_log || (begins_with_variables && line.indent <= above.indent) {
             let message = format!(
                 "it is unclear which server {} is about; write a server's variables beside its log",
@@ -125,7 +125,8 @@ fn join_variables(lines: &mut Vec<Line>) -> Result<(), LogsError> {
     Ok(())
 }
 
-/// Turns `1.0 2.0`, as data tools write whole numbers, into `1 2`. Any other fraction shows that the points join pairs.
+/// Turns `1.0 2.0`, as data tools write whole numbers, into `1 2`. Does nothing if another fraction such as `1.2`
+/// occurs, because the dots then join an index and a term.
 fn without_zero_fractions(text: String) -> String {
     let is_zero =
         |fraction: &str| fraction.strip_prefix('0').is_some_and(|rest| !starts_with_digit(rest));
@@ -246,7 +247,8 @@ fn split_remark(line: &str) -> (&str, Option<String>) {
     (line, None)
 }
 
-/// If some log looks like `1,1 1,2`, the sign joins pairs instead of separating anything. Writes all pairs like `1:2`.
+/// Rewrites `1,1 1,2` as `1:1 1:2`, where `sign` is the comma. Does so in all lines if any log consists only of such
+/// pairs.
 fn join_pairs(lines: &mut [Line], sign: char) {
     let is_pair = |word: &&str| {
         word.split_once(sign).is_some_and(|(left, right)| is_number(left) && is_number(right))

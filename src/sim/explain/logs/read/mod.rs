@@ -67,7 +67,7 @@ impl Logs {
     }
 }
 
-/// Reads `term 2` as a server's term, unless the text writes its entries in that way.
+/// Parses the text. `term 2` is read as a server's current term, unless the text writes its log entries that way.
 fn parse_with(text: &str, bars: Bars) -> Result<Logs, LogsError> {
     let read = |variables: &mut Variables| {
         read_logs(text, bars, variables).map_err(|error| error.quoting(text, variables))
@@ -85,7 +85,8 @@ fn parse_with(text: &str, bars: Bars) -> Result<Logs, LogsError> {
     }
 }
 
-/// Whether `term 2` is an entry of a text that can be read both ways: every entry has that word, or a log has no other entry.
+/// Decides whether `term 2` means a log entry rather than a server's term, given both parses. It does if every entry
+/// has the word `term`, or if some log would otherwise be empty.
 fn spells_out_entries(text: &str, as_state: &Logs, as_entries: &Logs) -> bool {
     let (as_state, as_entries) = (as_state.terms(), as_entries.terms());
     let word_count = text.to_ascii_lowercase().matches("term").count();
@@ -140,7 +141,8 @@ impl Reading {
         logs
     }
 
-    /// Whether the first numbers are indexes: they start at 0 or 1, or neighbouring entries would have the same command.
+    /// Whether the first number of each entry is clearly an index. It is if these numbers start at 0 or 1, or if
+    /// reading them as terms would give neighbouring entries the same command.
     fn has_evident_indexes(&self, with_fields: &Self) -> bool {
         let mut pairs = self.logs.servers.iter().flat_map(|log| log.entries.windows(2));
         let repeats =
@@ -268,7 +270,7 @@ fn is_compact(rows: &[Row]) -> bool {
     has_digits_reading
 }
 
-/// Orders the rows so that a label with a number keeps it. Numbers that start at 0 move up by one.
+/// Orders the rows so that a label such as `S3` becomes server 3. If the labels count from 0, `S0` becomes server 1.
 fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, LogsError> {
     let number_of = |row: &Row| -> Option<usize> {
         // The number in `leader for term 8` is not a server's.

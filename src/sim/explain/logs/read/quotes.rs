@@ -1,7 +1,7 @@
 //! Quotes the user's text in notes and errors.
 //!
-//! The reader works on a rewritten text, in which `S₁ = 1` and `S1 → 1` both look like `S1: 1`. So an error only marks the
-//! words that it is about, and they are looked up in the original text at the end.
+//! The parser works on a normalised text, in which `S₁ = 1` and `S1 → 1` both look like `S1: 1`. To quote what the user
+//! really typed, an error first marks the normalised words, which are later looked up in the original text.
 
 use super::LogsError;
 use super::decoration::{LINE_ENDS, normalized};
@@ -9,16 +9,16 @@ use super::variables::Variables;
 use crate::raft::text::{TEXT_CHARS_MAX, visible};
 use std::ops::Range;
 
-/// Encloses an excerpt. The rewritten text cannot contain it, because it ends a line.
+/// Encloses an excerpt. Normalisation turns every `\r` into `\n`, so an excerpt cannot contain this character.
 const DELIMITER: char = '\r';
 
-/// A user's word within a message.
+/// Puts the user's text in backticks for a message, escaped and truncated.
 pub(super) fn quote(word: &str) -> String {
     let ellipsis = if word.chars().count() > TEXT_CHARS_MAX { "..." } else { "" };
     format!("`{}{ellipsis}`", visible(&word.chars().take(TEXT_CHARS_MAX).collect::<String>()))
 }
 
-/// Marks rewritten words in an error's message, for [`LogsError::quoting`].
+/// Marks normalised words in an error message, so that [`LogsError::quoting`] can replace them with the original.
 pub(super) fn excerpt(words: &str) -> String {
     format!("{DELIMITER}{words}{DELIMITER}")
 }
@@ -42,7 +42,7 @@ impl LogsError {
     }
 }
 
-/// The part of a text that has been rewritten to these words: it has the same letters and digits.
+/// Finds the part of the original `text` that was normalised to `words`, by matching their letters and digits.
 fn find<'a>(text: &'a str, words: &str) -> Option<&'a str> {
     if let Some(start) = text.find(words) {
         return Some(&text[start..start + words.len()]);
@@ -72,8 +72,8 @@ fn letters_in(text: &str) -> Vec<(char, Range<usize>)> {
     letters.collect()
 }
 
-/// The length in bytes of this many signs beside a word, with the spaces among them. An arrow is one sign. Returns `None`
-/// if the word goes on, or there are fewer signs.
+/// Returns the length in bytes of the next `count` punctuation marks, including spaces before them. An arrow counts as
+/// one mark. Returns `None` if a letter or digit comes first, or if there are too few marks.
 fn signs_length(characters: impl Iterator<Item = char>, count: usize) -> Option<usize> {
     let mut characters = characters.peekable();
     if characters.peek().is_some_and(|next| next.is_alphanumeric()) {

@@ -1,7 +1,7 @@
-//! Entries that have several fields, such as `3:t2`, `(3, 2)`, `{2 700}` or `{Term:2 Index:3}`.
+//! Parses *records*: log entries with several fields, such as `3:t2`, `(3, 2)`, `{2 700}` or `{Term:2 Index:3}`.
 //!
-//! `(1, 2)` alone could be a log or an entry, so the whole text decides. If any log is clearly made of records, all are.
-//! The whole text also decides what a field without a name means: the one that counts up in every log is the index.
+//! `(1, 2)` alone could be a log or an entry, so the decision is made for the whole text: if any log clearly consists
+//! of records, all do. Likewise, an unnamed field is the index if it counts up in every log.
 
 use super::LogsError;
 use super::lines::Piece;
@@ -130,7 +130,7 @@ fn named_command<'a>(words: &[&'a str]) -> Option<Vec<&'a str>> {
     let endings: &[char] = if is_delimited { &[',', ':'] } else { &['=', ':'] };
     let mut command = vec![after_command_key(words[start])?];
     command.extend(words[start + 1..].iter().take_while(|word| !word.contains(endings)));
-    // An address may differ between copies of one entry.
+    // Drop memory addresses, which may differ between copies of one entry.
     command.retain(|word| !word.is_empty() && !word.contains("0x") && !word.contains('@'));
     Some(command)
 }
@@ -222,7 +222,7 @@ fn grouped(mut tokens: &[Token]) -> Vec<Token> {
     result
 }
 
-/// Whether a piece has records that cannot be whole logs.
+/// Whether a piece has a group that is clearly one entry, and cannot be a whole log.
 fn has_clear_records(piece: &Piece, grouped: &[Token], is_only_piece: bool) -> bool {
     let tokens: Vec<_> = grouped.iter().filter(|token| !matches!(token, Token::Cell(_))).collect();
     let records: Vec<_> = tokens
@@ -232,7 +232,7 @@ fn has_clear_records(piece: &Piece, grouped: &[Token], is_only_piece: bool) -> b
     let is_named = |record: &&Record| {
         record.column_of(Name::Term).is_some() && term_digits(&record.text).is_none()
     };
-    // No log has a word like the `a` in `(1, a)`.
+    // `(1, a)` must be a record, because `a` cannot be a term in a log.
     let has_word = |record: &&Record| {
         record.text.contains(',')
             && record.fields.len() == 1
@@ -278,14 +278,14 @@ pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Optio
     if let Some(record) = &placeholder {
         notes.push(format!("The placeholder {} at index 0 was left out.", quote(&record.text)));
     }
-    // Only an entry whose numbers differ can show the user which is which.
+    // As the example for notes, prefer an entry whose numbers differ, so that the user can see which one is the term.
     let has_equal_numbers = |record: &&Record| record.fields.first() == record.fields.last();
     let records = rows.iter().flat_map(|row| row.records().into_iter().rev());
     let Some(sample) = records.min_by_key(has_equal_numbers).cloned() else {
         return Ok(None);
     };
     let names = |record: &Record| record.fields.iter().map(|field| field.0).collect::<Vec<_>>();
-    // The rows with records come first, because a single odd entry is most likely the mistake.
+    // Check the rows with records first, so that a lone record among plain terms is reported on its own line.
     for row in rows.iter().filter(|row| !row.records().is_empty()).chain(&*rows) {
         let is_alike = |record: Option<&Record>| {
             record.map_or(sample.fields.len() == 1, |record| names(record) == names(&sample))

@@ -1,4 +1,4 @@
-//! The third step of reading logs: from tokens to rows, each with its label and its numbers.
+//! The third step of parsing logs: groups tokens into rows, each with its label and its numbers.
 
 use super::LogsError;
 use super::labels::{
@@ -20,7 +20,8 @@ use std::ops::Range;
 pub(super) struct Row {
     pub(super) line: usize,
     pub(super) label: Option<String>,
-    /// One-word remarks such as that of `S1 (leader):`, which [`super::Logs::labels`] reports as part of the label.
+    /// One-word remarks, such as ` (leader)` in `S1 (leader):`. [`super::Logs::labels`] reports them as part of the
+    /// label.
     pub(super) label_suffix: String,
     pub(super) cells: Vec<Cell>,
     pub(super) remarks: Vec<String>,
@@ -57,7 +58,7 @@ pub(super) struct Cell {
 
 impl Row {
     pub(super) fn has_caption(&self) -> bool {
-        // `node (east):` names a server, and so does `replica:` beside a primary.
+        // `node` and `replica` are usually headings, but `node (east):` and `replica:` name servers.
         let has_name = |label: &str| match bare(label).as_str() {
             "replica" => self.has_colon || self.is_explicit || self.is_in_body,
             noun => NOUNS.contains(&noun) && self.has_colon && !self.label_suffix.is_empty(),
@@ -82,7 +83,8 @@ impl Row {
         self.cells.is_empty() && !self.is_explicit
     }
 
-    /// Refuses words that would do as a title, but not as a server's label.
+    /// Fails if the label is too long, or is unfamiliar and not followed by a colon or cell separator. It may then be a
+    /// title.
     pub(super) fn check_label(&self) -> Result<(), LogsError> {
         let Some(label) = &self.label else { return Ok(()) };
         if (self.is_delimited || is_usual(label)) && label.chars().count() <= TEXT_CHARS_MAX {
@@ -95,7 +97,7 @@ impl Row {
         self.cells.iter().filter_map(|cell| cell.record.as_ref()).collect()
     }
 
-    /// An error that names no cause, because there are too many possible ones.
+    /// A generic "cannot read" error, for cases with too many possible causes to name one.
     pub(super) fn unreadable(&self, word: &str) -> LogsError {
         self.error(format!(
             "cannot read {} here; write logs like `A: 1 1 2 / B: 1 / C: -`",
@@ -215,7 +217,8 @@ fn columns(text: &str, row: &Row) -> Option<Vec<Range<usize>>> {
     Some(numbers.split_off(first))
 }
 
-/// Whether the tokens are like `[[1], [2]]` or `[1 1] [1]`, but not `[1] [1]`, which could be the boxes of one log.
+/// Whether the tokens are like `[[1], [2]]` or `[1 1] [1]`. Excludes `[1] [1]`, which could be one log of boxed
+/// entries.
 fn is_list_of_lists(tokens: &[Token]) -> bool {
     let words_in = |group: &[Token]| {
         group.iter().filter(|token| matches!(token, Token::Word(_) | Token::Record(_))).count()
@@ -308,7 +311,8 @@ fn check_brackets(tokens: &[Token], row: &Row, is_only_piece: bool) -> Result<()
     ))
 }
 
-/// Accepts arrows, which have become colons, only between all terms. `1 1 -> 1 2` may show a log before and after a change.
+/// Fails if arrows (normalised to colons) link some terms but not all, because `1 1 -> 1 2` may show a log before and
+/// after a change.
 fn check_arrows(tokens: &[Token], row: &Row, piece: &Piece) -> Result<(), LogsError> {
     let words: Vec<_> =
         tokens.iter().filter_map(Token::word).filter(|word| !is_blank(word)).collect();

@@ -1,4 +1,4 @@
-//! The last step of reading logs: from the [`super::variables`] beside each log to that server's state.
+//! The last step of parsing logs: turns the [`super::variables`] beside each log into that server's state.
 //!
 //! A value is checked only against its own log here. [`crate::sim::explain::logs::start`] compares the servers.
 
@@ -22,7 +22,8 @@ enum Unused {
     Contradicts(String),
 }
 
-/// Gives each server the state from its row. Returns the notes on that; superfluous variables are added to `ignored`.
+/// Sets each server's state from the variables in its row, and returns notes for the user. Adds superfluous variables
+/// to `ignored`.
 pub(super) fn assign(
     logs: &mut Logs,
     rows: &[&Row],
@@ -58,7 +59,7 @@ pub(super) fn assign(
     Ok(notes)
 }
 
-/// Refuses `S1: Term 2`, which could be an entry as well as the term of a server without entries.
+/// Rejects `S1: Term 2`, which could mean either one entry, or the current term of a server with an empty log.
 fn check_has_log(row: &Row) -> Result<(), LogsError> {
     let may_be_entry =
         |variable: &Variable| variable.name == Name::Term && !variable.text.contains('=');
@@ -70,7 +71,8 @@ fn check_has_log(row: &Row) -> Result<(), LogsError> {
     }
 }
 
-/// A leader without a stated term leads the term in which it got votes, if that is later than all entries.
+/// If the leader's term is not given, uses the term in which it got votes, provided that all entries are from lower
+/// terms.
 fn infer_leader_term(logs: &mut Logs) {
     let last_term = logs.servers.iter().map(|log| log.last().term).max();
     let Some(leader) = logs.leader.as_mut().filter(|leader| leader.term.is_none()) else { return };
@@ -100,7 +102,8 @@ impl ValueReader<'_> {
         }
     }
 
-    /// Returns `None` for the term in `(leader, term 4)`, which the answers themselves check.
+    /// Reads a server's current term. Returns `None` for `(leader, term 4)`: the leader's term is stored and checked
+    /// separately.
     fn term(self, variable: &Variable) -> Result<Option<Term>, Unused> {
         let term = Term(variable.number().ok_or(Unused::Superfluous)?);
         let led_term = self.logs.leader_term().filter(|_| self.logs.leader() == Some(self.server));
@@ -129,7 +132,8 @@ impl ValueReader<'_> {
         }
     }
 
-    /// The user's labels come before the positions, because the labels may start at S0.
+    /// Resolves a `votedFor` value. Labels take precedence over positions: if labels start at S0, `S1` is the second
+    /// server.
     fn server_called(self, value: &str) -> Option<NodeId> {
         let Self { logs, server, .. } = self;
         let number_in = |name: &str| -> Option<u64> {

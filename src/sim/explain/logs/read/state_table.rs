@@ -4,9 +4,9 @@ use super::LogsError;
 use super::decoration::LINE_ENDS;
 use super::tokens::is_number;
 
-/// These names never stand for anything but a server's variable.
+/// Column headings that always mean a server's variable.
 const VARIABLES: [&str; 4] = ["currentterm", "votedfor", "commitindex", "lastapplied"];
-/// These do only beside a column `log`.
+/// Headings that mean a variable only if the table also has a `log` column.
 const SHORT_VARIABLES: [&str; 3] = ["term", "vote", "commit"];
 const OTHER_COLUMNS: [&str; 9] =
     ["server", "node", "peer", "replica", "name", "id", "role", "state", "log"];
@@ -31,7 +31,7 @@ fn is_header(line: &str) -> bool {
         is_number(word)
             || [&VARIABLES[..], &SHORT_VARIABLES, &OTHER_COLUMNS].concat().contains(word)
     };
-    // In `Server 1 1 2 commitIndex 2`, the name has a value.
+    // A name followed by a number, as in `Server 1 1 2 commitIndex 2`, is a variable with its value, not a heading.
     let lacks_value = |position: usize| words.get(position + 1).is_none_or(|next| !is_number(next));
     words.len() > 1
         && words.iter().all(is_heading)

@@ -1,4 +1,4 @@
-//! The second step of reading logs: from a piece of a line to its tokens.
+//! The second step of parsing logs: splits a piece of a line into tokens.
 
 use super::labels::{is_role, shared_label};
 use super::records::Record;
@@ -8,9 +8,9 @@ use super::variables::{after_word, is_marker, markers_length};
 const BLANKS: [&str; 7] = ["-", "--", "_", ".", "empty", "(empty)", "none"];
 /// The length beyond which words in parentheses are not taken for a remark.
 const REMARK_BYTES_MAX: usize = 200;
-/// Enough for a role and all variables of Figure 2.
+/// The most remarks between a label and its colon. This is enough for a role and all variables of Figure 2.
 const REMARKS_IN_LABEL_MAX: usize = 8;
-/// More than any label and entry together. It bounds the time that is spent on one token.
+/// The longest token. It exceeds any label plus entry, and bounds the time spent on one token.
 const WORD_CHARS_MAX: usize = 200;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -55,13 +55,13 @@ pub(super) fn tokens(text: &str) -> Vec<Token> {
     let mut rest = text.trim_start_matches(' ');
     if let Some(label) = shared_label(rest) {
         rest = &rest[label.len()..];
-        // After a remark, the label's own colon is still to come.
+        // In `S2, S3 (down):`, the colon follows the remark and is attached to the label later.
         let colon = if rest.starts_with('(') && rest.contains("):") { "" } else { ":" };
         tokens.push(Token::Word(format!("{}{colon}", label.trim())));
         rest = rest.trim_start_matches([':', '=', ' ']);
     }
     let mut depth = 0;
-    // The last bracket is a parenthesis that is still open, so `a)` is not a name.
+    // Whether the latest bracket was `(`. If so, the `)` in `a)` closes it, and is not part of a name.
     let mut is_in_parentheses = false;
     while let Some(first) = rest.chars().next() {
         if let Some(log) = after_log_caption(rest, &tokens) {
@@ -106,7 +106,8 @@ pub(super) fn tokens(text: &str) -> Vec<Token> {
     with_short_cells(tokens)
 }
 
-/// The text after `log=` or `log:`, if that stands between a label and its log. In `1: log=2`, it is a command.
+/// Skips `log=` or `log:` between a label and its log, and returns the rest. In `1: log=2`, `log=2` is a command
+/// instead.
 fn after_log_caption<'a>(text: &'a str, earlier: &[Token]) -> Option<&'a str> {
     let rest = after_word(text, "log")?;
     let rest = rest.strip_prefix("[]").filter(|rest| rest.starts_with(['=', ':'])).unwrap_or(rest);
@@ -128,7 +129,7 @@ fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
     let may_be_entry = words.contains(|character: char| character.is_ascii_digit());
     let is_remark = match previous {
         Token::Word(word) if word.ends_with(':') => false,
-        // This is how a table tells namesakes apart: `follower (2):`.
+        // `Logs::table` numbers servers with equal labels like this: `follower (2):`.
         Token::Word(name) if is_role(name) && is_number(words) => {
             text[words.len()..].starts_with("):")
         }

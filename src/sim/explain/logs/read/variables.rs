@@ -7,11 +7,12 @@ use super::labels::{NOUNS, bare, identifies, is_role};
 use super::lines::{CLOSING, OPENING};
 use super::tokens::{is_blank, is_number, starts_with_digit, term_digits};
 
-/// The marker of the first variable. The markers are a plane of characters for private use.
+/// The marker of the first variable. Markers are characters from Unicode's private use planes.
 const FIRST_MARKER: u32 = 0xF_0000;
-/// The longest value, or text around it in brackets, that is looked at.
+/// The most bytes that are scanned for the end of a value or for a closing bracket.
 const SPAN_BYTES_MAX: usize = 400;
-/// More than nine servers have. Further ones stay in the text, which bounds the time that is spent on them.
+/// The most variables that are extracted, which bounds the parsing time. Nine servers need fewer. Any others stay in
+/// the text.
 const VARIABLES_MAX: usize = 200;
 /// These words can stand beside a variable without making it part of a sentence.
 const CONNECTIVES: [&str; 5] = ["and", "with", "has", "already", "log"];
@@ -181,7 +182,7 @@ pub(super) fn is_marker(character: char) -> bool {
     u32::from(character) >= FIRST_MARKER
 }
 
-/// Whether a text has markers, and otherwise only punctuation that holds them together.
+/// Whether a text consists of at least one marker, and otherwise only of separators and parentheses.
 pub(super) fn has_only_markers(text: &str) -> bool {
     let is_filler = |character| SEPARATORS.contains(&character) || "()".contains(character);
     text.chars().all(|character| is_marker(character) || is_filler(character))
@@ -198,8 +199,9 @@ pub(super) fn markers_length(text: &str) -> Option<usize> {
     (has_only_markers(inner) && !inner.contains('(')).then_some(inner.len() + 2)
 }
 
-/// Appends a marker in place of a variable of this width and the separators that set it off, which would otherwise mean
-/// an empty cell or another log. Spaces keep what follows in its column. Returns the rest of the line.
+/// Appends `marker` to `line` in place of a variable that is `width` characters wide, and returns the text still to be
+/// read. Drops the separators around the variable, which would otherwise mean an empty cell or another log. Pads with
+/// spaces, so that later text keeps its column.
 fn push_marker<'a>(line: &mut String, marker: char, width: usize, after: &'a str) -> &'a str {
     let kept = line.trim_end_matches(SEPARATORS).len();
     let padding = line.len() - kept + width - 1;
@@ -223,7 +225,7 @@ fn variable_at<'a>(
     text: &'a str,
     is_in_brackets: bool,
 ) -> Option<(Name, &'a str, &'a str)> {
-    // In `2:term=3`, the colon makes it the entry's command.
+    // In `2:term=3`, `term=3` is the entry's command, not a variable.
     let is_command =
         before.strip_suffix(':').is_some_and(|before| term_digits(last_word(before)).is_some());
     if is_command || before.ends_with(|last: char| last.is_alphanumeric() || "_=".contains(last)) {
@@ -365,8 +367,8 @@ fn list_length(text: &str) -> usize {
     }
 }
 
-/// Whether `term 2` between these texts may be a server's term. It is not in `leader for term 2`, `term 2 2 3` or
-/// `(index 1, term 2)`.
+/// Whether a `term 2` between `before` and `after` may be a server's current term. Returns false for
+/// `leader for term 2`, `term 2 2 3` and `(index 1, term 2)`.
 fn is_current_term(before: &str, after: &str, open_brackets: &[usize]) -> bool {
     let previous = last_word(before.trim_end_matches(' '));
     let after_space = after.trim_start_matches(' ');
