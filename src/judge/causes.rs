@@ -69,13 +69,9 @@ impl LikelyCause {
 
     /// Advice on where to look for the bug in the traced program.
     pub fn advice(self) -> &'static str {
-        match ADVICE.iter().find(|(word, _)| *word == self.word()) {
-            Some((_, advice)) => advice,
-            None => self.sentence(),
+        if let Some((_, advice)) = ADVICE.iter().find(|(word, _)| *word == self.word()) {
+            return advice;
         }
-    }
-
-    fn sentence(self) -> &'static str {
         match self {
             Self::Rule(rule) => rule.row().sentence,
             Self::Invariant(invariant) => invariant.row().sentence,

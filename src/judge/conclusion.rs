@@ -82,10 +82,7 @@ impl Judge {
     }
 
     fn current_outcome(&self) -> TraceOutcome {
-        if let Some(outcome) = &self.outcome {
-            return outcome.clone();
-        }
-        if let Some(outcome) = self.settled_outcome() {
+        if let Some(outcome) = self.outcome.clone().or_else(|| self.settled_outcome()) {
             return outcome;
         }
         match self.doubt() {

@@ -49,12 +49,8 @@ impl TraceFacts {
         id: NameId,
         event: &str,
     ) -> Accusation {
-        Accusation {
-            verdict,
-            missing_line: Some(self.missing_line_text(id, event)),
-            gaps: Vec::new(),
-            mistake: None,
-        }
+        let missing_line = Some(self.missing_line_text(id, event));
+        Accusation { missing_line, ..Accusation::certain(verdict) }
     }
 
     /// Says which missing trace line would prove the server correct. The text of `event` refers to that server as "it".

@@ -34,53 +34,43 @@ pub struct Applies {
 }
 
 impl TraceFacts {
+    /// Checks an `apply` line. `index` uses the trace's numbering.
     pub(super) fn apply(
         &mut self,
         id: NameId,
-        written_index: Index,
+        index: Index,
         content: Applied,
         has_crashed: bool,
     ) -> CheckResult {
         self.add_server(id)?;
         if has_crashed {
-            self.watch_crashed_apply(id, written_index, content);
+            self.watch_crashed_apply(id, index, content);
             return Ok(());
         }
         match content {
-            Applied::Snapshot { covers } => self.apply_snapshot(id, written_index, covers),
-            Applied::Command(command) => self.apply_command(id, written_index, command),
+            Applied::Snapshot { covers } => self.apply_snapshot(id, index, covers),
+            Applied::Command(command) => {
+                self.apply_command(ApplyLine { server: id, index, command, line: self.line })
+            }
         }
     }
 
-    fn apply_command(
-        &mut self,
-        id: NameId,
-        written_index: Index,
-        command: Option<ValueHash>,
-    ) -> CheckResult {
-        self.check_committed(id, written_index)?;
-        let applied = ApplyLine { server: id, index: written_index, command, line: self.line };
+    fn apply_command(&mut self, applied: ApplyLine) -> CheckResult {
+        self.check_committed(applied.server, applied.index)?;
         // Check the order first: a server that applies the wrong index often has the wrong command as a consequence.
         self.check_order(applied)?;
-        let first = self.applies.first_lines.entry(written_index).or_insert(applied);
-        if first.command.is_none() && command.is_some() {
+        let first = self.applies.first_lines.entry(applied.index).or_insert(applied);
+        if first.command.is_none() && applied.command.is_some() {
             *first = applied;
         }
         let first = *first;
-        match command {
-            Some(command) => self.check_command(applied, command, first),
-            None => Ok(()),
-        }
+        self.check_command(applied, first)
     }
 
     /// Compares an applied command with the committed entry, and with `first`, the first `apply` line for the same
     /// index.
-    fn check_command(
-        &mut self,
-        applied: ApplyLine,
-        command: ValueHash,
-        first: ApplyLine,
-    ) -> CheckResult {
+    fn check_command(&mut self, applied: ApplyLine, first: ApplyLine) -> CheckResult {
+        let Some(command) = applied.command else { return Ok(()) };
         let index = self.numbering.applied(applied.index);
         let committed = self.committed_entry(index);
         let is_committed_command = committed.is_some_and(|entry| entry.command == command);
@@ -109,8 +99,7 @@ impl TraceFacts {
     /// The entry at an index that is announced as committed, if the trace shows its command.
     fn committed_entry(&self, index: Index) -> Option<SentEntry> {
         let position = self.logs.entry(self.commits.announced, index)?;
-        let (command, line) = self.commits.command(position)?;
-        Some(SentEntry { position, command, line })
+        self.commits.sent_entry(position)
     }
 
     fn stale_entry_verdict(

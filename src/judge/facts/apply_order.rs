@@ -303,8 +303,7 @@ impl TraceFacts {
         let (term, _) = self.leaderships.last_key_value()?;
         let position =
             self.logs.entry(Position::of_leader(*term), self.numbering.applied(index))?;
-        let (command, line) = self.commits.command(position)?;
-        Some(SentEntry { position, command, line })
+        self.commits.sent_entry(position)
     }
 
     /// Whether the appends prove that an entry has a command. A term's first entry never counts, since it may be a

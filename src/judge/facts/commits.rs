@@ -20,7 +20,7 @@ const COMMIT_GAPS: [Gap; 2] = [Gap::Entries, Gap::RepliesToLeaders];
 
 /// An entry with its command, and the first line that sent it.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct SentEntry {
+pub struct SentEntry {
     pub position: Position,
     pub command: ValueHash,
     pub line: TraceLine,
@@ -74,8 +74,9 @@ impl Commits {
         None
     }
 
-    pub fn command(&self, entry: Position) -> Option<(ValueHash, TraceLine)> {
-        self.commands.get(&(entry.index, entry.term)).copied()
+    pub fn sent_entry(&self, position: Position) -> Option<SentEntry> {
+        let &(command, line) = self.commands.get(&(position.index, position.term))?;
+        Some(SentEntry { position, command, line })
     }
 }
 
@@ -300,7 +301,7 @@ impl TraceFacts {
             self.commits.allow_up_to(index, self.line);
         }
         if index > self.commits.committable {
-            return Err(self.accuse_of_early_apply(id, term, index, written_index));
+            return Err(self.accuse_of_early_apply(id, term, written_index));
         }
         let server = self.server(id);
         server.commit_max = server.commit_max.max(index);
@@ -308,13 +309,8 @@ impl TraceFacts {
         Ok(())
     }
 
-    fn accuse_of_early_apply(
-        &self,
-        id: NameId,
-        term: Term,
-        index: Index,
-        written_index: Index,
-    ) -> JudgingEnd {
+    fn accuse_of_early_apply(&self, id: NameId, term: Term, written_index: Index) -> JudgingEnd {
+        let index = self.numbering.applied(written_index);
         if self.leadership_of(id, term).is_some() {
             return self.accuse_of_early_commit(id, term, index, Some(written_index));
         }

@@ -61,10 +61,7 @@ impl TraceFacts {
         let campaign = server.campaigns.entry(term).or_insert_with(|| Campaign {
             line,
             last_entry,
-            votes: Vec::new(),
-            repeated_votes: Vec::new(),
-            has_won: false,
-            vote_for_rival: None,
+            ..Campaign::default()
         });
         let has_given_up = campaign.vote_for_rival.is_some();
         // After a higher term or a leader has reached the server, its log may have changed since it built the request.

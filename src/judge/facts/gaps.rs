@@ -47,7 +47,7 @@ pub struct Coverage {
     /// How many requests have arrived.
     pub(super) arrivals: u64,
     /// For each server with no `start` line after its `crash`: the first request that it has sent since, and how many.
-    after_crash: BTreeMap<NameId, (TraceLine, u64)>,
+    pub(super) after_crash: BTreeMap<NameId, (TraceLine, u64)>,
     /// A server has accepted an append without entries.
     pub(super) has_accepted_heartbeat: bool,
     /// A server has rejected an append without entries, although the append matched its log.
@@ -59,10 +59,6 @@ pub struct Coverage {
 }
 
 impl Coverage {
-    pub(super) fn record_start(&mut self, id: NameId) {
-        self.after_crash.remove(&id);
-    }
-
     /// Some programs report success only for appends with entries, and their leaders ignore the replies to heartbeats.
     pub(super) fn rejects_all_heartbeats(&self) -> bool {
         self.has_rejected_matching_heartbeat && !self.has_accepted_heartbeat

@@ -315,15 +315,14 @@ impl TraceFacts {
                 let verdict = self.changed_command_verdict(id, term, position, first_line);
                 return Err(Accusation::certain(self.blame_corrupt_log(verdict, id, term)).into());
             }
-            let written_first_index = body.index.unwrap_or(0) + 1;
-            let expected_index = written_first_index + (index - first_index);
+            let prev_index = body.index.unwrap_or(0);
+            let expected_index = prev_index + 1 + (index - first_index);
             if first_line == self.line
                 && let Some(own_index) = entry.index
                 && own_index > 0
                 && own_index != expected_index
             {
-                let misplaced =
-                    MisplacedEntry { sender: id, own_index, prev_index: written_first_index - 1 };
+                let misplaced = MisplacedEntry { sender: id, own_index, prev_index };
                 self.commits.misplaced.insert((position.index, position.term), misplaced);
             }
         }

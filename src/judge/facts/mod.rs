@@ -109,7 +109,7 @@ impl TraceFacts {
                 let (server, logs) = self.server_and_logs(id);
                 server.record_start(line, wiped, logs);
                 let is_restart = server.has_restarted();
-                self.coverage.record_start(id);
+                self.coverage.after_crash.remove(&id);
                 self.start_applying(id, is_restart, next_apply);
                 self.stalls.reset_unanswered(id);
                 self.watch_start_for_second_run(id, is_restart);
@@ -165,10 +165,10 @@ impl TraceFacts {
             Body::Reply(body) => self.on_reply_sent(message, body)?,
             Body::Ignored | Body::Other => (SentContent::Other, Ok(())),
         };
-        let line = self.line;
         let digest = message.digest();
-        self.sent_messages.send(message.key(), line, digest, content);
-        self.message = Some(SentMessage { content, line, digest, has_arrived: false });
+        let sent = SentMessage { content, line: self.line, digest, has_arrived: false };
+        self.sent_messages.send(message.key(), sent);
+        self.message = Some(sent);
         result
     }
 

@@ -120,13 +120,7 @@ pub struct SentMessages {
 }
 
 impl SentMessages {
-    pub fn send(
-        &mut self,
-        key: ValueHash,
-        line: TraceLine,
-        digest: Option<ValueHash>,
-        content: SentContent,
-    ) {
+    pub fn send(&mut self, key: ValueHash, new: SentMessage) {
         let mut same_id = self.remove(key).unwrap_or_else(|| Vec::with_capacity(1));
         if same_id.len() == SAME_ID_MAX {
             // Replies without ids share a key. Keep the one that confirms the most, even if it is the oldest.
@@ -134,14 +128,14 @@ impl SentMessages {
                 let mut others = same_id.iter().filter(|other| other.line != sent.line);
                 sent.is_reply() && !others.any(|other| other.supersedes(sent))
             };
-            let is_obsolete = |sent: &SentMessage| sent.has_arrived || sent.digest == digest;
+            let is_obsolete = |sent: &SentMessage| sent.has_arrived || sent.digest == new.digest;
             let obsolete = same_id
                 .iter()
                 .position(|sent| is_obsolete(sent) && !is_best(sent))
                 .or_else(|| same_id.iter().position(is_obsolete));
             same_id.remove(obsolete.unwrap_or(0));
         }
-        same_id.push(SentMessage { content, line, digest, has_arrived: false });
+        same_id.push(new);
         self.in_flight.insert(key, same_id);
     }
 

@@ -113,7 +113,7 @@ impl Repeat {
 }
 
 /// A server's attempt to be elected.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Campaign {
     pub line: TraceLine,
     /// The last log entry in its vote requests.

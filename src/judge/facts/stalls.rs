@@ -83,10 +83,9 @@ struct Unanswered {
 struct RejectionStreak {
     term: Term,
     count: u64,
-    /// The prevLogIndex of the first and the latest rejected append, and the line in which the latest rejection
-    /// arrived.
+    /// The prevLogIndex of the first rejected append.
     first_prev: Index,
-    latest_prev: Index,
+    /// The line in which the latest rejection arrived.
     line: TraceLine,
 }
 
@@ -219,20 +218,16 @@ impl TraceFacts {
             match self.stalls.rejections.get(&follower).filter(|streak| streak.term == term) {
                 // The leader sent this append before the previous rejection arrived, so it had no chance to back off.
                 Some(streak) if reply.request_line < streak.line => return,
-                Some(streak) => {
-                    RejectionStreak { count: streak.count + 1, latest_prev: prev, line, ..*streak }
-                }
-                None => {
-                    RejectionStreak { term, count: 1, first_prev: prev, latest_prev: prev, line }
-                }
+                Some(streak) => RejectionStreak { count: streak.count + 1, line, ..*streak },
+                None => RejectionStreak { term, count: 1, first_prev: prev, line },
             };
         self.stalls.rejections.insert(follower, streak);
         if streak.count != REJECTIONS_FOR_HINT {
             return;
         }
-        let (topic, behaviour) = if streak.latest_prev >= streak.first_prev {
+        let (topic, behaviour) = if prev >= streak.first_prev {
             ("stays", "has not gone back (next-backs-off)")
-        } else if streak.first_prev.abs_diff(streak.latest_prev) <= REJECTIONS_FOR_HINT {
+        } else if streak.first_prev.abs_diff(prev) <= REJECTIONS_FOR_HINT {
             ("creeps", "goes back only one entry at a time")
         } else {
             return;

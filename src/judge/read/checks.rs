@@ -406,7 +406,7 @@ impl Observations {
                 let holds = index_term <= term && (index_term > 0 || may_be_empty_log);
                 self.record(Check::LastTermAtMostTerm, (message.from, term), holds);
             }
-            RequestKind::Append => self.observe_append(message, request, index, index_term),
+            RequestKind::Append => self.observe_append(message, request),
             RequestKind::Snapshot if request.index.is_some() => {
                 let known_term = self.terms.get(&(term, index));
                 let fits = request.index_term.is_none_or(|last_term| {
@@ -443,13 +443,9 @@ impl Observations {
         }
     }
 
-    fn observe_append(
-        &mut self,
-        message: &TracedMessage,
-        request: &RequestBody,
-        prev_index: Index,
-        prev_term: Term,
-    ) {
+    fn observe_append(&mut self, message: &TracedMessage, request: &RequestBody) {
+        let prev_index = request.index.unwrap_or(0);
+        let prev_term = request.index_term.unwrap_or(0);
         let term = request.term;
         let entries = &request.entries[..request.entries.len().min(ENTRIES_MAX)];
         let terms = [prev_term].into_iter().chain(entries.iter().filter_map(|entry| entry.term));

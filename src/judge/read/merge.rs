@@ -1,8 +1,7 @@
 //! Merges files into one trace. The merge keeps each file's order, and puts a message's `send` line before its `recv`
 //! line. It ignores timestamps.
 
-use super::LINE_BYTES_MAX;
-use super::{FileCursor, TraceReader};
+use super::{FileCursor, LINE_BYTES_MAX, TraceReader};
 use crate::judge::recent::Recent;
 use crate::judge::record::{NameId, NameTable, TraceEvent, TraceLine, TraceRecord, ValueHash};
 use crate::raft::text::Lines;

@@ -68,7 +68,7 @@ impl Scanned {
 }
 
 /// The parser, with the state that all files of one trace share.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct TraceReader {
     field_names: FieldNames,
     /// The caller's name table, swapped in while a line is read.
@@ -146,32 +146,7 @@ impl FileCursor {
 
 impl TraceReader {
     pub fn new(field_names: FieldNames) -> Self {
-        Self {
-            field_names,
-            names: NameTable::default(),
-            events: Vec::new(),
-            ms: None,
-            skipped_lines: 0,
-            other_type: None,
-            labels: None,
-            unfinished: String::new(),
-            reading: Reading::default(),
-            checks: ReadingChecks::default(),
-            type_cache: Vec::new(),
-            unclear: BTreeSet::new(),
-            watched_flags: BTreeMap::new(),
-            has_appends: false,
-            nested_entries: None,
-            has_dummy_before_entries: false,
-            entry_index_max: None,
-            has_null_answers: false,
-            own_vote_type: None,
-            near_miss: None,
-            empty_log: EmptyLog::default(),
-            vote_style: None,
-            openraft_claims: Recent::default(),
-            etcd_voters: BTreeMap::new(),
-        }
+        Self { field_names, ..Self::default() }
     }
 
     /// Tests the guessed field meanings against a record. Records must come in the order in which they are judged.

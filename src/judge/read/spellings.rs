@@ -286,7 +286,7 @@ fn expected_meanings(rows: impl Iterator<Item = &'static str>) -> String {
 }
 
 /// All names that a trace may use.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct FieldNames {
     /// For each scope and key: its rank among the spellings, and its meaning.
     keys: [LookupMap<KeyHash, (u8, TraceField)>; 3],

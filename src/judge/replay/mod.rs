@@ -242,7 +242,7 @@ impl TraceReplay {
     }
 
     fn command_label(&self, entry: Position) -> Option<&str> {
-        let (command, _) = self.judge.facts.commits.command(entry)?;
+        let command = self.judge.facts.commits.sent_entry(entry)?.command;
         let label = self.judge.reader.labels.as_ref()?.get(&command)?;
         Some(label)
     }
