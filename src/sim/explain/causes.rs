@@ -129,7 +129,9 @@ fn searches_for_message(message: &MessageSummary) -> Vec<CauseSearch> {
             vec![CauseSearch::Anywhere(by_same_node!(Event::HandedOver { .. }))]
         }
         MessageSummary::Snapshot(_) => vec![CauseSearch::SameInput(is_retry)],
-        MessageSummary::SnapshotReply(_) => vec![CauseSearch::SameInput(is_snapshot_decision)],
+        MessageSummary::SnapshotReply(_) => vec![CauseSearch::SameInput(by_same_node!(
+            Event::Installed { .. } | Event::SnapshotIgnored { .. }
+        ))],
     }
 }
 
@@ -244,12 +246,8 @@ fn made_the_request(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
 }
 
 fn made_the_answered_request(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
-    match (&earlier.fact, &event.fact) {
-        (Fact::Asked { request: asked, .. }, Fact::Answered { request: answered, .. }) => {
-            asked == answered
-        }
-        _ => false,
-    }
+    let Fact::Answered { request: answered, .. } = event.fact else { return false };
+    matches!(earlier.fact, Fact::Asked { request, .. } if request == answered)
 }
 
 fn wrote_the_save(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
@@ -308,13 +306,6 @@ fn added_the_last_entry(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
             (first..=last).contains(&last_sent)
         }
         _ => false,
-    })
-}
-
-/// Whether `earlier` installed or ignored a snapshot.
-fn is_snapshot_decision(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
-    is_by_same_node(earlier, event, |decision| {
-        matches!(decision, Event::Installed { .. } | Event::SnapshotIgnored { .. })
     })
 }
 

@@ -166,7 +166,14 @@ impl<'a> Facts<'a> {
                 )
             }
             UncommittedReason::Counting { leader, with: counted_entry } => {
-                self.describe_counting(leader, entry, counted_entry)
+                let missing = self.describe_missing_copies(leader, counted_entry);
+                if counted_entry.index == index {
+                    return missing;
+                }
+                // The short form omits the counts of `counted_entry`, which could be mistaken for those of `entry`.
+                let waits = format!("waits for #{}", counted_entry.index);
+                let long = missing.long;
+                Phrase::new(format!("it {waits}: {long}"), waits)
             }
         }
     }
@@ -204,22 +211,6 @@ impl<'a> Facts<'a> {
         } else {
             format!("it is replaced only if {leader_id} appends an entry there and reaches {id}")
         }
-    }
-
-    /// Describes what a leader still needs to commit `entry` by counting copies of `counted_entry`.
-    fn describe_counting(
-        &self,
-        leader: NodeView<'a>,
-        entry: Entry<'a>,
-        counted_entry: Entry<'a>,
-    ) -> Phrase {
-        let Phrase { long, short } = self.describe_missing_copies(leader, counted_entry);
-        if counted_entry.index == entry.index {
-            return Phrase::new(long, short);
-        }
-        // The short form omits the counts, which belong to `counted_entry` and could be mistaken for those of `entry`.
-        let waits = format!("waits for #{}", counted_entry.index);
-        Phrase::new(format!("it {waits}: {long}"), waits)
     }
 
     /// Describes why a leader has not counted a majority for an entry yet.

@@ -9,7 +9,6 @@ use crate::raft::log::wire::members_of;
 use crate::raft::node::rules::elections::is_up_to_date;
 use crate::raft::node::{Role, Tally};
 use crate::raft::transport::{Envelope, Message, MessageKind};
-use crate::sim::cluster::action::{Link, MessageFilter};
 use crate::sim::cluster::{ClusterView, NodeView};
 use std::cmp::Reverse;
 
@@ -34,7 +33,7 @@ pub struct Reach {
     /// The running nodes that lead or may start an election, except those that have missed a committed change.
     contenders: NodeSet,
     /// The nodes that reach a majority, but whose logs are too far behind to win its votes. They are not contenders.
-    unelectable: NodeSet,
+    pub(super) unelectable: NodeSet,
 }
 
 /// The reason that one node cannot get a reply from another.
@@ -110,16 +109,17 @@ fn configs_in_message(view: ClusterView<'_>, envelope: &Envelope) -> Vec<Members
 impl Reach {
     pub fn of(view: ClusterView<'_>) -> Self {
         let network = view.network();
-        let losses_of_all_kinds = network.losses().filter(|filter| filter.kind.is_none());
-        let dead_links: Vec<Link> = losses_of_all_kinds.map(|filter| filter.link).collect();
+        let dead_links: Vec<_> = network.losses().filter(|filter| filter.kind.is_none()).collect();
+        // These filters match every kind of message, so any kind will do.
+        let is_lost =
+            |from, to| dead_links.iter().any(|link| link.matches(from, to, MessageKind::Append));
         let ids = || (0..view.node_count()).map(NodeId::at_slot);
         let mut uncut_to = Vec::with_capacity(view.node_count());
         let mut delivers_to = Vec::with_capacity(view.node_count());
         for from in ids() {
             let uncut: NodeSet =
                 ids().filter(|to| from == *to || !network.is_cut(from, *to)).collect();
-            let delivered =
-                uncut.iter().filter(|to| from == *to || !is_lost(&dead_links, from, *to));
+            let delivered = uncut.iter().filter(|to| from == *to || !is_lost(from, *to));
             delivers_to.push(delivered.collect());
             uncut_to.push(uncut);
         }
@@ -200,11 +200,6 @@ impl Reach {
             })
         };
         view.has_changed_members() && view.nodes().any(would_reach_majority)
-    }
-
-    /// The nodes that reach a majority, but whose logs are too far behind to win its votes.
-    pub(super) fn unelectable(&self) -> NodeSet {
-        self.unelectable
     }
 
     /// The latest configuration: the leader's, or else that of the most up-to-date log.
@@ -351,13 +346,4 @@ impl Reach {
 /// Whether `links`, which has a set of receivers for each node in node order, leads from `from` to `to`.
 fn has_link(links: &[NodeSet], from: NodeId, to: NodeId) -> bool {
     links.get(from.slot()).is_some_and(|reached| reached.contains(to))
-}
-
-/// Whether one of these links covers the direction from `from` to `to`.
-fn is_lost(dead_links: &[Link], from: NodeId, to: NodeId) -> bool {
-    dead_links.iter().any(|link| {
-        let filter = MessageFilter { link: *link, kind: None };
-        // The filter matches every kind, so any kind will do.
-        filter.matches(from, to, MessageKind::Append)
-    })
 }

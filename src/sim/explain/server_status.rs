@@ -6,8 +6,7 @@ use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::{HardState, Members};
 use crate::raft::node::event::words::ticks;
 use crate::raft::node::{Role, RuleName};
-use crate::sim::cluster::NORMAL_CLOCK_RATE;
-use crate::sim::cluster::NodeView;
+use crate::sim::cluster::{NORMAL_CLOCK_RATE, NodeView};
 use std::fmt;
 use strum::IntoStaticStr;
 

@@ -432,8 +432,7 @@ impl<'a> Majority<'a, '_> {
 
     fn timers(&self) -> Option<Situation<'a>> {
         let rank = |node: &NodeView<'_>| {
-            let last = node.log().last();
-            (last.term, last.index, node.hard_state().term, Reverse(node.id()))
+            (node.log().last().recency(), node.hard_state().term, Reverse(node.id()))
         };
         // A vote restarts the voter's timer, even if it is granted for the second time.
         let may_get_vote = |node: NodeView<'_>| {

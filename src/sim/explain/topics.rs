@@ -101,14 +101,8 @@ impl Topics {
 }
 
 fn requester_and_responder(envelope: &Envelope) -> (NodeId, NodeId) {
-    match envelope.message {
-        Message::RequestVoteReply(_)
-        | Message::PreVoteReply(_)
-        | Message::AppendEntriesReply(_)
-        | Message::RoundReply { .. }
-        | Message::InstallSnapshotReply { .. } => (envelope.to, envelope.from),
-        _ => (envelope.from, envelope.to),
-    }
+    let Envelope { from, to, ref message, .. } = *envelope;
+    if message.kind().is_reply() { (to, from) } else { (from, to) }
 }
 
 /// A request or a reply, with the servers at both ends.

@@ -72,7 +72,7 @@ impl fmt::Display for GivenEntry {
     }
 }
 
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct GivenLog {
     pub(super) label: Option<String>,
     pub(crate) entries: Vec<GivenEntry>,
@@ -227,11 +227,7 @@ impl Logs {
         let first_number = usize::from(!self.name(NodeId(1)).ends_with('0'));
         for slot in self.servers.len()..servers.min(SERVERS_MAX) {
             let label = has_labels.then(|| format!("S{}", first_number + slot));
-            logs.servers.push(GivenLog {
-                label,
-                entries: Vec::new(),
-                state: GivenState::default(),
-            });
+            logs.servers.push(GivenLog { label, ..GivenLog::default() });
         }
         logs
     }

@@ -105,13 +105,9 @@ impl Decision {
                     self.found.as_ref().is_some_and(|(_, best)| late_elections >= *best);
                 if is_beaten || is_out_of_work { Some(self.result(late_elections)) } else { None }
             }
-            (Phase::WithoutLostTails, Progress::Exhausted) => {
-                self.is_first_phase_exhausted = true;
-                self.work = 0;
-                self.try_term_after(Term::ZERO)
-            }
             (_, Progress::Continues) if !is_out_of_work => None,
-            (Phase::WithoutLostTails, Progress::Continues) => {
+            (Phase::WithoutLostTails, progress) => {
+                self.is_first_phase_exhausted = matches!(progress, Progress::Exhausted);
                 self.work = 0;
                 self.try_term_after(Term::ZERO)
             }

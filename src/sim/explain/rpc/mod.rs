@@ -84,10 +84,8 @@ impl<'a> ObservedStep<'a> {
         if let Some(sender) = first_event.node {
             rows.extend(messages::sent_rows(self, sender, delivery.is_some()));
         }
-        let is_crash =
-            |event: &&ClusterEvent| matches!(event.fact, Fact::Crashed { .. } | Fact::Torn { .. });
         // A crash that begins the step is its outcome, and has a row already.
-        if let Some(crash) = self.events[1..].iter().find(is_crash) {
+        if let Some(crash) = self.events[1..].iter().find(|event| event.fact.is_crash()) {
             rows.push(self.sentence(crash, Importance::Decisive).warning());
         }
         let servers = delivery.iter().flat_map(|it| [it.envelope.from, it.envelope.to]).collect();
@@ -189,12 +187,10 @@ impl Delivery<'_> {
     /// if this kind of message never affects it.
     fn timer_row(&self) -> Option<RpcRow> {
         let receiver = self.envelope.to;
+        let row = |importance, text: String| Some(RpcRow::new(importance, text));
         let timer = self.after.election_timer()?;
         let Some(old_timer) = self.before.election_timer() else {
-            return Some(RpcRow::new(
-                Importance::Change,
-                format!("{receiver} starts its election timer"),
-            ));
+            return row(Importance::Change, format!("{receiver} starts its election timer"));
         };
         // Infer a reset from the receiver's decision: no event reports one, and the new timer may equal the old one by
         // chance.
@@ -204,18 +200,15 @@ impl Delivery<'_> {
             _ => false,
         });
         if has_earned_reset || timer != old_timer {
-            return Some(RpcRow::new(
-                Importance::Change,
-                format!("{receiver} resets its election timer"),
-            ));
+            return row(Importance::Change, format!("{receiver} resets its election timer"));
         }
         let has_refused = self
             .has(|event| matches!(event, Event::AppendRefused { .. } | Event::VoteDenied { .. }));
         if has_refused && self.step.before.rules().is_on(RuleName::TimerResetEarned) {
-            return Some(RpcRow::new(
+            return row(
                 Importance::Detail,
                 format!("{receiver} does not reset its election timer"),
-            ));
+            );
         }
         None
     }

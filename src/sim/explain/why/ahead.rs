@@ -6,7 +6,7 @@ use super::AnswerContext;
 use crate::raft::ids::NodeId;
 use crate::raft::node::event::EventKind;
 use crate::raft::node::event::words::ticks;
-use crate::raft::node::{MemberChange, Role, RuleName};
+use crate::raft::node::{MemberChange, Role};
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::NORMAL_CLOCK_RATE;
 use crate::sim::cluster::action::{
@@ -136,7 +136,9 @@ impl Suggestion {
         if network.holds().next().is_some() || view.messages_in_flight().any(|flight| flight.held) {
             suggestions.push(Self::new("release", Action::Network(NetworkAction::Release(None))));
         }
-        suggestions.extend(view.rules().off().map(Self::mend));
+        for rule in view.rules().off() {
+            suggestions.push(Self::new(format!("mend {rule}"), Action::SetRule(rule, true)));
+        }
         suggestions
     }
 
@@ -161,11 +163,6 @@ impl Suggestion {
             }
             Some(_) => None,
         }
-    }
-
-    /// Switch a rule back on.
-    fn mend(rule: RuleName) -> Self {
-        Self::new(format!("mend {rule}"), Action::SetRule(rule, true))
     }
 }
 
@@ -330,9 +327,6 @@ pub(crate) fn election_suggestions(view: ClusterView<'_>) -> Vec<Suggestion> {
         node.role().is_some_and(|role| role != Role::Leader) && !node.is_paused()
     };
     let mut nodes: Vec<_> = view.nodes().filter(can_campaign).collect();
-    nodes.sort_by_key(|node| {
-        let last = node.log().last();
-        (Reverse(last.recency()), node.id())
-    });
+    nodes.sort_by_key(|node| (Reverse(node.log().last().recency()), node.id()));
     nodes.into_iter().map(|node| Suggestion::elect(node.id())).collect()
 }

@@ -269,7 +269,7 @@ pub(super) fn add_no_majority(cx: &AnswerContext<'_>, answer: &mut Answer) {
         return;
     }
     let best = cx.facts.best_reach();
-    let unelectable = cx.facts.reach.unelectable();
+    let unelectable = cx.facts.reach.unelectable;
     if !unelectable.is_empty() {
         let names = nodes(unelectable);
         let text = format!(

@@ -230,7 +230,6 @@ fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>) {
             row.variables.append(&mut above.variables);
             *above = Row {
                 label: above.label.take(),
-
                 is_delimited: above.is_delimited,
                 indent: 0,
                 ..row
