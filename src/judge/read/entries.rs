@@ -79,9 +79,9 @@ impl TraceReader {
         }
         let Some(object) = self.field_names.entries_object(fields) else { return false };
         let prev_object = fields.known(PrevIndex).and_then(|prev| fields.parent_of(prev.raw));
-        let is_named_so = self.field_names.words(fields, object).last == words::LOG
+        let has_log_name = self.field_names.words(fields, object).last == words::LOG
             || self.field_names.has_custom_meaning(object, Entries);
-        is_named_so && prev_object.is_none_or(|prev_object| prev_object.key != object.key)
+        has_log_name && prev_object.is_none_or(|prev_object| prev_object.key != object.key)
     }
 
     /// Returns the number of entries in a request, and the entries themselves if the trace lists them.

@@ -261,8 +261,8 @@ impl FieldNames {
     pub fn entries_object<'j>(&mut self, fields: &Fields<'j>) -> Option<RawField<'j>> {
         fields.parents.iter().copied().find(|object| {
             let words = self.words(fields, *object);
-            let is_named_so = words.last & LOG != 0 && words.path & ENTRIES[0].forbidden == 0;
-            (is_named_so && !words.is_wrapper)
+            let has_log_name = words.last & LOG != 0 && words.path & ENTRIES[0].forbidden == 0;
+            (has_log_name && !words.is_wrapper)
                 || self.has_custom_meaning(*object, TraceField::Entries)
         })
     }

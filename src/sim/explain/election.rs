@@ -262,7 +262,7 @@ impl<'a> Election<'a> {
             return false;
         }
         let earlier_terms = voter.durable_hard_state().term..self.term;
-        let may_send_others = |node: NodeView<'_>| {
+        let may_send_conflict = |node: NodeView<'_>| {
             let may_lead = matches!(node.role(), Some(Role::Leader | Role::Candidate));
             may_lead
                 && earlier_terms.contains(&node.hard_state().term)
@@ -271,15 +271,15 @@ impl<'a> Election<'a> {
         let is_different = |entry: Entry<'_>| {
             voter.log().term_at(entry.index).is_some_and(|term| term != entry.term)
         };
-        let brings_others = |envelope: &Envelope| {
+        let has_conflict = |envelope: &Envelope| {
             let may_conflict = match &envelope.message {
                 Message::AppendEntries(append) => append.entries.iter().any(is_different),
                 message => message.kind() == MessageKind::Snapshot,
             };
             may_conflict && envelope.to == voter.id() && earlier_terms.contains(&envelope.term)
         };
-        !self.view.nodes().any(may_send_others)
-            && !self.view.messages_in_flight().any(|flight| brings_others(&flight.envelope))
+        !self.view.nodes().any(may_send_conflict)
+            && !self.view.messages_in_flight().any(|flight| has_conflict(&flight.envelope))
     }
 }
 

@@ -204,7 +204,7 @@ impl<'a> Majority<'a, '_> {
             .or_else(|| self.with_role(Role::PreCandidate).find_map(|node| self.prevote(node)))
             .or_else(|| self.defeat(&candidates))
             .or_else(|| self.minority_leader(None))
-            .or_else(|| self.timers())
+            .or_else(|| self.awaiting_timeout())
     }
 
     /// The followers that this leader is repairing, judging by the messages in flight.
@@ -245,14 +245,14 @@ impl<'a> Majority<'a, '_> {
 
     fn restarted(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
         let has_yet_to_apply = |node: &NodeView<'a>| {
-            let is_as_started = match node.snapshot() {
+            let is_store_new = match node.snapshot() {
                 // A server that knows the leader may have taken this snapshot since it started.
                 Some(snapshot) => {
                     node.applied_index() == snapshot.last.index && node.leader().is_none()
                 }
                 None => node.applied_index() == Index::ZERO,
             };
-            node.incarnation() > 1 && is_as_started && node.applied_index() < leader.commit_index()
+            node.incarnation() > 1 && is_store_new && node.applied_index() < leader.commit_index()
         };
         self.nodes().find(has_yet_to_apply).map(Situation::Restarted)
     }
@@ -430,7 +430,7 @@ impl<'a> Majority<'a, '_> {
         Some(Situation::MinorityLeader { reached: self.facts.reached(leader), successor })
     }
 
-    fn timers(&self) -> Option<Situation<'a>> {
+    fn awaiting_timeout(&self) -> Option<Situation<'a>> {
         let rank = |node: &NodeView<'_>| {
             (node.log().last().recency(), node.hard_state().term, Reverse(node.id()))
         };

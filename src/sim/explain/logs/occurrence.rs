@@ -101,9 +101,13 @@ impl Decision {
             }
             (Phase::Full, Progress::Exhausted) => Some(self.result(u64::MAX)),
             (Phase::Full, Progress::Continues) => {
-                let is_beaten =
+                let cannot_improve =
                     self.found.as_ref().is_some_and(|(_, best)| late_elections >= *best);
-                if is_beaten || is_out_of_work { Some(self.result(late_elections)) } else { None }
+                if cannot_improve || is_out_of_work {
+                    Some(self.result(late_elections))
+                } else {
+                    None
+                }
             }
             (_, Progress::Continues) if !is_out_of_work => None,
             (Phase::WithoutLostTails, progress) => {

@@ -194,12 +194,12 @@ impl Delivery<'_> {
         };
         // Infer a reset from the receiver's decision: no event reports one, and the new timer may equal the old one by
         // chance.
-        let has_earned_reset = self.has(|event| match event {
+        let implies_reset = self.has(|event| match event {
             Event::AppendRefused { why, .. } => !matches!(why, AppendDenial::StaleTerm { .. }),
             Event::Acknowledged { .. } | Event::VoteGranted { .. } => true,
             _ => false,
         });
-        if has_earned_reset || timer != old_timer {
+        if implies_reset || timer != old_timer {
             return row(Importance::Change, format!("{receiver} resets its election timer"));
         }
         let has_refused = self

@@ -271,8 +271,8 @@ fn clear_corner(rows: &mut [Row]) -> Option<String> {
             .is_some_and(|label| !label.starts_with(corner) && Style::of(label) != Style::Other)
     };
     // `main: 1 2` above `copy1:` and `copy2:` is a log, not a header: all three labels are custom names.
-    let is_own_name = first.has_colon && !others.iter().all(Row::has_usual_label);
-    let stands_out = !is_own_name
+    let is_custom_name = first.has_colon && !others.iter().all(Row::has_usual_label);
+    let stands_out = !is_custom_name
         && others.len() > 1
         && others.iter().all(is_unlike)
         && first.style() != Some(Style::Role);
@@ -321,11 +321,11 @@ fn first_column_counts(rows: &[&Row]) -> bool {
 /// Whether the first line has no label or an unusual one, counts from 1, and is at least as long as every other line.
 pub(super) fn may_be_header(rows: &[Row]) -> bool {
     let [first, second, ..] = rows else { return false };
-    let is_odd = first.style() != Some(Style::Role)
+    let is_outlier = first.style() != Some(Style::Role)
         && rows[1..].iter().all(|row| row.style() != first.style());
-    (first.style().is_none_or(|style| style == Style::Other) || is_odd)
+    (first.style().is_none_or(|style| style == Style::Other) || is_outlier)
         && second.line > first.line
-        && first.cells.len() > if is_odd { 1 } else { 2 }
+        && first.cells.len() > if is_outlier { 1 } else { 2 }
         && first_index(first) == Some(1)
         && rows.iter().all(|row| row.cells.len() <= first.cells.len())
 }
@@ -411,7 +411,7 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
     };
     let is_alike =
         |other: &&Row| other.style() == row.style() || other.style() == Some(Style::Role);
-    let is_odd = rows.iter().filter(|other| other.label.is_some()).count() > 2
+    let is_outlier = rows.iter().filter(|other| other.label.is_some()).count() > 2
         && !is_server_name(row)
         && !((row.has_colon || row.has_usual_label()) && row.style() == Some(Style::Role))
         && rows.iter().filter(is_alike).count() == 1;
@@ -420,7 +420,7 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
             "{label} seems to stand for several servers; name them like `s2-s4:`"
         )));
     }
-    if row.is_blank() && (is_odd || rows.iter().any(is_other_kind)) {
+    if row.is_blank() && (is_outlier || rows.iter().any(is_other_kind)) {
         return Err(row.error(format!(
             "{label} could be a title or a server; remove it, or write `-` for its empty log"
         )));
