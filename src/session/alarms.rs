@@ -1,6 +1,7 @@
-//! Alarms: each violation is reported once, at its step, with a way back to the last good moment.
+//! Raises an alarm when a step violates an invariant, and can go back to the moment before that step.
 //!
-//! Replaying a path repeats no alarm; starting over does. [`crate::sim::check`] decides what is a violation.
+//! Each violation is reported once, even if its step is replayed, until the run is started over. [`crate::sim::check`]
+//! detects the violations.
 
 use super::simulation::{Simulation, StatementOutcome};
 use crate::sim::check::{Invariant, Violation};
@@ -24,19 +25,19 @@ impl Simulation {
         Some(StatementOutcome::Broken(violations))
     }
 
-    /// Whether the pending work can go on after an alarm. A play can. So can `flush` and `settle` in a task: if cut short,
-    /// each would be saved as many single actions.
+    /// Whether the pending work should continue after an alarm. A running play continues. So does a `flush` or `settle`
+    /// in a task, because an interrupted one would be saved as many single actions.
     pub(crate) fn outlasts_alarm(&self) -> bool {
         let is_flush =
             matches!(self.player.only_pending_action(), Some(Action::Flush | Action::Settle));
         self.player.is_running_play() || (is_flush && self.attempt().is_some())
     }
 
-    /// Ends the pending statements at the step of an alarm. Returns whether a part of a typed line did not run.
+    /// Drops the pending statements after an alarm. Returns `true` if this cut short a line that the user typed.
     pub(crate) fn stop_at_alarm(&mut self) -> bool {
         let next_step = self.history.current_run().clone().advance(&mut EventBuffer::default());
         if self.history.is_busy() && next_step == Ok(PlanStatus::Done) {
-            // Two more steps finish it: one completes the instruction, and one ends the statement.
+            // The statement has no work left, so let it end: one step completes the instruction, one the statement.
             self.work(2);
         }
         let is_cut_short = self.player.statements().any(|queued| queued.is_typed);
@@ -44,8 +45,7 @@ impl Simulation {
         is_cut_short
     }
 
-    /// Goes to just before the step that violated an invariant, stopping any work in progress. Returns whether it had
-    /// been violated.
+    /// Stops any work and goes to just before the step that violated `invariant`. Returns `false` if no step did.
     pub(crate) fn go_before_violation(
         &mut self,
         invariant: Invariant,

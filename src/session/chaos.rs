@@ -1,8 +1,8 @@
-//! Chaos: random faults and requests, one at a time and slowly enough to follow.
+//! Chaos mode: injects random faults and requests, one at a time and slowly enough to watch.
 //!
-//! It only chooses ordinary actions, so time travel and replays need to know nothing of it. Its choices depend on the
-//! run's seed and on the cluster, but not on whether the clock, a key or a command passes the time. Unlike
-//! [`crate::sim::fuzz`], it is not looking for bugs.
+//! Chaos chooses only ordinary actions, so time travel and replays need no special handling. Its choices depend on the
+//! seed and the cluster's state, not on how the user advances time. Unlike [`crate::sim::fuzz`], it does not look for
+//! bugs.
 
 use crate::raft::ids::{NodeId, NodeSet, Tick};
 use crate::raft::node::Role;
@@ -19,13 +19,13 @@ use std::ops::RangeInclusive;
 
 /// The ticks between two checks of whether the cluster has settled.
 const CHECK_TICKS: u64 = 2;
-/// The ticks for which a settled cluster is left alone, so that the result can be read.
+/// How many ticks a settled cluster is left alone, so that the user can read the result.
 const REST_TICKS: u64 = 8;
-/// A fault of the user's own may keep the cluster from settling, so chaos waits for at most this many ticks.
+/// The longest wait for the cluster to settle. A fault that the user injected may keep it from ever settling.
 const WAIT_TICKS_MAX: u64 = 100;
 
 /// The keys that are written, each with its values.
-const WORDS: [(&str, [&str; 4]); 5] = [
+const KEYS_AND_VALUES: [(&str, [&str; 4]); 5] = [
     ("name", ["alice", "bob", "carol", "dave"]),
     ("city", ["paris", "oslo", "rome", "lima"]),
     ("color", ["blue", "green", "red", "amber"]),
@@ -33,7 +33,7 @@ const WORDS: [(&str, [&str; 4]); 5] = [
     ("day", ["monday", "tuesday", "friday", "sunday"]),
 ];
 
-/// One thing to do. A step that is impossible when its turn comes is skipped.
+/// One step of an episode. A step that is impossible when its turn comes is skipped.
 #[derive(Clone, Copy, Debug)]
 enum Step {
     Set,
@@ -46,8 +46,8 @@ enum Step {
     CutOffFollowers,
 }
 
-/// After each episode, all servers are restarted and the network is healed. The first one, which leads to a log repair, is
-/// also played first.
+/// The scenarios that chaos plays. After each, it restarts crashed servers and heals the network. It begins with the
+/// first episode, which leads to a log repair, and then picks at random.
 const EPISODES: [&[Step]; 5] = [
     &[Step::Set, Step::CutOffLeader, Step::SetAtCutOffLeader, Step::Set],
     &[Step::Get, Step::CrashLeader, Step::Set],
@@ -65,24 +65,24 @@ pub(crate) struct Chaos {
     acted_at: Tick,
     next_check: Tick,
     is_resting: bool,
-    /// What it did last, such as `crashed the leader, s2`, and the moment after that.
+    /// A description of the last action, such as `crashed the leader, s2`, and the moment after that action.
     pub(crate) report: Option<(String, Moment)>,
 }
 
-/// An action of chaos that is in progress, between two ticks of a statement.
+/// A chaos action in progress. It interrupts the current statement between two ticks.
 #[derive(Clone, Debug)]
 pub(super) struct Interruption {
     pub(super) report: String,
     /// The last event before the action.
     pub(super) previous_event: EventId,
-    /// The time that is still to pass after it.
+    /// The remaining ticks or steps of the interrupted statement.
     pub(super) rest: Option<Action>,
 }
 
 /// The actions that chaos has performed, so that the user is not blamed for them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ChaosActions {
-    /// The events of each action, by the moment after it. Branches reuse the numbers of events.
+    /// Each action's events, keyed by the moment after the action, because event ids are not unique across branches.
     events: BTreeMap<Moment, RangeInclusive<EventId>>,
 }
 
@@ -96,7 +96,7 @@ impl ChaosActions {
         self.events.contains_key(&history.tree().owner(moment))
     }
 
-    /// The first event of the action that caused this one, if chaos performed it.
+    /// If a chaos action caused `event`, returns that action's first event.
     pub(super) fn origin(&self, history: &History, event: &ClusterEvent) -> Option<EventId> {
         if event.cause != Cause::Hand {
             return None;
@@ -106,7 +106,8 @@ impl ChaosActions {
         })
     }
 
-    /// Whether chaos is the only reason for an event. Requests, restarts and consequences have reasons of their own.
+    /// Whether `event` should be explained as "chaos caused it". Requests, restarts and an action's later events have
+    /// more specific explanations.
     pub(super) fn is_reason(&self, history: &History, event: &ClusterEvent) -> bool {
         !matches!(event.fact, Fact::Asked { .. } | Fact::Restarted { .. })
             && self.origin(history, event) == Some(event.id)
@@ -185,7 +186,7 @@ impl Chaos {
     fn try_step(&mut self, step: Step, facts: &Facts<'_>, leader: NodeView<'_>) -> Option<Choice> {
         let id = leader.id();
         let followers = || facts.reach.around(id).iter().filter(|other| *other != id);
-        let stored_keys = WORDS
+        let stored_keys = KEYS_AND_VALUES
             .iter()
             .map(|(key, _)| *key)
             .filter(|key| leader.store().get(key.as_bytes()).is_some());
@@ -226,7 +227,7 @@ impl Chaos {
 
     /// Writes a value that the server's store does not have yet.
     fn set_at(&mut self, server: NodeView<'_>) -> Option<Choice> {
-        let (key, values) = self.pick(WORDS)?;
+        let (key, values) = self.pick(KEYS_AND_VALUES)?;
         let current = server.store().get(key.as_bytes()).map(|entry| &*entry.value);
         let value =
             self.pick(values.into_iter().filter(|value| current != Some(value.as_bytes())))?;
@@ -274,7 +275,7 @@ fn working_leader<'a>(facts: &Facts<'a>) -> Option<NodeView<'a>> {
     facts.leader.filter(|leader| facts.reach.has_majority(leader.id()))
 }
 
-/// Whether no election, write or repair is left that time alone would complete.
+/// Whether the cluster has finished every election, write and log repair that it can finish without help.
 fn has_settled(facts: &Facts<'_>) -> bool {
     let Some(leader) = working_leader(facts) else {
         return facts.has_no_quorum() || facts.view.setup().node.election_ticks.is_none();

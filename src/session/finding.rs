@@ -20,15 +20,15 @@ pub use crate::session::old_names::finding::*;
 
 /// The default budget of states.
 pub const STATES: usize = 200_000;
-/// The budget of states before a student is told that something cannot be done.
+/// How many states are searched before a student's claim that a task is impossible is accepted.
 const CLAIM_STATES: usize = 50_000;
 /// The largest budget.
 pub const STATES_MAX: usize = 10_000_000;
 /// One move of a search costs about this many steps of a cluster.
 const STEPS_PER_MOVE: usize = 40;
-/// The bytes of one visited state: how it was reached, and its entry in the hash table.
+/// The memory per visited state, for the move that reached it and its hash table entry.
 const STATE_BYTES: u64 = 96;
-/// The error for several statements in place of a condition.
+/// The error message for a `find` whose argument has several statements.
 pub const ONE_CONDITION: &str = "find one condition at a time; `and` joins several";
 /// The keyword before the budget.
 const MAX_KEYWORD: &str = "max";
@@ -48,7 +48,7 @@ pub struct SearchResult {
     /// The condition, as text.
     pub condition: String,
     pub status: SearchStatus,
-    /// The actions that lead there; empty if it already holds, or was not found.
+    /// The actions that make the condition hold. Empty if it already holds, or if no path was found.
     pub way: Vec<Action>,
     /// How many states were visited.
     pub states: usize,
@@ -104,7 +104,7 @@ impl PathSearch {
         })
     }
 
-    /// The path as actions, each spelled for the state in which it is taken.
+    /// Converts the path's moves to actions. Replays them, because a move's action depends on the cluster's state.
     fn path(&self) -> Vec<Action> {
         let mut cluster: Cluster = self.bfs.start().clone();
         let mut buffer = EventBuffer::default();
@@ -178,8 +178,8 @@ impl SearchResult {
 
 #[doc(hidden)]
 impl Simulation {
-    /// Starts a search for a condition, in at most this many states unless the line has a `max`. The error is a sentence
-    /// for the user.
+    /// Starts a search for the condition in `line`. Visits at most `states` states, unless the line ends in `max N`.
+    /// The error is a message for the user.
     pub fn find(&mut self, line: &str, states: usize) -> Result<(), String> {
         let (condition, budget) = self.parse_search(line, states)?;
         self.player.end_auto_ticks();

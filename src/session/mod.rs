@@ -1,4 +1,4 @@
-//! A session: everything that a person can do with a simulated cluster, without a screen. Use it to build a front end
+//! A session: everything that a user can do with a simulated cluster, without a screen. Use it to build a front end
 //! of your own, or to script what the window does.
 //!
 //! [`Simulation`] is the state behind a window: a history with its branches, an open play, and queued work.
@@ -16,6 +16,12 @@
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 //!
+//! # Terms
+//!
+//! - A *play* is a script. Its *texts* are the statements that show prose: `note`, `ask`, `answer` and `goal`.
+//! - The history is a tree of steps. A *moment* is a point in that tree, and a *path* leads from the start to a moment.
+//! - The *story* is the path that the open play takes. The user *leaves* it by acting on the cluster.
+//!
 //! # Inside
 //!
 //! | where | job | its state |
@@ -29,7 +35,7 @@
 //! | `course/` | lessons, lectures, role play, grading | `Student` |
 //! | `following/` | keeping up with server processes | `Following` |
 //!
-//! Each folder keeps its state's fields to itself, except `Reports::feed`, `Story::file` and the released `Journal::file`.
+//! Each state's fields are private to its folder, except `Reports::feed`, `Story::file` and the public `Journal::file`.
 //!
 //! Commands are methods of `Simulation`. A query about a play, a lesson or a task belongs on a view,
 //! which borrows the parts that it needs and can change nothing:

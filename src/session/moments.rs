@@ -1,7 +1,7 @@
-//! Time travel: to any moment of the history, and along the known path.
+//! Time travel: moves to any moment of the history, and keeps the feed and the position in the play in step.
 //!
-//! The feed and the position in the play always follow. A step forward replays what was done next; at the end of the path
-//! it is a new action.
+//! After going back, the steps already recorded ahead are the *known path*. Going forward replays them, and performs
+//! new actions only at their end.
 
 use super::next_message::{self, NoMessage, STEPS_MAX, is_delivery_to};
 use super::player::QueuedStatement;
@@ -17,7 +17,7 @@ use thiserror::Error;
 #[doc(hidden)]
 pub use crate::session::old_names::moments::*;
 
-/// The most actions ahead that are named.
+/// How many upcoming actions [`Simulation::known_next_actions`] lists.
 const NAMED_MAX: usize = 4;
 
 /// The run has reached its limit on memory.
@@ -28,13 +28,13 @@ pub struct MemoryFull {
 }
 
 impl Simulation {
-    /// Whether the person is in the past: later steps of this path are known.
+    /// Whether the user is in the past: later steps of this path are known.
     pub fn is_in_past(&self) -> bool {
         !self.player.is_running() && self.history.has_future()
     }
 
-    /// Whether the next tick repeats the known path. In a task it may not: the path can be the solution that was shown,
-    /// and would count as the student's own work.
+    /// Whether going forward replays the known path instead of performing a new action. In a task, the model solution
+    /// is never replayed, because it would count as the student's own work.
     pub(crate) fn replays_known_path(&self) -> bool {
         if !self.is_in_past() {
             return false;
@@ -49,14 +49,14 @@ impl Simulation {
         !is_undone_action_ahead
     }
 
-    /// The person's actions that going forward will replay; `None` if only time passes, or the play or server processes
-    /// acted.
+    /// Lists the user's actions that going forward will replay. Returns `None` if only ticks lie ahead, or if the
+    /// actions come from a play or from real servers.
     #[doc(hidden)]
     pub fn known_next_actions(&self) -> Option<String> {
-        let is_persons_path = !self.saved_run().is_some_and(|run| run.is_on_path())
+        let is_users_path = !self.saved_run().is_some_and(|run| run.is_on_path())
             && !self.narrator().is_play_ahead()
             && !follow::is_replay(self.view());
-        if !is_persons_path || !self.replays_known_path() {
+        if !is_users_path || !self.replays_known_path() {
             return None;
         }
         let instructions = self.history.actions_ahead().filter_map(|record| record.what());
@@ -106,7 +106,7 @@ impl Simulation {
         self.go_to(end)?;
         let result = self.queue_steps_to_next_message(server);
         if result.is_err() && start != end {
-            // The reason holds at the end, and may be false here.
+            // The error describes the end of the path and may be false at `start`, so return a general one.
             self.go_to(start)?;
             return Err(NoMessage::NoneLeft(server));
         }
@@ -114,7 +114,7 @@ impl Simulation {
     }
 
     fn queue_steps_to_next_message(&mut self, server: NodeId) -> Result<(), NoMessage> {
-        // In a hand-out, the first action starts the task, so the steps are counted from there.
+        // In an exercise, the user's first action starts the task. Start it now, so that steps are counted from there.
         if self.narrator().goal_ahead().is_some() {
             self.prepare_user_action();
         }
@@ -141,12 +141,12 @@ impl Simulation {
         Ok(())
     }
 
-    /// Goes back to the end of the previous tick. Returns whether anything lies before the present moment.
+    /// Goes back to the end of the previous tick. Returns whether anything lies before the current moment.
     pub fn tick_back(&mut self) -> Result<bool, TravelError> {
         self.travel(|history| history.back(Stop::TickEnd))
     }
 
-    /// Goes back by one event. Returns whether anything lies before the present moment.
+    /// Goes back by one event. Returns whether anything lies before the current moment.
     pub fn step_back(&mut self) -> Result<bool, TravelError> {
         self.travel(|history| {
             history.prepare_steps_back()?;
@@ -154,7 +154,7 @@ impl Simulation {
         })
     }
 
-    /// Undoes the last action, or at the start the last `start_over`. Returns whether there was one.
+    /// Undoes the last action. At the start of a run, undoes [`Self::start_over`]. Returns whether anything was undone.
     pub fn undo(&mut self) -> Result<bool, TravelError> {
         let was_undone = self.travel(History::undo)?;
         self.undone_at = Some(self.history.here());
@@ -170,7 +170,7 @@ impl Simulation {
         self.travel(|history| history.go_to(moment))
     }
 
-    /// Goes to where the clock showed a tick, on the present path.
+    /// Goes to the moment on the current path at which the clock showed `tick`.
     pub fn go_to_tick(&mut self, tick: Tick) -> Result<(), TravelError> {
         self.travel(|history| history.go_to_tick(tick))
     }
@@ -198,8 +198,8 @@ impl Simulation {
         self.history.set_bytes_max(bytes);
     }
 
-    /// Stops whatever is running if the run has reached its limit on memory, and then raises the limit by an eighth: a
-    /// person who goes on is warned again.
+    /// Stops all work if the run has reached its memory limit. Then raises the limit by an eighth, so that the user can
+    /// continue and is warned again later.
     #[doc(hidden)]
     pub fn stop_if_full(&mut self) -> Option<MemoryFull> {
         if !self.history.is_full() {

@@ -12,7 +12,7 @@ use thiserror::Error;
 
 /// The look-ahead ends after this many ticks, which is more than any election timeout of the paper.
 const TICKS_MAX: u64 = 500;
-/// It also ends after this many steps, so that a busy cluster does not delay the key.
+/// The look-ahead also ends after this many steps, so that the key press stays responsive with a busy cluster.
 pub(super) const STEPS_MAX: u64 = 10_000;
 
 /// Why the run did not go on to a server's next message.
@@ -100,7 +100,7 @@ pub(super) fn count_events(mut run: Run, server: NodeId) -> Result<u64, NoMessag
 #[derive(Default)]
 struct Losses {
     incoming: Option<(NodeId, Loss)>,
-    /// The cause of the first loss, and all receivers that it affects.
+    /// The receivers of all messages lost for the same cause as the first one, and that cause.
     outgoing: Option<(NodeSet, Loss)>,
 }
 

@@ -1,6 +1,7 @@
-//! Names that earlier releases gave to public items of the session. Each module below is re-exported, hidden, by the
-//! module that it is named after. The library must not use them. The binary is a separate crate, so it may call an old
-//! name whose replacement is private to the library.
+//! Keeps the old names of the session's public items, for compatibility.
+//!
+//! Each module below is re-exported, hidden, by the module that it is named after. The library must not use these
+//! names. The binary is a separate crate, so it may use one whose replacement is private to the library.
 
 use crate::raft::ids::{Index, NodeId, Term, Tick};
 use crate::raft::log::LogPosition;
@@ -33,9 +34,11 @@ use crate::sim::play::script::Script;
 use crate::sim::play::{Instruction, ParseError, Question, Statement};
 use std::sync::Arc;
 
-/// Defines methods that only call their successors. Each row is `fn old(&self, argument: Type) -> Output = new;`, or
-/// ends in `= new in part;` if the successor is `self.part().new(argument)`. If the part is optional,
-/// `= new in part else value;` gives the result without it.
+/// Defines methods that forward to their replacements. A row `fn old(&self, argument: Type) -> Output` ends in one of:
+///
+/// - `= new;` calls `self.new(argument)`.
+/// - `= new in part;` calls `self.part().new(argument)`.
+/// - `= new in part else value;` does the same, but returns `value` if `self.part()` is `None`.
 macro_rules! old_methods {
     ($(fn $old:ident $parameters:tt $(-> $Output:ty)? = $new:ident $(in $part:ident $(else $none:expr)?)?;)*) => {
         $(old_methods! { @method $old $parameters $(-> $Output)? = $new $(in $part $(else $none)?)? })*

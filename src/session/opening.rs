@@ -1,4 +1,4 @@
-//! Opening a play or a session at a moment: its start, its end, a tick, a line or a mark.
+//! Opens a play or a saved session at a given moment: its start, its end, a tick, a line or a mark.
 //!
 //! The statements up to there run in slices, so that a window can show progress and cancel.
 
@@ -26,16 +26,16 @@ pub(super) const SLICE_STEPS: usize = 64;
 /// Steps between two checks of memory.
 const MEMORY_CHECK_STEPS: usize = 10_000;
 
-/// An opening in progress.
+/// The target and progress of an unfinished open operation.
 #[derive(Clone, Debug)]
 pub(super) enum Opening {
     /// A moment of the open play.
     At(At),
     /// The user's place in a play that has been reloaded.
     Reload(Reopening),
-    /// A session.
+    /// A saved session that is being replayed.
     Session(SessionReplay),
-    /// A session of an older version.
+    /// The same, for a session in the old file format.
     Old(OldSession),
 }
 
@@ -118,13 +118,13 @@ impl At {
 impl Simulation {
     /// Starts going to a moment of the open play; [`Self::continue_opening`] does the work.
     pub fn open_at(&mut self, at: At) {
-        // Automatic captions would hide questions and tasks, so a recording that has any gets no captions.
+        // Automatic narration would hide questions and tasks, so do not narrate a play that has any.
         let at =
             if at == At::StartWithStory && self.narrator().is_lesson() { At::Start } else { at };
         self.player.opening = Some(Box::new(Opening::At(at)));
     }
 
-    /// Whether the opening moment has not been reached yet.
+    /// Whether the play or session is still running towards the moment at which it should open.
     pub fn is_opening(&self) -> bool {
         self.player.opening.is_some()
     }
@@ -142,7 +142,7 @@ impl Simulation {
         Some(format!("tick {}, {statements} to go", self.view().now()))
     }
 
-    /// Takes about this many steps towards the opening moment. `None`: it has not been reached yet.
+    /// Runs about `steps` steps towards the target moment. Returns `None` if it has not been reached yet.
     pub fn continue_opening(&mut self, steps: usize) -> Option<Result<(), OpenError>> {
         let mut opening = self.player.opening.take()?;
         self.player.is_replaying = matches!(*opening, Opening::Session(_));
@@ -173,7 +173,7 @@ impl Simulation {
         Some(narration.map_err(OpenError::Lost))
     }
 
-    /// Goes all the way to the opening moment.
+    /// Runs all the way to the target moment.
     pub fn finish_opening(&mut self) -> Result<(), OpenError> {
         while self.is_opening() {
             if let Some(result) = self.continue_opening(MEMORY_CHECK_STEPS) {

@@ -1,5 +1,5 @@
-//! The queue of pending work: statements, a running play, a search, an opening. All of it can be dropped at any step,
-//! since finished work is in the history.
+//! Holds a session's pending work: statements, a running play, a search, or a file being opened. All of it can be
+//! dropped at any step, since finished work is in the history.
 
 use super::chaos::Interruption;
 use super::finding::PathSearch;
@@ -22,13 +22,13 @@ pub(super) struct Player {
     pub(super) interruption: Option<Interruption>,
     /// Set while the open play is running.
     pub(super) playback: Option<PlaybackLimit>,
-    /// The last instruction was an automatic tick.
+    /// Whether the last queued statement was an automatic tick, which comes from the running clock.
     was_auto_tick: bool,
     pub(super) search: Option<Box<PathSearch>>,
     pub(super) opening: Option<Box<Opening>>,
-    /// A session is being replayed: each of its paths is a branch of its own, even if two begin alike.
+    /// Set while a saved session is replayed. Acting in the past then always forks, even if it repeats a known step.
     pub(super) is_replaying: bool,
-    /// A statement that is not of the open play has been queued at some time.
+    /// Whether any statement from outside the open play has ever been queued.
     pub(super) has_user_work: bool,
     /// A buffer for the events of one step, reused.
     pub(super) buffer: EventBuffer,
@@ -43,22 +43,21 @@ pub(super) enum PlaybackLimit {
     Statements(usize),
 }
 
-/// A queued statement.
 #[derive(Clone, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "the flags are set independently")]
 pub(super) struct QueuedStatement {
     pub(super) statement: Statement,
-    /// It is undone together with the one before.
+    /// Whether undo treats this statement and the previous one as a unit.
     pub(super) joined: bool,
     pub(super) is_auto_tick: bool,
-    /// The user typed it at the prompt.
+    /// Whether the user typed the statement at the prompt.
     pub(super) is_typed: bool,
-    /// A look-ahead has counted its steps, so chaos must not change their course.
+    /// Keeps chaos from acting during the statement, whose step count comes from a look-ahead without chaos.
     pub(super) suspends_chaos: bool,
-    /// The program inserted it, to let the servers act on their own after a story or a replay. Its events stay out of
-    /// the feed.
+    /// Whether Granary inserted the statement to make the servers run on their own (for example by enabling election
+    /// timers) when the user leaves a play or a replay. Its events are hidden from the feed.
     pub(super) takes_over: bool,
-    /// It belongs to the open play, and brings it to this position.
+    /// For a statement of the open play: how many of the play's statements are done once it ends.
     pub(super) play_position: Option<usize>,
 }
 
@@ -99,7 +98,7 @@ impl Player {
         self.queue(QueuedStatement { joined, is_auto_tick: true, ..ticks });
     }
 
-    /// Something else was done, so the next automatic ticks are undone separately.
+    /// Ends the current series of automatic ticks, so that later ones are undone separately.
     pub(super) fn end_auto_ticks(&mut self) {
         self.was_auto_tick = false;
     }

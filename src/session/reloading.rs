@@ -1,4 +1,4 @@
-//! The file that the open play came from, and how a new version of it takes the place of the old one.
+//! Reloads the open play when its file changes, and keeps the user's place in it.
 //!
 //! Nothing here reads a file: `tui::frontends::terminal::watching` does.
 
@@ -32,13 +32,13 @@ pub(crate) struct PlayFile {
     longer_version: Option<LongerVersion>,
 }
 
-/// The version that was open before the file became shorter. The file may be only half written, so the next reload starts
-/// from the user's place in this version, unless they have moved.
+/// The simulation from before a reload that shortened the play. The file may have been only half written, so the next
+/// reload takes the user's place from this simulation, unless the user has moved since.
 #[derive(Clone, Debug)]
 struct LongerVersion {
     simulation: Box<Simulation>,
-    /// Where the reload put the user instead.
-    substitute: (Moment, Option<Page>),
+    /// The moment and page at which the shorter version opened.
+    reopened_at: (Moment, Option<Page>),
 }
 
 impl PlayFile {
@@ -48,9 +48,9 @@ impl PlayFile {
     }
 }
 
-/// Notes that the open play was read from this file with this text, so that the window reloads it when it changes.
+/// Records that the open play was read from this file with this text, so that the window reloads it when it changes.
 pub fn watch(simulation: &mut Simulation, path: String, text: &[u8]) {
-    // Another window may still be writing a session.
+    // Do not watch a session file: another window may still be writing it.
     if !text.starts_with(MAGIC.as_bytes()) {
         let opened = Version::of(text);
         let noticed = (!text.is_empty()).then_some(opened);
@@ -82,7 +82,9 @@ pub(crate) fn has_user_work(simulation: &Simulation) -> bool {
 /// Makes a newly loaded play open where the user is in its old version.
 pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
     let old = match file_of(old).and_then(|file| file.longer_version.as_ref()) {
-        Some(longer) if longer.substitute == (old.history.here(), old.page()) => &longer.simulation,
+        Some(longer) if longer.reopened_at == (old.history.here(), old.page()) => {
+            &longer.simulation
+        }
         _ => old,
     };
     let is_between_texts = old.page().is_none() && old.story.position() > 0;
@@ -105,7 +107,7 @@ pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
     };
     let longer_version = is_shorter.then(|| {
         let mut version = Box::new(old.clone());
-        // Its file could hold a still earlier version.
+        // Drop the copy's own `longer_version`, so that old versions do not form a chain.
         version.story.file = None;
         version
     });
@@ -142,7 +144,7 @@ fn is_answer_to(simulation: &Simulation, page: Page, question: usize) -> bool {
 pub(super) struct Reopening {
     /// How many statements to run.
     position: usize,
-    /// For a saved run: the page of its narration to go back to then.
+    /// For a saved run: the page to return to once all statements have run.
     page: Option<Bookmark>,
     longer_version: Option<Box<Simulation>>,
     /// The first statement that failed. The play goes on, so that its author does not lose their place.
@@ -172,11 +174,11 @@ impl Reopening {
                     let page = bookmark.find_in(&keys.unwrap_or_default());
                     simulation.go_to_narrated_page(page).map_err(OpenError::Lost)?;
                 }
-                let substitute = (simulation.history.here(), simulation.page());
+                let reopened_at = (simulation.history.here(), simulation.page());
                 if let Some(file) = &mut simulation.story.file {
                     let version = self.longer_version.take();
                     file.longer_version =
-                        version.map(|simulation| LongerVersion { simulation, substitute });
+                        version.map(|simulation| LongerVersion { simulation, reopened_at });
                 }
                 return self.failure.take().map_or(Ok(true), Err);
             }
@@ -185,14 +187,15 @@ impl Reopening {
     }
 }
 
-/// What the user steps through.
+/// The unit in which the user's place in a play is measured.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Unit {
     Text,
     Statement,
 }
 
-/// The play's texts or statements: their indexes, and the words by which they are recognized.
+/// Lists the places at which the user can stop, as statement indexes and as the strings that identify them after an
+/// edit.
 fn stops(simulation: &Simulation, unit: Unit) -> (Vec<usize>, Vec<String>) {
     let statements = simulation.story.statements().iter().enumerate();
     let stop = |(index, statement)| match unit {
@@ -205,8 +208,9 @@ fn stops(simulation: &Simulation, unit: Unit) -> (Vec<usize>, Vec<String>) {
 /// A place in a play that can be found again after an edit.
 #[derive(Clone, Debug)]
 struct Bookmark {
+    /// The identifying string of each text, statement or page, in order.
     stops: Vec<String>,
-    /// How many of them have been reached.
+    /// How many of the stops the user has reached.
     reached: usize,
 }
 
@@ -225,11 +229,11 @@ impl Bookmark {
         }
     }
 
-    /// The number of the same stop among the new ones, from 1, even if it was reworded; else that of the nearest earlier
-    /// one.
+    /// Finds the bookmarked stop in `new`, even if it was reworded, and returns its one-based number. If it was
+    /// deleted, returns the number of the nearest earlier stop.
     fn find_in(&self, new: &[String]) -> usize {
         let old = &self.stops;
-        // Matching the unchanged ends first tells stops with the same words apart.
+        // Match the common prefix and suffix first, which tells identical stops apart.
         let head = old.iter().zip(new).take_while(|(old, new)| old == new).count();
         if self.reached <= head {
             return self.reached;
@@ -245,7 +249,8 @@ impl Bookmark {
     }
 }
 
-/// Finds the latest reached stop that still exists. The new stops right after it count as rewordings of those that do not.
+/// Maps stop number `reached` of `old` to `new`. Anchors on the last reached stop that is also in `new`. If reached
+/// stops after the anchor are missing, unknown stops after the anchor in `new` are taken as their rewordings.
 fn find_among_edits(old: &[String], new: &[String], reached: usize) -> usize {
     let mut new_numbers: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for (stop, number) in new.iter().zip(1..) {

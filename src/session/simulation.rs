@@ -1,6 +1,6 @@
 //! The state of a session: a history, an open play, and a queue of work.
 //!
-//! Statements are queued and then run in slices ([`Simulation::work`]), so that a long one never delays a key. The
+//! Statements are queued and then run in slices ([`Simulation::work`]), so that a long one never blocks input. The
 //! methods named `queue_*` add work. Time travel is in [`super::moments`].
 
 use super::chaos::{Chaos, ChaosActions, Interruption};
@@ -50,7 +50,7 @@ pub struct Simulation {
     pub(crate) chaos: Option<Chaos>,
     pub(super) chaos_actions: ChaosActions,
     names: NamesInUse,
-    /// The logs that the user entered to start this run. If servers cannot hold them, the run starts with empty ones.
+    /// The logs that the user entered to start this run. If they cannot be loaded, the servers start with empty logs.
     pub(crate) own_logs: Option<Logs>,
     /// The state of the session's file.
     #[doc(hidden)]
@@ -66,19 +66,19 @@ pub struct OpenPlay {
     /// Its title, or its file's name.
     pub name: String,
     pub play: Play,
-    /// The built-in play that it is, if any.
+    /// Set if this is a built-in play.
     pub shipped: Option<&'static ShippedPlay>,
 }
 
-/// The outcome of a statement, for the person who asked for it.
+/// The outcome of a statement, for the user who asked for it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum StatementOutcome {
     Done,
-    /// It had no effect, for these reasons.
+    /// The statement had no effect, for these reasons.
     Idle(Vec<NoEffect>),
-    /// It has this text for the person to read.
+    /// The statement shows this text.
     Note(Arc<str>),
-    /// The person plays this server from now on; `None`: no server.
+    /// The user role-plays this server from now on. `None` ends the role play.
     Be(Option<NodeId>),
     /// The condition of this `expect` or `until` holds.
     Holds(Statement),
@@ -91,7 +91,7 @@ pub enum StatementOutcome {
     Reached,
     /// A search ended, and the path that it found is queued.
     SearchEnded(SearchResult),
-    /// It failed, and the rest of the queue was dropped.
+    /// The statement failed, and the rest of the queue was dropped.
     Failed {
         statement: Statement,
         failure: Failure,
@@ -169,14 +169,14 @@ impl Simulation {
         self.player.has_requested_work()
     }
 
-    /// Queues an action. If it leaves a play's story or a replay of server processes, the settings that let the servers
-    /// act on their own are queued first.
+    /// Queues a user's action. If it departs from a play or from a replay of real servers, first makes the servers run
+    /// on their own, for example by enabling election timers.
     pub(crate) fn queue_action(&mut self, action: Action) {
         let has_woken_servers = self.prepare_user_action();
         self.player.queue_action(action, has_woken_servers);
     }
 
-    /// Whether the next step begins a tick that is not a play's, and in which chaos may act.
+    /// Whether the next step begins a tick in which chaos may act. Chaos never acts in a play's ticks.
     pub(crate) fn is_before_own_tick(&self) -> bool {
         self.history.is_busy()
             && !self.player.is_running_play()
@@ -196,7 +196,7 @@ impl Simulation {
         let rest = match self.history.current_run().rest_from_next_tick() {
             // Automatic ticks end here, so that the action gets a frame of its own.
             _ if current.is_auto_tick => None,
-            // The action counts as a step.
+            // The chaos action uses up one of the requested steps.
             Some(Action::Step(count)) => (count > 1).then(|| Action::Step(count - 1)),
             ticks => ticks,
         };
@@ -209,7 +209,7 @@ impl Simulation {
         self.player.interruption = Some(Interruption { report, previous_event, rest });
     }
 
-    /// Notes that chaos chose the action that has just ended. `previous` is the last event before it.
+    /// Records that chaos chose the action that has just ended. `previous` is the last event before it.
     pub(super) fn attribute_to_chaos(&mut self, previous: EventId) {
         let events = self.feed().newest_first().map(|event| event.id);
         if let Some(first) = events.take_while(|id| *id > previous).last() {
@@ -217,8 +217,8 @@ impl Simulation {
         }
     }
 
-    /// Queues automatic ticks, unless other work is pending. Consecutive ones are undone together. In the past, this
-    /// replays one tick.
+    /// Queues ticks of the running clock, unless other work is pending. Consecutive ones are undone together. If the
+    /// user has gone back in time, replays one recorded tick instead.
     pub(crate) fn queue_auto_ticks(&mut self, count: u64) -> Result<(), TravelError> {
         if self.is_busy() {
             return Ok(());
@@ -250,7 +250,7 @@ impl Simulation {
         Ok(())
     }
 
-    /// Queues statements, like those of a line.
+    /// Queues statements that are already parsed.
     #[doc(hidden)]
     pub fn queue_all(&mut self, statements: Vec<Statement>) {
         let is_typed = false;
@@ -275,7 +275,7 @@ impl Simulation {
         }
     }
 
-    /// Reserves the names that these statements give.
+    /// Reserves the names that these statements define.
     pub(super) fn reserve_names(&mut self, statements: &[Statement]) {
         self.names.take_from(statements);
     }
@@ -309,7 +309,7 @@ impl Simulation {
         self.player.drop_statements();
     }
 
-    /// Finishes the current tick, since no statement could stop in the middle of one.
+    /// Finishes the current tick, because a saved `tick` statement could not reproduce a stop in the middle of one.
     fn finish_tick(&mut self) {
         while self.history.is_passing_time() && self.view().is_mid_tick() {
             let takes_over = false;
@@ -348,8 +348,8 @@ impl Simulation {
         None
     }
 
-    /// Stops a running play at a failure, and at its next text if that is where it was going. Returns whether the outcome
-    /// should be reported, which it always should if no play is running.
+    /// Stops a running play if `outcome` is a failure, or the text that the play was running to. Returns whether to
+    /// report the outcome. If no play is running, every outcome is reported.
     fn stop_playback_at(&mut self, outcome: &StatementOutcome) -> bool {
         let Some(playback) = self.player.playback else {
             return true;
@@ -391,7 +391,7 @@ impl Simulation {
         if queued.is_typed {
             self.player.script.ignore_earlier_events(self.history.current_run());
         }
-        // A statement that depends on the rules is replaced by the instruction that it holds.
+        // Unwrap a statement that is conditional on the rules (`Instruction::Only`).
         if let Some(instruction) = queued.statement.what.under(self.view().rules()) {
             queued.statement.what = instruction.clone();
         }
@@ -525,7 +525,7 @@ impl Simulation {
                 chaos.report = Some((report, self.history.here()));
             }
         }
-        // The instruction may be done. Whether the statement is done too, the next call finds out.
+        // Even if this instruction is done, the statement may have another. `begin_next_instruction` decides that.
         status.map(|_| PlanStatus::More)
     }
 

@@ -1,4 +1,4 @@
-//! The figures of the Raft paper, in its extended version. Figure N is the built-in play `figure-N`.
+//! Looks up the figures of the extended Raft paper. Figure N is the built-in play `figure-N`.
 
 use super::shipped::{ShippedPlay, shipped_play};
 
@@ -12,7 +12,7 @@ pub fn numbered(number: u8) -> Option<&'static ShippedPlay> {
     shipped_play(&format!("{PREFIX}{number}"))
 }
 
-/// The play of the figure that a text names, in any of the spellings of [`number_in`].
+/// The play for a figure name such as `fig. 4`. See [`number_in`] for the accepted spellings.
 pub fn named(text: &str) -> Option<&'static ShippedPlay> {
     numbered(number_in(text)?)
 }
@@ -30,8 +30,8 @@ pub fn is_figure(play: &ShippedPlay) -> bool {
     play.name.starts_with(PREFIX)
 }
 
-/// Whether a user's file `NAME.play` is opened instead of the figure of this name. Earlier releases had only Figures 7
-/// and 8, so the other names opened the user's file, and must go on doing so.
+/// Whether a user's file `NAME.play` takes precedence over the built-in figure of this name. For compatibility, it does
+/// for every figure except 7 and 8.
 pub fn yields_to_file(name: &str) -> bool {
     named(name).is_some() && !matches!(name, "figure-7" | "figure-8")
 }

@@ -1,9 +1,9 @@
-//! Grading of hand-ins: the student's own steps are run in the exercise itself.
+//! Grades hand-ins (students' submissions) by replaying their steps in the teacher's exercise.
 //!
-//! A hand-in is a play. Only its title, which names the student, and the steps below `mark hand-in` count. They replace
-//! the model solution, so a hand-in cannot change the exercise's start, its limits or its goal. The exception is a
-//! built-in lesson or challenge, which is run with the hand-in's value of `pipeline`. A claim that the task is impossible
-//! counts only for the exercise that it was made in, which `origin` decides.
+//! A hand-in is a play. Only its title, which names the student, and the steps below `mark hand-in` are used. The steps
+//! replace the model solution, so a hand-in cannot change the exercise's start, limits or goal. As an exception, a
+//! built-in lesson or challenge runs with the hand-in's `pipeline` setting. A claim that the task is impossible is
+//! accepted only if the hand-in was made for this exercise; see the `origin` module.
 
 mod origin;
 
@@ -26,7 +26,7 @@ use std::fmt;
 
 /// The mark before the student's own steps.
 const HAND_IN: &str = "hand-in";
-/// The mark of a student who says that the goal cannot be reached.
+/// The mark with which a student claims that the goal cannot be reached.
 const IMPOSSIBLE: &str = "impossible";
 /// The budget of work for one hand-in, in server ticks and deliveries.
 const BUDGET: u64 = 1_000_000;
@@ -51,13 +51,13 @@ pub struct Grade {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Judgement {
-    /// In this many actions, not counting the passing of time.
+    /// The goal was reached in this many actions, not counting those that only pass time.
     Reached(usize),
-    /// What is missing.
+    /// The goal was not reached, for this reason.
     NotReached(String),
-    /// The step that is not allowed.
+    /// The task does not allow this step.
     NotAllowed(String),
-    /// Why the file is not a hand-in.
+    /// The file is not a hand-in, for this reason.
     Unreadable(String),
 }
 
@@ -73,7 +73,7 @@ impl Judgement {
     }
 }
 
-/// The reason, or how many actions it took.
+/// Writes the reason for a failure, or the number of actions for a success.
 impl fmt::Display for Judgement {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -85,17 +85,17 @@ impl fmt::Display for Judgement {
     }
 }
 
-/// How far a hand-in has got, from worst to best.
+/// Ranks hand-ins, from worst to best.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Achievement {
     Unsolved,
-    /// The claim is not checked, so that saving cannot give the answer away.
+    /// Right and wrong claims rank the same. Otherwise a student could learn the answer by saving.
     ClaimsImpossible,
-    /// In this many actions.
+    /// Solved in this many actions; fewer is better.
     Solved(Reverse<usize>),
 }
 
-/// Notes when the goal is reached.
+/// Records during which statement the goal is reached.
 #[derive(Default)]
 struct GoalWatch {
     /// How many statements have begun.
@@ -114,7 +114,7 @@ impl Observer for GoalWatch {
 }
 
 impl Exercise {
-    /// The exercise of a play. Fails if the play has no goal, or does not get that far.
+    /// Extracts the exercise from a play. Fails if the play has no goal, or cannot run up to its goal.
     pub fn of(play: Play) -> Result<Self, String> {
         let pipelined = pipelined::version_of(&play).map(Self::up_to_first_task).transpose()?;
         Ok(Self { pipelined: pipelined.map(Box::new), ..Self::up_to_first_task(play)? })
@@ -139,7 +139,7 @@ impl Exercise {
         }
     }
 
-    /// Why the exercise's own solution would not be accepted from a student; `None` if it would, or if it has none.
+    /// Grades the model solution like a hand-in, and returns why it fails. Returns `None` if it passes or is absent.
     pub fn objection_to_solution(&self) -> Option<String> {
         let task = task(&self.play.statements, self.goal).filter(|task| !task.needs_break)?;
         let mut steps = Vec::new();
@@ -160,8 +160,8 @@ impl Exercise {
         self.grade_with_remark(hand_in, "").0
     }
 
-    /// Grades a hand-in that was parsed from `text`. If it is for another exercise, the remark says for which. A
-    /// judgement with a reason has the remark in it too.
+    /// Grades a hand-in that was parsed from `text`. If the hand-in was made for another exercise, also returns a
+    /// remark that names that exercise. The reason of a failing grade includes the remark.
     pub fn grade_with_remark(&self, hand_in: &Play, text: &str) -> (Grade, Option<String>) {
         if let Some(pipelined) = &self.pipelined
             && hand_in.setup.rules.is_pipelining()
@@ -297,8 +297,8 @@ fn is_step(statement: &Statement) -> bool {
     )
 }
 
-/// Whether an action is part of one that the task allows. If the student went back to the middle of a `flush` or
-/// `settle`, the file has the single steps up to there instead.
+/// Whether `action` could be one step of an allowed `flush` or `settle`. A hand-in has such steps if the student went
+/// back to the middle of one of those statements.
 fn is_part_of_allowed(task: &Task<'_>, action: &Action) -> bool {
     match action {
         Action::Message(_, _, MessageAction::Deliver) => {
@@ -316,8 +316,8 @@ pub(crate) fn is_hand_in(play: &Play) -> bool {
         && !statements.iter().any(|statement| statement.what.is_goal())
 }
 
-/// Compares how far two hand-ins have got. Returns `None` unless both are one student's, unedited, and for this
-/// exercise.
+/// Compares two hand-ins by [`Achievement`]. Returns `None` unless both are unedited, by the same student, and for the
+/// exercise in `play`.
 pub(crate) fn compare_hand_ins(play: &Play, first: &str, second: &str) -> Option<Ordering> {
     let exercise = Exercise::of(play.clone()).ok()?;
     let contexts =
@@ -334,8 +334,8 @@ pub(crate) fn compare_hand_ins(play: &Play, first: &str, second: &str) -> Option
     Some(exercise.achievement(&first).cmp(&exercise.achievement(&second)))
 }
 
-/// The hand-in to save for the current task, as [`hand_in_text`] makes it. It is the newest solved attempt that passes, with
-/// its grade. Without one, it is the newest solved attempt, or else the present one without a grade.
+/// Chooses the attempt to hand in, and returns its [`hand_in_text`] and grade. Prefers the newest solved attempt that
+/// passes grading, then the newest solved attempt, then the current attempt, which gets no grade.
 pub(crate) fn best_hand_in(
     simulation: &Simulation,
     student: Option<&str>,
@@ -363,8 +363,8 @@ pub(crate) fn best_hand_in(
     first_failure.or(present.map(|text| (text, None)))
 }
 
-/// The current task as this student's hand-in: the exercise's start, and the student's steps. `None` outside a task,
-/// or if it is too long for a play.
+/// Writes the current attempt as a hand-in: the exercise's start, then the student's steps. Returns `None` outside a
+/// task, or if the text exceeds a play's size limit.
 pub(crate) fn hand_in_text(simulation: &Simulation, student: Option<&str>) -> Option<String> {
     let (open, _) = simulation.play()?;
     let attempt = simulation.attempt()?;
@@ -382,7 +382,7 @@ pub(crate) fn hand_in_text(simulation: &Simulation, student: Option<&str>) -> Op
     // A mark that the student has named `impossible` would count as a claim.
     let is_claim = |step: &Instruction| *step == Instruction::Mark(IMPOSSIBLE.into());
     let steps = instructions.into_iter().filter_map(savable).filter(|step| !is_claim(step));
-    // The goal has just reset the counters.
+    // The goal itself is saved as `reset counters`, which is not one of the student's steps.
     for step in steps.skip_while(|step| *step == Instruction::ResetCounters) {
         text += &saved_statement(&step);
         text.push('\n');

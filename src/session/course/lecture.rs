@@ -1,4 +1,4 @@
-//! The chapters of a lecture, which is a play whose parts are each planned to begin at a certain minute.
+//! Finds the chapters of a lecture: a play whose parts are each planned to begin at a certain minute.
 
 use crate::sim::play::statement::{Instruction, Play, Statement};
 
@@ -27,7 +27,8 @@ pub fn chapters(statements: &[Statement]) -> Vec<Chapter<'_>> {
     chapters
 }
 
-/// The line after the first text of the chapter planned for this minute; `None` if the play has no chapters.
+/// The line at which to open a lecture at this minute: just after the first text of the chapter that is due then.
+/// Returns `None` if the play has no chapters.
 pub fn line_from(play: &Play, minute: u64) -> Option<u64> {
     let chapters = chapters(&play.statements);
     let last_begun = chapters.iter().rfind(|chapter| chapter.minute <= minute);

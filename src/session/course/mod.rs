@@ -1,6 +1,6 @@
-//! The course: the built-in plays ([`shipped`]), the paper's figures among them ([`figures`]), a student's guesses and
-//! tasks ([`lesson`]), playing a server ([`role_play`]), what is kept between days ([`progress`]), a lecture's chapters
-//! ([`lecture`]) and hand-ins ([`grading`]).
+//! Implements the course: built-in plays ([`shipped`]), the paper's figures ([`figures`]), guesses and tasks
+//! ([`lesson`]), acting as a server ([`role_play`]), saved progress ([`progress`]), lecture chapters ([`lecture`]) and
+//! the grading of submissions ([`grading`]).
 
 #[doc(hidden)]
 pub mod figures;

@@ -1,5 +1,5 @@
-//! The built-in exercises with pipelining, for [`super::grading`]: the lessons as they were up to version 0.1.8, and the
-//! challenges up to 0.1.9.
+//! Provides pipelined versions of the built-in exercises, so that [`super::grading`] can grade hand-ins from releases
+//! that use pipelining: up to 0.1.8 for lessons, and up to 0.1.9 for challenges.
 //!
 //! A hand-in counts ticks and names messages by number, so its steps make sense only in the run that the student saw.
 
@@ -12,7 +12,7 @@ macro_rules! scripts {
     };
 }
 
-/// The exercises that need different statements when the leader pipelines, each with those statements.
+/// The name and the replacement script of each exercise that needs different statements when the leader pipelines.
 const SCRIPTS: &[(&str, &str)] = scripts![
     "lessons" / "a-leader-without-a-majority",
     "lessons" / "who-may-win",
@@ -23,8 +23,8 @@ const SCRIPTS: &[(&str, &str)] = scripts![
     "challenges" / "deaf-leader",
 ];
 
-/// The pipelined version of a built-in lesson or challenge, valid up to its task. `None` for any other play, even an edited
-/// copy of one.
+/// The pipelined version of a built-in lesson or challenge. Only the part up to its task is valid. Returns `None` for
+/// any other play, including an edited copy of a built-in one.
 pub(super) fn version_of(play: &Play) -> Option<Play> {
     let shipped = LESSONS.iter().chain(CHALLENGES).find(|shipped| shipped.built_in() == *play)?;
     if let Some((_, script)) = SCRIPTS.iter().find(|(name, _)| *name == shipped.name) {

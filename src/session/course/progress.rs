@@ -1,15 +1,16 @@
-//! A student's progress in the course: a small text with a line for each lesson, kept from one day to the next.
+//! Parses and formats a student's saved progress in the course, with one line per lesson.
 //!
 //! ```text
 //! first-election 8/16 guesses=2,3 task=4
 //! be-a-server 4/13 right=5/7
 //! ```
 //!
-//! Of 16 texts 8 were read; the second and the third answer were chosen, `-` stands for none; the task was done in 4
-//! actions. As a server, 5 of 7 answers were right. Lines that are not understood are kept, so that another version of
-//! the program finds them again. Nothing depends on any of this: without it every lesson begins at its first text.
+//! In the first lesson, the student read 8 of 16 texts, chose answers 2 and 3 (`-` would mean no guess), and solved the
+//! task in 4 actions. In the second, 5 of 7 role-play answers were right. Unknown lines are preserved for other
+//! versions of the program. Without saved progress, every lesson simply begins at its first text.
 //!
-//! The window reads it at the start and updates it at each text; `tui::frontends::terminal::course` handles the file.
+//! The window loads the progress at startup and updates it at each text; `tui::frontends::terminal::course` does the
+//! I/O.
 
 use super::shipped::{CHALLENGES, LESSONS, ShippedPlay};
 use crate::session::story::narration::Texts;
@@ -21,7 +22,7 @@ use std::time::Duration;
 #[doc(hidden)]
 pub use crate::session::old_names::course_progress::*;
 
-/// After this long away, missed questions are asked again.
+/// When a student returns after this long, wrongly answered questions are asked again.
 pub const ASK_AGAIN_AFTER: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// The most questions that are asked again.
@@ -36,7 +37,7 @@ pub struct CourseProgress {
 #[derive(Clone, PartialEq, Eq, Debug)]
 enum ProgressLine {
     Lesson(&'static ShippedPlay, LessonProgress),
-    /// Not understood, and kept.
+    /// A line that this version cannot parse. It is written back unchanged.
     Other(String),
 }
 
@@ -45,11 +46,11 @@ enum ProgressLine {
 pub struct LessonProgress {
     /// Texts that were read, and how many there are.
     pub texts: Texts,
-    /// Which answer was chosen to each question, from 0, in the order of the questions.
+    /// The zero-based choice at each question, in the order of the questions.
     pub guesses: Vec<Option<usize>>,
-    /// In how many actions the goal was reached.
+    /// How many actions the student took to solve the task.
     pub task: Option<usize>,
-    /// As a server: how many answers were right, and how many there were.
+    /// The role-play score: right answers and total answers.
     pub as_server: Option<(usize, usize)>,
 }
 
@@ -57,7 +58,7 @@ pub struct LessonProgress {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct OldQuestion {
     pub lesson: &'static ShippedPlay,
-    /// The index of the question among the statements: once those before it are done, the cluster is as it was then.
+    /// The question's statement index. Running the statements before it recreates the cluster that it asks about.
     pub statement: usize,
 }
 
@@ -90,7 +91,7 @@ impl CourseProgress {
         })
     }
 
-    /// Records progress, keeping earlier guesses and results that nothing replaces. Plays outside the course are ignored.
+    /// Merges `progress` into the lesson's record; a `None` keeps the earlier value. Ignores plays outside the course.
     pub fn note(&mut self, name: &str, mut progress: LessonProgress) {
         let Some(lesson) = course().find(|lesson| lesson.name == name) else {
             return;
@@ -120,7 +121,7 @@ impl CourseProgress {
         }
     }
 
-    /// The first few questions whose guess was wrong, in the order of the course. They help most a day later.
+    /// The first few wrongly answered questions, in course order. Reviewing them helps most a day later.
     pub fn once_more(&self) -> Vec<OldQuestion> {
         let mut missed = Vec::new();
         for lesson in course() {
@@ -145,7 +146,7 @@ impl CourseProgress {
 }
 
 impl LessonProgress {
-    /// The progress in this play; `guess` gives the guess at the question at an index.
+    /// Collects the progress in a play. `guess` maps a question's statement index to the student's choice.
     pub fn new(
         play: &Play,
         texts: Texts,
@@ -172,7 +173,7 @@ fn questions(play: &Play) -> Vec<(usize, usize)> {
     questions
 }
 
-/// The name without its folder: lessons and challenges share none.
+/// The name without its folder. It is still unique among lessons and challenges.
 fn short_name(lesson: &ShippedPlay) -> &'static str {
     lesson.name.rsplit('/').next().unwrap_or(lesson.name)
 }
@@ -228,7 +229,7 @@ fn format_guess(guess: Option<usize>) -> String {
     }
 }
 
-/// Parses a guess, which is written from 1, or as `-` for none.
+/// Parses a one-based guess, or `-` for none, into a zero-based one.
 fn parse_guess(word: &str) -> Result<Option<usize>, ParseIntError> {
     match word {
         "-" => Ok(None),

@@ -15,7 +15,7 @@ pub struct ShippedPlay {
     pub text: &'static str,
 }
 
-/// The course, in its order. Its folder is read by `assets/embed.rs`.
+/// The lessons, in course order. The build script `assets/embed.rs` generates the list.
 pub const LESSONS: &[ShippedPlay] = &include!(concat!(env!("OUT_DIR"), "/lessons.rs"));
 
 /// The challenges, easiest first.
@@ -77,8 +77,8 @@ shipped![
 
 macro_rules! rule_plays {
     ($($rule:literal),+ $(,)?) => {
-        /// A play for every rule of the rulebook, in its order: the rule is switched off, and what it prevents happens.
-        /// With the rule on ([`crate::sim::play::Play::with_all_rules_on`]), the same play holds.
+        /// One play per rule, in rulebook order. Each switches its rule off and shows the resulting failure. Each also
+        /// passes with the rule on ([`crate::sim::play::Play::with_all_rules_on`]).
         pub const RULE_PLAYS: &[ShippedPlay] = &[$(ShippedPlay {
             name: concat!("rules/", $rule),
             text: include_str!(concat!("../../../assets/plays/rules/", $rule, ".play")),
@@ -149,7 +149,7 @@ rule_plays![
     "removed-until-committed",
 ];
 
-/// Every play that comes with the program: those to learn from, then those of the rules.
+/// All built-in plays: lessons, challenges, other plays, and then the plays for rules.
 pub fn all_shipped() -> impl Iterator<Item = &'static ShippedPlay> {
     LESSONS.iter().chain(CHALLENGES).chain(SHIPPED).chain(RULE_PLAYS)
 }
@@ -169,17 +169,17 @@ pub(crate) fn lesson_number(name: &str) -> Option<usize> {
 }
 
 impl ShippedPlay {
-    /// The parsed play. `None` only for a value that a program has built itself, from a text that is not a play.
+    /// Parses the play. Returns `None` only if the caller built this `ShippedPlay` from invalid text.
     pub fn play(&self) -> Option<Play> {
         parse_play(self.text).ok()
     }
 
-    /// The parsed play of a row of the tables above.
+    /// Parses a play from this module's tables, which are known to be valid.
     pub(crate) fn built_in(&self) -> Play {
         parse_play(self.text).expect("every built-in play is well formed")
     }
 
-    /// The title that it is shown by, and its summary. Only these two lines are parsed, so listing all plays is quick.
+    /// The play's display title and summary. Only these two lines are parsed, so listing all plays is quick.
     #[cfg(feature = "tui")]
     pub(crate) fn title_and_about(&self) -> (String, String) {
         let is_heading = |line: &&str| line.starts_with("title ") || line.starts_with("about ");
@@ -190,7 +190,7 @@ impl ShippedPlay {
         (open.name, open.play.about.unwrap_or_default())
     }
 
-    /// The play, ready to open. `None` if [`Self::play`] is.
+    /// Parses the play, ready to open. Returns `None` if its text is invalid.
     pub fn open(&self) -> Option<OpenPlay> {
         Some(OpenPlay {
             shipped: shipped_play(self.name),
@@ -205,14 +205,14 @@ impl OpenPlay {
         Self { name: name.into(), play, shipped: None }
     }
 
-    /// The play that was open under this name in a session.
+    /// Restores the open play of a saved session. `name` is its display name, which also identifies a built-in play.
     pub(in crate::session) fn from_session(name: String, play: Play) -> Self {
         let has_name =
             |shipped: &&ShippedPlay| Self::titled(shipped.name, shipped.built_in()).name == name;
         Self { shipped: all_shipped().find(has_name), ..Self::new(name, play) }
     }
 
-    /// A play that was requested by this name. It is shown by its title, after the lesson's number if it has one.
+    /// Wraps a play that the user opened as `name`. Its display name is its title, prefixed by the number for a lesson.
     pub fn named(name: &str, play: Play) -> Self {
         // A user's file can have the name of a built-in play.
         let is_same = |shipped: &&ShippedPlay| shipped.built_in().title == play.title;

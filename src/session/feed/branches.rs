@@ -1,4 +1,4 @@
-//! Bounded lists of items for each branch, and the parts of them that form the current path.
+//! Keeps a bounded list of items for each branch of the history, and presents those on the current path as one list.
 
 use crate::sim::cluster::event::EventId;
 use crate::sim::history::tree::{BranchId, Tree};
@@ -12,14 +12,14 @@ pub trait Dated {
 /// An id after every event, for a path that goes to the end of its branch.
 const AFTER_ALL_EVENTS: EventId = EventId(u64::MAX);
 
-/// All branches together keep at most this many times what one branch may keep.
+/// The limit on the items of all branches together, as a multiple of the limit for one branch.
 const TOTAL_FACTOR: usize = 5;
 
 /// One list for each branch, of which the newest `items_max` items are kept.
 #[derive(Clone, Debug)]
 pub struct Branches<T> {
     segments: BTreeMap<BranchId, Segment<T>>,
-    /// The parts of segments that make up the present path, the oldest first.
+    /// The parts of segments that make up the current path, the oldest first.
     path: Vec<SegmentPrefix>,
     items_max: usize,
 }
@@ -46,7 +46,7 @@ impl<T: Dated> Branches<T> {
         Self { segments: BTreeMap::new(), path: Vec::new(), items_max }
     }
 
-    /// Adds an item at the end of a branch, which must be the current moment.
+    /// Appends an item to a branch. The history's current moment must be the end of that branch.
     pub fn push(&mut self, branch: BranchId, item: T) {
         let empty =
             || Segment { fork_event: EventId::default(), items: VecDeque::new(), dropped: 0 };
@@ -63,8 +63,8 @@ impl<T: Dated> Branches<T> {
         }
     }
 
-    /// Notes that a branch begins after an event. While all branches together keep too much, the longest loses its older
-    /// half.
+    /// Starts the list of a branch that forks after `fork_event`. If the total number of items is over the limit, first
+    /// drops the older half of the longest list, as often as needed.
     pub fn begin(&mut self, branch: BranchId, fork_event: EventId) {
         while self.total_items() > self.items_max * TOTAL_FACTOR {
             let longest = self.segments.values_mut().max_by_key(|segment| segment.items.len());
@@ -77,7 +77,6 @@ impl<T: Dated> Branches<T> {
         self.segments.insert(branch, Segment { fork_event, items: VecDeque::new(), dropped: 0 });
     }
 
-    /// How many items all branches keep together.
     fn total_items(&self) -> usize {
         self.segments.values().map(|segment| segment.items.len()).sum()
     }
@@ -117,13 +116,13 @@ impl<T: Dated> Branches<T> {
         self.dropped_on(&self.path)
     }
 
-    /// The same for the path to the end of a branch.
+    /// How many items were dropped on the path to the end of a branch.
     pub(crate) fn dropped_count_on_branch(&self, tree: &Tree, branch: BranchId) -> usize {
         self.dropped_on(&self.path_to(tree, branch, AFTER_ALL_EVENTS))
     }
 
-    /// The position from which on no item of the path is missing. Each branch drops its own oldest items, so there can be
-    /// gaps in the middle.
+    /// The position just after the path's last gap. Each branch drops its own oldest items, so gaps can be in the
+    /// middle.
     pub(super) fn unbroken_from(&self) -> usize {
         let last_gap =
             (0..self.path.len()).rfind(|&part| self.dropped_on(&self.path[part..=part]) > 0);

@@ -1,4 +1,4 @@
-//! The feed: the newest notable events of each branch.
+//! Keeps the feed: the newest notable events of each branch, which the window lists.
 //!
 //! Routine events, such as ordinary messages and heartbeats lost on a cut link, are dropped as they arrive. The full
 //! trace is recovered by replaying.
@@ -23,10 +23,10 @@ use timeline::Timeline;
 
 /// The most events that are kept; the oldest go first.
 pub const FEED_MAX: usize = 10_000;
-/// The most messages lost in one action that are kept.
+/// How many lost messages are kept per action.
 pub const LOST_MAX: usize = 200;
 
-/// The most sent messages whose contents are kept, in case they are lost.
+/// How many sent messages are remembered, so that their contents can be shown if they are lost.
 pub const SENT_MAX: usize = 512;
 
 /// The most events that are searched for a duplicate.
@@ -44,7 +44,7 @@ pub struct LostMessage {
     pub said: Option<(Term, MessageSummary)>,
 }
 
-/// The notable events of every branch, and those of the present path up to the present moment.
+/// The notable events of every branch. Most methods see only the current path, up to the current moment.
 #[derive(Clone, Debug)]
 pub struct Feed {
     events: Branches<ClusterEvent>,
@@ -67,7 +67,7 @@ pub(super) enum Traffic {
     Pipelined,
     /// Without pipelining, unanswered requests are retried.
     Retried,
-    /// A replay of server processes drops every message that never arrived.
+    /// A replay of real servers. It drops every undelivered message explicitly, so even dropped heartbeats are routine.
     Replayed,
 }
 
@@ -112,19 +112,19 @@ impl Feed {
         self.observe_unlisted(branch, events);
         for event in events {
             let is_violation = violations.iter().any(|violation| violation.event == event.id);
-            if is_violation || (is_notable(event) && self.is_news(event, traffic)) {
+            if is_violation || (is_notable(event) && self.is_worth_listing(event, traffic)) {
                 self.events.push(branch, event.clone());
             }
         }
     }
 
-    /// Whether a notable event adds something to those before it.
-    fn is_news(&self, event: &ClusterEvent, traffic: Traffic) -> bool {
+    /// Whether a notable event is worth listing, rather than routine traffic or a repeat of an earlier event.
+    fn is_worth_listing(&self, event: &ClusterEvent, traffic: Traffic) -> bool {
         let is_routine = match traffic {
             Traffic::Pipelined => false,
             Traffic::Retried => {
                 retries::is_futile(event, self.events.newest_first())
-                    || retries::is_monotonous(event, self.events.newest_first())
+                    || retries::is_repetitive(event, self.events.newest_first())
             }
             Traffic::Replayed => matches!(event.fact, Fact::Lost { kind, .. } if kind.is_routine()),
         };
@@ -139,7 +139,7 @@ impl Feed {
         }
     }
 
-    /// Notes that a branch begins after an event.
+    /// Records that a branch begins after an event.
     pub fn begin_branch(&mut self, branch: BranchId, fork_event: EventId) {
         self.events.begin(branch, fork_event);
         self.timeline.begin_branch(branch, fork_event);
@@ -171,7 +171,7 @@ impl Feed {
         self.events.items_on_branch(tree, branch)
     }
 
-    /// Who led when, and what was sent.
+    /// The role changes and messages for the time diagram.
     pub fn timeline(&self) -> &Timeline {
         &self.timeline
     }
@@ -212,7 +212,7 @@ impl Feed {
         self.events.dropped_count()
     }
 
-    /// The position from which on no event of the path was dropped.
+    /// The position just after the last gap that dropped events have left in the path.
     pub(crate) fn unbroken_from(&self) -> usize {
         self.events.unbroken_from()
     }
@@ -234,7 +234,7 @@ impl Feed {
 
     /// The events before this one, newest first, back to the first gap.
     pub(crate) fn unbroken_before(&self, id: EventId) -> impl Iterator<Item = &ClusterEvent> {
-        // A filter calls this for every event, so it uses a binary search.
+        // Use a binary search, because filtering the feed calls this method for every event.
         let mut undecided = 0..self.len();
         while !undecided.is_empty() {
             let middle = undecided.start.midpoint(undecided.end);
@@ -257,7 +257,7 @@ impl Feed {
     }
 }
 
-/// Whether a leader merely repeats that a commit is held back, with the same holders as before.
+/// Whether `event` is a `CommitHeld` with the same index, holders and reason as that leader's previous one.
 fn repeats_held_commit<'a>(
     event: &ClusterEvent,
     newest_first: impl Iterator<Item = &'a ClusterEvent>,

@@ -1,6 +1,6 @@
-//! The reports of a session: the feed, the person's own note, and the alarms already raised.
+//! Holds what a session reports to the user: the feed, the user's own note, and the alarms already raised.
 //!
-//! They belong to the current moment, so [`Reports::follow`] must be called after time travel.
+//! The feed depends on the current moment, so call [`Reports::follow`] after time travel.
 
 use super::Feed;
 use crate::sim::check::Violation;
@@ -13,9 +13,8 @@ const REPORTED_MAX: usize = 1000;
 #[derive(Clone, Debug, Default)]
 pub(in crate::session) struct Reports {
     pub(in crate::session) feed: Feed,
-    /// The person's last `note`, and its moment.
+    /// The user's last `note`, and its moment.
     note: Option<(Arc<str>, Moment)>,
-    /// The violations that have been reported.
     reported: Vec<Violation>,
 }
 
@@ -28,7 +27,7 @@ impl Reports {
         self.note = None;
     }
 
-    /// The person's own `note` for the current moment, if there is one.
+    /// The user's own `note` for the current moment, if there is one.
     pub(in crate::session) fn note(&self, history: &History) -> Option<(&str, Moment)> {
         let (text, moment) = self.note.as_ref().filter(|(_, moment)| history.is_at(*moment))?;
         Some((text, *moment))

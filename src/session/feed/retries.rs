@@ -1,5 +1,7 @@
-//! Retries that a lasting fault makes futile. Without pipelining, they go on at every heartbeat while a server is down or
-//! cut off, and would push everything else out of the feed. So it keeps only the first loss after each write or election.
+//! Keeps repetitive retries out of the feed.
+//!
+//! Without pipelining, a request to a server that is down or cut off is retried at every heartbeat, which would flood
+//! the feed. So the feed lists only the first lost message after each write or election.
 
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
@@ -8,7 +10,7 @@ use crate::sim::cluster::event::{ClusterEvent, Fact, Loss};
 
 /// The most events that are searched for the first loss. If it is further back, the feed reports the fault again.
 const SEARCHED_MAX: usize = 512;
-/// How often the feed lists a retry that arrives, while nothing else happens.
+/// How many identical, ineffective retries in a row the feed lists.
 const REPEATS_LISTED: usize = 3;
 
 /// Whether a request or reply was lost to a lasting fault, which will drop its retries too.
@@ -49,7 +51,8 @@ impl Channel {
         }
     }
 
-    /// Whether the next message after this event may arrive, or is more than a retry.
+    /// Whether `event` makes this channel's next message worth listing: it may end the fault, or it starts a new
+    /// request.
     fn is_renewed_by(self, event: &ClusterEvent) -> bool {
         let is_reply = matches!(self.kind, MessageKind::VoteReply | MessageKind::SnapshotReply);
         let requester = if is_reply { self.to } else { self.from };
@@ -77,8 +80,9 @@ pub(super) fn is_futile<'a>(
         .any(|earlier| is_lasting_loss(earlier) && Channel::of(earlier) == Some(channel))
 }
 
-/// Whether an event prolongs a series of retries that arrive but change nothing, because their replies do not get back.
-pub(super) fn is_monotonous<'a>(
+/// Whether `event` is an ineffective retry that is already listed [`REPEATS_LISTED`] times in a row. This happens when
+/// requests arrive but their replies are lost.
+pub(super) fn is_repetitive<'a>(
     event: &ClusterEvent,
     newest_first: impl Iterator<Item = &'a ClusterEvent>,
 ) -> bool {

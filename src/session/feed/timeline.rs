@@ -1,4 +1,4 @@
-//! The data of the time diagram: changes of role and notable messages, derived from events.
+//! Derives the time diagram's data from events: role changes and notable messages.
 
 use super::branches::{Branches, Dated};
 use crate::raft::ids::{NodeId, Term, Tick};
@@ -50,7 +50,7 @@ pub struct RoleChange {
     pub term_before: Term,
 }
 
-/// Something that happened at one moment.
+/// An event that the time diagram marks at a single tick.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Mark {
     event: EventId,
@@ -64,7 +64,7 @@ pub enum MarkKind {
     Commit(NodeId),
     /// This server started from its disk.
     Restart(NodeId),
-    /// A vote, its answer, or entries left their sender.
+    /// A non-routine message was sent, such as a vote request, a vote reply, or an append with entries.
     Sent {
         number: MessageNumber,
         from: NodeId,
@@ -73,11 +73,11 @@ pub enum MarkKind {
     },
     Arrived(MessageNumber),
     Lost(MessageNumber),
-    /// The person or the play intervened.
+    /// The user or the play intervened.
     Done(Intervention),
 }
 
-/// An action of the person or the play that changes who reaches whom.
+/// An action of the user or the play that changes which servers can communicate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Intervention {
     /// The network was split into groups.
@@ -132,7 +132,7 @@ impl Timeline {
         self.role_changes.newest_first()
     }
 
-    /// Each rise of the highest term on the path to the end of a branch.
+    /// The tick and the new term for each increase of the cluster's highest term, on the path to the end of a branch.
     pub fn terms(&self, tree: &Tree, branch: BranchId) -> impl Iterator<Item = (Tick, Term)> {
         let mut highest = Term::ZERO;
         self.role_changes.items_on_branch(tree, branch).filter_map(move |change| {

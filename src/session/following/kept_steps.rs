@@ -1,4 +1,4 @@
-//! The steps of a recorded run that a window keeps: the newest that fit into its memory.
+//! Limits the memory for replaying a recorded run of real servers, by keeping only its newest steps.
 
 use crate::raft::ids::Tick;
 use crate::session::simulation::{OpenPlay, Simulation};
@@ -8,18 +8,19 @@ use crate::sim::history::History;
 use crate::sim::play::{Instruction, Play, Run, SourcePosition, Statement};
 use std::collections::VecDeque;
 
-/// The memory of an action in a window: its statement, its record in the history, and its share of the keyframes.
+/// Estimated memory per action: its statement, its record in the history, and its share of the keyframes.
 const ACTION_BYTES: u64 = 700;
 /// The memory of a client's request, without its key and value.
 const REQUEST_BYTES: u64 = 300;
-/// A value stays in its action and in the logs, and keyframes may keep it in several stores.
+/// Estimated copies of each written key and value: in the action, in the logs, and in the keyframes' stores.
 const VALUE_COPIES: u64 = 4;
-/// About an hour of an idle cluster. More would make the window pause for long when it drops the older half.
+/// Enough for about an hour of an idle cluster. With more, dropping the older half would freeze the window for too
+/// long.
 const KEPT_BYTES_MAX: u64 = 200_000 * ACTION_BYTES;
 /// While a run is opened, its steps are kept in this many batches, and the oldest batch is dropped as a whole.
 const BATCHES: usize = 4;
 
-/// About the memory that an action takes for as long as a window can go back to it.
+/// Estimates the memory needed to keep an action in the history.
 pub(crate) fn action_bytes(action: &Action) -> u64 {
     match action {
         Action::Submit(_, request) => ACTION_BYTES + request_bytes(request),
@@ -44,7 +45,7 @@ pub(super) fn step_bytes_max(memory_bytes: u64) -> u64 {
 
 pub(crate) struct KeptSteps {
     batches: VecDeque<StepBatch>,
-    /// The first batch begins with the state that a play's header describes.
+    /// Whether the first batch begins at the cluster's initial state, so that no earlier steps are missing.
     has_start: bool,
     memory_bytes: u64,
 }
@@ -65,7 +66,8 @@ impl KeptSteps {
         }
     }
 
-    /// Adds the next actions, with the run after them. Returns `false` if any more would drop the wanted tick.
+    /// Appends actions; `after` is the run once they are done. Returns `false` if the caller should stop, because
+    /// making room for more would drop `wanted_tick`.
     pub(crate) fn push(
         &mut self,
         actions: Vec<Action>,
@@ -91,7 +93,7 @@ impl KeptSteps {
         true
     }
 
-    /// A simulation at the first step that is kept, with all of them as its open play.
+    /// Builds a simulation that starts before the oldest kept step, and has the kept steps as its open play.
     pub(crate) fn into_simulation(self, name: &str) -> Simulation {
         let before = self.batches[0].before.clone();
         let actions = self.batches.into_iter().flat_map(|batch| batch.actions);

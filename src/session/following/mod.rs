@@ -1,5 +1,7 @@
-//! Following server processes live. Their new actions wait here, and are replayed while the current moment is the end of
-//! their run. A person who goes back or acts finds them again at that end.
+//! Follows real server processes live, by replaying their recorded actions in the simulator.
+//!
+//! New actions are queued, and are replayed only while the user is at the end of the recorded run. If the user goes
+//! back or acts, the queue waits until they return. Acting is a *takeover*: from then on, that branch is simulated.
 
 pub(crate) mod kept_steps;
 
@@ -26,26 +28,25 @@ const BY_CHAOS: &str = "chaos caused it";
 /// The state of following server processes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Following {
-    /// The folder of their records.
+    /// The folder with the servers' records.
     folder: String,
-    /// This run no longer follows them.
+    /// Whether the user has stopped following the servers.
     is_stopped: bool,
-    /// Their actions that have not been replayed yet.
+    /// The recorded actions that have not been replayed yet.
     waiting: VecDeque<Action>,
     /// Estimated memory of the waiting actions, and of the steps kept for going back.
     waiting_bytes: u64,
     kept_bytes: u64,
-    /// The moment after their last replayed action; `None` until the open play has ended.
+    /// The moment after the last replayed action; `None` until the open play has ended.
     end: Option<Moment>,
-    /// The latest news, without its actions.
+    /// The latest update read from the records, without its actions.
     latest_news: News,
-    /// Servers that stalled before this window knew of it.
+    /// The periods in which a server had already stopped running before the replay noticed.
     stalls: Vec<Stall>,
-    /// Where the simulation took over from them.
     takeovers: Vec<Takeover>,
 }
 
-/// The last moment before the person did something that the processes did not.
+/// The point at which the user acted in a replay, so that the simulation took over from the real servers.
 #[derive(Clone, Copy, Debug)]
 struct Takeover {
     after: Moment,
@@ -54,10 +55,10 @@ struct Takeover {
 }
 
 impl Simulation {
-    /// Follows the processes of a folder from the end of the open play on.
+    /// Starts following the servers that record into `folder`. Their actions are replayed after the open play ends.
     #[doc(hidden)]
     pub fn join_servers(&mut self, folder: &str) {
-        // The person may go back before any news arrives.
+        // Set the end now if it is known, because the user may go back before the first update arrives.
         let end = if self.narrator().next_statement().is_none() {
             Some(self.history.here())
         } else {
@@ -70,7 +71,8 @@ impl Simulation {
         self.following = Some(Following { folder, kept_bytes, end, ..Following::default() });
     }
 
-    /// The folder whose records are saved instead of this run, if the person has added nothing, or the start is no longer kept.
+    /// The folder of the servers' records, if the session file should only refer to it instead of storing the run. That
+    /// is the case if the user has never acted, or if the start of the run has been dropped.
     #[doc(hidden)]
     pub fn folder_of_servers(&self) -> Option<&str> {
         let following = self.following.as_ref()?;
@@ -85,8 +87,8 @@ impl Simulation {
         self.following.as_ref().filter(|following| !following.is_stopped)
     }
 
-    /// Stores the processes' news, and queues their new actions for [`Self::replay_server_actions`]. Returns whether the screen
-    /// changes.
+    /// Stores an update from the servers' records, and queues its actions for [`Self::replay_server_actions`]. Returns
+    /// whether the screen needs redrawing.
     pub(crate) fn receive_server_news(&mut self, mut news: News) -> bool {
         let Some(following) = &mut self.following else { return false };
         let has_actions = !news.actions.is_empty();
@@ -104,7 +106,7 @@ impl Simulation {
         self.following.as_ref().is_some_and(|following| following.waiting_bytes > bytes_max)
     }
 
-    /// A sentence that says from which tick on the run is kept, if older steps were dropped.
+    /// A message that names the first tick still kept, if older steps were dropped.
     pub(crate) fn dropped_steps_notice(&self) -> Option<String> {
         let (_, first_run) =
             self.history.keyframes().nearest(Moment::default(), self.history.tree())?;
@@ -129,7 +131,7 @@ impl Simulation {
         self.active_following().map(|following| following.waiting.len())
     }
 
-    /// The latest news, while processes are followed.
+    /// The latest update from the servers' records; `None` if no servers are followed.
     #[doc(hidden)]
     pub fn news_of_servers(&self) -> Option<&News> {
         self.active_following().map(|following| &following.latest_news)
@@ -165,13 +167,13 @@ impl Simulation {
         self.takeover().map(|takeover| takeover.tick)
     }
 
-    /// The takeover since which the current moment is simulated.
+    /// The takeover that began the current simulated stretch; `None` if the current moment is part of the replay.
     fn takeover(&self) -> Option<&Takeover> {
         let is_before_here = |takeover: &&Takeover| {
             self.history.has_passed(takeover.after) && !self.history.is_at(takeover.after)
         };
         let takeovers = self.following.as_ref()?.takeovers.iter().filter(is_before_here);
-        // After each earlier takeover, the person returned to the processes.
+        // Only the latest takeover counts: after each earlier one, the user returned to the replay.
         let last = takeovers.max_by_key(|takeover| takeover.after.steps)?;
         if follow::is_replay(self.view()) { None } else { Some(last) }
     }
@@ -192,7 +194,7 @@ impl Simulation {
             following.takeovers.push(takeover);
         }
         for (index, action) in actions.into_iter().enumerate() {
-            // Completing a pending sync has effects that should be shown.
+            // `takes_over` hides an action's events from the feed, but those of a completed sync should be shown.
             let takes_over = !matches!(action, Action::Node(_, NodeAction::SyncNow));
             self.player.queue(QueuedStatement {
                 joined: index > 0,
@@ -208,7 +210,7 @@ impl Simulation {
         follow::detach(self.view(), stalls)
     }
 
-    /// Who caused an event. In a replay of processes or of a saved run, it was not the person who is watching.
+    /// Who caused an event. In a replay of processes or of a saved run, it was not the user who is watching.
     pub(crate) fn actor(&self, event: &ClusterEvent) -> Actor {
         if self.following.is_some()
             && self.takeover().is_none_or(|takeover| event.id <= takeover.last_event)
@@ -225,7 +227,8 @@ impl Simulation {
         }
     }
 
-    /// Why an event happened: `reason` for its actor, unless chaos or the processes have a reason of their own.
+    /// Says why an event happened. Blames chaos or uses a reason specific to real servers if one applies, and otherwise
+    /// calls `reason` with the event's actor.
     pub(crate) fn reason_for(
         &self,
         event: &ClusterEvent,
@@ -243,7 +246,7 @@ impl Simulation {
         reason(actor)
     }
 
-    /// What led to an event, in words.
+    /// Describes an event's immediate cause.
     #[doc(hidden)]
     pub fn cause_in_words(&self, event: &ClusterEvent) -> String {
         if self.chaos_actions.origin(&self.history, event).is_some() {
@@ -252,12 +255,12 @@ impl Simulation {
         self.reason_for(event, |actor| since(event.cause, actor))
     }
 
-    /// An event in words, with the right actor.
+    /// Explains an event, attributing it to the user, a saved run or real servers as appropriate.
     pub fn explain(&self, event: &ClusterEvent) -> Explanation {
         self.explain_as(event, Wording::ONE)
     }
 
-    /// The same, worded for several servers or in full.
+    /// Like [`Self::explain`], but with a choice of wording, such as the plural for several servers.
     #[doc(hidden)]
     pub fn explain_as(&self, event: &ClusterEvent, wording: Wording) -> Explanation {
         let actor = self.actor(event);
@@ -272,7 +275,7 @@ impl Simulation {
         Explanation { because: self.reason_for(event, |_| explanation.because), ..explanation }
     }
 
-    /// Replays at most this many waiting actions, if the current moment is the end of their run. Returns the alarms.
+    /// Replays up to `actions_max` queued actions, if the user is at the end of the recorded run. Returns any alarms.
     pub(crate) fn replay_server_actions(&mut self, actions_max: usize) -> Vec<StatementOutcome> {
         let mut alarms = Vec::new();
         if self.is_busy() {
@@ -323,7 +326,7 @@ impl Simulation {
 
     /// Drops the first half of the history, and keeps the cluster and clock at that point as the new start.
     fn drop_older_half(&mut self) {
-        // A replay that fails is a bug of ours, which is reported when the person goes back.
+        // This fails only through an internal bug, which is reported when the user goes back.
         let Ok((history, second_half)) = self.history.without_its_first_half() else { return };
         self.history = history;
         self.story = Story::default();

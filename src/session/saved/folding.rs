@@ -1,7 +1,8 @@
-//! Folding of a path: many small instructions that pass time become one, if that leads to exactly the same state.
+//! Shortens a saved run by merging consecutive `tick` and `step` instructions, where that gives exactly the same state.
 //!
-//! Ticks and steps go through the same phases of the same ticks. So any run of them that ends in a `tick` is one `tick`
-//! of as many ticks as the clock moved, and steps that each found an event add up.
+//! `tick` and `step` advance the simulation in the same way, and differ only in where they stop. So a sequence of them
+//! that ends in a `tick` equals one `tick N`, where N is how far the clock moved. Consecutive `step`s can be added up,
+//! provided that each found an event.
 
 use crate::raft::ids::Tick;
 use crate::sim::cluster::Action;
@@ -23,12 +24,12 @@ struct TimedInstruction {
     instruction: Instruction,
     from: Tick,
     to: Tick,
-    /// Its last step may have given up waiting for an event, so further steps cannot be added to it.
+    /// Whether a `step` may have timed out waiting for an event. If so, later steps cannot be merged into it.
     gave_up: bool,
 }
 
-/// The fewest writable instructions that lead to the same state as this path, which begins at tick `from`. With
-/// `keep_last`, the last one is not folded.
+/// Merges a path that begins at tick `from` into the fewest instructions that a play can express. With `keep_last`, the
+/// last instruction stays separate.
 pub fn folded(mut from: Tick, path: Vec<PathInstruction>, keep_last: bool) -> Vec<Instruction> {
     let path_len = path.len();
     let mut merged: Vec<TimedInstruction> = Vec::new();
@@ -51,7 +52,7 @@ pub fn folded(mut from: Tick, path: Vec<PathInstruction>, keep_last: bool) -> Ve
     instructions.flat_map(split_large_count).collect()
 }
 
-/// A text may give a name only once, so a second request with it loses the name.
+/// Removes a request's name if an earlier request has it, because names must be unique in a play.
 fn without_duplicate_name(mut instruction: Instruction, names: &mut NamesInUse) -> Instruction {
     if let Instruction::Act { name: name_slot, .. } = &mut instruction
         && let Some(name) = name_slot
@@ -64,7 +65,7 @@ fn without_duplicate_name(mut instruction: Instruction, names: &mut NamesInUse) 
     instruction
 }
 
-/// Appends an instruction, and merges those before it into it where they add up.
+/// Appends an instruction, merging it with the preceding ones where possible.
 fn push_folded(merged: &mut Vec<TimedInstruction>, mut timed: TimedInstruction) {
     match (&timed.instruction, merged.last()) {
         (act!(Action::Tick(_)), _) => {
@@ -73,7 +74,7 @@ fn push_folded(merged: &mut Vec<TimedInstruction>, mut timed: TimedInstruction) 
             }
             let ticks = timed.to.0 - timed.from.0;
             timed.instruction = Instruction::act(Action::Tick(ticks));
-            // At the very start, no tick has begun that `tick 0` could end.
+            // `tick 0` only finishes the current tick, so it has no effect as the first instruction.
             if ticks == 0 && merged.is_empty() {
                 return;
             }
@@ -100,12 +101,12 @@ fn push_folded(merged: &mut Vec<TimedInstruction>, mut timed: TimedInstruction) 
     merged.push(timed);
 }
 
-/// With several nodes, each does all its ticks before the next, so only a single node's ticks add up.
+/// Only ticks of a single node can be merged. With several nodes, merging would change the order in which they tick.
 fn is_single_node(nodes: &NodeSelector) -> bool {
     matches!(nodes, NodeSelector::These(nodes) if nodes.len() == 1)
 }
 
-/// Splits an instruction whose count is more than a statement may have.
+/// Splits an instruction whose count exceeds [`COUNT_MAX`] into several.
 pub(super) fn split_large_count(instruction: Instruction) -> Vec<Instruction> {
     match instruction {
         act!(Action::Tick(ticks)) => split_count(ticks, Action::Tick),

@@ -1,7 +1,7 @@
-//! The writer of sessions, which `--last` resumes. It only makes text: `tui::frontends::terminal::session_files` writes the
-//! file, and [`super::restore`] reads it.
+//! Serialises a session, so that `--last` can resume it. This module only produces the text:
+//! `tui::frontends::terminal::session_files` writes the file, and [`super::restore`] parses it.
 //!
-//! The text is a play, branch by branch. Here a person let s1 start an election, passed a tick, undid that, and crashed s2:
+//! The text is a play, branch by branch. Here a user let s1 start an election, passed a tick, undid that, and crashed s2:
 //!
 //! ```text
 //! cluster 5
@@ -17,9 +17,9 @@
 //! #: eye s2 newest Servers and logs
 //! ```
 //!
-//! `back step N` goes to the moment after the Nth step that the text does, so whatever is done adds to the end. Only the
-//! last lines are overwritten: the newest statement, which can still grow (`tick 7`, then `tick 8`), the current moment,
-//! and the focus. [`super::session_line`] has the format of each line.
+//! Steps are numbered through the whole file, and `back step N` returns to the moment after step N. So even an undo
+//! only appends to the file. Only the last lines are overwritten: the newest statement, which can still grow (`tick 7`,
+//! then `tick 8`), the current moment, and the focus. [`super::session_line`] has the format of each line.
 
 use super::folding::split_large_count;
 use super::repeating;
@@ -41,7 +41,7 @@ pub use crate::session::old_names::saved_journal::*;
 /// The first bytes of a session.
 pub const MAGIC: &str = "# Written by granary-tui while it was done.";
 
-/// Help for people, which follows the magic.
+/// The comment after [`MAGIC`], which tells a reader how to use the file.
 const HELP: &str = "\
 `granary-tui THIS-FILE` goes on where it was left, and `granary-tui --last`
 # where the newest such run was left. It is a play: `granary-tui run` runs it, `--at start` tells it from its start.
@@ -61,12 +61,12 @@ pub enum FileChange {
 /// The state of a session's file.
 #[derive(Clone, Debug, Default)]
 pub struct Journal {
-    /// The number that the writer gave the file.
+    /// The id that the front end has assigned to the session's file.
     pub file: Option<usize>,
     written: Option<WrittenText>,
-    /// The folder of server processes that the file names instead of a run.
+    /// Set if the file only refers to this folder of real servers' records, instead of storing the run.
     folder: Option<String>,
-    /// The run was opened from a file, which stays as it is. The first change writes everything to a new one.
+    /// Whether the run was opened from a file. That file is never modified: the first change starts a new one.
     is_from_file: bool,
 }
 
@@ -103,7 +103,7 @@ pub(super) struct StepNumbers {
 /// Consecutive statements without a jump between them.
 #[derive(Clone, Copy, Debug)]
 struct Stretch {
-    /// The number of the step before it.
+    /// The number of the last step before this stretch.
     number_before: u64,
     start: Moment,
 }
@@ -123,14 +123,14 @@ impl StepNumbers {
         stretch.number_before + self.here.steps - stretch.start.steps
     }
 
-    /// Notes that the statements so far have led to this moment.
+    /// Records that the statements so far have led to this moment.
     pub(super) fn advance_to(&mut self, here: Moment) {
         let last = self.stretches.len() - 1;
         self.stretches[last].start.branch = here.branch;
         self.here = here;
     }
 
-    /// Notes a jump to a moment. An empty stretch is dropped.
+    /// Records a jump to a moment. An empty stretch is dropped.
     pub(super) fn jump(&mut self, to: Moment) {
         let last = self.last();
         self.stretches.pop_if(|stretch| stretch.number_before == last);
@@ -180,7 +180,7 @@ impl Simulation {
         change
     }
 
-    /// Notes that the file from which the run was opened already has everything so far.
+    /// Records that the file from which the run was opened already has everything so far.
     pub(in crate::session) fn mark_as_written(&mut self) {
         self.journal.forget();
         let _ = self.take_file_change();
@@ -189,7 +189,7 @@ impl Simulation {
     }
 }
 
-/// The folder of server processes, if the session only names one: their records are the run.
+/// If a session file only refers to a folder of real servers' records, returns that folder.
 pub fn folder_of_servers(text: &str) -> Option<&str> {
     let mut rest = after_first_line(text.strip_prefix(MAGIC)?)?;
     while rest.starts_with("# ") {
@@ -239,7 +239,8 @@ impl Journal {
         let tree = simulation.history.tree();
         // Logs that the user has typed in are worth keeping, even if nothing was done with them.
         let is_blank = tree.is_blank() && simulation.own_logs.is_none();
-        // A reloaded play takes over the file of its earlier version, which must not stay in there.
+        // A reloaded play inherits the session file of its earlier version, so overwrite that file even with a blank
+        // run.
         let has_file = self.written.is_some() || self.file.is_some();
         if simulation.is_opening() || (!has_file && is_blank) {
             return None;
@@ -280,12 +281,12 @@ impl Journal {
 /// Which of the new instructions are written.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Extent {
-    /// Not the last one, if it can still grow.
+    /// All except the last instruction, if that can still grow.
     OnlyFinal,
     All,
 }
 
-/// Whether a remark at another moment may be written, after a `back step` to there.
+/// Whether the writer may emit a `back step` to reach the moment of a remark.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Jumps {
     Allowed,
@@ -372,7 +373,7 @@ impl SessionWriter {
         self.write_line(SessionLine::Statement(&text));
     }
 
-    /// How far the path of a branch is written.
+    /// How many steps of a branch's path have been written.
     fn written_steps(&self, branch: BranchId) -> u64 {
         self.ends.get(branch.0).map_or(0, |(steps, _)| *steps)
     }
@@ -388,7 +389,7 @@ impl SessionWriter {
         }
     }
 
-    /// Writes the next remarks, up to the first whose moment cannot be reached.
+    /// Writes pending remarks in order. Stops at one that needs a forbidden jump, or whose step is not written yet.
     fn write_remarks(&mut self, history: &History, jumps: Jumps) {
         let tree = history.tree();
         while let Some((moment, remark)) = history.remarks().get(self.remarks_written) {

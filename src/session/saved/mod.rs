@@ -1,8 +1,8 @@
-//! Runs as text. Nothing here touches a file.
+//! Converts runs to text and back. Nothing here touches a file.
 //!
-//! - A *session* has every branch, and is written while the person works: [`journal`] writes it for `--last`, `restore`
-//!   reads it, `old_session` reads those from before `back step N`, and `session_line` is the format.
-//! - A *saved run* is the present path alone, as a play that checks its own result: [`saving`] writes it, and
+//! - A *session* has every branch, and is saved continuously for `--last`. [`journal`] writes it, `restore` reads it,
+//!   `old_session` reads the old format, and `session_line` defines the lines.
+//! - A *saved run* is the current path alone, as a play that checks its own result. [`saving`] writes it, and
 //!   [`folding`] and [`repeating`] keep it short.
 
 pub mod folding;

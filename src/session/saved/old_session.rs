@@ -1,8 +1,8 @@
-//! The reader of sessions from before `back step N`: one path of plain statements, with the other paths in comments above
-//! it.
+//! Reads sessions in the old format, which has no `back step N`. That format stores the current path as plain
+//! statements, and the other paths in comments above them.
 //!
-//! The current path is replayed first, then each other one from its fork. A moment within a statement is recognized by
-//! its fingerprint. [`super::restore`] reads today's sessions.
+//! The current path is replayed first, then each other path from its fork. A moment in the middle of a statement is
+//! recognised by its [`Fingerprint`]. [`super::restore`] reads the current format.
 
 use super::restore::{initial_state, parse_statements};
 use super::session_line::{DATA_PREFIX, FIRST_STATEMENT, SessionLine, number};
@@ -24,7 +24,7 @@ const OTHER_PATH_PREFIX: &str = "#| ";
 pub(in crate::session) struct OldSession {
     /// The path being replayed, and those after it.
     paths: VecDeque<OldPath>,
-    /// For each path, the moment after each number of statements.
+    /// `ends[path][n]` is the moment after the first `n` statements of that path.
     ends: Vec<Vec<Moment>>,
     /// The rest of the current line.
     statements: VecDeque<Statement>,
@@ -32,9 +32,9 @@ pub(in crate::session) struct OldSession {
     markers: Vec<Marker>,
     started_over_at: Vec<PathPosition>,
     left_at: Option<LeftAt>,
-    /// How many statements of the open play had begun when the run was left.
+    /// How many statements of the open play had begun when the session was saved.
     position: Option<usize>,
-    /// How many messages that the last action lost were still on the screen.
+    /// How many lost messages were on the screen when the session was saved.
     lost_count: usize,
     /// The current path was started over, and is empty.
     is_blank: bool,
@@ -49,7 +49,7 @@ struct OldPath {
     lines: VecDeque<String>,
 }
 
-/// A path, and a number of its statements.
+/// The point after the first `statements` statements of a path.
 #[derive(Clone, Copy, Debug, Default)]
 struct PathPosition {
     path: usize,
@@ -95,7 +95,7 @@ enum MarkerKind {
     Begun,
 }
 
-/// A moment to watch for on the current path: a mark, or without a name the moment at which the run was left.
+/// A moment to find during the replay: a named mark, or, if `name` is `None`, the moment at which the user quit.
 #[derive(Clone, Debug)]
 struct Marker {
     name: Option<Arc<str>>,
@@ -107,7 +107,7 @@ struct Marker {
     fingerprint: Fingerprint,
 }
 
-/// Where the run was left, and the messages that were lost last.
+/// The moment at which the user quit, and the lost messages that were on the screen then.
 #[derive(Clone, Debug)]
 struct LeftAt {
     moment: Moment,
@@ -257,7 +257,7 @@ impl OldSession {
         simulation.player.queue(QueuedStatement { joined, ..QueuedStatement::new(statement) });
     }
 
-    /// Notes that a statement ends here. Marks and notes do not count.
+    /// Records that a statement ends here. Marks and notes do not count.
     fn record_statement_end(&mut self, simulation: &Simulation) {
         let here = simulation.history.here();
         if !simulation.history.is_busy()
@@ -277,7 +277,7 @@ impl OldSession {
         (statements_done, steps_since)
     }
 
-    /// Handles the markers at this moment. Returns whether one may lie within the current statement.
+    /// Handles the markers at this moment. Returns whether another marker may lie within the current statement.
     fn visit_markers(&mut self, simulation: &mut Simulation) -> bool {
         if !simulation.player.is_running() {
             self.record_statement_end(simulation);
@@ -312,7 +312,7 @@ impl OldSession {
         }
         let is_same_run = Fingerprint::of(simulation) == marker.fingerprint;
         if marker.kind == MarkerKind::Begun {
-            // Nothing was done after this.
+            // The user quit in the middle of this statement, so drop the rest of the path.
             simulation.stop_within_tick();
             self.paths[0].lines.clear();
             self.statements.clear();
@@ -324,8 +324,8 @@ impl OldSession {
     /// Ends the path whose lines are all done, and goes to the fork of the next one.
     fn begin_next_path(&mut self, simulation: &mut Simulation) -> Result<(), OpenError> {
         let moment = simulation.history.here();
-        // The marker without a name is where the run was left. If it is still here, the replay has diverged and missed it.
-        // A session that a kill cut short never had one.
+        // The unnamed marker is where the user quit. If it is still pending, the replay has diverged and missed it.
+        // (The session of a killed program has no such marker.)
         let is_same_run = self.markers.iter().all(|marker| marker.name.is_some());
         self.markers.retain(|marker| marker.name.is_some());
         self.left_at.get_or_insert_with(|| LeftAt { moment, lost: VecDeque::new(), is_same_run });
@@ -367,7 +367,7 @@ impl OldSession {
         self.ends.get(position.path)?.get(position.statements).copied()
     }
 
-    /// Goes to the moment at which the run was left.
+    /// Goes to the moment at which the user quit.
     fn finish(&mut self, simulation: &mut Simulation) -> Result<(), OpenError> {
         let Some(LeftAt { moment, lost, is_same_run }) = self.left_at.take() else {
             return Ok(());

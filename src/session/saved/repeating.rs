@@ -1,4 +1,4 @@
-//! Compression of repeated statements into `repeat`.
+//! Compresses repeated statements into `repeat` lines.
 
 use crate::sim::play::statement::STATEMENTS_MAX;
 
@@ -47,7 +47,8 @@ struct Block {
 }
 
 impl Block {
-    /// The leading statements as iterations of this length, if there are enough of them.
+    /// Matches the start of `statements` as a repeated block of `length` statements. `None` if it repeats too few
+    /// times.
     fn leading(statements: &[String], length: usize) -> Option<Self> {
         let mut chunks = statements.chunks_exact(length);
         let first_chunk = chunks.next()?;
@@ -85,7 +86,7 @@ pub fn lines(statements: &[String]) -> String {
     let mut rest = statements;
     while let Some((first, others)) = rest.split_first() {
         let blocks = (1..=BLOCK_MAX).filter_map(|length| Block::leading(rest, length));
-        // Of the blocks that cover as much, take the shortest: `max_by_key` returns the last of equals.
+        // On a tie, prefer the shortest block. `max_by_key` returns the last maximum, hence the `rev`.
         if let Some(block) = blocks.rev().max_by_key(Block::statement_count) {
             let body: Vec<_> = block.patterns.iter().map(|pattern| &*pattern.text).collect();
             text.extend(["repeat ", &block.iterations.to_string(), ": ", &body.join("; "), "\n"]);
@@ -98,8 +99,8 @@ pub fn lines(statements: &[String]) -> String {
     text
 }
 
-/// The common pattern of two statements that differ only in a 1 and a 2. Text with an escape has no pattern, since its
-/// digits are not numbers. Nor has text with a `$`, which could be taken for the placeholder.
+/// Finds the pattern of two statements that differ only by a 1 against a 2: `x=1` and `x=2` give `x=$i`. Rejects text
+/// with a backslash escape, whose digits are not numbers, or with a `$`, which could be read as the placeholder.
 fn numbered_pattern(first: &str, second: &str) -> Option<String> {
     if first.contains(['\\', '$']) {
         return None;

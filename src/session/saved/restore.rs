@@ -1,6 +1,7 @@
-//! The reader of sessions: replays one statement by statement, and returns to the moment at which it was left.
+//! Restores a saved session: replays it statement by statement, and returns to the moment at which the user quit.
 //!
-//! [`super::journal`] describes the text. A last line that a killed program left unfinished is skipped.
+//! [`super::journal`] describes the format. If the program was killed while writing the last line, that line is
+//! skipped.
 
 use super::journal::StepNumbers;
 use super::old_session::{self, whole_lines};
@@ -31,7 +32,7 @@ pub(in crate::session) struct SessionReplay {
     numbers: StepNumbers,
     /// The next line is undone together with the one before.
     is_joined: bool,
-    /// The next line was inserted by the program, not asked for.
+    /// The value of [`QueuedStatement::takes_over`] for the next line.
     takes_over: bool,
     /// The last event before the newest line of statements.
     previous_event: EventId,
@@ -81,7 +82,8 @@ impl Simulation {
     }
 }
 
-/// The initial state of a session: its header's cluster, or the play that was open, with the header's behaviour.
+/// Builds a session's initial state from its header, or from the play that was open if there is a `name`. The
+/// `behaviour` setting always comes from the header.
 pub(super) fn initial_state(header: &str, name: Option<String>, play: &str) -> Option<Simulation> {
     let setup = parse_play(header).ok()?.setup;
     let Some(name) = name else { return Some(Simulation::new(setup)) };
@@ -90,7 +92,7 @@ pub(super) fn initial_state(header: &str, name: Option<String>, play: &str) -> O
     Some(Simulation::open(OpenPlay::from_session(name, play)))
 }
 
-/// The user's logs in a session of version 0.1.7, which has no line for them, only a play of presets with a fixed name.
+/// Recovers the logs that the user entered from a 0.1.7 session, which stores them as a play named "Your logs".
 fn unmarked_own_logs(start: &Simulation) -> Option<Logs> {
     let (open, _) = start.play()?;
     let has_only_presets = !start.setup().presets.is_empty() && open.play.statements.is_empty();
@@ -126,8 +128,8 @@ impl SessionReplay {
         Ok(false)
     }
 
-    /// Takes a last line without a newline, which is either torn or added by the user. Granary writes no statement after
-    /// the marker of the current moment, so the line is accepted only there.
+    /// Takes the last line if it lacks a newline and was added by hand, rather than torn by a crash. Granary writes no
+    /// statement after `#: here`, so a valid statement there must be the user's.
     fn appended_line(&mut self, simulation: &Simulation) -> Option<String> {
         let line = self.unterminated_line.take()?;
         (self.here.is_some() && parse_statements(&line, simulation).is_ok()).then_some(line)
@@ -174,7 +176,7 @@ impl SessionReplay {
         simulation.reserve_names(&statements);
         for statement in statements {
             if let Instruction::Mark(name) = &statement.what {
-                // Not queued as an action, which would clear the messages that the last one lost.
+                // Set the mark directly: running it as a statement would clear the list of lost messages.
                 simulation.mark(name);
                 continue;
             }
@@ -187,9 +189,9 @@ impl SessionReplay {
         Ok(())
     }
 
-    /// Goes to the moment at which the run was left.
+    /// Goes to the moment at which the user quit.
     fn finish(&mut self, simulation: &mut Simulation) -> Result<(), OpenError> {
-        // Only now, because every frame until now has overwritten the focus.
+        // Restore the focus only now, because the window overwrites it at every frame during the replay.
         simulation.saved_focus = self.focus.take().unwrap_or_default();
         let Some(here) = self.here.take() else {
             return Ok(());
@@ -233,7 +235,8 @@ pub(super) fn parse_statements(
         return Ok(vec![Instruction::act(Action::Tick(0)).into()]);
     }
     let names = NamesInUse::of_servers(simulation.view().node_count() as u64);
-    // A name may be reused on another branch, so the names in use count only if the line refers to one.
+    // Another branch may define the same request name, so first parse as if no names existed. If that fails, the line
+    // may refer to a name, so retry with the known names.
     let error = match parse_line(line, simulation.setup(), &names) {
         Ok(statements) => return Ok(statements),
         Err(error) => error,

@@ -1,7 +1,8 @@
-//! Saved runs (`W`, `y`): a play that checks its own result, or a shell command that brings this moment back.
+//! Saves a run (keys `W` and `y`) as a play that checks its own result, or as a shell command that recreates this
+//! moment.
 //!
-//! Both hold the instructions of the current path, shortened by [`super::folding`]. The play ends with expectations of
-//! the final state, so one person's run is a test for another.
+//! Both hold the instructions of the current path, shortened by [`super::folding`]. The play ends with `expect`
+//! statements for the final state, so it also works as a test.
 
 use super::folding::folded;
 use super::journal::whole_text;
@@ -33,13 +34,14 @@ pub(in crate::session) const SAVED_RUN_PREFIX: &str = "# Saved by granary-tui: w
 pub(in crate::session) const FOUND_RUN_PREFIX: &str = "# Found by granary-tui";
 const CAPTIONS_COMMENT: &str = "# Delete the line above to turn automatic captions off.\n";
 const COMMAND_PREFIX: &str = "granary-tui --do ";
-/// The longest command that is offered, in bytes: what shells, chats and readers can still handle.
+/// The longest command that is offered, in bytes. Longer ones are impractical to paste into a shell or a chat.
 pub const LINE_BYTES_MAX: usize = 2000;
-/// The language has no `tick 0`. Waiting for a condition that always holds ends the current tick and no more.
+/// Stands for `tick 0`, which the language lacks. The condition always holds, so this only finishes the current tick.
 pub(super) const END_OF_TICK: &str = "until s1 term>=0 max 0";
-/// The advice for a run that no play can hold.
+/// The advice for a run that exceeds a play's size limits.
 const TOO_LONG_ADVICE: &str = "save an earlier moment; `granary-tui --last` can still resume here";
-/// The longest log or store that an expectation spells out, in bytes; beyond, only the log's length is expected.
+/// The longest log or store that an `expect` lists, in bytes. A longer log is checked by length, a longer store not at
+/// all.
 pub const EXPECTED_BYTES_MAX: usize = 1000;
 
 /// The command line that brings back this very moment, quoted for the shell. `None` where it would be longer than
@@ -48,8 +50,8 @@ pub fn replay_line(simulation: &Simulation) -> Option<String> {
     replay_lines(simulation, usize::MAX)
 }
 
-/// The same, broken between statements into lines of at most this many columns. A terminal would break it within a word,
-/// and a copy of that would not work.
+/// Like [`replay_line`], but wrapped between statements to fit `columns`. Otherwise the terminal would wrap the command
+/// within a word, and it would not work when copied.
 pub fn replay_lines(simulation: &Simulation, columns: usize) -> Option<String> {
     command_line(simulation, statements_without_notes(simulation).ok()?, columns)
 }
@@ -73,7 +75,7 @@ fn command_line(
     let mut statements = minimal_header_lines(simulation.setup());
     statements.extend(instructions);
     if statements.is_empty() {
-        // This is a play's default, but not that of a new window.
+        // `--do` needs a statement. Use the setting in which a play's defaults differ from a new window's.
         statements.push("set pipeline on".to_owned());
     }
     let line = format!("{COMMAND_PREFIX}{}", in_shell_quotes(&join_wrapped(&statements, columns)));
@@ -117,7 +119,8 @@ pub struct CrashReport {
     pub line: Option<String>,
 }
 
-/// Everything begun so far, including the whole instruction in progress. Replays nothing, which could hit the bug again.
+/// Reports all instructions begun so far, including the one in progress. Avoids replaying, which could hit the bug
+/// again.
 pub fn crash_report(simulation: &Simulation) -> CrashReport {
     // How far the last instruction came is unknown, so it is not folded into others.
     let history = simulation.history();
@@ -133,7 +136,7 @@ pub fn crash_report(simulation: &Simulation) -> CrashReport {
 /// Why a run cannot be saved as a play.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
 pub enum SaveError {
-    /// The path to this moment cannot be replayed, which is a bug of ours.
+    /// The path to this moment cannot be replayed, which is an internal bug.
     #[error(transparent)]
     Travel(#[from] TravelError),
     #[error(
@@ -150,7 +153,7 @@ pub enum SaveError {
     WithoutStart,
 }
 
-/// A text that [`open_at_end`] opens at this moment: a play with expectations, or a session if no play can hold the run.
+/// Saves the run for [`open_at_end`]: as a play with expectations, or as a session if it is too long for a play.
 pub fn saved_text(simulation: &Simulation, title: &str) -> Result<String, SaveError> {
     match play_text(simulation, title) {
         Err(SaveError::TooManyStatements(_) | SaveError::TooLong(_)) => Ok(whole_text(simulation)),
@@ -185,7 +188,7 @@ pub fn play_text(simulation: &Simulation, title: &str) -> Result<String, SaveErr
     with_expectations(text, &expected, &expected_later)
 }
 
-/// The path to a condition as a play, from the very start, with expectations of the alarms on it.
+/// Saves a search result as a play. It runs from the very start, and expects the condition and any violations.
 pub fn found_text(simulation: &Simulation, result: &SearchResult) -> Result<String, SaveError> {
     let path_clause = match result.way.len() {
         0 => "it already held".to_owned(),
@@ -244,7 +247,7 @@ pub(in crate::session) fn instructions_since(
     if simulation.history().begins_late() {
         return Err(SaveError::WithoutStart);
     }
-    // If the messages that the last action lost are on the screen, that action must not be folded.
+    // The window shows the messages lost in the last action. Folding that action would change which ones it shows.
     let keep_last = simulation.feed().lost().len() > 0;
     let history = simulation.history();
     let here = history.here();
@@ -266,7 +269,7 @@ fn statement_texts(instructions: Vec<Instruction>) -> Vec<String> {
     statements
 }
 
-/// An instruction as it is saved; `None` for a mark whose name the language cannot spell.
+/// Converts an instruction to its saved form. Returns `None` for a mark whose name is not valid in a play.
 pub(in crate::session) fn savable(instruction: Instruction) -> Option<Instruction> {
     match instruction {
         Instruction::Mark(name) if !is_mark(&name) => None,
@@ -289,19 +292,19 @@ pub fn open_at_end(file: &str) -> String {
     format!("granary-tui {} --at end", shell_word(file))
 }
 
-/// Whether the open play has a task. Only a session restores that, since other saved runs hold no goal.
+/// Whether the open play has a task. Only a session file can restore a task, because saved plays omit goals.
 pub fn has_task(simulation: &Simulation) -> bool {
     simulation.story.statements().iter().any(|statement| statement.what.is_goal())
 }
 
-/// The command that opens a built-in play at its current position. `None` if the play was left, or is within a line, or
-/// if the command would drop the user's attempts at a task.
+/// The command that opens a built-in play at its current position. Returns `None` if the user has left the play, if the
+/// position is in the middle of a line, or if the command would lose the user's attempts at a task.
 pub fn line_in_play(simulation: &Simulation) -> Option<String> {
     let (open, position) = simulation.play()?;
     if !simulation.narrator().is_in_play() || (has_task(simulation) && has_user_work(simulation)) {
         return None;
     }
-    // A session can have the play as it was in an older version.
+    // A restored session may hold an older version of the built-in play.
     let is_same = |shipped: &&ShippedPlay| shipped.play().as_ref() == Some(&open.play);
     let name = open.shipped.filter(is_same)?.name;
     let Some(next) = simulation.narrator().next_statement() else {
@@ -315,7 +318,7 @@ pub fn line_in_play(simulation: &Simulation) -> Option<String> {
     Some(format!("granary-tui {name} --at {}", in_shell_quotes(&format!("line {line}"))))
 }
 
-/// Conditions that describe the screen: who leads, and one for each node.
+/// Conditions that describe the current state: the leader, each node, and any violations.
 fn expectations(simulation: &Simulation) -> Vec<String> {
     let view = simulation.view();
     let leader = match view.leader() {
@@ -334,7 +337,7 @@ fn alarms(run: &Run) -> Vec<String> {
     violations.map(|violation| format!("violation {}", violation.invariant)).collect()
 }
 
-/// The alarms raised in the rest of the current tick, which a play that ends here also runs.
+/// The violations in the rest of the current tick. A saved play must expect them, because it finishes its last tick.
 fn alarms_in_rest_of_tick(simulation: &Simulation) -> Vec<String> {
     let mut copy = simulation.history().current_run().clone();
     // A run that cannot continue raises no more alarms.

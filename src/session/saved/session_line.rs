@@ -1,6 +1,6 @@
 //! The line format of a session, for both writing and reading.
 //!
-//! Most lines are statements of the play language. Whatever the language cannot say goes into comments.
+//! Most lines are statements of the play language. All other data is stored in comments with a special prefix.
 
 use std::fmt;
 use std::str::FromStr;
@@ -9,13 +9,13 @@ use std::str::FromStr;
 pub(super) const DATA_PREFIX: &str = "#: ";
 /// The prefix of a line of the open play.
 const PLAY_LINE_PREFIX: &str = "#< ";
-/// The first statement. It changes nothing, but ends the header, which could otherwise claim the next statement.
+/// A first statement with no effect. It ends the header, so that the next statement is not parsed as a header line.
 pub(super) const FIRST_STATEMENT: &str = "reset counters";
 
 /// One line of a session. Steps are numbered through the whole text, from its first statement.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum SessionLine<'a> {
-    /// The folder of server processes whose records are the run. Nothing else follows.
+    /// The run is stored in this folder of real servers' records. No other lines follow.
     Servers(&'a str),
     /// The name of the play that was open.
     PlayName(&'a str),
@@ -32,7 +32,7 @@ pub(super) enum SessionLine<'a> {
     ByChaos,
     /// Goes to the moment after a step.
     BackTo(u64),
-    /// A mark whose name the language cannot spell.
+    /// A mark whose name is not valid in a `mark` statement.
     Mark(&'a str),
     /// This many statements of the open play were done here.
     Played(usize),
@@ -46,27 +46,27 @@ pub(super) enum SessionLine<'a> {
     /// The window's focus.
     Focus(&'a str),
     Statement(&'a str),
-    /// A line of another version.
+    /// A data line that this version does not understand.
     Unknown,
 }
 
-/// Where the run was left: at a moment, at the start after starting over, or within the last statements.
+/// The moment at which the session was saved.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Here {
-    /// The step that led there.
+    /// The number of the step that led to this moment.
     pub(super) step: u64,
-    /// The last step of the path that continues from there.
+    /// The number of the last step on the current branch. It differs from `step` if the user had gone back.
     pub(super) end_step: u64,
     /// The trace's hash. This and `end_step` are 0 if an instruction was in progress.
     pub(super) hash: u64,
     /// How many statements of the open play were done.
     pub(super) position: usize,
-    /// How many messages that the last action lost were still on the screen.
+    /// How many lost messages were on the screen.
     pub(super) lost_count: usize,
 }
 
 impl Here {
-    /// Whether the run was left right after starting over.
+    /// Whether the session was saved right after starting over.
     pub(super) fn is_start(&self) -> bool {
         self.step == 0 && self.end_step == 0 && self.hash == 0
     }

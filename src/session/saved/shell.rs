@@ -1,4 +1,4 @@
-//! Quotes for the commands that are printed or copied: for a POSIX shell and fish or, on Windows, for PowerShell and cmd.
+//! Quotes commands that are printed or copied: for POSIX shells and fish or, on Windows, for PowerShell and cmd.
 
 const IS_WINDOWS: bool = cfg!(windows);
 
@@ -9,8 +9,8 @@ const PLAIN: &str = if IS_WINDOWS { r"._-/+:=\" } else { "._-/+,:@%=" };
 const SPECIAL_IN_DOUBLE_QUOTES: [char; 7] = ['$', '`', '"', '“', '”', '„', '\n'];
 const POWERSHELL_SINGLE_QUOTES: [char; 5] = ['\'', '‘', '’', '‚', '‛'];
 
-/// The PowerShell that comes with Windows passes a double quote on only if it is escaped. From 7.3 on, PowerShell does that
-/// itself. No literal suits both, so this asks which one is running.
+/// A PowerShell operation that escapes double quotes where needed. Before 7.3, PowerShell passes them to a program only
+/// if they are escaped; later versions escape them automatically. No literal suits both, so this checks at run time.
 const ESCAPE_DOUBLE_QUOTES: &str = r#"-replace '(\\*)"',('$1$1\"','$0')[$PSNativeCommandArgumentPassing -in 'Windows','Standard']"#;
 
 /// Quotes any text as one word of this system's shell.
@@ -18,7 +18,7 @@ pub fn in_shell_quotes(text: &str) -> String {
     if IS_WINDOWS { in_windows_quotes(text) } else { in_unix_quotes(text) }
 }
 
-/// Between single quotes, fish reads `\\` and `\'` as escapes, and other shells do not. Such a backslash goes outside them.
+/// Single-quotes a text. Only fish treats `\\` and `\'` as escapes there, so such backslashes go outside the quotes.
 fn in_unix_quotes(text: &str) -> String {
     let mut word = String::from("'");
     let mut characters = text.chars().peekable();
@@ -47,10 +47,10 @@ pub fn shell_word(file: &str) -> String {
     }
 }
 
-/// Double quotes where both shells read them alike, and otherwise the single quotes of PowerShell.
+/// Uses double quotes if PowerShell and cmd both read the result literally, and otherwise PowerShell's single quotes.
 ///
-/// PowerShell 5.1 gets two kinds of text wrong: it splits one whose spaces are all between double quotes, such as `k="a b"`,
-/// and garbles the final backslash of one with spaces.
+/// PowerShell 5.1 still mishandles two cases. It splits an argument whose spaces are all within double quotes, such as
+/// `k="a b"`. It also garbles the final backslash of an argument that contains spaces.
 fn in_windows_quotes(text: &str) -> String {
     if !text.contains(SPECIAL_IN_DOUBLE_QUOTES) && !text.ends_with('\\') && !has_cmd_variable(text)
     {

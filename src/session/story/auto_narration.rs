@@ -1,7 +1,7 @@
-//! Automatic narration of a saved run: each page says what happened next, and why.
+//! Narrates a saved run automatically, in pages that each say what happened next and why.
 //!
-//! A saved run has no texts of its own. So it is run to its end when it is opened, and then narrated from its start along
-//! the same path. If the person leaves that path, `PgDn` leads back.
+//! A saved run has no prose of its own. On opening, it is run to its end to find the *stops*: the events and notes that
+//! deserve a page. The user then pages through them from the start. If the user leaves that path, `PgDn` leads back.
 
 use super::narration::{NextText, Page, Texts};
 use crate::raft::ids::{NodeId, Term, Tick};
@@ -52,7 +52,7 @@ struct NarratedStep {
 pub enum StoryStop {
     /// The last of a group of related events.
     Event(EventId),
-    /// A note that the person or the play wrote there.
+    /// A note that the user or the play wrote there.
     Note(Moment, Arc<str>),
 }
 
@@ -87,7 +87,7 @@ fn subject_of(event: &ClusterEvent) -> Option<StopSubject> {
         Fact::Restarted { .. } => StopSubject::Restart(event.tick),
         // A message lost with its link or server needs no page.
         Fact::Node(_) | Fact::Lost { .. } | Fact::Answered { .. } => return None,
-        // Something that the person or the play did.
+        // Something that the user or the play did.
         _ if event.cause == Cause::Hand && event.row().notable => StopSubject::Other(event.id),
         _ => return None,
     })
@@ -120,7 +120,7 @@ fn stop_events<'a>(
     stops
 }
 
-/// How many stops have been reached after this event and this many steps.
+/// Counts the stops up to event `last` and step `steps`.
 fn stops_reached(stops: &[StoryStop], last: EventId, steps: u64) -> usize {
     stops.partition_point(|stop| match stop {
         StoryStop::Event(event) => *event <= last,
@@ -151,7 +151,7 @@ impl AutoNarration {
             first_kept_tick =
                 feed.events_on_branch(tree, end.branch).next().map(|event| event.tick);
         }
-        // Each stop is paired with the last event so far, by which it is sorted.
+        // Pair each stop with an event id to sort by. A note gets the last event before it.
         let mut dated_stops = Vec::new();
         let events =
             feed.events_on_branch(tree, end.branch).take_while(|event| event.id <= last_event);
@@ -203,7 +203,7 @@ impl<'a> SavedRun<'a> {
         self.history.is_at(self.narration.end)
     }
 
-    /// Whether an event belongs to the saved run, and not to what the person did afterwards.
+    /// Whether an event belongs to the saved run, and not to what the user did afterwards.
     pub(in crate::session) fn contains(&self, event: &ClusterEvent, feed: &Feed) -> bool {
         let mut saved = feed.events_on_branch(self.history.tree(), self.narration.end.branch);
         event.id <= self.narration.last_event
@@ -225,7 +225,7 @@ impl<'a> SavedRun<'a> {
         }
     }
 
-    /// The stops on the page with this number, from 1: an event or a note, after any others of the same step.
+    /// The stops shown on a page: stop number `page` (one-based), preceded by any earlier stops of the same step.
     pub(crate) fn stops_on_page(&self, page: usize) -> &'a [StoryStop] {
         let last = page.saturating_sub(1);
         let NarratedStep { after, stops_before } = self.narration.last_step;
@@ -247,7 +247,7 @@ impl<'a> SavedRun<'a> {
         Texts { told: shown, all }
     }
 
-    /// For each page, words by which it can be recognized in an edited version of the run.
+    /// A string for each page, which identifies that page after the run's file has been edited.
     pub(in crate::session) fn page_keys(&self, feed: &Feed) -> Vec<String> {
         let narration = self.narration;
         let mut events = feed.events_on_branch(self.history.tree(), narration.end.branch);
@@ -288,7 +288,7 @@ impl Simulation {
         Ok(())
     }
 
-    /// Remembers how many stops lie before the step that led to the present moment.
+    /// Remembers how many stops lie before the step that led to the current moment.
     fn remember_stops_before_step(&mut self) -> Result<(), TravelError> {
         if let Some(narration) = &mut self.story.narration {
             let here = self.history.here();
@@ -297,8 +297,8 @@ impl Simulation {
         Ok(())
     }
 
-    /// Goes to the next page, or with `back` to the one before. From another path it goes to where the saved run was left,
-    /// and from the end to the start. Returns `None` if there is no page before.
+    /// Goes to the next page, or to the previous one if `back` is set. Wraps from the last page to the start. If the
+    /// user has left the saved run, returns to the fork instead. Returns `None` if there is no previous page.
     pub(crate) fn turn_saved_page(&mut self, back: bool) -> Result<Option<NextText>, TravelError> {
         let Some(saved_run) = self.saved_run() else { return Ok(None) };
         let narration = saved_run.narration.clone();
@@ -314,7 +314,7 @@ impl Simulation {
             if page == 0 && self.history.is_at_start() {
                 return Ok(None);
             }
-            // An end without a stop is a page of its own, after that of the last stop.
+            // If the run does not end at a stop, its end is one extra page.
             let page = if is_at_end && !narration.ends_with_stop() { page + 1 } else { page };
             self.go_to_page_before(&narration, page)?;
         } else if is_at_end {

@@ -1,7 +1,7 @@
-//! The role of chance in an election after the story was left: whose timer ran out first, who else could have won, and
-//! with what result.
+//! Explains how random timeouts decided an election after the user left the play: whose timer ran out first, which
+//! other server could have won, and what that would have changed.
 //!
-//! Nothing is guessed: on a copy from just before the election, each other server is made to campaign first.
+//! The alternatives are simulated: on a copy from just before the election, each other server campaigns first.
 
 use super::narrator::Narrator;
 use crate::raft::ids::{Index, NodeId, Term};
@@ -35,7 +35,7 @@ struct Victory {
     commit: Index,
 }
 
-/// What a victory does to an entry.
+/// The effect of an election's result on an entry.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum EntryFate {
     Committed,
@@ -64,7 +64,7 @@ impl Victory {
 /// A server that would have won, had its timer run out first.
 struct Rival {
     node: NodeId,
-    /// How long after the winner's its timer would have run out.
+    /// How many ticks later than the winner's timer this server's timer would have run out.
     ticks_later: u64,
     victory: Victory,
 }
@@ -84,7 +84,7 @@ impl Rival {
 }
 
 impl Chance {
-    /// Analyses the election, if these events end one after the story was left.
+    /// Analyses the election won in `events`. Returns `None` if there is none, or if the user has not left the play.
     pub(in crate::session) fn of(
         events: &[ClusterEvent],
         narrator: Narrator<'_>,
@@ -99,7 +99,8 @@ impl Chance {
         Some(Self { won_at: history.here(), text: explain_election(election, history, feed) })
     }
 
-    /// What chance decided in the election, in one or two sentences; `None` if nothing that matters.
+    /// The explanation, in one or two sentences. `None` if chance made no difference, or the election is not on this
+    /// path.
     pub(super) fn text(&self, history: &History) -> Option<String> {
         if history.has_passed(self.won_at) { self.text.clone() } else { None }
     }
@@ -167,16 +168,16 @@ fn explain_election(election: &ClusterEvent, history: &History, feed: &Feed) -> 
     Some(format!("{count} of these logs can win. {}.", rival.margin_text(winner)))
 }
 
-/// The ticks that a server's election timer had left before this tick; `None` if chance did not decide them.
+/// The ticks left on a server's election timer before this tick; `None` if more than the random timeout affected them.
 fn random_ticks_left(node: NodeView<'_>, run_before_tick: &Run) -> Option<u64> {
-    // A timeout that somebody set is not chance.
+    // A changed clock rate, a forced timeout or a pause is not chance.
     if node.clock_rate() != NORMAL_CLOCK_RATE || node.forced_timeout().is_some() || node.is_paused()
     {
         return None;
     }
     let ticks_before = run_before_tick.view().node(node.id())?.election_timer()?.left;
     let ticks_now = node.election_timer()?.left;
-    // Nor is a timer that was reset in this tick.
+    // Also exclude a timer that was reset in this tick.
     let was_reset = ticks_now != ticks_before && ticks_now + 1 != ticks_before;
     if was_reset { None } else { Some(ticks_before) }
 }

@@ -1,7 +1,8 @@
-//! Leaving the story of a play, after which its servers act on their own.
+//! Handles the user leaving a play's scripted path (its *story*) by acting on the cluster.
 //!
-//! A play can have what no cluster in production has, such as leaders without a no-op and messages that are lost on
-//! purpose. The person's first action ends all that, by ordinary statements. [`super::surprises`] explains what follows.
+//! A play can use unrealistic settings: no election timers, no no-op for new leaders, or messages lost on purpose.
+//! Before the user's first action, ordinary statements undo these settings. This *wakes* the servers, which then run on
+//! their own. [`super::surprises`] explains the consequences to the user.
 
 use super::chance::Chance;
 use super::narrator::Narrator;
@@ -17,20 +18,20 @@ use crate::sim::play::statement::Instruction;
 
 /// The shortest election timeout, in ticks, for servers of a play that has no election timers.
 const ELECTION_TICKS_MIN: u64 = 10;
-/// That timeout is also longer than this many heartbeat intervals.
+/// The shortest election timeout must also exceed this many heartbeat intervals.
 const HEARTBEATS_PER_TIMEOUT: u64 = 3;
 
-/// The cluster at the moment when the person left the story.
+/// The cluster at the moment when the user left the story.
 #[derive(Clone, Debug)]
 pub(super) struct Departure {
     moment: Moment,
     pub(super) run: Box<Run>,
-    /// What chance has decided since.
+    /// The analysis of the latest election since then.
     pub(super) chance: Option<Chance>,
 }
 
 impl Departure {
-    /// The departure that led to the current moment; `None` unless the person has acted since.
+    /// The departure that led to the current moment; `None` unless the user has acted since.
     pub(super) fn current(narrator: Narrator<'_>) -> Option<&Self> {
         let departure = narrator.story.departure.as_ref()?;
         (departure.moment == narrator.fork_moment() && narrator.has_diverged()).then_some(departure)
@@ -39,10 +40,11 @@ impl Departure {
 
 #[doc(hidden)]
 impl Simulation {
-    /// Whether the person's next action leaves the story. Within a task it does not: there the student is meant to act.
+    /// Whether the user's next action would leave the story. Actions within a task do not, because the play expects
+    /// them.
     pub fn would_leave_story(&self) -> bool {
         let narrator = self.narrator();
-        // Somebody who went back a little is still on the play's path.
+        // A user who went back a little is still on the play's path.
         let is_on_path = self.history.is_at(narrator.fork_moment());
         let is_in_story = narrator.has_texts() && is_on_path && !self.player.is_running_play();
         // Acting after the end of a saved run continues that run.
@@ -53,8 +55,7 @@ impl Simulation {
             && narrator.can_return_to_story()
     }
 
-    /// A copy of the current run to try an action on. If the action would leave a story or a replay of server processes,
-    /// the copy's servers act on their own.
+    /// Copies the current run for trying out an action. Wakes the copy's servers if a real action would wake them.
     pub(in crate::session) fn trial_copy(&self) -> Run {
         let mut copy = self.history.current_run().clone();
         let actions = if follow::is_replay(self.view()) {
@@ -77,7 +78,7 @@ impl Simulation {
         let view = self.view();
         let settings = view.setup().node;
         let mut actions = Vec::new();
-        // A play that follows only Figure 2 is for checking its numbers, which a no-op would change.
+        // A textbook play follows Figure 2 exactly, so that its indexes can be checked. A no-op would shift them.
         if !settings.noop && !view.setup().is_textbook() {
             actions.push(Action::Set(Setting::Noop(true)));
         }
@@ -93,15 +94,15 @@ impl Simulation {
         actions
     }
 
-    /// Prepares for an action of the person, which ends a replay of server processes or a story. Returns whether that
-    /// action is undone together with those before it.
+    /// Leaves the story or the replay of real servers, ahead of a user's action. Returns whether undo should join that
+    /// action to the ones inserted here.
     pub(in crate::session) fn prepare_user_action(&mut self) -> bool {
         self.take_over_from_processes();
         self.leave_story()
     }
 
-    /// Lets the servers act on their own if the person's next action leaves the story. Returns whether that took any
-    /// actions, which are then undone together with the person's. Just before a hand-out's task, starts that task instead.
+    /// Wakes the servers if the user's next action leaves the story, and returns whether that took any actions. If an
+    /// exercise's task comes next in the play, starts that task instead.
     fn leave_story(&mut self) -> bool {
         if let Some(goal) = self.narrator().goal_ahead() {
             self.play_through(goal);

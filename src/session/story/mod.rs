@@ -1,10 +1,11 @@
-//! The story: the open play's position, and its moments in the history.
+//! Tracks the *story*: how far the open play has run, and which moment of the history each statement led to.
 //!
-//! A play takes one path through the history, and its statements run only on that path. So each finds the cluster that it
-//! was written for, and a text appears only at its own moment. Any other action makes a branch.
+//! A play takes one path through the history, and its statements run only on that path. So each statement sees the
+//! cluster that it was written for, and each text (a statement that shows prose) appears only when it is true. Any
+//! other action starts a branch.
 //!
-//! An *index* is that of a statement in the play; a *position* is a number of statements done. A rule's play has two
-//! *halves*: statements that run only with a rule off, and those that run only with all rules on.
+//! An *index* identifies a statement of the play; a *position* counts the statements done. Some statements are
+//! conditional: they run only with a rule off, or only with all rules on.
 
 pub mod auto_narration;
 pub(super) mod chance;
@@ -39,11 +40,11 @@ pub(super) struct Story {
     path: Vec<Moment>,
     /// The last event at each of those moments.
     last_events: Vec<EventId>,
-    /// The indexes of the statements that are texts, under any rules.
+    /// The indexes of all texts, including conditional ones.
     text_indexes: Arc<[usize]>,
-    /// The last event before the play last started running.
+    /// The last event before the most recent playback began.
     playback_start: EventId,
-    /// Where the person left the story, if they have.
+    /// Where the user left the story, if they have.
     departure: Option<Departure>,
     /// The narration, if this is a saved run without texts of its own.
     narration: Option<AutoNarration>,
@@ -113,16 +114,16 @@ impl Story {
         self.path.len() - 1
     }
 
-    /// The next statement and its index, skipping those for the other half of a rule's play.
+    /// The next statement and its index, skipping conditional statements that do not apply under `rules`.
     pub(super) fn next_statement(&self, rules: Rules) -> Option<(usize, &Statement)> {
         let mut rest = self.statements().iter().enumerate().skip(self.position);
         rest.find(|(_, statement)| {
-            // The statements that describe a goal take effect together with it.
+            // Skip a goal's hints and limits too: they are read with the goal, not run.
             statement.what.under(rules).is_some_and(|instruction| !instruction.describes_goal())
         })
     }
 
-    /// Notes that the play has reached this position at the history's current moment.
+    /// Records that the play has reached this position at the history's current moment.
     fn advance(&mut self, position: usize, history: &History) {
         let moment_before = self.moment_at_position();
         if self.moment(position).is_none_or(|moment| !history.is_at(moment)) {
@@ -136,7 +137,7 @@ impl Story {
             self.last_events.push(history.view().last_event());
         }
         self.position = position;
-        // If only the other half of a rule's play is left, the play is over.
+        // If all remaining statements would be skipped, the play is over.
         if self.next_statement(history.view().rules()).is_none() {
             let end = self.statements().len();
             self.path.resize(end + 1, self.moment_at_position());
@@ -151,8 +152,8 @@ impl Story {
         }
     }
 
-    /// Moves the position to the history's current moment. A play that goes back passes some moments twice; then the last
-    /// visit up to the old position counts.
+    /// Updates the position to match the history's current moment. Several positions can share a moment, for example
+    /// after a `back`. Then this prefers the last one that is not beyond the old position.
     pub(super) fn follow(&mut self, history: &History) {
         let passed =
             self.path.iter().enumerate().filter(|(_, moment)| history.has_passed(**moment));
@@ -207,7 +208,7 @@ impl Story {
         }
     }
 
-    /// The indexes of all texts, under any rules.
+    /// The indexes of all texts, including conditional ones.
     pub(super) fn text_indexes(&self) -> &[usize] {
         &self.text_indexes
     }

@@ -1,5 +1,5 @@
-//! Chooses the page to show, and moves through the open play: forward to its next text, back to the previous one, and back
-//! to the play from another branch.
+//! Chooses the page to show, and moves through the open play's texts (the statements that show prose). Also returns to
+//! the play from another branch.
 //!
 //! The window decides how fast the steps between two texts are shown.
 
@@ -15,7 +15,7 @@ use crate::sim::play::statement::Instruction;
 pub enum NextText {
     /// The story goes on to its next text.
     On,
-    /// The person had left the play, and is now back where they left it.
+    /// The user had left the play, and is now back where they left it.
     Back,
     /// The play is at its end.
     End,
@@ -37,7 +37,7 @@ pub enum Page {
     Introduction,
     /// The play is on its way to the text at this index, or with `None` to its end.
     Way(Option<usize>),
-    /// The person's own `note` at this moment.
+    /// The user's own `note` at this moment.
     Own(Moment),
     /// The text of the statement at this index.
     Text(usize),
@@ -47,7 +47,7 @@ pub enum Page {
     Reply(usize),
     /// The student is working on the goal at this index.
     Task(usize),
-    /// The person has left the play, and is told how to return.
+    /// The user has left the play, and is told how to return.
     LeftStory,
     /// A saved run, after this many of its stops.
     Saved(usize),
@@ -64,7 +64,7 @@ impl Page {
 
 #[doc(hidden)]
 impl Simulation {
-    /// The text for this moment, from the open play or the person's own `note`.
+    /// The text for this moment, from the open play or the user's own `note`.
     pub(crate) fn page_text(&self) -> Option<&str> {
         if let Some((text, _)) = self.reports.note(&self.history) {
             return Some(text);
@@ -79,7 +79,8 @@ impl Simulation {
         self.attempt().map(|attempt| attempt.goal()).or(self.narrator().current_text())
     }
 
-    /// The page's text, if it was written about the cluster as it is now. A task's text outlasts that moment.
+    /// The page's text, if it describes the cluster as it is now. A task's text stays on screen after the student has
+    /// acted, but is then not returned.
     pub(crate) fn text_for_current_moment(&self) -> Option<&str> {
         let (index, moment) = match self.page()? {
             Page::Own(_) => return self.page_text(),
@@ -90,7 +91,7 @@ impl Simulation {
         if self.history.is_at(moment) { self.narrator().text_at(index) } else { None }
     }
 
-    /// At a question, the text before it, if nothing has happened in between.
+    /// If the page is a question, returns the preceding text, provided that the cluster has not changed since.
     pub(crate) fn text_before_question(&self) -> Option<&str> {
         let Page::Question(index) = self.page()? else { return None };
         let previous = self.narrator().texts_before(index).next()?;
@@ -131,7 +132,7 @@ impl Simulation {
         None
     }
 
-    /// The current page, or the one that the play is running to, so that the layout need not move when it arrives.
+    /// The current page, or the page that the play is running to. The window uses it to keep its layout steady.
     pub fn page_ahead(&self) -> Option<Page> {
         match self.page()? {
             Page::Way(next) => next.map(|index| self.quiz().page_of(index)),
@@ -144,7 +145,7 @@ impl Simulation {
         self.page().is_some_and(|page| !matches!(page, Page::LeftStory | Page::Way(_)))
     }
 
-    /// Whether the current page, or the one that the play is about to reach, has `kv`: Store then lists preset keys too.
+    /// Whether the text of [`Self::page_ahead`] has the `kv` flag, which makes the Store pane list preset keys too.
     pub fn shows_stores(&self) -> bool {
         let Some(Page::Text(index) | Page::Task(index)) = self.page_ahead() else {
             return false;
@@ -171,7 +172,7 @@ impl Simulation {
         if matches!(statements[index].what, Instruction::Answer(_)) {
             ahead = ahead.get(1..).unwrap_or_default();
         }
-        // An answer belongs to the latest open question, so one that is left over belongs to an earlier question.
+        // Questions and answers nest like brackets. An unmatched answer ahead belongs to a question already asked.
         let open_count = ahead.iter().try_fold(0_usize, |count, at| match statements[*at].what {
             Instruction::Ask(_) => Some(count + 1),
             Instruction::Answer(_) => count.checked_sub(1),
@@ -180,7 +181,7 @@ impl Simulation {
         open_count.is_none()
     }
 
-    /// The current text, if it leads up to a question, asks it, or comes before its answer.
+    /// The current text, if it is a question, directly precedes one, or lies between a question and its answer.
     pub(crate) fn text_around_question(&self) -> Option<&str> {
         let (Page::Text(index) | Page::Reply(index) | Page::Question(index)) = self.page_ahead()?
         else {
@@ -224,7 +225,7 @@ impl Simulation {
         Some(Texts { told: shown, all })
     }
 
-    /// Runs the open play to its next text. If the person has left the play, returns to it first.
+    /// Runs the open play to its next text. If the user has left the play, returns to it first.
     pub(crate) fn play_to_next_text(&mut self) -> Result<NextText, TravelError> {
         if self.attempt().is_some_and(|attempt| !attempt.has_solution()) {
             return Ok(NextText::End);
@@ -242,7 +243,7 @@ impl Simulation {
                 self.back_to_play()?;
                 self.play_through(index);
             }
-            // The play continues from its own solution, so that its next text is true.
+            // Continue from the model solution, not the student's, because the next text describes the model's result.
             Some(Page::Task(_)) => self.back_to_play()?,
             _ if !self.narrator().is_in_play() => {
                 self.back_to_play()?;
@@ -277,7 +278,7 @@ impl Simulation {
         Ok(true)
     }
 
-    /// Returns to where the open play was left. The person's own actions from there are not replayed.
+    /// Returns to where the open play was left. The user's own actions from there are not replayed.
     pub fn back_to_play(&mut self) -> Result<(), TravelError> {
         self.go_to_position(self.story.position())?;
         if self.history.has_future() && !self.narrator().is_play_ahead() {
@@ -338,7 +339,7 @@ impl Simulation {
         Ok(())
     }
 
-    /// Notes that this many statements of the play are done.
+    /// Records that this many statements of the play are done.
     pub(in crate::session) fn advance_play(&mut self, position: usize) {
         self.story.advance(position, &self.history);
         self.reports.drop_note();

@@ -1,4 +1,4 @@
-//! Where the current moment lies in the open play, and which of the play's texts apply there.
+//! Finds where the current moment lies in the open play, and which of the play's texts (its prose) apply there.
 
 use super::Story;
 use crate::raft::node::Rules;
@@ -42,12 +42,12 @@ impl<'a> Narrator<'a> {
         self.player.is_running_play()
     }
 
-    /// The last moment of the play's own path that lies on the way to the current one.
+    /// The last moment that the play's path and the current path have in common.
     pub(super) fn fork_moment(self) -> Moment {
         let play_moment = self.story.moment_at_position();
         let Some(next) = self.story.moment(self.story.position + 1) else { return play_moment };
         let here = self.history.here();
-        // The person may have left in the middle of the next statement.
+        // The user may have left in the middle of the next statement.
         let shared_steps = self.history.tree().shared(next.branch, here.branch);
         let steps = shared_steps.min(next.steps).min(here.steps);
         if steps > play_moment.steps { Moment { steps, ..next } } else { play_moment }
@@ -71,7 +71,7 @@ impl<'a> Narrator<'a> {
         })
     }
 
-    /// Whether the person has acted, and not only travelled in time, since leaving the play.
+    /// Whether the user has acted, and not only travelled in time, since leaving the play.
     pub(crate) fn has_diverged(self) -> bool {
         let fork = self.fork_moment();
         let next_record = self.history.tree().after(self.history.here().branch, fork.steps);
@@ -95,7 +95,7 @@ impl<'a> Narrator<'a> {
         ahead.iter().copied().find(|index| self.text_at(*index).is_some())
     }
 
-    /// Whether a text is still to come, and the play goes on to expect all these violations.
+    /// Whether the rest of the play has another text, and expects all these violations.
     pub(in crate::session) fn expects_violations(self, violations: &[Violation]) -> bool {
         let mut expected = Vec::new();
         for statement in self.story.statements().iter().skip(self.story.position) {
@@ -136,7 +136,7 @@ impl<'a> Narrator<'a> {
         self.story.position == 0 && self.has_texts() && self.is_in_play()
     }
 
-    /// Whether there is a story to return to. A lesson has one even at its end.
+    /// Whether a user who leaves the play can return to it: the play is unfinished, or is a lesson.
     pub(super) fn can_return_to_story(self) -> bool {
         self.is_lesson() || self.next_statement().is_some()
     }
@@ -188,7 +188,8 @@ impl<'a> Narrator<'a> {
         current.or(chapters.first()).copied()
     }
 
-    /// The index of a hand-out's goal, if nothing happens between this moment and it. An action here starts that task.
+    /// The index of the next goal, if its task has no model solution (as in a hand-out for students) and no action
+    /// comes before it. A user's action here starts that task.
     pub(crate) fn goal_ahead(self) -> Option<usize> {
         use Instruction::{Chapter, Expect, Mark, Note};
         if !self.is_in_play() || self.has_play_work() {
@@ -201,7 +202,8 @@ impl<'a> Narrator<'a> {
         lesson::task(statements, next)?.solution.is_empty().then_some(next)
     }
 
-    /// The last event of a play that was written for a reader, on the way to this moment. Later events are the person's own.
+    /// The last event on this path that the play caused; later ones are the user's. Event 0 for a saved run or a play
+    /// without texts.
     pub(crate) fn last_scripted_event(self) -> EventId {
         if !self.has_texts() || self.is_saved_run() {
             EventId::default()
@@ -212,12 +214,13 @@ impl<'a> Narrator<'a> {
         }
     }
 
-    /// The last event that only set the scene for a lesson's current text. Outside lessons, every event counts.
+    /// In a lesson, the last event that is only background to the current text. Outside lessons, event 0.
     pub(crate) fn last_setup_event(self) -> EventId {
         if self.is_lesson() { self.last_event_of_previous_text() } else { EventId::default() }
     }
 
-    /// The last event before those that the current text, or the coming one, is about.
+    /// The last event covered by the previous text. The current text (during playback, the next) describes later
+    /// events.
     pub(crate) fn last_event_of_previous_text(self) -> EventId {
         let mut texts = self.texts_before(self.story.position);
         let Some(current_text) = texts.next() else { return EventId::default() };

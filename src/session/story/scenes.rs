@@ -1,4 +1,4 @@
-//! The steps up to a play's next text, divided into the scenes that are worth showing. They are found on a copy of the run.
+//! Divides the steps up to a play's next text into scenes for the window to animate, by running them on a copy.
 
 use crate::raft::ids::Tick;
 use crate::raft::transport::MessageNumber;
@@ -9,7 +9,7 @@ use crate::sim::explain::topics::Topics;
 use crate::sim::play::script::Script;
 use crate::sim::play::statement::Instruction;
 
-/// The most steps, and messages in flight at them, that are examined while a key waits. Later steps have no scenes.
+/// Limits the look-ahead, which blocks input. Each step and each message examined costs 1. Later steps get no scenes.
 const EFFORT_MAX: usize = 2000;
 
 /// How far a play has come. It never decreases, not even at a `back`.
@@ -33,7 +33,7 @@ impl PlayPoint {
     }
 }
 
-/// A point at which the play waits for the viewer.
+/// A point at which playback pauses briefly, so that the viewer can follow.
 #[derive(Clone, Debug)]
 pub(crate) struct Scene {
     pub(crate) at: PlayPoint,
@@ -42,11 +42,11 @@ pub(crate) struct Scene {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum SceneKind {
-    /// These messages matter, and are about to be delivered one after another.
+    /// These noteworthy messages (see [`Topics`]) are about to be delivered one after another.
     Wave(Vec<MessageNumber>),
     /// A server has just crashed or restarted, or links were cut or healed.
     Fault,
-    /// A tick without such messages comes next.
+    /// The next tick delivers no noteworthy messages.
     Tick,
 }
 
@@ -100,12 +100,13 @@ pub(crate) fn scenes_to_text(simulation: &Simulation) -> Vec<Scene> {
 
 struct SceneFinder {
     scenes: Vec<Scene>,
-    /// The latest point at which a scene can begin, and the messages that matter there.
+    /// The latest point at which a scene can begin. `topics` has the noteworthy messages in flight there.
     point: PlayPoint,
     topics: Topics,
     /// The messages that can still join the newest wave.
     wave_topics: Topics,
-    /// A fault has happened, and nothing else since. Several in a row are one scene, and the text shows the last.
+    /// Whether a fault still needs its scene. The scene is added at the next activity, so consecutive faults share one,
+    /// and a fault just before the text gets none.
     has_new_fault: bool,
 }
 

@@ -1,5 +1,5 @@
-//! Explanations of surprising states after the story was left. Each is derived from the cluster, so no play needs a text
-//! for it. Throughout, `before` is the run at the moment when the story was left.
+//! Explains surprising states that arise after the user leaves a play's scripted path (its *story*). The explanations
+//! are derived from the cluster, so plays need not provide them. Throughout, `before` is the run when the user left.
 
 use super::leaving::Departure;
 use super::narrator::Narrator;
@@ -15,7 +15,7 @@ use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::explain::facts::Facts;
 use crate::sim::play::Run;
 
-/// Something surprising that happened after somebody left the story.
+/// Something surprising that happened after the user left the story.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Surprise {
     /// The text to show: one sentence, or two short ones.
@@ -23,7 +23,7 @@ pub struct Surprise {
     pub remedy: Option<Remedy>,
 }
 
-/// What the person can do about it.
+/// What the user can do about it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Remedy {
     /// Restore the links that are cut.
@@ -42,7 +42,7 @@ impl From<String> for Surprise {
     }
 }
 
-/// The most important surprise since somebody left the story, if there is one.
+/// The most important surprise since the user left the story, if there is one.
 pub(crate) fn most_important(
     narrator: Narrator<'_>,
     feed: &Feed,
@@ -56,7 +56,7 @@ pub(crate) fn most_important(
     }
     let text = unacknowledged_commit(now, facts, before)
         .or_else(|| entry_lost_in_crash(facts, before))
-        // This comes before the next two, which would name an entry by an index that now holds a different one.
+        // Try this before the next two. They name entries by index, which misleads once an entry has been replaced.
         .or_else(|| replaced_writes(now, facts, before))
         .or_else(|| departure.chance.as_ref()?.text(narrator.history))
         .or_else(|| committed_with_noop(feed, facts, before))
@@ -66,8 +66,7 @@ pub(crate) fn most_important(
     Some(Surprise::from(text))
 }
 
-/// An explanation of no-ops, if one has appeared and the story has none. It is shown in addition to any other
-/// surprise.
+/// Explains no-ops, if a leader has appended one although the play runs without them. Shown besides any other surprise.
 pub(crate) fn noop_explanation(narrator: Narrator<'_>, facts: &Facts<'_>) -> Option<String> {
     first_noop(facts, &Departure::current(narrator)?.run)
 }
@@ -91,7 +90,7 @@ fn new_violation(now: &Run, before: &Run) -> Option<Surprise> {
     })
 }
 
-/// A write that is committed although its client was never told.
+/// Reports a write that is committed although its client was never told.
 fn unacknowledged_commit(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<String> {
     let was_answered_before = |id| {
         let record = before.requests().iter().find(|record| record.id == id);
@@ -132,14 +131,14 @@ fn unacknowledged_commit(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<S
     })
 }
 
-/// The writes that can never be committed, because other entries were committed in their place.
+/// Reports the writes that can never be committed, because other entries were committed in their place.
 fn replaced_writes(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<String> {
     let (committed, _) = before.checker().committed(before.view());
     let is_replaced =
         |index, term| facts.committed_entry(index).is_some_and(|entry| entry.term != term);
-    // What follows a replaced entry in a log goes with it, if all rules are on.
+    // With all rules on, replacing an entry also deletes all later entries of that log.
     let has_all_rules = now.view().rules().all_hold();
-    // Each server that had a replaced entry, and the index of its first.
+    // Each server that had entries which are now replaced, with the index of the first such entry.
     let mut diverged_logs = Vec::new();
     for node in before.view().nodes() {
         let mut uncommitted = node.log().iter_from(committed.next());
@@ -174,7 +173,7 @@ fn replaced_writes(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<String>
     Some(format!("{subject} are lost: {reason}. No client got an ok."))
 }
 
-/// Entries from older terms that were committed only together with a new leader's no-op.
+/// Reports entries from earlier terms that were committed only together with a new leader's no-op.
 fn committed_with_noop(feed: &Feed, facts: &Facts<'_>, before: &Run) -> Option<String> {
     let leader = facts.leader?;
     let log = leader.log();
@@ -193,7 +192,7 @@ fn committed_with_noop(feed: &Feed, facts: &Facts<'_>, before: &Run) -> Option<S
         let includes_noop = |(from, to)| from < noop_index && noop_index <= to;
         event.node == Some(leader.id()) && commit_range(event).is_some_and(includes_noop)
     })?;
-    // Entries that others had committed by then owe nothing to the no-op.
+    // Exclude the entries that any server had already committed by then.
     let (mut committed, _) = before.checker().committed(before.view());
     for (_, to) in events.filter_map(commit_range) {
         committed = committed.max(to);
@@ -211,7 +210,7 @@ fn committed_with_noop(feed: &Feed, facts: &Facts<'_>, before: &Run) -> Option<S
     ))
 }
 
-/// Why no server can become leader, or why the leader can commit nothing, and what helps.
+/// Reports that no majority is connected, so that no election or commit can succeed, and suggests a remedy.
 fn no_quorum(facts: &Facts<'_>) -> Option<Surprise> {
     let view = facts.view;
     let reach = facts.best_reach();
@@ -250,7 +249,7 @@ fn may_still_win(facts: &Facts<'_>, node: NodeView<'_>) -> bool {
         && facts.votes(node).is_some_and(|tally| tally.of(votes).is_enough())
 }
 
-/// A server whose disk is stopped, where a majority needs it: it cannot vote or confirm entries.
+/// Reports a server that is needed for a majority, but cannot vote or acknowledge entries because its disk is stopped.
 fn stopped_disk(facts: &Facts<'_>) -> Option<String> {
     let tally = facts.best_reach();
     let stopped = tally.of(facts.servers_where(|node| node.is_up() && !node.syncs())).counted();
@@ -302,7 +301,7 @@ fn endless_elections(facts: &Facts<'_>) -> Option<String> {
     None
 }
 
-/// An entry that a crash removed from a log before it reached the disk.
+/// Reports an entry that was lost in a crash before it reached the disk.
 fn entry_lost_in_crash(facts: &Facts<'_>, before: &Run) -> Option<String> {
     let mut down = facts.view.nodes().filter(|node| !node.is_up());
     down.find_map(|node| {

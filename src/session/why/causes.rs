@@ -1,13 +1,13 @@
-//! Causes and effects of an event on the current path.
+//! Finds the causes and effects of an event on the current path.
 //!
-//! The feed keeps only notable events, so each question replays the stretch of the trace around its event. That takes a
-//! few milliseconds and keeps nothing. [`crate::sim::explain::causes`] decides which event led to which.
+//! The feed keeps only notable events, so each query replays the part of the run around its event. That takes a few
+//! milliseconds, and nothing is cached. [`crate::sim::explain::causes`] decides which event led to which.
 
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::event::{ClusterEvent, EventId};
 use crate::sim::explain::causes::{Origin, may_lead_to, origin};
 
-/// The most stretches, each from one keyframe to the next, that are searched for a cause.
+/// How many keyframe intervals are searched for a cause.
 pub const CAUSE_STRETCHES_MAX: usize = 32;
 /// The most events that are searched for effects.
 pub const EFFECT_EVENTS_MAX: usize = 20_000;

@@ -1,5 +1,4 @@
-//! What an event's explanation needs to know, but the event does not carry: the leader's term, an earlier vote, and the
-//! settings.
+//! Adds context to an event's explanation that the event does not carry: the leader's term, an earlier vote, settings.
 
 use crate::raft::ids::Term;
 use crate::raft::log::HardState;
@@ -36,7 +35,7 @@ pub(in crate::session) fn adapt(
             "sends the heartbeats or retries that are due".clone_into(&mut explanation.what);
             explanation.brief.clone_from(&explanation.what);
         }
-        // The reply of Figure 2 says only that the check has failed.
+        // In Figure 2, a rejection carries no hint about the follower's log, so the reason must not mention one.
         Fact::Node(Event::BackedOff { peer, from, to, .. })
             if view.setup().node.backtrack == Backtrack::One
                 && to == from.prev()
@@ -48,7 +47,7 @@ pub(in crate::session) fn adapt(
     }
 }
 
-/// The term that an event's server was in; `None` if that is forgotten.
+/// The server's term at the time of `event`; `None` if the timeline does not reach back that far.
 fn term_at(event: &ClusterEvent, feed: &Feed, view: ClusterView<'_>) -> Option<Term> {
     let server = event.node?;
     let mut changes =
@@ -59,7 +58,7 @@ fn term_at(event: &ClusterEvent, feed: &Feed, view: ClusterView<'_>) -> Option<T
     changes.find(|change| !change.is_after(event.id)).map(|change| change.term)
 }
 
-/// The term and vote of an event's server just before it; `None` if they are forgotten.
+/// The server's term and vote just before `event`; `None` if the feed does not reach back that far.
 fn hard_state_before(
     event: &ClusterEvent,
     feed: &Feed,

@@ -1,7 +1,7 @@
-//! Lost writes: whether the client of a deleted entry had been told "ok".
+//! Explains lost writes, and finds out whether the client of a deleted entry had been told "ok".
 //!
-//! A client may rely on "ok", so that reply is called a *promise* here. The answer is read from the run itself, never
-//! argued from the rules, since some may be off.
+//! A client may rely on "ok", so that reply is called a *promise* here. The findings come from the recorded events, not
+//! from Raft's guarantees, because some rules may be off.
 
 use super::facts_of;
 use crate::raft::command::Command;
@@ -23,17 +23,17 @@ use crate::sim::play::Run;
 
 /// Entries that a server deleted.
 pub struct Deletion {
-    /// Why, and what their clients had been told.
+    /// Explains why the entries were deleted, and what their clients had been told.
     pub answer: Answer,
-    /// The server has entered no other term since.
+    /// Whether the server is still in the term in which it deleted them.
     pub is_recent: bool,
 }
 
 /// The state of the client that asked for an entry.
 enum ClientState {
-    /// It was told at this tick that its request is done.
+    /// The client was told at this tick that its request is done.
     Acknowledged(RequestId, Tick),
-    /// It was never told so, or the entry has no client.
+    /// The client was never told that, or the entry has no client.
     NotAcknowledged,
     /// The events of that time are no longer kept.
     Unknown,
@@ -64,8 +64,8 @@ impl WriteHistory<'_> {
         })
     }
 
-    /// Why a server last deleted entries, what they were, and what their clients had been told; `None` if the feed has no
-    /// such deletion.
+    /// Explains a server's latest deletion: its cause, the deleted writes, and what their clients had been told.
+    /// Returns `None` if the feed has no deletion by this server.
     pub(crate) fn why_deleted(&self, node: NodeId) -> Option<Deletion> {
         let (event, from, last) = self.deletions(node).next()?;
         let explanation = explain(event);
@@ -99,21 +99,21 @@ impl WriteHistory<'_> {
         Some(Deletion { answer, is_recent })
     }
 
-    /// What became of a command whose entry is in no log any more; `None` where the entry can still be committed, or
-    /// was.
+    /// Explains that a request was never carried out, because its entry is gone from every log. Returns `None` if the
+    /// entry was committed, or still can be.
     pub(super) fn fate_of_request(&self, facts: &Facts<'_>, request: RequestId) -> Option<String> {
-        // What was committed is deleted only where an invariant is violated.
+        // After a violation, even a committed entry may have been deleted, so a missing entry proves nothing.
         if !self.has_replies || !self.run().checker().violations().is_empty() {
             return None;
         }
         let record = self.run().requests().iter().rfind(|record| record.id == request)?;
-        // This applies only to commands: a change of the members takes effect as soon as it is in a log.
+        // Exclude membership changes, which take effect even without being committed.
         record.what.as_command()?;
         let LogPosition { index, term } = record.entry?;
         let may_have_entry = |node: NodeView<'_>| {
             node.log().term_at(index) == Some(term) || index <= node.log().base().index
         };
-        // A leader sends its entries before they are on its own disk.
+        // The entry may survive only in a message, because a leader sends entries before they are on its own disk.
         let carries_entry = |flight: &InFlight| match &flight.envelope.message {
             Message::AppendEntries(append) => {
                 append.entries.iter().any(|entry| entry.index == index && entry.term == term)
@@ -131,7 +131,7 @@ impl WriteHistory<'_> {
         ))
     }
 
-    /// The last request that wrote this, such as `x=5`.
+    /// Finds the last request for a write given as `key=value`.
     pub(crate) fn last_write(&self, write: &str) -> Option<RequestId> {
         let is_that_write = |request: &Request| match request.as_command() {
             Some(Command::Set { key, value }) => [key, value].join(&b'=') == write.as_bytes(),
@@ -151,8 +151,8 @@ impl WriteHistory<'_> {
         })
     }
 
-    /// What clients had been told of the entries that an event deleted, in a sentence without its full stop; `None`
-    /// where it deleted none.
+    /// Says whether any entry that `event` deleted had been acknowledged to its client. The sentence has no full stop.
+    /// Returns `None` if the event is not a deletion.
     pub(crate) fn acknowledgement_text(&self, event: &ClusterEvent) -> Option<String> {
         let Fact::Node(Event::Truncated { from, last, .. }) = event.fact else { return None };
         if !self.has_replies {
@@ -185,7 +185,7 @@ impl WriteHistory<'_> {
         })
     }
 
-    /// [`Self::acknowledgement_text`] for the last deletion that covered this index of a server, with the tick of that deletion.
+    /// Like [`Self::acknowledgement_text`], for the last time that `node` deleted `index`. Also names the tick.
     pub(super) fn acknowledgement_text_at(&self, node: NodeId, index: Index) -> Option<String> {
         let mut deletions = self.deletions(node);
         let (event, from, last) =
@@ -195,7 +195,7 @@ impl WriteHistory<'_> {
         Some(format!("at tick {}, {node} deleted its {entries}: {acknowledgement}", event.tick))
     }
 
-    /// What will become of a server's entry when a different one is committed at its index, and what its client was told.
+    /// Predicts that `node` will delete its entry at `index`, if a different entry is committed there.
     pub(super) fn fate_of_conflict(&self, node: NodeId, index: Index) -> Option<String> {
         let facts = facts_of(self.run());
         let entry = facts.view.node(node)?.log().entry(index)?;
@@ -207,7 +207,7 @@ impl WriteHistory<'_> {
         }
         let position = LogPosition { index, term: entry.term };
         let request = self.run().requests().iter().rfind(|record| record.entry == Some(position));
-        // A rule may have been off when it was answered.
+        // Check the actual answer: with a rule off at the time, the client may have been told "ok".
         let was_never_acknowledged =
             request.is_some_and(|record| !matches!(record.outcome, Some((Outcome::Ok, _))));
         let client = if was_never_acknowledged { "; its client was never told ok" } else { "" };
@@ -253,7 +253,7 @@ impl WriteHistory<'_> {
         if on_this_node.is_empty() { on_other_nodes } else { on_this_node }
     }
 
-    /// The state of the client of an entry of this server.
+    /// Finds what the client that wrote this entry was told.
     fn client_state(&self, entry: LogPosition, node: NodeId) -> ClientState {
         let requests = self.requests_for(entry, node);
         let [request] = requests[..] else {

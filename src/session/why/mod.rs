@@ -1,7 +1,7 @@
-//! Answers to "why?" about the present, and to "what if?" about one possible future.
+//! Answers "why?" about the current state, and "what if?" about one possible future.
 //!
-//! "What if" is not guessed: a copy of the run carries out the statement and continues for some ticks.
-//! [`crate::sim::explain::why`] words the answers.
+//! For "what if?", a copy of the run carries out the statement and continues for some ticks.
+//! [`crate::sim::explain::why`] produces the text of the answers.
 
 pub mod causes;
 pub(super) mod circumstances;
@@ -31,11 +31,11 @@ use lost_writes::WriteHistory;
 pub const WHAT_IF_TICKS: u64 = 50;
 /// The most steps that a possible future takes, the statement's own included.
 pub const WHAT_IF_STEPS_MAX: usize = 100_000;
-/// The most of its events that are reported.
+/// How many events of a possible future are reported.
 pub const WHAT_IF_EVENTS_MAX: usize = 8;
 
-/// The predictions of an answer use the play's settings, which the user's first action changes.
-const HELD_BACK: &str =
+/// A caveat for predictions. They assume the play's settings, such as no election timers, which end when the user acts.
+const PLAY_SETTINGS_CAVEAT: &str =
     "that holds only within the play: if you let time pass yourself, the servers act on their own";
 
 impl EventHistory for Feed {
@@ -50,7 +50,7 @@ impl Simulation {
         facts_of(self.history().current_run())
     }
 
-    /// The election of the highest term, while it has a candidate and has had no leader.
+    /// The election in the highest term, if that term has a candidate and no server has won it.
     pub(crate) fn undecided_election(&self) -> Option<Election<'_>> {
         Election::open(self.history().current_run().view(), self.last_won_term())
     }
@@ -81,7 +81,7 @@ impl Simulation {
             WhyQuestion::Nothing | WhyQuestion::Waits(_)
                 if !self.actions_to_wake_servers().is_empty() =>
             {
-                Some(HELD_BACK.to_owned())
+                Some(PLAY_SETTINGS_CAVEAT.to_owned())
             }
             _ => None,
         };
@@ -92,7 +92,7 @@ impl Simulation {
         }
     }
 
-    /// The receiver's events if a message arrived now, found on a copy.
+    /// The events that a message would cause at its receiver if it arrived now. Runs on a copy.
     #[doc(hidden)]
     pub fn if_delivered(&self, number: MessageNumber) -> Vec<ClusterEvent> {
         let message = MessageChoice::Number(number);

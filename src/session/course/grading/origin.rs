@@ -1,7 +1,8 @@
 //! Tells which exercise a hand-in is for.
 //!
-//! A hand-in repeats its exercise's title and start, but not the goal or its limits. So it has a note with the
-//! [`fingerprint`] of its task. Hand-ins up to version 0.1.9 lack that, and are recognised by their checksum, title and start.
+//! A hand-in repeats its exercise's title and start (the setup and the steps before the goal), but not the goal or its
+//! limits. So it also has a note with the task's [`fingerprint`]. Hand-ins from versions up to 0.1.9 have no
+//! fingerprint, and are recognised by their checksum, title and start.
 
 use super::{Exercise, is_step};
 use crate::raft::node::Behaviour;
@@ -14,22 +15,23 @@ use crate::sim::play::statement::{Instruction, Statement};
 
 /// The start of a hand-in's `about`, before the title of its exercise.
 pub(super) const ABOUT_PREFIX: &str = "Handed in for ";
-/// The start of the note above `mark hand-in`. It is a note, because earlier releases treat any other statement there as a
-/// changed start.
+/// The prefix of the fingerprint, which is a `note` above `mark hand-in`. With any other kind of statement there,
+/// earlier releases would report that the hand-in does not begin like the exercise.
 const FINGERPRINT_PREFIX: &str = "The student's steps follow, for task ";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Origin {
     ThisExercise,
-    /// The teacher may have edited or retitled this exercise, or there may be another with the same title or start.
+    /// Only the title or only the start matches. The teacher may have edited this exercise, or it may be a similar one.
     Uncertain,
-    /// It has this title, but another start, goal or limits.
+    /// The title matches, but the start, the goal or the limits differ.
     OtherVersion,
     OtherExercise,
 }
 
 impl Exercise {
-    /// The origin of a hand-in whose steps begin after `mark_index`, and a remark that names it if it is not this exercise.
+    /// Identifies the exercise that a hand-in was made for. If that is another exercise, also returns a remark that
+    /// names it. `mark_index` is the index of the statement `mark hand-in`.
     pub(super) fn origin(
         &self,
         hand_in: &Play,
@@ -53,7 +55,7 @@ impl Exercise {
             _ if hand_in.about.is_none() => Origin::ThisExercise,
             _ if checksum::matches(text, &self.hand_out_text()) => Origin::ThisExercise,
             _ => {
-                // For an exercise without a title, the hand-in has the name of the student's copy.
+                // If the exercise has no title, the hand-in names the student's file instead, which proves nothing.
                 let is_renamed = has_other_title && self.play.title.is_some();
                 match (is_renamed, self.begins_like(hand_in, mark_index)) {
                     (false, true) => Origin::ThisExercise,
@@ -72,7 +74,7 @@ impl Exercise {
         (origin, exercise.map(|exercise| format!("it was handed in for {exercise}")))
     }
 
-    /// Whether the file has the exercise's start. If not, somebody has changed one of them.
+    /// Whether the hand-in has the same setup and opening steps as the exercise.
     pub(super) fn begins_like(&self, hand_in: &Play, mark_index: usize) -> bool {
         start_text(hand_in, mark_index) == start_text(&self.play, self.goal)
     }
@@ -84,7 +86,7 @@ impl Exercise {
     }
 }
 
-/// A note that identifies a task by what decides its grades: its start, its goal and its limits.
+/// The text of a note that identifies a task. It has a hash of all that affects grades: start, goal and limits.
 pub(super) fn fingerprint(play: &Play, goal: usize) -> String {
     let mut lines = vec![start_text(play, goal)];
     if let Some(task) = task(&play.statements, goal) {
@@ -98,7 +100,8 @@ pub(super) fn fingerprint(play: &Play, goal: usize) -> String {
     format!("{FINGERPRINT_PREFIX}{:08x}.", crc32fast::hash(lines.join("\n").as_bytes()))
 }
 
-/// The setup and the steps before index `end`. Texts and expectations may have been reworded since the student got them.
+/// Prints the setup and the steps before index `end`. Omits prose and expectations, which the teacher may have
+/// reworded.
 fn start_text(play: &Play, end: usize) -> String {
     // The student's session may be from an earlier release.
     let rules = play.setup.rules.with_behaviour(Behaviour::LATEST);
@@ -107,7 +110,7 @@ fn start_text(play: &Play, end: usize) -> String {
     text_without_title(&Setup { rules, ..play.setup.clone() }, steps)
 }
 
-/// The setup and statements as text. The checksum of a hand-in from version 0.1.9 covers this text of its exercise.
+/// Prints a setup and statements. In a hand-in from version 0.1.9, the checksum also covers the exercise in this form.
 pub(super) fn text_without_title<'a>(
     setup: &Setup,
     statements: impl IntoIterator<Item = &'a Statement>,

@@ -1,4 +1,4 @@
-//! What a student can do in a lesson: guess, ask for a hint, call a task impossible, and go back to a question.
+//! Carries out a student's commands in a lesson: guess, ask for a hint, call a task impossible, return to a question.
 
 use super::questions::Quiz;
 use super::tasks::{Attempt, ClaimVerdict, count_actions};
@@ -19,7 +19,7 @@ impl Simulation {
         Attempt::current(self.narrator(), &self.student)
     }
 
-    /// Records a guess, from 0. Returns whether the question has such a choice.
+    /// Records a guess at a question. `choice` is zero-based. Returns `false` if the question has no such choice.
     pub fn guess(&mut self, question: usize, choice: usize) -> bool {
         let is_valid =
             self.quiz().question(question).is_some_and(|question| choice < question.choices.len());
@@ -29,7 +29,7 @@ impl Simulation {
         is_valid
     }
 
-    /// Restores the guesses of an earlier day, in the order of the questions so far.
+    /// Restores saved guesses. `guesses` has one item per question, in order; questions not yet reached are ignored.
     pub fn restore_guesses(&mut self, guesses: &[Option<usize>]) {
         let mut questions = self.story.text_indexes().to_vec();
         questions.retain(|index| {
@@ -42,15 +42,15 @@ impl Simulation {
         }
     }
 
-    /// Notes that the reply to a guess was read at the question itself, so it is not shown again before the answer.
+    /// Marks the reply to a wrong guess at this question as read, so that it is not shown again before the answer.
     pub fn note_reply_as_read(&mut self, question: usize) {
         let mut later_indexes = question..self.story.statements().len();
         self.student.reply_read = later_indexes
             .find(|index| lesson::asked(self.story.statements(), *index) == Some(question));
     }
 
-    /// Goes back to the start of the last question or task, or from there to the one before. Returns whether there is
-    /// one.
+    /// Goes back to the latest question or task, or to the previous one if already there. Returns `false` if there is
+    /// none.
     pub fn back_to_question(&mut self) -> Result<bool, TravelError> {
         let is_at_question = self.page().is_some_and(Page::waits) && self.narrator().is_in_play();
         let skipped = usize::from(is_at_question);
@@ -59,7 +59,7 @@ impl Simulation {
         };
         self.student.forget_reply();
         self.go_to_position(index + 1)?;
-        // An earlier attempt must not replay by itself.
+        // Start a new branch, or going forward would replay the student's earlier attempt.
         if self.history.has_future() {
             self.fork();
         }
@@ -77,8 +77,8 @@ impl Simulation {
         has_more
     }
 
-    /// Why the current task, or the one that an action would start, does not allow `next` after the actions `before` it on
-    /// the same line.
+    /// Returns why the task forbids the action `next`, if it does. `before` has the earlier actions of the same input
+    /// line. If acting now would start a task, that task's limits apply.
     pub(crate) fn task_refusal(
         &self,
         before: &[Action],
@@ -103,8 +103,8 @@ impl Simulation {
         is_reached
     }
 
-    /// After a task that was solved in another way, shows the next text over the student's own cluster, if every
-    /// expectation around that text holds there too. Returns whether it does.
+    /// If the student's solution differs from the model, tries to show the play's next text without switching to the
+    /// model's cluster. That requires the `expect`s around the text to hold now. Returns whether the text is shown.
     pub(crate) fn show_text_over_own_solution(&mut self) -> bool {
         let text = self.attempt().and_then(|attempt| {
             attempt.fitting_text_after_task().filter(|_| attempt.differs_from_solution())
@@ -113,8 +113,8 @@ impl Simulation {
         text.is_some()
     }
 
-    /// A copy of the session for each time that the current task was solved, the latest first. Each is at the end of the
-    /// action that reached the goal, because a part of a `settle` would be saved and counted as many actions.
+    /// Returns a copy of the session for each time that the current task was solved, newest first. Each copy is at the
+    /// end of the action that reached the goal, because a partial `settle` would be saved and counted as many actions.
     pub(in crate::session) fn solved_attempts(&self) -> impl Iterator<Item = Self> {
         self.student.goal_moments.iter().rev().filter_map(|moment| {
             let mut copy = self.clone();
@@ -129,8 +129,8 @@ impl Simulation {
         })
     }
 
-    /// The student claims that the goal is impossible. Returns the length of the model solution if that disproves it. If
-    /// the solution needs a rule off, a search from the start of the task decides.
+    /// Handles the student's claim that the goal is impossible. If the model solution disproves the claim, returns its
+    /// number of actions. If the model solution switches a rule off, starts a search from the task's start to decide.
     pub fn claim_impossible(&mut self) -> Result<Option<usize>, TravelError> {
         let Some(attempt) = self.attempt() else { return Ok(None) };
         let goal = attempt.goal();
@@ -152,7 +152,7 @@ impl Simulation {
         Ok(None)
     }
 
-    /// Gives a restored session its claim again. A copy makes it, because a claim returns to the start of the task.
+    /// Repeats the "impossible" claim in a restored session. Uses a copy, because claiming rewinds to the task's start.
     pub(in crate::session) fn restore_claim(&mut self) -> Result<(), TravelError> {
         let mut copy = self.clone();
         copy.claim_impossible()?;
@@ -161,7 +161,7 @@ impl Simulation {
         Ok(())
     }
 
-    /// Decides the student's claim by the result of the search.
+    /// Judges the "impossible" claim by the result of the search for the goal.
     pub(in crate::session) fn judge_claim(&mut self, result: &SearchResult) {
         if let Some(attempt) = self.attempt() {
             self.student.claim = Some((attempt.goal(), attempt.verdict_from(result)));

@@ -1,6 +1,7 @@
-//! Lessons from the student's side: [`Student`] is the state, `questions` and `tasks` read it, and `commands` changes it.
+//! Tracks a student's work in a lesson. [`Student`] is the state; `questions` and `tasks` read it, `commands` changes
+//! it.
 //!
-//! [`crate::sim::play::lesson`] decides how the statements of a lesson belong together.
+//! [`crate::sim::play::lesson`] pairs questions with their answers, and goals with their hints and solutions.
 
 mod commands;
 mod questions;
@@ -21,13 +22,14 @@ pub use crate::session::old_names::course_lesson::*;
 pub struct Student {
     /// The last guess at each question, by the question's index.
     guesses: BTreeMap<usize, usize>,
-    /// The index of an answer, once the student has read the reply to a wrong guess that is shown before it.
+    /// The index of the `answer` statement for which the student has already read the reply to their wrong guess.
     reply_read: Option<usize>,
     /// How many hints are shown for each goal, by its index.
     hints: BTreeMap<usize, usize>,
     /// The moments at which a goal was reached, on any branch.
     goal_moments: Vec<Moment>,
-    /// The index of the text after a task, if it is shown over the student's own solution, and the moment it was shown.
+    /// Set when the text after a task is shown with the student's cluster instead of the model solution's: the text's
+    /// index, and the moment at which it was shown.
     text_after_task: Option<(usize, Moment)>,
     /// The index of a goal that the student called impossible, and the verdict.
     claim: Option<(usize, ClaimVerdict)>,
@@ -38,7 +40,7 @@ impl Student {
         self.reply_read = Some(answer);
     }
 
-    /// The reply to a wrong guess will be shown again.
+    /// Marks the reply to a wrong guess as unread, so that it is shown again.
     pub(in crate::session) fn forget_reply(&mut self) {
         self.reply_read = None;
     }
@@ -48,7 +50,7 @@ impl Student {
         (*claimed_goal == goal).then_some(verdict)
     }
 
-    /// The text shown over the student's own solution, until something else is done.
+    /// The index in the field `text_after_task`, if the history is still at the moment when that text was shown.
     pub(in crate::session) fn text_after_task(&self, history: &History) -> Option<usize> {
         let (index, moment) = self.text_after_task?;
         history.is_at(moment).then_some(index)

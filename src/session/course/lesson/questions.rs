@@ -1,4 +1,6 @@
-//! The questions of a lesson: which text answers which, what the student guessed, and the replies to wrong guesses.
+//! Looks up a lesson's questions, their answers, the student's guesses, and the replies to wrong guesses.
+//!
+//! A *text* is a statement that shows prose, such as `note`, `ask` or `answer`. All indexes are statement indexes.
 
 use super::Student;
 use crate::session::story::narrator::Narrator;
@@ -47,8 +49,8 @@ impl<'a> Quiz<'a> {
         Some((self.question(index)?, self.guess_at(index)?))
     }
 
-    /// The last sentence of the question that this text answers, if other texts lie between the two: the reader may have
-    /// forgotten it.
+    /// The last sentence of an answer's question, as a reminder. Returns `None` if the answer directly follows the
+    /// question.
     pub(crate) fn question_reminder(self, answer: usize) -> Option<&'a str> {
         let question = self.question_index(answer)?;
         if self.narrator.texts_before(answer).next()? == question {
@@ -57,7 +59,7 @@ impl<'a> Quiz<'a> {
         Some(last_sentence(self.narrator.text_at(question)?))
     }
 
-    /// The guess (from 0) at the question just before this text, if the answer comes only later.
+    /// The student's zero-based guess, if this text directly follows a question but is not yet an answer.
     pub(crate) fn pending_guess(self, text: usize) -> Option<usize> {
         let is_answer = self.question_index(text).is_some();
         if is_answer {
@@ -66,7 +68,7 @@ impl<'a> Quiz<'a> {
         self.guess_at(self.narrator.texts_before(text).next()?)
     }
 
-    /// For the text just after a question: how many texts further on the answer is.
+    /// If this text directly follows a question, counts the texts from here to that question's answer.
     pub(crate) fn texts_until_answer(self, text: usize) -> Option<usize> {
         let question = self.narrator.texts_before(text).next();
         let mut later_texts =
@@ -94,9 +96,10 @@ impl<'a> Quiz<'a> {
         is_wrong && self.student.reply_read != Some(answer)
     }
 
-    /// The event that settles an answer: the one that the play expects after it, or else the newest notable one.
+    /// The event that proves an answer right: the one named by an `expect` after the answer, or else the newest notable
+    /// one.
     pub(crate) fn deciding_event(self, answer: usize, feed: &'a Feed) -> Option<&'a ClusterEvent> {
-        // Only the answer to a question has one.
+        // Return early unless this text is an answer.
         self.question_index(answer)?;
         let after_answer = self.narrator.story.statements().get(answer + 1..)?.iter();
         let mut before_next_text =
@@ -133,7 +136,7 @@ impl<'a> Quiz<'a> {
     }
 }
 
-/// A question without its introduction.
+/// The last sentence of a question, without the sentences that introduce it.
 pub fn last_sentence(question: &str) -> &str {
     let sentence_end = [". ", "? "].iter().filter_map(|end| question.rfind(end)).max();
     match sentence_end {

@@ -1,7 +1,7 @@
-//! The tasks of a lesson: their state, limits and hints, and how the student's solution compares with the model.
+//! Evaluates a student's attempt at a task: its state, limits and hints, and how it compares with the model solution.
 //!
-//! A task lasts as long as the current moment lies after its goal. The student's actions are ordinary ones, and each
-//! attempt is a branch.
+//! A task begins at a `goal` statement, and lasts until the play continues or the student goes back before that
+//! statement. The student's actions are ordinary actions, and each attempt is a branch of the history.
 
 use super::Student;
 use crate::raft::text::visible_bytes;
@@ -21,17 +21,17 @@ use crate::sim::search::SearchStatus;
 
 /// Enough ticks for a write to reach every server.
 const LOOK_AHEAD_TICKS: u64 = 8;
-/// Every frame looks ahead, so that has to stay cheap.
+/// Limits the cost of the look-ahead, which runs for every frame.
 const LOOK_AHEAD_STEPS_MAX: usize = 2_000;
 
 /// How far the student is with the current task.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TaskState {
-    /// What is still missing; empty if the exercise does not say.
+    /// The goal is not reached. The text says what is missing, and is empty if the exercise hides that.
     NotYet(String),
-    /// What is still missing, when every allowed action is used up and only time can pass.
+    /// Like `NotYet`, but every allowed action is used up, so the student can only wait.
     OnlyTime(String),
-    /// Why the goal can no longer be reached from here.
+    /// The goal can no longer be reached from here, for this reason.
     Missed(String),
     /// The goal was reached.
     Done {
@@ -42,10 +42,10 @@ pub enum TaskState {
     },
 }
 
-/// The verdict on "it cannot be done".
+/// The verdict on a student's claim that a task is impossible.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ClaimVerdict {
-    /// No solution comes with the task, so the person who grades it decides.
+    /// No solution comes with the task, so the teacher decides.
     Noted,
     /// It can be done, in this many actions.
     Wrong(usize),
@@ -147,7 +147,7 @@ impl<'a> Attempt<'a> {
         self.task.left(verb, &self.limited_actions(), self.node_count())
     }
 
-    /// The actions that count against the current task's limits. Most tasks have none.
+    /// The student's actions that count against the task's limits. Empty if the task has no limits, which is usual.
     pub(crate) fn limited_actions(&self) -> Vec<Action> {
         if self.task.allowed.iter().all(|allowance| allowance.times.is_none()) {
             return Vec::new();
@@ -188,7 +188,7 @@ impl<'a> Attempt<'a> {
         (shown_hints.collect(), self.task.hints.len())
     }
 
-    /// Why the task does not allow `next`, after the actions `before` it on the same line.
+    /// Returns why the task forbids `next`, if it does. `before` has the earlier actions of the same input line.
     pub(super) fn refusal(&self, before: &[Action], next: &Action) -> Option<ActionNotAllowed> {
         // Once the text after the task has been shown, further actions are no part of the task.
         let shown_text = self.student.text_after_task;
@@ -236,8 +236,8 @@ impl<'a> Attempt<'a> {
             && student_actions.iter().zip(&model_actions).all(are_alike)
     }
 
-    /// The index of the note after the task, if the goal is reached, and the play has expectations around that note which
-    /// all hold now.
+    /// The index of the note after the task, if that note is also true of the student's cluster. It counts as true if
+    /// the goal holds, and the note has adjacent `expect`s that all hold.
     pub(super) fn fitting_text_after_task(&self) -> Option<usize> {
         let task_end = self.task.solution.end;
         if !self.is_at_goal() {
@@ -259,7 +259,8 @@ impl<'a> Attempt<'a> {
         if all_hold && !conditions.is_empty() { Some(text) } else { None }
     }
 
-    /// The model solution without its waiting; `None` if the student has done exactly that.
+    /// The model solution as text, without the actions that only wait. `None` if the student solved the task the same
+    /// way.
     pub(crate) fn solution_to_show(&self) -> Option<String> {
         if self.is_done() && !self.differs_from_solution() {
             return None;
@@ -269,7 +270,7 @@ impl<'a> Attempt<'a> {
         if text.is_empty() { None } else { Some(text) }
     }
 
-    /// What the model solution writes: `y=6`.
+    /// The model solution's writes, such as `y=6`.
     pub(crate) fn solution_writes(&self) -> Vec<String> {
         let mut writes = Vec::new();
         for action in comparable_actions(self.solution()) {
@@ -293,7 +294,7 @@ impl<'a> Attempt<'a> {
         self.student.goal_moments.iter().find(is_in_this_attempt).copied()
     }
 
-    /// The verdict on "it cannot be done", until something else is done.
+    /// The verdict on the student's "impossible" claim. Returns `None` once the student has changed the cluster.
     pub(crate) fn claim_verdict(&self) -> Option<&'a ClaimVerdict> {
         self.student.claim_about(self.goal).filter(|_| self.is_in_play)
     }
@@ -307,7 +308,7 @@ impl<'a> Attempt<'a> {
         matches!(self.student.claim_about(self.goal), Some(ClaimVerdict::Right { .. }))
     }
 
-    /// The verdict on "it cannot be done" that follows from a search for the goal.
+    /// Judges the "impossible" claim by the result of a search for the goal.
     pub(super) fn verdict_from(&self, result: &SearchResult) -> ClaimVerdict {
         let mut solution = self.solution();
         match solution.next() {
@@ -364,12 +365,12 @@ fn is_waiting(action: &Action) -> bool {
     action.passes_time() || matches!(action, Action::Flush | Action::Settle)
 }
 
-/// Actions without the waiting between them; requests that arrive together count one by one.
+/// Normalises actions for comparison: drops those that only wait, and splits batched requests into single ones.
 fn comparable_actions<'a>(actions: impl Iterator<Item = &'a Action>) -> Vec<Action> {
     let mut comparable = Vec::new();
     for action in actions.filter(|action| !is_waiting(action)) {
         match action {
-            // A person picks a message by its number, a play by its link.
+            // Ignore which message was chosen: the user picks it by number, but a play picks it by link.
             Action::Message(_, _, message_action) => {
                 let any_message = MessageChoice::Number(MessageNumber(0));
                 comparable.push(Action::Message(any_message, Pick::First, *message_action));

@@ -1,6 +1,6 @@
-//! Role play (`be`): the person says what a server does next, and the real node decides who is right.
+//! Role play (`be`): the user predicts what a server does next, and the real node's behaviour decides if that is right.
 //!
-//! Before each step, [`StepPreview`] runs it on a copy. [`table`] says whether it offers a choice, and which answers
+//! [`StepPreview`] first runs each step on a copy. [`table`] decides whether to ask about that step, and which answers
 //! match what the node does. Nothing here changes the run.
 
 pub mod scene;
@@ -17,20 +17,20 @@ use table::{AskLimit, QuestionRow, ROWS};
 #[doc(hidden)]
 pub use crate::session::old_names::course_role_play::*;
 
-/// The server that a person plays, and the questions so far.
+/// The server that a user plays, and the questions so far.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RolePlay {
     pub server: NodeId,
     questions: Vec<AskedQuestion>,
-    /// Where the last append was rejected, until one is accepted.
+    /// The moment at which the server last rejected an append. Cleared when it accepts one.
     rejected_at: Option<Moment>,
     earlier_score: Option<EarlierScore>,
 }
 
-/// The score of an earlier day.
+/// A score restored from saved progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct EarlierScore {
-    /// The moment that the person had reached. Going back before it drops the score.
+    /// The moment that the user had reached. Going back before it drops the score.
     until: Moment,
     right: usize,
     all: usize,
@@ -40,7 +40,7 @@ struct EarlierScore {
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct AskedQuestion {
     before: Moment,
-    /// It counts against the limit on questions of its kind.
+    /// Whether the question counts against the [`AskLimit`] of its kind.
     is_counted: bool,
     question: ServerQuestion,
     /// The answer; `None` where the question was skipped.
@@ -66,8 +66,8 @@ impl RolePlay {
         Self { server, questions: Vec::new(), rejected_at: None, earlier_score: None }
     }
 
-    /// Previews the run's next step. If a question about it is due, records and returns that. `is_before` says which
-    /// moments lie before `here`.
+    /// Previews the run's next step, and records and returns a question about it if one is due. `is_before` tests
+    /// whether a moment lies before `here`.
     pub fn look(
         &mut self,
         run: &Run,
@@ -112,7 +112,7 @@ impl RolePlay {
         self.questions.last().map(|asked| &asked.question)
     }
 
-    /// The answer to the last question, from 0, once it is given.
+    /// The user's zero-based answer to the last question, if they have answered.
     pub fn answer(&self) -> Option<usize> {
         self.questions.last()?.answer
     }
@@ -142,7 +142,7 @@ impl RolePlay {
         (right, all)
     }
 
-    /// Restores the [`Self::score`] of an earlier day, which led to this moment.
+    /// Restores a saved [`Self::score`], which covers the questions up to the moment `here`.
     pub fn restore_score(&mut self, here: Moment, score: (usize, usize)) {
         let (right, all) = score;
         self.earlier_score = Some(EarlierScore { until: here, right, all });

@@ -1,4 +1,4 @@
-//! A preview of one step for one server, made on a copy: its input, and its response.
+//! Previews the next step on a copy of the run, to find what one server receives and how it responds.
 
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, Term};
@@ -19,7 +19,7 @@ pub use crate::session::old_names::course_role_play_scene::*;
 /// A server before a step, and its events in that step.
 pub struct StepPreview<'a> {
     pub cluster: ClusterView<'a>,
-    /// The server that the person plays.
+    /// The server that the user plays.
     pub me: NodeView<'a>,
     pub raft: &'a RaftNode,
     /// The message that arrives, if one does.
@@ -61,7 +61,7 @@ impl<'a> StepPreview<'a> {
         })
     }
 
-    /// Its event of the first of these kinds that occurs.
+    /// Tries the kinds in order, and returns the first event found.
     pub fn first_of(&self, kinds: &[EventKind]) -> Option<&ClusterEvent> {
         kinds.iter().find_map(|kind| self.event(*kind))
     }
@@ -71,7 +71,7 @@ impl<'a> StepPreview<'a> {
         self.event(kind).is_some()
     }
 
-    /// Its answer to a client.
+    /// The event in which the server answers a client.
     pub fn answer(&self) -> Option<&ClusterEvent> {
         self.events.iter().find(|event| matches!(event.fact, Fact::Answered { .. }))
     }
@@ -103,7 +103,6 @@ impl<'a> StepPreview<'a> {
         self.envelope().map_or(self.own_term(), |envelope| envelope.term)
     }
 
-    /// The server's own term.
     pub(crate) fn own_term(&self) -> Term {
         self.me.hard_state().term
     }
@@ -123,19 +122,19 @@ impl<'a> StepPreview<'a> {
         self.raft.vote_tally().of_others().voters().iter().next()
     }
 
-    /// `1 of 5`: the votes that it has so far.
+    /// The server's votes so far, such as `1 of 5`.
     pub fn votes(&self) -> String {
         self.raft.vote_tally().to_string()
     }
 
-    /// Whether the log of the server that asks for a vote is behind the server's own (§5.4.1).
+    /// Whether the requesting candidate's log is less up-to-date than this server's (§5.4.1).
     pub fn is_behind(&self) -> bool {
         let own_last = self.me.log().last();
         let candidate_last = self.candidate_last_entry();
         candidate_last.recency() < own_last.recency()
     }
 
-    /// The end of the log of the server that asks for a vote.
+    /// The last log position in the arriving vote or pre-vote request.
     pub(crate) fn candidate_last_entry(&self) -> LogPosition {
         match self.message() {
             Some(Message::RequestVote(request) | Message::RequestVoteInTransfer(request)) => {
@@ -154,7 +153,7 @@ impl<'a> StepPreview<'a> {
         }
     }
 
-    /// The entry right before those that arrive.
+    /// The `prevLogIndex` and `prevLogTerm` of the arriving append.
     pub fn prev(&self) -> LogPosition {
         self.append().map_or(LogPosition::default(), |append| append.prev)
     }
@@ -197,7 +196,7 @@ impl<'a> StepPreview<'a> {
         }
     }
 
-    /// The entry that a leader commits because of a reply, or cannot commit yet, and the copies of it that it counts.
+    /// The entry that the leader commits or holds back in this step, and the tally of servers that have it.
     pub fn copies(&self) -> (LogPosition, Tally) {
         let counted = self.events.iter().find_map(|event| match event.fact {
             Fact::Node(
@@ -221,7 +220,7 @@ impl<'a> StepPreview<'a> {
         })
     }
 
-    /// What a client asks for.
+    /// The client request that arrives in this step.
     pub(crate) fn client_request(&self) -> Option<&Request> {
         self.events.iter().find_map(|event| match &event.fact {
             Fact::Asked { what, .. } => Some(what),

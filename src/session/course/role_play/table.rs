@@ -1,7 +1,7 @@
-//! The table of questions: an input to a server, its possible responses, and when each is right.
+//! Lists the role-play questions. Each has an input to a server, the possible responses, and when each is right.
 //!
-//! The first row that fits is asked. An answer is right if the real node does just that. A refusal must also give a true
-//! reason, so two refusals can both be right.
+//! The first matching row is asked. An answer is right if the real node does the same. A refusal is right only if its
+//! stated reason is true, and several reasons can be true at once.
 //!
 //! In the rows, `step.gets` tests the kind of message that arrives, `step.from()` is its sender, and `step.does` tests
 //! whether the server responds with an event.
@@ -29,16 +29,16 @@ pub struct QuestionRow {
     /// The topic to review after a wrong answer, and the lesson that teaches it.
     pub about: &'static str,
     pub lesson: &'static str,
-    /// Whether this input arrives, and how often to ask about it. It must not depend on the right answer.
+    /// How often to ask, or `Never` if the step has a different input. Must not depend on which answer is right.
     pub often: fn(&StepPreview<'_>) -> AskLimit,
-    /// The event that decides it. Without one there is nothing to choose.
+    /// Finds the event that shows the server's decision. If there is none, the question is not asked.
     pub decided_by: for<'a> fn(&'a StepPreview<'_>) -> Option<&'a ClusterEvent>,
     /// The text of the question, which describes the input.
     pub said: fn(&StepPreview<'_>) -> String,
     pub choices: &'static [Choice],
 }
 
-/// An answer's text, empty if it does not apply, and whether it is right.
+/// Two functions: one returns an answer's text (empty to omit the answer), the other whether the answer is right.
 type Choice = (fn(&StepPreview<'_>) -> String, fn(&StepPreview<'_>) -> bool);
 
 /// How often a kind of question is asked in one run.
@@ -206,7 +206,7 @@ pub static ROWS: &[QuestionRow] = &[
     },
     QuestionRow {
         about: "what a leader does after a rejection", lesson: "lessons/log-conflict-repair",
-        // Where the log has no earlier entries any more, a snapshot is sent in their place.
+        // Do not ask if the leader sends a snapshot instead of earlier entries: no choice would be right.
         often: |step| AtMost(2).when(!step.does(SnapshotSent)),
         decided_by: |step| step.first_of(&[BackedOff]),
         said: |step| format!("{} rejects your append: it does not have your entry {}.", step.from(), step.rejected()),
@@ -223,7 +223,7 @@ pub static ROWS: &[QuestionRow] = &[
         said: |step| step.client_request().map_or(String::new(), |what| format!("A client asks you to {}.", asked_to(what))),
         choices: &[
             (|_| "Append it, and say ok now".into(), |_| false),
-            // Whether a numbered command is outdated shows only when it is applied.
+            // A command with a serial number may turn out to be outdated when applied, so do not promise "ok".
             (|step| format!("Append it, and {} once it is committed", if is_numbered(step) { "answer" } else { "say ok" }),
                 |step| step.does(Appended)),
             (|_| "Refuse it".into(), |step| !step.does(Appended)),
@@ -231,8 +231,8 @@ pub static ROWS: &[QuestionRow] = &[
     },
 ];
 
-/// What else a server may do because of the same message. Whether it rejects the append of a new leader is left out:
-/// that is asked when the next one comes.
+/// Further events of the same step that the explanation mentions. Rejecting a new leader's append is not among them,
+/// because the next append gets a question about that.
 const SIDE_EFFECTS: [EventKind; 2] = [SteppedDown, Truncated];
 
 impl AskLimit {
@@ -250,7 +250,7 @@ impl QuestionRow {
         ROWS.iter().position(fits)
     }
 
-    /// What the server does and why, in the words that the event has everywhere.
+    /// Explains what the server does and why, in the standard wording of the deciding event.
     pub fn reason(&self, step: &StepPreview<'_>) -> String {
         let Some(deciding_event) = (self.decided_by)(step) else { return String::new() };
         let mut explanation = explain(deciding_event);
@@ -260,7 +260,7 @@ impl QuestionRow {
         explanation.mention_earlier_vote(deciding_event, step.me.hard_state(), Wording::ONE);
         let mut sentences = vec![format!("{explanation}.")];
         if matches!(deciding_event.fact, Fact::Node(Event::Appended { .. })) {
-            // The event does not say this, so the rule does.
+            // The event's explanation does not say when the client is answered, so quote that rule.
             let rule = RuleName::AnswerWhenCommitted.row();
             sentences.push(format!("{} ({}).", rule.sentence.trim_end_matches('.'), rule.source));
         }
@@ -285,7 +285,7 @@ fn is_unusual_append(step: &StepPreview<'_>) -> bool {
         || step.after_rejection
 }
 
-/// Whether its vote in the term of the request went to another server.
+/// Whether the server has already voted for a different candidate in the request's term.
 fn has_voted_for_another(step: &StepPreview<'_>) -> bool {
     let vote = step.me.hard_state().vote;
     step.message_term() == step.own_term() && vote.is_some_and(|vote| vote != step.from())
@@ -314,7 +314,7 @@ fn leader_contact_text(step: &StepPreview<'_>) -> String {
     }
 }
 
-/// `entry 4 from term 2`
+/// Describes the arriving entries, such as `entry 4 from term 2`.
 fn entries_text(step: &StepPreview<'_>) -> String {
     let Some(append) = step.append() else { return String::new() };
     let Some(first) = append.entries.first() else { return String::new() };
