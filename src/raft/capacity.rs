@@ -3,9 +3,9 @@
 /// Less memory than this is not worth a call to the allocator.
 const TRIM_BYTES_MIN: usize = 256;
 
-/// Reserves capacity for one more item, so that the following `push` builds it in place. `push` alone builds the item on
-/// the stack and then copies it, and the processor stalls on wide loads of what it has just stored in narrow pieces.
-/// This saves about a tenth of the instructions of an idle tick.
+/// Reserves capacity for one more item, so that the following `push` builds the item in place. A plain `push` builds it
+/// on the stack and then copies it, which causes store-forwarding stalls. This saves about a tenth of the instructions
+/// of an idle tick.
 #[inline(always)]
 pub fn with_spare<T>(list: &mut Vec<T>) -> &mut Vec<T> {
     // A loop, so that the compiler can prove that there is capacity afterwards.

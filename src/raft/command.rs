@@ -47,7 +47,7 @@ impl<'a> Command<'a> {
         }
     }
 
-    /// `x=7`, or `x`. `display` escapes and shortens a key or a value.
+    /// Formats the operands as `x=7` or `x`. `display` escapes and shortens a key or a value.
     pub fn operands(&self, display: impl Fn(&[u8]) -> String) -> String {
         match self {
             Self::Set { key, value } => format!("{}={}", display(key), display(value)),
@@ -55,7 +55,7 @@ impl<'a> Command<'a> {
         }
     }
 
-    /// `set x=7`, `del x`, `get x`.
+    /// Formats the command as `set x=7`, `del x` or `get x`.
     pub fn in_words(&self, display: impl Fn(&[u8]) -> String) -> String {
         format!("{} {}", self.word(), self.operands(display))
     }

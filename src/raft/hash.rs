@@ -1,6 +1,6 @@
 //! Hash functions that give the same result on every 64-bit machine, which the standard hashers do not promise.
 
-// A build without LTO would call a function for each word. The `inline` marks save it about a tenth of an idle tick.
+// Without LTO, each hashed word would cost a function call. The `inline` marks save about a tenth of an idle tick.
 
 use std::hash::{Hash, Hasher};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -76,10 +76,10 @@ fn halves(wide: u128) -> [u64; 2] {
     [wide as u64, (wide >> 64) as u64]
 }
 
-/// For values that are identified by their hash alone: any difference affects every bit.
+/// A hasher for values that are compared by hash alone. Any change of the input affects every bit of the result.
 pub type StateHasher = WordHasher<StateMixer>;
 
-/// Mixes each word with all before it.
+/// The [`Mixer`] of [`StateHasher`].
 #[derive(Clone, Copy, Debug)]
 pub struct StateMixer(u64);
 

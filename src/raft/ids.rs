@@ -296,7 +296,7 @@ impl fmt::Display for NodeSet {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct NodeMap<T> {
     nodes: NodeSet,
-    /// The length of the gapless run from `s1`. These nodes, usually all of them, are indexed directly by their slot.
+    /// How many ids are consecutive from `s1`. These nodes, usually all of them, are indexed directly by their slot.
     gapless_len: usize,
     /// In node order.
     values: Vec<T>,

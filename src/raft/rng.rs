@@ -1,5 +1,7 @@
-//! Seeded random number generators. There is one per purpose, node and life, so that adding or removing a fault in one
-//! place never shifts the numbers drawn in another. Use one to start a node and to tick it.
+//! Seeded random number generators, which a node needs to start and to tick.
+//!
+//! There is one generator per purpose, node and restart. So adding or removing a fault in one place never shifts the
+//! numbers drawn in another.
 //!
 //! Only integer ranges are offered, each sampled with one draw and a widening multiplication. So the numbers are the
 //! same on every machine and with every version of `rand`.
@@ -17,7 +19,7 @@ pub enum Purpose {
     Network = 1,
     /// Election timeouts.
     Timers = 2,
-    /// The salt of a disk's file, and where damage falls.
+    /// The salt of a disk's file, and the location of injected damage.
     Disk = 3,
     /// The fault schedule of a random run. The kind of fault is passed as `node`.
     Faults = 4,
@@ -46,7 +48,7 @@ impl SeededRng {
         self.0.next_u64()
     }
 
-    /// A uniform number in the range, with a bias of at most its size in 2^64. Always uses exactly one draw.
+    /// A uniform number in the range, with a bias of at most `size / 2^64`. Always uses exactly one draw.
     pub fn range(&mut self, range: RangeInclusive<u64>) -> u64 {
         let (low, high) = range.into_inner();
         let bits = self.bits();
@@ -75,8 +77,7 @@ impl Hash for SeededRng {
     }
 }
 
-/// Spreads the bits of small numbers (the finalizer of `SplitMix64`), since seeds and node numbers are nearly all
-/// zeros.
+/// Spreads a word's bits with the `SplitMix64` finaliser, because seeds and node ids have mostly zero bits.
 fn mix(word: u64) -> u64 {
     let mut bits = word.wrapping_add(0x9E37_79B9_7F4A_7C15);
     bits = (bits ^ (bits >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);

@@ -204,7 +204,7 @@ impl SnapshotReader {
         Ok(Snapshot { point: point.into(), ..Snapshot::new(last, members, self.store) })
     }
 
-    /// What was decoded before an error, or before the file ended early. `None` if not even the first frame was.
+    /// Returns the part decoded before an error or an early end of file; `None` if even the first frame is missing.
     pub(crate) fn into_intact_part(self) -> Option<Snapshot> {
         let (last, members) = self.head?;
         Some(Snapshot::new(last, members, self.store))

@@ -95,7 +95,8 @@ pub fn for_json(bytes: &[u8]) -> String {
     str::from_utf8(bytes).map_or_else(|_| exact(bytes), str::to_owned)
 }
 
-/// The bytes in hexadecimal, unless they are UTF-8. JSON has this beside [`for_json`], whose escapes could be real text.
+/// The bytes in hexadecimal, unless they are UTF-8. JSON output adds this because a `\xff` from [`for_json`] is
+/// ambiguous.
 pub fn hex_unless_text(bytes: &[u8]) -> Option<String> {
     str::from_utf8(bytes).is_err().then(|| hex(bytes))
 }
@@ -119,14 +120,15 @@ pub fn short(bytes: &[u8]) -> String {
     }
 }
 
-/// Escapes enough of `bytes` to show `chars_max` characters. If they have more, also returns where to cut the result.
+/// Escapes enough of `bytes` to show `chars_max` characters. If the result is longer, also returns the offset to cut it
+/// at.
 pub(crate) fn escaped_prefix(bytes: &[u8], chars_max: usize) -> (Cow<'_, str>, Option<usize>) {
     // A character has at most four bytes, and whether it is escaped depends on a few that follow it.
     let chars_read = chars_max.saturating_add(shaping::LOOK_AHEAD);
     let head = &bytes[..bytes.len().min(chars_read.saturating_mul(4))];
     let escaped = visible_bytes(head);
     let end = escaped.char_indices().nth(chars_max).map(|(end, _)| end);
-    // A joiner that has lost its second half would be escaped when it is shown.
+    // Do not cut right after a zero-width joiner: without the character that follows, it would be escaped on display.
     let end = end.map(|end| escaped[..end].trim_end_matches(is_unseen).len());
     (escaped, end)
 }
@@ -154,7 +156,7 @@ pub fn in_quotes(text: &str) -> String {
     format!("\"{}\"", text.replace('"', "\\\""))
 }
 
-/// Escapes the same characters in a line of JSON, as `\u202e`. They can occur only inside its strings.
+/// Like [`visible`], for a line of JSON, with escapes such as `\u202e`. Such characters can occur only in its strings.
 pub fn visible_json(line: &str) -> Cow<'_, str> {
     escape_with(line, |out, character| {
         for unit in character.encode_utf16(&mut [0; 2]) {
@@ -175,7 +177,7 @@ fn escape_with(text: &str, escape: fn(&mut String, char)) -> Cow<'_, str> {
         let end = start + character.len_utf8();
         mark_count = marks_after(character, mark_count);
         if needs_escape(character, mark_count)
-            && !shaping::shapes(&text[..start], character, &text[end..])
+            && !shaping::affects_shaping(&text[..start], character, &text[end..])
         {
             out.push_str(&text[copied_len..start]);
             escape(&mut out, character);

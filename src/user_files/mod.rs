@@ -1,7 +1,7 @@
 //! Replaces files without destroying the user's work.
 //!
-//! Output may replace an empty file, or one whose contents show that it is Granary's own and superseded. For any other
-//! file, and for a write-protected one, the window asks, and a command calls [`keep_unless`].
+//! An empty file may be overwritten, and so may outdated output of Granary itself. Before overwriting any other file,
+//! or a write-protected one, the window asks the user, and a command makes a backup with [`keep_unless`].
 //!
 //! Relative paths stay relative, because a user may be able to write to the current folder but not to enter its parent.
 //! The `tempfile` crate makes every path absolute, so it is not used here.
@@ -45,7 +45,8 @@ impl TempPath {
         if fs::hard_link(&self.path, target).is_ok() {
             return Ok(());
         }
-        // Not every file system has links, so claim the name first. This too fails if the target exists.
+        // The file system may lack hard links. Reserve the name with an empty file, which also fails if the target
+        // exists.
         File::create_new(target)?;
         self.rename_to(target).inspect_err(|_| {
             let _ = fs::remove_file(target);
@@ -92,8 +93,8 @@ pub(crate) fn inspect(path: &Path) -> Option<Vec<u8>> {
     Some(contents)
 }
 
-/// Keeps a file that is about to be replaced under an unused name, unless it is empty or superseded. Returns a
-/// message that tells the user where it is. `path` must not be a symbolic link.
+/// Backs up a file that is about to be replaced, unless it is empty or `is_superseded` accepts its contents. Returns a
+/// message that tells the user where the backup is. `path` must not be a symbolic link.
 pub(crate) fn keep_unless(
     path: &Path,
     is_superseded: impl Fn(&[u8]) -> bool,
@@ -128,7 +129,7 @@ fn keep_beside(path: &Path, sibling: &Path) -> io::Result<PathBuf> {
     Ok(kept)
 }
 
-/// Gives a file the owner and the group of the one that it replaces, as far as the user may.
+/// Copies the owner and group of `replaced` to `file`, as far as permissions allow.
 #[cfg(unix)]
 pub(crate) fn keep_owner(file: &File, replaced: &Metadata) {
     use std::os::unix::fs::{MetadataExt, fchown};

@@ -1,4 +1,4 @@
-//! Server addresses, which a configuration carries after its members.
+//! Encodes and decodes the server addresses that follow the members in a configuration.
 //!
 //! The entry that adds a server process has that server's address, and a snapshot has those of all servers that were
 //! ever added. Raft does not look at them. Simulated servers need none.

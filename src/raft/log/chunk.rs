@@ -34,7 +34,7 @@ impl Chunk {
         Self { first, ..Self::default() }
     }
 
-    /// An empty chunk with the capacity that this one needed.
+    /// Creates an empty chunk, preallocated to this chunk's size.
     pub(crate) fn successor(&self, first: Index) -> Self {
         Self {
             ends: self.ends.successor(),
@@ -212,7 +212,7 @@ impl Chunk {
         &self.bytes[self.byte_offset(positions.start)..self.byte_offset(positions.end)]
     }
 
-    /// The end of the run of one term that contains this position.
+    /// The position just after the run that contains `position`.
     fn run_end(&self, position: usize) -> usize {
         let mut starts = self.later_runs.iter().map(|(start, _)| *start as usize);
         starts.find(|start| *start > position).unwrap_or(self.len())

@@ -186,7 +186,7 @@ impl<'a> Writer<'a> {
         self.bytes(bytes);
     }
 
-    /// A frame: length and CRC-32 of the payload, which `fill` writes, then the payload.
+    /// Writes a frame: the payload's length, its CRC-32, and the payload itself, which `fill` writes.
     pub fn frame(&mut self, fill: impl FnOnce(&mut Writer<'_>)) {
         let start = self.0.len();
         self.bytes(&[0; FRAME_HEAD_BYTES]);

@@ -6,10 +6,10 @@
 use crate::raft::capacity::trim;
 use std::ops::Range;
 
-/// How many more ends a new list has capacity for, because a new list usually keeps growing.
+/// The extra capacity reserved when `listed` is first filled, because it usually keeps growing.
 const SPARE_CAPACITY: usize = 16;
 
-/// The ends of entries, in order.
+/// The end offset of each entry, in order.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ends {
     count: u32,
@@ -20,7 +20,7 @@ pub(super) struct Ends {
 }
 
 impl Ends {
-    /// An empty list with the capacity that this one needed.
+    /// Creates an empty list, preallocated to this list's size.
     pub(super) fn successor(&self) -> Self {
         Self { listed: Vec::with_capacity(self.listed.len()), ..Self::default() }
     }
@@ -80,7 +80,7 @@ impl Ends {
         self.each = length;
     }
 
-    /// Adds entries of these lengths to the list, which is made if there is none yet.
+    /// Adds entries of these lengths to `listed`, first expanding the uniform representation if necessary.
     fn push_listed(&mut self, lengths: impl Iterator<Item = usize>) {
         let mut end = self.end(self.len());
         if let Some(length) = self.uniform_length() {

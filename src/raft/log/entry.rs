@@ -89,7 +89,7 @@ impl Piece {
         &self.chunk
     }
 
-    /// `from` and `to`: the positions in the chunk of its first entry, and after its last one.
+    /// The piece's half-open range of positions in the chunk.
     pub(super) fn bounds(&self) -> (usize, usize) {
         (self.from as usize, self.to as usize)
     }
@@ -138,7 +138,7 @@ enum Pieces {
 impl Entries {
     pub const NONE: Self = Self(Pieces::None);
 
-    /// One entry, its payload as the bytes that [`Payload::as_bytes`] gives.
+    /// Creates a range of one entry. `payload` is encoded, as by [`Payload::as_bytes`].
     pub fn single(index: Index, term: Term, payload: &[u8]) -> Self {
         Self::whole(Chunk::single(index, term, payload))
     }
@@ -281,7 +281,7 @@ impl Entries {
         }
     }
 
-    /// The entries' terms in log order, at least once per run of one term. Cheaper than [`Self::iter`].
+    /// The entries' terms in log order, with most consecutive duplicates skipped. Cheaper than [`Self::iter`].
     pub fn term_runs(&self) -> impl Iterator<Item = Term> {
         self.pieces().iter().flat_map(|piece| {
             let (from, to) = piece.bounds();

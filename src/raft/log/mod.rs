@@ -4,7 +4,7 @@
 //! [`entry`] has the entries that messages carry, [`raft_log`] a server's log, and [`config`] the configurations.
 //! [`wire`] and [`wal`] encode and decode them. The log makes no decisions: it carries out those of [`crate::raft::node`].
 
-// The `inline` marks in the log, the store and the simulated disk save about 8% of a commit with 64 in flight.
+// The `inline` marks in the log, the store and the simulated disk save about 8% per commit, with 64 writes in flight.
 
 pub(crate) mod addresses;
 mod chunk;

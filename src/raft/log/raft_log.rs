@@ -1,8 +1,8 @@
 //! A server's in-memory log: sealed chunks that clones share, and an open tail for new entries.
 //!
 //! Cloning is cheap however long the log is, and messages and saves share the chunks of the entries that they carry.
-//! The log asserts only that its indexes are contiguous: with a rule off, terms may decrease. `crate::raft::node::rules`
-//! decides what to keep, truncate and append.
+//! The log asserts only that its indexes are contiguous, because terms may decrease if a Raft rule is switched off.
+//! `crate::raft::node::rules` decides what to keep, truncate and append.
 
 use super::chunk::Chunk;
 use super::entry::{Entries, Entry, Piece};
@@ -43,7 +43,7 @@ impl LogPosition {
     }
 }
 
-/// The entries of one server, after a base.
+/// A server's log entries since its last snapshot.
 #[derive(Clone, Debug)]
 pub struct RaftLog {
     /// The last entry covered by a snapshot, or zero. Its term is kept for the consistency check of the next append.
@@ -61,7 +61,8 @@ impl Default for RaftLog {
 /// The result of comparing incoming entries with a log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct LogComparison {
-    /// The end of the prefix of the entries that the log already has; the index before them if it has none.
+    /// The last incoming index up to which the log already has the same entries. If the log has none of them, this is
+    /// the index before the first incoming entry.
     pub held_through: Index,
     /// The log's own entry at the first index where the terms differ.
     pub conflict: Option<LogPosition>,
@@ -89,7 +90,7 @@ impl RaftLog {
         self.tail.last_index()
     }
 
-    /// The last index in sealed chunks, which [`Self::slice`] shares. It copies later entries.
+    /// The last index in a sealed chunk. [`Self::slice`] shares the entries up to here, and copies later ones.
     pub fn shared_through(&self) -> Index {
         self.tail.first.prev()
     }
@@ -243,7 +244,7 @@ impl RaftLog {
         }
     }
 
-    /// Removes the entry at `from` and all that follow it. What a snapshot covers stays covered.
+    /// Removes the entry at `from` and all that follow it. Compacted entries are not affected.
     pub fn truncate_from(&mut self, from: Index) {
         if from > self.last_index() {
             return;
@@ -260,7 +261,7 @@ impl RaftLog {
             self.sealed.truncate(kept_chunks);
         }
         self.tail.truncate(position_of(first_removed, self.tail.first));
-        // A chunk that was adopted may be larger than one of the log's own.
+        // The new tail may already be full, because a chunk shared from a message can exceed the size limits.
         self.seal_if_full();
     }
 
@@ -289,8 +290,8 @@ impl RaftLog {
         self.sealed = sealed;
     }
 
-    /// The first index at which two logs are known to differ. Of the entries that either has compacted, only the last
-    /// one's term is compared.
+    /// The first index at which two logs are known to differ. In a range that either log has compacted, only the last
+    /// term can be compared.
     pub(crate) fn first_difference(&self, other: &Self) -> Option<Index> {
         let higher_base = self.base.index.max(other.base.index);
         let shorter_end = self.last_index().min(other.last_index());
@@ -309,7 +310,8 @@ impl RaftLog {
         if self.last_index() == other.last_index() { None } else { Some(shorter_end.next()) }
     }
 
-    /// Up to `count_max` entries from `from` on. Each starts within the first `bytes_max` bytes, measured as in a message.
+    /// Returns up to `count_max` entries, starting at `from`. Stops once their size in a message reaches `bytes_max`,
+    /// so the last entry may exceed that limit.
     pub fn slice(&self, from: Index, count_max: u64, bytes_max: usize) -> Entries {
         let last = self.last_index().min(from.prev().plus(count_max));
         if from < self.first_index() || from > last {
@@ -343,7 +345,7 @@ impl RaftLog {
     /// Compares incoming entries with the log's entries at the same indexes.
     pub fn compare(&self, entries: &Entries) -> LogComparison {
         let prev_index = entries.first_index().unwrap_or(Index::FIRST).prev();
-        // Usually they start after the end of the log.
+        // Usually the incoming entries start after the end of the log.
         if prev_index >= self.last_index() {
             return LogComparison { held_through: prev_index, conflict: None };
         }

@@ -1,7 +1,6 @@
 //! Encoding of commands, entries and WAL control records: `index u64 | term u64 | tag u8 | body`.
 //!
-//! Decoding never panics: any input gives a value or a [`DecodeError`], and a value uses up the whole input. Read
-//! [`super::wal`] next.
+//! Decoding never panics: it either consumes the whole input or returns a [`DecodeError`]. Read [`super::wal`] next.
 
 use super::addresses::{self, Addresses};
 use super::codec::{DecodeError, DecodeKind, Reader, Writer, error_at};
@@ -172,7 +171,7 @@ pub(crate) fn addresses_of(bytes: &[u8]) -> Addresses {
 
 /// Decodes a configuration; `None` for any other payload.
 pub fn members_of(bytes: &[u8]) -> Option<Members> {
-    // Called for every entry.
+    // Check the tag first, because this is called for every entry.
     if bytes.first() != Some(&MEMBERS) {
         return None;
     }
@@ -262,7 +261,8 @@ fn decode_any_record(bytes: &[u8]) -> Result<WalRecord<'_>, DecodeError> {
     Ok(WalRecord::Entry(Entry { index, term, payload }))
 }
 
-/// Whether the bytes are exactly one command without a session prefix. Must agree with [`command_at`] on those.
+/// Whether the bytes are exactly one valid command without a session prefix. Must accept the same ones as
+/// [`command_at`].
 fn is_plain_command(bytes: &[u8]) -> bool {
     let Some((&[tag, k0, k1, k2, k3], rest)) = bytes.split_first_chunk() else {
         return false;

@@ -1,8 +1,8 @@
-//! Behaviour numbers: which corrections a server has.
+//! Versions the server's behaviour, so that recordings from earlier releases replay unchanged.
 //!
-//! A session or a record stores only inputs, and is replayed. So once a behaviour has been released, it stays in the
-//! code under its number. A correction that changes what a server sends, saves or answers takes the next number, and
-//! checks [`Behaviour::has`] where it makes its decision.
+//! Sessions and server records store only inputs, so replaying them needs the logic that they were made with. Each
+//! released behaviour therefore stays in the code under its number. A fix (a *correction*) that changes what a server
+//! sends, saves or answers gets the next number, and is guarded by [`Behaviour::has`].
 
 use std::fmt;
 
@@ -15,24 +15,26 @@ pub struct Behaviour(u8);
 pub(crate) enum Correction {
     /// Under check-quorum, only replies to appends and snapshots show that a follower hears its leader.
     OnlyRepliesAreContact,
-    /// Every transfer is answered, and a leader that is handing over does not confirm a transfer to itself.
+    /// Every transfer request is eventually answered. During a transfer, a request to transfer to the leader is
+    /// refused.
     TransfersEnd,
     /// A learner is promoted only once it has caught up.
     PromotionWaits,
-    /// A server that has lost its disk forgets who founded the cluster, and a removed one cannot come back.
+    /// A server that has lost its disk forgets the initial members. If it was removed, it cannot rejoin under its old
+    /// id.
     LostDiskForgetsMembers,
-    /// Entries that a snapshot deletes from memory, with a rule off, are deleted from the disk too.
+    /// If installing a snapshot deletes later entries from memory (only with a rule off), they are deleted on disk too.
     DiskFollowsSnapshot,
     /// A late vote is counted against the voters of its election, even if they have changed since.
     ElectionKeepsItsVoters,
-    /// An append from a lower term is rejected, not discarded, where it conflicts with the end of a snapshot.
+    /// An append from a lower term that conflicts with the receiver's snapshot gets a rejection instead of no reply.
     StaleLeadersAreTold,
-    /// A snapshot also shortens a simulated log that was once torn within a save, as it does a log in a file.
+    /// A simulated log file is rewritten after a snapshot even if it once had a torn write, just like a real file.
     TornLogsAreRewritten,
 }
 
 impl Behaviour {
-    /// The behaviour of sessions, saved runs and records that name none.
+    /// The behaviour assumed for sessions, saved runs and records that do not specify one.
     pub const FIRST: Self = Self(1);
     /// The behaviour with all corrections, which is the default everywhere else.
     pub const LATEST: Self = Self(2);

@@ -1,7 +1,7 @@
 //! Check-quorum: a leader steps down if no majority has replied for an election timeout (diss. 6.2).
 //!
-//! Without it, a leader that is cut off goes on accepting commands that it cannot commit. The other half of the setting,
-//! that a server which hears a leader ignores vote requests, is in [`super::prevote`].
+//! Without check-quorum, a leader that is cut off keeps accepting commands that it cannot commit. The same setting also
+//! makes a server ignore vote requests while it hears from a leader; [`super::prevote`] implements that.
 
 use super::effects::Effects;
 use super::event::StepDown;
@@ -23,7 +23,7 @@ impl RaftNode {
         let (keeps_leading, rule_off) = self.rules.judge(|rules| {
             prevote::leads_on(rules, replies.counted().len(), self.quorum_under(rules).size())
         });
-        // The later events of this input are attributed to that rule.
+        // If the node keeps leading only because a rule is off, attribute this input's later events to that rule.
         effects.rule_off = rule_off;
         if !keeps_leading {
             self.leader = None;
@@ -44,7 +44,7 @@ impl RaftNode {
         self.voters_among(self.peers().filter(has_replied).collect())
     }
 
-    /// Records that a follower has replied, which helps its leader to keep leading.
+    /// Records that a follower has replied, so that it counts towards the leader's quorum.
     pub(super) fn record_contact(&mut self, follower: NodeId) {
         if let Some(progress) = self.progress_mut(follower) {
             progress.reset_silence();

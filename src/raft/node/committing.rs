@@ -50,7 +50,7 @@ impl RaftNode {
         let entry_term = self.log.term_at(index).unwrap_or_default();
         let current_term = self.hard_state.term;
         let (verdict, rule_off) = self.rules.judge(|rules| {
-            // Who counts, and how many it takes, depend on the rules too.
+            // `judge` may try other rules, which can change the voters and the quorum size.
             let tally = if rules == self.rules { tally } else { self.tally_under(rules, servers) };
             let facts = CountFacts {
                 entry_term,
@@ -81,9 +81,9 @@ impl RaftNode {
 
     /// The entry to try to commit, and the servers that hold it.
     ///
-    /// It is the highest entry on a quorum. No lower one need be tried: terms never decrease along a log, so if this one is
-    /// from an earlier term, all before it are. If no new entry is on a quorum, it is `new_match`, so that an event can
-    /// explain why that is not committed.
+    /// Returns the highest entry that a quorum holds. Lower entries need not be tried: if this one is from an earlier
+    /// term, so are all before it. If no uncommitted entry has a quorum, returns `new_match`, so that an event can
+    /// explain why that entry is not committed.
     #[inline(always)]
     fn commit_candidate(&self, progress: &NodeMap<Progress>, new_match: Index) -> (Index, NodeSet) {
         let mut servers_ahead = NodeSet::EMPTY;
@@ -104,7 +104,8 @@ impl RaftNode {
         (index, holders)
     }
 
-    /// Commits what a quorum holds after the quorum may have shrunk. Does not report entries that lack a quorum.
+    /// Retries the commit after a membership change, which may have shrunk the quorum. Emits nothing if there is no
+    /// quorum.
     pub(super) fn commit_after_change(&mut self, effects: &mut Effects) {
         let RoleState::Leader(leadership) = &self.state else {
             unreachable!("only a leader changes the members");
@@ -120,7 +121,8 @@ impl RaftNode {
         }
     }
 
-    /// Sets the commit index, if the rules allow. `rule_off` is the rule, if any, that is off and would have prevented it.
+    /// Sets the commit index, if the rules allow. `rule_off` names a disabled rule that would have prevented the
+    /// commit.
     #[inline(always)]
     pub(super) fn commit_to(
         &mut self,
@@ -137,8 +139,8 @@ impl RaftNode {
         let event = Event::Commit { from: self.commit_index, to: new_commit, by: cause };
         effects.emit_with(rule_off.or(commit_rule_off), event);
         self.commit_index = new_commit;
-        // With all rules on, a commit changes no members: a change has applied since it was appended. They are stale only if
-        // a rule was off back then, and is on again now.
+        // Normally a configuration takes effect when it is appended, so a commit changes nothing. The members need an
+        // update only if a membership rule is off, or was off earlier and left them stale.
         let are_members_stale = self.rules.is_on(RuleName::ConfigGoesWithItsEntry)
             && self.membership.latest() != self.members();
         if are_members_stale || !self.rules.is_on(RuleName::ConfigWhenAppended) {

@@ -16,16 +16,18 @@ use crate::raft::log::HardState;
 use crate::raft::transport::Envelope;
 use std::hash::{Hash, Hasher};
 
-/// Whether time can still pass after a state.
+/// Whether a search advances time, which decides whether timers belong in the state hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Clocks {
-    /// It can, so timers, due ticks and their generators are part of the state.
+    /// Time can pass, so timers, delivery times and random generators are hashed.
     Run,
-    /// The clocks are stopped, and no rule or setting changes again: every further step is explicit, message by message.
+    /// Time is frozen, so timers are not hashed. Each delivery and timeout is triggered explicitly, and rules and
+    /// settings must not change.
     Stand,
 }
 
-/// The hash of one server. Server ids are kept apart, so it can be evaluated under any renaming without rehashing.
+/// Accumulates the state hash of one server. Server ids are stored separately from the other data, so that a search can
+/// cheaply compute the hash under any permutation of the ids.
 #[derive(Clone, Debug)]
 pub struct Digest {
     clocks: Clocks,
@@ -64,7 +66,7 @@ impl Digest {
     /// Hashes servers with a value each; their order does not matter.
     pub fn each<T: Hash>(&mut self, values: impl IntoIterator<Item = (NodeId, T)>) {
         let old_count = self.mentions.len();
-        // The hash so far stands for where in the state these servers occur.
+        // Start from the hash so far, so that the same id in different fields hashes differently.
         let context = self.hasher;
         self.mentions.extend(values.into_iter().map(|(node, value)| {
             let mut hasher = context;
@@ -131,7 +133,7 @@ impl RaftNode {
         if let RoleState::Leader(leadership) = state {
             self.digest_leadership(leadership, digest);
         }
-        // Only a candidate's timer repeats its requests.
+        // A candidacy only controls the retries of vote requests, which need running clocks and no pipelining.
         if let RoleState::Candidate(candidacy) = state
             && digest.clocks_run()
             && !rules.is_pipelining()
@@ -170,11 +172,11 @@ impl RaftNode {
             }
             digest.each(reads.answered.iter());
         }
-        // Tick counts are only ever compared with this timeout, so higher ones are all alike.
+        // These tick counts are only compared with this timeout, so they can be capped at it.
         let timeout = self.settings.election_ticks_min();
         let clocks_run = digest.clocks_run();
         if self.snapshot.is_some() {
-            // With the clocks stopped, all that matters is whether a rejection would mean that the snapshot was lost.
+            // With frozen clocks, it only matters whether the wait for a snapshot's reply has timed out.
             let installing =
                 progress.iter().filter(|(_, progress)| progress.installing().is_some());
             digest.each(installing.map(|(node, progress)| {

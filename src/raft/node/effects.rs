@@ -54,7 +54,8 @@ pub struct Effects {
     pub stopped_leading: bool,
     /// The events, in the order in which they were decided.
     pub events: Vec<Decision>,
-    /// A rule that is off and would otherwise have stopped this input early. Later events are attributed to it.
+    /// A disabled rule that would have ended the handling of this input early. Later events are attributed to that
+    /// rule.
     pub(super) rule_off: Option<RuleName>,
     /// The entries that this input truncated, or that a snapshot replaced before the node knew them to be committed.
     pub(crate) removed: Entries,
@@ -79,7 +80,7 @@ impl Effects {
         self.emit_with(None, event);
     }
 
-    /// Records an event with the rule that is off and would have decided otherwise: see [`super::Rules::judge`].
+    /// Records an event. `rule_off` names a disabled rule that would have changed it: see [`super::Rules::judge`].
     #[inline(always)]
     pub(super) fn emit_with(&mut self, rule_off: Option<RuleName>, event: Event) {
         let decision = Decision { event, off: rule_off.or(self.rule_off) };

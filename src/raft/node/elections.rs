@@ -14,15 +14,15 @@ use crate::raft::log::HardState;
 use crate::raft::rng::SeededRng;
 use crate::raft::transport::{Message, RequestVote, RequestVoteReply};
 
-/// A candidate's volatile state, with which it repeats unanswered requests. With pipelining it does not repeat them: if too
-/// few voters reply, the next election asks again.
+/// The state that a candidate needs to retry unanswered vote requests. With pipelining there are no retries: if too few
+/// voters reply, the next election asks again.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct Candidacy {
     /// The servers that have refused their vote.
     pub(super) refusals: NodeSet,
-    /// Ticks since its requests last left.
+    /// Ticks since the vote requests were last sent.
     pub(super) waiting_ticks: u64,
-    /// Whether its requests must be answered even by a server that hears a leader.
+    /// Whether voters must answer even if they hear from a leader, as in a leadership transfer.
     pub(super) must_override_leader: bool,
 }
 
@@ -152,7 +152,7 @@ impl RaftNode {
         self.send(to, Message::RequestVoteReply(reply), WaitsFor::TermAndVote, effects);
     }
 
-    /// The rule, if any, whose being off keeps the current term or vote from being saved.
+    /// Returns the disabled rule, if any, because of which the current term or vote is not saved.
     pub(super) fn unsaved_rule_off(&self) -> Option<RuleName> {
         let (_, rule_off) = self.rules.judge(|rules| {
             elections::hard_state_to_save(rules, self.hard_state, self.saves.written)
@@ -160,7 +160,7 @@ impl RaftNode {
         rule_off
     }
 
-    /// The rule `random-timeouts`, if it is off and the election began with a timeout that it would have made random.
+    /// Returns `random-timeouts` if that rule is off and would have randomised the timeout that began this election.
     pub(super) fn timeout_rule_off(&self, why: CampaignCause) -> Option<RuleName> {
         let should_be_random =
             matches!(why, CampaignCause::Timeout { .. }) && self.forced_timeout.is_none();
@@ -250,7 +250,7 @@ impl RaftNode {
         if !has_won {
             return;
         }
-        // If it took repeated votes to win, the win is due to that rule being off.
+        // If the distinct voters alone are too few, the win is due to `votes-counted-once` being off.
         if rule_off.is_none() && !self.quorum_under(self.rules).is_met_by(self.votes.len()) {
             rule_off = Some(RuleName::VotesCountedOnce);
         }
@@ -260,7 +260,7 @@ impl RaftNode {
     /// Whether the votes, or the pre-votes, are enough under `rules`.
     pub(super) fn has_enough_votes(&self, rules: Rules) -> bool {
         let tally = self.tally_under(rules, self.votes);
-        // Zero, unless a rule is or was off: then the node has also counted repeated votes, or votes of non-voters.
+        // Repeated votes and votes of non-voters. There are none unless a rule is or was off.
         let invalid_grants = self.grant_count - tally.counted().len();
         tally.is_enough_with(invalid_grants)
     }

@@ -27,7 +27,7 @@ impl RaftNode {
             return;
         }
         let prev = append.prev;
-        // What a snapshot covers is committed, and so the same in every leader's log.
+        // Compacted entries are committed, so they match every leader's log.
         let is_in_snapshot = prev.index < self.log.base().index;
         let term_at_prev =
             if is_in_snapshot { Some(prev.term) } else { self.log.term_at(prev.index) };
@@ -48,7 +48,8 @@ impl RaftNode {
         }
     }
 
-    /// Follows the leader of the current term. Returns false if it stays leader or candidate: only with a rule off.
+    /// Follows the leader of the current term. Returns `false` if this node stays leader or candidate, which can happen
+    /// only with a rule off.
     #[inline(always)]
     pub(super) fn try_follow_leader(
         &mut self,
@@ -126,7 +127,7 @@ impl RaftNode {
         }
     }
 
-    /// Merges a leader's entries into the log. Returns the rule, if any, that is off and would have decided otherwise.
+    /// Merges a leader's entries into the log. Returns the disabled rule, if any, that would have changed the result.
     fn splice(
         &mut self,
         from: NodeId,
@@ -145,7 +146,7 @@ impl RaftNode {
                 Event::AlreadyHeld { first: first_arriving, last: comparison.held_through, from };
             effects.emit_with(rule_off, event);
         }
-        // Old entries to put back after the new ones: only with a rule off.
+        // With `conflict-removes-suffix` off, the old entries beyond the new ones are put back afterwards.
         let tail =
             if splice.keep_tail { self.entries_from(last_arriving.next()) } else { Entries::NONE };
         if let Some(first_deleted) = splice.cut_from {

@@ -22,7 +22,7 @@ use crate::raft::transport::{AppendEntries, AppendEntriesReply, AppendOutcome, M
 /// A leader's volatile state.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Leadership {
-    /// One per member, including the leader, whose own `matchIndex` is what its disk has.
+    /// One per member, including the leader, whose own `matchIndex` is its last durable index.
     pub(super) progress: NodeMap<Progress>,
     /// The votes with which it won.
     pub(super) election: Box<Tally>,
@@ -53,13 +53,13 @@ impl PartialEq for BatchCache {
 impl Eq for BatchCache {}
 
 impl RaftNode {
-    /// Begins to lead the current term. `rule_off` is the rule, if any, that is off and would have denied the win.
+    /// Begins to lead the current term. `rule_off` names a disabled rule that would have prevented the win.
     pub(super) fn become_leader(&mut self, rule_off: Option<RuleName>, effects: &mut Effects) {
         self.truncate_on_election(effects);
         let last = self.log.last();
         let (initial_match, match_rule_off) =
             self.rules.judge(|rules| replication::match_at_election(rules, last.index));
-        self.take_office(initial_match);
+        self.init_leadership(initial_match);
 
         let (begins_with_noop, noop_rule_off) =
             self.rules.judge(|rules| commit::begins_with_noop(rules, self.settings.noop));
@@ -78,16 +78,17 @@ impl RaftNode {
         }
     }
 
-    /// Makes it the leader of its term with these votes, for a run that starts from presets. It appends and sends nothing.
+    /// Makes the node leader with these votes, without appending or sending anything. For runs that start from a preset
+    /// state.
     #[cfg(feature = "sim")]
     pub(crate) fn presume_leading(&mut self, votes: crate::raft::ids::NodeSet) {
         self.votes = votes;
         self.grant_count = votes.len();
-        self.take_office(Index::ZERO);
+        self.init_leadership(Index::ZERO);
     }
 
     /// Sets up a leader's volatile state, with each `nextIndex` just after its log.
-    fn take_office(&mut self, initial_match: Index) {
+    fn init_leadership(&mut self, initial_match: Index) {
         let last_index = self.log.last_index();
         let progress = NodeMap::new(self.with_self(self.members().all()), |node| {
             let match_index =
@@ -212,7 +213,7 @@ impl RaftNode {
         leadership.silent_ticks = 0;
         effects.emit(Event::Heartbeat { term: self.hard_state.term });
         let round = self.pending_read_round();
-        // Reads can start any number of rounds in one tick, so their heartbeats say nothing about a learner's pace.
+        // Heartbeats measure how long a learner has been idle. Skip those for reads, which can be arbitrarily frequent.
         if round.is_none() && !self.members().learners.is_empty() {
             self.count_heartbeat_to_learners();
         }
@@ -355,7 +356,7 @@ impl RaftNode {
         }
     }
 
-    /// Sends a follower what it needs, as far as its window allows.
+    /// Sends a follower the entries that it lacks, up to the limit on unanswered appends.
     #[inline(always)]
     fn send_entries(&mut self, peer: NodeId, effects: &mut Effects) {
         if let Some(progress) = self.progress_of(peer)

@@ -110,7 +110,8 @@ struct ConfigEntry {
 }
 
 impl Membership {
-    /// Scans a log of which nothing is known to be committed. `before_log` is the configuration at its start.
+    /// Builds the state from a log, treating all entries as uncommitted. `before_log` is the configuration at its
+    /// start.
     pub(super) fn from_log(rules: Rules, before_log: Members, log: &RaftLog) -> Self {
         let mut membership = Self { current: before_log, before_log, in_log: Vec::new() };
         log.visit(Index::ZERO, log.last_index(), |entry| {
@@ -149,7 +150,7 @@ impl Membership {
         self.in_log.last().map(|entry| entry.index)
     }
 
-    /// Whether the log has a configuration entry, or a different configuration from the one at its start is in use.
+    /// Whether the log has a configuration entry, or `current` differs from `before_log`.
     pub(super) fn has_changes(&self) -> bool {
         !self.in_log.is_empty() || self.current != self.before_log
     }
@@ -204,8 +205,9 @@ impl RaftNode {
         Ok(LogPosition { index, term: self.hard_state.term })
     }
 
-    /// Checks that a learner could vote without holding up commits (diss. 4.2.1). It can if it has everything that is
-    /// committed. Under load no learner ever has, so it is also enough to be gaining entries, at most one round trip behind.
+    /// Checks that promoting a learner would not delay commits (diss. 4.2.1). Ideally the learner has every committed
+    /// entry. Under load that may never be true, so it also passes if it is making progress and is at most one round
+    /// trip behind.
     pub(crate) fn check_caught_up(&self, node: NodeId) -> Result<(), ChangeDenial> {
         let Some(progress) = self.progress_of(node) else {
             return Err(ChangeDenial::NoMember { node });
@@ -229,14 +231,14 @@ impl RaftNode {
         }
     }
 
-    /// Counts a heartbeat as idle for each learner.
+    /// Increments each learner's count of heartbeats without progress.
     pub(super) fn count_heartbeat_to_learners(&mut self) {
         for learner in self.members().learners.iter() {
             self.member_progress_mut(learner).count_idle_heartbeat();
         }
     }
 
-    /// The server that the last change in its log removes, if it removes one.
+    /// The server that the log's last membership change removes, as a set. Empty if that change removes none.
     pub(crate) fn last_removed(&self) -> NodeSet {
         let Some(change) = self.membership.in_log.last() else {
             return NodeSet::EMPTY;
@@ -279,7 +281,7 @@ impl RaftNode {
         self.membership.last_change().filter(|index| *index > self.commit_index)
     }
 
-    /// Whether it may start elections, or why not.
+    /// Checks whether this node may start elections.
     pub fn may_campaign(&self) -> Result<(), CampaignDenial> {
         self.may_campaign_under(self.rules)
     }
@@ -289,7 +291,8 @@ impl RaftNode {
         membership::may_campaign(rules, self.id, self.membership.current, is_last_change_committed)
     }
 
-    /// Whether it may start an election on request, and the rule that is off and would have decided otherwise.
+    /// Checks whether this node may start an election on request. Also returns any disabled rule that affected the
+    /// result.
     pub(super) fn judge_election_request(&self) -> (Result<(), CampaignDenial>, Option<RuleName>) {
         if self.is_leading() {
             return (Err(CampaignDenial::Leads), None);
@@ -361,7 +364,7 @@ impl RaftNode {
         }
     }
 
-    /// Whether it is a leader that has committed its own removal, so that it should [`Self::retire`].
+    /// Whether this node is a leader that has committed its own removal, and so should [`Self::retire`].
     pub fn should_retire(&self) -> bool {
         self.is_leading()
             && !self.membership.current.voters.contains(self.id)

@@ -172,8 +172,8 @@ impl RaftNode {
         }
     }
 
-    /// The leader that this node hears: itself, or the current term's leader if that has been in touch within the minimum
-    /// election timeout. `None` after a change of term or a restart, and while the node is seeking votes.
+    /// The leader that this node considers active: itself, or the current term's leader if heard from within the
+    /// minimum election timeout. `None` after a change of term or a restart, and while the node is seeking votes.
     pub fn hears_leader(&self) -> Option<LeaderContact> {
         match self.state {
             RoleState::Leader(_) => Some(LeaderContact { leader: self.id, ago: 0 }),

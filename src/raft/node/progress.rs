@@ -21,8 +21,8 @@ pub struct Progress {
     /// The last index of each append with entries that has not been answered, in the order of sending. Without
     /// pipelining, each append takes the place of the one before it.
     unanswered: VecDeque<Index>,
-    /// The sorted ranges of indexes sent during this leadership, to tell a retry from a first attempt. There
-    /// is only one, unless the leader backed off to entries that it had never sent.
+    /// The sorted ranges of indexes sent in this term, to tell a retry from a first attempt. There is a single range,
+    /// unless the leader backed off to entries that it had never sent.
     sent_ranges: Vec<IndexRange>,
     mode: ReplicationMode,
     /// Whether an event has already said that the window is full.
@@ -186,8 +186,8 @@ impl Progress {
         self.unanswered.len() as u64
     }
 
-    /// Whether the follower holds all entries up to `last`, the end of the log. A follower that rejects what it once
-    /// acknowledged has lost its disk: its `match_index` stays, but it is being sent those entries again.
+    /// Whether the follower holds all entries up to `last`, the end of the log. `match_index` alone cannot tell: it
+    /// stays high after a follower has lost its disk, while the entries are being sent again.
     pub fn holds_through(&self, last: Index) -> bool {
         self.match_index >= last && self.next_index > last && self.unanswered.is_empty()
     }
@@ -292,8 +292,8 @@ impl Progress {
             return;
         }
         self.mode = ReplicationMode::Streaming;
-        // A probe still in flight becomes part of the stream, so `next_index` moves past it. Otherwise, if the probe were
-        // lost, its entries would wait to be sent behind a window that never drains.
+        // Move `next_index` past a probe that is still in flight, so that heartbeats detect its loss. Otherwise a lost
+        // probe would occupy the window for ever, and block its own retransmission.
         let last_in_flight = self.unanswered.back().copied().unwrap_or_default();
         self.next_index = self.next_index.max(ack_index.next()).max(last_in_flight.next());
     }
@@ -323,7 +323,7 @@ impl Progress {
         settings: &NodeSettings,
     ) -> bool {
         let AppendRejection { prev, conflict_first, .. } = rejection;
-        // A hint beyond `prev` answers an append from an earlier term, which was rejected for its term alone.
+        // A hint beyond `prev` means that the append was rejected for its stale term, not for a log mismatch.
         let is_about_log = prev > Index::ZERO && conflict_first <= prev;
         if !is_about_log || prev != self.next_index.prev() {
             return false;
@@ -334,8 +334,9 @@ impl Progress {
     /// Whether the rejection of an append with `prevLogIndex` = `prev` is current, so that the leader should back off.
     /// Otherwise it is a late reply to an old append.
     ///
-    /// It is current if `prev` is the index being tried now, even an acknowledged one: the follower may have lost its disk.
-    /// While streaming, `prev` may also be an earlier index above `match_index`.
+    /// The rejection is current if `prev` is just before `next_index`. That holds even for an acknowledged index,
+    /// because the follower may have lost its disk. While streaming, any earlier `prev` above `match_index` is current
+    /// too.
     pub fn is_news(&self, prev: Index) -> bool {
         let current_prev = self.next_index.prev();
         let is_unanswered = prev > self.match_index && prev < current_prev && !self.is_probing();

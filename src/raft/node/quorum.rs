@@ -39,7 +39,7 @@ impl Quorum {
         self.size
     }
 
-    /// What the other voters must still supply once one has agreed.
+    /// The quorum that remains once one voter has agreed.
     pub(super) fn less_one(self) -> Self {
         Self { size: self.size.saturating_sub(1) }
     }
@@ -59,7 +59,7 @@ impl Quorum {
         self.size.saturating_sub(count)
     }
 
-    /// Whether it takes more than half of these voters, so that any two quorums share a server.
+    /// Whether this quorum is more than half of `voters`, so that any two quorums share a server.
     pub(super) fn is_majority_of(self, voters: NodeSet) -> bool {
         self.size * 2 > voters.len()
     }

@@ -10,8 +10,9 @@
 //! let (verdict, rule_off) = self.rules.judge(|rules| elections::grant_vote(rules, facts));
 //! ```
 //!
-//! `verdict` is the decision. `rule_off` is `None`, unless a rule is off that would have decided otherwise. Then the event
-//! carries that rule. Stored in `effects.rule_off`, it goes to all later events of the same input.
+//! `verdict` is the decision. `rule_off` is usually `None`. If a disabled rule would have changed the verdict, it names
+//! that rule, and is attached to the event. Storing it in `effects.rule_off` attaches it to all later events of the
+//! input.
 
 use super::behaviour::Correction;
 use super::effects::{Effects, Outgoing, SaveNumber, SendAfter};
@@ -44,8 +45,8 @@ pub struct RaftNode {
     pub(super) membership: Membership,
     pub(super) settings: NodeSettings,
     pub(super) rules: Rules,
-    /// Whether a rule was ever off since the node started. If not, no input leaves anything for a later one to
-    /// save or apply.
+    /// Whether any rule has been off since the node started. If so, an earlier input may have left state to save or
+    /// apply, so ticks cannot take the fast path.
     pub(super) had_rule_off: bool,
     // Persistent state (Figure 2), as it is in memory.
     pub(super) hard_state: HardState,
@@ -90,7 +91,7 @@ pub(super) enum WaitsFor {
 /// Why a node refuses a client's request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ProposeError {
-    /// It is not the leader; this is the leader, if it knows one.
+    /// The node is not the leader. Holds the leader's id, if known.
     NotLeader(Option<NodeId>),
     /// It is transferring leadership to this server, which could not catch up if the log kept growing.
     Transferring(NodeId),
@@ -235,7 +236,7 @@ impl RaftNode {
         self.rules
     }
 
-    /// Whether the node has a fix that came after a release. It has all, unless an older [`super::Behaviour`] is selected.
+    /// Whether the node's [`super::Behaviour`] includes this fix. The default behaviour includes all fixes.
     pub(crate) fn has_correction(&self, correction: Correction) -> bool {
         self.rules.behaviour().has(correction)
     }
@@ -265,12 +266,12 @@ impl RaftNode {
         self.propose(payload, effects)
     }
 
-    /// Proposes a command for a state machine of your own: any bytes but those that stand for a no-op or a membership
-    /// change. Returns its position in the log.
+    /// Proposes a command for a state machine of your own, and returns its position in the log. The payload can be any
+    /// bytes, except the encoding of a no-op or a membership change.
     ///
-    /// You must then store and send entries yourself, too: [`crate::raft::log::wal`] and
-    /// [`crate::raft::transport::wire`] read back only commands of the store. With those, use [`Self::propose_command`],
-    /// which refuses what they would.
+    /// You must then also store and send entries yourself, because [`crate::raft::log::wal`] and
+    /// [`crate::raft::transport::wire`] decode only the built-in store's commands. If you use those modules, call
+    /// [`Self::propose_command`], which refuses payloads that they cannot decode.
     pub fn propose(
         &mut self,
         payload: &[u8],
@@ -472,8 +473,7 @@ impl RaftNode {
         }
     }
 
-    /// Whether nothing is left to count, save or apply, as after most inputs. A rule that is off, or was, can leave
-    /// something to do.
+    /// Whether [`Self::save_and_apply`] can be skipped, as after most inputs. It is never skipped while a rule is off.
     fn is_settled(&self) -> bool {
         self.rules.all_hold()
             && self.commit_index == self.applied_index

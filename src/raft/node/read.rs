@@ -17,15 +17,15 @@ use crate::raft::transport::Message;
 use std::collections::VecDeque;
 use std::num::NonZeroU64;
 
-/// A leader's reads. Allocated by the first one, because most leaders never get any.
+/// A leader's state for reads. It is allocated at the first read, because most leaders never get one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Reads {
     /// The latest round that has begun; the first is 1.
     pub(super) round: u64,
     /// The latest round that each server has answered.
     pub(super) answered: NodeMap<u64>,
-    /// The unconfirmed reads, oldest first. A read is `None` until its round begins, which is not before an entry from the
-    /// leader's term is committed.
+    /// The unconfirmed reads, oldest first. A read is `None` until its round begins, which requires a committed entry
+    /// from the leader's term.
     pub(super) waiting: VecDeque<Option<StartedRead>>,
     /// The proofs of the confirmed reads that the server has not taken yet.
     proofs: VecDeque<ReadProof>,

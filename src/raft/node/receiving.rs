@@ -15,7 +15,7 @@ use crate::raft::rng::SeededRng;
 use crate::raft::transport::{AppendEntries, Envelope, Message};
 
 impl RaftNode {
-    /// Handles a message, which may contain anything. `effects` must be empty.
+    /// Handles a message, which need not be valid or trustworthy. `effects` must be empty.
     #[inline(always)]
     pub fn receive(&mut self, envelope: &Envelope, rng: &mut SeededRng, effects: &mut Effects) {
         let from = envelope.from;
@@ -53,7 +53,8 @@ impl RaftNode {
         self.finish(effects);
     }
 
-    /// Whether a message shows a leader that its sender hears it (diss. 6.2). A pre-vote request shows the opposite.
+    /// Whether a message proves that its sender hears this leader (diss. 6.2). A pre-vote request, for example, does
+    /// not.
     fn shows_contact(&self, message: &Message) -> bool {
         let is_append_reply = term_check_kind(message) == TermCheckKind::AppendReply;
         is_append_reply || !self.has_correction(Correction::OnlyRepliesAreContact)
@@ -140,7 +141,7 @@ impl RaftNode {
         }
     }
 
-    /// Ignores a reply from a higher term: only with `newer-term-steps-down` off.
+    /// Ignores a reply from a higher term. This happens only with `newer-term-steps-down` off.
     fn ignore_higher_term(envelope: &Envelope, effects: &mut Effects) {
         let Envelope { from, term, .. } = *envelope;
         match envelope.message {
@@ -168,12 +169,12 @@ impl RaftNode {
             if term == Term::ZERO && !is_prevote {
                 return Err(Implausible::TermZero);
             }
-            // Adopting it would leave hardly any terms for future elections.
+            // Adopting a huge term would leave hardly any terms for future elections.
             if !term.is_plausible_from(self.hard_state.term) {
                 return Err(Implausible::TermLeap { theirs: term });
             }
         }
-        // With a rule off, a leader's log can have any terms, and the point is to see what follows.
+        // With a rule off, a leader's log can have any terms. Accept them, so that the user sees the consequences.
         if !self.rules.all_hold() {
             return Ok(());
         }
@@ -191,7 +192,7 @@ impl RaftNode {
         if !has_ordered_terms(append, leader_term) {
             return false;
         }
-        // What a snapshot covers is committed, so only a stale leader has a different entry there.
+        // Compacted entries are committed, so only a stale leader can conflict with them.
         if self.conflicts_with_snapshot(append) {
             let is_stale_leader = leader_term < self.hard_state.term;
             return is_stale_leader && self.has_correction(Correction::StaleLeadersAreTold);

@@ -1,5 +1,7 @@
-//! Recently heard peers. A learner must be one of them to be promoted, and with the rule `alive-or-not` off a majority
-//! is counted among them: see [`super::rules::elections`].
+//! Tracks the peers that a node has heard from recently.
+//!
+//! A learner is promoted only if it is among them. With the rule `alive-or-not` off, they also determine the quorum
+//! size: see [`super::rules::elections`].
 
 use super::digest::Digest;
 use crate::raft::ids::{NodeId, NodeSet};

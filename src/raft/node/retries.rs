@@ -1,11 +1,11 @@
-//! What a leader without pipelining remembers about its RPCs to one follower: when to send again, and which rejections may
-//! be late. Bookkeeping only: `unpipelined` does the sending.
+//! Tracks a leader's RPCs to one follower when pipelining is off, to decide when to resend and which rejections are
+//! stale. The `unpipelined` module does the sending.
 
 use super::settings::NodeSettings;
 use crate::raft::ids::Index;
 use std::hash::{Hash, Hasher};
 
-/// A rejection that may be late counts as a lost disk only after at least this many in a row.
+/// The fewest consecutive rejections of an acknowledged entry after which the leader assumes a lost disk.
 const DOUBTFUL_REJECTIONS_MIN: u64 = 3;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -16,7 +16,7 @@ pub(super) struct Retries {
     highest_rejected: Index,
     /// Rejections of an acknowledged entry since the last success, counting at most one for each append.
     doubtful_rejections: u32,
-    /// Whether an append has left since the last reply that counted.
+    /// Whether an append has been sent since the last reply that was recorded.
     awaits_reply: bool,
 }
 
@@ -47,16 +47,17 @@ impl Retries {
         self.awaits_reply = true;
     }
 
-    /// Records a reply that the leader believes.
+    /// Records a reply that is not stale.
     pub(super) fn record_reply(&mut self) {
         self.doubtful_rejections = 0;
         self.awaits_reply = false;
     }
 
-    /// Records a rejection of `prev`, the index before `nextIndex`, and returns whether to believe it.
+    /// Records a rejection of `prev`, the index before `nextIndex`, and returns whether the leader should back off.
     ///
-    /// If the follower has acknowledged that entry, either the rejection is late or the follower has lost its disk. It can be
-    /// late only if the repair has passed that index. Then both look alike, but only a lost disk keeps rejecting new appends.
+    /// If the follower has already acknowledged `prev`, either the rejection is stale or the follower has lost its
+    /// disk. It can be stale only if the leader has backed off from `prev` or higher before. In that case the leader
+    /// waits for several rejections, because only a follower with a lost disk keeps rejecting new appends.
     pub(super) fn record_rejection(
         &mut self,
         prev: Index,
@@ -69,7 +70,7 @@ impl Retries {
                 self.awaits_reply = false;
                 self.doubtful_rejections += 1;
             }
-            // Frequent retries leave more late rejections behind. Raft expects replies within an election timeout (§5.6).
+            // Each retry can cause one stale rejection, and replies should arrive within an election timeout (§5.6).
             let retries_per_timeout =
                 settings.election_ticks_min() / settings.heartbeat_ticks.max(1);
             if u64::from(self.doubtful_rejections)

@@ -22,7 +22,7 @@ pub(super) struct Saves {
     pub(super) entries: Entries,
     /// The snapshot for that save, which replaces the log up to its last entry.
     pub(super) snapshot: Option<Arc<Snapshot>>,
-    /// An entry to write again before that snapshot, so that the log on disk ends with it: only with a rule off.
+    /// An entry to rewrite before the snapshot, which truncates the log on disk after it. Empty unless a rule is off.
     pub(super) entry_before_snapshot: Entries,
     /// Term and vote as last written, durable or not.
     pub(super) written: HardState,
@@ -36,7 +36,7 @@ pub(super) struct Saves {
 struct PendingSave {
     number: SaveNumber,
     hard_state: Option<HardState>,
-    /// The last entry it holds that is still in the log.
+    /// The last index of this save that has not been truncated since.
     last_index: Option<Index>,
 }
 
@@ -137,7 +137,7 @@ impl Saves {
         }
     }
 
-    /// Records a truncation: what was written from `from` on no longer counts.
+    /// Records that the log was truncated at `from`, so that saved entries from there on no longer count as durable.
     pub(super) fn truncate(&mut self, from: Index) {
         let log_end = from.prev();
         self.durable_index = self.durable_index.min(log_end);

@@ -1,10 +1,12 @@
 //! Log compaction (§7, diss. 5): taking, sending and installing snapshots.
 //!
-//! A server may replace its applied entries with a snapshot of the state that they produced. A follower that still needs
-//! those entries is sent the snapshot. Meanwhile a leader that pipelines keeps sending heartbeats, which the follower rejects
-//! until the snapshot arrives; only a rejection after an election timeout means that it was lost. Without pipelining, the
-//! snapshot is retried like any other RPC. [`super::rules::snapshots`] makes the decisions,
-//! and only [`crate::raft::server`] looks at the store inside.
+//! A server may replace its applied entries with a snapshot of the state that they produced. A follower that still
+//! needs those entries is sent the snapshot. [`super::rules::snapshots`] makes the decisions, and only
+//! [`crate::raft::server`] looks at the store inside.
+//!
+//! With pipelining, heartbeats continue, and the follower rejects them until the snapshot arrives. If it still rejects
+//! them after an election timeout, the leader resends the snapshot. Without pipelining, the snapshot is retried like
+//! any RPC.
 
 use super::behaviour::Correction;
 use super::effects::Effects;
@@ -20,13 +22,13 @@ use crate::raft::transport::Message;
 use std::sync::Arc;
 
 impl RaftNode {
-    /// The latest snapshot that it took or installed. The log starts after it.
+    /// The latest snapshot that the node took or installed. The log starts after that snapshot.
     pub fn snapshot(&self) -> Option<&Arc<Snapshot>> {
         self.snapshot.as_ref()
     }
 
-    /// The position of the entry at `index`, if a new snapshot may end there: it must be applied, and lie after the last
-    /// snapshot. A new server does not know the configuration from before it was added, so its snapshots cannot end there.
+    /// The position of the entry at `index`, if a new snapshot may end there. The entry must be applied and lie after
+    /// the last snapshot. The configuration at `index` must also be known, which it may not be on a newly added server.
     pub fn snapshot_position(&self, index: Index) -> Option<LogPosition> {
         if index <= self.log.base().index || index > self.applied_index {
             return None;
@@ -48,8 +50,8 @@ impl RaftNode {
         self.snapshot_position(Index(self.applied_index.0.saturating_sub(entries_to_keep)))
     }
 
-    /// Replaces applied entries with their snapshot: see [`Self::snapshot_position`]. `rule_off` is the rule, if any, that is
-    /// off and would have put more into the snapshot.
+    /// Replaces applied entries with their snapshot: see [`Self::snapshot_position`]. `rule_off` names a disabled rule
+    /// because of which the snapshot is incomplete.
     pub fn compact(
         &mut self,
         snapshot: Snapshot,
@@ -161,11 +163,11 @@ impl RaftNode {
         self.send(from, Message::InstallSnapshotReply { match_index }, waits_for, effects);
     }
 
-    /// Replaces the log with a snapshot. `keeps_rest` keeps the entries after it: only with a rule off.
+    /// Replaces the log with a snapshot. `keeps_rest`, which is set only with a rule off, keeps the later entries.
     fn install(&mut self, snapshot: &Arc<Snapshot>, keeps_rest: bool, effects: &mut Effects) {
         let last = snapshot.last;
-        // Only with a rule off is a snapshot installed over a log that matches it. The disk would keep the entries after
-        // it, so the log on disk is first cut back to the snapshot's last entry.
+        // With a rule off, a snapshot can replace a log that matches it. Recovery would then bring back the later
+        // entries, so first truncate the log on disk at the snapshot's last entry.
         let disk_keeps_rest = self.has_correction(Correction::DiskFollowsSnapshot)
             && self.log.term_at(last.index) == Some(last.term)
             && self.log.last_index() > last.index;
@@ -176,7 +178,7 @@ impl RaftNode {
         effects.removed = self.entries_from(self.commit_index.next());
         self.log = RaftLog::starting_after(last);
         self.log.extend(&rest);
-        // Nothing that was saved of the old log counts as durable any more.
+        // The old log is gone, so none of its entries count as durable.
         self.saves.truncate(Index::FIRST);
         self.saves.snapshot = Some(Arc::clone(snapshot));
         self.save_entries(rest);

@@ -29,7 +29,7 @@ impl RaftNode {
         &self.log
     }
 
-    /// The leader of its term, as far as it knows; itself while it leads.
+    /// The leader of the current term, if known. This may be the node itself.
     pub fn leader(&self) -> Option<NodeId> {
         self.leader
     }
@@ -54,13 +54,13 @@ impl RaftNode {
         self.saves.durable_index
     }
 
-    /// The votes counted in the election that it is in or has won; empty on a follower.
+    /// The votes counted in the node's current or won election; empty on a follower.
     pub fn votes(&self) -> NodeSet {
         self.votes
     }
 
-    /// The voters that it asks again at every heartbeat interval: those that have not answered. Empty unless it is a
-    /// candidate without pipelining.
+    /// The voters that have not answered this candidate, and are asked again at every heartbeat interval. Empty for
+    /// other roles, and with pipelining.
     #[cfg(feature = "sim")]
     pub(crate) fn voters_to_ask_again(&self) -> NodeSet {
         match self.state {
@@ -81,8 +81,8 @@ impl RaftNode {
         self.timer
     }
 
-    /// Ticks since its last heartbeats; `None` if it is not the leader. Without pipelining, it is the longest time for which
-    /// a follower has been sent nothing.
+    /// Ticks since the last heartbeats; `None` if the node is not the leader. Without pipelining, each follower has its
+    /// own timer, and this returns the maximum.
     pub fn ticks_since_heartbeat(&self) -> Option<u64> {
         match &self.state {
             RoleState::Leader(leadership) if self.rules.is_pipelining() => {
@@ -97,7 +97,7 @@ impl RaftNode {
         }
     }
 
-    /// A member's replication progress, if this node leads. Its own entry tracks its disk.
+    /// A member's replication progress, if this node leads. The leader's own progress tracks its durable entries.
     pub fn progress(&self, member: NodeId) -> Option<&Progress> {
         self.progress_of(member)
     }

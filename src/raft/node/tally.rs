@@ -1,8 +1,8 @@
-//! Tallies: votes, copies or replies, counted against the voters of one server.
+//! Counts votes, copies or replies against one server's set of voters.
 //!
-//! Servers can disagree about who the voters are, and one server's view changes over time. So "2 of 3" means something
-//! only if it says whose three they are, and when. A [`Tally`] keeps that together. The node decides by it, and it is
-//! the only count ever shown.
+//! Servers can disagree about who the voters are, and each server's view changes over time. So a [`Tally`] stores a
+//! count such as "2 of 3" together with the voters that it refers to. The node decides by tallies, and the window shows
+//! the same ones.
 
 use super::quorum::Quorum;
 use super::raft_node::RaftNode;
@@ -12,7 +12,7 @@ use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::Members;
 use std::fmt;
 
-/// Some of a server's voters, and how many that server needs. Written `2 of 3`, or with `{:#}` `2/3`.
+/// A subset of a server's voters, and the quorum that it must reach. Displays as `2 of 3`, or as `2/3` with `{:#}`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Tally {
     server: NodeId,
@@ -22,7 +22,7 @@ pub struct Tally {
 }
 
 impl Tally {
-    /// An empty tally under a configuration that a server has on its disk, or had before.
+    /// Creates an empty tally from a configuration alone, such as that of a server that is down.
     pub(crate) fn for_members(server: NodeId, members: Members, rules: Rules) -> Self {
         // Without a running node to ask, every voter is taken to be up.
         let quorum = Quorum::new(rules, members, || members.voters.len());
@@ -41,7 +41,7 @@ impl Tally {
         Self { counted: servers.intersection(self.voters), ..self }
     }
 
-    /// The tally without the server itself: what it still needs from the others.
+    /// Removes the server itself from the tally. If it was counted, the quorum shrinks by one.
     #[must_use]
     pub fn of_others(mut self) -> Self {
         if self.counted.contains(self.server) {
@@ -52,7 +52,7 @@ impl Tally {
         self
     }
 
-    /// The server whose configuration it follows.
+    /// The server whose configuration defines the voters.
     pub fn server(self) -> NodeId {
         self.server
     }
@@ -76,7 +76,7 @@ impl Tally {
         self.quorum.size()
     }
 
-    /// How many more voters it takes.
+    /// How many more voters are needed for a quorum.
     pub fn missing(self) -> usize {
         self.quorum.shortfall(self.counted.len())
     }
@@ -85,7 +85,7 @@ impl Tally {
         self.quorum.is_met_by(self.counted.len())
     }
 
-    /// Whether it would be enough with `extra` more.
+    /// Whether `extra` more votes would complete the quorum.
     pub(super) fn is_enough_with(self, extra: usize) -> bool {
         let count = self.counted.len() + extra;
         self.quorum.is_met_by(count)
@@ -96,8 +96,7 @@ impl Tally {
         self.quorum.replicated_index(self.counted, match_index)
     }
 
-    /// Whether it is enough, and enough means more than half of the voters. That is true of every election won with all
-    /// rules on.
+    /// Whether the quorum is reached and is a true majority. With a rule off, a quorum can be smaller.
     pub(crate) fn is_majority(self) -> bool {
         self.is_enough() && self.quorum.is_majority_of(self.voters)
     }
@@ -111,12 +110,12 @@ impl fmt::Display for Tally {
 }
 
 impl RaftNode {
-    /// Counts these servers as this node does now.
+    /// Tallies `servers` against this node's current voters.
     pub fn tally(&self, servers: NodeSet) -> Tally {
         self.tally_under(self.rules, servers)
     }
 
-    /// Counts these servers as this node would under `rules`.
+    /// Like [`Self::tally`], but under `rules`.
     pub(super) fn tally_under(&self, rules: Rules, servers: NodeSet) -> Tally {
         Tally::empty(self.id, self.members(), rules, self.quorum_under(rules)).of(servers)
     }
@@ -126,7 +125,7 @@ impl RaftNode {
         Quorum::new(rules, self.members(), || self.recent_peers.nodes().len())
     }
 
-    /// The votes of the election that it is in. A leader's stay as they were when it won.
+    /// The tally of the current election. For a leader, this is the tally at the moment of its win.
     pub fn vote_tally(&self) -> Tally {
         match &self.state {
             RoleState::Leader(leadership) => *leadership.election,
@@ -134,12 +133,12 @@ impl RaftNode {
         }
     }
 
-    /// The voters that confirm its leadership for a round of reads, itself included.
+    /// Tallies the leader and the voters that have answered this read round.
     pub(crate) fn round_tally(&self, round: u64) -> Tally {
         self.tally(self.with_self(self.answered_round(round)))
     }
 
-    /// The voters that confirm its leadership under check-quorum, itself included.
+    /// Tallies the leader and the voters that have replied recently, for check-quorum.
     pub(super) fn contact_tally(&self) -> Tally {
         self.tally(self.with_self(self.recently_active()))
     }

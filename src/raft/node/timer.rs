@@ -18,7 +18,7 @@ impl RaftNode {
         }
     }
 
-    /// Restarts the timer, if the rules say that this cause does. A leader has no timer.
+    /// Restarts the timer if the rules call for that after `cause`. A leader has no timer.
     #[inline(always)]
     pub(super) fn restart_timer(&mut self, cause: TimerCause, rng: &mut SeededRng) {
         if elections::restarts_timer(self.rules, cause) && !self.is_leading() {
@@ -29,7 +29,7 @@ impl RaftNode {
     /// Starts the timer with a new timeout, or stops it if the node may not start an election.
     #[inline(always)]
     pub(super) fn reset_timer(&mut self, rng: &mut SeededRng) {
-        // Drawn even where it is not used, so that later draws do not depend on that.
+        // Draw even if the result is unused, so that the random sequence stays the same.
         let random_timeout = self
             .settings
             .election_range()

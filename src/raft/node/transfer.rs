@@ -69,9 +69,9 @@ impl RaftNode {
     /// Sends `TimeoutNow` once the target has the whole log (`target-catches-up-first`). It is sent again after each
     /// acknowledgement from the target, in case it was lost.
     ///
-    /// The target's acknowledgements are trusted without a fresh check, because Raft assumes that a disk keeps what was
-    /// synced (§5.2). A lost disk shows at the next heartbeat, and is refilled before the election. Until then, a transfer
-    /// costs at most one lost election.
+    /// Earlier acknowledgements are trusted, because Raft assumes that a disk keeps synced data (§5.2). If the target
+    /// has lost its disk, the next heartbeat reveals that, and the transfer then waits until its log is repaired. A
+    /// transfer before that heartbeat costs at most one failed election.
     #[inline(always)]
     pub(super) fn hand_over_if_ready(&mut self, to: NodeId, effects: &mut Effects) {
         if self.transferring().is_some_and(|transfer| transfer.to == to) {
@@ -138,8 +138,8 @@ impl RaftNode {
         effects.emit(Event::CampaignRefused { term: self.hard_state.term, why });
     }
 
-    /// How many more ticks a former leader waits to learn of its successor, before it answers the client of a transfer.
-    /// It may never learn: it can be cut off, or removed. `None` means that it waits for ever.
+    /// How many more ticks a former leader waits to learn of its successor, before it answers the transfer request
+    /// anyway. The limit is needed because a server that is cut off or removed may never learn. `None` means no limit.
     pub(crate) fn successor_ticks_left(&self) -> Option<u64> {
         if !self.has_correction(Correction::TransfersEnd) {
             return None;

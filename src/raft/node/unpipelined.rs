@@ -26,7 +26,7 @@ impl RaftNode {
         }
     }
 
-    /// Sends each of `peers` what it has not acknowledged, or else an empty append.
+    /// Sends each of `peers` its unacknowledged entries or snapshot, or a heartbeat if there are none.
     pub(super) fn retry_or_send_heartbeats(&mut self, peers: NodeSet, effects: &mut Effects) {
         effects.emit(Event::Heartbeat { term: self.hard_state.term });
         let round = self.pending_read_round();
@@ -35,7 +35,7 @@ impl RaftNode {
                 self.member_progress_mut(peer).count_idle_heartbeat();
             }
             let has_sent = self.send_unacknowledged(peer, effects);
-            // Neither entries nor a snapshot carry a read round.
+            // A pending read needs a heartbeat as well, because only heartbeats carry the read round.
             if !has_sent || round.is_some() {
                 self.member_progress_mut(peer).retries.record_send();
                 self.send_heartbeat(peer, round, effects);

@@ -50,7 +50,7 @@ pub enum Outcome {
     Repeated(Index),
 }
 
-/// The outcome's name. It says what the result is, not how it came about.
+/// The outcome's name. Variants that look the same to a client share a name.
 impl From<&Outcome> for &'static str {
     fn from(outcome: &Outcome) -> Self {
         match outcome {
@@ -77,10 +77,10 @@ pub struct Retry {
 /// Why a request had no effect.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Refusal {
-    /// The node is not the leader; this is the leader, if it knows one.
+    /// The node is not the leader. Holds the leader's id, if known.
     NotLeader(Option<NodeId>),
     Down,
-    /// No node was named, and none leads.
+    /// The request was addressed to the leader, but there is none.
     NoLeader,
     /// The node is transferring leadership to this server.
     Transferring(NodeId),

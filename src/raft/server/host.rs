@@ -8,7 +8,8 @@ use crate::raft::transport::Envelope;
 /// The environment of a [`Server`](super::Server). It must carry out each call at once and in order; only a sync may
 /// complete later.
 pub trait Host {
-    /// Why the server's process ends. The caller then drops the server, and may start a new one from the disk.
+    /// The error with which the host stops the server, as in a crash. The caller must then drop the server, and may
+    /// start a new one from the disk.
     type End;
 
     /// Reports the node's events, in order.
@@ -27,13 +28,13 @@ pub trait Host {
     /// Announces the next request of a batch: the events that follow are caused by it.
     fn takes_up(&mut self, _: RequestId) {}
 
-    /// Says that the delete about to be answered found no such key. Clients in plays are not told.
+    /// Reports that the delete about to be answered found no such key. The simulator ignores this.
     fn deletes_nothing(&mut self, _: RequestId) {}
 
-    /// Answers a client. `rule_off` is the rule, if any, that is off and would have made it wait.
+    /// Answers a client. `rule_off` names a disabled rule that would have delayed the answer.
     fn answer(&mut self, request: RequestId, outcome: Outcome, rule_off: Option<RuleName>);
 
-    /// Reports an entry that repeats a client's command. `rule_off` is the rule, if any, that is off and would have kept
-    /// it from being applied again.
+    /// Reports an entry that repeats a client's command. `rule_off` names a disabled rule that would have kept the
+    /// command from being applied again.
     fn repeated(&mut self, _retry: Retry, _rule_off: Option<RuleName>) {}
 }

@@ -165,7 +165,8 @@ impl Server {
         self.carry_out(effects, host)
     }
 
-    /// Whether a read may be answered from the store at once, and the rule that is off and would have forbidden that.
+    /// Whether a read may be answered from the store at once. If so, also returns the disabled rule that normally
+    /// forbids it.
     #[inline(always)]
     fn may_read_locally(&self) -> (bool, Option<RuleName>) {
         self.node.rules().judge(|rules| commit::may_read_locally(rules, self.node.role()))
@@ -217,7 +218,7 @@ impl Server {
         });
     }
 
-    /// Whether the client of a transfer has waited long enough to hear of the next leader.
+    /// Whether a transfer request has timed out while this server knows of no leader.
     pub(crate) fn has_overdue_transfer(&self) -> bool {
         !self.transfers.is_empty()
             && self.node.leader().is_none()

@@ -73,8 +73,8 @@ impl Server {
         Self::new(RaftNode::start(config, recovered, rng), store.unwrap_or_default())
     }
 
-    /// Joins a node and a store, which must hold all that the node has applied. If the node has recovered a snapshot,
-    /// an empty store loses its keys: use [`Self::start`].
+    /// Builds a server from a node and a store. The store must reflect every entry that the node has applied, including
+    /// a recovered snapshot. [`Self::start`] takes care of that.
     pub fn new(node: RaftNode, store: Store) -> Self {
         Self {
             node,
@@ -166,7 +166,7 @@ impl Server {
             && !self.node.should_retire()
     }
 
-    /// Repeats the steps for as long as they lead to another input.
+    /// Repeats steps 1 to 6 of the module documentation until the node produces no more effects.
     fn carry_out_rounds<H: Host>(
         &mut self,
         effects: &mut Effects,
@@ -217,7 +217,8 @@ impl Server {
             host.write(*number, save, &self.node)?;
             effects.save = None;
         }
-        // A single message that waits, such as a follower's answer, skips the outbox if the sync is done at once.
+        // As an optimisation, hold a lone waiting message (such as a follower's reply) until after the sync. If the
+        // sync completes at once, the message never enters the outbox.
         let is_single_and_waiting =
             effects.messages.len() == 1 && !self.is_due(effects.messages[0].departure);
         if !is_single_and_waiting {
@@ -242,8 +243,9 @@ impl Server {
         Ok(synced)
     }
 
-    /// A disk keeps the entries after a snapshot that matches its log. If a rule is off and the node has deleted
-    /// them, the snapshot's last entry is written again first, which ends the log there.
+    /// Truncates the log on disk before a snapshot is saved, by rewriting the snapshot's last entry. This is needed
+    /// only if a rule is off and the node deleted the entries after a matching snapshot, which recovery would otherwise
+    /// keep.
     fn write_truncation<H: Host>(
         &mut self,
         number: SaveNumber,
@@ -305,7 +307,7 @@ impl Server {
         self.carry_out(effects, host)
     }
 
-    /// The snapshot of a store as of an entry, and the rule that is off and would have put more into it.
+    /// Builds a snapshot of `store` as of `last`. Also returns any disabled rule because of which it is incomplete.
     pub(crate) fn snapshot_of(
         &self,
         last: LogPosition,
@@ -454,7 +456,7 @@ fn apply_once(
     if let Some(session) = store.last_applied_for(serial.client) {
         let (check, rule_off) =
             rules.judge(|rules| commit::novelty(rules, Some(session.number), serial.number));
-        // With a rule off, a retry passes for a new command and is applied again.
+        // With `retry-applies-once` off, a retry is classified as new, and only `rule_off` reveals it.
         let is_retry = check != SerialCheck::New || rule_off.is_some();
         if is_retry {
             let is_applied_again = check == SerialCheck::New;

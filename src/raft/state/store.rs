@@ -109,7 +109,7 @@ impl Store {
 
     /// All keys and values, in key order. Skipping any number of them takes logarithmic time.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = (&[u8], &StoreEntry)> {
-        // No adapter here: it would step through each skipped item.
+        // Return the tree's iterator directly: an adapter such as `map` would lose its fast `nth`.
         self.tree.iter()
     }
 

@@ -320,8 +320,8 @@ fn child_position(search_result: Result<usize, usize>) -> usize {
     search_result.unwrap_or_else(|next_child| next_child.saturating_sub(1))
 }
 
-/// Inserts an item. A full list is split, and the upper part returned. An item added at the very end gets a list to
-/// itself, so that sequential inserts leave full nodes.
+/// Inserts an item. If the list is full, splits it and returns the upper part. An item added at the very end starts a
+/// new list, so that sequential inserts leave full nodes.
 fn insert_or_split<T>(list: &mut Vec<T>, position: usize, item: T) -> Option<Vec<T>> {
     if list.len() < NODE_MAX {
         insert_growing_slowly(list, position, item);
@@ -393,8 +393,8 @@ impl TreeNode {
     /// The position of a key in this node, or where it belongs.
     #[inline(always)]
     fn find(&self, search_key: SearchKey<'_>) -> Result<usize, usize> {
-        // A binary search without branches for the first of the `NODE_MAX` prefixes that is not smaller than the key's.
-        // The steps halve `NODE_MAX` down to one candidate; the last step moves past it if it is smaller too.
+        // A branchless binary search for the first prefix that is not smaller than the key's. The first five steps
+        // narrow the `NODE_MAX` prefixes to one candidate, and the last step skips that candidate if it is smaller too.
         let mut first = 0;
         for step in [16, 8, 4, 2, 1, 1] {
             first += if self.prefixes[first + step - 1] < search_key.prefix { step } else { 0 };

@@ -1,7 +1,7 @@
 //! Fault injection for the simulated disk: crashes that lose or tear unsynced data, and corruption of synced data.
 //!
-//! Any disk may tear a write in a crash, and recovery must cope with that; rot is outside what Raft tolerates.
-//! [`crate::raft::log::wal::recovery`] explains how the two are told apart.
+//! Any disk may tear a write in a crash, and recovery must cope with that. Raft does not tolerate corruption of synced
+//! data ("rot"). [`crate::raft::log::wal::recovery`] explains how the two are told apart.
 
 use super::memory::MemDisk;
 use super::pieces::{DiskPiece, RecordSearch};
@@ -21,7 +21,7 @@ pub enum RotKind {
 }
 
 impl MemDisk {
-    /// A crash: what was not synced is gone. The file must be read before anything is written.
+    /// Simulates a crash that loses all unsynced data. The disk must be recovered before the next write.
     pub fn crash(&mut self) {
         self.tear(0);
     }
@@ -108,7 +108,7 @@ impl MemDisk {
         self.needs_recovery = true;
     }
 
-    /// Edits the bytes of the save that contains `offset`; all saves must be sealed. `edit` also gets their offset.
+    /// Calls `edit` with the file offset and the bytes of the save that contains `offset`. Call [`Self::seal`] first.
     fn edit_save(&mut self, offset: u64, edit: impl FnOnce(u64, &mut [u8])) {
         // The cached recovery is dropped if it has read the bytes that change.
         self.last_recovery.take_if(|contents| contents.length > offset);

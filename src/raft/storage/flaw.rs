@@ -22,7 +22,7 @@ table! {
     LateHardState("late-hard-state"),
 }
 
-/// Reads a file as a driver with this flaw does. Also returns the bytes as that driver saw them.
+/// Recovers a file as an implementation with this flaw would. Also returns the bytes, as modified to simulate the flaw.
 pub(super) fn recover(
     mut bytes: Vec<u8>,
     strictness: Strictness,
@@ -49,8 +49,8 @@ fn make_checksums_right(bytes: &mut [u8]) {
     }
 }
 
-/// The save that [`DiskFlaw::LateHardState`] writes instead: it has the previous save's term and vote, from `held_back`,
-/// and leaves its own there.
+/// Implements [`DiskFlaw::LateHardState`]: swaps the save's term and vote with `held_back`, so they are written one
+/// save late.
 pub(super) fn delay_hard_state(save: &Save, held_back: &mut Option<HardState>) -> Save {
     Save { hard_state: std::mem::replace(held_back, save.hard_state), ..save.clone() }
 }

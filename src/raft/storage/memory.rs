@@ -1,10 +1,11 @@
 //! Simulated disk: a server's write-ahead log in memory, how much of it is synced, and what survives a crash.
 //!
-//! A disk is a plain value that is cheap to clone however long its log is. It keeps saves as values, and encodes the
-//! bytes of [`crate::raft::log::wal`] when they are read; recovery always runs over those bytes. Small saves are copied
-//! into an open run, which is sealed at 256 entries, 32 KiB or 1024 saves. So a disk with many one-entry saves takes as
-//! much memory as the log plus about a byte per save, and almost none if [`MemDisk::share`] is called now and then.
-//! Large saves share their entries' memory. `faults` injects faults, and `pieces` has the representation.
+//! A disk is cheap to clone however long its log is. It stores saves unencoded, and produces the bytes of
+//! [`crate::raft::log::wal`] only when they are read. Recovery always runs over those bytes.
+//!
+//! Large saves share their entries' memory with the log. Small saves are copied into a buffer, the *open run*, which is
+//! sealed at 256 entries, 32 KiB or 1024 saves. The copies take as much memory as the log, plus about a byte per save,
+//! until [`MemDisk::share`] deduplicates them. `faults` injects faults, and `pieces` has the representation.
 
 use super::flaw::{self, DiskFlaw};
 use super::pieces::{DiskPiece, OpenRun, PieceContents, PlacedSave};
@@ -17,9 +18,9 @@ use crate::raft::rng::SeededRng;
 use crate::raft::snapshot::Snapshot;
 use std::sync::Arc;
 
-/// A save with this many entries shares their memory. Sharing smaller ones would fragment the heap.
+/// A save with at least this many entries is shared instead of copied. Sharing smaller saves would fragment the heap.
 const SHARED_ENTRIES_MIN: usize = 256;
-/// So does a save with this many bytes of payload.
+/// A save with at least this many bytes of payload is also shared.
 const SHARED_BYTES_MIN: u64 = 8 << 10;
 
 /// A simulated disk: one write-ahead log file, and the snapshot files that it refers to.
@@ -32,7 +33,7 @@ pub struct MemDisk {
     /// The file, except for the saves at its end that are still in `open_run`.
     pub(super) pieces: SharedList<DiskPiece>,
     open_run: OpenRun,
-    /// The snapshot files, each durable before a save refers to it. Those that no recovery can need are deleted.
+    /// The snapshot files. Each is durable before a save refers to it, and is deleted once recovery cannot need it.
     pub(super) snapshots: Vec<Arc<Snapshot>>,
     /// Whether a snapshot was saved since the last [`Self::renew`].
     has_new_snapshot: bool,
@@ -52,9 +53,10 @@ pub struct MemDisk {
     pub(super) is_damaged: bool,
     strictness: Strictness,
     flaw: Option<DiskFlaw>,
-    /// Term and vote that a flaw holds back.
+    /// The term and vote that [`DiskFlaw::LateHardState`] has not written yet.
     late_hard_state: Option<HardState>,
-    /// The cached result of the last recovery. While its bytes are untouched, only later ones are read again.
+    /// The cached result of the last recovery. The next recovery continues from it, unless the bytes it covers have
+    /// changed.
     pub(super) last_recovery: Option<Arc<WalContents>>,
 }
 
@@ -131,8 +133,8 @@ impl MemDisk {
         self.hard_state
     }
 
-    /// Sets whether a rule of Raft was off while the file was written. If so, violations in it are
-    /// [`Recovered::findings`], not corruption.
+    /// Sets whether a Raft rule was off while the file was written. If so, recovery reports records that violate Raft
+    /// as [`Recovered::findings`], not as corruption.
     pub fn set_outside_model(&mut self, is_outside: bool) {
         let strictness = if is_outside { Strictness::RaftRuleBroken } else { Strictness::Strict };
         if self.strictness != strictness {
@@ -166,7 +168,7 @@ impl MemDisk {
         self.bytes_from(0)
     }
 
-    /// The file from an offset on, at which a piece begins.
+    /// Encodes the file from `offset` on, which must be the start of a piece.
     fn bytes_from(&self, offset: u64) -> Vec<u8> {
         let length = usize::try_from(self.written - offset).unwrap_or_default();
         let mut bytes = Vec::with_capacity(length);
@@ -266,7 +268,7 @@ impl MemDisk {
         }
     }
 
-    /// Builds a new file from the current state, and takes it only if it is at most half as long.
+    /// Builds a new file from the current state, and replaces the old file if that at least halves the size.
     fn rewrite(&mut self) {
         let mut recovered = self.saved();
         if recovered.is_none() && self.rewrites_torn_files && self.flaw.is_none() {
@@ -277,7 +279,7 @@ impl MemDisk {
         };
         let mut disk = Self::new(self.rng.clone());
         disk.append(&Save { hard_state: Some(hard_state), entries: all_entries(&log), snapshot });
-        // A last mark says that all before it is synced, so that damage there can't be taken for a torn write.
+        // End with an empty save. Its mark proves that the rest was synced, so damage is not mistaken for a torn write.
         disk.open_run.push(None, &Entries::NONE, disk.written);
         disk.written = disk.open_run.end();
         if disk.written <= self.written / 2 {
@@ -374,7 +376,7 @@ impl MemDisk {
         self.open_run = OpenRun::starting_at(self.written);
     }
 
-    /// Stores a snapshot file. If everything is synced, recovery can need only the latest of the older ones.
+    /// Stores a snapshot file. If the log is fully synced, deletes all earlier snapshots except the newest.
     fn keep_snapshot(&mut self, snapshot: &Arc<Snapshot>) {
         if self.synced == self.written {
             let obsolete_count = self.snapshots.len().saturating_sub(1);

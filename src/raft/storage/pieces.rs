@@ -1,8 +1,9 @@
-//! Representation of a simulated file: runs of saves kept as values, and raw bytes where a fault has touched them.
+//! Represents a simulated file as a list of pieces: runs of unencoded saves, and raw bytes where a fault has struck.
 //!
-//! A run shares the entries' memory and keeps only the shape of each save, run-length encoded, because most saves look
-//! the same: one entry, with everything before it synced. Bytes are encoded only when the file is read. This module
-//! knows the layout of [`crate::raft::log::wal`]; [`super::memory`] tracks what is durable.
+//! A run stores its entries once, plus each save's *shape*: its entry count, hard state and number of unsynced bytes.
+//! Shapes are run-length encoded, because most saves have one entry and nothing unsynced before them. Bytes are encoded
+//! only when the file is read. This module knows the layout of [`crate::raft::log::wal`]; [`super::memory`] tracks what
+//! is durable.
 
 use crate::raft::capacity::trim;
 use crate::raft::ids::Index;
@@ -17,9 +18,9 @@ use crate::raft::snapshot::Snapshot;
 use std::ops::Range;
 use std::sync::Arc;
 
-/// What the saves of a piece add up to.
+/// The combined contents of a piece's saves.
 pub(super) struct PieceContents<'a> {
-    /// The last term and vote among them.
+    /// The last term and vote that were saved.
     pub(super) hard_state: Option<HardState>,
     pub(super) snapshot: Option<&'a Arc<Snapshot>>,
     /// These follow the snapshot, if there is one.
@@ -107,7 +108,7 @@ impl PlacedSave {
         self.len_with(&self.entries)
     }
 
-    /// How long it would be with only these of its entries.
+    /// The save's encoded length if it held only `entries`.
     fn len_with(&self, entries: &Entries) -> u64 {
         let snapshot_bytes = if self.snapshot.is_some() { SNAPSHOT_POINT_FRAME_BYTES } else { 0 };
         save_bytes(self.hard_state.is_some(), entries.len() as u64, entries.payload_bytes())
@@ -215,7 +216,7 @@ impl SaveRun {
         saves
     }
 
-    /// Encodes the run without splitting it into saves, because recovery reads long files.
+    /// Encodes the run. Avoids [`Self::saves`], which would be slow for the long files that recovery reads.
     fn render(&self, salt: u64, out: &mut Vec<u8>) {
         let mut offset = self.offset;
         let mut entries = self.entries.iter();
@@ -251,7 +252,7 @@ impl OpenRun {
         Self { offset, end: offset, ..Self::default() }
     }
 
-    /// The next, empty run, with the capacity that this one needed.
+    /// Creates the empty run that follows this one, preallocated to the same size.
     pub(super) fn successor(&self) -> Self {
         Self { chunk: self.chunk.successor(Index::ZERO), ..Self::starting_at(self.end) }
     }
@@ -278,7 +279,6 @@ impl OpenRun {
         self.end += save_bytes(hard_state.is_some(), entry_count as u64, payload_bytes);
     }
 
-    /// The offset at which it ends.
     pub(super) fn end(&self) -> u64 {
         self.end
     }
@@ -377,7 +377,7 @@ impl DiskPiece {
         Self::Saves(Arc::new(SaveRun { entries, ..run.as_ref().clone() }))
     }
 
-    /// What its saves add up to; `None` for raw bytes.
+    /// The combined contents of the piece's saves; `None` for raw bytes.
     pub(super) fn contents(&self) -> Option<PieceContents<'_>> {
         match self {
             Self::Saves(run) => {
@@ -407,7 +407,7 @@ impl DiskPiece {
         }
     }
 
-    /// The pieces that are left of it when the file is cut at `end`, an offset within it.
+    /// The pieces that remain when the file is truncated at `end`, which must lie within this piece.
     pub(super) fn truncated(&self, end: u64, salt: u64) -> Vec<Self> {
         let truncate_bytes = |offset: u64, mut bytes: Vec<u8>| {
             bytes.truncate(usize::try_from(end - offset).unwrap_or(usize::MAX));
@@ -482,7 +482,7 @@ impl DiskPiece {
 }
 
 /// Looks for an entry's record in possibly corrupt bytes, which begin at offset `base` of the file. Follows the frame
-/// lengths for as long as they are valid. The last entry at or below `index` decides.
+/// lengths while they are valid. A later record at or below `index` overwrites the entry, so the last such record wins.
 fn search_bytes(base: u64, bytes: &[u8], index: Index) -> RecordSearch {
     let is_start_of_file = base == 0;
     let mut start = if is_start_of_file { HEADER.len() } else { 0 };

@@ -1,11 +1,11 @@
 //! A checksum inside a text file, which shows that Granary wrote exactly these bytes. It detects edits, not forgery.
 
-/// Stands where the checksum belongs, which must be before any text of the user's.
+/// The placeholder for the checksum. It must come before any user-supplied text, which could contain the same string.
 pub(crate) const BLANK: &str = "granary-crc32:00000000";
 const DIGITS: usize = 8;
 const LABEL: &str = BLANK.split_at(BLANK.len() - DIGITS).0;
 
-// Contexts that keep one kind of output from passing for another.
+// Values for `context`, so that a checksum is valid for only one kind of output.
 #[cfg(feature = "tui")]
 pub(crate) const PICTURE: &str = "picture";
 #[cfg(feature = "tui")]

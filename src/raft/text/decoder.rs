@@ -23,7 +23,7 @@ pub fn decode(bytes: &[u8]) -> Vec<u8> {
     text
 }
 
-/// Bytes that were read to see what a file is like, and then the rest of it.
+/// A reader that yields the bytes already consumed for format detection, and then the rest of the input.
 type Rewound<R> = Chain<Cursor<Vec<u8>>, R>;
 
 /// Decodes a text file line by line.
@@ -46,7 +46,8 @@ impl<R: BufRead> Lines<R> {
         if first_line.starts_with(UTF8_BYTE_ORDER_MARK) {
             first_line.drain(..UTF8_BYTE_ORDER_MARK.len());
         }
-        // In a file that has LF, a lone CR belongs to a progress bar, and no editor counts a line for it.
+        // Split at CR only if the file has no LF before its end. Otherwise a lone CR is probably from a progress bar,
+        // and editors do not count it as a line break.
         let is_whole_file = !first_line.ends_with(b"\n") || text.fill_buf()?.is_empty();
         let is_split_by_cr = is_whole_file && first_line.trim_ascii_end().contains(&b'\r');
         let line_end = if is_split_by_cr { b'\r' } else { b'\n' };
@@ -65,7 +66,7 @@ impl<R: BufRead> Lines<R> {
     }
 }
 
-/// Detects UTF-16 by a byte order mark or by two Latin characters. Returns the function that makes a unit of two bytes.
+/// Detects UTF-16 by a byte order mark or by two Latin characters. Returns the function that decodes a code unit.
 fn utf16_byte_order(first_bytes: &[u8]) -> Option<fn([u8; 2]) -> u16> {
     match first_bytes {
         // That is UTF-32.
@@ -85,7 +86,7 @@ struct Decoded<R> {
 }
 
 impl<R: BufRead> Decoded<R> {
-    /// Decodes what has arrived, and a little more if that ends within a character.
+    /// Decodes the buffered input. Reads a few more bytes if the buffer ends within a character.
     fn decode_more(&mut self, to_unit: fn([u8; 2]) -> u16) -> io::Result<()> {
         const CHUNK_BYTES: usize = 1 << 16;
         let available = self.bytes.fill_buf()?.len().min(CHUNK_BYTES);

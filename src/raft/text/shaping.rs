@@ -1,4 +1,4 @@
-//! Tells where an invisible character is part of an emoji or of a word's spelling, so that an escape would spoil the text.
+//! Detects invisible characters that are part of an emoji or of a word's spelling, and so must not be escaped.
 
 const NON_JOINER: char = '\u{200c}';
 const JOINER: char = '\u{200d}';
@@ -6,10 +6,11 @@ const AS_TEXT: char = '\u{fe0e}';
 const AS_EMOJI: char = '\u{fe0f}';
 const KEYCAP: char = '\u{20e3}';
 
-/// The most characters after one that [`shapes`] looks at.
+/// How many following characters [`affects_shaping`] may examine.
 pub(super) const LOOK_AHEAD: usize = 5;
 
-/// The flags of England, Scotland and Wales. Any other run of tags could hide a text.
+/// The flags of England, Scotland and Wales. Other sequences of Unicode tag characters are escaped, as they can hide
+/// text.
 const TAGGED_FLAGS: [&str; 3] = [
     "🏴\u{e0067}\u{e0062}\u{e0065}\u{e006e}\u{e0067}\u{e007f}",
     "🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}",
@@ -17,7 +18,7 @@ const TAGGED_FLAGS: [&str; 3] = [
 ];
 
 /// Whether an invisible character changes the look of its neighbours.
-pub(super) fn shapes(before: &str, character: char, after: &str) -> bool {
+pub(super) fn affects_shaping(before: &str, character: char, after: &str) -> bool {
     match character {
         NON_JOINER | JOINER if before.ends_with(is_spelled_with_joiners) => true,
         JOINER => {

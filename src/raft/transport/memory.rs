@@ -27,7 +27,7 @@ pub struct InFlight {
     pub number: MessageNumber,
     pub envelope: Envelope,
     pub sent: Tick,
-    /// When it arrives, unless it is held up: that is, `held` or `waiting`.
+    /// The tick at which the message arrives, unless it is `held` or `waiting`.
     pub due: Tick,
     /// The user has put a hold on its link.
     pub held: bool,
@@ -61,7 +61,7 @@ pub struct MemTransport {
 /// The due ticks and numbers of messages, sorted.
 type DueList = VecDeque<(Tick, MessageNumber)>;
 
-/// A message, or the gap that it left.
+/// A message in flight, or an empty slot if the message has been removed.
 #[derive(Clone, Debug)]
 struct Slot {
     number: MessageNumber,
@@ -74,7 +74,7 @@ struct Slot {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct SlotIndex(usize);
 
-/// A clone is made in order to continue the run, so it gets spare slots for this many replies.
+/// The spare capacity of a clone. A clone usually continues the run, and so soon has replies to add.
 const SPARE_SLOTS: usize = 4;
 
 impl Clone for MemTransport {
@@ -162,7 +162,7 @@ impl MemTransport {
         if self.due_list.is_none() { Some(SlotIndex(self.first)) } else { self.find_slot(number) }
     }
 
-    /// A message's slot. Numbers usually have no gaps, so the position is computed first, and searched for only if wrong.
+    /// Finds a message's slot. Numbers are usually consecutive, so this tries direct indexing before a binary search.
     pub(crate) fn find_slot(&self, number: MessageNumber) -> Option<SlotIndex> {
         let slots = self.active_slots();
         let first_number = slots.first()?.number;
@@ -205,7 +205,7 @@ impl MemTransport {
         }
     }
 
-    /// Finds the first message, and drops the empty slots if they are many.
+    /// Advances `first` to the first occupied slot, and drops the empty slots if there are too many.
     fn compact_slots(&mut self) {
         let empty_count = self.slots.len() - self.count;
         if empty_count > self.count.max(EMPTY_SLOTS_TOLERATED) {

@@ -27,9 +27,9 @@ pub enum Message {
     /// A leader sends entries, or a heartbeat.
     AppendEntries(AppendEntries),
     AppendEntriesReply(AppendEntriesReply),
-    /// A leader has its follower start an election at once, to hand over (diss. 3.10).
+    /// A leader tells a follower to start an election at once, to transfer leadership (diss. 3.10).
     TimeoutNow,
-    /// That follower's vote request, which even servers that hear the leader may grant (diss. 4.2.3).
+    /// A vote request after `TimeoutNow`. Even servers that still hear from the leader may grant it (diss. 4.2.3).
     RequestVoteInTransfer(RequestVote),
     /// A server asks who would vote for it, in the term after the envelope's (diss. 9.6).
     PreVote(PreVote),
@@ -177,7 +177,7 @@ impl MessageKind {
         }
     }
 
-    /// Whether such messages are sent all the time.
+    /// Whether even an idle cluster sends such messages constantly.
     pub fn is_routine(self) -> bool {
         matches!(self, Self::Heartbeat | Self::AppendReply)
     }

@@ -266,7 +266,7 @@ fn read_append(reader: &mut Reader<'_>) -> Result<AppendEntries, DecodeError> {
     Ok(AppendEntries { prev, leader_commit, entries })
 }
 
-/// Reads the entry that must follow index `prev_index`. The highest index is refused, so every entry has a next index.
+/// Reads the entry that must follow `prev_index`. Rejects index `u64::MAX`, so that every entry has a next index.
 fn read_entry_after<'a>(
     reader: &mut Reader<'a>,
     prev_index: Index,

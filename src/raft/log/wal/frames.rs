@@ -1,7 +1,7 @@
-//! Iterator over a WAL file's frames, from the first mark up to the first offset without a valid frame.
+//! Iterates over a WAL file's frames, from the header up to the first offset without a valid frame.
 //!
-//! Recovery and the tools that display a file both use it, so what is shown is what is read.
-//! [`crate::raft::log::wire`] decodes the payloads, and [`super::recovery`] judges whatever follows the last frame.
+//! Recovery and the tools that display a file share this iterator, so they see the same frames.
+//! [`crate::raft::log::wire`] decodes the payloads, and [`super::recovery`] examines any bytes after the last frame.
 
 use super::super::codec::{FRAME_HEAD_BYTES, frame_at};
 use super::super::wire::PAYLOAD_MIN;

@@ -34,7 +34,7 @@ pub use crate::raft::old_names::log_wal::*;
 
 /// The file header: "GRAN", then the version.
 pub const HEADER: [u8; 8] = *b"GRAN\x01\0\0\0";
-/// A mark and its frame, in bytes: what each save costs.
+/// The size of a save mark with its frame, in bytes. Every save has this overhead.
 pub const MARK_FRAME_BYTES: u64 = (FRAME_HEAD_BYTES + SAVE_MARK_BYTES) as u64;
 /// A hard state and its frame, in bytes.
 pub const HARD_STATE_FRAME_BYTES: u64 = (FRAME_HEAD_BYTES + HARD_STATE_BYTES) as u64;

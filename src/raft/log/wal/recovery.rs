@@ -25,14 +25,15 @@ const MAGIC_BYTES: usize = 4;
 pub enum Strictness {
     #[default]
     Strict,
-    /// A rule was off while the file was written, so a violation is only a finding, and the record is applied.
+    /// A Raft rule was switched off while the file was written. A violation is reported as a [`Finding`], and the
+    /// record is still applied.
     RaftRuleBroken,
 }
 
 /// The result of recovering a file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Recovery {
-    /// Its creation never completed. It holds nothing, and must be created again with a new salt.
+    /// The file's creation never completed. It holds no data, and must be created again with a new salt.
     NeverMade,
     Opened(Box<WalContents>),
 }
@@ -48,8 +49,8 @@ pub struct WalContents {
     pub length: u64,
     /// The length of the torn tail after `length`, which should be set aside; 0 if there is none, or only zeros.
     pub torn_bytes: u64,
-    /// The highest offset that any mark says was synced. What lies beyond is unproven: zeros there, or a file cut
-    /// short, can look like a torn write although it was synced.
+    /// The highest offset that a save mark records as synced. Beyond it, lost data cannot always be told from a torn
+    /// write, even if it was synced.
     pub proven: u64,
     /// Violations of Raft's rules, under [`Strictness::RaftRuleBroken`].
     pub findings: Vec<Finding>,
@@ -143,7 +144,7 @@ struct Tail<'a> {
 }
 
 impl Tail<'_> {
-    /// The length of the torn write that these bytes are; 0 if they are all zeros. Fails if no crash can explain them.
+    /// Returns the tail's length if it is a torn write, or 0 if it is all zeros. Fails if no crash can explain it.
     fn torn_bytes(&self, salt: u64) -> Result<u64, WalCorruption> {
         if is_zero(self.bytes) {
             return Ok(0);
@@ -158,7 +159,8 @@ impl Tail<'_> {
         Ok(self.bytes.len() as u64)
     }
 
-    /// The offset of the first valid mark in the tail that says that part of the tail was synced.
+    /// Searches the tail for a valid mark which proves that the tail's start was synced, and returns that mark's
+    /// offset.
     fn proof_of_sync(&self, salt: u64) -> Option<u64> {
         // A mark's body begins with its own offset.
         const BODY_OFFSET: usize = FRAME_HEAD_BYTES + PAYLOAD_MIN;
@@ -193,7 +195,7 @@ impl Tail<'_> {
         {
             return Some(CorruptionKind::BadChecksum);
         }
-        // The length in the head may be what is damaged, so try the one that the body implies.
+        // The frame's length field may itself be damaged, so try the length that the body implies.
         let implied_length = length_by_body(rest)?;
         if implied_length <= FRAME_PAYLOAD_MAX
             && crc32fast::hash(rest.get(..implied_length)?) == crc

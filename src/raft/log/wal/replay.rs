@@ -1,8 +1,8 @@
 //! WAL replay: applies each record to the term, the vote and the log, and checks that it is valid there.
 //!
-//! A record with a good checksum that fails a check is corruption. A few checks are Raft's own rules. If the caller says
-//! that a rule was off while the file was written, failing one of those is only a finding, and the record is applied.
-//! Frames and torn tails are handled in [`super::recovery`].
+//! A record that has a good checksum but fails a check is corruption. A few checks are Raft's own rules, such as that
+//! terms never decrease. Under [`Strictness::RaftRuleBroken`], failing one of those only yields a [`Finding`], and the
+//! record is applied. [`super::recovery`] handles frames and torn tails.
 
 use super::super::codec::DecodeError;
 use super::super::entry::{Entry, HardState};

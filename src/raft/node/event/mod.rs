@@ -32,7 +32,7 @@ pub use words::{Sentence, Wording};
 #[doc(hidden)]
 pub use crate::raft::old_names::node_event::*;
 
-/// An event, and the rule, if any, whose being off caused it.
+/// An event, with the disabled rule that caused it, if any.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Decision {
     pub event: Event,
@@ -464,8 +464,8 @@ impl Event {
         })
     }
 
-    /// The server and the entry that the event refers to: the sender of the message being handled, and the last entry of
-    /// a range. If one message causes several events, those that are only its consequences, such as a commit, name no sender.
+    /// The server and the log index that the event refers to: usually the sender of the message being handled, and the
+    /// last entry of a range. An indirect consequence of a message, such as a commit, has no server.
     pub fn mentions(&self) -> (Option<NodeId>, Option<Index>) {
         match *self {
             Self::VoteGranted { to: from, .. }

@@ -25,7 +25,7 @@ pub enum ChangeDenial {
     /// The previous change is not committed.
     #[strum(serialize = "change-pending")]
     Pending {
-        /// Its entry.
+        /// The index of that change.
         index: Index,
     },
     /// The leader has not committed an entry from its own term.
@@ -35,9 +35,9 @@ pub enum ChangeDenial {
     },
     /// A member cannot become a learner.
     IsMember { node: NodeId },
-    /// It is already a voter.
+    /// The server is already a voter.
     HasVote { node: NodeId },
-    /// It is not a member.
+    /// The server is not a member.
     NoMember { node: NodeId },
     /// No voter would be left.
     LastVoter { node: NodeId },
@@ -160,17 +160,17 @@ impl AppendDenial {
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum AckIgnoreReason {
-    /// It is from a lower term.
+    /// The reply is from a lower term.
     OldTerm,
-    /// It is from a higher term, and the rule to adopt that term is off.
+    /// The reply is from a higher term, and `newer-term-steps-down` is off.
     NewerTerm,
     /// The node does not lead.
     NotLeading,
-    /// It acknowledges nothing new.
+    /// The reply acknowledges nothing new.
     Known,
-    /// It rejects an earlier append: `nextIndex` has changed since, or the append was from an earlier term.
+    /// The reply rejects an outdated append: `nextIndex` has changed since, or the append was from an earlier term.
     Overtaken,
-    /// It is a rejection while a snapshot is in flight.
+    /// The reply is a rejection that arrived while a snapshot is in flight.
     Installing,
     /// Its sender is no longer a member.
     NoMember,
@@ -277,7 +277,7 @@ pub enum ReadHold {
     /// A majority's replies to a round of heartbeats.
     Round {
         round: u64,
-        /// The commit index when it began.
+        /// The commit index when the round began.
         #[serde(rename = "commit_index")]
         commit: Index,
     },
@@ -312,7 +312,7 @@ pub enum SnapshotCause {
         /// That term.
         mine: Term,
     },
-    /// The log already had every entry that the snapshot covers: only with a rule off.
+    /// The log already had every entry that the snapshot covers. This happens only with a rule off.
     Held,
 }
 
@@ -347,12 +347,12 @@ pub enum SnapshotIgnoreReason {
         /// The sender's term.
         theirs: Term,
     },
-    /// The node has already committed everything that it covers.
+    /// The node has already committed everything that the snapshot covers.
     Older {
         #[serde(rename = "commit_index")]
         commit: Index,
     },
-    /// The log has the last entry that it covers, and so all before it.
+    /// The log has the snapshot's last entry, and therefore all earlier ones.
     Held,
 }
 

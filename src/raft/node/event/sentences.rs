@@ -89,13 +89,14 @@ impl Event {
                 format!("{has} {} of {members} votes", votes.len()),
                 format!("{} voted for it in term {term}; it needs {needed}", nodes(votes)),
             ),
-            // The refusal may answer a request from an earlier term, and the same voter may have granted the current one.
+            // Describe only this reply. It may answer an old request, and the same voter may have granted the current
+            // one.
             Self::VoteWithheld { from, term } => sentence(
                 format!("get{s} a refusal from {from}"),
                 format!("{from}'s reply, sent in term {term}, grants no vote"),
             ),
             Self::VoteIgnored { from, term, why } => {
-                let verb = dismisses(why == VoteIgnoreReason::NotCampaigning, wording);
+                let verb = dismissal_verb(why == VoteIgnoreReason::NotCampaigning, wording);
                 sentence(format!("{verb} the vote reply"), why.clause(from, term, wording))
                     .and(&format!("from {from}"))
             }
@@ -187,7 +188,7 @@ impl Event {
                 format!("{peer} acknowledged {}; the value was {from}", up_to(to)),
             ),
             Self::AckIgnored { from, term, why } => {
-                // The wording is narrow, because the reply may still confirm a read or advance `nextIndex`.
+                // Avoid "ignores" where the reply may still confirm a read or advance `nextIndex`.
                 let what = match why {
                     AckIgnoreReason::Known => format!("keep{s} {its} matchIndex for {from}"),
                     AckIgnoreReason::Overtaken | AckIgnoreReason::Installing => {
@@ -195,7 +196,7 @@ impl Event {
                     }
                     _ => format!(
                         "{} {from}'s reply",
-                        dismisses(why == AckIgnoreReason::NotLeading, wording)
+                        dismissal_verb(why == AckIgnoreReason::NotLeading, wording)
                     ),
                 };
                 sentence(what, why.clause(from, term, wording))
@@ -279,7 +280,7 @@ impl Event {
                 format!("{from}'s reply grants no pre-vote for term {term}"),
             ),
             Self::PrevoteIgnored { from, term, why } => {
-                let verb = dismisses(why == PrevoteIgnoreReason::NotAsking, wording);
+                let verb = dismissal_verb(why == PrevoteIgnoreReason::NotAsking, wording);
                 sentence(format!("{verb} {from}'s pre-vote reply"), why.clause(from, term, wording))
             }
             Self::RequestIgnored { from, heard: contact, .. } => {
@@ -344,8 +345,8 @@ impl Event {
     }
 }
 
-/// The verb for a reply that is not used. It is "does not count" if the server's role is the reason, because the reply itself
-/// may have made the server step down.
-fn dismisses(is_due_to_role: bool, Wording { s, does, .. }: Wording) -> String {
+/// The verb for an unused reply. If the server's role is the reason, "ignores" could be false, because the reply's term
+/// may have just made the server step down. So that case uses "does not count".
+fn dismissal_verb(is_due_to_role: bool, Wording { s, does, .. }: Wording) -> String {
     if is_due_to_role { format!("{does} not count") } else { format!("ignore{s}") }
 }

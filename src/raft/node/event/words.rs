@@ -33,7 +33,7 @@ impl Sentence {
     }
 }
 
-/// Who caused an event that no server decided.
+/// Who caused an external event, such as a crash or a cut link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Actor {
     /// The user, or the play that the user has opened.
@@ -47,7 +47,7 @@ pub enum Actor {
 }
 
 impl Actor {
-    /// As the subject of a sentence.
+    /// The actor's name as the subject of a sentence.
     pub fn name(self) -> &'static str {
         match self {
             Self::Person => "you or the play",
@@ -73,9 +73,7 @@ pub struct Wording {
     pub has: &'static str,
     pub does: &'static str,
     pub actor: Actor,
-    /// What stands before the index of one entry.
     entry_prefix: &'static str,
-    /// What stands before a range of indexes.
     range_prefix: &'static str,
 }
 
@@ -149,7 +147,7 @@ pub fn nodes(set: NodeSet) -> String {
     if set.is_empty() { "nobody".to_owned() } else { set.listed() }
 }
 
-/// `2 copies (s1 s2)`: what a leader counts.
+/// Describes the servers that hold an entry: `2 copies (s1 s2)`.
 pub fn copies(holders: NodeSet) -> String {
     let copies = count(holders.len() as u64, "copy", "copies");
     if holders.is_empty() { copies } else { format!("{copies} ({})", nodes(holders)) }
@@ -255,7 +253,7 @@ pub(crate) fn log_difference(theirs: LogPosition, mine: LogPosition, wording: Wo
     format!("#{} {sign} #{}, {both} end in term {}", theirs.index, mine.index, mine.term)
 }
 
-/// How a leader knows that it still led when a read began: the other voters that replied to the round.
+/// Explains why a read is current, by naming the other voters that replied to its heartbeat round.
 pub(crate) fn read_proof_clause(replied: NodeSet, round: u64) -> String {
     if replied.is_empty() {
         return "it needs no other server for a majority, so it still leads".to_owned();

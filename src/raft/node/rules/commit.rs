@@ -10,10 +10,10 @@ use std::cmp::Ordering;
 #[doc(hidden)]
 pub use crate::raft::old_names::node_rules_commit::*;
 
-/// What a leader knows about the highest index that a quorum holds.
+/// The input of [`commit_by_counting`]: facts about the entry that a leader tries to commit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CountFacts {
-    /// The term of the entry there.
+    /// The entry's term.
     pub entry_term: Term,
     /// The leader's term.
     pub current: Term,
@@ -47,7 +47,7 @@ pub fn commit_after(rules: Rules, current: Index, proposed: Index) -> Option<Ind
     if proposed > current || moves_back { Some(proposed) } else { None }
 }
 
-/// Whether a new leader begins its term with a no-op (`new-leader-noop`, and the setting of that name).
+/// Whether a new leader begins its term with a no-op (`new-leader-noop`). `is_enabled` is the `noop` setting.
 pub fn begins_with_noop(rules: Rules, is_enabled: bool) -> bool {
     is_enabled && rules.is_on(RuleName::NewLeaderNoop)
 }
@@ -103,7 +103,7 @@ pub fn knows_what_is_committed(rules: Rules, commit_term: Term, current_term: Te
     commit_term == current_term || !rules.is_on(RuleName::ReadsAfterOwnCommit)
 }
 
-/// Whether a node in this role may answer a read from its own store at once (`reads-are-current`: it never may).
+/// Whether a node may answer a read from its own store at once. Only a leader with `reads-are-current` off may.
 pub fn may_read_locally(rules: Rules, role: Role) -> bool {
     role == Role::Leader && !rules.is_on(RuleName::ReadsAreCurrent)
 }

@@ -25,7 +25,7 @@ pub enum TermVerdict {
 /// The kinds of message that the check of terms treats differently.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TermCheckKind {
-    /// A request for a vote, or to start an election: an old one is always denied.
+    /// A vote request or `TimeoutNow`. One from a lower term is always denied.
     VoteRequest,
     VoteReply,
     /// A leader's append.
@@ -37,7 +37,8 @@ pub enum TermCheckKind {
     PreVoteReply,
 }
 
-/// The one check of terms (`newer-term-steps-down`, `stale-term-refused`, `votes-of-this-term`, `acks-of-this-term`).
+/// Decides how a message's term affects its handling (`newer-term-steps-down`, `stale-term-refused`,
+/// `votes-of-this-term`, `acks-of-this-term`).
 pub fn check_term(
     rules: Rules,
     kind: TermCheckKind,
@@ -62,7 +63,8 @@ pub fn check_term(
     if is_stale { TermVerdict::Stale } else { TermVerdict::Current }
 }
 
-/// The term that a campaign begins (`campaign-raises-term`). It is never 0, in which no vote may be requested.
+/// The term of a new election (`campaign-raises-term`). Even with the rule off it is never 0, which is not a valid
+/// term.
 pub fn campaign_term(rules: Rules, current: Term) -> Term {
     if rules.is_on(RuleName::CampaignRaisesTerm) || current == Term::ZERO {
         current.next()
@@ -71,22 +73,22 @@ pub fn campaign_term(rules: Rules, current: Term) -> Term {
     }
 }
 
-/// What a candidate's own vote is once it campaigns (`own-vote-is-a-vote`).
+/// The value of `votedFor` after a node starts an election (`own-vote-is-a-vote`).
 pub fn vote_of_candidate(rules: Rules, me: NodeId, old_vote: Option<NodeId>) -> Option<NodeId> {
     if rules.is_on(RuleName::OwnVoteIsAVote) { Some(me) } else { old_vote }
 }
 
-/// The vote of a term that has just begun (`vote-cleared-in-new-term`).
+/// The value of `votedFor` after a node enters a higher term (`vote-cleared-in-new-term`).
 pub fn vote_in_new_term(rules: Rules, old_vote: Option<NodeId>) -> Option<NodeId> {
     if rules.is_on(RuleName::VoteClearedInNewTerm) { None } else { old_vote }
 }
 
-/// The vote of a node that hears the leader of its own term (`vote-kept-in-term`).
+/// The value of `votedFor` after a node hears from the leader of its term (`vote-kept-in-term`).
 pub fn vote_under_leader(rules: Rules, vote: Option<NodeId>) -> Option<NodeId> {
     if rules.is_on(RuleName::VoteKeptInTerm) { vote } else { None }
 }
 
-/// What a voter of the candidate's term knows when it is asked.
+/// The input of [`grant_vote`], for a request from the voter's current term.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct VoteFacts {
     pub candidate: NodeId,
@@ -157,8 +159,8 @@ pub fn count_vote(
     Ok(votes)
 }
 
-/// Whether a node in this role follows another that leads the node's own term (`candidate-yields`; a leader never
-/// does, `leader-keeps-its-log`).
+/// Whether a node in this role becomes a follower on hearing from a leader of its own term. A candidate does
+/// (`candidate-yields`); a leader never does (`leader-keeps-its-log`).
 pub fn yields_to_leader(rules: Rules, role: Role) -> bool {
     match role {
         Role::Follower | Role::Learner => true,
@@ -216,7 +218,7 @@ pub fn hard_state_to_save(
         to_save.term = on_disk.term;
     }
     if !rules.is_on(RuleName::VoteSurvivesCrash) {
-        // The vote on disk stays, but only as long as the term there does.
+        // Never write a new vote. Keep the one on disk, unless the term changes.
         to_save.vote = if to_save.term == on_disk.term { on_disk.vote } else { None };
     }
     if to_save == on_disk || to_save.term == Term::ZERO {

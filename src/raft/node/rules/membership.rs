@@ -53,8 +53,8 @@ pub fn may_ask(rules: Rules, members: Members, from: NodeId) -> bool {
     rules.is_on(RuleName::AnyoneMayAsk) || members.voters.contains(from)
 }
 
-/// Whether a server may start an election. A removed server may until it knows that its removal is committed
-/// (`removed-until-committed`), because it can be the only one whose log can win.
+/// Whether a server may start an election. A removed server still may, until it knows that its removal is committed
+/// (`removed-until-committed`), because no other server's log may be up-to-date enough to win.
 pub fn may_campaign(
     rules: Rules,
     me: NodeId,

@@ -166,21 +166,21 @@ impl Serialize for RuleName {
     }
 }
 
-/// Which rules are on, whether a leader pipelines, and which release's [`Behaviour`] a server has: later releases have
-/// corrected some decisions. The rules of a simulated cluster's setup also name its preset leader.
+/// Selects the variant of Raft that a node runs: which rules are on, whether a leader pipelines, and which release's
+/// [`Behaviour`] applies. In a simulated cluster's setup, it also carries the preset leader.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules {
     /// One bit for each rule that is off, at the rule's position in [`RULES`].
     off_bits: u64,
     behaviour: Behaviour,
     is_pipelining: bool,
-    /// The number of the server that a simulated cluster begins with as its leader, or 0. It is here because `Setup` and
-    /// `Preset` are frozen. No node reads it.
+    /// The id of a simulated cluster's initial leader, or 0 for none. No node reads it. It is stored here because a new
+    /// field in `Setup` or `Preset` would break the public API.
     preset_leader: u8,
 }
 
 impl Rules {
-    /// All of them, with pipelining and the latest behaviour.
+    /// All rules on, with pipelining and the latest behaviour.
     pub const ALL: Self =
         Self { off_bits: 0, behaviour: Behaviour::LATEST, is_pipelining: true, preset_leader: 0 };
 
@@ -194,7 +194,7 @@ impl Rules {
         self.behaviour
     }
 
-    /// The same rules, followed as an earlier release did, or as this one does.
+    /// The same rules with a different [`Behaviour`], for example to replay a run from an earlier release.
     #[must_use]
     pub fn with_behaviour(self, behaviour: Behaviour) -> Self {
         Self { behaviour, ..self }
@@ -250,7 +250,8 @@ impl Rules {
         })
     }
 
-    /// Runs `decide` under these rules. Also returns the rule, if any, that is off and would have decided otherwise.
+    /// Runs `decide` under these rules. Also returns the first disabled rule that would change the verdict if it were
+    /// on.
     #[inline(always)]
     pub fn judge<V: PartialEq>(self, decide: impl Fn(Self) -> V) -> (V, Option<RuleName>) {
         // Usually all rules are on. Passing a literal 0 instead of `self` lets the compiler drop the tests of single rules.

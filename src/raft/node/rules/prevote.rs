@@ -28,7 +28,7 @@ pub struct PrevoteFacts {
     pub term: Term,
     /// The server's own term.
     pub current: Term,
-    /// The leader that it hears.
+    /// The leader that the server has recently heard from, if any.
     pub heard: Option<LeaderContact>,
     /// The end of the server's own log.
     pub mine: LogPosition,
@@ -36,7 +36,8 @@ pub struct PrevoteFacts {
     pub theirs: LogPosition,
 }
 
-/// Whether a node asks who would vote for it before it begins a term (`ask-before-campaigning`, and the setting).
+/// Whether a node holds a pre-vote before an election (`ask-before-campaigning`). `is_enabled` is the `prevote`
+/// setting.
 pub fn asks_first(rules: Rules, is_enabled: bool) -> bool {
     is_enabled && rules.is_on(RuleName::AskBeforeCampaigning)
 }

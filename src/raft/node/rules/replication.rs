@@ -48,7 +48,7 @@ pub struct Splice {
     pub cut_from: Option<Index>,
     /// Write the arriving entries from here on; `None`: nothing is written.
     pub write_from: Option<Index>,
-    /// Restore the old entries that followed the written ones: only with a rule off.
+    /// Whether to restore the old entries beyond the written ones. Set only with `conflict-removes-suffix` off.
     pub keep_tail: bool,
 }
 
@@ -98,14 +98,15 @@ pub struct AppendRejection {
     pub prev: Index,
     /// The follower's term there; 0 where its log is too short.
     pub conflict_term: Term,
-    /// Where the follower's run of that term begins; its last index + 1 where its log is too short.
+    /// The follower's first index with `conflict_term`, or its last index + 1 if its log is too short.
     pub conflict_first: Index,
 }
 
 /// The `nextIndex` to try after a rejection (`next-backs-off`); it is lower than the one that failed.
 ///
-/// It stays above `match_index`, unless an acknowledged entry is what was rejected. Then either the rejection is late or the
-/// follower has lost its disk. Going back one more index tells which: a follower that has kept its log accepts there.
+/// The result stays above `match_index`, unless the follower rejected an entry that it had acknowledged. Then either
+/// the rejection is stale or the follower has lost its disk. Going back one more index tells which, because a follower
+/// with an intact log accepts that append.
 pub fn back_off(
     rules: Rules,
     backtrack: Backtrack,
@@ -133,13 +134,13 @@ pub fn back_off(
     hinted_next.min(highest_next).max(lowest_next)
 }
 
-/// What a new leader presumes a follower to hold (`match-starts-unknown`).
+/// The initial `matchIndex` of each follower under a new leader (`match-starts-unknown`).
 pub fn match_at_election(rules: Rules, last: Index) -> Index {
     if rules.is_on(RuleName::MatchStartsUnknown) { Index::ZERO } else { last }
 }
 
-/// Whether a leader believes a rejection at or below `matchIndex`. With `match-starts-unknown` off it does not: it trusts
-/// the `matchIndex` that it assumed at its election as much as an acknowledged one.
+/// Whether a leader acts on a rejection at or below `matchIndex`. With `match-starts-unknown` off, the leader ignores
+/// such rejections, so its wrong initial `matchIndex` is never corrected.
 pub fn may_doubt(rules: Rules) -> bool {
     rules.is_on(RuleName::MatchStartsUnknown)
 }

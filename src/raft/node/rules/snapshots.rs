@@ -14,20 +14,20 @@ pub struct SnapshotFacts {
     pub last: LogPosition,
     /// How far the follower knows the log to be committed.
     pub commit: Index,
-    /// The term of its own entry there, if it has one.
+    /// The term of the follower's entry at `last.index`, if it has one.
     pub term_there: Option<Term>,
 }
 
 /// What a follower does with a snapshot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SnapshotVerdict {
-    /// Nothing: it has already committed everything that the snapshot covers.
+    /// Ignore the snapshot: the follower has already committed everything that it covers.
     Older,
-    /// It keeps its log, which has the snapshot's last entry, and commits up to there.
+    /// Keep the log, which has the snapshot's last entry, and commit up to that entry.
     Held,
-    /// Log and store are replaced.
+    /// Replace the log and the store.
     Install {
-        /// Entries after the snapshot stay: only with a rule off.
+        /// Whether to keep the entries after the snapshot. Set only with `snapshot-replaces-conflict` off.
         keeps_rest: bool,
     },
 }
@@ -48,7 +48,8 @@ pub fn receive(rules: Rules, facts: SnapshotFacts) -> SnapshotVerdict {
     }
 }
 
-/// Which members a snapshot contains: those at its last entry, or only those before the log (`snapshot-keeps-members`).
+/// The members to store in a snapshot: those as of its last entry. With `snapshot-keeps-members` off, the log's
+/// membership changes are ignored.
 pub fn members(rules: Rules, at_last_entry: Members, before_log: Members) -> Members {
     let has_no_initial_members = before_log.voters.is_empty();
     if rules.is_on(RuleName::SnapshotKeepsMembers) || has_no_initial_members {

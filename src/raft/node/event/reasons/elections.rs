@@ -19,7 +19,7 @@ pub enum CampaignCause {
     },
     /// A user or a play made the timer run out.
     Asked,
-    /// The leader hands over to it.
+    /// The leader is transferring leadership to this node.
     Transfer { from: NodeId },
     /// A majority granted its pre-vote.
     Prevote {
@@ -41,7 +41,7 @@ impl CampaignCause {
                 format!("{its} election timer{plural} ran out after {after} without a leader")
             }
             Self::Asked => format!("{} made {its} election timer{plural} run out", actor.name()),
-            // The request may be late, and the transfer over by now.
+            // Use the past tense: the request may have been delayed until after the transfer ended.
             Self::Transfer { from } => format!("{from} has told it to take over"),
             Self::Prevote { votes, needed } => {
                 format!("{} would vote for it, and it needs {needed}", nodes(votes))
@@ -61,7 +61,7 @@ pub enum CampaignDenial {
     StaleTerm { from: NodeId, theirs: Term },
     /// It is a learner.
     Learner,
-    /// Its log does not name it as a member: it was removed, or has yet to receive the entry that adds it.
+    /// The node is not in its own configuration: it was removed, or has not yet received the entry that adds it.
     Removed,
     /// It knows no members yet.
     New,
@@ -160,15 +160,15 @@ impl VoteDenial {
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum VoteIgnoreReason {
-    /// It is from a lower term.
+    /// The reply is from a lower term.
     OldTerm,
-    /// It is from a higher term, and the rule to adopt that term is off.
+    /// The reply is from a higher term, and `newer-term-steps-down` is off.
     NewerTerm,
     /// The node is neither a candidate nor a leader.
     NotCampaigning,
     /// This voter has been counted.
     Repeated,
-    /// Its sender has no vote.
+    /// The sender is not a voter.
     NoVote,
 }
 
@@ -196,9 +196,9 @@ impl VoteIgnoreReason {
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum PrevoteDenial {
-    /// It is in that term already, or in a later one.
+    /// The server is already in the proposed term, or in a higher one.
     OldTerm { mine: Term },
-    /// It hears a leader.
+    /// The server has recently heard from a leader.
     HearsLeader(LeaderContact),
     /// The pre-candidate's log is behind.
     LogBehind {
@@ -256,15 +256,15 @@ pub enum PrevoteIgnoreReason {
     NotAsking,
     /// This server has been counted.
     Repeated,
-    /// It is about a different term from the one that the node is asking about now.
+    /// The reply is for a different term from the one that the node now proposes.
     OtherTerm {
         /// The term that the node is asking about now.
         #[serde(rename = "current")]
         asks: Term,
     },
-    /// It is from a higher term, and the rule to adopt that term is off.
+    /// The reply is from a higher term, and `newer-term-steps-down` is off.
     NewerTerm,
-    /// Its sender has no vote.
+    /// The sender is not a voter.
     NoVote,
 }
 
