@@ -6,10 +6,11 @@ use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::{Config, LogPosition, RaftLog};
 use crate::raft::node::event::Event;
 use crate::raft::node::event::words::{Sentence, Wording};
-use crate::raft::node::{Effects, ProposeError, RaftNode, RuleName, Rules, Tally};
+use crate::raft::node::{Digest, Effects, ProposeError, RaftNode, RuleName, Rules, Tally};
 use crate::raft::server::{Host, Outcome, RequestId, Server};
 use crate::raft::state::Store;
 use crate::raft::state::store::SessionEntry;
+use std::hash::Hash;
 
 pub mod hash {
     pub use crate::raft::hash::CachedHash as KeptHash;
@@ -198,6 +199,17 @@ impl RaftNode {
     #[deprecated = "`members` knows the learners too"]
     pub fn config(&self) -> Config {
         Config { voters: self.members().voters }
+    }
+}
+
+#[doc(hidden)]
+impl Digest {
+    pub fn take(&mut self, value: impl Hash) {
+        self.write(value);
+    }
+
+    pub fn number(&self, rename: impl Fn(NodeId) -> u64) -> u64 {
+        self.finish_with(rename)
     }
 }
 

@@ -54,7 +54,7 @@ impl Digest {
     }
 
     /// Hashes a value that contains no server id.
-    pub fn take(&mut self, value: impl Hash) {
+    pub fn write(&mut self, value: impl Hash) {
         value.hash(&mut self.hasher);
     }
 
@@ -73,17 +73,17 @@ impl Digest {
             value.hash(&mut hasher);
             (node, hasher.finish())
         }));
-        self.take(self.mentions.len() - old_count);
+        self.write(self.mentions.len() - old_count);
     }
 
     /// Hashes a term and a vote.
     pub fn hard_state(&mut self, HardState { term, vote }: HardState) {
-        self.take(term);
+        self.write(term);
         self.nodes(vote);
     }
 
     /// The resulting hash, with each server id mapped through `rename`.
-    pub fn number(&self, rename: impl Fn(NodeId) -> u64) -> u64 {
+    pub fn finish_with(&self, rename: impl Fn(NodeId) -> u64) -> u64 {
         // A sum, so that the order of the servers does not matter.
         let mut sum = self.hasher.finish();
         for &(node, hash) in &self.mentions {
@@ -119,9 +119,9 @@ impl RaftNode {
             recent_peers,
             saves,
         } = self;
-        digest.take((log, grant_count, commit_index, applied_index, self.role()));
+        digest.write((log, grant_count, commit_index, applied_index, self.role()));
         if let Some(snapshot) = snapshot {
-            digest.take(snapshot);
+            digest.write(snapshot);
         }
         digest.hard_state(*hard_state);
         digest.nodes(*leader);
@@ -139,7 +139,7 @@ impl RaftNode {
             && !rules.is_pipelining()
         {
             let Candidacy { refusals, waiting_ticks, must_override_leader } = candidacy;
-            digest.take((waiting_ticks, must_override_leader));
+            digest.write((waiting_ticks, must_override_leader));
             digest.nodes(refusals.iter());
         }
         if settings.prevote || settings.checkquorum {
@@ -147,11 +147,11 @@ impl RaftNode {
             let leader_heard_ago = self
                 .hears_leader()
                 .map(|contact| if digest.clocks_run() { contact.ago } else { 0 });
-            digest.take(leader_heard_ago);
+            digest.write(leader_heard_ago);
         }
         saves.digest(digest);
         if digest.clocks_run() {
-            digest.take((timer, forced_timeout));
+            digest.write((timer, forced_timeout));
         }
         // Recent peers matter only if `alive-or-not` is off, or may be switched off, or a learner may be promoted.
         let may_promote = self.is_leading() && !self.members().learners.is_empty();
@@ -166,9 +166,9 @@ impl RaftNode {
         digest.each(progress.iter());
         digest.nodes(transfer.map(|transfer| transfer.to));
         if let Some(reads) = reads {
-            digest.take((reads.round, reads.waiting.len()));
+            digest.write((reads.round, reads.waiting.len()));
             for read in &reads.waiting {
-                digest.take(read.map(|started_read| started_read.round));
+                digest.write(read.map(|started_read| started_read.round));
             }
             digest.each(reads.answered.iter());
         }
@@ -187,7 +187,7 @@ impl RaftNode {
         }
         if clocks_run {
             if self.rules.is_pipelining() {
-                digest.take(silent_ticks);
+                digest.write(silent_ticks);
             } else {
                 digest.each(
                     progress
@@ -195,7 +195,7 @@ impl RaftNode {
                         .map(|(node, progress)| (node, progress.retries.ticks_since_send())),
                 );
             }
-            digest.take(transfer.map(|transfer| transfer.left));
+            digest.write(transfer.map(|transfer| transfer.left));
             if self.settings.checkquorum {
                 let follower_silences = progress
                     .iter()
@@ -212,7 +212,7 @@ impl RaftNode {
             SendAfter::AtOnce => None,
             SendAfter::InTurn(save) => Some(save.map(|save| self.saves.age(save))),
         };
-        digest.take((term, message, save_age));
+        digest.write((term, message, save_age));
         digest.nodes([*to]);
     }
 }

@@ -38,6 +38,6 @@ impl RecentPeers {
         let Self { current, previous, ticks } = self;
         digest.nodes(current.iter());
         digest.nodes(previous.iter());
-        digest.take(ticks);
+        digest.write(ticks);
     }
 }

@@ -164,11 +164,11 @@ impl Saves {
             durable,
             durable_index,
         } = self;
-        digest.take((durable_index, pending.len()));
+        digest.write((durable_index, pending.len()));
         digest.hard_state(*written);
         digest.hard_state(*durable);
         for PendingSave { number, hard_state, last_index } in pending {
-            digest.take((self.age(*number), hard_state.is_some(), last_index));
+            digest.write((self.age(*number), hard_state.is_some(), last_index));
             digest.hard_state(hard_state.unwrap_or_default());
         }
     }

@@ -108,20 +108,20 @@ impl Server {
         let Self { node, store, waiting, transfers, reads, outbox, synced: _, payload_buffer: _ } =
             self;
         node.digest(digest);
-        digest.take((store.hash(), waiting.len(), outbox.len()));
+        digest.write((store.hash(), waiting.len(), outbox.len()));
         for WaitingRequest { index, term, request: _ } in waiting {
-            digest.take((index, term));
+            digest.write((index, term));
         }
         for (_, target) in transfers {
             digest.nodes([*target]);
             let ticks_left = if digest.clocks_run() { node.successor_ticks_left() } else { None };
-            digest.take(ticks_left);
+            digest.write(ticks_left);
         }
         for (_, key) in reads {
-            digest.take(key);
+            digest.write(key);
         }
         for (client, session) in store.sessions() {
-            digest.take((client, session.number));
+            digest.write((client, session.number));
         }
         for outgoing in outbox {
             node.digest_outgoing(outgoing, digest);
