@@ -4,7 +4,7 @@
 
 use thiserror::Error;
 
-/// Bytes of a frame before its payload: length u32, CRC-32 of the payload u32.
+/// Bytes of a frame before its payload: length u32, CRC-32 (IEEE) of the payload u32.
 pub const FRAME_HEAD_BYTES: usize = 8;
 /// The longest payload of a frame, in bytes.
 pub const FRAME_PAYLOAD_MAX: usize = 16 << 20;
@@ -195,7 +195,7 @@ impl<'a> Writer<'a> {
         let length = u32::try_from(payload.len()).expect("a payload is far shorter than 4 GiB");
         let (length_field, crc_field) = head.split_at_mut(size_of::<u32>());
         length_field.copy_from_slice(&length.to_le_bytes());
-        crc_field.copy_from_slice(&frame_crc(payload).to_le_bytes());
+        crc_field.copy_from_slice(&crc32fast::hash(payload).to_le_bytes());
     }
 }
 
@@ -207,12 +207,7 @@ pub fn frame_at(bytes: &[u8], offset: usize, length_min: usize) -> Option<&[u8]>
         return None;
     }
     let payload = rest.get(..length)?;
-    if frame_crc(payload) == crc { Some(payload) } else { None }
-}
-
-/// The checksum of a frame's payload: CRC-32 (IEEE).
-fn frame_crc(payload: &[u8]) -> u32 {
-    crc32fast::hash(payload)
+    if crc32fast::hash(payload) == crc { Some(payload) } else { None }
 }
 
 /// The unverified length and checksum of the frame at `offset`, and all bytes after them; `None` if the head is
@@ -231,7 +226,7 @@ pub fn make_checksum_right(bytes: &mut [u8], offset: usize, length_min: usize) -
     if !(length_min..=FRAME_PAYLOAD_MAX).contains(&length) {
         return None;
     }
-    let crc = frame_crc(rest.get(..length)?);
+    let crc = crc32fast::hash(rest.get(..length)?);
     let payload_start = offset + FRAME_HEAD_BYTES;
     bytes[payload_start - size_of::<u32>()..payload_start].copy_from_slice(&crc.to_le_bytes());
     Some(payload_start + length)

@@ -91,17 +91,8 @@ pub fn read_on(
         replay.apply(rest_offset + frame.at, frame.payload)?;
     }
     let tail = Tail { bytes: &rest[frames.at()..], offset: rest_offset + frames.at() as u64 };
-    let torn_bytes = tail.torn_bytes(replay.salt)?;
-    Ok(WalContents {
-        hard_state: replay.hard_state,
-        log: replay.log,
-        salt: replay.salt,
-        length: tail.offset,
-        torn_bytes,
-        proven: replay.synced,
-        findings: replay.findings,
-        snapshot: replay.snapshot,
-    })
+    let torn_bytes = tail.torn_bytes(replay.contents.salt)?;
+    Ok(WalContents { length: tail.offset, torn_bytes, ..replay.contents })
 }
 
 /// Whether the one write that creates a file was torn: cut short in the header or in the first mark, or left as zeros.

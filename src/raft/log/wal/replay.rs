@@ -6,7 +6,7 @@
 
 use super::super::codec::DecodeError;
 use super::super::entry::{Entry, HardState};
-use super::super::raft_log::{LogPosition, RaftLog};
+use super::super::raft_log::LogPosition;
 use super::super::wire::{SaveMark, SnapshotPoint, WalRecord, decode_record};
 use super::recovery::{Strictness, WalContents};
 use crate::raft::ids::{Index, NodeId, TERM_MAX, Term};
@@ -136,34 +136,17 @@ pub struct Finding {
 /// The state built from the records so far.
 #[derive(Debug)]
 pub(super) struct WalReplay {
-    pub(super) hard_state: HardState,
-    pub(super) log: RaftLog,
-    /// A cache of `log.last()`.
+    /// Replay leaves `length` and `torn_bytes` for the caller to update.
+    pub(super) contents: WalContents,
+    /// A cache of `contents.log.last()`.
     last: LogPosition,
-    pub(super) salt: u64,
-    /// The synced offset in the last mark, which is the highest so far.
-    pub(super) synced: u64,
     strictness: Strictness,
-    pub(super) findings: Vec<Finding>,
-    /// The offset and content of the last snapshot record.
-    pub(super) snapshot: Option<(u64, SnapshotPoint)>,
 }
 
 impl WalReplay {
     /// Continues from an earlier recovery.
     pub(super) fn after(before: WalContents, strictness: Strictness) -> Self {
-        let WalContents {
-            hard_state,
-            log,
-            salt,
-            length: _,
-            torn_bytes: _,
-            proven: synced,
-            findings,
-            snapshot,
-        } = before;
-        let last = log.last();
-        Self { hard_state, log, last, salt, synced, strictness, findings, snapshot }
+        Self { last: before.log.last(), contents: before, strictness }
     }
 
     /// Applies the record whose frame is at `offset`.
@@ -190,30 +173,31 @@ impl WalReplay {
         if term == Term::ZERO {
             return Err(CorruptionKind::EntryOfTermZero);
         }
-        if index <= self.log.base().index {
-            return Err(CorruptionKind::EntryInSnapshot { index, last: self.log.base().index });
+        let snapshot_index = self.contents.log.base().index;
+        if index <= snapshot_index {
+            return Err(CorruptionKind::EntryInSnapshot { index, last: snapshot_index });
         }
         // The file is append-only: an entry at an index that the log has replaces that entry and all after it.
         if index <= last {
-            self.log.truncate_from(index);
-            self.last = self.log.last();
+            self.contents.log.truncate_from(index);
+            self.last = self.contents.log.last();
         }
         let position = LogPosition { index, term };
         if term < self.last.term {
             let before = self.last.term;
             self.report_breach(offset, Breach::EntryTermFell { entry: position, before })?;
         }
-        if term > self.hard_state.term {
-            let current = self.hard_state.term;
+        if term > self.contents.hard_state.term {
+            let current = self.contents.hard_state.term;
             self.report_breach(offset, Breach::EntryAboveTerm { entry: position, current })?;
         }
-        self.log.append(term, payload.as_bytes());
+        self.contents.log.append(term, payload.as_bytes());
         self.last = position;
         Ok(())
     }
 
     fn apply_hard_state(&mut self, offset: u64, new: HardState) -> Result<(), CorruptionKind> {
-        let old = self.hard_state;
+        let old = self.contents.hard_state;
         if new.term == Term::ZERO {
             return Err(CorruptionKind::HardStateOfTermZero);
         }
@@ -229,14 +213,14 @@ impl WalReplay {
         {
             self.report_breach(offset, Breach::VoteChanged { term: new.term, from, to: new.vote })?;
         }
-        self.hard_state = new;
+        self.contents.hard_state = new;
         Ok(())
     }
 
     fn apply_snapshot(&mut self, offset: u64, point: SnapshotPoint) -> Result<(), CorruptionKind> {
-        let old_base = self.log.base();
+        let old_base = self.contents.log.base();
         let new_base = point.last;
-        let current = self.hard_state.term;
+        let current = self.contents.hard_state.term;
         if new_base.index == Index::ZERO || new_base.term == Term::ZERO {
             return Err(CorruptionKind::SnapshotOfNothing);
         }
@@ -246,9 +230,9 @@ impl WalReplay {
         if new_base.term > current {
             self.report_breach(offset, Breach::EntryAboveTerm { entry: new_base, current })?;
         }
-        self.log.compact_through(new_base);
-        self.last = self.log.last();
-        self.snapshot = Some((offset, point));
+        self.contents.log.compact_through(new_base);
+        self.last = self.contents.log.last();
+        self.contents.snapshot = Some((offset, point));
         Ok(())
     }
 
@@ -257,17 +241,17 @@ impl WalReplay {
         if own_offset != offset {
             return Err(CorruptionKind::MarkElsewhere { own_offset });
         }
-        if mark.salt != self.salt {
+        if mark.salt != self.contents.salt {
             return Err(CorruptionKind::MarkOfAnotherFile);
         }
         if synced > own_offset {
             return Err(CorruptionKind::MarkSyncedAhead { synced });
         }
-        if synced < self.synced {
-            let before = self.synced;
+        if synced < self.contents.proven {
+            let before = self.contents.proven;
             return Err(CorruptionKind::MarkSyncedFell { synced, before });
         }
-        self.synced = synced;
+        self.contents.proven = synced;
         Ok(())
     }
 
@@ -276,7 +260,7 @@ impl WalReplay {
         match self.strictness {
             Strictness::Strict => Err(CorruptionKind::Raft(breach)),
             Strictness::RaftRuleBroken => {
-                self.findings.push(Finding { at: offset, breach });
+                self.contents.findings.push(Finding { at: offset, breach });
                 Ok(())
             }
         }
