@@ -90,14 +90,8 @@ impl MemDisk {
 
     /// A disk with this state in one synced save. No entry's term may be higher than that of the hard state.
     pub fn preset(rng: SeededRng, hard_state: HardState, log: &RaftLog) -> Self {
-        let mut disk = Self::new(rng);
-        disk.append(&Save {
-            hard_state: Some(hard_state),
-            entries: all_entries(log),
-            snapshot: None,
-        });
-        disk.synced = disk.written;
-        disk
+        let state = Recovered { hard_state, log: log.clone(), ..Recovered::default() };
+        Self::from_recovered(rng, &state)
     }
 
     /// Like [`Self::preset`], with everything recovered from another disk, including its snapshot.
@@ -105,7 +99,7 @@ impl MemDisk {
         let mut disk = Self::new(rng);
         disk.append(&Save {
             hard_state: Some(recovered.hard_state),
-            entries: all_entries(&recovered.log),
+            entries: recovered.log.slice(recovered.log.first_index(), u64::MAX, usize::MAX),
             snapshot: recovered.snapshot.clone(),
         });
         disk.synced = disk.written;
@@ -274,17 +268,15 @@ impl MemDisk {
         if recovered.is_none() && self.rewrites_torn_files && self.flaw.is_none() {
             recovered = self.peek().ok();
         }
-        let Some(Recovered { hard_state, log, snapshot, .. }) = recovered else {
+        let Some(recovered) = recovered else {
             return;
         };
-        let mut disk = Self::new(self.rng.clone());
-        disk.append(&Save { hard_state: Some(hard_state), entries: all_entries(&log), snapshot });
+        let mut disk = Self::from_recovered(self.rng.clone(), &recovered);
         // End with an empty save. Its mark proves that the rest was synced, so damage is not mistaken for a torn write.
         disk.open_run.push(None, &Entries::NONE, disk.written);
         disk.written = disk.open_run.end();
         if disk.written <= self.written / 2 {
             disk.synced = disk.written;
-            disk.has_new_snapshot = false;
             *self = disk;
         }
     }
@@ -365,13 +357,13 @@ impl MemDisk {
     /// Appends a save as a piece of its own, which shares the memory of its entries.
     fn append_shared(&mut self, save: &Save, hard_state: Option<HardState>) {
         self.seal();
-        self.pieces.extend(DiskPiece::from_save(PlacedSave {
+        self.pieces.extend(DiskPiece::from_saves(&[PlacedSave {
             offset: self.written,
             synced: self.synced,
             hard_state,
             snapshot: save.snapshot.clone(),
             entries: save.entries.clone(),
-        }));
+        }]));
         self.written = self.pieces.last().map_or(self.written, DiskPiece::end);
         self.open_run = OpenRun::starting_at(self.written);
     }
@@ -393,7 +385,7 @@ impl MemDisk {
         }
         let new_run = self.open_run.successor();
         let old_run = std::mem::replace(&mut self.open_run, new_run);
-        self.pieces.extend(old_run.seal());
+        self.pieces.push(old_run.seal());
     }
 
     /// Shortens the file to `length`, which must not exceed its current length.
@@ -462,8 +454,4 @@ impl Storage for MemDisk {
         self.is_damaged = false;
         Ok(recovered)
     }
-}
-
-fn all_entries(log: &RaftLog) -> Entries {
-    log.slice(log.first_index(), u64::MAX, usize::MAX)
 }

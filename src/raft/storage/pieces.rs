@@ -9,8 +9,7 @@ use crate::raft::capacity::trim;
 use crate::raft::ids::Index;
 use crate::raft::log::codec::{FRAME_HEAD_BYTES, frame_head_at};
 use crate::raft::log::wal::{
-    ENTRY_EXTRA_BYTES, HARD_STATE_FRAME_BYTES, HEADER, MARK_FRAME_BYTES,
-    SNAPSHOT_POINT_FRAME_BYTES, put_frame, put_save_behind, save_bytes,
+    ENTRY_EXTRA_BYTES, HEADER, SNAPSHOT_POINT_FRAME_BYTES, put_frame, put_save_behind, save_bytes,
 };
 use crate::raft::log::wire::{CONTROL, PAYLOAD_MIN, PLACE_BYTES, SaveMark, WalRecord};
 use crate::raft::log::{Chunk, Entries, HardState, RaftLog};
@@ -104,10 +103,6 @@ pub(super) enum RecordSearch {
 }
 
 impl PlacedSave {
-    fn len(&self) -> u64 {
-        self.len_with(&self.entries)
-    }
-
     /// The save's encoded length if it held only `entries`.
     fn len_with(&self, entries: &Entries) -> u64 {
         let snapshot_bytes = if self.snapshot.is_some() { SNAPSHOT_POINT_FRAME_BYTES } else { 0 };
@@ -116,7 +111,7 @@ impl PlacedSave {
     }
 
     fn end(&self) -> u64 {
-        self.offset + self.len()
+        self.offset + self.len_with(&self.entries)
     }
 
     fn encode(&self, salt: u64) -> Vec<u8> {
@@ -218,23 +213,20 @@ impl SaveRun {
 
     /// Encodes the run. Avoids [`Self::saves`], which would be slow for the long files that recovery reads.
     fn render(&self, salt: u64, out: &mut Vec<u8>) {
-        let mut offset = self.offset;
+        let start = out.len();
         let mut entries = self.entries.iter();
         for SaveShape { hard_state, entry_count, unsynced_bytes } in self.shapes.iter() {
+            let offset = self.offset + (out.len() - start) as u64;
             let mark = SaveMark { own_offset: offset, synced: offset - unsynced_bytes, salt };
             put_frame(out, &WalRecord::SaveMark(mark));
-            offset += MARK_FRAME_BYTES;
             if let Some(hard_state) = hard_state {
                 put_frame(out, &WalRecord::HardState(hard_state));
-                offset += HARD_STATE_FRAME_BYTES;
             }
             if let Some(snapshot) = &self.snapshot {
                 put_frame(out, &WalRecord::Snapshot(snapshot.point()));
-                offset += SNAPSHOT_POINT_FRAME_BYTES;
             }
             for entry in entries.by_ref().take(entry_count) {
                 put_frame(out, &WalRecord::Entry(entry));
-                offset += ENTRY_EXTRA_BYTES + entry.payload.as_bytes().len() as u64;
             }
         }
     }
@@ -301,23 +293,20 @@ impl OpenRun {
 
     /// A sealed copy; `None` if it is empty.
     pub(super) fn as_piece(&self) -> Option<DiskPiece> {
-        if self.is_empty() { None } else { self.clone().seal() }
+        if self.is_empty() { None } else { Some(self.clone().seal()) }
     }
 
-    /// Turns the run into a piece of the file; `None` if it is empty.
-    pub(super) fn seal(mut self) -> Option<DiskPiece> {
-        if self.is_empty() {
-            return None;
-        }
+    /// Turns the run, which must not be empty, into a piece of the file.
+    pub(super) fn seal(mut self) -> DiskPiece {
         self.chunk.shrink();
         self.shapes.shrink();
-        Some(DiskPiece::Saves(Arc::new(SaveRun {
+        DiskPiece::Saves(Arc::new(SaveRun {
             offset: self.offset,
             end: self.end,
             entries: Entries::whole(self.chunk),
             shapes: self.shapes,
             snapshot: None,
-        })))
+        }))
     }
 }
 
@@ -327,14 +316,10 @@ impl DiskPiece {
         Self::Raw { offset, bytes }
     }
 
-    fn from_saves(saves: &[PlacedSave]) -> Option<Self> {
+    /// Builds a piece that shares the memory of the saves' entries; `None` if there are no saves.
+    pub(super) fn from_saves(saves: &[PlacedSave]) -> Option<Self> {
         let run = SaveRun::from_saves(saves)?;
         Some(Self::Saves(Arc::new(run)))
-    }
-
-    /// The piece of one save, whose entries' memory it shares.
-    pub(super) fn from_save(save: PlacedSave) -> Option<Self> {
-        Self::from_saves(&[save])
     }
 
     pub(super) fn offset(&self) -> u64 {
