@@ -192,11 +192,10 @@ impl NodeSet {
 
     /// How many nodes of the set come before this one; `None` if it is not in the set.
     pub fn rank(self, node: NodeId) -> Option<usize> {
-        let bit = Self::bit(node)?;
         if !self.contains(node) {
             return None;
         }
-        let lower_bits = self.bits() & (bit - 1);
+        let lower_bits = self.bits() & ((1 << node.slot()) - 1);
         Some(lower_bits.count_ones() as usize)
     }
 
@@ -235,12 +234,6 @@ impl NodeSet {
     #[expect(clippy::cast_possible_truncation, reason = "each word takes its half")]
     fn from_bits(bits: u128) -> Self {
         Self { low: bits as u64, high: (bits >> 64) as u64 }
-    }
-
-    /// The mask of a node in [`Self::bits`]; `None` for id 0 and for ids above 128.
-    fn bit(node: NodeId) -> Option<u128> {
-        let shift = u32::try_from(node.0.checked_sub(1)?).ok()?;
-        1_u128.checked_shl(shift)
     }
 }
 

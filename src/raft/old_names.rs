@@ -128,12 +128,9 @@ impl crate::raft::node::progress::CanSend {
 }
 
 #[doc(hidden)]
-impl crate::raft::ids::NodeSet {
-    pub const CAPACITY: usize = u128::BITS as usize;
-}
-
-#[doc(hidden)]
 impl NodeSet {
+    pub const CAPACITY: usize = u128::BITS as usize;
+
     #[must_use]
     pub fn or(self, other: Self) -> Self {
         self.union(other)

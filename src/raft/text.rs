@@ -175,7 +175,7 @@ fn escape_with(text: &str, escape: fn(&mut String, char)) -> Cow<'_, str> {
     for (offset, character) in text[ascii_len..].char_indices() {
         let start = ascii_len + offset;
         let end = start + character.len_utf8();
-        mark_count = marks_after(character, mark_count);
+        mark_count = if is_in(&COMBINING_MARKS, character) { mark_count + 1 } else { 0 };
         if needs_escape(character, mark_count)
             && !shaping::affects_shaping(&text[..start], character, &text[end..])
         {
@@ -187,12 +187,7 @@ fn escape_with(text: &str, escape: fn(&mut String, char)) -> Cow<'_, str> {
     if copied_len == 0 { Cow::Borrowed(text) } else { Cow::Owned(out + &text[copied_len..]) }
 }
 
-/// The number of combining marks in a row that end with this character; 0 if it is not a mark.
-fn marks_after(character: char, marks_before: usize) -> usize {
-    if is_in(&COMBINING_MARKS, character) { marks_before + 1 } else { 0 }
-}
-
-/// Whether the character, taken alone, must be escaped. `mark_count` is what [`marks_after`] returned for it.
+/// Whether a character must be escaped. `mark_count` is its one-based position in a run of combining marks, or else 0.
 fn needs_escape(character: char, mark_count: usize) -> bool {
     if mark_count > 0 {
         return mark_count > MARKS_MAX;

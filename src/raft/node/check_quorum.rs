@@ -19,7 +19,7 @@ impl RaftNode {
             unreachable!("only a leader checks its quorum");
         };
         leadership.progress.values_mut().for_each(Progress::tick_silence);
-        let replies = self.contact_tally();
+        let replies = self.tally(self.with_self(self.recently_active()));
         let (keeps_leading, rule_off) = self.rules.judge(|rules| {
             prevote::leads_on(rules, replies.counted().len(), self.quorum_under(rules).size())
         });
@@ -39,7 +39,7 @@ impl RaftNode {
     pub fn recently_active(&self) -> NodeSet {
         let timeout = self.settings.election_ticks_min();
         let has_replied = |peer: &NodeId| {
-            self.progress_of(*peer).is_some_and(|progress| progress.silent_ticks() < timeout)
+            self.progress(*peer).is_some_and(|progress| progress.silent_ticks() < timeout)
         };
         self.voters_among(self.peers().filter(has_replied).collect())
     }

@@ -179,7 +179,7 @@ impl RaftNode {
         effects: &mut Effects,
     ) {
         if matches!(self.state, RoleState::Follower { .. } | RoleState::PreCandidate) {
-            Self::ignore_vote(from, term, VoteIgnoreReason::NotCampaigning, effects);
+            effects.emit(Event::VoteIgnored { from, term, why: VoteIgnoreReason::NotCampaigning });
         } else if reply.granted {
             self.count_vote(from, effects);
         } else {
@@ -188,15 +188,6 @@ impl RaftNode {
             }
             effects.emit(Event::VoteWithheld { from, term });
         }
-    }
-
-    pub(super) fn ignore_vote(
-        from: NodeId,
-        term: Term,
-        why: VoteIgnoreReason,
-        effects: &mut Effects,
-    ) {
-        effects.emit(Event::VoteIgnored { from, term, why });
     }
 
     pub(super) fn waits_for_own_vote(&self) -> bool {
@@ -224,13 +215,13 @@ impl RaftNode {
         let is_voter =
             if is_late_vote { voters.contains(from) } else { self.counts_as_voter(from) };
         if !is_voter {
-            Self::ignore_vote(from, term, VoteIgnoreReason::NoVote, effects);
+            effects.emit(Event::VoteIgnored { from, term, why: VoteIgnoreReason::NoVote });
             return;
         }
         let (verdict, rule_off) =
             self.rules.judge(|rules| elections::count_vote(rules, self.votes, from));
         match verdict {
-            Err(why) => Self::ignore_vote(from, term, why, effects),
+            Err(why) => effects.emit(Event::VoteIgnored { from, term, why }),
             Ok(votes) => {
                 self.votes = votes;
                 self.grant_count += 1;

@@ -232,7 +232,7 @@ impl RaftNode {
     /// Sends one follower an append without entries, which carries the read round if there is one.
     #[inline(always)]
     pub(super) fn send_heartbeat(&self, peer: NodeId, round: Option<u64>, effects: &mut Effects) {
-        let progress = self.progress_of(peer).expect("a leader tracks every member");
+        let progress = self.progress(peer).expect("a leader tracks every member");
         let append = self.heartbeat_for(progress);
         let heartbeat = || match round {
             None => Message::AppendEntries(append),
@@ -315,7 +315,7 @@ impl RaftNode {
 
     /// Handles a rejected append: sets the follower's `nextIndex` back, and tries again from there.
     fn on_rejected(&mut self, from: NodeId, rejection: AppendRejection, effects: &mut Effects) {
-        let Some(progress) = self.progress_of(from) else {
+        let Some(progress) = self.progress(from) else {
             let why = AckIgnoreReason::NoMember;
             Self::ignore_append_reply(from, self.hard_state.term, why, effects);
             return;
@@ -359,7 +359,7 @@ impl RaftNode {
     /// Sends a follower the entries that it lacks, up to the limit on unanswered appends.
     #[inline(always)]
     fn send_entries(&mut self, peer: NodeId, effects: &mut Effects) {
-        if let Some(progress) = self.progress_of(peer)
+        if let Some(progress) = self.progress(peer)
             && progress.next_index <= self.log.last_index()
         {
             self.send_missing_entries(peer, effects);
@@ -443,11 +443,12 @@ impl RaftNode {
         AppendEntries { prev, leader_commit: self.commit_index, entries }
     }
 
-    pub(super) fn progress_of(&self, peer: NodeId) -> Option<&Progress> {
+    /// A member's replication progress, if this node leads. The leader's own progress tracks its durable entries.
+    pub fn progress(&self, member: NodeId) -> Option<&Progress> {
         let RoleState::Leader(leadership) = &self.state else {
             return None;
         };
-        leadership.progress.get(peer)
+        leadership.progress.get(member)
     }
 
     pub(super) fn progress_mut(&mut self, peer: NodeId) -> Option<&mut Progress> {

@@ -192,10 +192,7 @@ impl RaftNode {
         }
         effects.rule_off = rule_off;
         let is_new_server = !self.members().all().contains(change.node);
-        let new_address = match address {
-            Some(address) if is_new_server => Some((change.node, address)),
-            _ => None,
-        };
+        let new_address = address.filter(|_| is_new_server).map(|address| (change.node, address));
         let addresses = new_address.into_iter().collect();
         let payload = encode_members_with_addresses(members, &addresses);
         let index = self.append_and_replicate(&payload, effects);
@@ -209,7 +206,7 @@ impl RaftNode {
     /// entry. Under load that may never be true, so it also passes if it is making progress and is at most one round
     /// trip behind.
     pub(crate) fn check_caught_up(&self, node: NodeId) -> Result<(), ChangeDenial> {
-        let Some(progress) = self.progress_of(node) else {
+        let Some(progress) = self.progress(node) else {
             return Err(ChangeDenial::NoMember { node });
         };
         let commit_index = self.commit_index;

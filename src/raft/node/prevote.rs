@@ -49,22 +49,13 @@ impl RaftNode {
     /// The request for a vote, or a pre-vote, that this node would send if its timer ran out now.
     fn next_request_to(&self, to: NodeId) -> Envelope {
         let last = self.log.last();
-        if prevote::asks_first(self.rules, self.settings.prevote) {
-            Envelope {
-                from: self.id,
-                to,
-                term: self.hard_state.term,
-                message: Message::PreVote(PreVote { last }),
-            }
+        let (term, message) = if prevote::asks_first(self.rules, self.settings.prevote) {
+            (self.hard_state.term, Message::PreVote(PreVote { last }))
         } else {
             let term = elections::campaign_term(self.rules, self.hard_state.term);
-            Envelope {
-                from: self.id,
-                to,
-                term,
-                message: Message::RequestVote(RequestVote { last }),
-            }
-        }
+            (term, Message::RequestVote(RequestVote { last }))
+        };
+        Envelope { from: self.id, to, term, message }
     }
 
     /// Asks the other voters about the next term, without changing the term or the vote.
@@ -129,10 +120,10 @@ impl RaftNode {
         let term = reply.asked_term;
         let proposed_term = self.proposed_term();
         if !matches!(self.state, RoleState::PreCandidate) {
-            Self::ignore_prevote(from, term, PrevoteIgnoreReason::NotAsking, effects);
+            effects.emit(Event::PrevoteIgnored { from, term, why: PrevoteIgnoreReason::NotAsking });
         } else if term != proposed_term {
             let why = PrevoteIgnoreReason::OtherTerm { asks: proposed_term };
-            Self::ignore_prevote(from, term, why, effects);
+            effects.emit(Event::PrevoteIgnored { from, term, why });
         } else if reply.granted {
             self.count_prevote(from, rng, effects);
         } else {
@@ -140,26 +131,17 @@ impl RaftNode {
         }
     }
 
-    pub(super) fn ignore_prevote(
-        from: NodeId,
-        term: Term,
-        why: PrevoteIgnoreReason,
-        effects: &mut Effects,
-    ) {
-        effects.emit(Event::PrevoteIgnored { from, term, why });
-    }
-
     /// Counts a pre-vote, and starts the election once there is a majority.
     fn count_prevote(&mut self, from: NodeId, rng: &mut SeededRng, effects: &mut Effects) {
         let term = self.proposed_term();
         if !self.counts_as_voter(from) {
-            Self::ignore_prevote(from, term, PrevoteIgnoreReason::NoVote, effects);
+            effects.emit(Event::PrevoteIgnored { from, term, why: PrevoteIgnoreReason::NoVote });
             return;
         }
         let (verdict, rule_off) =
             self.rules.judge(|rules| elections::count_vote(rules, self.votes, from));
         let Ok(votes) = verdict else {
-            Self::ignore_prevote(from, term, PrevoteIgnoreReason::Repeated, effects);
+            effects.emit(Event::PrevoteIgnored { from, term, why: PrevoteIgnoreReason::Repeated });
             return;
         };
         self.votes = votes;

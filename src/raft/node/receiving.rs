@@ -124,7 +124,7 @@ impl RaftNode {
                 self.reject_stale_append(from, term, append.prev, effects);
             }
             Message::RequestVoteReply(_) => {
-                Self::ignore_vote(from, term, VoteIgnoreReason::OldTerm, effects);
+                effects.emit(Event::VoteIgnored { from, term, why: VoteIgnoreReason::OldTerm });
             }
             Message::InstallSnapshot(snapshot) => {
                 self.reject_stale_snapshot(from, term, snapshot.last, effects);
@@ -146,10 +146,11 @@ impl RaftNode {
         let Envelope { from, term, .. } = *envelope;
         match envelope.message {
             Message::RequestVoteReply(_) => {
-                Self::ignore_vote(from, term, VoteIgnoreReason::NewerTerm, effects);
+                effects.emit(Event::VoteIgnored { from, term, why: VoteIgnoreReason::NewerTerm });
             }
             Message::PreVoteReply(_) => {
-                Self::ignore_prevote(from, term, PrevoteIgnoreReason::NewerTerm, effects);
+                let why = PrevoteIgnoreReason::NewerTerm;
+                effects.emit(Event::PrevoteIgnored { from, term, why });
             }
             _ => Self::ignore_append_reply(from, term, AckIgnoreReason::NewerTerm, effects),
         }

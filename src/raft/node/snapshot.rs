@@ -72,7 +72,7 @@ impl RaftNode {
     pub(super) fn needs_snapshot(&self, peer: NodeId) -> bool {
         let snapshot_index = self.log.base().index;
         snapshot_index > Index::ZERO
-            && self.progress_of(peer).is_some_and(|progress| {
+            && self.progress(peer).is_some_and(|progress| {
                 progress.next_index <= snapshot_index && progress.installing().is_none()
             })
     }
@@ -105,7 +105,7 @@ impl RaftNode {
     ) {
         let timeout = self.settings.election_ticks_min();
         let is_lost = self.rules.is_pipelining()
-            && self.progress_of(from).is_some_and(|progress| {
+            && self.progress(from).is_some_and(|progress| {
                 let is_about_snapshot =
                     progress.installing().is_some_and(|last| last.index == prev);
                 is_about_snapshot && progress.installing_ticks() >= timeout

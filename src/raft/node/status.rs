@@ -1,6 +1,5 @@
 //! Read-only accessors for a node's state.
 
-use super::progress::Progress;
 use super::raft_node::{ElectionTimer, RaftNode};
 use super::role::{Role, RoleState};
 use super::settings::NodeSettings;
@@ -95,11 +94,6 @@ impl RaftNode {
                 .max(),
             _ => None,
         }
-    }
-
-    /// A member's replication progress, if this node leads. The leader's own progress tracks its durable entries.
-    pub fn progress(&self, member: NodeId) -> Option<&Progress> {
-        self.progress_of(member)
     }
 
     pub fn settings(&self) -> &NodeSettings {

@@ -137,9 +137,4 @@ impl RaftNode {
     pub(crate) fn round_tally(&self, round: u64) -> Tally {
         self.tally(self.with_self(self.answered_round(round)))
     }
-
-    /// Tallies the leader and the voters that have replied recently, for check-quorum.
-    pub(super) fn contact_tally(&self) -> Tally {
-        self.tally(self.with_self(self.recently_active()))
-    }
 }

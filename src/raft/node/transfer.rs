@@ -63,7 +63,7 @@ impl RaftNode {
     }
 
     fn match_index_of(&self, peer: NodeId) -> Index {
-        self.progress_of(peer).map_or(Index::ZERO, |progress| progress.match_index)
+        self.progress(peer).map_or(Index::ZERO, |progress| progress.match_index)
     }
 
     /// Sends `TimeoutNow` once the target has the whole log (`target-catches-up-first`). It is sent again after each
@@ -81,8 +81,7 @@ impl RaftNode {
 
     fn try_handing_over(&mut self, to: NodeId, effects: &mut Effects) {
         let last = self.log.last_index();
-        let has_whole_log =
-            self.progress_of(to).is_some_and(|progress| progress.holds_through(last));
+        let has_whole_log = self.progress(to).is_some_and(|progress| progress.holds_through(last));
         let (is_ready, rule_off) =
             self.rules.judge(|rules| elections::may_hand_over(rules, has_whole_log));
         if is_ready {

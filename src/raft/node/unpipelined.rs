@@ -68,7 +68,7 @@ impl RaftNode {
             self.send_snapshot(peer, effects);
             return true;
         }
-        let progress = self.progress_of(peer).expect("a leader tracks every member");
+        let progress = self.progress(peer).expect("a leader tracks every member");
         let next_index = progress.next_index;
         let is_forbidden = !replication::may_retry(self.rules) && progress.was_sent(next_index);
         if is_forbidden || progress.installing().is_some() || next_index > self.log.last_index() {

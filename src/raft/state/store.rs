@@ -104,7 +104,7 @@ impl Store {
 
     /// The position of a key in key order, counted from 0, if it is present.
     pub fn place(&self, key: &[u8]) -> Option<usize> {
-        self.tree.rank(key)
+        self.tree.search_rank(key).ok()
     }
 
     /// All keys and values, in key order. Skipping any number of them takes logarithmic time.

@@ -181,13 +181,8 @@ impl BPlusTree {
         }
     }
 
-    /// The number of smaller keys, if this one is present.
-    pub(super) fn rank(&self, key: &[u8]) -> Option<usize> {
-        self.search_rank(key).ok()
-    }
-
     /// The number of smaller keys: `Ok` if this one is present and `Err` if not, like [`slice::binary_search`].
-    fn search_rank(&self, key: &[u8]) -> Result<usize, usize> {
+    pub(super) fn search_rank(&self, key: &[u8]) -> Result<usize, usize> {
         let search_key = SearchKey::new(key);
         let mut node = &self.root;
         let mut keys_before = 0;
