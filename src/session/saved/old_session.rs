@@ -354,7 +354,7 @@ impl OldSession {
                 let is_marker = self.try_add_marker(line).is_some();
                 if !is_marker {
                     let statements = parse_statements(line, simulation)?;
-                    simulation.reserve_names(&statements);
+                    simulation.names.take_from(&statements);
                     self.statements = statements.into();
                     self.is_joined = is_joined;
                 }

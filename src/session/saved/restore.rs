@@ -173,7 +173,7 @@ impl SessionReplay {
         let takes_over = std::mem::take(&mut self.takes_over);
         let statements = parse_statements(line, simulation)?;
         self.previous_event = simulation.view().last_event();
-        simulation.reserve_names(&statements);
+        simulation.names.take_from(&statements);
         for statement in statements {
             if let Instruction::Mark(name) = &statement.what {
                 // Set the mark directly: running it as a statement would clear the list of lost messages.
@@ -241,6 +241,6 @@ pub(super) fn parse_statements(
         Ok(statements) => return Ok(statements),
         Err(error) => error,
     };
-    parse_line(line, simulation.setup(), simulation.names())
+    parse_line(line, simulation.setup(), &simulation.names)
         .map_err(|_| OpenError::Failed { place: error.place, why: error.to_string() })
 }
