@@ -175,6 +175,11 @@ impl Simulation {
         fn next_hint(&mut self) -> bool = reveal_hint;
         fn refusal(&self, before: &[Action], next: &Action) -> Option<ActionNotAllowed> = task_refusal;
         fn tell_of_own(&mut self) -> bool = show_text_over_own_solution;
+        fn step_on(&mut self) -> Result<(), TravelError> = step_forward;
+        fn open_on(&mut self, steps: usize) -> Option<Result<(), OpenError>> = continue_opening;
+        fn open_wholly(&mut self) -> Result<(), OpenError> = finish_opening;
+        fn read(&mut self, line: &str) -> Result<(), ParseError> = queue_line;
+        fn work_off(&mut self) -> Option<StatementOutcome> = run_until_idle;
         fn next_of_play(&self) -> Option<&Statement> = next_statement in narrator;
         fn is_in_play(&self) -> bool = is_in_play in narrator;
         fn went_on_otherwise(&self) -> bool = has_diverged in narrator;
@@ -276,14 +281,6 @@ impl Simulation {
             }
         }
         steps
-    }
-
-    old_methods! {
-        fn step_on(&mut self) -> Result<(), TravelError> = step_forward;
-        fn open_on(&mut self, steps: usize) -> Option<Result<(), OpenError>> = continue_opening;
-        fn open_wholly(&mut self) -> Result<(), OpenError> = finish_opening;
-        fn read(&mut self, line: &str) -> Result<(), ParseError> = queue_line;
-        fn work_off(&mut self) -> Option<StatementOutcome> = run_until_idle;
     }
 
     /// The counters and the outcomes of requests.

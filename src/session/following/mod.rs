@@ -344,5 +344,5 @@ impl Simulation {
 }
 
 fn instruction_bytes(instruction: &Instruction) -> u64 {
-    if let Instruction::Act { action, .. } = instruction { action_bytes(action) } else { 0 }
+    instruction.action().map_or(0, action_bytes)
 }

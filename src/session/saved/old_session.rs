@@ -283,7 +283,7 @@ impl OldSession {
             self.record_statement_end(simulation);
         }
         let (statements, steps) = self.progress(simulation);
-        let is_here = |marker: &Marker| match marker.kind {
+        let is_here = |marker: &mut Marker| match marker.kind {
             MarkerKind::After => {
                 !simulation.history.is_busy() && statements == marker.statements && steps == 0
             }
@@ -292,13 +292,9 @@ impl OldSession {
             }
             MarkerKind::Begun => statements == marker.statements && steps == marker.steps,
         };
-        if self.markers.iter().any(is_here) {
-            let (markers_here, rest): (Vec<_>, Vec<_>) =
-                std::mem::take(&mut self.markers).into_iter().partition(is_here);
-            self.markers = rest;
-            for marker in markers_here {
-                self.visit_marker(simulation, marker);
-            }
+        let reached: Vec<_> = self.markers.extract_if(.., is_here).collect();
+        for marker in reached {
+            self.visit_marker(simulation, marker);
         }
         self.markers
             .iter()

@@ -17,14 +17,10 @@ struct RepeatPattern {
 }
 
 impl RepeatPattern {
-    fn constant(text: &str) -> Self {
-        Self { text: text.to_owned(), is_numbered: false }
-    }
-
     /// The pattern whose first two iterations are these statements.
     fn of(first: &str, second: &str) -> Option<Self> {
         if first == second {
-            return Some(Self::constant(first));
+            return Some(Self { text: first.to_owned(), is_numbered: false });
         }
         let text = numbered_pattern(first, second)?;
         Some(Self { text, is_numbered: true })
@@ -105,31 +101,20 @@ fn numbered_pattern(first: &str, second: &str) -> Option<String> {
     if first.contains(['\\', '$']) {
         return None;
     }
-    let mut first_runs = DigitRuns(first);
-    let mut second_runs = DigitRuns(second);
-    let mut pattern = String::new();
+    let mut first_runs = digit_runs(first);
+    let mut second_runs = digit_runs(second);
+    let mut pattern = Vec::new();
     loop {
         match (first_runs.next(), second_runs.next()) {
-            (None, None) => return Some(pattern),
-            (Some("1"), Some("2")) => pattern += PLACEHOLDER,
-            (Some(left), Some(right)) if left == right => pattern += left,
+            (None, None) => return String::from_utf8(pattern).ok(),
+            (Some(b"1"), Some(b"2")) => pattern.extend(PLACEHOLDER.bytes()),
+            (Some(left), Some(right)) if left == right => pattern.extend_from_slice(left),
             _ => return None,
         }
     }
 }
 
 /// Splits a text into runs of digits and runs of other characters.
-struct DigitRuns<'a>(&'a str);
-
-impl<'a> Iterator for DigitRuns<'a> {
-    type Item = &'a str;
-
-    fn next(&mut self) -> Option<&'a str> {
-        let is_digit = |character: char| character.is_ascii_digit();
-        let begins_with_digit = self.0.starts_with(is_digit);
-        let end = self.0.find(|character| is_digit(character) != begins_with_digit);
-        let (part, rest) = self.0.split_at(end.unwrap_or(self.0.len()));
-        self.0 = rest;
-        if part.is_empty() { None } else { Some(part) }
-    }
+fn digit_runs(text: &str) -> impl Iterator<Item = &[u8]> {
+    text.as_bytes().chunk_by(|left, right| left.is_ascii_digit() == right.is_ascii_digit())
 }

@@ -237,10 +237,9 @@ pub(super) fn parse_statements(
     let names = NamesInUse::of_servers(simulation.view().node_count() as u64);
     // Another branch may define the same request name, so first parse as if no names existed. If that fails, the line
     // may refer to a name, so retry with the known names.
-    let error = match parse_line(line, simulation.setup(), &names) {
-        Ok(statements) => return Ok(statements),
-        Err(error) => error,
-    };
-    parse_line(line, simulation.setup(), &simulation.names)
-        .map_err(|_| OpenError::Failed { place: error.place, why: error.to_string() })
+    parse_line(line, simulation.setup(), &names).or_else(|error| {
+        simulation
+            .parse(line)
+            .map_err(|_| OpenError::Failed { place: error.place, why: error.to_string() })
+    })
 }

@@ -224,9 +224,7 @@ fn with_expectations(
 
 fn write_expectations(text: &mut String, conditions: &[String]) {
     for condition in conditions {
-        text.push_str("expect ");
-        text.push_str(condition);
-        text.push('\n');
+        text.extend(["expect ", condition, "\n"]);
     }
 }
 

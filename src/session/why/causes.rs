@@ -80,14 +80,7 @@ impl Simulation {
 
     /// An event's cause, the cause of that, and so on.
     pub fn causes_of(&self, id: EventId) -> Vec<ClusterEvent> {
-        let mut chain: Vec<ClusterEvent> = Vec::new();
-        let mut effect = id;
-        while chain.len() < CHAIN_MAX
-            && let Some(cause) = self.cause_of(effect)
-        {
-            effect = cause.id;
-            chain.push(cause);
-        }
-        chain
+        let causes = std::iter::successors(self.cause_of(id), |cause| self.cause_of(cause.id));
+        causes.take(CHAIN_MAX).collect()
     }
 }

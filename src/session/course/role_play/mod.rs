@@ -135,9 +135,7 @@ impl RolePlay {
             self.earlier_score.map_or((0, 0), |score| (score.right, score.all));
         for is_right in self.questions.iter().filter_map(AskedQuestion::is_right) {
             all += 1;
-            if is_right {
-                right += 1;
-            }
+            right += usize::from(is_right);
         }
         (right, all)
     }
