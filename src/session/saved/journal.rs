@@ -1,7 +1,7 @@
 //! Serialises a session, so that `--last` can resume it. This module only produces the text:
 //! `tui::frontends::terminal::session_files` writes the file, and [`super::restore`] parses it.
 //!
-//! The text is a play, branch by branch. Here a user let s1 start an election, passed a tick, undid that, and crashed s2:
+//! The text is a play, branch by branch. Here a user let s1 campaign, passed a tick, undid that, and crashed s2:
 //!
 //! ```text
 //! cluster 5
