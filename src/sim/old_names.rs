@@ -1,5 +1,5 @@
-//! Names that earlier releases gave to public items of the simulator. Each module below is re-exported, hidden, by the
-//! module that it is named after. New code must not use them.
+//! Keeps the old names of renamed public items working. Each module below is named after the module that re-exports it:
+//! `cluster_action` belongs to `cluster::action`. New code must not use these names.
 
 use crate::raft::ids::NodeId;
 use crate::raft::node::event::words::{Sentence, Wording, ticks};
@@ -375,7 +375,7 @@ impl Facts<'_> {
 
 #[doc(hidden)]
 impl Half {
-    /// Both, in the order of [`Half`].
+    /// Both halves, in declaration order.
     #[deprecated = "`under` tells which one is played"]
     pub const ALL: [Self; 2] = [Self::Broken, Self::Whole];
 

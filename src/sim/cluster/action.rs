@@ -80,9 +80,10 @@ pub enum NodeAction {
     SyncNow,
     /// Snapshot up to this entry (`None`: the last applied one) and compact the log through it.
     Snapshot(Option<Index>),
-    /// Make this and every later process behave like another release. Emits no event.
+    /// Make the node behave like another release of Granary, now and after restarts. Emits no event.
     Behave(Behaviour),
-    /// Give this and every later process its own limits: entries per append, and unanswered appends. Emits no event.
+    /// Override the node's maximum entries per append and maximum unanswered appends, now and after restarts. Emits no
+    /// event.
     Flow(u64, u64),
 }
 
@@ -113,11 +114,11 @@ pub enum NetworkAction {
     /// Reset all links: cut between groups, connected within each. Unlisted nodes form one more group.
     Partition(Vec<Vec<NodeId>>),
     Heal(Heal),
-    /// Set the address for the entry that will add this server. Emits no event.
+    /// Set the address that a later configuration entry will carry when it adds this server. Emits no event.
     Address(NodeId, Arc<str>),
 }
 
-/// A node selector, resolved when the action runs; always in node order.
+/// Selects nodes. The selection is resolved when the action runs, and is always ordered by node id.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum NodeSelector {
     /// Exactly these nodes.

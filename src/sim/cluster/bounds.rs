@@ -31,8 +31,8 @@ fn describe_range(min: u64, max: u64) -> String {
     if max == u64::MAX { format!("{min} or more") } else { format!("{min} to {max}") }
 }
 
-/// A number too large to be reached. It is the sync delay when replaying server processes, so that a sync completes only
-/// when a record says so.
+/// A number that stands for infinity. A replay of real server processes uses it as the sync delay, so that a simulated
+/// disk syncs only where the real server recorded a sync.
 pub(crate) const NEVER: u64 = 1_000_000;
 
 /// The allowed rates of a running clock, in thousandths of the global clock's rate.

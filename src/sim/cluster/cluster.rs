@@ -1,4 +1,4 @@
-//! The [`Cluster`] type: members, network and one clock, as a plain value.
+//! Defines [`Cluster`], which holds the simulated servers, their network and the global clock.
 //!
 //! Cloning forks the cluster, at a cost that does not depend on the length of the logs. It changes only through
 //! [`Cluster::perform`] (in `super::perform`), one [`super::Step`] at a time; [`super::plan`] breaks actions into steps.
@@ -51,7 +51,7 @@ pub struct Cluster {
 #[derive(Clone, Debug, Default)]
 pub struct EventBuffer {
     pub events: Vec<ClusterEvent>,
-    /// Empty between two inputs to a node.
+    /// Scratch space for a node's effects. It is emptied before the next input.
     effects: Effects,
 }
 
@@ -83,7 +83,7 @@ impl Cluster {
             phase: TickPhase::BetweenTicks,
             load: None,
             sync_ticks: setup.sync_ticks,
-            // Each member has its own behaviour.
+            // Each member stores its own `Behaviour` (the release that it emulates), which overrides this one.
             rules: rules.with_behaviour(Behaviour::LATEST),
             trace: Trace::default(),
             last_request: RequestId(0),
@@ -142,7 +142,8 @@ impl Cluster {
         self.leader_node().map(RaftNode::id)
     }
 
-    /// The node of [`Self::leader`]. With a rule off, a term can have two leaders; this is then the one with the lower id.
+    /// Like [`Self::leader`], but returns the node. With a rule off, a term can have two leaders; the lower id then
+    /// wins.
     fn leader_node(&self) -> Option<&RaftNode> {
         self.live_nodes()
             .filter(|node| node.role() == Role::Leader)
@@ -202,10 +203,12 @@ impl Cluster {
         self.last_request
     }
 
-    /// Delivers a message in flight, or loses it if its receiver is down. This is the path of every message: the node
-    /// receives it, the server carries out the effects, and the network takes the reply. The path branches in
-    /// `Server::carry_out` if something must be saved, and in `SimTransport::send` if a fault may affect the reply.
-    // The `inline` marks on this path and on that of a tick save a fifth of the instructions of an idle cluster.
+    /// Delivers a message in flight, or loses it if its receiver is down.
+    ///
+    /// This is the hot path: the node receives the message, the server carries out the effects, and the network takes
+    /// the reply. Slower paths begin in `Server::carry_out` if something must be saved, and in `SimTransport::send` if
+    /// a fault may affect the reply.
+    // The `inline` attributes on the delivery and tick paths save a fifth of an idle cluster's instructions.
     pub(super) fn deliver(&mut self, slot: SlotIndex, buffer: &mut EventBuffer) {
         self.work += 1;
         let EventBuffer { events, effects } = buffer;
@@ -283,7 +286,7 @@ fn new_member(id: NodeId, setup: &Setup, rules: Rules, config: Config) -> SimMem
     member.behaviour = setup.rules.behaviour();
     let recovered = member.disk.recover().expect("a new disk is always readable");
     member.disk.set_flaw(setup.disk_flaw);
-    // A preset is not a crash, so its log is loaded even if `LogSurvivesCrash` is off.
+    // Starting from a preset is not a crash, so the preset's log is loaded even if `LogSurvivesCrash` is off.
     let start_rules = rules.with(RuleName::LogSurvivesCrash, true);
     member.start(setup.node, start_rules, recovered, setup.seed);
     if let Some(preset) = preset

@@ -1,5 +1,5 @@
-//! Simulated [`Host`] of a server: an in-memory disk that can fail, links that can be cut, and an event recorder. Armed
-//! crashes are triggered here.
+//! Implements a server's [`Host`] for the simulator, with an in-memory disk that can fail, links that can be cut, and
+//! an event recorder. A crash that is scheduled for a write or a send ([`ArmedCrash`]) is triggered here.
 
 use super::action::Request;
 use super::event::{ArmedCrash, Cause, CrashKind, Fact, Outcome, RequestId};
@@ -43,7 +43,7 @@ impl Host for SimHost<'_, '_> {
         if *self.armed_crash == Some(ArmedCrash::AtSync) {
             return Err(CrashKind::AtSync);
         }
-        // This only saves memory: no byte of the file changes.
+        // Share the entries' memory between the disk and the log. The file's contents do not change.
         self.disk.share(node.log());
         // If the disk was slow until now, earlier saves may still be waiting to sync.
         if self.syncs_instantly() && self.pending_syncs.is_empty() {
@@ -78,7 +78,8 @@ impl Host for SimHost<'_, '_> {
         Ok(())
     }
 
-    /// Attributes the following events to this request. Effects shared by a batch thus belong to its last request.
+    /// Attributes the following events to this request. Events that a whole batch causes are therefore attributed to
+    /// the batch's last request.
     fn takes_up(&mut self, request: RequestId) {
         self.env.recorder.set_cause(Cause::Request(request));
     }
@@ -177,7 +178,8 @@ impl SimMember {
         );
     }
 
-    /// Takes a snapshot up to `through`, by default the last applied entry. The node must be able to cover it.
+    /// Takes a snapshot up to `through`, by default the last applied entry. Panics if no snapshot can end at that
+    /// index.
     pub(super) fn take_snapshot(
         &mut self,
         through: Option<Index>,
@@ -201,7 +203,7 @@ impl SimMember {
         });
     }
 
-    /// Passes a client's request or batch to the server, which must be awake.
+    /// Passes a client's request or batch to the server, which must be up and not paused.
     pub(super) fn handle_request(
         &mut self,
         id: RequestId,

@@ -1,7 +1,8 @@
 //! Process lifecycle of a member: crash, restart, pause and resume.
 //!
-//! A crash loses all memory. The disk keeps what was synced; see [`crate::raft::storage`] for the rest. The clock rate, a
-//! disk that does not sync and a forced election timeout deliberately survive a crash.
+//! A crash loses all memory. The disk keeps what was synced; [`crate::raft::storage`] describes what happens to
+//! unsynced data. Three injected faults deliberately survive a crash: the clock rate, a stalled disk and a fixed
+//! election timeout.
 
 use super::action::{Damage, Tear};
 use super::event::{ArmedCrash, Cause, CrashKind, EventId, Fact, Outcome, Refusal};
@@ -75,7 +76,7 @@ impl SimMember {
         let event = env.recorder.next_id();
         env.recorder.record(Fact::Rotted { index, damage, proven: offset < proven_below });
         if !self.is_up() {
-            // What a restart would recover has changed.
+            // Refresh the cached recovery result, which the corruption may have changed.
             self.mark_down(event, env);
         }
         Ok(())
@@ -97,10 +98,11 @@ impl SimMember {
         env.network.lose_all_to(self.id, &mut env.recorder);
     }
 
-    /// Marks the process as down, and caches what a restart would recover. Parses bytes only if they were tampered with.
-    /// `event` is the crash or the damage.
+    /// Marks the process as down, and caches the state that a restart would recover. `event` is the crash or corruption
+    /// that any lost entries are attributed to.
     fn mark_down(&mut self, event: EventId, env: &MemberEnv<'_>) {
-        // `saved` avoids parsing, but `peek` is almost free for a file that has not changed.
+        // Read the disk in the cheapest way. `saved` avoids parsing the file, but fails if a fault has touched its
+        // bytes. `peek` parses it, which is almost free if the file has not changed since the last recovery.
         let saved = if self.disk.is_unchanged_since_recovery() { None } else { self.disk.saved() };
         let recovered = match saved {
             Some(recovered) => Ok(recovered),
@@ -119,7 +121,7 @@ impl SimMember {
         env: &mut MemberEnv<'_>,
     ) {
         let recovery = match &self.process {
-            // The disk was already read, at the crash or when it was corrupted afterwards.
+            // `mark_down` has already found the disk unreadable, so reuse its error.
             Process::Down(Err(error)) if !self.disk.is_outside_model() => Err(error.clone()),
             _ => self.disk.recover(),
         };

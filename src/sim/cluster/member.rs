@@ -28,7 +28,7 @@ pub(super) struct SimMember {
     pub(super) id: NodeId,
     /// Its initial configuration; empty for a server that joined later.
     pub(super) initial_config: Config,
-    /// The release whose behaviour it has.
+    /// The release of Granary that this server emulates.
     pub(super) behaviour: Behaviour,
     pub(super) flow_limits: Option<FlowLimits>,
     pub(super) has_lost_disk: bool,
@@ -38,22 +38,22 @@ pub(super) struct SimMember {
     pub(super) disk: MemDisk,
     /// Chooses where corruption hits the disk.
     pub(super) damage_rng: SeededRng,
-    /// Draws election timeouts; reseeded in every life.
+    /// Draws election timeouts. It is reseeded at every restart.
     pub(super) rng: SeededRng,
     pub(super) forced_timeout: Option<u64>,
     pub(super) clock: LocalClock,
-    /// The ticks that its nodes have been given, in all lives. Only observers read it.
+    /// The total number of local ticks, across restarts. It does not affect the simulation.
     pub(super) local_ticks: u64,
     /// Whether the disk syncs at all.
     pub(super) syncs: bool,
     pub(super) armed_crash: Option<ArmedCrash>,
-    /// `None` until its log first loses an entry.
+    /// The entries that were deleted from the log or lost, kept for display. `None` until there are any.
     pub(super) removals: Option<Arc<Removals>>,
-    /// Cached, so that clusters that share this member hash it only once.
+    /// This member's part of the state hash. It is cached, so that clusters that share the member hash it only once.
     pub(super) digest: Cached<Digest>,
 }
 
-/// A member's overrides of the cluster's settings with the same names.
+/// Per-member overrides of two fields of [`NodeSettings`].
 #[derive(Clone, Copy, Hash, Debug)]
 pub(super) struct FlowLimits {
     batch_entries_max: u64,
@@ -90,7 +90,7 @@ impl<T> Cached<T> {
 )]
 pub(super) enum Process {
     Up(Running),
-    /// The state that a restart would recover.
+    /// Holds the state that a restart would recover from the disk.
     Down(Result<Box<Recovered>, StorageError>),
 }
 
@@ -131,7 +131,7 @@ pub(super) struct Running {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct PendingSync {
     pub(super) save: SaveNumber,
-    /// The length of the file after it, in bytes.
+    /// The file offset at which the save ends, in bytes.
     pub(super) end: u64,
     /// The term and vote on disk as of `end`.
     pub(super) hard_state: HardState,
@@ -177,7 +177,7 @@ impl LocalClock {
         ticks
     }
 
-    /// The global ticks in which this many local ones pass. `None` if the clock stands still.
+    /// Returns how many global ticks it takes for `local_ticks` to pass, or `None` if this clock is stopped.
     pub(super) fn global_ticks(self, local_ticks: u64) -> Option<u64> {
         let thousandths = local_ticks.saturating_mul(NORMAL_CLOCK_RATE);
         match self.rate {
@@ -205,7 +205,7 @@ impl SimMember {
             life: 0,
             process: Process::Down(Ok(Box::default())),
             disk,
-            // The last argument sets it apart from the disk's own generator, which has 0.
+            // The final 1 makes this generator independent of the disk's own, which is seeded with 0.
             damage_rng: SeededRng::new(seed, Purpose::Disk, id.0, 1),
             rng: SeededRng::new(seed, Purpose::Timers, id.0, 0),
             forced_timeout: None,
@@ -218,8 +218,8 @@ impl SimMember {
         }
     }
 
-    /// Sets the enabled rules. Data written while a rule is off may violate Raft's invariants for good, so the disk is told
-    /// to recover such data rather than report it as corrupt.
+    /// Sets which rules are on. With a rule off, the node may write data that violates Raft's invariants. So from then
+    /// on the disk accepts such data during recovery, instead of reporting it as corrupt.
     pub(super) fn set_rules(&mut self, rules: Rules) {
         if !rules.all_hold() {
             self.disk.set_outside_model(true);
@@ -230,7 +230,7 @@ impl SimMember {
         }
     }
 
-    /// Sets the behaviour of this and every later process.
+    /// Sets the release to emulate, now and after restarts.
     pub(super) fn set_behaviour(&mut self, behaviour: Behaviour) {
         self.behaviour = behaviour;
         if let Some(node) = self.raft() {
@@ -324,7 +324,7 @@ impl SimMember {
         }
         let snapshot_due = running.server.node.snapshot_due();
         self.local_ticks += 1;
-        // Snapshot first, so that observers have already seen every entry that it deletes.
+        // Take the snapshot before the tick, so that it compacts only entries that observers saw in earlier steps.
         if let Some(last) = snapshot_due {
             self.take_snapshot(Some(last.index), env, effects);
         }
@@ -343,7 +343,7 @@ impl SimMember {
         has_acted || snapshot_due.is_some()
     }
 
-    /// Feeds an input to the node; `None` if it is not awake. The caller must carry out the effects.
+    /// Passes an input to the node, or returns `None` if it is down or paused. The caller must carry out the effects.
     pub(super) fn feed_node<T>(
         &mut self,
         effects: &mut Effects,
@@ -389,7 +389,8 @@ impl SimMember {
         }
     }
 
-    /// The waiting requests, each with the index of its entry, or `None` if it waits for the process to resume.
+    /// Returns the unanswered requests, each with the index of its entry. The index is `None` for a request that is
+    /// queued because the process is paused.
     pub(super) fn waiting_requests(&self) -> impl Iterator<Item = (RequestId, Option<Index>)> {
         self.running().into_iter().flat_map(|running| {
             let appended =
@@ -421,7 +422,7 @@ impl SharedMember {
         Self::Shared { member: Arc::new(member), changes: 0 }
     }
 
-    /// The only mutable access, so that the cached digest is always invalidated.
+    /// Returns the member for modification, and clears its cached digest. All mutation goes through this method.
     #[inline(always)]
     pub(super) fn make_mut(&mut self) -> &mut SimMember {
         let member = match self {

@@ -1,5 +1,5 @@
-//! Simulated cluster: members, links, faults and one clock, as a plain value. Use it to drive a cluster from Rust,
-//! action by action, or to look at its state. For a whole scenario, a [play](crate::sim::play) is shorter.
+//! Simulates a cluster: its servers, links, faults and global clock. Use this module to drive a cluster from Rust,
+//! action by action, or to inspect its state. For a whole scenario, a [play](crate::sim::play) is shorter.
 //!
 //! [`action`] lists the operations, [`plan`] breaks them into steps, and [`cluster`] performs one step at a time.
 //! [`event`] describes what happens, and [`view`] gives read-only access. `host` provides each server with a disk that can

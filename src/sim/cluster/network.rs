@@ -101,8 +101,8 @@ impl Network {
         !self.isolated.is_empty() || self.cuts.values().any(|unreachable| !unreachable.is_empty())
     }
 
-    /// Whether a message's fate is independent of earlier messages: none is lost or duplicated at random, and no link can
-    /// be full.
+    /// Whether a message's delivery is independent of the messages sent before it. That requires that there is no
+    /// random loss or duplication, and that no link can be full.
     pub(crate) fn is_predictable(&self) -> bool {
         !self.settings.has_random_faults() && self.is_below_link_limit()
     }
@@ -120,7 +120,7 @@ impl Network {
         self.settings.delay_max
     }
 
-    /// Whether all messages in flight would fit on one link with room to spare, so that no link can be full.
+    /// Whether the total number of messages in flight is below the limit for a single link. If so, no link can be full.
     #[inline(always)]
     fn is_below_link_limit(&self) -> bool {
         (self.flights.len() as u64) < self.settings.link_queue_max
@@ -386,10 +386,11 @@ impl Network {
         );
     }
 
-    /// Draws the fate of a message that is sent now.
+    /// Decides at random whether a message that is sent now is lost or duplicated, and when it arrives.
     ///
-    /// Every send consumes the same random numbers whatever the settings, so adding one fault never shifts later ones.
-    /// While nothing is random, draws are only counted, and caught up once they matter.
+    /// Every send consumes the same number of draws whatever the settings, so adding one fault never shifts later ones.
+    /// While no setting is random, the draws are skipped and only counted. The generator catches up when it is next
+    /// needed.
     fn draw(&mut self, now: Tick) -> Draws {
         let NetworkSettings { delay_min, delay_max, loss_percent, duplicate_percent, .. } =
             self.settings;
@@ -484,7 +485,7 @@ impl Network {
 }
 
 impl Cut {
-    /// The nodes at the two ends of the link; of a one-way cut, the sender comes first.
+    /// Returns the nodes at the two ends of the link. For a one-way cut, the sender comes first.
     pub fn ends(self) -> (NodeId, NodeId) {
         match self {
             Self::Between(a, b) | Self::OneWay(a, b) => (a, b),

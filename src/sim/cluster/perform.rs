@@ -33,7 +33,8 @@ impl Cluster {
         result
     }
 
-    /// Handles every step but [`Step::Part`], which is by far the most common and should not pay for this stack frame.
+    /// Handles every step except [`Step::Part`]. This is a separate function, so that `Part`, by far the most common
+    /// step, avoids its large stack frame.
     fn perform_action_step(
         &mut self,
         step: &Step,
@@ -131,7 +132,7 @@ impl Cluster {
         let result = self.with_member(node, Cause::Hand, buffer, |member, env, effects| {
             member.perform(action, env, effects)
         });
-        // A request that waited for the resume may have removed a server.
+        // Resuming handles the requests that were queued during the pause, and one of them may have removed a server.
         if *action == NodeAction::Resume {
             self.update_removed(node);
         }
@@ -279,7 +280,7 @@ fn no_snapshot_reason(node: &RaftNode, through: Option<Index>) -> Option<NoEffec
     if index > snapshot_index && node.members_at(index).voters.is_empty() {
         return Some(NoEffect::MembersUnknown(node.id(), index));
     }
-    // The only remaining obstacle is that the last snapshot reaches this far.
+    // If this fails, the existing snapshot already covers `index`: the other causes were ruled out above.
     if node.snapshot_position(index).is_none() {
         return Some(NoEffect::Covered(node.id(), snapshot_index));
     }

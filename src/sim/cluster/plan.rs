@@ -15,7 +15,7 @@ use thiserror::Error;
 #[doc(hidden)]
 pub use crate::sim::old_names::cluster_plan::*;
 
-/// [`Action::Step`] stops with a remark after this many ticks without an event.
+/// [`Action::Step`] gives up after this many ticks without an event, and reports [`NoEffect::QuietTicks`].
 pub const QUIET_TICKS_MAX: u64 = 1000;
 /// `flush` gives up after this many deliveries.
 pub const FLUSH_DELIVERIES_MAX: u64 = 100_000;
@@ -39,7 +39,7 @@ pub struct Plan {
 enum Remaining {
     /// A single step; `None` once it is done.
     Single(Option<Step>),
-    /// The action, `times` times on each of these nodes; `times_left` repetitions remain on the first.
+    /// Perform `action` on each of `nodes`, `times` times each. `times_left` counts down for the first node.
     Nodes { nodes: NodeSet, action: NodeAction, times: u64, times_left: u64 },
     /// The action on each of these messages in turn.
     Messages { numbers: VecDeque<MessageNumber>, action: MessageAction },
@@ -86,7 +86,7 @@ pub enum Absence {
     Unsynced(NodeId),
     #[error("{0} is down, and lost what it had not sent")]
     SenderDown(NodeId),
-    /// The last one, to this server, was lost.
+    /// The last matching message was lost. The fields are its receiver and the reason.
     #[error("{}", describe_loss(*.0, *.1))]
     Lost(NodeId, Loss),
 }
@@ -146,7 +146,8 @@ impl Plan {
         self.last.as_ref()
     }
 
-    /// The rest of a plan that lets time pass, as an action for a cluster between two ticks. `None` if nothing is left.
+    /// Returns the unfinished part of a `Tick` or `Step` action as a new action, or `None` if there is none. The result
+    /// is accurate only between two ticks.
     pub(crate) fn time_left(&self) -> Option<Action> {
         match self.remaining {
             Remaining::Ticks { ticks_left: ticks @ 1.. } => Some(Action::Tick(ticks)),
@@ -172,7 +173,7 @@ impl Plan {
         cluster: &mut Cluster,
         buffer: &mut EventBuffer,
     ) -> Result<PlanStatus, ActionError> {
-        // Most steps are parts of a tick, so they are handled here, on the shortest path.
+        // Fast path: most steps are parts of a tick.
         let Remaining::Ticks { ticks_left } = &mut self.remaining else {
             return self.advance_non_tick(cluster, buffer);
         };
@@ -278,7 +279,7 @@ impl Plan {
         self.remaining = Remaining::Nothing;
     }
 
-    /// Adds a remark if a step had no effect, and counts events and quiet ticks.
+    /// Records the reason if a step had no effect. For [`Action::Step`], also counts events, and ticks without any.
     fn record_outcome(&mut self, outcome: StepOutcome, cluster: &Cluster) {
         if let StepOutcome::Nothing(reason) = outcome {
             self.remarks.push(reason);

@@ -1,7 +1,8 @@
-//! The entries that have left a member's log other than by compaction.
+//! Keeps the entries that a member has truncated or lost, so that the window can still show them. Compacted entries are
+//! not kept.
 //!
-//! Events carry only ranges of indexes, so the entries themselves are kept here for the window. They have no effect on what
-//! happens, and are in neither the trace hash nor the state hash.
+//! Events cannot serve for this, because they carry only ranges of indexes. These records do not affect the simulation,
+//! and are in neither the trace hash nor the state hash.
 
 use super::event::EventId;
 use super::member::{MemberEnv, Process, SimMember};
@@ -14,7 +15,7 @@ use std::sync::Arc;
 /// The most removals that a member keeps. The oldest are dropped first.
 const REMOVALS_MAX: usize = 256;
 
-/// Entries that left a log together.
+/// Entries that were removed from a log by one event.
 #[derive(Debug)]
 pub(crate) struct Removal {
     pub(crate) event: EventId,
@@ -30,15 +31,15 @@ pub(crate) struct Removal {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum RemovalCause {
-    /// The leader sent a different entry for the first index.
+    /// The first removed entry conflicted with the leader's entry at that index.
     Conflict,
-    /// The leader's snapshot up to this index replaced the log. It may cover the first of the entries.
+    /// The leader's snapshot up to this index replaced the log. The snapshot may cover a prefix of the removed entries.
     Snapshot(Index),
     /// The server crashed before its disk had synced the entries.
     Unsynced,
     /// The entries had been synced, but could not be read back.
     DiskFault,
-    /// Only a rule that is switched off allowed it.
+    /// The entries were truncated only because a rule is switched off.
     RuleOff,
 }
 
@@ -46,7 +47,7 @@ pub(crate) enum RemovalCause {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Removals {
     latest: VecDeque<Arc<Removal>>,
-    /// The last index of the latest snapshot that a disk did not keep, and when that happened.
+    /// The latest snapshot that was lost in a crash or disk fault: its last index, and the tick and event of the loss.
     pub(crate) lost_snapshot: Option<(Index, Tick, EventId)>,
 }
 

@@ -1,5 +1,5 @@
-//! Cluster startup from existing disks, which may hold snapshots and a changed membership. Only the records of server
-//! processes need this; a play cannot express it.
+//! Starts a cluster from existing disks, which may hold snapshots and membership changes. This is needed only to replay
+//! real server processes; a play cannot describe such a state.
 
 use super::cluster::Cluster;
 use super::member::{SharedMember, SimMember};
@@ -11,8 +11,8 @@ use crate::raft::rng::{Purpose, SeededRng};
 use crate::raft::storage::{MemDisk, Recovered};
 
 impl Cluster {
-    /// Creates a cluster whose servers start from these disks, which are in node order, from s1. A server without a disk
-    /// is down and has never started.
+    /// Creates a cluster whose servers start from `disks`, where `disks[0]` belongs to s1. A server whose disk is
+    /// `None` is down and has never started.
     pub(crate) fn resume(setup: &Setup, disks: Vec<Option<Recovered>>) -> Self {
         let mut cluster = Self::new(setup.clone());
         let founders = NodeSet::first(setup.nodes);

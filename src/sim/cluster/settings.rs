@@ -45,19 +45,21 @@ impl Default for Setup {
 }
 
 impl Setup {
-    /// The setup of a new window, which does only what the Raft paper describes: the default, without pipelining.
+    /// Returns the default setup without pipelining, which does only what the Raft paper describes. A new window uses
+    /// it.
     pub fn paper() -> Self {
         Self { rules: Rules::ALL.with_pipelining(false), ..Self::default() }
     }
 
-    /// The setup that does only what Figure 2 describes: [`Self::paper`], without the no-op (§8) or skipping terms (§5.3).
+    /// Returns the setup that does only what Figure 2 describes. Unlike in [`Self::paper`], a new leader appends no
+    /// no-op (§8), and backtracks one entry at a time instead of one term (§5.3).
     pub fn textbook() -> Self {
         let node =
             NodeSettings { noop: false, backtrack: Backtrack::One, ..NodeSettings::default() };
         Self { node, ..Self::paper() }
     }
 
-    /// Whether it has the three settings of [`Self::textbook`], and no other extension of Figure 2.
+    /// Whether all extensions of Figure 2 are off, as in [`Self::textbook`].
     pub(crate) fn is_textbook(&self) -> bool {
         let NodeSettings { noop, backtrack, prevote, checkquorum, .. } = self.node;
         !(self.rules.is_pipelining() || noop || prevote || checkquorum)
@@ -71,7 +73,8 @@ impl Setup {
         let needed = majority_of(usize::try_from(self.nodes).ok()?);
         let voters = self.presets.iter().filter(|preset| preset.hard_state() == own);
         let mut votes: NodeSet = voters.map(|preset| preset.node).collect();
-        // A server in a later term no longer knows its vote in this one.
+        // A server in a higher term no longer stores its vote for the leader's term, so it may have voted for the
+        // leader.
         let later = self.presets.iter().filter(|preset| preset.term > own.term);
         for preset in later.take(needed.saturating_sub(votes.len())) {
             votes.insert(preset.node);
@@ -105,7 +108,7 @@ pub struct NetworkSettings {
     pub duplicate_percent: u64,
     /// The maximum number of messages in flight per link, 1 or more. Further messages are lost.
     pub link_queue_max: u64,
-    /// How many requests the client of `load` makes at once, 1 to [`BURST_MAX`].
+    /// How many requests the periodic client (the `load` statement) sends at once, 1 to [`BURST_MAX`].
     pub burst: u64,
     /// Whether every message is round-tripped through the wire format. This must not change the run.
     pub encodes: bool,
@@ -126,7 +129,7 @@ impl Default for NetworkSettings {
 }
 
 impl NetworkSettings {
-    /// Whether a message's fate or delay is random.
+    /// Whether any loss, duplication or varying delay is configured.
     pub(super) fn is_random(&self) -> bool {
         self.loss_percent > 0 || self.duplicate_percent > 0 || self.delay_min != self.delay_max
     }
@@ -140,7 +143,7 @@ impl NetworkSettings {
 }
 
 impl Setting {
-    /// Stores the value in the setting that it belongs to.
+    /// Writes this setting's value to the matching field of `node` or `network`, or to `sync_ticks`.
     pub fn put_into(
         self,
         node: &mut NodeSettings,

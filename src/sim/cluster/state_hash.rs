@@ -5,13 +5,13 @@
 //! whether it is down, paused or armed to crash. It also covers cuts, holds, losses, messages in flight, settings and
 //! rules. If clocks run, it adds timers, due ticks, send order, the rng and the client load.
 //!
-//! It omits the numbers of events, messages, requests and saves; the tick, the trace and the work counter; history that
-//! only observers keep, such as the leaders of past terms; and the file offsets of records, which only `rot` and tearing
-//! a single save could reveal. If clocks are stopped, it omits life numbers too, and messages in flight form a multiset,
-//! since any of them may be delivered next.
+//! It omits the ids of events, messages, requests and saves, as well as the tick, the trace and the work counter. It
+//! also omits history that only observers keep, such as the leaders of past terms, and the file offsets of records,
+//! which matter only to `rot` and `tear`. If clocks are stopped, it omits restart counts and the order of the messages
+//! in flight, since any of them may be delivered next.
 //!
-//! Omitting history hides no first violation from a search: invariants about the past are checked on each transition, and
-//! the first violation occurs on a transition from a visited state.
+//! A search still finds the first violation although history is omitted. Invariants about the past are checked on every
+//! transition, and the first violation occurs on a transition out of a visited state.
 
 use super::action::MessageFilter;
 use super::cluster::Cluster;
@@ -66,7 +66,7 @@ const IDENTITY: Renaming = {
     renaming
 };
 
-/// Set in every rank that comes from a signature, so that it cannot equal a node id.
+/// Set in every rank in [`Cluster::state_hash_among`], so that a rank that is used as a name cannot equal a node id.
 const RANK_BIT: u64 = 1 << 63;
 
 /// The maximum number of passes in which the servers are ranked; a pass without ties is the last.
@@ -81,8 +81,9 @@ impl Cluster {
         self.graph(clocks).hash(&IDENTITY)
     }
 
-    /// The state hash with symmetry reduction: states that differ only by a permutation of the nodes in `alike` nearly
-    /// always hash the same. It assumes stopped clocks, since every node has its own rng.
+    /// Returns the state hash with symmetry reduction: states that differ only by a permutation of the nodes in `alike`
+    /// nearly always hash the same. It ignores timers, because each node has its own generator for them, which would
+    /// break the symmetry.
     pub fn state_hash_among(&self, alike: NodeSet) -> StateHash {
         let graph = self.graph(Clocks::Stand);
         // After a membership change, log entries name servers, which breaks the symmetry.
@@ -111,15 +112,16 @@ impl Cluster {
                 break;
             }
         }
-        // Hand out the same names again, now in the order of rank.
+        // Reassign the symmetric servers' ids in order of rank, which gives a canonical naming.
         for ((_, slot), name) in ranking.into_iter().zip(symmetric.iter()) {
             renaming[slot] = name.0;
         }
         graph.hash(&renaming)
     }
 
-    /// Precomputes the hashes of long logs and large stores, which clones share. Hashes at most `chunks_left` chunks of
-    /// a few hundred entries, and decrements it for each. Returns whether it finished.
+    /// Precomputes the hashes of long logs and large stores, which are cached and shared between clones. Each hashed
+    /// chunk (a few hundred entries) decrements `chunks_left`, and the work stops at 0. Returns whether everything is
+    /// hashed.
     pub fn hash_ahead(&self, chunks_left: &mut usize) -> bool {
         self.members.values().all(|member| match &member.process {
             Process::Down(Ok(recovered)) => recovered.log.hash_ahead(chunks_left),
@@ -279,15 +281,16 @@ impl SimMember {
             }
         }
         if digest.clocks_run() {
-            // Where further corruption strikes matters on a damaged disk, because it can undo the earlier corruption.
+            // A second corruption at the same place can undo the first. So on a damaged disk, the generator that picks
+            // the place affects the future.
             let damage_rng = if disk.is_damaged() { Some(damage_rng) } else { None };
             digest.take((clock, forced_timeout, life, rng, damage_rng));
         }
         digest
     }
 
-    /// Whether the disk must be hashed too. It matches a running server's memory unless a save is pending, it is corrupt,
-    /// or a rule was ever off.
+    /// Whether the disk may differ from the running server's memory, and so must be hashed too. That is possible if a
+    /// save is pending, the disk is corrupt, or a rule was ever off.
     fn disk_may_differ(&self) -> bool {
         self.disk.is_outside_model() || self.disk.is_damaged() || self.has_pending_sync()
     }
@@ -314,8 +317,8 @@ impl Network {
         } = self;
         for (position, (flight, content_hash)) in flights.iter_hashed().enumerate() {
             let InFlight { number: _, envelope, sent: _, due, held, waiting: _ } = flight;
-            // The difference wraps on purpose: how overdue a held message is matters, because both a further delay and
-            // its turn for delivery count from the due tick.
+            // Wrap instead of saturating, so that held messages that are overdue by different amounts hash differently.
+            // Both the delivery order and any further delay depend on the due tick.
             let timing = if clocks == Clocks::Run {
                 hash_of((position, due.0.wrapping_sub(now.0)))
             } else {

@@ -20,9 +20,9 @@ pub use crate::sim::old_names::cluster_step::*;
 /// An action on one node or one message, or the next part of a tick.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Step {
-    /// The next part of the global tick.
+    /// Run the global tick up to its next event, or to its end.
     Part,
-    /// An action on one node. A [`NodeAction::Tick`] here is of at most one tick.
+    /// An action on one node. A [`NodeAction::Tick`] must not exceed one tick here.
     Node(NodeId, NodeAction),
     Message(MessageNumber, MessageAction),
     Network(NetworkAction),
@@ -63,8 +63,8 @@ impl Step {
 pub enum StepOutcome {
     /// The step has had its effect.
     Done,
-    /// A part of a tick in which something happened: a sync completed, a message was delivered, a timer made its node
-    /// act, or the load sent a request.
+    /// A [`Step::Part`] in which something happened: a sync completed, a message was delivered, a timer made a node
+    /// act, or the periodic client sent a request.
     Event,
     /// A part of a tick in which nothing happened.
     Quiet,

@@ -8,7 +8,7 @@ use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::transport::InFlight;
 
 impl Cluster {
-    /// The selected nodes. Adds a remark if there are none.
+    /// Returns the selected nodes. If there are none, pushes the reason to `remarks`.
     pub(crate) fn select_nodes(
         &self,
         selector: &NodeSelector,

@@ -31,7 +31,7 @@ pub(super) struct Load {
     pub(super) every: u64,
     /// Ticks until the next burst.
     countdown: u64,
-    /// The writes so far, which number the keys and values.
+    /// The number of writes so far. The Nth write is `loadN=vN`.
     write_count: u64,
 }
 

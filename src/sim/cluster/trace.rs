@@ -47,7 +47,7 @@ struct Stamp {
 impl Stamp {
     #[inline(always)]
     fn new(tick: Tick, node: Option<NodeId>, life: u64, cause: Cause) -> Self {
-        // The first word is the event's number, which is added later.
+        // The event id is the first word. Use 0 for now; `hash_event` adds the real id.
         let words = WeightedSum::EMPTY.append((EventId(0), tick, node, life, cause));
         Self { node, cause, tick, life, words }
     }
@@ -62,7 +62,7 @@ macro_rules! record_fast {
 }
 
 impl<'a> EventRecorder<'a> {
-    /// `subject` is the node that the events happen on, if any, and its life: the number of its process, from 1.
+    /// Creates a recorder. `subject` is the node that the events happen on, if any, with its incarnation number.
     #[inline(always)]
     pub(super) fn new(
         events: &'a mut Vec<ClusterEvent>,
@@ -124,7 +124,8 @@ impl<'a> EventRecorder<'a> {
         self.record_as(*disabled_rule, (FactKind::Node as u64, event), || Fact::Node(*event));
     }
 
-    /// The slow path for a full buffer. Growing it inline would make every call save more registers: 1% of an idle tick.
+    /// The slow path for a full buffer. If `record_decision` grew the buffer itself, every call would have to save more
+    /// registers, which would cost 1% of an idle tick.
     #[inline(never)]
     fn record_decision_slow(&mut self, decision: &Decision) {
         self.record_despite(decision.off, Fact::Node(decision.event));
@@ -181,7 +182,7 @@ impl<'a> EventRecorder<'a> {
         record_fast!(self, Durable { save, hard_state, through });
     }
 
-    /// Records a fact, but hashes `words` in its place, which must hash exactly like it.
+    /// Records a fact, but hashes `words` instead of the fact. Both must feed exactly the same input to the hasher.
     #[inline(always)]
     fn record_as(
         &mut self,
@@ -207,7 +208,7 @@ impl<'a> EventRecorder<'a> {
         }
         let words = self.stamp.words.append(fact);
         let old_hash = self.trace.hash.0;
-        // The stamp has 0 in place of the id, which is the first word and so has the first weight.
+        // The stamp was summed with an id of 0, so add the real id now. As the first word, it has the first weight.
         let first_weight = WeightedSum::EMPTY.next_weight;
         let sum = words.sum.wrapping_add(id.0.wrapping_mul(first_weight));
         // Only the upper half of a product depends on every bit of the word, so mix both halves.
@@ -236,8 +237,9 @@ impl<'a> EventRecorder<'a> {
     }
 }
 
-/// Hashes like the wrapped fact, but through a separate instantiation of the code. That leaves the original with a single
-/// hot caller, into which it is inlined. This saves 3% of an idle tick.
+/// Hashes exactly like the wrapped fact, but through `&mut H`, so that the compiler generates a second copy of the
+/// hashing code. The first copy then has only one caller, on the hot path, and is inlined there. This saves 3% of an
+/// idle tick.
 struct OutOfLine<'a>(&'a Fact);
 
 impl Hash for OutOfLine<'_> {
@@ -272,7 +274,8 @@ impl WeightedSum {
         value.hash(&mut hasher);
         let RunningSums { count, sum, sum_of_sums } = hasher.0;
         let next_weight = self.next_weight.wrapping_add(count.wrapping_mul(WEIGHT_STEP));
-        // Give every word `next_weight`, then take off one `WEIGHT_STEP` for each position that it lies before that.
+        // The Kth word from the end has the weight `next_weight - K * WEIGHT_STEP`, and `sum_of_sums` counts it K
+        // times.
         let addend =
             sum.wrapping_mul(next_weight).wrapping_sub(sum_of_sums.wrapping_mul(WEIGHT_STEP));
         Self { sum: self.sum.wrapping_add(addend), next_weight }

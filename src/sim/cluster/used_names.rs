@@ -1,8 +1,9 @@
-//! Operator duties after a disk loss, which no server can enforce by itself.
+//! Simulates the precautions that an operator must take after a disk is lost. No server can enforce them by itself.
 //!
-//! Raft identifies a server by its name. If old configurations count that name as a voter, a server with an empty disk
-//! could lead a cluster that no longer exists, or help a server that missed the changes to do so. So a removed name is
-//! never reused with an empty disk, and a wiped server is not given the initial configuration once that is out of date.
+//! Raft identifies a server by its name, and an old configuration may still list that name as a voter. A server with an
+//! empty disk could then win an election under the old configuration, or vote for a server that still uses it. So a
+//! removed name is never reused with an empty disk, and a wiped server is not given the initial configuration once that
+//! is out of date.
 
 use super::action::Request;
 use super::cluster::{Cluster, EventBuffer};
@@ -50,7 +51,8 @@ impl Cluster {
         self.removed.contains(node) && self.was_wiped(node)
     }
 
-    /// Makes a wiped server start without a configuration, like a new one, if any server's differs from the initial one.
+    /// If `node` was wiped and the membership has changed on any server, clears `node`'s initial configuration. It then
+    /// restarts like a new server.
     pub(super) fn forget_outdated_config(&mut self, node: NodeId) {
         if !self.has_changed_members || !self.was_wiped(node) {
             return;

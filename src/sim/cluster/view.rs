@@ -73,9 +73,10 @@ impl<'a> ClusterView<'a> {
         self.cluster.sync_ticks
     }
 
-    /// Whether the cluster replays the records of server processes, so that nothing happens by itself.
+    /// Whether the cluster replays the recorded inputs of real servers. Its clocks and disks then never advance on
+    /// their own.
     pub(crate) fn is_replay(self) -> bool {
-        // Check only the founders: a newly added server's clock is not stopped until the next action.
+        // Check only the initial members: a newly added server's clock is not stopped until the next action.
         let mut founders = self.nodes().filter(|node| node.id().0 <= self.setup().nodes);
         self.sync_ticks() == super::bounds::NEVER && founders.all(|node| node.clock_rate() == 0)
     }
@@ -162,8 +163,8 @@ impl<'a> ClusterView<'a> {
         self.cluster.network.flights.len()
     }
 
-    /// The messages in flight, skipping the first `skip`: unobstructed ones in arrival order, then, in send order, those
-    /// that are held or wait for a paused node.
+    /// Returns the messages in flight, without the first `skip`. Deliverable messages come first, in arrival order.
+    /// Those that are held or wait for a paused node follow, in send order.
     pub fn flights_by_arrival(self, skip: usize) -> impl Iterator<Item = &'a InFlight> {
         let flights = &self.cluster.network.flights;
         let skip_held_up = skip.saturating_sub(flights.arrival_count());
@@ -185,7 +186,8 @@ impl<'a> ClusterView<'a> {
         self.cluster.work
     }
 
-    /// An estimate of the bytes that a clone costs. It shares its nodes at first; this assumes that all have changed.
+    /// Estimates the memory that a clone takes, in bytes. Nodes are copy-on-write; the estimate assumes that all have
+    /// been copied.
     pub fn own_bytes(self) -> usize {
         let mut bytes = self.flight_count() * size_of::<InFlight>();
         for member in self.cluster.members.values() {
@@ -261,7 +263,7 @@ impl<'a> NodeView<'a> {
         }
     }
 
-    /// The index of its latest membership entry, unless it knows that entry to be committed.
+    /// The index of the node's latest configuration entry, or `None` if the node knows that entry to be committed.
     pub fn pending_change(self) -> Option<Index> {
         self.raft()?.pending_change()
     }
@@ -281,7 +283,8 @@ impl<'a> NodeView<'a> {
         self.member.process.log()
     }
 
-    /// The entries that have left its log other than by compaction. `None` if there have been none.
+    /// The entries that the node has truncated or lost, or `None` if there are none. Compacted entries are not
+    /// included.
     pub(crate) fn removals(self) -> Option<&'a Removals> {
         self.member.removals.as_deref()
     }
@@ -370,7 +373,7 @@ impl<'a> NodeView<'a> {
         self.progress(member).map(|progress| progress.next_index).unwrap_or_default()
     }
 
-    /// A leader's replication progress for a member. Its progress for itself tracks its own disk.
+    /// A leader's replication progress for `member`. The leader's entry for itself tracks its own disk.
     pub fn progress(self, member: NodeId) -> Option<&'a Progress> {
         self.raft().and_then(|node| node.progress(member))
     }
@@ -390,13 +393,14 @@ impl<'a> NodeView<'a> {
         self.member.clock.rate
     }
 
-    /// The ticks of its own clock that have passed while it was running, in all its incarnations.
+    /// The total number of local ticks that the node has run, across restarts.
     #[doc(hidden)]
     pub fn local_ticks(self) -> u64 {
         self.member.local_ticks
     }
 
-    /// The global ticks in which this many ticks of its own clock pass. `None` if that clock stands still.
+    /// Returns how many global ticks it takes for `own_ticks` local ticks to pass, or `None` if the node's clock is
+    /// stopped.
     pub(crate) fn global_ticks(self, own_ticks: u64) -> Option<u64> {
         self.member.clock.global_ticks(own_ticks)
     }
@@ -411,7 +415,8 @@ impl<'a> NodeView<'a> {
         self.member.disk.synced()
     }
 
-    /// Whether its disk has the entry at `index`, and later bytes prove that it was synced. Reads the whole file.
+    /// Whether the entry at `index` is on disk, and a later record in the file shows that it was synced. Recovery can
+    /// then tell corruption of the entry from a torn write. Reads the whole file.
     pub(crate) fn is_proven(self, index: Index) -> bool {
         let disk = &self.member.disk;
         disk.record_of(index).is_some_and(|record| record.start < disk.proven())
@@ -460,12 +465,13 @@ impl<'a> NodeView<'a> {
         self.member.running().map_or(0, |running| running.server.transfers_waiting())
     }
 
-    /// The waiting requests, each with the index of its entry, or `None` if it waits for the process to resume.
+    /// Returns the unanswered requests, each with the index of its entry. The index is `None` for a request that is
+    /// queued because the process is paused.
     pub fn waiting(self) -> impl Iterator<Item = (RequestId, Option<Index>)> + use<'a> {
         self.member.waiting_requests()
     }
 
-    /// The reads that wait for it to confirm its leadership.
+    /// The reads that wait until the node has confirmed its leadership.
     pub fn reads(self) -> impl Iterator<Item = RequestId> + use<'a> {
         let running = self.member.running().into_iter();
         running.flat_map(|running| running.server.reads().map(|(request, _)| *request))

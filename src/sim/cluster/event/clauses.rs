@@ -17,7 +17,7 @@ use crate::sim::cluster::member::NORMAL_CLOCK_RATE;
 
 pub(super) use crate::raft::node::event::words::ticks;
 
-/// The cause as a clause, for events that have no reason of their own.
+/// Words a cause as a clause, such as "m3 arrived". It is used for events that have no reason of their own.
 pub fn since(cause: Cause, actor: Actor) -> String {
     match cause {
         Cause::Hand if actor == Actor::RealServers => format!("{} say so", actor.name()),
@@ -72,7 +72,7 @@ pub fn request(request: &Request, escape: fn(&[u8]) -> String) -> String {
     }
 }
 
-/// The words that complete "is asked to": the short form of the request, if that is grammatical.
+/// Words a request so that it completes "s1 is asked to ...", for example "delete x".
 pub fn asked_to(request: &Request) -> String {
     match request {
         Request::Transfer { to } => format!("transfer its leadership to {to}"),
@@ -98,8 +98,9 @@ fn member_change(change: MemberChange) -> String {
 /// The answer to a read of a missing key. The brackets distinguish it from a value.
 const NO_SUCH_KEY: &str = "(no such key)";
 
-/// Describes the outcome of the request called `id` (`r1`, or its short form). If there was no leader to ask, no node
-/// answers, and the request itself is the subject of the sentence.
+/// Describes the outcome of a request. `id` is the text that names the request, such as `r1` or `set x=7`.
+///
+/// The subject of the sentence is the answering server. If there was no leader to ask, it is the request.
 pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
     let answers_with = |answer: &str, because: &str| {
         sentence(format!("answers {id}"), because).and(&format!("with {answer}"))
@@ -204,7 +205,7 @@ fn refusal_reason(refusal: Refusal) -> String {
     }
 }
 
-/// Describes an entry whose command its client had sent before.
+/// Describes how a server handles an entry that repeats an earlier command of the same client.
 pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
     let Retry { serial: Serial { client, number }, index, done_by, again: is_applied_again } =
         retry;

@@ -20,8 +20,10 @@ use serde::Serialize;
 use std::sync::Arc;
 use strum::{EnumDiscriminants, EnumMessage, IntoStaticStr, VariantArray};
 
-/// The payload of an event. The discriminant takes a whole word so that the fields are copied in the same words as they
-/// were written: a load that spans two recent stores stalls the processor.
+/// The payload of an event.
+///
+/// `repr(u64)` is for speed. It aligns the fields to 8 bytes, so that copying a new value loads the same words that
+/// were just stored. A load that spans two recent stores would stall the processor.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, EnumDiscriminants)]
 #[serde(untagged)]
 #[repr(u64)]
@@ -227,7 +229,7 @@ impl Fact {
         })
     }
 
-    /// The message and the entry that the event refers to; of several entries, the last.
+    /// Returns the message and the log index that the event refers to. For a range of entries, returns the last index.
     pub fn mentions(&self) -> (Option<MessageNumber>, Option<Index>) {
         match *self {
             Self::Node(event) => {

@@ -1,4 +1,4 @@
-//! Message summaries, as carried by events.
+//! Summarises messages for events, which record a message's fields but not its entries.
 
 use super::values::{Field, ToFields};
 use crate::raft::ids::{Index, Term};
@@ -40,7 +40,7 @@ pub enum MessageSummary {
         /// Whether the sender would grant its vote.
         granted: bool,
     },
-    /// A heartbeat that carries a round number.
+    /// A heartbeat that confirms leadership for pending reads. The follower echoes `round` in its reply.
     RoundHeartbeat {
         /// The position just before the next entry.
         prev: LogPosition,

@@ -1,4 +1,4 @@
-//! Cluster events, each stamped with its node, tick, life, cause, and the disabled rule that allowed it.
+//! Defines the events that a cluster emits. Each records where, when and why it happened.
 //!
 //! [`fact`] declares the payloads and their sentences; this module has the types of their fields. [`EVENTS`] lists every
 //! kind, for plays, help and the feed.
@@ -35,7 +35,7 @@ pub struct ClusterEvent {
     pub tick: Tick,
     /// The node concerned; `None` for the whole cluster.
     pub node: Option<NodeId>,
-    /// That node's life (incarnation), from 1; 0 for the whole cluster.
+    /// That node's incarnation: 1 at first, and one more after each restart. 0 if there is no node.
     pub life: u64,
     pub cause: Cause,
     /// The disabled rule that would have prevented or changed this event.
@@ -142,7 +142,7 @@ pub enum Setting {
     Noop(bool),
     /// The range of election timeouts, in ticks; `None` disables all timers that were not set explicitly.
     Election(Option<(u64, u64)>),
-    /// How many requests the client of `load` makes at once.
+    /// How many requests the periodic client (the `load` statement) sends at once.
     Burst(u64),
 }
 
@@ -153,7 +153,7 @@ pub struct EventRow {
     pub word: &'static str,
     /// When it happens, in one sentence.
     pub sentence: &'static str,
-    /// Whether events of this kind are shown one by one. The others are routine, and are folded.
+    /// Whether events of this kind are shown one by one. Routine events, such as deliveries, are summarised instead.
     pub notable: bool,
 }
 
