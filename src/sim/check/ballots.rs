@@ -1,7 +1,7 @@
 //! Ledger of the votes and leaders of each term, across all restarts.
 //!
-//! A vote counts here once it has been sent, or the node has counted it for itself. A vote that a crash erased before
-//! then does not count.
+//! A vote is recorded when the voter sends it, or when a candidate counts its own. A vote that is lost in a crash
+//! before then is never recorded.
 
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use std::collections::BTreeMap;
@@ -12,8 +12,10 @@ const ELECTIONS_MAX: usize = 1024;
 /// Leaders are remembered for this many terms, the highest ones.
 const LEADERS_MAX: usize = 1024;
 
-/// Votes and leaders, by term. An isolated node can campaign through endless terms, far above that of the others, so
-/// votes are evicted by least recent use, not by lowest term.
+/// Votes and leaders, by term.
+///
+/// Votes are evicted by least recent use, not by lowest term. An isolated node can raise its term without limit, and
+/// its elections must not evict the lower term that the other nodes are still in.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ballots {
     elections: Arc<BTreeMap<Term, Arc<TermVotes>>>,
@@ -42,7 +44,7 @@ struct TermVotes {
 }
 
 impl Ballots {
-    /// The memory that a clone stops sharing at its next change, in bytes.
+    /// Estimates the size of the copy-on-write maps, in bytes. A clone allocates this much when it first modifies them.
     pub(super) fn own_bytes(&self) -> usize {
         // The nodes of a B-tree are about two thirds full.
         let bytes_per_term = size_of::<(Term, Arc<TermVotes>)>() * 3 / 2;
@@ -57,7 +59,7 @@ impl Ballots {
         candidate: NodeId,
     ) -> Result<(), NodeId> {
         let vote = Vote { voter, candidate };
-        // Every request of a candidate repeats its own vote, so the last one is compared before any is looked up.
+        // Fast path: a candidate's own vote is recorded again for each `RequestVote` that it sends.
         if self.last_vote == Some((term, vote)) {
             return Ok(());
         }
@@ -74,7 +76,8 @@ impl Ballots {
         }
     }
 
-    /// Those of `voters` that did not vote for the candidate; empty if that term may have been evicted.
+    /// Returns the `voters` that did not vote for `candidate` in `term`. Returns none if that term may have been
+    /// evicted.
     pub(super) fn did_not_vote_for(
         &self,
         term: Term,

@@ -1,7 +1,7 @@
 //! Hash chains: a log up to an index is represented by the running hash of its entries.
 //!
-//! By Log Matching (§5.3), index and term determine that hash in every log. So the first hash seen at each position
-//! serves for all logs, and a log that differs is caught at the first entry where it does.
+//! By Log Matching (§5.3), all logs with the same index and term have the same hash there. So only the first hash seen
+//! at each position is stored, and a log that differs is caught at its first differing entry.
 
 use crate::raft::ids::{Index, Term};
 use crate::raft::log::{LogPosition, Payload, SharedList};
@@ -51,13 +51,13 @@ pub(super) struct LogMismatch;
 /// The first hash seen at each log position, over all nodes and the whole run.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Chains {
-    /// The last index that `first_hashes` leaves out: 0, unless the run began with snapshots.
+    /// `first_hashes` begins after this index. It is 0 unless the cluster started from snapshots.
     base: Index,
     /// The hash of the first entry seen at each later index.
     first_hashes: SharedList<u64>,
     /// The terms of those entries.
     first_terms: TermRuns,
-    /// The hashes of entries seen later at those indexes, from a different term than the first.
+    /// The hashes of entries whose term differs from that of the first entry seen at their index.
     other_hashes: Arc<BTreeMap<(Index, Term), u64>>,
 }
 
@@ -80,7 +80,7 @@ impl Chains {
         self.other_hashes.get(&(index, term)).copied()
     }
 
-    /// The hash up to the first entry seen at an index.
+    /// Returns the running hash for the first entry that any log had at `index`.
     #[inline]
     pub(super) fn first_hash_at(&self, index: Index) -> Option<u64> {
         let distance = usize::try_from(index.above(self.base)).ok()?;
@@ -88,7 +88,8 @@ impl Chains {
         self.first_hashes.get(slot).copied()
     }
 
-    /// The term of the first entry seen at an index. Tries the last run first, because that is the usual one.
+    /// Returns the term of the first entry that any log had at `index`. Most lookups hit the last run, so try that
+    /// first.
     fn first_term_at(&self, index: Index) -> Term {
         match self.first_terms.last() {
             Some((run_start, term)) if *run_start <= index => *term,

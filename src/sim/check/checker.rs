@@ -3,7 +3,8 @@
 //! The checks are in `elections`, `logs`, `commits`, `snapshots` and `clients`. Each gets one event, in order, and a view
 //! of the cluster right after that event's step.
 
-// The `inline` marks in the checker and the fuzzer are on the path of every event, and save about 2% of a checked run.
+// The `inline` attributes in the checker and the fuzzer are on the path of every event. They save about 2% of a checked
+// run.
 
 use super::ballots::Ballots;
 use super::chains::Chains;
@@ -36,7 +37,7 @@ pub struct Checker {
     pub(super) snapshot_hashes: Arc<BTreeMap<Index, u64>>,
     /// Nodes that have applied more than was ever committed.
     pub(super) applied_ahead: NodeSet,
-    /// The last entry that a leader committed in the step in which it crashed, and that leader's term.
+    /// Set if a leader commits and crashes in the same step: the last entry that it committed, and the leader's term.
     pub(super) unobserved_commit: Option<(LogPosition, Term)>,
     violations: Arc<Vec<Violation>>,
     /// A rule counts as off if it was off at any time so far.
@@ -78,7 +79,7 @@ impl Checker {
         checker.presume_committed(view);
         if let Some(leader) = view.setup().preset_leader() {
             checker.nodes[leader.node].leading = Some(leader.term);
-            // It is the first leader on record, so it has no rival.
+            // This cannot fail, because no other leader is recorded yet.
             let _ = checker.ballots.record_leader(leader.term, leader.node);
         }
         checker
@@ -157,21 +158,22 @@ impl Checker {
         self.committed_log.hash_at(index, &self.chains)
     }
 
-    /// Everything that any server has ever treated as committed. Returns the last such index, and servers whose logs have
-    /// those entries, each with the index up to which it has them. One server is enough, unless no log has everything,
-    /// some entries are only in snapshots, or different entries were committed at one index.
+    /// Finds the entries that any server has ever treated as committed.
+    ///
+    /// Returns the highest committed index, and a list of `(server, index)` pairs: that server's log is committed up to
+    /// that index. The list usually has one pair. It has more if some logs are compacted or an invariant was violated.
     pub fn committed(&self, view: ClusterView<'_>) -> (Index, Vec<(NodeId, Index)>) {
         let mut holders = Vec::new();
         holders.extend(self.longest_committed_prefix(view));
 
-        // What one log has compacted, another may still have.
+        // Entries that one server has compacted may still be in another server's log.
         if view.nodes().any(|node| node.log().base().index > Index::ZERO) {
             for node in self.nodes.values() {
                 holders.push((node.id, self.committed_prefix(node, view)));
             }
         }
 
-        // A rival is a different log that some server treated as committed.
+        // A rival is a log that conflicts with the committed log, but that some server treated as committed.
         let mut last = self.committed_log.last();
         for (rival_last, rival_hash) in self.committed_log.rivals() {
             last = last.max(rival_last);
@@ -211,7 +213,7 @@ impl Checker {
         last_agreed(through, |index| self.log_hash(node, index, view) == self.committed_hash(index))
     }
 
-    /// Records a server's committed prefix as a rival of the committed log, if the two differ.
+    /// Records the server's log up to `commit` as a rival if it conflicts with the committed log.
     fn record_rival(&mut self, cx: EventContext<'_>, commit: Index) {
         let node = &self.nodes[cx.node];
         let log = node.log(cx.view);
@@ -256,8 +258,8 @@ impl Checker {
         Arc::make_mut(&mut self.violations).push(violation);
     }
 
-    /// Starts the committed log from the preset with the highest commit index. Its entries count as committed in the term
-    /// of the last one.
+    /// Initialises the committed log from the node with the highest preset commit index. All these entries count as
+    /// committed in the term of the last entry.
     fn presume_committed(&mut self, view: ClusterView<'_>) {
         let Some(node) = self.nodes.values().max_by_key(|node| node.commit) else {
             return;
@@ -274,7 +276,7 @@ impl Checker {
 
     fn observe_cluster(&mut self, cx: EventContext<'_>) {
         match &cx.event.fact {
-            // Whichever way the rule is switched, it counts as off from now on.
+            // `rules` tracks the rules that were ever off, so switching a rule back on does not clear it.
             Fact::RuleSet { rule, .. } => self.rules = self.rules.with(*rule, false),
             Fact::Asked { request: id, what: request } => self.clients.open_request(*id, request),
             Fact::Answered { request, outcome } => self.on_answered(cx, *request, outcome),
@@ -369,7 +371,7 @@ impl Checker {
         let is_torn = matches!(kind, CrashKind::Torn { .. } | CrashKind::TornZero);
         node.disk.crash(is_torn);
         if kind == CrashKind::Wiped {
-            // The server has lost its past. That is not reported as such; only its consequences are.
+            // Forget the server's earlier state. Losing a disk is not itself a violation, though it may lead to one.
             node.disk = DiskModel::default();
             node.term = Term::ZERO;
             node.sent_term = Term::ZERO;
@@ -380,7 +382,7 @@ impl Checker {
         self.applied_ahead.remove(node.id);
         node.reload_log(node_view, &mut self.chains);
         if node.has_unobserved_entries && !node.is_disk_unreadable() {
-            // The model never saw those entries, so it accepts what the disk has.
+            // The node appended entries in the step in which it crashed. The model never saw them, so trust the disk.
             node.has_unobserved_entries = false;
             node.disk.synced = node.disk_image(node_view);
         }

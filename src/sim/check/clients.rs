@@ -1,8 +1,8 @@
 //! Linearizability checks: every answer to a client is compared with the committed log, with no search.
 //!
-//! The log is a witness for the order of the requests that go through it. An answer for the entry at an index is right
-//! if that entry is committed, if the index is higher than any that a client had seen when the request was made, and if
-//! a read returns its key's value at that index.
+//! The log already orders the requests that go through it. An answer from the entry at index N is right if that entry
+//! is committed, no client had seen N or a higher index when the request was made, and a read returns the key's value
+//! as of N.
 
 use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
@@ -26,9 +26,9 @@ pub(super) struct ClientLedger {
     open_requests: VecDeque<OpenRequest>,
     /// The last index that any completed request has shown to a client.
     last_seen: Index,
-    /// The last index of an entry that a client was told is done.
+    /// The highest index that has been acknowledged to a client.
     last_acknowledged: Index,
-    /// The indexes of recently answered entries, each in its [`answer_slot`], where a later one may replace it.
+    /// A direct-mapped cache of the indexes of recently answered entries: see [`answer_slot`].
     recent_answers: [Index; RECENT_ANSWERS_MAX],
     /// `None` until the first request from a client session.
     pub(super) sessions: Option<Arc<Sessions>>,
@@ -69,7 +69,7 @@ impl Sessions {
 #[derive(Clone, Debug)]
 struct OpenRequest {
     id: RequestId,
-    /// The highest index that any client had seen when it was made.
+    /// The highest index that any client had seen when this request was made.
     seen_before: Index,
     /// The key, if it reads one.
     read_key: Option<Arc<[u8]>>,
@@ -138,7 +138,7 @@ impl ClientLedger {
         self.open_requests.remove(slot)
     }
 
-    /// The last index of an entry that a client was told is done.
+    /// The highest index that has been acknowledged to a client.
     pub(super) fn last_acknowledged(&self) -> Index {
         self.last_acknowledged
     }
@@ -201,7 +201,8 @@ impl Checker {
                 } else if open_request.read_key.is_some() {
                     self.check_local_read(cx, request, open_request.seen_before);
                 } else if self.nodes[cx.node].has_unobserved_entries {
-                    // It crashed in the same step, so the entry may exist although it was never observed.
+                    // The server appended and crashed in the same step, so the entry may exist although the checker
+                    // never saw it.
                 } else {
                     let problem =
                         format!("tells the client that {request} is done, but no log ever had it");
@@ -211,7 +212,7 @@ impl Checker {
         }
     }
 
-    /// Checks an answer that comes from the entry at `index`. `hash` is that of its log up to there.
+    /// Checks an answer that comes from the entry at `index`. `hash` is the log's running hash at that entry.
     fn check_logged_answer(
         &mut self,
         cx: EventContext<'_>,
@@ -220,8 +221,8 @@ impl Checker {
         hash: u64,
         seen_before: Index,
     ) {
-        // The log of a server that crashes in the step in which it commits cannot be read any more. What it committed
-        // is known once another server commits it.
+        // If a server commits and crashes in the same step, its log can no longer be read. The answer can then be
+        // checked only if the committed log already reaches `index`.
         let is_log_readable = self.nodes[cx.node].log(cx.view).is_some();
         let is_index_committed = index <= self.committed_log.last();
         let can_check = is_log_readable || is_index_committed;
@@ -268,7 +269,7 @@ impl Checker {
         }
     }
 
-    /// Checks an answer that bypassed the log: it is as of the server's applied index.
+    /// Checks a read that was answered from the store, without a log entry. It reflects the server's applied index.
     fn check_local_read(&mut self, cx: EventContext<'_>, request: RequestId, seen_before: Index) {
         let Some(node) = self.nodes.get(cx.node) else {
             return;

@@ -33,7 +33,7 @@ impl Checker {
             self.unobserved_commit = Some((LogPosition { index: to, term }, leader_term));
         }
         if self.nodes[cx.node].has_unobserved_entries {
-            // It crashes in this very step, so its log can no longer be read.
+            // The node crashes in this step, so its log can no longer be read.
             return;
         }
         if to > last {
@@ -62,8 +62,8 @@ impl Checker {
         }
     }
 
-    /// Records the commit of a leader that crashed in the same step. Its log cannot be read, so the entries are taken from
-    /// another log that has `last`. The disks that the leader counted have it.
+    /// Records the commit of a leader that crashed in the same step. The leader's log cannot be read, so the entries
+    /// come from another log that has `last`. Such a log exists, because the leader counted copies of that entry.
     pub(super) fn commit_from_other_log(
         &mut self,
         cx: EventContext<'_>,
@@ -100,7 +100,7 @@ impl Checker {
             };
             self.committed_log.push(hash, commit_term, &self.chains);
         }
-        // What these nodes applied before it was committed can be checked now.
+        // Some nodes applied entries before they were committed. Compare those with the newly committed entries.
         for id in self.applied_ahead.iter() {
             let other_node = &self.nodes[id];
             let through = other_node.applied.min(self.committed_log.last());
@@ -207,8 +207,8 @@ impl Checker {
         }
     }
 
-    /// Checks that the entries just applied show in the store, unless later ones replaced them. By induction, the store
-    /// is then the result of the log. Of a large batch, only a sample is checked.
+    /// Checks that the store reflects the entries just applied, unless later entries overwrote them. By induction, the
+    /// whole store then matches the log. In a large batch, only a sample is checked.
     fn check_store(&mut self, cx: EventContext<'_>, first: Index, last: Index) {
         let Some(node) = cx.view.node(cx.node).filter(|node| node.is_up()) else {
             return;
@@ -287,8 +287,8 @@ fn command_of(entry: Entry<'_>) -> Option<Command<'_>> {
 
 /// Whether a store shows the effect of an entry, or that of a later entry on the same key.
 fn has_effect_of(store: &Store, entry: Entry<'_>) -> bool {
-    // Of a session's commands, only the last one done is checked. Another may be a repetition, which has no effect;
-    // `exactly-once` checks that.
+    // For a client session, check only the command that was applied last. Any other entry may be a retry, which has no
+    // effect; the `exactly-once` invariant covers those.
     if let Some(serial) = serial_of(entry.payload.as_bytes())
         && store.last_applied_for(serial.client).is_none_or(|done| done.by != entry.index)
     {

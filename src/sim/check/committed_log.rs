@@ -5,15 +5,17 @@ use crate::raft::ids::{Index, Term};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The running hash at each committed index. It is nearly always that of the first entry seen there.
+/// Gives the running hash at each committed index. The committed entry is nearly always the first that any log had at
+/// its index, and [`Chains`] already has that hash. So only the exceptions are stored here.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommittedLog {
     last: Index,
-    /// The hashes that differ from that of the first entry seen at their index.
+    /// The hashes that differ from [`Chains::first_hash_at`].
     exceptions: Arc<BTreeMap<Index, u64>>,
     /// The terms in which entries were first committed.
     commit_terms: TermRuns,
-    /// Different logs that servers treated as committed: last index and hash. Empty while there is no violation.
+    /// The last index and hash of each rival: a log that conflicts with this one, but that a server treated as
+    /// committed. Empty unless an invariant was violated.
     rivals: Arc<Vec<(Index, u64)>>,
 }
 
@@ -53,13 +55,13 @@ impl CommittedLog {
         }
     }
 
-    /// The last index and the hash of each different log that was treated as committed.
+    /// Returns the last index and the hash of each rival log.
     pub(super) fn rivals(&self) -> impl Iterator<Item = (Index, u64)> {
         self.rivals.iter().copied()
     }
 
-    /// Records a different log that was treated as committed up to `last`, and drops the rivals that are prefixes of it.
-    /// `has_hash_at` tests whether that log has a given hash at an index.
+    /// Records a rival log that ends at `last`, and drops the earlier rivals that are prefixes of it. `has_hash_at`
+    /// tests whether the new rival has a given hash at an index.
     pub(super) fn add_rival(
         &mut self,
         last: Index,

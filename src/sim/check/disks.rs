@@ -1,4 +1,4 @@
-//! Model of a node's disk, built from disk events alone: what a recovery must, or may, return.
+//! Models a node's disk from its disk events alone, to decide which states a recovery may return.
 //!
 //! A crash leaves what was synced. A torn write also leaves a prefix of the unsynced records: in each save, first the
 //! term and vote, then the entries one by one.
@@ -17,7 +17,7 @@ pub(super) struct DiskModel {
     unsynced: VecDeque<UnsyncedSave>,
     /// The index of the first of `unsaved_hashes`.
     unsaved_from: Index,
-    /// The hashes of the entries that are in no save yet.
+    /// The running hashes of the entries that are appended in memory but not yet written.
     unsaved_hashes: Vec<u64>,
     /// The process ended in a torn write.
     pub(super) is_torn: bool,
@@ -62,7 +62,7 @@ struct UnsyncedSave {
 }
 
 impl DiskModel {
-    /// A disk that holds this much, all of it synced.
+    /// Creates a disk that holds `image`, fully synced.
     pub(super) fn synced_with(image: DiskImage) -> Self {
         Self { synced: image, ..Self::default() }
     }
@@ -83,7 +83,8 @@ impl DiskModel {
         self.unsaved_hashes.push(hash);
     }
 
-    /// Records a truncation in memory: what was written from `from` on no longer counts.
+    /// Records that the log in memory was truncated at `from`. Pending saves can then make it durable only below that
+    /// index.
     pub(super) fn truncate(&mut self, from: Index) {
         let kept_count = usize::try_from(from.above(self.unsaved_from)).unwrap_or(usize::MAX);
         self.unsaved_hashes.truncate(kept_count);
@@ -108,8 +109,8 @@ impl DiskModel {
         self.unsynced.push_back(UnsyncedSave { number, hard_state, first, hashes, through: last });
     }
 
-    /// Records a sync of all saves up to `save`. `last` and `hash` are the end of the log in memory. Returns the last index
-    /// that it made durable, or 0.
+    /// Records a sync of all saves up to `save`. `last` and `hash` describe the end of the log in memory. Returns the
+    /// last index that the sync made durable, or 0.
     pub(super) fn sync(
         &mut self,
         save: SaveNumber,
@@ -160,7 +161,8 @@ impl DiskModel {
         }
     }
 
-    /// Whether a recovery may return this: what was synced, plus a prefix of the rest after a torn write.
+    /// Whether `recovered` is a valid result of recovery. It must be the synced state; after a torn write, it may also
+    /// include a prefix of the unsynced records.
     pub(super) fn may_recover(&self, recovered: DiskImage) -> bool {
         if recovered == self.synced
             || (self.may_have_longer_log && recovered.last >= self.synced.last)

@@ -98,7 +98,8 @@ impl Checker {
         let node = &self.nodes[cx.node];
         let mut last_on_disk = node.last_on_disk();
         if term != node.term {
-            // In a higher term the log may have been truncated since; the message is about what was on disk before that.
+            // The reply is from an earlier term, and the log in memory may have been truncated since. So also accept
+            // entries that are still on disk.
             last_on_disk = last_on_disk.max(node.disk.synced.last);
         }
         if match_index > last_on_disk && !node.has_unobserved_entries {
@@ -122,7 +123,7 @@ impl Checker {
         }
     }
 
-    /// A candidate casts its own vote by counting it.
+    /// Checks a candidate's vote for itself when it is counted. Other servers' votes are checked when they are sent.
     pub(super) fn on_vote_counted(&mut self, cx: EventContext<'_>, voter: NodeId, term: Term) {
         if voter == cx.node {
             self.check_own_vote_is_durable(cx, term);

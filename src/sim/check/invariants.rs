@@ -4,7 +4,7 @@ use crate::raft::table::table;
 
 table! {
     enum Invariant, INVARIANTS: [InvariantRow] {
-        /// Where it comes from.
+        /// Its source in the Raft paper or the dissertation, such as `§5.2`.
         source: &'static str,
     }
 

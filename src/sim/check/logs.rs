@@ -22,8 +22,8 @@ impl Checker {
         }
     }
 
-    /// Checks a membership change: the previous change and an entry from the leader's own term are committed, and at most
-    /// one voter differs. Then any majority before it overlaps any majority after it.
+    /// Checks that a membership change is safe, so that every old majority overlaps every new one. The previous change
+    /// and an entry from the leader's own term must be committed, and at most one voter may differ.
     fn check_quorums_overlap(&mut self, cx: EventContext<'_>, index: Index) {
         let node = &self.nodes[cx.node];
         let Some(ConfigChange { old, old_index, new }) = node.config_change_at(index) else {
@@ -135,7 +135,8 @@ impl Checker {
         }
     }
 
-    /// Reports a violation of Log Matching at an entry, and names a node that has the other log, if one still does.
+    /// Reports a violation of Log Matching at an entry. The report names a node that still has the conflicting log, if
+    /// any.
     fn report_log_mismatch(&mut self, cx: EventContext<'_>, index: Index, term: Term) {
         let first_hash = self.chains.hash_at(LogPosition { index, term });
         let other_node = self.nodes.values().find(|node| {
@@ -175,9 +176,9 @@ impl Checker {
         }
     }
 
-    /// Whether deleting from `from` on would delete a committed entry: one that the node knows to be committed, or one
-    /// that was committed in its term or an earlier one. A node in a lower term may delete it, because it
-    /// may follow a stale leader.
+    /// Whether truncating at `from` wrongly deletes a committed entry. That is the case if the node knows that the
+    /// entry is committed, or has reached the term in which it was committed. A node in a lower term is allowed to
+    /// delete the entry, because it may be following a stale leader.
     fn deletes_committed(&self, id: NodeId, from: Index, deleted_term: Term) -> bool {
         let node = &self.nodes[id];
         if from <= node.commit {
@@ -211,7 +212,7 @@ impl Checker {
             return;
         }
         if follower.term > leader.term {
-            // In a higher term its log may rightly differ.
+            // The follower may have a newer leader, which is allowed to overwrite its log.
             return;
         }
         let logs_agree_at = |index| {

@@ -1,5 +1,6 @@
-//! Safety checker: an observer beside the cluster that reports a violated invariant at the step where it happens. A
-//! [`Run`](crate::sim::play::Run) has one already: use this module to read its findings, or to check a bare cluster.
+//! Checks Raft's safety invariants while a cluster runs, and reports a violation at the step where it happens. Every
+//! [`Run`](crate::sim::play::Run) has a checker. Use this module to read its findings, or to check a cluster without a
+//! `Run`.
 //!
 //! The [`Checker`] reads the events of each step and looks only at what changed, so its cost does not depend on the
 //! cluster's size or the log's length. It remembers what nodes forget, so a crash hides nothing from it, and it shares

@@ -31,17 +31,17 @@ pub(super) struct NodeModel {
     divergence: Option<Divergence>,
     pub(super) commit: Index,
     pub(super) applied: Index,
-    /// The last entry of its log that its disk has.
+    /// The index up to which the log is on disk.
     pub(super) durable: Index,
     /// Where its latest installed snapshot ends; 0 if it has installed none since it started.
     installed_snapshot: Index,
     pub(super) disk: DiskModel,
-    /// It appended entries in the step in which it crashed, so they were never observed. They are read from its disk
-    /// instead; if that is corrupt, they stay unknown.
+    /// Whether the node appended entries and crashed in the same step, so that the checker never saw them. The checker
+    /// then reads them from the disk; if the disk is corrupt, they stay unknown.
     pub(super) has_unobserved_entries: bool,
 }
 
-/// The part of a log from the first entry that violates Log Matching.
+/// The suffix of a log that begins with the first entry that violates Log Matching.
 #[derive(Clone, Debug)]
 struct Divergence {
     first: Index,
@@ -88,7 +88,8 @@ impl NodeModel {
         model
     }
 
-    /// Reads its whole log again, as is needed after a crash, when the disk determines it.
+    /// Rebuilds the model from the node's whole log. This is needed after a crash, when the log is whatever the disk
+    /// kept.
     pub(super) fn reload_log(&mut self, node: NodeView<'_>, chains: &mut Chains) {
         let base = node.log().base();
         self.last = base;
@@ -134,7 +135,8 @@ impl NodeModel {
         !self.is_up && self.disk.corruption.is_some()
     }
 
-    /// Whether its disk is unreadable and may have had this entry. It cannot have had one beyond its last index or term.
+    /// Whether the node's disk is unreadable and may have held the entry at `position`. That is ruled out if the
+    /// position is beyond the last index or term that was synced.
     pub(super) fn may_have_lost(&self, position: LogPosition) -> bool {
         let synced = self.disk.synced;
         let is_within_synced =
@@ -184,8 +186,8 @@ impl NodeModel {
         self.disk.install(last.index, hash);
     }
 
-    /// How much of its log is on disk. Until an installed snapshot is synced, the disk still has the old log, which is
-    /// what earlier replies refer to.
+    /// Returns the index up to which the log is on disk. Until an installed snapshot is synced, the disk still has the
+    /// old log, and earlier replies refer to that log.
     pub(super) fn last_on_disk(&self) -> Index {
         if self.durable >= self.installed_snapshot {
             self.durable
@@ -194,7 +196,7 @@ impl NodeModel {
         }
     }
 
-    /// Records that the entries from `from` on were deleted in memory. `hash` is that of what remains of `log`.
+    /// Records that the log in memory was truncated at `from`. `hash` is the running hash of the remaining entries.
     pub(super) fn truncate(&mut self, from: Index, log: &RaftLog, hash: u64) {
         let index = from.prev();
         self.last = LogPosition { index, term: log.term_at(index).unwrap_or_default() };
@@ -213,8 +215,8 @@ impl NodeModel {
         self.disk.truncate(from);
     }
 
-    /// The hash of its log up to an index; `None` beyond its end. The part in a snapshot counts as the committed log,
-    /// which was checked when the snapshot was taken or installed.
+    /// Returns the log's running hash at `index`, or `None` beyond its end. For a compacted index, returns the
+    /// committed log's hash: the snapshot was already checked when it was taken or installed.
     pub(super) fn hash_at(
         &self,
         index: Index,
@@ -247,7 +249,8 @@ impl NodeModel {
         self.log(view).map_or(Index::ZERO, RaftLog::last_index)
     }
 
-    /// Its log; `None` in the step in which it crashes, until the checker has seen the crash event.
+    /// Returns the node's log. Returns `None` if the node crashes later in the current step, because `view` then
+    /// already shows the state after the crash.
     pub(super) fn log<'a>(&self, view: ClusterView<'a>) -> Option<&'a RaftLog> {
         let node = view.node(self.id)?;
         let is_crashing = self.is_up && !node.is_up();

@@ -1,7 +1,8 @@
 //! Initial checker state for a cluster that starts from snapshots, which are assumed to be committed.
 //!
-//! The entries that a snapshot covers are unknown, so the running hashes begin at a snapshot: the oldest one from which
-//! the logs reach the newest without a gap. A server from before a gap can catch up only by installing a snapshot.
+//! The entries that a snapshot covers are unknown, so the running hashes must begin at a snapshot. They begin at the
+//! oldest snapshot from which the servers' logs, taken together, reach the newest snapshot without a gap. Older logs
+//! need no matching hashes, because their servers can catch up only by installing a snapshot.
 
 use super::chains::{Chains, EMPTY_HASH, extend_hash};
 use super::committed_log::CommittedLog;
@@ -16,7 +17,8 @@ pub(super) fn hashes_from_snapshots(view: ClusterView<'_>) -> (Chains, Committed
     let mut logs: Vec<_> = view.nodes().map(NodeView::log).collect();
     logs.sort_by_key(|log| log.base().index);
 
-    // A snapshot follows a gap if no log with an older snapshot reaches it: the first log that has it begins with it.
+    // A snapshot follows a gap if no log with an older snapshot reaches its position. The logs are sorted by base, so
+    // the first log that has the position then begins there.
     let follows_gap =
         |base: &LogPosition| first_log_with(&logs, *base).is_some_and(|log| log.base() == *base);
     let start = logs.iter().map(|log| log.base()).rfind(follows_gap).unwrap_or_default();
@@ -45,7 +47,7 @@ fn first_log_with<'a>(logs: &[&'a RaftLog], position: LogPosition) -> Option<&'a
     logs.iter().copied().find(|log| log.term_at(position.index) == Some(position.term))
 }
 
-/// Records the hashes of a log. Logs that contradict each other from the start are accepted, like presets.
+/// Records the hashes of a log. Mismatches between the initial logs are ignored, as they are for presets.
 fn record_log(log: &RaftLog, chains: &mut Chains) {
     let mut hash = chains.hash_at(log.base()).unwrap_or(EMPTY_HASH);
     let _ = chains.record(log.base(), hash);

@@ -1,4 +1,4 @@
-//! Checks of snapshots: all snapshots up to one index are equal, and installing one undoes no commit.
+//! Checks that snapshots with the same last index are equal, and that installing a snapshot undoes no commit.
 
 use super::chains::EMPTY_HASH;
 use super::checker::{Checker, EventContext};
@@ -11,7 +11,7 @@ use crate::raft::log::LogPosition;
 use crate::sim::cluster::NodeView;
 use std::sync::Arc;
 
-/// This many snapshots are remembered, to be compared with others up to the same index.
+/// The number of snapshot hashes that are kept, to compare with later snapshots that end at the same index.
 const SNAPSHOTS_MAX: usize = 64;
 
 impl Checker {

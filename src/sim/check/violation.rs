@@ -17,9 +17,9 @@ pub struct Violation {
     pub tick: Tick,
     /// `None` for the whole cluster.
     pub node: Option<NodeId>,
-    /// What is wrong: a sentence about the node without its name and its full stop.
+    /// Describes the problem, without the node's name or a full stop: `leads term 2, but s1 has led it before`.
     pub what: String,
-    /// The rules. One counts as off if it was off at any time in the run so far.
+    /// The state of the rules. A rule counts as off if it was off at any time before the violation.
     pub rules: Rules,
     /// The disk faults so far that lie outside Raft's fault model.
     pub outside: DiskLosses,
@@ -50,7 +50,8 @@ impl Violation {
         )
     }
 
-    /// What voided Raft's guarantees: `while majority is off, after s2 lost its disk`; or else `with all rules on`.
+    /// Names the faults that voided Raft's guarantees, such as `while majority is off, after s2 lost its disk`. If
+    /// there were none, returns `with all rules on`.
     pub fn circumstances(&self) -> String {
         let DiskLosses { wiped, rotted } = self.outside;
         let mut clauses = Vec::new();
