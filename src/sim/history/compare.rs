@@ -17,9 +17,9 @@ pub enum Difference {
     Term(NodeId, Term, Term),
     /// Its commit index.
     Commit(NodeId, Index, Index),
-    /// Its log, from the first index at which the two have different terms, or only one has an entry.
+    /// The logs first differ at this index: the entries have different terms, or only one log has an entry.
     Log(NodeId, Index),
-    /// Entries with the same term but different commands, which can happen only on different branches.
+    /// The entries at this index have the same term but different commands. This can happen only across branches.
     Command(NodeId, Index),
     Store(NodeId),
 }
@@ -53,7 +53,8 @@ fn compare_nodes(here: NodeView<'_>, there: NodeView<'_>, differences: &mut Vec<
     if term_here != term_there {
         differences.push(Difference::Term(node, term_here, term_there));
     }
-    // A server that is down has no commit index or store. Its role shows that; an index of 0 would mislead.
+    // A server that is down reads as commit index 0 and an empty store. Reporting these as differences would mislead,
+    // and `Difference::Role` already says that it is down.
     let are_both_up = here.is_up() && there.is_up();
     if are_both_up && here.commit_index() != there.commit_index() {
         differences.push(Difference::Commit(node, here.commit_index(), there.commit_index()));

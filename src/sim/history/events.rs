@@ -1,7 +1,7 @@
-//! Event lookup on the current path. Events, including routine ones, are not stored but replayed on demand.
+//! Looks up past events on the current branch. Events are not stored; they are replayed on demand.
 //!
-//! Events are numbered along a path, and each keyframe knows its last event. So finding the events around a number costs
-//! no more than replaying from one keyframe to the next. [`super::travel`] has the replay.
+//! Event ids increase along a branch, and each keyframe (a saved copy of the run) knows its last event. So finding an
+//! event costs at most one replay from a keyframe to the next. The replay is in [`super::travel`].
 
 use super::history::History;
 use super::travel::{PathReplay, TravelError};
@@ -10,8 +10,8 @@ use crate::sim::cluster::event::EventId;
 use crate::sim::play::run::Run;
 
 impl History {
-    /// The events of the current path from the last keyframe before `last` up to and including `last`. Fails if the
-    /// path has no such event up to the present.
+    /// Returns the events between the nearest earlier keyframe and `last`, inclusive. Fails if `last` has not happened
+    /// yet on the current branch.
     pub fn events_through(&self, last: EventId) -> Result<Vec<ClusterEvent>, TravelError> {
         let mut events = self.collect_events(self.replay_before(last)?, last)?;
         let end = events.partition_point(|event| event.id <= last);
@@ -35,7 +35,7 @@ impl History {
         Ok(events)
     }
 
-    /// Collects the events of a replay, through the whole step in which `last` happens.
+    /// Advances `replay` to the end of the step that emits `last`, and returns all events on the way.
     fn collect_events(
         &self,
         mut replay: PathReplay,
@@ -49,7 +49,7 @@ impl History {
         Ok(events)
     }
 
-    /// A replay from the last keyframe of the current path before an event.
+    /// Starts a replay at the last keyframe before `event` on the current branch.
     pub(super) fn replay_before(&self, event: EventId) -> Result<PathReplay, TravelError> {
         if event > self.view().last_event() || event == EventId(0) {
             return Err(TravelError::NoSuchMoment);

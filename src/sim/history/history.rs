@@ -1,7 +1,8 @@
 //! The `History` of a run: its present state and all its branches.
 //!
-//! An instruction at the end of a path extends it. An instruction in the past follows an existing path if that has the
-//! same instruction next, and otherwise forks a new branch. Navigation is in [`super::travel`].
+//! An instruction at the end of a branch extends that branch. After going back, an instruction follows an existing
+//! branch if that branch has the same instruction next, and otherwise forks a new one. Navigation is in
+//! [`super::travel`].
 //!
 //! Every step is recorded as it is done, so an instruction can be stopped at any step with nothing to clean up.
 
@@ -32,9 +33,9 @@ pub struct History {
     pub(super) remarks: Vec<(Moment, Remark)>,
     /// The moments from which the run was started over, oldest first.
     pub(super) started_over_at: Vec<Moment>,
-    /// The work done when the last keyframe was taken.
+    /// The value of [`ClusterView::work`] when the last keyframe was taken.
     pub(super) work_at_keyframe: u64,
-    /// The run's earlier steps were dropped.
+    /// Whether the history lacks the run's first steps.
     begins_late: bool,
 }
 
@@ -44,7 +45,7 @@ pub enum Remark {
     /// A mark: the name by which the moment can be found again.
     Name(Arc<str>),
     Note(Arc<str>),
-    /// This many statements of an open play were done.
+    /// The loaded play had completed this many statements at this moment.
     Played(usize),
 }
 
@@ -53,7 +54,7 @@ pub enum Remark {
 pub(super) struct ActiveInstruction {
     /// The step count at which it began.
     pub(super) start: u64,
-    /// It is being recorded; otherwise it is already on the path.
+    /// Whether the instruction is being recorded, as opposed to replayed along an existing branch.
     is_new: bool,
 }
 
@@ -92,7 +93,7 @@ impl History {
         Ok((second_half, instructions.collect()))
     }
 
-    /// Whether it starts after the cluster did, so that it cannot be replayed from the set-up.
+    /// Whether the history lacks the run's first steps, so that it cannot be replayed from the set-up.
     pub fn begins_late(&self) -> bool {
         self.begins_late
     }
@@ -153,7 +154,7 @@ impl History {
         if !self.is_busy() {
             return None;
         }
-        // At the end of the path no step follows, so it is the newest record.
+        // At the end of the branch, `after` finds nothing, and the instruction in progress is the newest record.
         self.tree.after(self.here.branch, steps).or_else(|| self.tree.newest(self.here.branch))
     }
 
@@ -167,7 +168,7 @@ impl History {
         moment.steps == self.here.steps && self.tree.passes(self.here.branch, moment)
     }
 
-    /// The last moment of a branch's path at which the clock was not beyond a tick.
+    /// Returns the last moment on `branch` at which the clock is at most `tick`.
     pub fn last_through(&self, branch: BranchId, tick: Tick) -> Result<Moment, TravelError> {
         let mut low = self.tree.last_through(branch, tick);
         // One record can span many ticks, so search within it.
@@ -201,8 +202,10 @@ impl History {
         self.here.branch
     }
 
-    /// Begins an instruction at this moment. `joined` makes it one undo step with the previous instruction. In the past,
-    /// it follows an existing path or forks. If it cannot begin, nothing changes.
+    /// Begins an instruction at the present moment. If `joined`, it is undone together with the previous instruction.
+    ///
+    /// At an earlier moment, this follows a branch that has the same instruction next, or else forks. On error, nothing
+    /// changes.
     pub fn begin(&mut self, instruction: Instruction, joined: bool) -> Result<(), Failure> {
         assert!(!self.is_busy(), "one instruction at a time");
         self.present.begin(&instruction)?;
@@ -220,7 +223,8 @@ impl History {
         Ok(())
     }
 
-    /// Marks the instruction that has just begun as automatic: from here on, the servers act on their own.
+    /// Marks the instruction that has just begun as inserted by the program, not by the user. Such instructions let the
+    /// servers run on their own from here on.
     pub fn take_over(&mut self) {
         if self.is_recording() {
             self.tree.take_over(self.here.branch);
@@ -264,7 +268,7 @@ impl History {
         Ok(status)
     }
 
-    /// Whether a record ends at the present moment with a different trace hash than the present run has.
+    /// Whether replaying the record that ends here has produced a different trace hash from the original run.
     fn has_diverged(&self) -> bool {
         self.tree.before(self.here).is_some_and(|record| {
             record.end == self.here.steps && record.to.hash != self.view().trace_hash()
@@ -314,8 +318,8 @@ impl History {
         self.has_future() && self.branch_continuing_with(instruction).is_none()
     }
 
-    /// A branch that has this instruction next, preferring the current one. At the end of a branch, even a freshly forked
-    /// one, there is none.
+    /// Returns a branch that has `instruction` next, preferring the current branch. Always returns `None` at the end of
+    /// the current branch, so that a newly forked branch is extended rather than left.
     fn branch_continuing_with(&self, instruction: &Instruction) -> Option<BranchId> {
         if !self.has_future() {
             return None;
@@ -332,14 +336,14 @@ impl History {
         if !self.tree.passes(branch, self.here) {
             return false;
         }
-        // Single ticks are merged into one record, so one of them can match in the middle of it.
+        // Consecutive `tick` instructions are merged into one record, so a `tick` can match in the middle of a record.
         if self.has_single_tick_next(&next) && *instruction == Instruction::act(Action::Tick(1)) {
             return true;
         }
         next.start == self.here.steps && next.what().as_ref() == Some(instruction)
     }
 
-    /// Whether `record` holds merged single ticks, of which a whole one begins at the present moment.
+    /// Whether `record` consists of merged `tick` instructions, and a complete tick of it begins at the present moment.
     fn has_single_tick_next(&self, record: &PathRecord<'_>) -> bool {
         // A path may fork off in the middle of the record's last tick.
         let end = record.to;

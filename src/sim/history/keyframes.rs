@@ -1,7 +1,7 @@
 //! Keyframes: clones of the whole run, from which any later moment is reached by replay.
 //!
-//! They are spaced by work, so a replay costs about the same everywhere. If there are too many, or they take too much
-//! memory, every second one is dropped. Every moment stays reachable, with a longer replay.
+//! Keyframes are spaced by the amount of simulation work, so a replay costs about the same everywhere. If there are too
+//! many, or they take too much memory, every second one is dropped. Every moment stays reachable, with a longer replay.
 
 use super::memory::{MEMORY, added_bytes};
 use super::tree::{Moment, Tree};
@@ -13,10 +13,10 @@ pub const KEYFRAME_WORK: u64 = 8_000;
 /// Above this many keyframes, they are thinned out.
 pub const KEYFRAMES_MAX: usize = 1_536;
 
-/// Up to this many are kept, whatever memory they take.
+/// This many keyframes are kept even if they exceed the memory limit.
 pub const KEYFRAMES_MIN: usize = 64;
 
-/// The keyframes of all branches, each filed under the branch that owns its step.
+/// The keyframes of all branches. A keyframe that several branches share is stored once, under [`Tree::owner`].
 #[derive(Clone, Debug)]
 pub struct Keyframes {
     runs: BTreeMap<Moment, Box<Run>>,

@@ -26,7 +26,8 @@ pub(super) fn added_bytes(keyframe: &Run, previous: Option<&Run>) -> u64 {
             bytes += added_store_bytes(node, earlier);
         }
     } else {
-        // The initial logs of a history that begins late share their entries, so only the longest is counted.
+        // This is the first keyframe. Any logs that the servers start with share their memory, so count only the
+        // longest.
         bytes += view.nodes().map(NodeView::disk_len).max().unwrap_or(0);
         for node in view.nodes() {
             bytes += added_store_bytes(node, None);
@@ -40,7 +41,7 @@ fn added_store_bytes(node: NodeView<'_>, earlier: Option<NodeView<'_>>) -> u64 {
     let memory = node.store().memory();
     let allocated_earlier = earlier.map_or(0, |earlier| earlier.store().memory().taken);
     match memory.taken.checked_sub(allocated_earlier) {
-        // A value that was written and overwritten between two keyframes is in neither.
+        // Cap at the current size: a value that was written and then overwritten between two keyframes is in neither.
         Some(allocated_since) => allocated_since.min(memory.held),
         // A restart has rebuilt the store.
         None => memory.held,

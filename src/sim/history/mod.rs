@@ -1,5 +1,5 @@
-//! Time travel: a run's instructions as a tree of records, from which any moment can be replayed. Use it to step back,
-//! or to try a second branch. A session does that for you, with lines of text as its input.
+//! Records a run's instructions in a tree, so that any earlier moment can be replayed. Use this module to step back, or
+//! to try something else on a new branch. The `session` module offers the same, with lines of text as its input.
 //!
 //! ```text
 //!      start ─────tick 12─────│──────flush──────│─crash s3─│   a branch: the path that was taken

@@ -1,4 +1,4 @@
-//! What lies before and after the current moment on its path. Nothing here moves the history.
+//! Answers read-only questions about the instructions before and after the present moment.
 
 use super::tree::PathRecord;
 use super::{History, Moment};
@@ -7,18 +7,19 @@ use crate::sim::cluster::EventId;
 use crate::sim::play::Run;
 use crate::sim::play::verbs::instruction_text;
 
-/// How many records of the history after the present moment are searched for what a person did.
+/// The number of records after the present moment that are searched for the user's actions.
 const AHEAD_MAX: usize = 100;
 
 impl History {
-    /// Whether the next known instruction does more than pass time.
+    /// Whether the next recorded instruction does something other than advance time.
     pub(crate) fn is_action_next(&self) -> bool {
         let here = self.here();
         let next = self.tree().after(here.branch, here.steps);
         next.is_some_and(|record| !record.asked.passes_time())
     }
 
-    /// The next records of the known path, without those that pass time or that the program inserted.
+    /// Returns the user's recorded actions after the present moment. Skips instructions that only advance time, and
+    /// those that the program inserted.
     pub(crate) fn actions_ahead(&self) -> impl Iterator<Item = PathRecord<'_>> {
         let here = self.here();
         let records = self.tree().path(here.branch, here.steps, u64::MAX).take(AHEAD_MAX);
@@ -40,7 +41,7 @@ impl History {
         }
         let mut texts = Vec::new();
         loop {
-            // An interrupted statement is written as far as it got.
+            // For an interrupted statement, `spell` returns only the part that ran.
             if !record.takes_over {
                 let instructions = self.spell(here.branch, &record).ok()?;
                 texts.extend(instructions.iter().rev().map(instruction_text));

@@ -1,8 +1,8 @@
-//! Export of a path as complete instructions, for saving it as text. An interrupted instruction is replaced by the part
-//! of it that was done.
+//! Exports ("spells") a branch of the history as complete instructions, so that it can be saved as text. An interrupted
+//! instruction is replaced by the part of it that ran.
 //!
-//! A span of time becomes whole ticks and then single events; a flush becomes its deliveries; an action on several nodes
-//! becomes one instruction per node.
+//! For example, an interrupted `tick 10` may become `tick 3; step 2`. An interrupted flush becomes its deliveries, and
+//! an interrupted action on several nodes becomes one instruction per node.
 
 use super::history::{History, Remark};
 use super::travel::{Stop, TravelError};
@@ -37,9 +37,10 @@ impl Annotation {
 }
 
 impl History {
-    /// The instructions from step `from` to the present, in order, with the marks on the way and, if `with_notes` is
-    /// set, the notes. Replaying them from step 0 in the same set-up leads here; a moment between two events of a tick
-    /// becomes the one right after the earlier event.
+    /// Returns the instructions from step `from` to the present, including marks and, if `with_notes` is set, notes.
+    ///
+    /// With `from` = 0, running them on the same set-up leads to the present moment. A moment between two events of a
+    /// tick is rounded down to just after the earlier event.
     pub fn spell_path(
         &self,
         from: u64,
@@ -48,7 +49,8 @@ impl History {
         self.spell_path_of_play(from, with_notes, &[])
     }
 
-    /// Like [`Self::spell_path`]. The notes also keep what only the open play knows: its chapters, and each `kv`.
+    /// Like [`Self::spell_path`], but with notes it also restores two things from `play` that the history does not
+    /// store: the `chapter` lines, and each note's `kv` option.
     pub(crate) fn spell_path_of_play(
         &self,
         from: u64,
@@ -141,7 +143,8 @@ impl History {
                     Instruction::Mark(Arc::clone(name))
                 }
                 Remark::Note(text) if with_notes => {
-                    // A text of the play is directly followed by the position after its statement.
+                    // If the note comes from the play, the next remark is a `Played`, which identifies the note's
+                    // statement.
                     let done = match self.remarks.get(index + 1) {
                         Some((_, Remark::Played(position))) => play.get(..*position),
                         _ => None,
@@ -150,8 +153,8 @@ impl History {
                     let kv = statement.is_some_and(|it| is_text_with_kv(&it.what, text));
                     Instruction::Note(Text { words: Arc::clone(text), kv })
                 }
-                // After a `back`, the `chapter` line itself may be on another branch. So it is written at the first of
-                // its statements that is on this path.
+                // After a `back`, the `chapter` line may have run on another branch. So emit it at the chapter's first
+                // statement that ran on this branch.
                 Remark::Played(position) if with_notes => {
                     let chapter = chapters.range(..*position).next_back();
                     let Some(new) = chapter.filter(|_| chapter > last_chapter) else { continue };
@@ -167,7 +170,7 @@ impl History {
     }
 }
 
-/// Whether the instruction is a text with these words and `kv`.
+/// Whether the instruction shows the text `words` and has the `kv` option.
 fn is_text_with_kv(instruction: &Instruction, words: &str) -> bool {
     match instruction {
         Instruction::Note(text) | Instruction::Answer(text) | Instruction::Goal(_, text) => {
@@ -187,7 +190,8 @@ fn append_annotations(
     path.extend(annotations.map(|annotation| annotation.at_tick(tick)));
 }
 
-/// A record's instruction as it was requested. A `tick` includes the ticks by which the record was extended.
+/// Returns a record's instruction as it was requested. For a `tick`, the count includes later ticks that were merged
+/// into the record.
 fn requested_instruction(record: &PathRecord<'_>) -> Instruction {
     match &**record.asked {
         Instruction::Act { action: Action::Tick(requested_ticks), .. } => {
@@ -230,7 +234,7 @@ impl<'a> PartialRecord<'a> {
         replay.advance_to(self.steps, tree)?;
         let mut event_count = 0;
         while replay.moment.steps < end {
-            // Only the record's first step keeps the instruction's name.
+            // A request name (`as NAME`) must be unique, so only the first step keeps it.
             let is_first_step = replay.moment.steps == self.record.start;
             let replayed = replay.advance(tree)?.ok_or(TravelError::NoSuchMoment)?;
             if replayed.is_stop(Stop::Event) {

@@ -1,4 +1,4 @@
-//! One step of the current path, replayed together with the cluster before and after it.
+//! Replays single steps of the history, to get their events and the cluster before and after them.
 
 use super::history::History;
 use super::travel::{PathReplay, TravelError};
@@ -10,7 +10,7 @@ use crate::sim::play::run::Run;
 /// Replaying this many steps takes no noticeable time.
 const SHORT_REPLAY_STEPS: u64 = 128;
 
-/// What one step did.
+/// The events of one step, with the cluster before and after it.
 pub(crate) struct StepRecord {
     pub(crate) before: Cluster,
     pub(crate) events: Vec<ClusterEvent>,
@@ -27,7 +27,8 @@ impl History {
     /// The step in which an event of the current path happened.
     pub(crate) fn step_of(&self, event: EventId) -> Result<StepRecord, TravelError> {
         let mut replay = self.replay_before(event)?;
-        // The step is only recognized once it is done, and a copy before every step would be slow.
+        // The right step is known only after it has run, but the state before it is needed too. Cloning before every
+        // step would be slow, so clone now and then, and replay from the last clone.
         loop {
             let checkpoint = PathReplay::from((replay.moment, &replay.run));
             for _ in 0..SHORT_REPLAY_STEPS {
@@ -53,7 +54,8 @@ impl History {
         Ok(replay.events().to_vec())
     }
 
-    /// The end of the first recorded step with a matching event, among the next `steps_max`.
+    /// Searches the next `steps_max` recorded steps for a matching event, and returns the moment after that event's
+    /// step.
     pub(crate) fn find_step_ahead(
         &self,
         steps_max: u64,
@@ -86,7 +88,7 @@ impl History {
         }
     }
 
-    /// Makes the previous steps quick to replay, at the cost of one replay for many of them.
+    /// Takes a keyframe shortly before the present moment, so that stepping back needs only short replays.
     pub(crate) fn prepare_steps_back(&mut self) -> Result<(), TravelError> {
         // Rounded, so that consecutive steps share a keyframe.
         let steps = (self.here.steps / SHORT_REPLAY_STEPS).saturating_sub(1) * SHORT_REPLAY_STEPS;

@@ -1,7 +1,7 @@
 //! Navigation in a history: any moment is reached by replaying from the nearest keyframe before it.
 //!
-//! There are two kinds of stop: the end of a tick, and an event. Going back searches for the last stop before the
-//! present, one keyframe interval at a time.
+//! Navigation can stop after a tick or after an event: see [`Stop`]. Going back searches for the last such point before
+//! the present, one keyframe interval at a time.
 
 use super::history::History;
 use super::tree::{BranchId, Moment, PathRecord, RunSummary, Tree};
@@ -133,7 +133,8 @@ fn replay_step(
     if status == PlanStatus::More {
         return Some(status);
     }
-    // The instruction is done but its record goes on: further ticks were merged into it. So it starts again.
+    // The instruction has finished, but its record has more steps, because later ticks were merged into it. Run it
+    // again.
     run.begin(instruction).ok()?;
     match run.advance(buffer).ok()? {
         PlanStatus::More => Some(PlanStatus::More),
@@ -206,7 +207,8 @@ impl History {
         Ok(true)
     }
 
-    /// The step count at which a record of the current path begins, together with those that it is joined to.
+    /// Returns the step count at which `record`'s undo group begins. A `joined` record is in the same group as the one
+    /// before it.
     fn start_of_action<'a>(&'a self, mut record: PathRecord<'a>) -> u64 {
         while record.joined
             && let Some(previous) = self.tree.before(Moment { steps: record.start, ..self.here })
@@ -268,8 +270,8 @@ impl History {
         Moment { branch, steps: self.tree.len(branch) }
     }
 
-    /// Goes to a tick of the current path: to the end of the last record that ends in it, or else to the end of the
-    /// tick itself. If the path ends earlier, it goes to the end of the path.
+    /// Goes to `tick` on the current branch. If any instructions end at that tick, goes to just after the last of them;
+    /// otherwise, to the end of the tick. If the branch ends earlier, goes to its end.
     pub fn go_to_tick(&mut self, tick: Tick) -> Result<(), TravelError> {
         self.stop();
         let branch = self.here.branch;
@@ -295,7 +297,7 @@ impl History {
         Ok(())
     }
 
-    /// Goes to the end of the step of a branch in which an event happened.
+    /// Goes to just after the step that emitted `event` on `branch`.
     pub fn go_to_event(&mut self, branch: BranchId, event: EventId) -> Result<(), TravelError> {
         self.stop();
         let is_before = |run: &Run| run.view().last_event() < event;

@@ -1,9 +1,9 @@
-//! The tree of branches, which records the instructions on each. It holds no cluster state.
+//! Stores the tree of branches, and the instructions that ran on each. It holds no cluster state.
 //!
-//! Every instruction takes steps, and a path counts them from the start of the run. So a moment is a step count, and a
-//! record says up to which step its instruction went. An instruction that was stopped, or from whose middle another
-//! branch forks, is simply a shorter one. Record boundaries are private to this module, so a long stretch of time can
-//! stay a single record.
+//! A branch's *path* is all steps from the start of the run to the end of that branch, including those of its
+//! ancestors. A moment is a step count on a path, and a record stores the step count at which its instruction ended. An
+//! instruction that was stopped, or that a branch forks from midway, simply has fewer steps on that path. Moments do
+//! not depend on record boundaries, so many ticks can be merged into one record.
 
 use crate::raft::ids::Tick;
 use crate::sim::cluster::{Action, TraceHash};
@@ -36,16 +36,16 @@ pub struct RunSummary {
     pub is_mid_tick: bool,
 }
 
-/// An instruction, how far it went, and the run's state there.
+/// A recorded instruction, with the step at which it ended and a summary of the run at that step.
 #[derive(Clone, Debug)]
 #[expect(
     clippy::struct_excessive_bools,
     reason = "there are many records, so they are flat and small"
 )]
 pub struct HistoryRecord {
-    /// An action, or an instruction for observers only.
+    /// An action, or an instruction that affects only the observers, such as `reset counters`.
     instruction: Arc<Instruction>,
-    /// The path's step count after its last step.
+    /// The path's step count at the end of this record.
     end: u64,
     /// This and the next three fields are a flattened [`RunSummary`].
     hash: TraceHash,
@@ -54,11 +54,11 @@ pub struct HistoryRecord {
     is_mid_tick: bool,
     /// It is undone together with the previous record.
     joined: bool,
-    /// It was automatic, not requested by the user.
+    /// Whether the program inserted the instruction, rather than the user.
     takes_over: bool,
     /// It ran to completion.
     is_complete: bool,
-    /// Ticks that were requested one at a time, and are undone one at a time.
+    /// Whether the record holds ticks that were requested one at a time, and so are undone one at a time.
     is_by_tick: bool,
 }
 
@@ -91,15 +91,15 @@ struct Boundary {
     summary: RunSummary,
 }
 
-/// A record as seen along one path, which may fork off in its middle.
+/// A record as seen along one path. If the path forks off in the middle of the record, the record is cut short there.
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "it mirrors the flags of its record")]
 pub struct PathRecord<'a> {
     /// The instruction as it was requested. [`Self::what`] says how much time actually passed.
     pub asked: &'a Arc<Instruction>,
-    /// The path's step count before its first step.
+    /// The path's step count at the start of this record.
     pub start: u64,
-    /// The path's step count after its last step; at least `start + 1`.
+    /// The path's step count at the end of this record; at least `start + 1`.
     pub end: u64,
     /// The run's state before it.
     pub from: RunSummary,
@@ -107,9 +107,9 @@ pub struct PathRecord<'a> {
     pub to: RunSummary,
     /// It is undone together with the previous record.
     pub joined: bool,
-    /// It was automatic: the servers act on their own from here on.
+    /// Whether the program inserted the instruction, to let the servers run on their own from here on.
     pub takes_over: bool,
-    /// Ticks that are undone one at a time.
+    /// Whether the record holds ticks that are undone one at a time.
     pub is_by_tick: bool,
     /// It ran to completion on this path.
     is_complete: bool,
@@ -128,7 +128,7 @@ impl PathRecord<'_> {
 
 #[derive(Clone, Debug, Default)]
 struct BranchRecords {
-    /// Where it forks off; `None` for the first.
+    /// The moment at which this branch leaves its parent; `None` for the root.
     fork: Option<Moment>,
     /// The run's state at the fork.
     summary_at_fork: RunSummary,
@@ -169,7 +169,7 @@ impl Tree {
         self.branches[branch.0].fork
     }
 
-    /// How many steps the path of a branch has, those it shares included.
+    /// Returns the number of steps on a branch's path, including those that it shares with its ancestors.
     pub fn len(&self, branch: BranchId) -> u64 {
         let branch = &self.branches[branch.0];
         match branch.records.last() {
@@ -178,7 +178,7 @@ impl Tree {
         }
     }
 
-    /// The record of the step that follows `steps` on a path; `None` at its end.
+    /// Returns the record that contains step `steps + 1` of a branch's path, or `None` if the path is not that long.
     pub fn after(&self, branch: BranchId, steps: u64) -> Option<PathRecord<'_>> {
         if steps >= self.len(branch) {
             return None;
@@ -219,7 +219,7 @@ impl Tree {
         self.after(moment.branch, moment.steps.checked_sub(1)?)
     }
 
-    /// A path's records between two step counts, in order. The first and the last may reach beyond them.
+    /// Returns the records of a branch's path that overlap the steps `from..to`, in order.
     pub fn path(
         &self,
         branch: BranchId,
@@ -254,7 +254,7 @@ impl Tree {
         branch == moment.branch || moment.steps <= self.shared(branch, moment.branch)
     }
 
-    /// The step count at the end of a path's last record that ends at or before `tick`.
+    /// Finds the last record on a branch's path that ends at or before `tick`, and returns the step count at its end.
     pub(super) fn last_through(&self, branch: BranchId, tick: Tick) -> u64 {
         let mut current = &self.branches[branch.0];
         // The step count at which the path leaves `current`.
@@ -297,7 +297,8 @@ impl Tree {
         }
     }
 
-    /// The same moment, on the branch that owns its last step.
+    /// Returns the same moment, but on the branch that recorded the step before it. That may be an ancestor of
+    /// `moment.branch`.
     pub fn owner(&self, moment: Moment) -> Moment {
         let mut branch = moment.branch;
         while let Some(fork) = self.fork(branch)
@@ -319,9 +320,10 @@ impl Tree {
         BranchId(self.branches.len() - 1)
     }
 
-    /// Begins an instruction at the end of a branch. `joined`: it is undone together with the previous one.
+    /// Begins an instruction at the end of a branch. If `joined`, it is undone together with the previous one.
     ///
-    /// Joined ticks extend the previous record, and single ticks are merged into one record; neither changes any moment.
+    /// Joined ticks extend the previous record, and single ticks are merged into one record. Step counts are not
+    /// affected.
     pub(super) fn begin(&mut self, branch: BranchId, instruction: Instruction, joined: bool) {
         let branch = &mut self.branches[branch.0];
         if joined
@@ -333,7 +335,7 @@ impl Tree {
             last.is_by_tick = false;
             return;
         }
-        // The newest record is merged only now, because the next instruction could have been joined to it.
+        // The newest record could not be merged earlier, because this instruction might have joined it.
         if !joined {
             branch.merge_single_ticks();
         }
@@ -359,7 +361,7 @@ impl Tree {
         });
     }
 
-    /// Marks a branch's last instruction as automatic.
+    /// Marks a branch's last instruction as inserted by the program.
     pub(super) fn take_over(&mut self, branch: BranchId) {
         self.last_record_mut(branch).takes_over = true;
     }
@@ -382,8 +384,8 @@ impl Tree {
         self.branches[branch.0].records.last_mut().expect("an instruction has begun on this branch")
     }
 
-    /// Keeps a record boundary at an annotated moment: the tick that led there is not merged, so that a saved run passes
-    /// through that moment.
+    /// Prevents the tick that ends at `moment` from being merged with others. The moment has an annotation, so a saved
+    /// run needs a statement that ends exactly there.
     pub(super) fn keep_boundary(&mut self, moment: Moment) {
         let branch = &mut self.branches[moment.branch.0];
         let start_tick = branch.start_of_newest().summary.tick;
