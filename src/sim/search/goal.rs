@@ -1,4 +1,4 @@
-//! The `Goal` trait: what a search looks for, and what it must remember about a path to recognize it.
+//! Defines [`Goal`], which tells a search when to stop and what to remember about each path.
 
 use crate::raft::ids::NodeSet;
 use crate::sim::cluster::{ClusterEvent, ClusterView};
@@ -13,27 +13,32 @@ pub trait Goal {
     /// Whether the goal is reached, after a move.
     fn is_reached(&self, memory: &Self::Memory, view: ClusterView<'_>) -> bool;
 
-    /// Whether reaching it may need a client read.
+    /// Whether reaching the goal may need a client read.
     fn is_about_reads(&self) -> bool {
         false
     }
 
-    /// Whether reaching it may need a snapshot.
+    /// Whether reaching the goal may need a snapshot.
     fn is_about_snapshots(&self) -> bool {
         false
     }
 
-    /// Whether reaching it may need a membership change, starting from these servers.
+    /// Whether reaching the goal may need a membership change, in a cluster that starts with these servers.
     fn is_about_members(&self, _servers: NodeSet) -> bool {
         false
     }
 
-    /// Whether reaching it may depend on the order of independent moves at different servers. If not, the search tries
-    /// only one order, and sees the same states with fewer moves.
+    /// Whether the goal depends on the order of independent moves, such as deliveries to two different servers.
+    ///
+    /// Return `false` to enable partial-order reduction: the search then tries only one order, and visits the same
+    /// states with fewer moves.
     fn minds_order(&self) -> bool {
         true
     }
 
-    /// A hash of the part of the memory that can still affect the goal. States that differ only in the rest are merged.
+    /// Returns a hash of the part of `memory` that can still affect the goal. Two paths to the same cluster state are
+    /// merged if this hash is equal too.
+    ///
+    /// Read the name as `memory_hash`. It cannot change, because other crates may implement this method.
     fn difference(&self, memory: &Self::Memory) -> u64;
 }

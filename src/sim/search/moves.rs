@@ -1,7 +1,7 @@
-//! Moves of a search: single actions of the play language, with limits on how often and how far.
+//! Defines the moves that a search may make, and the limits on them. Each move is one action of the play language.
 //!
-//! No time passes: an election timeout is a move, and a message arrives when it is delivered. So every path found is a
-//! play. The set of moves is a value, so that tests, the window and the command line can each have their own.
+//! No time passes during a search: election timeouts and deliveries are explicit moves. So every path found can be
+//! written as a play. Tests, the window and the command line each choose their own [`Moves`].
 
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::Payload;
@@ -113,7 +113,7 @@ pub struct Move {
 /// The [`Move::what`] of a move that concerns no single node or message.
 const WHOLE_CLUSTER: u64 = 0;
 
-/// The key that clients write, and read unless a log has another. The value written is the request's number.
+/// The key that clients write, with the request's number as the value. It is also the default key for reads.
 const KEY: &[u8] = b"x";
 
 impl Moves {
@@ -122,9 +122,11 @@ impl Moves {
         Self { limits: [0; KIND_COUNT], bounds: Bounds::NONE }
     }
 
-    /// The user's actions that are worth searching. That leaves out dropping a message, which is as good as leaving it in
-    /// flight, and the moves that few goals need: reads, snapshots and membership changes. A path has at most one
-    /// duplication and one crash.
+    /// Returns the default moves: the actions that a user can take, with at most one duplication and one crash per
+    /// path.
+    ///
+    /// Dropping a message is omitted, because never delivering it has the same effect. Reads, snapshots and membership
+    /// changes are omitted, because few goals need them.
     pub fn by_hand() -> Self {
         let unlimited_kinds = [
             MoveKind::Elect,
@@ -173,7 +175,7 @@ impl Moves {
             .with(MoveKind::Remove, times)
     }
 
-    /// Caps each kind at the limit for its verb.
+    /// Lowers each kind's limit to at most `limit_for_verb(verb)`, where `verb` is its keyword in the play language.
     #[must_use]
     pub fn allowed(mut self, limit_for_verb: impl Fn(&str) -> u64) -> Self {
         for (row, limit) in MOVE_KINDS.iter().zip(&mut self.limits) {
@@ -310,7 +312,8 @@ fn distinct_flights(view: ClusterView<'_>) -> impl Iterator<Item = &InFlight> {
 }
 
 impl Move {
-    /// The move as a person would write it: a message is named by its link and kind, if that identifies it.
+    /// Converts the move to an action. Where possible, a message is named by link and kind, as a person would, not by
+    /// number.
     pub fn action(self, view: ClusterView<'_>) -> Action {
         let node = NodeId(self.what);
         let on_node = |action| Action::Node(NodeSelector::These(vec![node]), action);

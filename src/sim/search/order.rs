@@ -1,9 +1,10 @@
 //! Partial-order reduction: skips one of the two orders in which two moves lead to the same state.
 //!
-//! If `a` comes before `b` among the moves of a state and the two commute, then `b; a` ends where `a; b` did, and a
-//! breadth-first search has already been there. So after `b` it skips `a`, and misses no state. Moves commute if they
-//! happen at different servers and neither takes away what the other needs. Their messages are then in flight in a
-//! different order, which the state hash ignores. Read [`super::walk`] next.
+//! Suppose that moves `a` and `b` commute, and that the search tries `a` first. Then `b; a` leads to the same state as
+//! `a; b`, which a breadth-first search has already visited. So it can skip `a` after `b` without missing a state.
+//!
+//! Two moves commute if they happen at different servers and neither disables the other. Only the order of the messages
+//! that they send differs, and the state hash ignores that order. Read [`super::walk`] next.
 
 use super::moves::{Bounds, Move, MoveKind, Moves};
 use crate::raft::ids::NodeId;
@@ -19,7 +20,7 @@ pub(super) struct LastMove {
     newest_message: Option<MessageNumber>,
 }
 
-/// What a move touches.
+/// The part of the cluster that a move reads or changes.
 #[derive(Clone, Copy, Debug)]
 enum Footprint {
     /// One server, which may send to any other.
@@ -48,7 +49,8 @@ impl LastMove {
         Self { search_move, footprint: Footprint::of(search_move, view), newest_message }
     }
 
-    /// Whether the search has already tried this move after `next`, which leads to the same state.
+    /// Whether `next` can be skipped after this move, because the two commute and the search has already tried the
+    /// opposite order.
     pub(super) fn was_tried_after(&self, next: Move, view: ClusterView<'_>) -> bool {
         // The moves of a state are tried in ascending order.
         if next >= self.search_move {
@@ -86,7 +88,7 @@ impl Footprint {
             }
             MoveKind::Isolate => Self::Links(node),
             MoveKind::Crash => Self::Crash(node),
-            // This includes requests: each writes its own number as the value, so their order matters.
+            // Client requests end up here. Each writes its request number as the value, so they do not commute.
             _ => Self::Anything,
         }
     }
@@ -110,8 +112,10 @@ impl Footprint {
     }
 }
 
-/// Whether a search from this state may skip orders, for as long as its network stays predictable. It may not if a
-/// crash is armed, since any move can then lose messages; nor if the bounds could allow one order and not the other.
+/// Whether partial-order reduction is sound from this state, as long as the network stays predictable.
+///
+/// It is unsound if a crash is scheduled, because any move can then trigger the crash and lose messages. It is also
+/// unsound if one order of two moves could exceed the bounds while the other does not.
 pub(super) fn can_skip_orders(moves: &Moves, view: ClusterView<'_>) -> bool {
     moves.bounds.in_flight == Bounds::NONE.in_flight
         && moves.bounds.hold(view)

@@ -12,7 +12,7 @@ impl VisitedSet {
     /// Adds a hash, and returns whether it is new.
     pub(super) fn insert(&mut self, hash: u64) -> bool {
         let old_len = self.0.len();
-        // The values are hashes already, so each serves as its own.
+        // The values are already hashes, so the table uses the identity as its hash function.
         self.0.entry(hash, |stored| *stored == hash, |stored| *stored).or_insert(hash);
         self.0.len() > old_len
     }

@@ -1,8 +1,8 @@
 //! Breadth-first search over cluster states, so that the first path found is a shortest one.
 //!
-//! It runs in slices: [`BreadthFirstSearch::work`] makes some moves and returns. A state is stored as its parent and
-//! the move from there. Only a limited number of queued states keep a clone of their cluster. The others are rebuilt from
-//! clones along their path, which neighbours in the queue usually share.
+//! The search is incremental: [`BreadthFirstSearch::work`] makes some moves and returns. Each state is stored as its
+//! parent and the move from that parent. Only a limited number of queued states keep a clone of their cluster. The
+//! others are rebuilt by replaying moves from a cached ancestor, which neighbours in the queue usually share.
 
 use super::goal::Goal;
 use super::moves::{Move, MoveCounts, Moves};
@@ -47,7 +47,7 @@ struct SearchState<M> {
     cluster: Cluster,
     memory: M,
     move_counts: MoveCounts,
-    /// `None` at the start, and if the search skips no orders.
+    /// `None` for the start state, and whenever partial-order reduction is off.
     last_move: Option<LastMove>,
 }
 
@@ -93,8 +93,8 @@ pub struct BreadthFirstSearch<G: Goal> {
     level_starts: Vec<usize>,
     /// The number of the next state to expand.
     next_state: usize,
-    /// The queue: the clones of that state and of those after it. They are boxed, because otherwise a state without a clone would
-    /// take just as much space.
+    /// The queue of states from `next_state` on, with `None` for a state that must be rebuilt. Boxing keeps each `None`
+    /// small.
     copies: VecDeque<Option<Box<SearchState<G::Memory>>>>,
     /// How many of `copies` are not `None`.
     copy_count: usize,
@@ -153,8 +153,8 @@ impl<G: Goal> BreadthFirstSearch<G> {
         search
     }
 
-    /// Treats these nodes as interchangeable: of the states that differ only by renaming them, one is explored. Neither
-    /// the goal nor the reader of the path may depend on which is which. Call this before the search starts.
+    /// Treats `nodes` as interchangeable, so that states that differ only by renaming them are explored once. Neither
+    /// the goal nor the caller may need to tell these nodes apart. Call this before the search starts.
     #[must_use]
     pub fn with_symmetric_nodes(mut self, nodes: NodeSet) -> Self {
         self.symmetric_nodes = nodes;
@@ -223,7 +223,8 @@ impl<G: Goal> BreadthFirstSearch<G> {
         }
     }
 
-    /// The greatest depth whose states have all been discovered. The last of `level_starts` is for the level after it.
+    /// Returns the greatest depth whose states have all been discovered. The last element of `level_starts` belongs to
+    /// the next, incomplete depth.
     fn last_complete_level(&self) -> usize {
         self.level_starts.len() - 2
     }
@@ -232,7 +233,7 @@ impl<G: Goal> BreadthFirstSearch<G> {
     pub fn work(&mut self, moves_max: usize) -> SearchStatus {
         let has_begun = self.moves_made > 0 || self.next_state > 0;
         if !has_begun && self.status == SearchStatus::More {
-            // Hashing long logs takes time, so that is done in slices too.
+            // Hashing long logs is slow, so it is spread over several calls too.
             let mut chunks_left = moves_max.saturating_mul(CHUNKS_PER_MOVE);
             let is_hashed = self.start.cluster.hash_ahead(&mut chunks_left);
             if !is_hashed {
@@ -353,7 +354,8 @@ impl<G: Goal> BreadthFirstSearch<G> {
         if !was_possible {
             return MoveResult::Impossible;
         }
-        // Once a link may be full, the order of moves decides which message is lost: stop skipping for good.
+        // Once a link may be full, the order of moves decides which message is lost. So turn partial-order reduction
+        // off.
         self.skips_orders &= state.cluster.view().network().is_predictable();
         self.moves.count_move(next_move.kind, &mut state.move_counts);
         if self.goal.is_reached(&state.memory, state.cluster.view()) {

@@ -1,9 +1,10 @@
 //! A condition of the play language as a search goal.
 //!
-//! Each path keeps the history that the condition needs, in its own observations and its own checker. Events count from
-//! the start of the search, because earlier ones can already be seen. Of two paths to one state only the first is
-//! continued, whatever the other's checker remembers. So a later violation that only that memory would reveal may be
-//! missed.
+//! Each path has its own observations and checker, if the condition needs them. Only events after the start of the
+//! search count, because the user can already see the earlier ones.
+//!
+//! If two paths reach the same state, only the first is continued, even if their checkers have recorded different
+//! histories. So the search may miss a violation that only the second path's history would reveal.
 
 use super::goal::Goal;
 use crate::raft::hash::hash_of;
@@ -123,7 +124,7 @@ impl Goal for ConditionGoal {
 
     fn minds_order(&self) -> bool {
         let depends_on_order = |part: &Condition| match part {
-            // The state hash knows neither timers nor which message is first.
+            // The state hash ignores timers and the order of messages, but these conditions can observe them.
             Condition::At(_, tests) => {
                 tests.iter().any(|test| matches!(test.field, Field::Timer | Field::Timeout))
             }
@@ -176,12 +177,13 @@ fn history_needs(condition: &Condition) -> HistoryNeeds {
 /// A hash of the observations that can still affect a condition.
 fn hash_relevant_observations(condition: &Condition, observations: &Observations) -> u64 {
     match condition {
-        // All counts above the bound compare alike.
+        // All counts above the bound give the same result, so clamp them.
         Condition::Sent(filter, bound) => observations.sent(*filter).min(bound.number + 1),
         Condition::Rejected(link, bound) => observations.rejected(*link).min(bound.number + 1),
         Condition::Request { name, .. } => hash_of(outcome_text(observations.outcome(name))),
         Condition::Each(parts) => {
-            // All must hold at once, so it matters whether an event has already happened.
+            // All parts must hold at once, so a path on which an `event` part already holds differs from one on which
+            // it does not.
             let part_state = |part| {
                 (hash_relevant_observations(part, observations), has_happened(part, observations))
             };
