@@ -1,20 +1,22 @@
-//! Liveness phase of a random run: once the faults stop, a core of the cluster must make progress.
+//! Runs the liveness phase of a random run: once the faults stop, a healthy majority must make progress.
 //!
-//! The core is a random majority. It is healthy from now on, and every other server stays faulty for ever: down, cut
-//! off, mute, paused, or with a disk that does not sync. Only under pre-vote or check-quorum can there also be a server
-//! that sends to the core but does not hear it. Without them its elections could depose every leader of the core for
-//! ever, and Raft does not promise otherwise. Without pipelining, such a candidate repeats its requests,
-//! and each vote that is granted again resets the voter's timer, so the core might never start an election. It is then
-//! made to start one.
+//! That majority is chosen at random, and is called the *core*. Every other server stays faulty for ever: down, cut
+//! off, unable to send, paused, or with a disk that does not sync.
 //!
-//! If the members change, the core is drawn from the committed configuration. While a change is pending, it is unknown
-//! whose votes will count, so nothing is required. A non-voter crashes, or is cut off if clients are waiting at it.
+//! With pre-vote or check-quorum, a server may also be *deaf*: it sends to the core, but receives nothing. Plain Raft
+//! does not tolerate that, because the deaf server's elections could depose every leader. Without pipelining, a deaf
+//! candidate also repeats its vote requests. Each repeated vote resets the voter's timer, so the core might never start
+//! an election. In that case, this module starts one.
 //!
-//! First a leader must be elected (L1) and commit the entries that it was elected with (L6, if leaders append a no-op).
-//! Then a command must commit (L2) and all logs must become equal (L3). After that, once no older message is in flight,
-//! there must be no election (L4) and no entries sent (L5) for the longest election timeout. A core that gets stuck is
-//! charged with the first of these that applies: no leader, different logs, or a missing commit. Last, no client may be
-//! left waiting (L7), inside or outside the core.
+//! After a membership change, the core is drawn from the committed configuration. If a change is still pending, the
+//! final voters are unknown, so liveness is not checked. Non-voters are crashed, or cut off if they have waiting
+//! clients.
+//!
+//! The goals L1 to L7 are defined in [`LivenessGoal`]. First a leader must be elected (L1) and commit the entries that
+//! it was elected with (L6, if leaders append a no-op). Then a command must commit (L2) and all logs must become equal
+//! (L3). After that, once no older message is in flight, there must be no election (L4) and no entries sent (L5) for
+//! the longest election timeout. Last, no client may be left waiting (L7), inside or outside the core. If the core gets
+//! stuck, the first of these that applies is reported: no leader, different logs, or a missing commit.
 //!
 //! The time limit restarts with each sign of progress: a leader is elected, an index commits, or a follower's
 //! `matchIndex` rises or its `nextIndex` falls. There is also an overall limit, for a core that elects leaders for ever.
@@ -35,11 +37,11 @@ use crate::sim::cluster::{ClusterEvent, ClusterView, Fact, NodeView};
 
 /// A core fails after this many election timeouts without progress.
 const IDLE_TIMEOUTS_MAX: u64 = 50;
-/// It also fails after this many in total.
+/// A core also fails after this many election timeouts in total.
 const TIMEOUTS_MAX: u64 = 400;
-/// Extra ticks on that total per entry of the longest log, because backing off entry by entry is slow.
+/// The total limit grows by this many ticks per entry of the longest log, because backtracking entry by entry is slow.
 const TICKS_PER_ENTRY: u64 = 20;
-/// How long messages that were in flight when the logs became equal may still cause replies.
+/// The ticks to wait after the logs become equal, because messages that are still in flight may cause more traffic.
 const GRACE_TICKS: u64 = 6;
 /// The longest election timeout that is assumed if the set-up has no range.
 const ELECTION_TICKS_FALLBACK: u64 = 20;
@@ -49,12 +51,12 @@ const ELECTION_TICKS_FALLBACK: u64 = 20;
 pub struct Convergence {
     /// The servers that must make progress.
     pub core: NodeSet,
-    /// The actions that keep the other servers out for ever.
+    /// The actions that give each server outside the core a permanent fault.
     pub left_out: Vec<Action>,
 }
 
 impl Convergence {
-    /// A random core among the voters with intact disks; `None` if it is unknown whose votes will count.
+    /// Draws a core from the voters with intact disks. Returns `None` if a membership change may be pending.
     pub(super) fn draw(
         view: ClusterView<'_>,
         damaged_nodes: NodeSet,
@@ -126,7 +128,7 @@ impl LastingFault {
             Self::CutOff => vec![Action::Isolate(NodeSelector::These(vec![node]))],
             Self::Mute => core.iter().map(|member| cut(node, member)).collect(),
             Self::Paused => vec![on_node(node, NodeAction::Pause)],
-            // After a restart it is not a leader, and with a stalled disk it never will be.
+            // Restart the node so that it is not a leader. With a stalled disk, it can never win an election.
             Self::StalledDisk => vec![
                 on_node(node, NodeAction::Crash),
                 on_node(node, NodeAction::Sync(false)),
@@ -145,8 +147,8 @@ fn settled_config(view: ClusterView<'_>) -> Option<Config> {
     let live_nodes = view.nodes().filter(|node| node.is_up());
     let most_advanced = live_nodes.max_by_key(|node| node.commit_index())?;
     let commit = most_advanced.commit_index();
-    // A paused server may have a membership request queued, which it handles when it resumes. A snapshot can cover a
-    // change that only a server that is down knows to be committed.
+    // A change may be hidden in two places. A paused server may have a membership request queued. And a snapshot beyond
+    // `commit` may contain a change that only a crashed server knows to be committed.
     let may_have_pending_change = |node: NodeView<'_>| {
         let has_later_snapshot = node.log().base().index > commit;
         node.is_paused() || has_later_snapshot || has_change_after(node, commit)
@@ -181,7 +183,7 @@ fn healing_actions(view: ClusterView<'_>, core: NodeSet) -> Vec<Action> {
         Action::Network(NetworkAction::Heal(Heal::Everything)),
         Action::Node(NodeSelector::All, NodeAction::Clock(NORMAL_CLOCK_RATE)),
     ];
-    // An armed crash is a fault too, so trigger it now.
+    // A scheduled crash could hit the core later, so crash the node now.
     for node in core.iter() {
         if view.node(node).is_some_and(|node| node.scheduled_crash().is_some()) {
             actions.push(on_node(node, NodeAction::Crash));
@@ -195,8 +197,8 @@ fn healing_actions(view: ClusterView<'_>, core: NodeSet) -> Vec<Action> {
     actions
 }
 
-/// Ends the faults, and runs until the core has met every goal or missed one. Nothing is required of a core that is not
-/// all up, or not a majority.
+/// Ends the faults, and runs until the core has met every goal or missed one. The goals are checked only if the core is
+/// a majority and all its servers are up.
 pub(super) fn converge(trial: &mut Trial<'_>, convergence: &Convergence) {
     let is_majority = settled_config(trial.view()).is_some_and(|config| {
         let non_voters = convergence.core.difference(config.voters);
@@ -250,9 +252,10 @@ struct LivenessWatch<'t, 'a> {
     /// Ticks since the faults ended.
     ticks: u64,
     ticks_max: u64,
-    /// Consecutive ticks in which the core has agreed.
+    /// The number of consecutive ticks in which the core's servers have had the same term and the same, fully applied
+    /// log.
     agreed_ticks: u64,
-    /// The goal that the latest election or append of entries would miss, if the core already agreed.
+    /// The goal to report if the latest election (L4) or append (L5) came after the core had converged.
     disturbed_by: Option<LivenessGoal>,
     /// The value of `ticks` at the latest election.
     last_campaign_at: u64,
@@ -325,7 +328,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
             self.agreed_ticks = 0;
             return Verdict::Wait;
         }
-        // An election or an append is forgiven only just after the core came to agree.
+        // Elections and appends are tolerated only during the first `GRACE_TICKS` of agreement.
         if let Some(goal) = self.disturbed_by.take() {
             if self.agreed_ticks > GRACE_TICKS {
                 return Verdict::Missed(goal);
@@ -341,8 +344,10 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
         Verdict::Wait
     }
 
-    /// The server with the most up-to-date log, if repeated vote requests from outside have kept the core from starting an
-    /// election for longer than any timeout. Under pre-vote, a server that hears nothing soon stops asking for votes.
+    /// Returns the server that must be made to start an election, if any: the one with the core's most up-to-date log.
+    ///
+    /// This is needed if a deaf candidate's repeated vote requests have kept resetting the core's timers for longer
+    /// than any timeout. It is not needed with pre-vote, where a deaf server soon stops asking for votes.
     fn suppressed_candidate(&self) -> Option<NodeId> {
         let view = self.trial.view();
         let may_repeat_for_ever = !view.rules().is_pipelining() && !view.setup().node.prevote;
@@ -367,8 +372,8 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
         self.core.iter().filter_map(move |node| view.node(node))
     }
 
-    /// Whether the leader has committed the entries that it had when it was elected, or when the faults ended. That takes
-    /// an entry from its own term, so it is not required without the no-op.
+    /// Whether the leader has committed the entries that it had when it was elected, or when the faults ended. Always
+    /// true without the no-op, because committing them needs an entry from the leader's own term.
     fn has_committed_inherited(&self, leader: NodeId) -> bool {
         let view = self.trial.cluster.view();
         if !view.setup().node.noop {
@@ -381,8 +386,8 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
         }
     }
 
-    /// Whether a new command is needed, because there is none that must commit. Without the no-op, an entry from an older
-    /// term commits only after one from the leader's own.
+    /// Whether a new command must be submitted, because there is none yet or the last one may never commit. The leader
+    /// may lack that command. Or, without the no-op, the command may be from an older term, and so need a newer entry.
     fn needs_new_command(&self, leader: NodeId) -> bool {
         let node = self.leader_view(leader);
         let Some(command) = self.command else { return true };
@@ -407,8 +412,8 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
         })
     }
 
-    /// Whether a request waits at a server that could answer it. A leader outside the core cannot know what becomes of
-    /// its entries and reads.
+    /// Whether a request waits at a server that could answer it. Writes and reads at a leader outside the core do not
+    /// count, because that leader cannot learn their outcome.
     fn has_waiting_clients(&self) -> bool {
         self.trial.view().nodes().filter(|node| !node.is_paused()).any(|node| {
             let is_stranded = node.role() == Some(Role::Leader) && !self.core.contains(node.id());
@@ -493,7 +498,7 @@ struct CoreActivity {
     has_voted_outside: bool,
     /// A newly elected leader, and the last index of its log.
     leader: Option<(NodeId, Index)>,
-    /// The goal that this action would miss, if the core already agreed.
+    /// The goal to report if the core had already converged: L4 for an election, or L5 for an append.
     disturbance: Option<LivenessGoal>,
 }
 

@@ -1,4 +1,5 @@
-//! Coverage of a run, counted from its events. A check that never met its situation has tested nothing.
+//! Counts how often a run reaches interesting situations, such as a split vote. The counts show whether the checks were
+//! exercised at all.
 //!
 //! [`super::marks`] lists the situations.
 
@@ -16,9 +17,9 @@ use std::collections::BTreeMap;
 
 /// The most requests with an unknown outcome that are tracked.
 const UNKNOWN_OUTCOMES_MAX: usize = 256;
-/// More consecutive backtracks than this for one follower count as many.
+/// [`CoverageMark::ManyBacktracks`] needs more than this many consecutive backtracks for one follower.
 const BACKTRACKS_MANY: u64 = 5;
-/// How many terms before a new election are remembered.
+/// When an election starts, elections that are more than this many terms older are forgotten.
 const TERMS_KEPT: u64 = 8;
 
 /// The marks hit in a run, and the state needed to detect them.
@@ -40,7 +41,7 @@ struct NodeCoverage {
     leader_term: Option<Term>,
     last_vote: Option<(Term, NodeId)>,
     restarted_at: Option<Tick>,
-    /// While it is paused, the number of elections won before that.
+    /// The value of `Coverage::elections_won` when the node was paused; `None` if it is not paused.
     elections_won_at_pause: Option<u64>,
     /// Its consecutive backtracks for each follower.
     backtracks: Vec<u64>,
@@ -255,7 +256,8 @@ impl Coverage {
         }
     }
 
-    /// Classifies the requests with an unknown outcome, at the end of a run when the core agrees.
+    /// Counts whether each request with an unknown outcome was committed or lost. Call this after the logs have
+    /// converged.
     pub(super) fn classify_unknown_outcomes(&mut self, view: ClusterView<'_>, leader: NodeId) {
         let Some(node) = view.node(leader) else {
             return;

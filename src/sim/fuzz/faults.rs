@@ -1,7 +1,7 @@
 //! Kinds of fault in a random run.
 //!
-//! Each kind has its own generator, so enabling or disabling one never shifts the numbers of another. `super::schedule`
-//! injects them.
+//! Each kind has its own random generator, so enabling or disabling one kind never changes the draws of another.
+//! `super::schedule` injects the faults.
 
 use crate::raft::table::table;
 
@@ -79,12 +79,12 @@ table! {
 /// How a kind of fault is applied.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Frequency {
-    /// As a setting for the whole run, with a strength up to this bound.
+    /// The fault is a setting for the whole run, such as a loss rate. Its strength is drawn from 1 to this bound.
     Strength(u64),
-    /// It happens now and then.
+    /// The fault recurs at random intervals, and is enabled in half of all runs.
     Recurring,
-    /// It happens now and then, and few runs have it.
+    /// Like `Recurring`, but enabled in a quarter of all runs.
     Seldom,
-    /// It happens now and then, and most runs have it.
+    /// Client requests, which recur at short intervals and are enabled in three quarters of all runs.
     Clients,
 }

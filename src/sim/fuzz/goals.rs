@@ -1,6 +1,6 @@
-//! Liveness goals, which the core of a cluster must meet once the faults have stopped.
+//! Lists the liveness goals that a healthy majority must meet once the faults have stopped.
 //!
-//! The rulebook uses the same names to say which goal fails without a rule.
+//! The table of Raft's rules uses the same names, L1 to L7, to say which goal fails when a rule is off.
 
 use crate::raft::table::table;
 

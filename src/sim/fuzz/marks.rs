@@ -1,4 +1,4 @@
-//! Coverage marks: situations that must occur in some run of a search, or the search has not tested them.
+//! Lists the coverage marks: situations, such as a split vote, that fuzzing should reach in at least one run.
 
 use crate::raft::table::table;
 use std::ops::AddAssign;

@@ -5,7 +5,10 @@
 //!            set-up    safety is checked at each step    liveness is required               alarms, marks
 //! ```
 //!
-//! A run is a list of actions, so it is a play: a failing one can be shrunk, saved and viewed. A seed's outcome depends
+//! The *core* is a majority of the servers that is healed when the faults end. An *alarm* is a violated invariant or a
+//! missed liveness goal. A *mark* counts how often the run covered an interesting situation.
+//!
+//! A run is a list of actions, so a failing run can be shrunk, saved as a play and viewed. A seed's outcome depends
 //! only on the seed and the [`FuzzOptions`], so seeds can be divided among any number of workers. This module uses no
 //! threads, files or clocks. Read [`swarm`], then `schedule` and [`convergence`].
 

@@ -15,9 +15,9 @@ pub const FUZZED_TICKS_MAX: u64 = 1_000_000;
 /// The options that all seeds of a search share.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct FuzzOptions {
-    /// How long runs are, and whether they must hit every mark between them.
+    /// Sets the default length of a run, and whether every coverage mark must be hit by some run.
     pub profile: Profile,
-    /// How many nodes, 1 to [`FUZZED_NODES_MAX`]; `None`: each seed draws it.
+    /// The number of nodes, 1 to [`FUZZED_NODES_MAX`]. With `None`, it is drawn at random for each seed.
     pub nodes: Option<u64>,
     /// How many ticks the faults last, 1 to [`FUZZED_TICKS_MAX`]; `None` for the profile's default.
     pub ticks: Option<u64>,
@@ -52,7 +52,7 @@ table! {
     enum Profile, PROFILES: [ProfileRow] {
         /// How many ticks the faults last.
         ticks: u64,
-        /// Whether every mark must be hit.
+        /// Whether every coverage mark must be hit by some run.
         needs_marks: bool,
     }
 

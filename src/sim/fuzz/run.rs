@@ -1,4 +1,4 @@
-//! Running one seed, and the test case that it produces: a list of actions that can be replayed and shrunk.
+//! Runs one seed, and produces a test case: a list of actions that can be replayed and shrunk.
 
 use super::convergence::{self, Convergence};
 use super::marks::Marks;
@@ -25,7 +25,7 @@ pub struct Case {
     pub convergence: Option<Convergence>,
 }
 
-/// What a run did and found.
+/// The actions, findings and final state of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct RunResult {
     /// The violated invariants, in order of occurrence, then any missed goal or reached condition.
@@ -36,7 +36,7 @@ pub struct RunResult {
     pub violations: Vec<Violation>,
     /// The actions of both phases.
     pub done: Vec<Action>,
-    /// How many of these belong to the fault phase.
+    /// The number of actions at the start of `done` that belong to the fault phase.
     pub fault_count: usize,
     /// The nodes' final states.
     pub standing: Vec<NodeSummary>,
@@ -117,14 +117,14 @@ pub fn run_seed(seed: u64, options: &FuzzOptions, stop: &StopCondition) -> SeedO
     outcome
 }
 
-/// Like [`run_seed`], but faster for many seeds: the actions are kept only if they met the stop condition.
+/// Like [`run_seed`], but faster: the list of actions is kept only if the run meets the stop condition.
 pub fn search_seed(seed: u64, options: &FuzzOptions, stop: &StopCondition) -> SeedOutcome {
     let outcome = simulate_seed(seed, options, stop, Logging::CountActions);
     // Few seeds find anything, so those are simply run again.
     if outcome.ending.alarm(stop).is_some() { run_seed(seed, options, stop) } else { outcome }
 }
 
-/// Runs a seed. The case has no actions yet; the result has them if `logging` keeps them.
+/// Runs a seed. Leaves `case.fault_actions` empty, and fills `ending.done` only with [`Logging::KeepActions`].
 fn simulate_seed(
     seed: u64,
     options: &FuzzOptions,

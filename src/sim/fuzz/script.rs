@@ -1,7 +1,7 @@
 //! Conversion of a random run to a play: its actions, followed by expectations for what it found.
 //!
-//! A play cannot express a missed goal, so it states the servers' final state instead. It cannot express a disk flaw at
-//! all.
+//! The play language has no condition for a missed liveness goal, so the play expects the servers' final state instead.
+//! A run with an injected storage bug (`DiskFlaw`) cannot be converted at all.
 
 use super::run::{Case, NodeSummary, RunResult};
 use super::trial::Alarm;
@@ -57,7 +57,7 @@ pub fn script(case: &Case, result: &RunResult, title: &str) -> Option<Play> {
     })
 }
 
-/// The actions that changed something. Much of the healing before the liveness phase has no effect.
+/// Returns the actions that changed the cluster's state. Many of the repairs before the liveness phase have no effect.
 fn effective_actions(case: &Case, actions: &[Action]) -> Vec<Action> {
     if case.convergence.is_none() {
         return actions.to_vec();
@@ -68,7 +68,8 @@ fn effective_actions(case: &Case, actions: &[Action]) -> Vec<Action> {
     for action in actions {
         let is_always_kept = matches!(action, Action::Tick(_) | Action::Submit(..));
         let old_hash = if is_always_kept { None } else { Some(cluster.state_hash(Clocks::Run)) };
-        // This can fail after an action that failed halfway in the run, and so is missing here. Only its effect counts.
+        // Ignore errors; only the state matters. An action that failed halfway in the original run is missing from
+        // `actions`, and its absence can make a later action fail here.
         let _ = cluster.act(action, &mut buffer);
         buffer.clear();
         if is_always_kept || old_hash != Some(cluster.state_hash(Clocks::Run)) {

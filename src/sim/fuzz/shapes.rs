@@ -29,7 +29,7 @@ pub(super) fn nodes_in_mask(nodes: u64, mask: u64) -> Vec<NodeId> {
     (1..=nodes).filter(|node| (mask >> node) & 1 == 1).map(NodeId).collect()
 }
 
-/// The nodes on one side of a split: never none, and never all unless there is only one.
+/// Picks the nodes on one side of a split. Both sides are non-empty, unless the cluster has only one node.
 fn one_side(nodes: u64, side_bits: u64) -> Vec<NodeId> {
     let mut side = nodes_in_mask(nodes, side_bits);
     if side.is_empty() {

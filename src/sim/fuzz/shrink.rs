@@ -1,7 +1,7 @@
-//! Shrinking of a failing run: removes whatever can go while the same alarm is still raised.
+//! Shrinks a failing run to a shorter one that fails in the same way.
 //!
-//! Ranges of actions go first, halving in size; then ticks, nodes and settings. Each candidate is run from the start, and
-//! the number of runs is bounded, so the result is short but not minimal.
+//! It first removes ever smaller ranges of actions, and then reduces ticks, nodes and settings. Each candidate is run
+//! from the start, and the number of runs is bounded, so the result is short but not minimal.
 
 use super::run::{Case, RunResult, run_case};
 use super::script::merge_ticks;
@@ -17,7 +17,7 @@ use crate::sim::play::print::header_text;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Shrunk {
     pub case: Case,
-    /// Its result, which has the same alarm.
+    /// The result of running `case`, which still meets the stop condition.
     pub ending: RunResult,
     /// How many runs the shrinking took.
     pub runs: u64,
@@ -91,8 +91,8 @@ impl<'a> Shrinker<'a> {
         self.try_case(case)
     }
 
-    /// Only a missed goal needs the liveness phase. For other alarms its actions become ordinary ones, which can then be
-    /// removed one by one.
+    /// Turns the actions of the liveness phase into ordinary actions, so that they can be removed one by one. Does
+    /// nothing if the failure is a missed liveness goal, which needs that phase.
     fn inline_convergence(&mut self) {
         let is_missed_goal = matches!(self.best.ending.alarm(self.stop), Some(Alarm::Missed(_)));
         if self.best.case.convergence.is_some() && !is_missed_goal {
@@ -228,7 +228,7 @@ impl<'a> Shrinker<'a> {
         // Settings constrain each other, so the shorter header may be invalid.
         if let Ok(play) = parse_play(&remaining_lines.join("\n")) {
             let mut case = self.best.case.clone();
-            // A play cannot express the flaw, so carry it over.
+            // The header text does not include the disk flaw, so copy it.
             let disk_flaw = case.setup.disk_flaw;
             // The user chose whether to pipeline, and the play should show the protocol that was tested.
             let rules = play.setup.rules.with_pipelining(case.setup.rules.is_pipelining());
@@ -238,8 +238,8 @@ impl<'a> Shrinker<'a> {
     }
 }
 
-/// Whether an action's link filter names a node beyond the first `nodes`. Other actions on a missing node fail by
-/// themselves.
+/// Whether the action has a message filter that names a node beyond the first `nodes`. Only such actions need removing:
+/// any other action on a missing node fails, and is dropped automatically.
 fn filters_missing_node(action: &Action, nodes: u64) -> bool {
     let Action::Network(
         NetworkAction::Hold(filter)

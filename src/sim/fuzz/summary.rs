@@ -11,7 +11,7 @@ pub struct Summary {
     pub seeds: u64,
     pub ticks: u64,
     pub events: u64,
-    /// How often each mark was hit.
+    /// How often each coverage mark was hit.
     pub marks: Marks,
     /// The number of runs that raised each alarm.
     pub alarms: BTreeMap<Alarm, u64>,

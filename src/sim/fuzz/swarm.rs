@@ -1,4 +1,4 @@
-//! Swarm testing: a seed's set-up, the kinds of fault that it enables, and how often they recur.
+//! Implements swarm testing: each seed draws its own set-up, a random subset of the kinds of fault, and their rates.
 //!
 //! Most kinds are off with probability 1/2, because a run with every fault seldom gets far enough to find anything.
 //! Displaying a [`Swarm`] lists all the options of its run.
@@ -18,9 +18,9 @@ const REQUEST_TICKS: [u64; 4] = [2, 4, 8, 20];
 /// The highest value that is drawn for the setting `snapshot_entries`.
 const SNAPSHOT_ENTRIES_MAX: u64 = 8;
 
-/// The stream number of the set-up's generator.
+/// Random generators are keyed by a stream number. The set-up uses this one, and each kind of fault has its own.
 const SETUP_STREAM: u64 = 0;
-/// Each stream has two generators: one draws the run's parameters, and the other draws while it runs.
+/// Each stream has two generators: one for the run's parameters, and one for choices during the run.
 const BEFORE_RUN: u64 = 0;
 const DURING_RUN: u64 = 1;
 
@@ -61,7 +61,8 @@ impl Swarm {
         SeededRng::new(seed, Purpose::Faults, fault_stream(fault), DURING_RUN)
     }
 
-    /// The generator that picks the core, and the faults of the other servers.
+    /// Returns the generator for the liveness phase. It picks the healthy majority, and a permanent fault for each
+    /// other server.
     pub(super) fn convergence_rng(seed: u64) -> SeededRng {
         SeededRng::new(seed, Purpose::Faults, SETUP_STREAM, DURING_RUN)
     }
@@ -72,7 +73,7 @@ impl Swarm {
             SeededRng::new(self.setup.seed, Purpose::Faults, fault_stream(fault), BEFORE_RUN);
         let roll = rng.range(0..=7);
         let bits = rng.bits();
-        // Of eight runs, four have an ordinary kind, two a seldom one, and six a kind of client.
+        // Chance of being enabled: ordinary faults 4/8, rare faults 2/8, client requests 6/8.
         let is_enabled = match frequency {
             Frequency::Strength(_) | Frequency::Recurring => roll < 4,
             Frequency::Seldom => roll >= 6,
@@ -122,7 +123,7 @@ fn draw_node_count(rng: &mut SeededRng) -> u64 {
     }
 }
 
-/// Settings under which a cluster without faults elects a leader: the range of timeouts is wide enough for that.
+/// Draws node settings. The range of election timeouts is always wide enough for a healthy cluster to elect a leader.
 fn draw_node_settings(rng: &mut SeededRng) -> NodeSettings {
     let election_min = rng.range(8..=20);
     let election_spread = rng.range(election_min / 2 + 4..=2 * election_min);
@@ -133,7 +134,7 @@ fn draw_node_settings(rng: &mut SeededRng) -> NodeSettings {
     let small_batch = rng.range(1..=4);
     let has_small_window = one_in(2, rng);
     let small_window = rng.range(1..=3);
-    // Drawn last, so that adding them did not change the other settings of any seed.
+    // Add new draws only at the end, so that every seed keeps its other settings.
     let prevote = one_in(3, rng);
     let checkquorum = one_in(3, rng);
     // A third of all runs take snapshots automatically.

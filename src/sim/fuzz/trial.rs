@@ -16,7 +16,7 @@ use std::fmt;
 #[doc(hidden)]
 pub use crate::sim::old_names::fuzz_trial::*;
 
-/// Memory is added up only once per this many actions, because that takes as long as a short action.
+/// Memory use is estimated only once per this many actions, because an estimate costs as much as a short action.
 const ACTIONS_PER_MEMORY_CHECK: u64 = 16;
 
 /// Vectors grow by doubling, so half of their capacity may be unused.
@@ -55,9 +55,10 @@ impl fmt::Display for Alarm {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum StopCondition {
     Any,
-    /// One of these; others are recorded and the run goes on.
+    /// Stop at any of these alarms. Others are recorded, and the run continues.
     OneOf(Vec<Alarm>),
-    /// This condition holds after an action or a tick. If it names a node that the cluster lacks, the run goes to its end.
+    /// Stop when this condition holds after an action or a tick. A condition that names a node outside the initial
+    /// cluster is ignored.
     Holds(Condition),
 }
 
@@ -142,7 +143,7 @@ pub(super) struct Trial<'a> {
     pub(super) bytes_max: u64,
     /// Whether the run ended at that limit.
     pub(super) is_full: bool,
-    /// The actions so far, possible or not; it paces the memory checks.
+    /// The number of actions so far, including failed ones. It determines when memory use is checked.
     ended_action_count: u64,
     buffer: EventBuffer,
     stop: &'a StopCondition,
@@ -247,8 +248,8 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Lets ticks pass, and stops early if the run is over. No other action is interrupted, because a play could not
-    /// reproduce that.
+    /// Advances time, and stops early if the run is over. Only ticks are cut short like this, because a play could not
+    /// reproduce a part of any other action.
     fn pass_ticks(&mut self, ticks: u64, observe: &mut impl FnMut(&ClusterEvent)) {
         if self.is_over {
             return;
@@ -319,8 +320,8 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// The run's approximate memory use, in bytes. Actions count even if they are not kept, so that a seed
-    /// reaches the limit at the same step in a search as on its own.
+    /// Estimates the run's memory use, in bytes. Actions count even if they are not kept, so that `search_seed` and
+    /// `run_seed` reach the limit at the same step.
     fn memory_bytes(&self) -> u64 {
         let view = self.view();
         let action_bytes = self.action_log.count * size_of::<Action>();
@@ -361,7 +362,7 @@ impl<'a> Trial<'a> {
         self.buffer.clear();
     }
 
-    /// The live leader among `core` in the highest term of any of its nodes, if there is one.
+    /// Returns the node of `core` that leads the highest term that any node of `core` is in, if there is one.
     pub(super) fn leader_in(&self, core: NodeSet) -> Option<NodeId> {
         let nodes = || {
             let view = self.cluster.view();

@@ -26,15 +26,15 @@ const FAULT_TICKS_MAX: u64 = 120;
 const RESTART_TICKS_MAX: u64 = 10;
 /// The most bytes that a tear of random length keeps.
 const TEAR_BYTES_MAX: u64 = 199;
-/// How many clients number their commands.
+/// The number of clients with sessions, whose commands carry serial numbers.
 const NUMBERING_CLIENTS: u64 = 3;
 /// The rates of faulty clocks, in thousandths.
 const CLOCK_RATES: [u64; 7] = [0, 100, 300, 700, 1500, 3000, 10_000];
 
 /// The context for injecting one fault.
 ///
-/// The order and the number of its draws are part of what a seed means. So a method draws first, even values that it may
-/// not use, and only then decides whether the fault is possible.
+/// Changing the order or number of random draws would change every seed's run. So each method first makes all its
+/// draws, even those that it may not use, and only then checks whether the fault is possible.
 pub(super) struct Injector<'a> {
     pub(super) schedule: &'a mut Schedule,
     pub(super) cluster: &'a Cluster,
@@ -251,10 +251,10 @@ impl Injector<'_> {
 
     fn crash(&mut self, fault: FaultKind) {
         let node = self.draw_victim();
-        // Selects the message that an armed crash waits for, or the kind of tear.
+        // Selects the N of `ArmedCrash::AtSend`, or the kind of torn write.
         let roll = self.rng.range(1..=6);
         let bits = self.rng.bits();
-        // An armed crash goes off at an unknown time, so all servers are restarted.
+        // A scheduled crash happens at an unknown time, so the recovery restarts every server that is down by then.
         self.recover_later(Action::Node(NodeSelector::All, NodeAction::Restart));
         let crash = match fault {
             FaultKind::CrashAtSync => NodeAction::CrashAt(ArmedCrash::AtSync),
@@ -294,8 +294,8 @@ impl Injector<'_> {
         }
     }
 
-    /// Corrupts a record that is proven synced, on at most a minority of nodes. Not after a membership change, because a
-    /// minority could then become a majority.
+    /// Corrupts an entry on disk, where recovery can tell the damage from a torn write. At most a minority of the nodes
+    /// is ever damaged. Does nothing after a membership change, because that minority could then become a majority.
     fn damage_disk(&mut self) {
         let id = self.draw_node();
         let bits = self.rng.bits();
@@ -432,8 +432,8 @@ impl Injector<'_> {
         };
         self.act(Action::Submit(recipient, Request::Members(MemberChange { what: kind, node })));
 
-        // An operator who removes the leader often has it hand over, too: here half of the time. Reusing `kind_index`
-        // for that choice avoids another draw.
+        // An operator who removes the leader often transfers its leadership too, so do that half of the time. Reusing
+        // `kind_index` for this choice avoids another draw.
         let hands_over = kind_index < kinds.len() / 2;
         if kind == ChangeKind::Remove
             && view.leader() == Some(node)
@@ -445,7 +445,7 @@ impl Injector<'_> {
     }
 }
 
-/// What a crash leaves of the unsynced bytes, for a `roll` from 1 to 6.
+/// Chooses which unsynced bytes survive a torn write. `roll` is from 1 to 6.
 fn choose_tear(roll: u64, bits: u64) -> Tear {
     match roll {
         1 | 2 => Tear::Half,

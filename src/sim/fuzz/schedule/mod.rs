@@ -1,8 +1,8 @@
 //! Fault phase of a random run: anything may fail, and whatever fails recovers some time later.
 //!
-//! Each kind of fault has its own generator and due tick. Faults consist of the actions that a user has, so a run is a
-//! play. They stay within what Raft promises to survive: only a minority of disks is corrupted, and only where later
-//! bytes prove that the record was synced, so that recovery detects it. `injector` has the actions of each kind.
+//! Each kind of fault has its own generator and due tick. Faults are ordinary actions, so a run can be saved as a play.
+//! They stay within Raft's fault model: only a minority of disks is corrupted, and only where recovery can tell the
+//! corruption from a torn write. `injector` turns each fault into actions.
 
 mod injector;
 
@@ -26,13 +26,13 @@ pub(super) struct Schedule {
     streams: Vec<FaultStream>,
     /// The earliest due tick of `streams`; `None` if there are none.
     next_fault: Option<u64>,
-    /// The actions that end temporary faults, with their ticks; the next one is last.
+    /// The actions that end temporary faults, sorted by descending tick.
     recoveries: Vec<(u64, Action)>,
     /// Nodes whose disk was damaged.
     damaged_nodes: NodeSet,
     /// Counts requests, so that each write has a different value.
     last_value: u64,
-    /// The last command of each client that gives its commands sequence numbers, by client.
+    /// The last command of each client session, by client id, kept for retries.
     last_commands: BTreeMap<u64, Request>,
     /// The keys that clients use.
     keys: Vec<Arc<[u8]>>,
@@ -110,7 +110,8 @@ pub(super) fn on_node(node: NodeId, action: NodeAction) -> Action {
     Action::Node(NodeSelector::These(vec![node]), action)
 }
 
-/// A key or a value such as `v12` or `v12.3`. Most injected actions need one, and `format!` would take 2% of a run.
+/// Builds a key or value such as `v12` or `v12.3`. Most injected actions need one, and `format!` would cost 2% of a
+/// run's time.
 fn label(prefix: u8, numbers: &[u64]) -> Arc<[u8]> {
     // Filled from the end.
     let mut buffer = [0; 48];
