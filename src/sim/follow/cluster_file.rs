@@ -1,5 +1,6 @@
-//! The file `cluster`, which makes servers one cluster: the founders' addresses, the length of a tick, and the header
-//! of a play.
+//! Parses and prints the file `cluster`, the configuration that all servers of a real cluster share. It holds the
+//! addresses of the founders (the initial members), the length of a tick, and settings in the syntax of a play's
+//! header.
 //!
 //! ```text
 //! word 5f0c9a3e12d4b687
@@ -33,20 +34,20 @@ use std::sync::Arc;
 /// How long a tick may be, in milliseconds.
 pub const TICK_MS: RangeInclusive<u64> = 10..=10_000;
 
-/// A cluster's file whose addresses are all IP addresses.
+/// The contents of a `cluster` file that has only IP addresses, and no host names.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClusterFile {
     /// The cluster's secret, drawn when the file is created.
     pub word: u64,
     /// The length of a tick, in milliseconds.
     pub tick_ms: u64,
-    /// Where each founder listens, in their order.
+    /// The address of each founder, starting with s1.
     pub addresses: Vec<SocketAddr>,
     /// The set-up of the same cluster in the simulator.
     pub setup: Setup,
 }
 
-/// Any cluster's file: addresses may also have host names.
+/// The contents of a `cluster` file. Unlike [`ClusterFile`], it supports host names and restored clusters.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct ClusterSpec {
     /// The line `word` of the file.
@@ -57,8 +58,9 @@ pub(crate) struct ClusterSpec {
     pub(crate) restored: Option<FirstSnapshot>,
 }
 
-/// The snapshot that every founder of a restored cluster begins with. Without it in the file, founders that have nothing
-/// else would elect a leader on an empty store. Earlier releases refuse its line.
+/// Identifies the snapshot that every founder of a restored cluster must start from. If the file did not name it,
+/// founders that lack the snapshot could elect a leader with an empty store. Releases without backups reject the
+/// `restored` line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct FirstSnapshot {
     /// The last entry that it covers.
@@ -124,7 +126,7 @@ impl fmt::Display for ClusterFile {
     }
 }
 
-/// Servers compare the checksum of this text, so comments and line ends make no difference between them.
+/// Prints the canonical text. Servers compare its checksum, so their files may differ in comments and line ends.
 impl fmt::Display for ClusterSpec {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "word {:016x}\ntick {}", self.secret, self.tick_ms)?;
@@ -178,7 +180,7 @@ impl ClusterSpec {
             let number = statement.place.line;
             return Err(format!("line {number}: only a play's header belongs here"));
         }
-        // A server would send its whole snapshot again at every heartbeat.
+        // Without pipelining, a leader would resend its whole snapshot at every heartbeat.
         if !play.setup.rules.is_pipelining() {
             return Err("server processes always pipeline: remove `set pipeline off`".to_owned());
         }

@@ -1,4 +1,4 @@
-//! Directives: the inputs that a record holds as text, in an [`Item::Statement`], because they are rare.
+//! Parses and prints directives: rare inputs that a server records as text, in an [`Item::Statement`].
 
 use super::record::Item;
 use crate::raft::ids::{Index, NodeId};
@@ -8,13 +8,14 @@ use std::sync::Arc;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) enum Directive {
-    /// The number of the server's `Behaviour`. This and the next three follow a start, and apply until that process ends.
+    /// The number of the server's `Behaviour`. `Behaviour`, `Flow`, `Run` and `Base` are recorded right after an
+    /// [`Item::Start`], and apply until that process ends.
     Behaviour(u64),
     /// The server's own limits on entries per append, and on appends in flight.
     Flow { batch: u64, inflight: u64 },
     /// The number of the run that the record belongs to.
     Run(u64),
-    /// The last index of the snapshot that the log began after.
+    /// The last index of the snapshot that preceded the log at startup.
     Base(Index),
     /// The server has taken a snapshot up to this index.
     Snapshot(Index),
@@ -22,9 +23,9 @@ pub(crate) enum Directive {
     Transfer(NodeId),
     /// A membership change, with the address if the server is new.
     Change(MemberChange, Option<Arc<str>>),
-    /// The link has dropped this snapshot message, because a snapshot was already being sent.
+    /// The server dropped this snapshot message, because it was already sending a snapshot to that peer.
     Unsent { to: NodeId, number: u64 },
-    /// The record ends here, for this reason, and the server goes on.
+    /// The server stopped recording for this reason, but kept running.
     End(String),
 }
 

@@ -1,11 +1,12 @@
-//! The messages in flight in a replay, found by what a record knows of them: sender, life, receiver and number.
+//! Maps a recorded arrival to the simulated message in flight. A server's record identifies a message only by its
+//! sender, the sender's life (incarnation), its receiver and a sequence number.
 
 use super::record::Arrival;
 use crate::raft::ids::NodeId;
 use crate::raft::transport::MessageNumber;
 use std::collections::BTreeMap;
 
-/// Messages keep their order on a lane. A link has two, because snapshots have a connection of their own.
+/// One connection, which delivers messages in order. Each directed link has two, because snapshots use their own.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 struct Lane {
     from: NodeId,
@@ -77,7 +78,7 @@ impl Lanes {
         Lane::both(from, to).iter().find_map(|lane| self.lanes.get(lane)?.get(&sequence).copied())
     }
 
-    /// Removes and returns a message that has arrived, and the earlier ones on its lane, which never will.
+    /// Removes the message that has arrived, and all earlier ones on its lane, which must have been lost. Returns both.
     pub(super) fn take_arrived(
         &mut self,
         to: NodeId,
@@ -99,7 +100,7 @@ impl Lanes {
     }
 }
 
-/// A lost message is usually the newest on its lane or the oldest, so the lane is seldom scanned.
+/// Removes a lost message. It is usually the newest or the oldest, so those are tried before scanning the lane.
 fn remove_from_lane(messages: &mut BTreeMap<Sequence, MessageNumber>, lost: MessageNumber) {
     let Some((_, &oldest)) = messages.first_key_value() else { return };
     if messages.last_key_value().is_some_and(|(_, newest)| *newest == lost) {

@@ -1,4 +1,4 @@
-//! Replay of server processes: the inputs that each one recorded, merged into a run.
+//! Replays real server processes in the simulator, by merging the inputs that each one recorded into a single run.
 //!
 //! ```text
 //!  s1/record ─┐               ┌──────────┐
@@ -6,11 +6,11 @@
 //!  s3/record ─┘               └──────────┘
 //! ```
 //!
-//! A server records what came in, and never what it did: that follows, since the same code runs here. A *life* is one
-//! process of a server, from its start to its end; lives are numbered from 1.
+//! A server's *record* is a file of its inputs. Outputs are not recorded, because the simulator runs the same code and
+//! reproduces them. A *life* is one process of a server, from its start to its end; lives are numbered from 1.
 //!
-//! This module uses no files or clocks. Read [`record`] for the bytes, [`cluster_file`] for what makes servers one cluster,
-//! and [`replayer`] for the order in which things happened.
+//! This module uses no files or clocks. Read [`record`] for the file format, [`cluster_file`] for the configuration
+//! that the servers share, and [`replayer`] for how the inputs are ordered.
 
 pub mod cluster_file;
 pub(crate) mod directive;

@@ -1,4 +1,4 @@
-//! News of server processes that a window follows: their actions, and which of them are silent.
+//! Defines the updates that a window receives while it follows real server processes, and the wording of their events.
 
 use super::replayer::Stall;
 use crate::raft::ids::NodeId;
@@ -11,9 +11,10 @@ use crate::sim::cluster::{Action, ClusterEvent};
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct News {
     pub actions: Vec<Action>,
-    /// The server whose record lacks an input that another record depends on, and for how many seconds.
+    /// The server that the replay is waiting for, and the wait in seconds. Its record lacks an input that another
+    /// record depends on.
     pub missing: Option<(NodeId, u64)>,
-    /// The silent servers, the longest first, and for how many seconds.
+    /// The servers that have recorded nothing recently, each with its silence in seconds, longest first.
     pub silent: Vec<(NodeId, u64)>,
     /// The stalls since the last poll: pauses that were only noticed afterwards.
     pub silences: Vec<Stall>,
@@ -27,7 +28,7 @@ pub fn is_unsynced(event: &ClusterEvent) -> bool {
     matches!(event.fact, Fact::Written { due, .. } if due.0 >= event.tick.0 + NEVER)
 }
 
-/// Describes an event of a server process. `None` if the text for a simulated server fits too.
+/// Describes an event of a real server. Returns `None` if the usual wording for simulated servers applies.
 pub(crate) fn describe_event(event: &ClusterEvent) -> Option<String> {
     Some(match event.fact {
         Fact::Paused => "fell silent".to_owned(),
@@ -42,7 +43,7 @@ pub(crate) fn describe_event(event: &ClusterEvent) -> Option<String> {
     })
 }
 
-/// The reason for an event of a server process. `None` if the reason for a simulated server fits too.
+/// Gives the reason for an event of a real server. Returns `None` if the usual reason for simulated servers applies.
 pub fn because(event: &ClusterEvent) -> Option<&'static str> {
     Some(match event.fact {
         Fact::Losing(_) => "it has not connected yet, or the connection has ended",

@@ -1,12 +1,12 @@
-//! The record format: a server's inputs, in the order in which it took them.
+//! Encodes and decodes a server's record: the file that lists its inputs in the order in which it handled them.
 //!
 //! ```text
 //! GRIN 1 | frame | frame | ..        a frame is a write:
 //!                                    ms since the frame before | length of the log | item item ..
 //! ```
 //!
-//! Frames are those of the write-ahead log. Numbers are LEB128. Reading never panics: it yields the frames up to the
-//! first incomplete one, or an error if a complete frame has an item that this version does not know.
+//! The framing is the same as in the write-ahead log, and numbers are LEB128. Reading never panics: it yields the
+//! frames up to the first incomplete one, or an error if a complete frame has an item that this version does not know.
 
 use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, Term};
@@ -26,34 +26,34 @@ pub const HEADER: [u8; 8] = *b"GRIN\x01\0\0\0";
 const FRAME_BYTES_MIN: usize = 3;
 /// The longest encoding of a 64-bit number.
 const NUMBER_BYTES_MAX: usize = 10;
-/// Stands for the candidate if there is no vote. Servers are numbered from 1.
+/// Encodes the absence of a vote. No server has this id, because ids start at 1.
 const NO_VOTE: u64 = 0;
 
 /// One input of a server.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Item {
     Start(Box<Start>),
-    /// This many ticks of its own clock.
+    /// The server's clock advanced by this many ticks.
     Ticks(u64),
     Message(Arrival),
-    /// A client's command, as a log holds it; or several `SET`s that came together, one after the other.
+    /// A client's command, encoded as in the log, or the concatenation of several `SET`s that arrived together.
     Request(Vec<u8>),
     /// All that was written is durable now.
     Synced,
     /// A clean stop.
     Stop,
-    /// It has connected to this life of a peer.
+    /// The server connected to peer `to`, whose [`Start::life`] is `life`.
     Up {
         to: NodeId,
         life: u64,
     },
-    /// Its connection to a peer has ended.
+    /// The server's connection to a peer ended.
     Down {
         to: NodeId,
     },
     /// Any other input, as a line of text: `granary-tui help formats` lists them.
     Statement(String),
-    /// A client reads this key, without an entry.
+    /// A client reads this key without going through the log.
     Read(Vec<u8>),
 }
 
@@ -63,7 +63,7 @@ pub struct Start {
     /// The text of the cluster's file.
     pub cluster: String,
     pub server: NodeId,
-    /// How often it has started, this time included.
+    /// The incarnation: how often the server has started, including this time.
     pub life: u64,
     /// Milliseconds since 1970.
     pub at_ms: u64,
@@ -74,17 +74,18 @@ pub struct Start {
     pub last: Index,
     /// The length of the log's file as it was found, in bytes.
     pub found_bytes: u64,
-    /// The same, without a torn end.
+    /// The length of that file after any torn tail was cut off.
     pub kept_bytes: u64,
 }
 
-/// The arrival of a message. Replaying its sender gives its content.
+/// The arrival of a message. The contents are not recorded, because replaying the sender reproduces them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Arrival {
     pub from: NodeId,
-    /// Which of the sender's lives sent it.
+    /// The sender's [`Start::life`].
     pub life: u64,
-    /// Its number among all that this life sent here, from 1; those that were lost count too.
+    /// The sequence number, from 1, among the messages from that life of the sender to this server. Lost messages count
+    /// too.
     pub number: u64,
     /// The CRC-32 of its payload.
     pub crc: u32,
@@ -151,7 +152,7 @@ pub fn put_item(bytes: &mut Vec<u8>, item: &Item) {
     }
 }
 
-/// Puts an [`Item::Request`] without owning its bytes.
+/// Appends an encoded [`Item::Request`], from borrowed bytes.
 pub(crate) fn put_request(bytes: &mut Vec<u8>, commands: &[u8]) {
     bytes.push(REQUEST);
     put_sized(&mut Writer::new(bytes), commands);

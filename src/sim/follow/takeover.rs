@@ -1,4 +1,4 @@
-//! The takeover: from a replay, in which nothing happens by itself, to a simulation that goes on from there.
+//! Turns a replay of real servers, which only their recorded inputs drive, into a simulation that runs on its own.
 
 use super::replayer::Stall;
 use crate::sim::cluster::NORMAL_CLOCK_RATE;
@@ -6,7 +6,7 @@ use crate::sim::cluster::action::{NetworkAction, NodeAction, NodeSelector};
 use crate::sim::cluster::event::Setting;
 use crate::sim::cluster::{Action, ClusterView, NodeView};
 
-/// Whether a cluster only replays records: nothing happens in it by itself.
+/// Whether the cluster is driven only by the recorded inputs of real servers.
 pub fn is_replay(view: ClusterView<'_>) -> bool {
     view.is_replay()
 }

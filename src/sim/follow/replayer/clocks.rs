@@ -1,18 +1,18 @@
-//! The time of a replay: the servers' clocks, which may disagree, and their silences.
+//! Advances the time of a replay, corrects clock skew between the servers, and pauses servers that have gone silent.
 //!
-//! A clock that is wrong by less than [`SILENCE_MS`] does no harm. A larger error shows, since a cause comes before its
-//! effect, and from then on that server's times are corrected.
+//! A skew below [`SILENCE_MS`] does no harm. A larger skew is detected when an effect has an earlier timestamp than its
+//! cause. From then on, that server's timestamps are corrected.
 
 use super::{QueuedItem, ReplayedServer, Replayer, SILENCE_MS, Stall};
 use crate::raft::ids::{NodeId, Tick};
 use crate::sim::cluster::action::NodeAction;
 use crate::sim::cluster::{Action, NodeView};
 
-/// The most ticks that are replayed for a gap in all records.
+/// The most ticks that are simulated for a period in which no server recorded anything.
 const GAP_TICKS_MAX: u64 = 100_000;
 
 impl Replayer {
-    /// Moves the replay's time on to that of a server's next item.
+    /// Advances the replay's time to `at_ms`, the timestamp of the server's next item.
     pub(super) fn advance_to(&mut self, id: NodeId, at_ms: u64) {
         let at_ms = self.correct_clock(id, at_ms);
         self.now_ms = self.now_ms.max(at_ms);
@@ -20,7 +20,8 @@ impl Replayer {
         self.update_pauses(id, at_ms);
     }
 
-    /// Returns the time of a server's next item, which is `at_ms` unless that shows its clock to be wrong.
+    /// Returns the corrected timestamp of a server's next item. If `at_ms` is far behind the replay's time, or far
+    /// ahead of an item that depends on this server, also adjusts the server's clock offset.
     fn correct_clock(&mut self, id: NodeId, at_ms: u64) -> u64 {
         let corrected_ms = if at_ms.saturating_add(SILENCE_MS) < self.now_ms {
             self.now_ms
@@ -38,8 +39,11 @@ impl Replayer {
         corrected_ms
     }
 
-    /// The next item of a peer for which a server has been waiting since well before `at_ms`. That peer's clock is ahead,
-    /// and must be corrected before the replay's time moves on, or servers would seem silent.
+    /// Finds a peer that some server has been waiting for since well before `at_ms`, and returns the peer with its next
+    /// item.
+    ///
+    /// Such a peer's clock is ahead. It must be corrected before the replay's time advances, or the waiting servers
+    /// would seem silent.
     pub(super) fn overdue_cause(&self, at_ms: u64) -> Option<(&ReplayedServer, &QueuedItem)> {
         let due_ms = at_ms.saturating_sub(SILENCE_MS / 2);
         let is_overdue = |server: &&ReplayedServer| {
@@ -51,7 +55,7 @@ impl Replayer {
         })
     }
 
-    /// The time of the earliest item that waits for one of this server's.
+    /// Returns the earliest timestamp among the items that are waiting for server `id`.
     fn earliest_effect_of(&self, id: NodeId) -> Option<u64> {
         let waiting = self.servers.values().filter_map(|server| {
             let (peer, next) = self.awaited_peer(server)?;
@@ -99,7 +103,8 @@ impl Replayer {
         None
     }
 
-    /// Pauses a server whose record has nothing more. If all are silent, no later item would show that.
+    /// Pauses a silent server, unless it has queued items. Normally another server's item triggers the pause, but no
+    /// item comes if all servers are silent.
     pub(crate) fn pause_silent(&mut self, id: NodeId) {
         if self.is_running(id) && !self.has_items(id) {
             self.act_on_node(id, NodeAction::Pause);

@@ -1,4 +1,4 @@
-//! The simulated cluster that a replay begins with.
+//! Builds the simulated cluster that a replay of real servers starts from.
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::wire::members_of;
@@ -9,8 +9,10 @@ use crate::sim::cluster::{Cluster, Setup};
 use crate::sim::follow::cluster_file::ClusterSpec;
 use crate::sim::play::Run;
 
-/// The run before the first item, made from the disk that each server began its record with, and whether a play's
-/// header can express that state. A server without a disk has no record, or a blank disk.
+/// Builds the initial run from each server's disk at the start of its record. A disk is `None` if the server has no
+/// record or started blank.
+///
+/// Also returns whether a play's header can describe this state.
 pub(crate) fn first_state(cluster: &ClusterSpec, disks: Vec<Option<Recovered>>) -> (Run, bool) {
     let network = NetworkSettings { link_queue_max: NEVER, ..NetworkSettings::default() };
     let mut setup =

@@ -1,6 +1,6 @@
 //! Replay of starts and crashes. A life is one process of a server, from its start to its end.
 //!
-//! A record does not say how a process ended. That follows from how much of the log the next start found.
+//! A server cannot record how it crashed. The replay infers that from the length of the log file at the next start.
 
 use super::Replayer;
 use crate::raft::ids::{Index, NodeId};
@@ -11,14 +11,14 @@ use crate::sim::follow::directive::Directive;
 use crate::sim::follow::record::Start;
 
 impl Replayer {
-    /// The directives that follow a start, which begin `directives_offset` items into a server's queue.
+    /// Returns the directives that follow a start. They begin at index `directives_offset` of the server's queue.
     fn directives(&self, id: NodeId, directives_offset: usize) -> impl Iterator<Item = Directive> {
         let items = self.servers.get(&id).into_iter().flat_map(|server| &server.items);
         items.skip(directives_offset).map_while(|next| Directive::from_item(&next.item))
     }
 
-    /// Crashes a server so that it keeps as much of its log as its next start found. The directives of that start begin
-    /// at `directives_offset` in its queue.
+    /// Crashes a server so that its disk keeps as many bytes as `next_start` found. The directives of that start begin
+    /// at index `directives_offset` of the server's queue.
     pub(super) fn end_life(
         &mut self,
         id: NodeId,
@@ -31,7 +31,7 @@ impl Replayer {
         if !has_started || !node.is_up() {
             return Ok(());
         }
-        // What the next start found, as a length of the simulated log file.
+        // Convert the length of the real log file to a length of the simulated one.
         let found_bytes =
             next_start.found_bytes.saturating_add_signed(server.extra_bytes.saturating_neg());
         let written_bytes = node.disk_len();
@@ -40,7 +40,8 @@ impl Replayer {
             let excess = found_bytes - written_bytes;
             return Err(format!("it ends before the log does, which has {excess} more bytes"));
         }
-        // A log that was rewritten behind a new snapshot has other offsets. It is replaced only once it is durable.
+        // After a snapshot, the server may have replaced its log file with a shorter one, so the lengths are not
+        // comparable. It does that only when everything is durable, so sync before crashing.
         let base = Directive::Base(node.log().base().index);
         let has_same_base =
             self.directives(id, directives_offset).any(|directive| directive == base);
@@ -58,8 +59,8 @@ impl Replayer {
 
     /// Starts a server, and checks its term, vote and log against the record.
     pub(super) fn start_life(&mut self, id: NodeId, start: &Start) -> Result<(), String> {
-        // The previous life is still running if this start was queued only after its last item was replayed.
-        // The start has left the queue, so its directives are at the front.
+        // End the previous life, in case this start arrived too late for the lookahead in `replay_next_item`. The start
+        // has left the queue, so its directives are at the front.
         let directives_offset = 0;
         self.end_life(id, start, directives_offset)?;
         let settings = self.settings_of_life(id)?;
@@ -89,7 +90,8 @@ impl Replayer {
         }
     }
 
-    /// The behaviour and the limits that a start names. A record from before there were behaviours names neither.
+    /// Returns the actions that apply the `Behaviour` and `Flow` directives of a start. Records from old releases have
+    /// neither.
     fn settings_of_life(&self, id: NodeId) -> Result<Vec<NodeAction>, String> {
         // The behaviour comes first, and is replaced if the start names one.
         let mut settings = vec![NodeAction::Behave(Behaviour::FIRST)];

@@ -1,9 +1,11 @@
-//! The replayer: it runs the records of several servers on a simulated cluster, in an order that respects causes.
+//! Replays the recorded inputs of several real servers on a simulated cluster, in causal order.
 //!
-//! Each item of a record is one action. A message can only be delivered once its sender has sent it here, and a
-//! connection only reaches a life that has begun here; among the items that are ready, time decides, so clocks may
-//! differ. What each server then does follows by itself, and is checked: the bytes of every message against what its
-//! receiver got, and term, vote and log at every start. The first difference is a [`Divergence`], and ends the run.
+//! Each recorded item becomes an action. An item is *ready* once its cause has been replayed: a message must have been
+//! sent, and the peer of a connection must have started. Timestamps only order the ready items, so the servers' clocks
+//! need not agree.
+//!
+//! The simulated servers reproduce the outputs, which are checked against the records: the checksum of every message,
+//! and the term, vote and log at every start. The first difference is a [`Divergence`], and ends the run.
 
 mod clocks;
 mod first_state;
@@ -35,10 +37,10 @@ use thiserror::Error;
 /// A server that runs records something at least once a second. One that is silent for this long is paused or down.
 pub const SILENCE_MS: u64 = 2500;
 
-/// More ticks than any server buffers before it records them.
+/// The most ticks that one item may hold. No server buffers this many before it records them.
 const ITEM_TICKS_MAX: u64 = 1000;
 
-/// The next item and the one after it: the replay looks ahead to see how a life ends.
+/// The replay needs one item of lookahead, because only a server's next start shows how its previous process ended.
 const QUEUED_ITEMS_MIN: usize = 2;
 
 /// A record disagrees with the replay.
@@ -60,12 +62,13 @@ pub struct Stall {
     pub until: Tick,
 }
 
-/// The two times of an item, in milliseconds.
+/// The times at which an item was written and read, in milliseconds.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct ItemTime {
-    /// When it happened, since 1970 by its server's clock.
+    /// The Unix time at which the item was written, by its server's clock.
     pub(crate) written_ms: u64,
-    /// When it turned up in the record, by the reader's clock. [`Replayer::next`] and [`Replayer::missing`] go by this.
+    /// The time at which the reader first saw the item, by the reader's clock. [`Replayer::next`] and
+    /// [`Replayer::missing`] use it.
     pub(crate) seen_ms: u64,
 }
 
@@ -83,16 +86,16 @@ struct QueuedItem {
 struct ReplayedServer {
     id: NodeId,
     items: VecDeque<QueuedItem>,
-    /// The life that is being replayed, by the server's own count; 0 before its first start.
+    /// The [`Start::life`] of the process that is being replayed; 0 before the first start.
     life: u64,
-    /// Its behaviour and its own limits, once a start has set them.
+    /// The `Behave` and `Flow` actions for the latest start.
     settings: Vec<NodeAction>,
     /// When it last recorded something.
     last_item_ms: Option<u64>,
-    /// What must be added to the times of this life to fit those of the other servers.
+    /// The correction that is added to this process's timestamps, to align them with the other servers'.
     clock_offset_ms: i64,
-    /// By how many bytes its real log file is longer than the simulated one, which may have begun with all entries in
-    /// one save.
+    /// The length of the real log file minus that of the simulated one. They can differ because the simulated disk
+    /// writes all initial entries in one save.
     extra_bytes: i64,
 }
 
@@ -109,7 +112,8 @@ impl ReplayedServer {
         }
     }
 
-    /// When one of its items happened. A start reads the wall clock again, so no earlier correction applies to it.
+    /// Returns an item's corrected timestamp. A start is not corrected, because a new process reads the wall clock
+    /// again.
     fn time_of(&self, queued: &QueuedItem) -> u64 {
         match queued.item {
             Item::Start(_) => queued.time.written_ms,
@@ -118,7 +122,8 @@ impl ReplayedServer {
     }
 }
 
-/// Replays servers on a cluster of its own, and gives the actions that replay them on any other.
+/// Replays records on an internal cluster, and collects the actions that it performs. Callers can apply these actions
+/// to any cluster with the same initial state.
 #[derive(Debug)]
 pub struct Replayer {
     run: Run,
@@ -140,8 +145,8 @@ pub struct Replayer {
 }
 
 impl Replayer {
-    /// Begins where the records begin. `logs` has, for each server that had a log already, its first start and that
-    /// log.
+    /// Creates a replayer whose time starts at `begin_ms`. For each server that already had a log when it began
+    /// recording, `logs` holds its first start and that log.
     pub fn new(file: &ClusterFile, begin_ms: u64, logs: &[(Start, RaftLog)]) -> Self {
         let mut disks = vec![None; usize::try_from(file.setup.nodes).unwrap_or_default()];
         for (start, log) in logs {
@@ -191,7 +196,7 @@ impl Replayer {
         self.queue(server, ItemTime { written_ms: at_ms, seen_ms: at_ms }, item, None);
     }
 
-    /// Like [`Self::hear`]. `log_bytes`: the length of the server's log, given with the last item of a frame.
+    /// Like [`Self::hear`]. For the last item of a frame, `log_bytes` is the length of the server's log file.
     pub(crate) fn queue(
         &mut self,
         server: NodeId,
@@ -219,7 +224,7 @@ impl Replayer {
         starts.zip(&self.event_ends).map(|(start, end)| &self.buffer.events[*start..*end])
     }
 
-    /// The server whose record has ended, and why. The run ends there for all.
+    /// Returns the server that has stopped recording, if any, and the reason. The whole replay ends at that point.
     pub(crate) fn ended_record(&self) -> Option<&(NodeId, String)> {
         self.ended.as_ref()
     }
@@ -234,13 +239,14 @@ impl Replayer {
         std::mem::take(&mut self.stalls)
     }
 
-    /// The server whose record lacks an item that another server's next item needs, and the time of that next item.
+    /// If an item is waiting for its cause, returns the server whose record lacks that cause, and the time of the
+    /// waiting item.
     pub fn missing(&self) -> Option<(NodeId, u64)> {
         if self.ended.is_some() {
             return None;
         }
         let awaited_peers = self.servers.values().filter_map(|server| self.awaited_peer(server));
-        // A server that has more items is itself waiting, so blame one without items first.
+        // Prefer a peer with an empty queue. A peer with queued items is itself waiting for another server.
         let (peer, next) = awaited_peers
             .min_by_key(|(peer, next)| (self.has_items(*peer), next.time.written_ms))?;
         Some((peer, next.time.seen_ms))
@@ -262,7 +268,7 @@ impl Replayer {
         }
     }
 
-    /// Replays the next item that is ready, if it happened before a time; returns whether there was one.
+    /// Replays the earliest ready item, if it was seen before `before_ms`. Returns whether there was one.
     pub fn next(&mut self, before_ms: u64) -> Result<bool, Divergence> {
         self.buffer.clear();
         self.event_ends.clear();
@@ -280,7 +286,8 @@ impl Replayer {
         Ok(true)
     }
 
-    /// The earliest item that can be replayed, and its server. An overdue cause counts as earlier, whatever its clock says.
+    /// Returns the earliest ready item, and its server. An item that another server has long been waiting for takes
+    /// priority, whatever its timestamp.
     fn earliest_ready_item(&self) -> Option<(&ReplayedServer, &QueuedItem)> {
         let ready_items = self.servers.values().filter_map(|server| self.ready_item(server));
         let (server, next) = ready_items.min_by_key(|(server, next)| server.time_of(next))?;
@@ -303,7 +310,8 @@ impl Replayer {
         if let Some(log_bytes) = log_bytes {
             self.update_extra_bytes(id, log_bytes);
         }
-        // Only its next start reveals how a process ended, but it is shown where it ended.
+        // If the next item is a start, the process ended after this item. Crash it now rather than at the time of that
+        // start.
         match self.server_mut(id).items.front().map(|next| &next.item) {
             Some(Item::Start(start)) => {
                 let start = start.clone();
@@ -363,7 +371,8 @@ impl Replayer {
     fn replay_item(&mut self, id: NodeId, item: Item) -> Result<(), String> {
         match item {
             Item::Start(start) => self.start_life(id, &start)?,
-            // No ticks only show that the server runs. One that has stopped stays visible as it was, until its next start.
+            // `Ticks(0)` is only a sign of life. After `Stop`, the server's last state stays visible until its next
+            // start.
             Item::Ticks(0) | Item::Stop => {}
             Item::Ticks(count) if count > ITEM_TICKS_MAX => {
                 return Err(format!("it has {count} ticks in one item, which is too many"));
@@ -403,7 +412,8 @@ impl Replayer {
                 let is_new = self.node(change.node).is_err();
                 self.submit(id, Request::Members(change))?;
                 if is_new {
-                    // Like a founder, it begins with a stopped clock and no connections. Its silence counts from now.
+                    // Like an initial member, the new server has a stopped clock and no connections. Treat it as last
+                    // heard from now.
                     self.server_mut(change.node).last_item_ms = self.server_mut(id).last_item_ms;
                     self.act_on_node(change.node, NodeAction::Clock(0));
                     self.disconnect(|from, to| from == change.node || to == change.node);
@@ -418,7 +428,7 @@ impl Replayer {
                 }
             }
             Directive::End(reason) => self.ended = Some((id, visible(&reason).into_owned())),
-            // These were read with the start that they follow.
+            // `start_life` has already handled these, together with the preceding start.
             Directive::Behaviour(_)
             | Directive::Flow { .. }
             | Directive::Run(_)
@@ -436,7 +446,8 @@ impl Replayer {
         }
     }
 
-    /// Delivers a message, and checks it against the record. Earlier messages on its lane are lost.
+    /// Delivers a message, and checks it against the record. Drops earlier messages on the same connection, which never
+    /// arrived.
     fn deliver(&mut self, to: NodeId, arrival: Arrival) -> Result<(), String> {
         let never_sent = "a message arrived that no server sent";
         let (message, overtaken) = self.lanes.take_arrived(to, &arrival).ok_or(never_sent)?;
