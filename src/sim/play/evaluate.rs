@@ -136,7 +136,8 @@ fn check_same<'a>(
 ) -> Evaluation<'a> {
     let nodes = select(selector, view)?;
     let reference = match state {
-        // Compare with the least compacted log, so that no snapshot hides a difference between two others.
+        // Compare each log with the least compacted one. A reference with a later snapshot could hide a difference
+        // between two logs.
         Same::Log => nodes.iter().min_by_key(|node| node.log().base().index),
         Same::Kv => nodes.first(),
     };

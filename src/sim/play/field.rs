@@ -38,7 +38,8 @@ pub enum FieldShape {
     OfNode(fn(OfNode) -> Field),
 }
 
-/// The types of the suffixes. Each is named like its variant of [`FieldShape`], so that `fields!` can use one word as both.
+/// The types of the suffixes in `kv.x` and `match.s2`. Each alias has the name of its [`FieldShape`] variant, so that
+/// `fields!` can use one identifier for both the type and the variant.
 type OfKey = Arc<str>;
 type OfNode = NodeId;
 

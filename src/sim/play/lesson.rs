@@ -26,7 +26,8 @@ use thiserror::Error;
 #[doc(hidden)]
 pub use crate::sim::old_names::play_lesson::*;
 
-/// The maximum number of marks that a play may go back to; a cluster is kept for each.
+/// The maximum number of different marks that a play's `back` statements may name. A clone of the cluster is kept for
+/// each.
 pub const MARKS_GONE_BACK_TO_MAX: usize = 16;
 
 /// Verbs that every goal allows, since they only advance time.
@@ -35,8 +36,8 @@ pub(super) const ALWAYS_ALLOWED: [&str; 3] = ["tick", "step", "until"];
 /// Verbs that a goal must allow explicitly, since they change the settings or the rules.
 const ALLOWED_BY_NAME: [&str; 3] = ["set", "break", "mend"];
 
-/// The index of the question that the answer at index `answer` belongs to: the latest unanswered one above it. `None` if
-/// that statement is not an answer.
+/// Returns the index of the question that `statements[answer]` answers, which is the latest unanswered `ask` above it.
+/// Returns `None` if that statement is not an answer.
 pub fn asked(statements: &[Statement], answer: usize) -> Option<usize> {
     if !matches!(statements.get(answer)?.what, Instruction::Answer(_)) {
         return None;
@@ -67,7 +68,7 @@ pub struct Task<'p> {
     pub hints: Vec<&'p Arc<str>>,
     /// Whether the student is told what is still missing; `hint off` disables this.
     pub tells_unmet: bool,
-    /// The indices of the model solution. It may be empty if the play ends with the task, as an exercise can.
+    /// The indexes of the model solution's statements. The range may be empty only if the play ends with this task.
     pub solution: Range<usize>,
     /// Whether the goal requires a rule to be off, that is, the model solution starts with a `break`.
     pub needs_break: bool,
@@ -103,7 +104,8 @@ pub fn task(statements: &[Statement], goal: usize) -> Option<Task<'_>> {
     Some(Task { condition, text, allowed, hints, tells_unmet, solution, needs_break })
 }
 
-/// The author's words for what the goal at index `goal` still lacks: the text of the first `need` that does not hold.
+/// Returns the text of the first `need` below `statements[goal]` whose condition does not hold. It tells the student
+/// what is missing.
 pub(crate) fn first_unmet_need<'p>(
     statements: &'p [Statement],
     goal: usize,
@@ -125,13 +127,13 @@ pub(crate) fn first_unmet_need<'p>(
 /// The reason that a goal does not allow an action.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 pub enum ActionNotAllowed {
-    /// It is not on the allow list, which has these verbs and statement prefixes.
+    /// The action is not on the allow list. The field holds that list's verbs and statement prefixes.
     #[error("only this is allowed here: {}", .0.join(", "))]
     Only(Vec<Arc<str>>),
     /// This verb must be allowed explicitly, and is not.
     #[error("{0} is not allowed here")]
     NotNamed(Arc<str>),
-    /// Its limit is used up.
+    /// The verb has already been used the maximum number of times.
     #[error("{verb} is allowed only {times} here", verb = .0, times = times_text(*.1))]
     TooOften(Arc<str>, u64),
 }
@@ -149,7 +151,7 @@ impl Allowed {
         }
     }
 
-    /// The uses that these actions count for, in a cluster of `nodes` nodes.
+    /// Counts how often `actions` use this entry. An action counts once per target, and `all` means `nodes` targets.
     fn uses(&self, actions: &[Action], nodes: u64) -> u64 {
         actions
             .iter()
@@ -187,15 +189,16 @@ impl Task<'_> {
         entries.map(|allowed| allowed.times.unwrap_or(u64::MAX)).max().unwrap_or(0)
     }
 
-    /// The uses of a verb that remain after these actions since the goal, in a cluster of `nodes` nodes.
+    /// Returns how many more times `verb` may be used. `actions` are the student's actions since the goal, and `nodes`
+    /// is the cluster size.
     pub fn left(&self, verb: &str, actions: &[Action], nodes: u64) -> u64 {
         let entries = self.allowed.iter().filter(|allowed| allowed.verb() == verb);
         let uses_left = entries.map(|allowed| allowed.left(actions, nodes)).max();
         uses_left.unwrap_or_else(|| self.allows(verb))
     }
 
-    /// The reason that `next` is not allowed after these actions since the goal, in a cluster of `nodes` nodes. An
-    /// action on several nodes counts once for each.
+    /// Returns why `next` is not allowed, or `None` if it is. `actions` are the student's actions since the goal, and
+    /// `nodes` is the cluster size. An action on several nodes counts once for each.
     pub fn refuses(
         &self,
         actions: &[Action],
@@ -252,7 +255,7 @@ fn starts_with_tokens(statement: &str, prefix: &str) -> bool {
 }
 
 impl ActionNotAllowed {
-    /// Renames the statements in this refusal, for example to the keys that run them.
+    /// Applies `rename` to each verb or statement prefix in this error, for example to show the key that runs it.
     #[must_use]
     pub fn named(&self, rename: impl Fn(&str) -> String) -> Self {
         match self {
@@ -265,8 +268,8 @@ impl ActionNotAllowed {
     }
 }
 
-/// Rewrites statements for a run with all rules on, in which a goal that asks for a violation is unreachable. Its solution
-/// still runs, followed by an expectation that there is no such violation.
+/// Rewrites statements for a run with all rules on, where a goal that asks for a violation cannot be reached. Such a
+/// goal becomes a note. Its solution still runs, followed by `expect no violation`.
 pub(super) fn mend_goals(statements: &[Statement]) -> Vec<Statement> {
     let mut mended = Vec::with_capacity(statements.len());
     // The unreachable task that the current statement belongs to, with the position of its goal.

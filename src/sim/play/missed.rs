@@ -1,8 +1,8 @@
-//! Dead-end detection: a cheap check for whether a task's goal has become unreachable.
+//! Detects cheaply whether the goal of a student's task has become unreachable.
 //!
-//! Only irreversible facts count: an answer that was given, a term that has passed, a vote that was cast, an entry that no
-//! server has any more. If the result would depend on a rule that is off, or on something that the student may still do,
-//! nothing is claimed. So `None` means "maybe reachable", never "reachable".
+//! Only irreversible facts count: a request was answered, a term has passed, a vote was cast, or no server has an entry
+//! any more. The check gives up if a rule is off, or if the student could still reverse the fact. So `None` means only
+//! that the goal may be reachable.
 
 use super::condition::{Bound, Comparison, Condition, FieldTest, Operator, Value};
 use super::field::Field;
@@ -46,7 +46,7 @@ pub fn missed(run: &Run, task: &Task<'_>, actions: &[Action]) -> Option<String> 
 
 /// Whether the student can only let time pass from now on.
 pub fn may_only_wait(task: &Task<'_>, actions: &[Action], nodes: u64) -> bool {
-    // An empty list allows nearly everything.
+    // An empty allow list permits nearly every verb.
     if task.allowed.is_empty() {
         return false;
     }
@@ -101,7 +101,7 @@ impl GoalCheck<'_> {
     }
 
     fn why_cannot_lead(&self, id: NodeId) -> Option<String> {
-        // A stale leader counts as the leader again once the one in the higher term is down.
+        // A stale leader needs no election: it satisfies `leader sN` again as soon as the newer leader is down.
         if self.view.node(id).is_some_and(|node| node.role() == Some(Role::Leader)) {
             return self.why_stays_down(id);
         }
@@ -144,7 +144,7 @@ impl GoalCheck<'_> {
         }
     }
 
-    /// A reason, if the field can only grow and is already beyond the bound.
+    /// Returns a reason if the field can only grow and is already beyond the bound.
     fn why_overshot(&self, node: NodeView<'_>, field: &Field, bound: Bound) -> Option<String> {
         let id = node.id();
         let term = node.hard_state().term;
@@ -161,7 +161,7 @@ impl GoalCheck<'_> {
         }
     }
 
-    /// A reason, if the server is down and may not be restarted.
+    /// Returns a reason if the server is down and the student may not restart it.
     fn why_stays_down(&self, id: NodeId) -> Option<String> {
         if self.view.node(id).is_some_and(NodeView::is_up) || self.may_use(&["restart"]) {
             return None;
@@ -169,7 +169,7 @@ impl GoalCheck<'_> {
         Some(format!("{id} is down, and you cannot restart it"))
     }
 
-    /// A reason, if too few servers are up for an election and the others may not be restarted.
+    /// Returns a reason if too few servers are up for an election and the student may not restart the others.
     fn why_no_election(&self) -> Option<String> {
         let view = self.view;
         let voters = view.members().voters;
@@ -187,7 +187,8 @@ impl GoalCheck<'_> {
         Some(format!("only {servers_up}, and a leader needs {majority} votes"))
     }
 
-    /// A reason, if the voter has voted for another server in the term that the goal requires of the candidate.
+    /// Returns a reason if the goal requires `candidate` to be in a term in which `voter` has already voted for another
+    /// server.
     fn why_no_vote(&self, voter: NodeId, candidate: NodeId) -> Option<String> {
         let term = self.required_term(candidate)?;
         let state = self.view.node(voter)?.hard_state();
@@ -222,7 +223,7 @@ impl GoalCheck<'_> {
         None
     }
 
-    /// A reason, if no log or message has this entry and its term can no longer have a leader.
+    /// Returns a reason if no log or message has this entry, and no leader of `term` can append it any more.
     fn why_entry_is_lost(&self, index: Index, term: Term) -> Option<String> {
         let is_in_log = self.runnable_nodes().any(|node| {
             let is_in_snapshot = node.log().base().index >= index;
@@ -256,7 +257,7 @@ impl GoalCheck<'_> {
         has_contender || possible_votes >= self.view.members().majority()
     }
 
-    /// A reason, if no log, message or store has this value for the key and no client may write it.
+    /// Returns a reason if no log, message or store has this value for the key, and no client may write it.
     fn why_value_is_lost(&self, key: &[u8], value: &[u8]) -> Option<String> {
         let may_write = self.may_use(&["submit", "load"]) || self.view.load().is_some();
         let is_in_flight = self.may_be_in_flight(|entry| sets_value(entry.payload, key, value));
@@ -274,7 +275,7 @@ impl GoalCheck<'_> {
     }
 }
 
-/// Whether the selector includes this server in every state, which `live` and `leader` do not.
+/// Whether the selector includes this server whatever the cluster's state. That is never true of `live` and `leader`.
 fn always_selects(selector: &NodeSelector, id: NodeId) -> bool {
     match selector {
         NodeSelector::These(ids) => ids.contains(&id),

@@ -1,5 +1,5 @@
-//! Play language: one vocabulary for every action on a cluster and every condition about it. Use it to run a scenario
-//! in a test: [`parse_play`], then [`run_play`].
+//! Implements the play language, which describes actions on a cluster and conditions on its state. To run a scenario in
+//! a test, call [`parse_play`] and then [`run_play`].
 //!
 //! `parse` turns text into [`statement`]s and a [`crate::sim::cluster::settings::Setup`], and [`mod@print`] turns them back.
 //! [`evaluate`] checks a [`condition`] against a view and the [`observations`] of the run so far. The keywords are in

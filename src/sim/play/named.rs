@@ -1,4 +1,4 @@
-//! Node references in a condition, which is meaningful only in a cluster that has those nodes.
+//! Finds the nodes that a condition names. The condition is meaningful only in a cluster that has all of them.
 
 use super::condition::{Comparison, Condition, FieldTest, Value};
 use super::field::Field;

@@ -107,7 +107,7 @@ impl NamesInUse {
     }
 }
 
-/// The moments that every run has; marks cannot use these names.
+/// The built-in names of a run's first and last moments. Marks cannot use them.
 pub const MOMENTS: [&str; 2] = ["start", "end"];
 
 /// Whether a word can name a mark. Marks have their own namespace, so it may also be the name of a request or node.

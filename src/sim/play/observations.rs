@@ -69,7 +69,7 @@ impl Observations {
         }
     }
 
-    /// Names a request. Call it before 16 more requests are answered: only so many unnamed outcomes are kept.
+    /// Names a request. Call this before 16 more requests are answered, or its outcome will have been discarded.
     pub fn name(&mut self, request: RequestId, name: Name) {
         let requests = Arc::make_mut(&mut self.requests);
         requests.names.insert(name, request);
@@ -99,8 +99,8 @@ impl Observations {
         self.counters.sum(filter.link, sent_on_link)
     }
 
-    /// The receiver of the last matching message, and why it was lost. `None` unless the latest message was lost for every
-    /// matching link and kind.
+    /// Returns the receiver of a lost message that matches `filter`, and the reason for the loss. Only the latest
+    /// message of each matching link and kind is considered. Returns `None` if any of these was not lost.
     pub fn last_lost(&self, filter: MessageFilter) -> Option<(NodeId, Loss)> {
         let mut last = None;
         for (from, to, cell) in self.counters.cells() {
@@ -150,7 +150,7 @@ impl Observations {
     }
 }
 
-/// A numbered command as `event repeated` names it: `c1:2`.
+/// Formats a command's client and serial number as the condition `event repeated` does: `c1:2`.
 pub(super) fn serial_word(serial: Serial) -> String {
     format!("c{}:{}", serial.client, serial.number)
 }
@@ -184,7 +184,7 @@ impl Counters {
                 | MessageSummary::RoundReply { outcome: AppendOutcome::Refused { .. }, .. }
         );
         if is_rejection {
-            // It counts for the link that the append took, the reverse of the reply's.
+            // Count the rejection on the append's link, which is the reverse of the reply's link.
             self.cell_mut(to, from).rejected += 1;
         }
     }
@@ -255,7 +255,7 @@ impl Requests {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct SeenEvents {
     kinds: Vec<Vec<SeenDetail>>,
-    /// The commands, such as `c1:2`, whose clients were told that they are already done, and by which nodes.
+    /// For each retried command, such as `c1:2`, the nodes that answered that it was already applied.
     repeats: BTreeMap<String, NodeSet>,
 }
 

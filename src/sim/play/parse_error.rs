@@ -29,7 +29,7 @@ pub enum ParseErrorKind {
         /// The word that was probably meant.
         hint: Option<String>,
     },
-    /// No longer produced: every keyword of the language is implemented.
+    /// Never produced. It exists only for API compatibility.
     NotThereYet(String),
     /// Any other error, as one sentence without its full stop.
     Impossible(String),
@@ -122,8 +122,8 @@ fn closest_within<'a>(edits_max: usize, word: &str, candidates: &[&'a str]) -> O
     let mut closest = None;
     let mut fewest_edits = edits_max + 1;
     for &candidate in candidates {
-        // Each letter that the candidate lacks takes an edit. Counting them is much faster than the full distance, and the
-        // prompt's preview needs a suggestion for every key.
+        // The number of letters that the candidate lacks is a cheap lower bound on the edit distance. Speed matters,
+        // because the prompt computes a suggestion on every keystroke.
         let missing_letters = word.chars().filter(|letter| !candidate.contains(*letter));
         if candidate.len() > KEYWORD_BYTES_MAX
             || missing_letters.take(fewest_edits).count() == fewest_edits

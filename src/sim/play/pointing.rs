@@ -1,31 +1,33 @@
-//! Pointing: the square brackets with which a text marks the servers and entries that it talks about.
+//! Parses the square brackets in a play's notes. A bracketed phrase is a *pointer*: it names servers and entries for
+//! the window to highlight.
 //!
 //! ```text
 //! note "In term T, [s1, s2 and s3 stored x=1]. Later, [s7's #4-11 must go]."
 //! ```
 //!
-//! Brackets point only if they begin with a server's name, and stand by themselves in a sentence. All others are the
-//! author's own notation, such as `nextIndex[s2]` or `[s1 s2] [s3]`, and are shown. A text that uses brackets for groups of
-//! servers shows those that point too. The markup stays in the words of a text, so a play is printed as it was written.
+//! A phrase is a pointer only if it begins with a server's name, and its brackets are not attached to a word or next to
+//! another pair. Other brackets, as in `nextIndex[s2]` or `[s1 s2] [s3]`, are ordinary text. A pointer's brackets are
+//! hidden, unless the text also uses brackets for groups of servers. The play stores the text with its brackets, so it
+//! prints as it was written.
 
 use super::names::node_word;
 use crate::raft::ids::{Index, NODES_MAX, NodeId, NodeSet};
 use std::borrow::Cow;
 use std::ops::{Range, RangeInclusive};
 
-/// The most phrases of one text that point. The logs have no room for more.
+/// The maximum number of pointers in one text. The Logs pane has no room for more.
 const POINTERS_MAX: usize = 2;
-/// What may stand between two names, longest first.
+/// The separators between two server names, longest first.
 const NAME_SEPARATORS: [&str; 4] = [", and ", " and ", ", ", " "];
 
-/// A text without its markup, and what it points at.
+/// A text as it is displayed, and the pointers in it.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct PointingText {
     pub(crate) plain: String,
     pub(crate) pointers: Vec<Pointer>,
 }
 
-/// One phrase that points.
+/// A bracketed phrase that names servers, and perhaps entries, to highlight.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct Pointer {
     /// The phrase's bytes in [`PointingText::plain`].
@@ -35,14 +37,14 @@ pub(crate) struct Pointer {
     pub(crate) indexes: Option<RangeInclusive<Index>>,
     /// The words that follow the names and their indexes. May be empty.
     pub(crate) tag: String,
-    /// The words to show beside each of its servers. They always speak of all these servers, because the phrase may hold
-    /// only for all of them together.
+    /// The label to show beside each of the servers. It refers to the whole group, because the phrase may not be true
+    /// of any single server.
     pub(crate) label: String,
     /// The part of the phrase after the names.
     pub(crate) after_names: String,
 }
 
-/// A text as it is shown: without the square brackets that only point at servers.
+/// Returns the text as it is displayed, without the brackets around its pointers.
 pub fn without_pointing(text: &str) -> Cow<'_, str> {
     if text.contains('[') { PointingText::read(text, NODES_MAX).plain.into() } else { text.into() }
 }
@@ -126,9 +128,10 @@ impl Pointer {
         self.tag.is_empty() && self.indexes.is_none()
     }
 
-    /// Whether its brackets belong to a row of pairs, as in `[s1] [s2]`, given the text before and after them.
+    /// Whether the phrase is next to another bracketed one, as in `[s1] [s2]`. `before` and `after` are the surrounding
+    /// text.
     fn is_in_row(&self, before: &str, after: &str) -> bool {
-        // A comma may join two clauses that point, but between bare names it makes a list of groups.
+        // `[s1], [s2]` is a list of groups, but `[s1 leads], [s2 follows]` is two pointers.
         let separators: &[char] =
             if self.has_only_names() { &[' ', '|', '/', ','] } else { &[' ', '|'] };
         before.trim_end_matches(separators).ends_with(']')
@@ -163,7 +166,7 @@ impl Pointer {
     }
 }
 
-/// The server whose name begins a text, and the rest. The name must be a word of its own, so `s1->s2` is none.
+/// Splits a server's name off the start of `text`. The name must be a whole word, so `s1->s2` does not match.
 fn split_name(text: &str) -> Option<(NodeId, &str)> {
     let end = text.find([' ', ',', ':', '\'']).unwrap_or(text.len());
     let server = node_word(&text[..end]).filter(|server| server.0 <= NODES_MAX)?;
@@ -174,7 +177,7 @@ fn split_further_name(text: &str) -> Option<(NodeId, &str)> {
     NAME_SEPARATORS.iter().find_map(|separator| split_name(text.strip_prefix(separator)?))
 }
 
-/// The `#4` or `#4-11` that begins a text, and the rest.
+/// Splits `#4` or `#4-11` off the start of `text`.
 fn split_indexes(text: &str) -> Option<(RangeInclusive<Index>, &str)> {
     let (first, rest) = split_index(text.strip_prefix('#')?)?;
     let (last, rest) = rest.strip_prefix('-').and_then(split_index).unwrap_or((first, rest));

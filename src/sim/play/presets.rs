@@ -17,10 +17,12 @@ use std::collections::BTreeMap;
 /// The maximum total number of entries in all preset logs, counting equal logs once.
 pub const PRESET_ENTRIES_MAX: u64 = 10_000_000;
 
-/// The last index at which a preset can give an entry's command. It keeps the header of a saved run short.
+/// The highest index at which a preset may spell out an entry's command. The limit keeps the header of a saved run
+/// short.
 pub(super) const COMMAND_INDEX_MAX: u64 = 1000;
 
-/// The commands that are given. Equal entries have equal commands, so one log's command applies to all (§5.3).
+/// The commands that presets spell out, by index and term. By Log Matching (§5.3), each applies to every log with that
+/// entry.
 type Commands<'a> = BTreeMap<(Index, Term), &'a Assignment>;
 
 /// One `preset` line.
@@ -33,7 +35,7 @@ pub(super) struct PresetLine {
     pub(super) log: Option<LogLiteral>,
     pub(super) commit: Option<u64>,
     pub(super) is_leader: Option<bool>,
-    /// The commands that its log gives, as in `2:x=3`.
+    /// The commands that `log=` spells out, as in `2:x=3`.
     pub(super) commands: Vec<((Index, Term), Assignment)>,
 }
 
@@ -98,7 +100,8 @@ struct InitialState {
     is_leader: bool,
 }
 
-/// Gives the setup the presets of all nodes that do not start blank. The error says why Raft could not reach this state.
+/// Stores a preset in `setup` for each node that does not start blank. The error says why Raft could not reach this
+/// state.
 pub(super) fn apply_presets(setup: &mut Setup, lines: &[PresetLine]) -> Result<(), String> {
     let states = merge_lines(setup.nodes, lines);
     check_terms(&states)?;
@@ -174,7 +177,7 @@ impl InitialState {
         }
     }
 
-    /// Whether its log is at least as up-to-date as the other's (§5.4.1), so that it could get the other's vote.
+    /// Whether this node's log is at least as up-to-date as `other`'s (§5.4.1), so that `other` could vote for it.
     fn is_up_to_date_for(&self, other: &Self) -> bool {
         let last_entry = |log: &LogLiteral| (log.last_term(), log.last_index());
         last_entry(&self.log) >= last_entry(&other.log)
@@ -344,7 +347,8 @@ fn check_electable(states: &[InitialState]) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the leader, if there is one. It must have all entries from its term, and all that its followers have committed.
+/// Returns the preset leader, if any. Fails unless its log has every entry from its term, and every entry that a
+/// follower has committed.
 fn check_leader(states: &[InitialState]) -> Result<Option<NodeId>, String> {
     let mut leaders = states.iter().filter(|state| state.is_leader);
     let Some(leader) = leaders.next() else { return Ok(None) };

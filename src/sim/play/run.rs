@@ -95,7 +95,8 @@ impl Run {
         };
         match instruction {
             Instruction::ResetCounters => self.observations.reset_counters(),
-            // The script has already checked the condition. Its events must not match a second time.
+            // The script has already checked the condition. Forget the events seen, so that the next `expect event`
+            // needs new ones.
             Instruction::Expect(_) => self.observations.forget_events(),
             Instruction::Goal(..) => {
                 self.observations.reset_counters();
@@ -108,7 +109,8 @@ impl Run {
         Ok(())
     }
 
-    /// Adds the reason to a missing-message error if the message was lost, which only the observations record.
+    /// If `error` says that no matching message is in flight because it was lost, adds the reason for the loss. The
+    /// cluster does not remember lost messages, but the observations do.
     fn add_loss_reason(&self, error: ActionError) -> ActionError {
         let filter = match error {
             ActionError::NoSuchMessage(MessageChoice::On(filter))
@@ -153,7 +155,8 @@ impl Run {
         }
     }
 
-    /// The rest of the current instruction, if its next step begins a tick.
+    /// Returns the unfinished part of the current `tick` or `step` as a new action. Returns `None` in the middle of a
+    /// tick.
     pub(crate) fn rest_from_next_tick(&self) -> Option<Action> {
         self.active.as_ref()?.plan.time_left().filter(|_| !self.cluster.is_mid_tick())
     }

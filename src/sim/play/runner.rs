@@ -1,4 +1,4 @@
-//! The headless runner of plays: every statement in order, until one fails or the budget of work is spent.
+//! Runs a play without a window: every statement in order, until one fails or the work budget is spent.
 //!
 //! It prints nothing, but reports to an [`Observer`].
 
@@ -22,7 +22,7 @@ pub trait Observer {
     fn begins(&mut self, _position: SourcePosition) {}
     /// A step has produced these events.
     fn happened(&mut self, _events: &[ClusterEvent]) {}
-    /// The same events, with the cluster as they left it.
+    /// Like [`Self::happened`], but also passes the cluster after the step.
     fn stepped(&mut self, _events: &[ClusterEvent], _view: ClusterView<'_>) {}
     /// The events just reported caused a new violation.
     fn violated(&mut self, _violation: &Violation) {}
@@ -30,13 +30,13 @@ pub trait Observer {
     fn note(&mut self, _position: SourcePosition, _text: &str) {}
     /// The play asks a question; the run does not wait for an answer.
     fn asked(&mut self, _position: SourcePosition, _question: &Question) {}
-    /// The cluster is back at this mark, and the next event follows the last one before it.
+    /// The cluster has returned to this mark. Event ids continue from their value at the mark.
     fn went_back(&mut self, _position: SourcePosition, _mark: &str, _view: ClusterView<'_>) {}
-    /// The open goal holds, for the first time.
+    /// The current goal's condition holds for the first time.
     fn reached(&mut self) {}
     /// A statement had nothing to do.
     fn remark(&mut self, _position: SourcePosition, _reason: NoEffect) {}
-    /// At the end: a violation that no expectation named.
+    /// Called at the end with the first violation that the play did not expect, if any.
     fn unexpected(&mut self, _violation: &Violation) {}
 }
 
@@ -65,7 +65,7 @@ pub fn run_play(play: &Play, budget: u64, observer: &mut dyn Observer) -> (Run, 
     PlayRunner::new(play, budget, observer).run_to_verdict(play)
 }
 
-/// Like [`run_play`], but the failure of an expectation also quotes it, for the author of the play.
+/// Like [`run_play`], but the message for a failed `expect` also quotes the statement, to help the play's author.
 #[doc(hidden)]
 pub fn run_play_quoting(play: &Play, budget: u64, observer: &mut dyn Observer) -> (Run, Verdict) {
     PlayRunner { quotes_expectations: true, ..PlayRunner::new(play, budget, observer) }
@@ -86,9 +86,9 @@ impl<F: Into<Failure>> From<F> for StopReason {
 struct PlayRunner<'a> {
     run: Run,
     script: Script,
-    /// The run at each mark that the play goes back to, once it has been reached.
+    /// A clone of the run for each mark that a `back` names; `None` until the mark is reached.
     mark_checkpoints: BTreeMap<Arc<str>, Option<Run>>,
-    /// The same for each number of steps that the play goes back to.
+    /// Likewise, a clone for each N in a `back step N`.
     step_checkpoints: BTreeMap<u64, Option<Run>>,
     steps_done: u64,
     /// The events that the observer has not seen yet.
@@ -97,7 +97,7 @@ struct PlayRunner<'a> {
     position: SourcePosition,
     /// For each reported violation, the statement during which it happened.
     violation_positions: Vec<SourcePosition>,
-    /// The violations on branches that the play went back from, with their statements.
+    /// The violations on branches that a `back` abandoned, each with the position of its statement.
     abandoned_violations: Vec<(SourcePosition, Violation)>,
     /// The work done on those branches.
     abandoned_work: u64,
@@ -161,7 +161,8 @@ impl<'a> PlayRunner<'a> {
         (self.run, verdict)
     }
 
-    /// Runs all statements. A goal must be reached by its model solution, and by nothing before that.
+    /// Runs all statements. Fails if a goal holds before its model solution starts, or if the solution does not reach
+    /// it.
     fn run_statements(&mut self, statements: &[Statement]) -> Result<(), StopReason> {
         for (index, statement) in statements.iter().enumerate() {
             self.run_statement(statement)?;

@@ -28,8 +28,8 @@ pub struct Script {
     state: StatementState,
     /// The violations that a successful expectation has named.
     expected_violations: Vec<Invariant>,
-    /// The events since the statement began, if it ignores earlier ones. The run's own record is left alone, because `expect`
-    /// and goals need it.
+    /// Separate observations for an `until` that ignores earlier events. The run's own observations cannot be cleared
+    /// instead, because `expect` and goals still need those events.
     new_events: Option<Observations>,
 }
 
@@ -64,7 +64,7 @@ pub enum ScriptStep {
     Mark(Arc<str>),
     /// Return the run to its state at the latest mark of this name.
     Back(Arc<str>),
-    /// Return the run to its state after this many steps of the text.
+    /// Return the run to its state after this many simulation steps, counted from the play's first statement.
     BackTo(u64),
     Done,
 }
@@ -88,7 +88,8 @@ pub enum Failure {
 }
 
 impl Failure {
-    /// Adds the expectation that has failed, if the statement is one. The actual state alone may not look wrong.
+    /// Appends the statement's text to the message of a failed `expect`. Without it, the reader may not see why the
+    /// state is wrong.
     pub(crate) fn quoting(self, statement: &Statement) -> Self {
         const QUOTED_CHARS_MAX: usize = 120;
         match (self, &statement.what) {
@@ -102,7 +103,8 @@ impl Failure {
 }
 
 impl Script {
-    /// Starts a statement. One that belongs to the other [`super::statement::Half`] of a rule's play is skipped.
+    /// Starts a statement. A `broken:` statement is skipped while all rules are on, and a `whole:` statement while any
+    /// is off.
     pub fn begin(&mut self, statement: &Statement, run: &Run) {
         self.state = match statement.what.under(run.view().rules()) {
             Some(instruction) => StatementState::NotStarted(instruction.clone()),
@@ -111,7 +113,8 @@ impl Script {
         self.new_events = None;
     }
 
-    /// Makes an `until` that has just begun wait for events that are passed to [`Self::observe`].
+    /// Makes an `until` that has just begun ignore earlier events. It then sees only the events that are passed to
+    /// [`Self::observe`].
     pub(crate) fn ignore_earlier_events(&mut self, run: &Run) {
         if let StatementState::NotStarted(Instruction::Until { .. }) = self.state {
             self.new_events.insert(run.observations().clone()).forget_events();
@@ -124,7 +127,8 @@ impl Script {
         }
     }
 
-    /// The statement's next requirement. The caller must have completed the previous one.
+    /// Returns the next thing that the caller must do for the statement. The caller must have completed the previous
+    /// one.
     pub fn next(&mut self, run: &Run) -> Result<ScriptStep, Failure> {
         match std::mem::take(&mut self.state) {
             StatementState::NotStarted(instruction) => self.begin_instruction(instruction, run),

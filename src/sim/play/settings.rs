@@ -183,7 +183,7 @@ pub(super) fn non_default_settings(setup: &Setup) -> Vec<String> {
 pub(super) fn text_during_run(setting: Setting) -> String {
     let mut setup = Setup::default();
     setting.put_into(&mut setup.node, &mut setup.network, &mut setup.sync_ticks);
-    // The setting's row is the one that reads the same setting back from that setup.
+    // Find the setting's row: only that row's `during_run` rebuilds `setting` from the modified setup.
     let row = SETTINGS
         .iter()
         .find(|row| row.during_run.is_some_and(|make_setting| make_setting(&setup) == setting))

@@ -74,15 +74,17 @@ impl Play {
         self.statements.iter().any(|statement| checks_condition(&statement.what))
     }
 
-    /// Why no run leads to the play's presets, if that is certain. A play that switches a rule off gets no warning.
+    /// Returns a warning if Raft certainly cannot reach the preset state. A play that switches a rule off gets no
+    /// warning.
     #[doc(hidden)]
     pub fn preset_warning(&self) -> Option<String> {
         let breaks_rule = self.statements.iter().any(|statement| statement.what.is_break());
         if breaks_rule { None } else { preset_warning(&self.setup) }
     }
 
-    /// The same play with all rules on: `break` is removed, and expected violations become expected not to occur. So a
-    /// rule's play has two halves with the same actions; a [`Half`] marks the notes and expectations of only one.
+    /// Returns the same play with all rules on. Every `break` is removed, and `expect violation X` becomes
+    /// `expect no violation X`. The other actions stay the same. See [`Half`] for notes and expectations that apply to
+    /// only one version.
     #[must_use]
     pub fn with_all_rules_on(mut self) -> Self {
         self.setup.rules = self.setup.rules.with_all_on();
@@ -135,15 +137,16 @@ pub enum Instruction {
     Mark(Arc<str>),
     /// Starts a chapter of a lecture, planned for this minute.
     Chapter(u64, Arc<str>),
-    /// A note or an expectation that belongs to one half of a rule's play.
+    /// A note or an expectation that applies only while a rule is off (`broken:`), or only while all are on (`whole:`).
     Only(Half, Box<Instruction>),
     /// A question for the student, resolved by a later [`Instruction::Answer`].
     Ask(Arc<Question>),
     /// A text that resolves the latest unanswered question, which [`super::lesson::asked`] finds.
     Answer(Text),
-    /// The student's turn, until the condition holds; [`super::lesson::task`] collects its parts.
+    /// A task: the student acts until the condition holds. [`super::lesson::task`] collects its hints and solution.
     Goal(Condition, Text),
-    /// In a window, the student role-plays this server from here on; `None` ends that.
+    /// `be s3` starts a role play: the window asks the student to make that server's decisions. `None` (`be nobody`)
+    /// ends it.
     Be(Option<NodeId>),
     /// Below a goal: only these actions are allowed. Several such lists are combined.
     Allow(Vec<Allowed>),
@@ -153,7 +156,7 @@ pub enum Instruction {
     Solve(Box<Instruction>),
     /// Returns the cluster to its state at the latest [`Instruction::Mark`] of this name.
     Back(Arc<str>),
-    /// Returns the cluster to its state after this many steps of the text, counted from its first statement.
+    /// Returns the cluster to its state after this many simulation steps, counted from the play's first statement.
     BackTo(u64),
     /// Below a goal: tells the student what is missing while the condition does not hold.
     Need(Condition, Arc<str>),
@@ -203,8 +206,8 @@ pub struct Allowed {
     pub times: Option<u64>,
 }
 
-/// A half of a rule's play, which is run twice: with the rule off, and with all rules on. Both halves have the same
-/// actions, but their notes and expectations may differ.
+/// One of the two ways to run a play that demonstrates a rule: with that rule off, or with all rules on. Both runs have
+/// the same actions, but their notes and expectations may differ.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Half {
     /// While a rule is off.
@@ -221,7 +224,8 @@ impl Half {
 }
 
 impl Instruction {
-    /// The instruction to run under these rules; `None` if it belongs to the other half.
+    /// Returns the instruction to run under these rules, or `None` for a `broken:` or `whole:` statement that does not
+    /// apply.
     pub fn under(&self, rules: Rules) -> Option<&Self> {
         match self {
             Self::Only(half, instruction) if *half == Half::under(rules) => Some(instruction),

@@ -50,7 +50,7 @@ impl Token<'_> {
     }
 }
 
-/// The kind of a token. Texts are boxed to keep tokens small, since a text can have a million symbols.
+/// The kind of a token. The strings are boxed to keep tokens small, since a play can have a million tokens.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TokenKind<'a> {
     /// Letters, digits, `_`, inner `.` and `-`, and `$i`.
@@ -205,7 +205,7 @@ impl<'a> LineReader<'a> {
             list.push(Token { kind, place: start, end_column: self.position.column });
             self.skip_blanks();
         }
-        // The line's end includes its comment.
+        // The `LineEnd` token spans any trailing comment.
         let start = self.position;
         self.advance(self.rest().len());
         let is_continued = list.last().is_some_and(|last| last.is_symbol(Symbol::Bar));

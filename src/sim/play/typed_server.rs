@@ -1,4 +1,4 @@
-//! Servers as people type them at a prompt or in an option: `2`, `s2`, `S2`, `node 2`, `server 2` or `leader`.
+//! Parses a server as people type it at a prompt or in an option: `2`, `s2`, `S2`, `node 2`, `server 2` or `leader`.
 
 use crate::raft::ids::NodeId;
 use crate::sim::cluster::action::RequestTarget;
@@ -27,7 +27,7 @@ pub(crate) fn split_off(text: &str) -> Option<(RequestTarget, &str)> {
     Some((RequestTarget::Node(NodeId(number)), rest))
 }
 
-/// The server that is meant while `leader` leads.
+/// Resolves `server` to a node id, given the current leader.
 pub(crate) fn resolve(server: RequestTarget, leader: Option<NodeId>) -> Option<NodeId> {
     match server {
         RequestTarget::Node(node) => Some(node),

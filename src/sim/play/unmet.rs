@@ -233,7 +233,7 @@ fn describe_votes(candidate: NodeId, votes: NodeSet, expected: NodeSet) -> Strin
 
 /// Describes an index that is too low or too high: `entry 3 is not committed at s1; the last such entry is 2`.
 fn describe_index(index: u64, comparison: &Comparison, state: &str) -> String {
-    // The lowest index that would do; 0 if the comparison sets no lower bound.
+    // The lowest index that satisfies the comparison; 0 if it sets no lower bound.
     let min = match comparison {
         Comparison::Number(Bound { operator: Operator::Equal | Operator::AtLeast, number }) => {
             *number
@@ -328,7 +328,7 @@ fn describe_request(name: &Name, outcome: Option<&Outcome>, expected: &ExpectedO
         return format!("{name} has no answer yet");
     }
     let sentence = format!("the answer to {name} is {}", shortened(&outcome_text(outcome)));
-    // A failed `!=` names the actual outcome, which needs no ", not ..".
+    // If a `!=` failed, `expected` is the actual outcome, and "is ok, not ok" would make no sense.
     if is_expected_outcome(outcome, expected) || *expected == ExpectedOutcome::Pending {
         return sentence;
     }

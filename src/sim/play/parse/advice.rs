@@ -1,4 +1,4 @@
-//! Advice for mistakes that show only in the text around a syntax error.
+//! Adds advice to syntax errors, by looking for common mistakes in the surrounding text.
 
 use super::pieces::{Piece, index_at, pieces, statement_at};
 use crate::sim::play::parse_error::{ParseError, ParseErrorKind, printable_word};
@@ -14,7 +14,7 @@ pub(in crate::sim::play) const CONTINUE_SOLUTION: &str =
 const TEXTBOOK_SETTINGS: &str =
     "for Figure 2, write `set noop off; set backtrack one; set pipeline off` in the header";
 
-/// Improves the message of an error in this normalized text. Its position stays.
+/// Returns `error` with a more helpful message, if there is one, at the same position. `text` must be normalised.
 pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
     let pieces = pieces(text);
     let Some(index) = index_at(&pieces, error.place) else { return error };
@@ -57,7 +57,8 @@ fn follows_cut_solution(pieces: &[Piece<'_>], index: usize) -> bool {
             .any(|piece| piece.position.line == previous.position.line && is_solve(piece))
 }
 
-/// Whether the piece at `index` is part of an `ask`, and what looks like an answer follows that statement.
+/// Whether the piece at `index` belongs to an `ask` that is followed by something that looks like one of its choices.
+/// The author then probably forgot the `|` that continues the line.
 fn has_detached_answers(pieces: &[Piece<'_>], index: usize) -> bool {
     let statement = statement_at(pieces, index);
     let has_none = !pieces[statement.start].text.contains('|');
@@ -68,7 +69,8 @@ fn has_detached_answers(pieces: &[Piece<'_>], index: usize) -> bool {
         && pieces.get(statement.end).is_some_and(is_answer)
 }
 
-/// `x=1` for `set x 1` or `set x=1`, if the error is at `x` and that is no setting.
+/// Recognises `set x 1` or `set x=1` as an attempt to write a key, and returns `x=1` to suggest. The error must be at
+/// `x`, and `x` must not be a setting.
 fn intended_write(piece: &Piece<'_>, error: SourcePosition) -> Option<String> {
     let (verb, arguments) = piece.text.split_once([' ', '\t'])?;
     let (key, value) = arguments.trim_start().split_once([' ', '\t', '='])?;
@@ -76,7 +78,7 @@ fn intended_write(piece: &Piece<'_>, error: SourcePosition) -> Option<String> {
     if !verb.eq_ignore_ascii_case("set") || is_setting || piece.word_at(error) != key {
         return None;
     }
-    // In `set timeout 5`, a longer word with a bare value is more likely a guess at the name of a setting.
+    // Require a one-letter key or a quoted value. Something like `set timeout 5` is more likely a misnamed setting.
     let has_one_letter = key.chars().filter(|c| c.is_alphabetic()).count() == 1;
     if !(has_one_letter || value.ends_with('"')) || verb_named(&key.to_lowercase()).is_some() {
         return None;

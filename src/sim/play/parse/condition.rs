@@ -110,7 +110,8 @@ fn read_leader(cursor: &mut Cursor<'_>) -> Result<Condition, ParseError> {
     cursor.add_expected(Expected::AnyOf(Vocabulary::FIELD));
     cursor.add_expected(Expected::Word("max"));
     cursor.add_expected(Expected::End);
-    // In a `goal`, the condition is followed by the text; in an `until`, it may be by `max N`.
+    // `leader` is a whole condition if it is followed by a goal's quoted text, by the `max N` of an `until`, or by
+    // `and`.
     let is_finished = cursor.is_at_end() || cursor.is_quoted();
     if is_finished || matches!(cursor.peek_word(), Some("max" | AND)) {
         return Ok(Condition::Leader(None));
@@ -171,7 +172,7 @@ fn read_request(cursor: &mut Cursor<'_>) -> Result<Condition, ParseError> {
     Ok(Condition::Request { name, is: is_equal, outcome })
 }
 
-/// The error for the next word, which no earlier statement has given to a request.
+/// Returns the error for a request name that no earlier statement has defined.
 fn unknown_request(cursor: &Cursor<'_>, word: &str) -> ParseError {
     let found = cursor.describe_next();
     let advice = match nearest(word, cursor.scope().names.iter().map(Name::as_str)) {

@@ -254,8 +254,8 @@ impl<'t> Cursor<'t> {
         ParseError::impossible(self.position(), message)
     }
 
-    /// The valid word that was probably meant: one with a similar spelling, the server for a number, or the verb for a
-    /// synonym.
+    /// Suggests the valid word that was probably meant: one with a similar spelling, `s2` for `2`, or `crash` for the
+    /// synonym `kill`.
     fn suggestion_for(&self, word: &str) -> Option<String> {
         let candidates: Vec<_> = self
             .expected

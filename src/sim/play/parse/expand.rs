@@ -19,8 +19,8 @@ pub(super) struct Expander<'t> {
     pub(super) statements: Vec<Statement>,
     /// The total size of the statements so far.
     pub(super) bytes: usize,
-    /// The index of the previous statement's first token, if parsing it again would give the same result. A `repeat` of
-    /// that one statement then copies it.
+    /// The index of the previous statement's first token, if parsing that statement again would give the same result.
+    /// This lets `repeat 1000: tick` copy the statement instead of parsing it each time.
     repeatable_start: Option<usize>,
 }
 
@@ -77,7 +77,8 @@ impl<'t> Expander<'t> {
         let instruction = match self.scope.source {
             Source::Play => read_ignoring_case(&tokens, span.end, &self.scope)?,
             Source::Prompt { leader } => {
-                // Once a statement has run, another server may lead.
+                // `leader` can stand for the current leader only in the first statement, because that statement may
+                // change the leader.
                 let leader = leader.filter(|_| self.statements.is_empty() && iteration.is_none());
                 read_typed(&tokens, span.end, &self.scope, leader)?
             }
@@ -135,13 +136,13 @@ pub(super) fn is_over_limit(error: &ParseError) -> bool {
     [too_long(error.place), too_large(error.place)].contains(error)
 }
 
-/// The size that a token counts for: its text and one separator.
+/// Returns the bytes that a token counts towards the size limit: its text and one separator.
 fn counted_bytes(token: &Token<'_>) -> usize {
     let text_bytes = token.content().map_or(1, |content| content.text.len());
     text_bytes + 1
 }
 
-/// Substitutes each slot, that is, each `$i`. Outside a `repeat`, it is literal in a string and an error in a word.
+/// Replaces each `$i` with `iteration`. Outside a `repeat`, `$i` is kept in a quoted string, and is an error in a word.
 pub(super) fn fill_slots<'a>(
     tokens: &'a [Token<'a>],
     iteration: Option<u64>,

@@ -86,7 +86,8 @@ impl Vocabulary {
         Self { description, candidates }
     }
 
-    /// Its words in parentheses; empty if they depend on the play, and `None` if there are too many.
+    /// Lists the vocabulary's words in parentheses, for an error message. Returns an empty string if the words depend
+    /// on the play, and `None` if there are too many.
     fn word_list(self) -> Option<String> {
         let smallest_scope = Scope::new(1, NamesInUse::default());
         let candidates = (self.candidates)(&smallest_scope);

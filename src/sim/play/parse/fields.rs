@@ -106,7 +106,7 @@ pub(super) fn need_bound(cursor: &mut Cursor<'_>) -> Result<Bound, ParseError> {
 
 fn need_value_or_none(cursor: &mut Cursor<'_>) -> Result<Value, ParseError> {
     cursor.add_expected(Expected::Word("none"));
-    // Unlike a keyword, this must be in lower case: `None` is a value.
+    // Unlike other keywords, `none` is case-sensitive here, because `None` could be a stored value.
     if cursor.peek_name() == Some("none") {
         cursor.advance();
         return Ok(Value::Text(None));

@@ -59,7 +59,8 @@ pub(super) fn read_header<'i>(
     for span in lines {
         read_line(tokens, span, &scope, &mut draft)?;
     }
-    // If an error cuts the header short, a later line might have resolved a contradiction.
+    // Check consistency only for a complete header. If an error cut it short, an unread line might resolve a
+    // contradiction.
     let is_header_complete = outline.is_complete() || !body.is_empty();
     if is_header_complete {
         draft.check_heartbeat()?;
@@ -260,12 +261,13 @@ fn need_command(
     })
 }
 
-/// How the plays that Granary writes begin: a session's file, a saved run, and a path that a search found.
+/// The first words of the plays that Granary generates: session files, saved runs and search results.
 const GENERATED_PREFIXES: [&str; 3] =
     ["# Written by granary-tui", "# Saved by granary-tui", "# Found by granary-tui"];
 
 impl HeaderDraft {
-    /// A generated play that names no behaviour was written before behaviour 2 existed, so it gets behaviour 1.
+    /// Selects behaviour 1 for a generated play without a `behaviour` line. Only releases with that behaviour omit the
+    /// line.
     pub(super) fn infer_behaviour(&mut self, text: &str) {
         let is_generated = GENERATED_PREFIXES.iter().any(|prefix| starts_with_words(text, prefix))
             || self.about.as_ref().is_some_and(|about| starts_with_words(about, FOUND_BY_FUZZ));

@@ -53,7 +53,7 @@ pub fn parse_play_with_defaults(text: &str, defaults: &Setup) -> Result<Play, Pa
         .map_err(|error| with_advice(text, &normalized, error))
 }
 
-/// Adds the size of the text and of its expanded statements to `bytes_read`.
+/// Parses a normalised text. Adds the size of the text and of its expanded statements to `bytes_read`.
 fn parse_normalized(
     text: &str,
     defaults: &Setup,
@@ -145,8 +145,8 @@ pub(super) fn is_action_prefix(text: &str, scope: &Scope) -> bool {
     result.is_ok() || cursor.is_at_end()
 }
 
-/// Parses the items. `is_complete` says that they reach the end of the text; otherwise, a statement that seems to be
-/// missing may still follow.
+/// Parses the outline's items into statements. `is_complete` is false if an error cut the outline short; an `ask`
+/// without an `answer` is then not reported.
 fn read_statements(
     tokens: &Tokens<'_>,
     items: &[OutlineItem],

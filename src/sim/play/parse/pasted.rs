@@ -55,7 +55,8 @@ pub fn with_lf_line_ends(text: &str) -> Cow<'_, str> {
             (Within::Code, _) if is_quote(c) => Within::String { is_curly: c != '"' },
             (Within::String { is_curly }, '\\') => Within::Escape { is_curly },
             (Within::Escape { is_curly }, _) => Within::String { is_curly },
-            // A session quotes the lines of its play, strings included, after `#< `.
+            // In a session file, `#< ` precedes a line of the embedded play. That line can contain strings, so treat it
+            // as code.
             (Within::Code, '#') if !rest.starts_with("#< ") => Within::Comment,
             _ => within,
         };

@@ -9,7 +9,7 @@ use std::ops::Range;
 pub(super) struct Piece<'t> {
     pub(super) text: &'t str,
     pub(super) position: SourcePosition,
-    /// Where it is in the whole text.
+    /// The piece's byte range in the whole text.
     pub(super) bytes: Range<usize>,
     pub(super) ends_in_string: bool,
 }
@@ -85,7 +85,7 @@ pub(super) fn index_at(pieces: &[Piece<'_>], position: SourcePosition) -> Option
     pieces.partition_point(|piece| piece.position <= position).checked_sub(1)
 }
 
-/// The pieces that the parser reads as one statement with the piece at `index`.
+/// Returns the range of pieces in the statement that includes `pieces[index]`. A trailing `|` continues a statement.
 pub(super) fn statement_at(pieces: &[Piece<'_>], index: usize) -> Range<usize> {
     let is_continued = |piece: &&Piece<'_>| piece.text.ends_with('|');
     let before = pieces[..index].iter().rev().take_while(is_continued).count();

@@ -1,14 +1,14 @@
-//! The suggestion for a write whose key or value needs quotes.
+//! Suggests quotes when a `submit` fails to parse because its key or value needs them.
 
 use crate::raft::text::visible;
 use crate::sim::play::names::node_word;
 use crate::sim::play::parse_error::{ParseError, ParseErrorKind};
 use crate::sim::play::print::value_text;
 
-/// A longer write is not repeated in an error.
+/// A `KEY=VALUE` that is longer than this gets no suggestion.
 const WRITE_BYTES_MAX: usize = 200;
 
-/// Adds the quoted form of a write to an error within that write.
+/// If `error` is in a `submit` that lacks quotes, adds the quoted form as its hint.
 pub(super) fn suggest_quotes(text: &str, mut error: ParseError) -> ParseError {
     if let ParseErrorKind::Unexpected { hint: hint @ None, .. } = &mut error.fault
         && let Some((line, _)) =
@@ -23,7 +23,8 @@ pub(super) fn suggest_quotes(text: &str, mut error: ParseError) -> ParseError {
     error
 }
 
-/// `city="New York"` for `submit city=New York`. `None` for any other statement, and if quotes would change nothing.
+/// Returns `city="New York"` for `submit city=New York`. Returns `None` if the statement is not a single write, or
+/// needs no quotes.
 fn quoted_write(statement: &str) -> Option<String> {
     let mut write = statement.trim().strip_prefix("submit ")?.trim_start();
     if let Some((server, rest)) = write.split_once(' ')

@@ -1,6 +1,6 @@
 //! Finds the syntax errors after the first: blanks out the faulty statement, and parses the text again.
 //!
-//! Other statements may depend on the one that is gone. An error that its absence could explain is not reported.
+//! Other statements may depend on a removed one. So an error is not reported if the removal could have caused it.
 
 use super::expand::is_over_limit;
 use super::pasted::normalize;
@@ -14,12 +14,13 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 const ERRORS_MAX: usize = 10;
-/// How often the text is parsed at most. Errors that are not reported take a round too.
+/// The maximum number of times that the text is parsed again. Suppressed errors take a round too.
 const ROUNDS_MAX: usize = 100;
-/// No further round begins once all rounds together have read this much, including repetitions.
+/// Parsing stops once all rounds together have read this many bytes, counted after expanding `repeat`.
 const BYTES_READ_MAX: usize = 4 << 20;
 
-/// For each group of verbs: the verbs whose statements may be out of place without one of them.
+/// Pairs of `(removed, dependent)` verbs. Removing a statement with a verb from the first list can make statements with
+/// a verb from the second list invalid.
 const DEPENDENTS: [(&[&str], &[&str]); 4] = [
     (&["ask"], &["answer"]),
     (&["answer"], &["ask"]),
@@ -52,7 +53,7 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
         is_removed[statement.clone()].fill(true);
         let rest = blank_out(&normalized, &pieces, &is_removed);
         result = parse_normalized(&rest, &Setup::default(), &mut bytes_read);
-        // Only a missing `end` belongs to no statement, and so outlasts the removal.
+        // If the error survives the removal, it is a missing `end`: every other error belongs to a statement.
         if result.as_ref().is_err_and(|next| *next == error) {
             if !doubts.verbs.contains("end") {
                 errors.push(error);
@@ -79,7 +80,8 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
     errors.into_iter().map(|error| with_advice(text, &normalized, error)).collect()
 }
 
-/// Whether a third of the first statements begin with a verb. For a letter or a trace, one error says it all.
+/// Whether at least a third of the first statements begin with a verb. Other text, such as prose or a trace, gets only
+/// one error.
 fn looks_like_play(pieces: &[Piece<'_>]) -> bool {
     let first = &pieces[..pieces.len().min(ROUNDS_MAX)];
     let is_of_play =
@@ -123,15 +125,16 @@ fn blank_out(text: &str, pieces: &[Piece<'_>], is_removed: &[bool]) -> String {
     output + &text[copied..]
 }
 
-/// What the removed statements may have provided.
+/// Tracks what the removed statements may have defined, so that follow-on errors can be suppressed.
 #[derive(Default)]
 struct Doubts {
     /// The verbs whose statements may now be out of place.
     verbs: BTreeSet<&'static str>,
-    /// The names of requests and marks, each as its [`stem`].
+    /// The request and mark names that may now be undefined, each reduced to its [`stem`].
     names: BTreeSet<String>,
+    /// Whether a removed statement may have added servers or set the cluster size.
     servers: bool,
-    /// The header may lack a setting, or have taken in one from the statements below it.
+    /// Whether the header may have changed: it may have lost a setting, or now extend to a `set` that was in the body.
     settings: bool,
 }
 
@@ -157,7 +160,7 @@ impl Doubts {
             || words.iter().any(|word| ADDS_SERVERS.contains(word));
         let after_as = words.iter().skip_while(|word| !word.eq_ignore_ascii_case("as"));
         let of_mark = words.iter().filter(|_| may_be(&["mark"]));
-        // The mistake may be in the `as` itself.
+        // The `as` itself may be misspelled, so also treat a request's last word as a name.
         let of_request = words.last().filter(|_| may_be(&["submit", "read", "peek"]));
         let names = after_as.skip(1).chain(of_mark.skip(1)).chain(of_request);
         self.names.extend(names.map(|name| stem(name).to_owned()));
@@ -182,7 +185,7 @@ impl Doubts {
     }
 }
 
-/// A name without its number, which may come from `$i`.
+/// Strips a trailing number or `$i` from a name, so that `w3` and `w$i` both become `w`.
 fn stem(name: &str) -> &str {
     name.trim_end_matches("$i").trim_end_matches(|c: char| c.is_ascii_digit())
 }

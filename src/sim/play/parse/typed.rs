@@ -1,7 +1,8 @@
-//! The spellings that only a prompt accepts: synonyms of verbs, and servers such as `2` or `node 2`.
+//! Parses the extra spellings that only the interactive prompt accepts: synonyms of verbs, and servers such as `2` or
+//! `node 2`.
 //!
-//! A word is read as a server only where the grammar rejects it otherwise. So `timeout 3 5` is `timeout s3 5`, and a
-//! statement that is valid in a play means the same at a prompt.
+//! A word is reinterpreted as a server only if it would otherwise be a syntax error. So `timeout 3 5` becomes
+//! `timeout s3 5`, and a statement that is valid in a play means the same at the prompt.
 
 use super::expand::read_ignoring_case;
 use super::scope::Scope;
@@ -50,11 +51,11 @@ pub(super) fn read_typed(
 /// The verb that the first token stands for, and the number of tokens that it replaces.
 fn verb_at(tokens: &[Token<'_>]) -> Option<(String, usize)> {
     let verb = verb_called(&tokens.first()?.as_word()?.to_ascii_lowercase())?;
-    // The synonyms of `submit`, such as `get`, also say what to submit.
+    // Skip the synonyms of `submit`: replacing `get` in `get x` would lose the kind of request.
     (verb != "submit").then(|| (verb.to_owned(), 1))
 }
 
-/// The name of the server that the first one or two tokens spell, and their number.
+/// Reads a server from the first one or two tokens. Returns its canonical name, and the number of tokens used.
 fn server_at(tokens: &[Token<'_>], leader: Option<NodeId>) -> Option<(String, usize)> {
     let words: Vec<_> = tokens.iter().take(2).map_while(Token::as_word).collect();
     (1..=words.len()).find_map(|length| {

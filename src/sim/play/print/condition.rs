@@ -56,7 +56,7 @@ pub fn condition_text(condition: &Condition) -> String {
     }
 }
 
-/// The event that a condition tests for, `vote-denied s2 log-behind`; empty for other conditions.
+/// Formats the arguments of an `event` condition, such as `vote-denied s2 log-behind`. Empty for other conditions.
 pub(in crate::sim::play) fn event_text(condition: &Condition) -> String {
     let Condition::Event { kind, node, detail } = condition else { return String::new() };
     let node = node.map_or_else(String::new, |node| format!(" {node}"));

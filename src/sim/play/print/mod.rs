@@ -37,13 +37,14 @@ pub fn play_text(play: &Play) -> String {
 
 /// A header: the size, the seed, and everything that differs from the default, one per line.
 pub fn header_text(title: Option<&str>, about: Option<&str>, setup: &Setup) -> String {
-    // Without a `behaviour` line, the parser gives a play from `fuzz` behaviour 1.
+    // A play from `fuzz` always needs a `behaviour` line, because the parser would otherwise assume behaviour 1.
     let is_from_fuzz = about.is_some_and(|about| about.starts_with(FOUND_BY_FUZZ));
     let has_behaviour_line = is_from_fuzz || setup.rules.behaviour() != Behaviour::LATEST;
     format_header(title, about, setup, has_behaviour_line)
 }
 
-/// The header of a saved run. It names its behaviour even if that is the latest, so that later versions can replay it.
+/// Returns the header of a saved run. It always has a `behaviour` line, so that later releases replay the run in the
+/// same way.
 pub(crate) fn saved_header(title: Option<&str>, about: Option<&str>, setup: &Setup) -> String {
     let has_behaviour_line = true;
     format_header(title, about, setup, has_behaviour_line)
@@ -125,7 +126,7 @@ fn preset_text(preset: &Preset, is_leader: bool) -> String {
     parts.join(" ")
 }
 
-/// A preset's log, with the commands that are not made up: `[1 1:x=3 2n]`.
+/// Formats a preset's log, such as `[1 1:x=3 2n]`. Generated placeholder commands are omitted.
 fn preset_log_text(log: &RaftLog) -> String {
     let mut words = Vec::new();
     for entry in log.iter() {

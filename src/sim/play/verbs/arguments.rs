@@ -30,9 +30,9 @@ pub(in crate::sim::play) struct Syntax {
     pub(super) write: fn(&Instruction) -> Option<String>,
 }
 
-/// Builds a verb's syntax from its arguments, in order, and the instruction that they form. The instruction is written
-/// once, and used both as an expression to parse and as a pattern to print. In `|count: COUNT|`, `COUNT` is not a type
-/// but an [`Argument`].
+/// Builds a verb's [`Syntax`] from its arguments and the instruction that they form. The parser uses the instruction as
+/// an expression, and the printer uses the same tokens as a pattern. In `|count: COUNT|`, `COUNT` is not a type but an
+/// [`Argument`].
 macro_rules! syntax {
     (|$($name:ident: $argument:ident),*| $($instruction:tt)*) => {
         Syntax {

@@ -150,9 +150,9 @@ pub(in crate::sim::play) fn take_serial(
     Ok(Some(Serial { client, number: cursor.need_count()? }))
 }
 
-/// A request as written after `submit`, or with its own verb if it has one. It does not say which server is asked.
+/// Formats a request without its target server: `set x 5` for a `submit`, or with its own verb, as in `read x`.
 pub fn request_text(request: &Request) -> String {
-    // This is the only statement that cannot leave its server out.
+    // A `peek` statement always names its server, so the usual printer cannot be used.
     if let Request::Peek { key } = request {
         return format!("peek{}", (KEY.write)(key));
     }
@@ -213,7 +213,7 @@ const OPTIONAL_TARGET: Argument<RequestTarget> = Argument {
     },
 };
 
-/// Like [`OPTIONAL_TARGET`], before another node argument. If only one node is given, it is that other argument.
+/// Like [`OPTIONAL_TARGET`], for verbs that take another node next. `add s1 s6` asks s1, and `add s6` asks the leader.
 const TARGET_BEFORE_NODE: Argument<RequestTarget> = Argument {
     read: |cursor| {
         let second_word = cursor.peek(1).and_then(Token::as_word);
@@ -241,7 +241,7 @@ const KEY: Argument<Arc<[u8]>> = Argument {
     },
 };
 
-/// A word before `=` is always a key. Otherwise, a leading node name is the node to ask.
+/// Takes the server to ask, if one is given. A word before `=` is always a key, even in `s1=5`.
 fn take_target(cursor: &mut Cursor<'_>) -> Result<Option<RequestTarget>, ParseError> {
     if is_assignment(cursor) {
         return Ok(None);

@@ -91,7 +91,7 @@ const CUT: Argument<Cut> = Argument {
     },
 };
 
-/// A link as in [`CUT`], a node for all its links, or nothing for all links.
+/// A link as in [`CUT`], a node to heal all of that node's links, or no argument to heal every link.
 const HEAL: Argument<Heal> = Argument {
     read: |cursor| {
         let Some(from) = cursor.take_node()? else {

@@ -142,7 +142,7 @@ pub fn instruction_text(instruction: &Instruction) -> String {
     verbs().find_map(|verb| verb.write(instruction)).expect("some verb prints every instruction")
 }
 
-/// Whether the parser would take an instruction for part of the header, if it came right after it.
+/// Whether the parser would read this instruction as a header line if it were the play's first statement.
 pub(crate) fn fits_header(instruction: &Instruction) -> bool {
     verbs().find(|verb| verb.write(instruction).is_some()).is_some_and(Verb::is_header)
 }

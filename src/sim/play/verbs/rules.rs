@@ -1,4 +1,4 @@
-//! Verbs that switch Raft's rules off and on, and that assign a statement to one half of a rule's play.
+//! Verbs that switch Raft's rules off and on, and verbs that make a statement depend on whether a rule is off.
 //!
 //! The rules are listed and described in [`crate::raft::node::RULES`].
 
@@ -55,7 +55,8 @@ const RULE: Argument<RuleName> = Argument {
     write: |rule| spaced(rule),
 };
 
-/// Both halves must perform the same actions, so only `expect` and `note` can belong to just one.
+/// The statement after `broken:` or `whole:`. Only `expect` and `note` are allowed, because a play must perform the
+/// same actions with the rule off and on.
 const EXPECT_OR_NOTE: Argument<Box<Instruction>> = Argument {
     read: |cursor| {
         cursor.need_symbol(Symbol::Colon)?;
