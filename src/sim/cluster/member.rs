@@ -8,7 +8,7 @@ use super::event::{ArmedCrash, Cause, Fact, Outcome, Refusal, RequestId};
 use super::network::Network;
 use super::removals::Removals;
 use super::trace::EventRecorder;
-use crate::raft::ids::{Index, NodeId, Tick};
+use crate::raft::ids::{NodeId, Tick};
 use crate::raft::log::{Config, HardState, RaftLog};
 use crate::raft::node::{
     Behaviour, Digest, Effects, NodeSettings, RaftNode, Role, Rules, SaveNumber,
@@ -50,7 +50,7 @@ pub(super) struct SimMember {
     /// The entries that were deleted from the log or lost, kept for display. `None` until there are any.
     pub(super) removals: Option<Arc<Removals>>,
     /// This member's part of the state hash. It is cached, so that clusters that share the member hash it only once.
-    pub(super) digest: Cached<Digest>,
+    pub(super) digest: CachedDigest,
 }
 
 /// Per-member overrides of two fields of [`NodeSettings`].
@@ -60,24 +60,18 @@ pub(super) struct FlowLimits {
     inflight_max: u64,
 }
 
-/// A lazily computed value. A clone starts empty, because its owner is cloned only to be modified.
-#[derive(Debug)]
-pub(super) struct Cached<T>(OnceLock<Box<T>>);
+/// A lazily computed digest. A clone starts empty, because a member is cloned only to be modified.
+#[derive(Debug, Default)]
+pub(super) struct CachedDigest(OnceLock<Box<Digest>>);
 
-impl<T> Default for Cached<T> {
-    fn default() -> Self {
-        Self(OnceLock::new())
-    }
-}
-
-impl<T> Clone for Cached<T> {
+impl Clone for CachedDigest {
     fn clone(&self) -> Self {
         Self::default()
     }
 }
 
-impl<T> Cached<T> {
-    pub(super) fn get_or_init(&self, compute: impl FnOnce() -> T) -> &T {
+impl CachedDigest {
+    pub(super) fn get_or_init(&self, compute: impl FnOnce() -> Digest) -> &Digest {
         self.0.get_or_init(|| Box::new(compute()))
     }
 }
@@ -214,7 +208,7 @@ impl SimMember {
             syncs: true,
             armed_crash: None,
             removals: None,
-            digest: Cached::default(),
+            digest: CachedDigest::default(),
         }
     }
 
@@ -388,17 +382,6 @@ impl SimMember {
             }
         }
     }
-
-    /// Returns the unanswered requests, each with the index of its entry. The index is `None` for a request that is
-    /// queued because the process is paused.
-    pub(super) fn waiting_requests(&self) -> impl Iterator<Item = (RequestId, Option<Index>)> {
-        self.running().into_iter().flat_map(|running| {
-            let appended =
-                running.server.waiting().map(|client| (client.request, Some(client.index)));
-            let stalled = running.stalled_requests.iter().map(|(id, _)| (*id, None));
-            appended.chain(stalled)
-        })
-    }
 }
 
 /// A copy-on-write member, shared between clones of a cluster.
@@ -430,7 +413,7 @@ impl SharedMember {
             Self::Shared { .. } => self.unshare(),
         };
         if member.digest.0.get().is_some() {
-            member.digest = Cached::default();
+            member.digest = CachedDigest::default();
         }
         member
     }

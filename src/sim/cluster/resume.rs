@@ -4,7 +4,6 @@
 use super::cluster::Cluster;
 use super::member::{SharedMember, SimMember};
 use super::settings::Setup;
-use super::view::NodeView;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::log::Config;
 use crate::raft::rng::{Purpose, SeededRng};
@@ -39,8 +38,7 @@ impl Cluster {
         }
         // The disks may hold any membership, so assume that it has changed.
         cluster.has_changed_members = true;
-        let nodes: NodeSet = cluster.view().nodes().map(NodeView::id).collect();
-        cluster.removed = nodes.difference(cluster.view().members().all());
+        cluster.removed = cluster.members.nodes().difference(cluster.members().all());
         cluster
     }
 }

@@ -70,12 +70,9 @@ impl Cluster {
     }
 
     fn explain_absence(&self, filter: MessageFilter) -> Option<Absence> {
-        for member in self.members.values() {
-            let Some(running) = member.running() else { continue };
-            for message in running.server.outbox() {
-                if filter.matches_envelope(&message.envelope) {
-                    return Some(Absence::Unsynced(member.id));
-                }
+        for node in self.view().nodes() {
+            if node.outbox().any(|envelope| filter.matches_envelope(envelope)) {
+                return Some(Absence::Unsynced(node.id()));
             }
         }
         let sender = self.members.values().find(|member| filter.link.from == Some(member.id))?;

@@ -251,8 +251,7 @@ impl<'a> NodeView<'a> {
         if let Some(raft) = self.raft() {
             return raft.members_at(index);
         }
-        let log = self.log();
-        let entries = log.iter_from(log.first_index()).take_while(|entry| entry.index <= index);
+        let entries = self.log().iter().take_while(|entry| entry.index <= index);
         let last_change = entries.filter_map(|entry| members_of(entry.payload.as_bytes())).last();
         if let Some(members) = last_change {
             return members;
@@ -468,7 +467,12 @@ impl<'a> NodeView<'a> {
     /// Returns the unanswered requests, each with the index of its entry. The index is `None` for a request that is
     /// queued because the process is paused.
     pub fn waiting(self) -> impl Iterator<Item = (RequestId, Option<Index>)> + use<'a> {
-        self.member.waiting_requests()
+        self.member.running().into_iter().flat_map(|running| {
+            let appended =
+                running.server.waiting().map(|client| (client.request, Some(client.index)));
+            let stalled = running.stalled_requests.iter().map(|(id, _)| (*id, None));
+            appended.chain(stalled)
+        })
     }
 
     /// The reads that wait until the node has confirmed its leadership.

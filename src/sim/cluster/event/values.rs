@@ -133,8 +133,7 @@ impl ToFields for Refusal {
     fn to_fields(&self) -> Vec<Field> {
         match self {
             Self::NotLeader(leader) => {
-                let name = leader.map(|leader| leader.to_string());
-                vec![("why", "not-leader".into()), ("leader", name.into())]
+                vec![("why", "not-leader".into()), ("leader", json!(leader))]
             }
             Self::Transferring(to) => vec![("why", "transferring".into()), ("to", json!(to))],
             Self::Outdated(last) => vec![("why", "outdated".into()), ("serial", json!(last))],
