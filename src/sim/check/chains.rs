@@ -34,13 +34,9 @@ pub(super) fn extend_hash(log_hash: u64, term: Term, payload: Payload<'_>) -> u6
 }
 
 /// Spreads every bit of a word over the whole result.
+#[expect(clippy::cast_possible_truncation, reason = "both halves are used")]
 fn mix(word: u64) -> u64 {
     let product = u128::from(word ^ MIX) * u128::from(MIX);
-    xor_halves(product)
-}
-
-#[expect(clippy::cast_possible_truncation, reason = "both halves are used")]
-fn xor_halves(product: u128) -> u64 {
     (product >> 64) as u64 ^ product as u64
 }
 

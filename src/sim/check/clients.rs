@@ -5,11 +5,12 @@
 //! as of N.
 
 use super::checker::{Checker, EventContext};
+use super::commits::command_of;
 use super::invariants::Invariant;
 use super::violation::describe_log;
 use crate::raft::ids::Index;
-use crate::raft::log::wire::{decode_command, serial_of};
-use crate::raft::log::{Entry, LogPosition, Payload, RaftLog};
+use crate::raft::log::wire::serial_of;
+use crate::raft::log::{LogPosition, RaftLog};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{Cause, Outcome, Refusal, RequestId};
@@ -27,7 +28,7 @@ pub(super) struct ClientLedger {
     /// The last index that any completed request has shown to a client.
     last_seen: Index,
     /// The highest index that has been acknowledged to a client.
-    last_acknowledged: Index,
+    pub(super) last_acknowledged: Index,
     /// A direct-mapped cache of the indexes of recently answered entries: see [`answer_slot`].
     recent_answers: [Index; RECENT_ANSWERS_MAX],
     /// `None` until the first request from a client session.
@@ -136,11 +137,6 @@ impl ClientLedger {
         }
         let slot = self.slot_of(id)?;
         self.open_requests.remove(slot)
-    }
-
-    /// The highest index that has been acknowledged to a client.
-    pub(super) fn last_acknowledged(&self) -> Index {
-        self.last_acknowledged
     }
 
     /// Records that the entry at an index has answered a request.
@@ -317,10 +313,7 @@ impl Checker {
 
 /// Whether the entry at an index is the one that last set its key in a node's store.
 fn is_last_write_of_its_key(node: NodeView<'_>, index: Index) -> bool {
-    let Some(Entry { payload: Payload::Command(bytes), .. }) = node.log().entry(index) else {
-        return false;
-    };
-    let Ok(command) = decode_command(bytes) else {
+    let Some(command) = node.log().entry(index).and_then(command_of) else {
         return false;
     };
     node.store().get(command.key()).is_some_and(|stored| stored.set_by == index)

@@ -125,7 +125,7 @@ impl Checker {
             other.commit >= index && self.log_hash(other, index, cx.view) == committed_hash
         });
         self.report_different_commit(cx, index, committer.map(|other| other.id));
-        if self.clients.last_acknowledged() >= index {
+        if self.clients.last_acknowledged >= index {
             let problem = format!(
                 "treats a different #{index} as committed, but a client was told that the first one is done"
             );
@@ -278,7 +278,7 @@ impl Checker {
     }
 }
 
-fn command_of(entry: Entry<'_>) -> Option<Command<'_>> {
+pub(super) fn command_of(entry: Entry<'_>) -> Option<Command<'_>> {
     match entry.payload {
         Payload::Noop => None,
         Payload::Command(bytes) => wire::decode_command(bytes).ok(),
@@ -308,17 +308,10 @@ fn has_effect_of(store: &Store, entry: Entry<'_>) -> bool {
 
 /// Whether a node has applied a later entry that deletes the key that `entry` sets.
 fn is_deleted_later(node: NodeView<'_>, entry: Entry<'_>) -> bool {
-    let applied = node.applied_index();
+    let Some(Command::Set { key, .. }) = command_of(entry) else {
+        return false;
+    };
+    let deletion = Some(Command::Delete { key });
     let mut later_entries = node.log().iter_from(entry.index.next());
-    later_entries.any(|later| later.index <= applied && deletes_key_of(later, entry))
-}
-
-/// Whether `later` deletes the key that `entry` sets.
-fn deletes_key_of(later: Entry<'_>, entry: Entry<'_>) -> bool {
-    match (command_of(later), command_of(entry)) {
-        (Some(Command::Delete { key: deleted_key }), Some(Command::Set { key, .. })) => {
-            deleted_key == key
-        }
-        _ => false,
-    }
+    later_entries.any(|later| later.index <= node.applied_index() && command_of(later) == deletion)
 }

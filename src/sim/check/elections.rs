@@ -195,9 +195,8 @@ impl Checker {
     /// The first index, at most `through`, at which a node's log differs from the committed log.
     pub(super) fn first_difference(&self, cx: EventContext<'_>, through: Index) -> Index {
         let node = &self.nodes[cx.node];
-        let log = node.log(cx.view);
         let last_equal = last_agreed(through, |index| {
-            node.hash_at(index, log, self.known_hashes()) == self.committed_hash(index)
+            self.log_hash(node, index, cx.view) == self.committed_hash(index)
         });
         last_equal.next().min(through)
     }
