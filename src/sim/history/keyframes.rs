@@ -101,13 +101,12 @@ impl Keyframes {
         }
     }
 
-    /// Drops every second keyframe, but never the one at the start.
+    /// Drops every second keyframe. The one at the start sorts first, so it always stays.
     fn thin_out(&mut self) {
         let mut count = 0;
-        self.runs.retain(|moment, _| {
+        self.runs.retain(|_, _| {
             count += 1;
-            let is_start = *moment == Moment::default();
-            count % 2 == 1 || is_start
+            count % 2 == 1
         });
         self.recount_bytes();
     }

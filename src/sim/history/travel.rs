@@ -136,10 +136,7 @@ fn replay_step(
     // The instruction has finished, but its record has more steps, because later ticks were merged into it. Run it
     // again.
     run.begin(instruction).ok()?;
-    match run.advance(buffer).ok()? {
-        PlanStatus::More => Some(PlanStatus::More),
-        PlanStatus::Done => None,
-    }
+    run.advance(buffer).ok().filter(|status| *status == PlanStatus::More)
 }
 
 impl History {
