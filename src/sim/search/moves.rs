@@ -3,8 +3,8 @@
 //! No time passes during a search: election timeouts and deliveries are explicit moves. So every path found can be
 //! written as a play. Tests, the window and the command line each choose their own [`Moves`].
 
-use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::log::Payload;
+use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::log::LogPosition;
 use crate::raft::log::wire::decode_command;
 use crate::raft::node::{ChangeKind, MemberChange, Role};
 use crate::raft::table::table;
@@ -159,11 +159,6 @@ impl Moves {
     pub(super) const fn with_reads(self) -> Self {
         let times = self.limits[MoveKind::Submit as usize];
         self.with(MoveKind::Read, times)
-    }
-
-    /// Allows any number of snapshots.
-    pub(super) const fn with_snapshots(self) -> Self {
-        self.with(MoveKind::Snapshot, ANY)
     }
 
     /// Allows each kind of membership change at most `times` per path.
@@ -413,33 +408,19 @@ fn next_write(view: ClusterView<'_>) -> Request {
 
 /// The next read. It reads the key that was written last, because that is where a read can be stale.
 fn next_read(view: ClusterView<'_>) -> Request {
-    let last_commands = view.nodes().filter_map(last_command);
-    let newest = last_commands.max_by_key(|command| (command.term, command.index));
-    Request::Get { key: newest.map_or(KEY, |command| command.key).into() }
+    let last_keys = view.nodes().filter_map(last_key);
+    let newest = last_keys.max_by_key(|(position, _)| position.recency());
+    Request::Get { key: newest.map_or(KEY, |(_, key)| key).into() }
 }
 
-/// The key of a command in a log, with the term and the index of its entry.
-struct LoggedCommand<'a> {
-    term: Term,
-    index: Index,
-    key: &'a [u8],
-}
-
-fn last_command(node: NodeView<'_>) -> Option<LoggedCommand<'_>> {
+/// Returns the position and the key of the last command in a node's log.
+fn last_key(node: NodeView<'_>) -> Option<(LogPosition, &[u8])> {
     let log = node.log();
-    for index in (log.first_index().0..=log.last_index().0).rev() {
-        if let Some(entry) = log.entry(Index(index))
-            && let Payload::Command(bytes) = entry.payload
-            && let Ok(command) = decode_command(bytes)
-        {
-            return Some(LoggedCommand {
-                term: entry.term,
-                index: entry.index,
-                key: command.key(),
-            });
-        }
-    }
-    None
+    (log.first_index().0..=log.last_index().0).rev().find_map(|index| {
+        let entry = log.entry(Index(index))?;
+        let command = decode_command(entry.payload.as_bytes()).ok()?;
+        Some((entry.position(), command.key()))
+    })
 }
 
 /// Names a message by link and kind if it is the first or the last such message, and otherwise by its number.

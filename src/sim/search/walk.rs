@@ -5,7 +5,7 @@
 //! others are rebuilt by replaying moves from a cached ancestor, which neighbours in the queue usually share.
 
 use super::goal::Goal;
-use super::moves::{Move, MoveCounts, Moves};
+use super::moves::{ANY, Move, MoveCounts, MoveKind, Moves};
 use super::order::{self, LastMove};
 use super::seen::VisitedSet;
 use crate::raft::hash::hash_of;
@@ -119,24 +119,25 @@ impl<G: Goal> BreadthFirstSearch<G> {
             moves = moves.with_reads();
         }
         if goal.is_about_snapshots() {
-            moves = moves.with_snapshots();
+            moves = moves.with(MoveKind::Snapshot, ANY);
         }
         let servers = cluster.view().nodes().map(NodeView::id).collect();
         if goal.is_about_members(servers) {
             moves = moves.with_changes(CHANGES);
         }
         let skips_orders = !goal.minds_order() && order::can_skip_orders(&moves, cluster.view());
+        let is_reached = goal.is_reached(&memory, cluster.view());
         let start =
             SearchState { cluster, memory, move_counts: MoveCounts::default(), last_move: None };
-        let mut search = Self {
+        Self {
             goal,
             moves,
             symmetric_nodes: NodeSet::EMPTY,
             skips_orders,
             budget: budget.min(StateNumber::MAX as usize),
             copies_max: COPIES,
-            copies: VecDeque::new(),
-            copy_count: 0,
+            copies: VecDeque::from([Some(Box::new(start.clone()))]),
+            copy_count: 1,
             start,
             visited: VisitedSet::default(),
             parent_links: Vec::new(),
@@ -147,10 +148,8 @@ impl<G: Goal> BreadthFirstSearch<G> {
             expansion: None,
             moves_made: 0,
             buffer: EventBuffer::default(),
-            status: SearchStatus::More,
-        };
-        search.queue_start();
-        search
+            status: if is_reached { SearchStatus::Found } else { SearchStatus::More },
+        }
     }
 
     /// Treats `nodes` as interchangeable, so that states that differ only by renaming them are explored once. Neither
@@ -166,15 +165,6 @@ impl<G: Goal> BreadthFirstSearch<G> {
     pub fn keeping(mut self, copies: usize) -> Self {
         self.copies_max = copies;
         self
-    }
-
-    fn queue_start(&mut self) {
-        let start = &self.start;
-        if self.goal.is_reached(&start.memory, start.cluster.view()) {
-            self.status = SearchStatus::Found;
-        }
-        self.copies = VecDeque::from([Some(Box::new(self.start.clone()))]);
-        self.copy_count = 1;
     }
 
     pub fn goal(&self) -> &G {
@@ -255,13 +245,18 @@ impl<G: Goal> BreadthFirstSearch<G> {
 
     /// The moves that lead to the goal; empty unless it was found.
     pub(crate) fn path_to_goal(&self) -> Vec<Move> {
-        if self.status == SearchStatus::Found {
-            // The search stops at the goal, so that is the newest state.
-            let newest_state = self.parent_links.len();
-            self.path_to(state_number(newest_state))
-        } else {
-            Vec::new()
+        if self.status != SearchStatus::Found {
+            return Vec::new();
         }
+        // The search stops at the goal, so that is the newest state.
+        let mut number = state_number(self.parent_links.len());
+        let mut path = Vec::new();
+        while let Some(link) = self.parent_link(number) {
+            path.push(link.last_move);
+            number = link.parent;
+        }
+        path.reverse();
+        path
     }
 
     /// Takes the next state from the queue, and lists its moves.
@@ -373,17 +368,6 @@ impl<G: Goal> BreadthFirstSearch<G> {
             state.cluster.state_hash_among(self.symmetric_nodes)
         };
         hash_of((cluster_hash, state.move_counts, self.goal.difference(&state.memory)))
-    }
-
-    /// The moves that lead to a state.
-    fn path_to(&self, mut number: StateNumber) -> Vec<Move> {
-        let mut path = Vec::new();
-        while let Some(link) = self.parent_link(number) {
-            path.push(link.last_move);
-            number = link.parent;
-        }
-        path.reverse();
-        path
     }
 
     /// `None` for the start.
