@@ -161,9 +161,7 @@ fn settled_config(view: ClusterView<'_>) -> Option<Config> {
 
 /// Whether a node's log has a membership change after this index.
 fn has_change_after(node: NodeView<'_>, index: Index) -> bool {
-    let log = node.log();
-    let mut later_entries =
-        (index.0 + 1..=log.last_index().0).filter_map(|later| log.entry(Index(later)));
+    let mut later_entries = node.log().iter_from(index.next());
     later_entries.any(|entry| entry.payload.as_bytes().first() == Some(&wire::MEMBERS))
 }
 
@@ -312,7 +310,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
             let goal = if is_still_electing { LivenessGoal::Stays } else { self.missed_goal() };
             return Verdict::Missed(goal);
         }
-        let Some(leader) = self.trial.leader_in(self.core) else {
+        let Some(leader) = self.core_leader() else {
             self.agreed_ticks = 0;
             return self.suppressed_candidate().map_or(Verdict::Wait, Verdict::Elect);
         };
@@ -355,16 +353,20 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
         if !(may_repeat_for_ever && self.has_voted_outside && is_overdue) {
             return None;
         }
-        let log_end = |node: &NodeView<'_>| (node.log().last().term, node.log().last_index());
-        self.core_nodes().max_by_key(log_end).map(NodeView::id)
+        self.core_nodes().max_by_key(|node| node.log().last().recency()).map(NodeView::id)
     }
 
-    fn node(&self, node: NodeId) -> Option<NodeView<'_>> {
-        self.trial.cluster.view().node(node)
+    /// Returns the core's leader, unless another server of the core is in a higher term.
+    fn core_leader(&self) -> Option<NodeId> {
+        let highest_term = self.core_nodes().map(|node| node.hard_state().term).max()?;
+        let is_leader = |node: &NodeView<'_>| {
+            node.role() == Some(Role::Leader) && node.hard_state().term == highest_term
+        };
+        self.core_nodes().find(is_leader).map(NodeView::id)
     }
 
     fn leader_view(&self, leader: NodeId) -> NodeView<'_> {
-        self.node(leader).expect("the leader is in the cluster")
+        self.trial.view().node(leader).expect("the leader is in the cluster")
     }
 
     fn core_nodes(&self) -> impl Iterator<Item = NodeView<'_>> {
@@ -375,8 +377,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
     /// Whether the leader has committed the entries that it had when it was elected, or when the faults ended. Always
     /// true without the no-op, because committing them needs an entry from the leader's own term.
     fn has_committed_inherited(&self, leader: NodeId) -> bool {
-        let view = self.trial.cluster.view();
-        if !view.setup().node.noop {
+        if !self.trial.view().setup().node.noop {
             return true;
         }
         let node = self.leader_view(leader);
@@ -431,7 +432,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
 
     /// The goal to report for a core that is stuck.
     fn missed_goal(&self) -> LivenessGoal {
-        let Some(leader) = self.trial.leader_in(self.core) else {
+        let Some(leader) = self.core_leader() else {
             return LivenessGoal::Leader;
         };
         let leader = self.leader_view(leader);
@@ -451,17 +452,13 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
 
     /// Submits a command. A leader that is handing over refuses it, and then the next tick tries again.
     fn submit(&mut self, leader: NodeId) {
-        let old_last = self.last_entry(leader);
+        let old_last = self.leader_view(leader).log().last();
         let request =
             Request::Set { key: b"last".as_slice().into(), value: b"ok".as_slice().into() };
         self.act(Action::Submit(RequestTarget::Node(leader), request));
-        let new_last = self.last_entry(leader);
-        self.command = if new_last == old_last { None } else { new_last };
+        let new_last = self.leader_view(leader).log().last();
+        self.command = if new_last == old_last { None } else { Some(new_last) };
         self.tick();
-    }
-
-    fn last_entry(&self, node: NodeId) -> Option<LogPosition> {
-        Some(self.node(node)?.log().last())
     }
 
     fn tick(&mut self) {

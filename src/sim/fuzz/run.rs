@@ -141,7 +141,7 @@ fn simulate_seed(
     let mut case = Case { setup, fault_actions: Vec::new(), convergence: None };
     if !trial.is_over() {
         let mut rng = Swarm::convergence_rng(seed);
-        case.convergence = Convergence::draw(trial.view(), schedule.damaged_nodes(), &mut rng);
+        case.convergence = Convergence::draw(trial.view(), schedule.damaged_nodes, &mut rng);
         if let Some(convergence) = &case.convergence {
             convergence::converge(&mut trial, convergence);
         }

@@ -12,6 +12,7 @@ use crate::sim::play::condition::{Bound, Comparison, Condition, FieldTest, Opera
 use crate::sim::play::field::Field;
 use crate::sim::play::print::FOUND_BY_FUZZ;
 use crate::sim::play::statement::{Instruction, Play, Statement};
+use crate::sim::play::verbs::fits_header;
 use std::fmt::Write as _;
 
 /// The run as a play with this title; `None` if its disks have a flaw.
@@ -21,9 +22,7 @@ pub fn script(case: &Case, result: &RunResult, title: &str) -> Option<Play> {
     }
     let actions = merge_ticks(&effective_actions(case, &result.done));
     let mut instructions: Vec<_> = actions.into_iter().map(Instruction::act).collect();
-    if let Some(first) = instructions.first()
-        && is_valid_in_header(first)
-    {
+    if instructions.first().is_some_and(fits_header) {
         // A first statement that is also valid in the header would be parsed as part of the header. At the start,
         // resetting the counters changes nothing but ends the header.
         instructions.insert(0, Instruction::ResetCounters);
@@ -107,11 +106,4 @@ pub(super) fn merge_ticks(actions: &[Action]) -> Vec<Action> {
         }
     }
     merged
-}
-
-fn is_valid_in_header(instruction: &Instruction) -> bool {
-    let Instruction::Act { action, .. } = instruction else {
-        return false;
-    };
-    matches!(action, Action::Set(_) | Action::SetRule(_, false))
 }

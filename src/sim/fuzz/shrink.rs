@@ -70,16 +70,11 @@ impl<'a> Shrinker<'a> {
         let result = run_case(&case, self.stop);
         let still_fails = result.alarm(self.stop).is_some();
         if still_fails {
-            self.keep(case, result);
+            // Leave out the actions that the run did not reach or could not do.
+            self.best.case = Case { fault_actions: result.fault_actions(), ..case };
+            self.best.ending = result;
         }
         still_fails
-    }
-
-    /// Makes a failing case the best so far, without the actions that it did not reach or could not do.
-    fn keep(&mut self, mut case: Case, result: RunResult) {
-        case.fault_actions = result.fault_actions();
-        self.best.case = case;
-        self.best.ending = result;
     }
 
     fn faults(&self) -> &[Action] {

@@ -156,7 +156,7 @@ fn draw_node_settings(rng: &mut SeededRng) -> NodeSettings {
 }
 
 /// True with a probability of 1 in `n`.
-fn one_in(n: u64, rng: &mut SeededRng) -> bool {
+pub(super) fn one_in(n: u64, rng: &mut SeededRng) -> bool {
     rng.range(0..=n - 1) == 0
 }
 

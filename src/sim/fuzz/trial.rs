@@ -2,13 +2,11 @@
 
 use super::coverage::Coverage;
 use super::goals::LivenessGoal;
-use crate::raft::ids::{NodeId, NodeSet};
-use crate::raft::node::Role;
+use crate::raft::ids::NodeSet;
 use crate::sim::check::{Checker, Invariant};
 use crate::sim::cluster::action::NodeAction;
 use crate::sim::cluster::{
-    Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView, Plan, PlanStatus, Setup,
-    Step,
+    Action, Cluster, ClusterEvent, ClusterView, EventBuffer, Plan, PlanStatus, Setup, Step,
 };
 use crate::sim::play::{Condition, Observations, holds};
 use std::fmt;
@@ -360,19 +358,6 @@ impl<'a> Trial<'a> {
         }
         self.event_count += events.len() as u64;
         self.buffer.clear();
-    }
-
-    /// Returns the node of `core` that leads the highest term that any node of `core` is in, if there is one.
-    pub(super) fn leader_in(&self, core: NodeSet) -> Option<NodeId> {
-        let nodes = || {
-            let view = self.cluster.view();
-            core.iter().filter_map(move |node| view.node(node))
-        };
-        let highest_term = nodes().map(|node| node.hard_state().term).max()?;
-        let is_leader = |node: &NodeView<'_>| {
-            node.role() == Some(Role::Leader) && node.hard_state().term == highest_term
-        };
-        nodes().find(is_leader).map(NodeView::id)
     }
 }
 

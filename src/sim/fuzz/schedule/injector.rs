@@ -16,6 +16,7 @@ use crate::sim::cluster::{Cluster, Setup};
 use crate::sim::fuzz::faults::FaultKind;
 use crate::sim::fuzz::options::FUZZED_NODES_MAX;
 use crate::sim::fuzz::shapes;
+use crate::sim::fuzz::swarm::one_in;
 use std::sync::Arc;
 
 /// The most ticks by which a late message is delayed.
@@ -54,8 +55,8 @@ impl Injector<'_> {
             | FaultKind::SlowDisk => {}
             FaultKind::Settings => self.change_setting(),
             FaultKind::LateMessage | FaultKind::LateCopy => self.delay_message(fault),
-            FaultKind::Clog => self.hold_messages(),
-            FaultKind::LossyLink => self.lose_messages(),
+            FaultKind::Clog => self.filter_messages(NetworkAction::Hold, NetworkAction::Release),
+            FaultKind::LossyLink => self.filter_messages(NetworkAction::Lose, NetworkAction::Keep),
             FaultKind::Partition => self.partition(),
             FaultKind::OneWay => self.cut_one_way(),
             FaultKind::Crash
@@ -88,11 +89,6 @@ impl Injector<'_> {
         self.cluster.view().nodes().len() as u64
     }
 
-    /// True with a probability of 1 in `n`.
-    fn one_in(&mut self, n: u64) -> bool {
-        self.rng.range(0..=n - 1) == 0
-    }
-
     /// A random index below `len`.
     fn draw_index(&mut self, len: usize) -> usize {
         usize::try_from(self.rng.range(0..=len as u64 - 1)).expect("it is below a length")
@@ -105,23 +101,18 @@ impl Injector<'_> {
     /// A random node, biased towards the leader.
     fn draw_victim(&mut self) -> NodeId {
         let node = self.draw_node();
-        let prefers_leader = self.one_in(3);
+        let prefers_leader = one_in(3, self.rng);
         if prefers_leader { self.cluster.leader().unwrap_or(node) } else { node }
     }
 
     /// Where a client sends its request: usually to the leader.
     fn draw_recipient(&mut self) -> RequestTarget {
         let node = self.draw_node();
-        if self.one_in(4) { RequestTarget::Node(node) } else { RequestTarget::Leader }
+        if one_in(4, self.rng) { RequestTarget::Node(node) } else { RequestTarget::Leader }
     }
 
-    /// The number of a key, from 1.
-    fn draw_key_number(&mut self) -> u64 {
-        self.rng.range(1..=KEYS)
-    }
-
-    fn key(&self, number: u64) -> Arc<[u8]> {
-        let index = usize::try_from(number - 1).expect("there are few keys");
+    fn draw_key(&mut self) -> Arc<[u8]> {
+        let index = usize::try_from(self.rng.range(1..=KEYS) - 1).expect("there are few keys");
         Arc::clone(&self.schedule.keys[index])
     }
 
@@ -199,7 +190,7 @@ impl Injector<'_> {
         // Half of all filters match every kind.
         let kind = kinds.get(self.draw_index(2 * kinds.len())).copied();
         let (from, to) = self.draw_direction(victim, peer);
-        let to = if self.one_in(4) { None } else { Some(to) };
+        let to = if one_in(4, self.rng) { None } else { Some(to) };
         if to == Some(from) {
             return None;
         }
@@ -208,24 +199,20 @@ impl Injector<'_> {
 
     /// The two nodes in a random order, as sender and receiver.
     fn draw_direction(&mut self, a: NodeId, b: NodeId) -> (NodeId, NodeId) {
-        if self.one_in(2) { (a, b) } else { (b, a) }
+        if one_in(2, self.rng) { (a, b) } else { (b, a) }
     }
 
-    fn hold_messages(&mut self) {
+    /// Applies `start` to a random message filter now, and `end` at a later tick.
+    fn filter_messages(
+        &mut self,
+        start: fn(MessageFilter) -> NetworkAction,
+        end: fn(Option<MessageFilter>) -> NetworkAction,
+    ) {
         let filter = self.draw_filter();
         let recovery_tick = self.draw_recovery_tick();
         if let Some(filter) = filter {
-            self.schedule_at(recovery_tick, Action::Network(NetworkAction::Release(Some(filter))));
-            self.act(Action::Network(NetworkAction::Hold(filter)));
-        }
-    }
-
-    fn lose_messages(&mut self) {
-        let filter = self.draw_filter();
-        let recovery_tick = self.draw_recovery_tick();
-        if let Some(filter) = filter {
-            self.schedule_at(recovery_tick, Action::Network(NetworkAction::Keep(Some(filter))));
-            self.act(Action::Network(NetworkAction::Lose(filter)));
+            self.schedule_at(recovery_tick, Action::Network(end(Some(filter))));
+            self.act(Action::Network(start(filter)));
         }
     }
 
@@ -276,7 +263,7 @@ impl Injector<'_> {
         // Higher bits, so that the two sets are independent.
         let second_victims = shapes::nodes_in_mask(self.node_count(), bits >> 16);
         let restart_tick = self.now + self.rng.range(1..=RESTART_TICKS_MAX);
-        let second_crash = if self.one_in(2) {
+        let second_crash = if one_in(2, self.rng) {
             NodeAction::CrashAt(ArmedCrash::AtSend(1))
         } else {
             NodeAction::Crash
@@ -299,7 +286,7 @@ impl Injector<'_> {
     fn damage_disk(&mut self) {
         let id = self.draw_node();
         let bits = self.rng.bits();
-        let damage = if self.one_in(2) { Damage::Zeros } else { Damage::Bit };
+        let damage = if one_in(2, self.rng) { Damage::Zeros } else { Damage::Bit };
         let view = self.cluster.view();
         let config = view.config();
         let minority_max = config.voters.len() - config.majority();
@@ -340,8 +327,7 @@ impl Injector<'_> {
     fn submit_command(&mut self, fault: FaultKind) {
         let drawn_recipient = self.draw_recipient();
         let roll = self.rng.range(0..=5);
-        let key_number = self.draw_key_number();
-        let key = self.key(key_number);
+        let key = self.draw_key();
         self.schedule.last_value += 1;
         let value = self.schedule.last_value;
         let request = match (fault, roll) {
@@ -362,25 +348,22 @@ impl Injector<'_> {
 
     fn submit_read(&mut self) {
         let recipient = self.draw_recipient();
-        let key_number = self.draw_key_number();
-        self.act(Action::Submit(recipient, Request::Read { key: self.key(key_number) }));
+        let key = self.draw_key();
+        self.act(Action::Submit(recipient, Request::Read { key }));
     }
 
     /// Submits a client's next command, or retries its last one.
     fn submit_numbered_command(&mut self) {
         let recipient = self.draw_recipient();
         let client = self.rng.range(1..=NUMBERING_CLIENTS);
-        let is_new = self.one_in(2);
-        let key_number = self.draw_key_number();
+        let is_new = one_in(2, self.rng);
+        let key = self.draw_key();
         let request = match self.schedule.last_commands.get(&client) {
             Some(last_command) if !is_new => last_command.clone(),
             last_command => {
                 let last_serial = last_command.and_then(Request::serial);
                 let number = 1 + last_serial.map_or(0, |serial| serial.number);
-                let set = Request::Set {
-                    key: self.key(key_number),
-                    value: label(b'c', &[client, number]),
-                };
+                let set = Request::Set { key, value: label(b'c', &[client, number]) };
                 Request::Numbered { serial: Serial { client, number }, what: Arc::new(set) }
             }
         };

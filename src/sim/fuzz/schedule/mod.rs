@@ -29,7 +29,7 @@ pub(super) struct Schedule {
     /// The actions that end temporary faults, sorted by descending tick.
     recoveries: Vec<(u64, Action)>,
     /// Nodes whose disk was damaged.
-    damaged_nodes: NodeSet,
+    pub(super) damaged_nodes: NodeSet,
     /// Counts requests, so that each write has a different value.
     last_value: u64,
     /// The last command of each client session, by client id, kept for retries.
@@ -68,11 +68,6 @@ impl Schedule {
             last_commands: BTreeMap::new(),
             keys: (1..=KEYS).map(|key| label(b'k', &[key])).collect(),
         }
-    }
-
-    /// The nodes whose disk was damaged.
-    pub(super) fn damaged_nodes(&self) -> NodeSet {
-        self.damaged_nodes
     }
 
     /// The next tick with something to do, if any.
