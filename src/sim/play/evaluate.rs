@@ -7,7 +7,7 @@ use super::condition::{
 };
 use super::field_value::FieldValue;
 use super::observations::Observations;
-use super::print::quoted;
+use super::print::expected_text;
 use super::unmet::{Counted, Unmet};
 use crate::raft::ids::NodeId;
 use crate::raft::node::Role;
@@ -47,7 +47,8 @@ pub fn holds<'a>(
         Condition::Request { name, is: is_equal, outcome: expected } => {
             let found = observations.outcome(name);
             let unmet = Unmet::Request { name, found, expected };
-            require(is_expected_outcome(found, expected) == *is_equal, unmet)
+            let is_match = ExpectedOutcome::of(found) == *expected;
+            require(is_match == *is_equal, unmet)
         }
         Condition::Inflight(filter, bound) => {
             let found = view.messages_matching(*filter).count() as u64;
@@ -155,24 +156,18 @@ fn check_same<'a>(
     Ok(())
 }
 
-/// Whether a request has the expected outcome; `outcome` is `None` while it is pending.
-pub(super) fn is_expected_outcome(outcome: Option<&Outcome>, expected: &ExpectedOutcome) -> bool {
-    let Some(outcome) = outcome else {
-        return matches!(expected, ExpectedOutcome::Pending);
-    };
-    match outcome {
-        Outcome::Ok | Outcome::Transferred(_) | Outcome::Repeated(_) => {
-            matches!(expected, ExpectedOutcome::Ok)
-        }
-        Outcome::Value(value) | Outcome::Seen { value: Some(value), .. } => {
-            matches!(expected, ExpectedOutcome::Value(expected_value) if value == expected_value)
-        }
-        Outcome::Absent | Outcome::Seen { value: None, .. } => {
-            matches!(expected, ExpectedOutcome::None)
-        }
-        Outcome::Refused(_) => matches!(expected, ExpectedOutcome::Refused),
-        Outcome::Unknown(_) | Outcome::NotTransferred(_) => {
-            matches!(expected, ExpectedOutcome::Unknown)
+impl ExpectedOutcome {
+    /// Converts a request's outcome to the form that conditions use. `outcome` is `None` while it is pending.
+    pub(super) fn of(outcome: Option<&Outcome>) -> Self {
+        match outcome {
+            None => Self::Pending,
+            Some(Outcome::Ok | Outcome::Transferred(_) | Outcome::Repeated(_)) => Self::Ok,
+            Some(Outcome::Value(value) | Outcome::Seen { value: Some(value), .. }) => {
+                Self::Value(value.clone())
+            }
+            Some(Outcome::Absent | Outcome::Seen { value: None, .. }) => Self::None,
+            Some(Outcome::Refused(_)) => Self::Refused,
+            Some(Outcome::Unknown(_) | Outcome::NotTransferred(_)) => Self::Unknown,
         }
     }
 }
@@ -197,14 +192,5 @@ fn check_message<'a>(
 
 /// A request's outcome in play syntax.
 pub fn outcome_text(outcome: Option<&Outcome>) -> String {
-    match outcome {
-        None => "pending".to_owned(),
-        Some(Outcome::Ok | Outcome::Transferred(_) | Outcome::Repeated(_)) => "ok".to_owned(),
-        Some(Outcome::Value(value) | Outcome::Seen { value: Some(value), .. }) => {
-            quoted(&String::from_utf8_lossy(value))
-        }
-        Some(Outcome::Absent | Outcome::Seen { value: None, .. }) => "none".to_owned(),
-        Some(Outcome::Refused(_)) => "refused".to_owned(),
-        Some(Outcome::Unknown(_) | Outcome::NotTransferred(_)) => "unknown".to_owned(),
-    }
+    expected_text(&ExpectedOutcome::of(outcome))
 }

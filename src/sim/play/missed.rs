@@ -103,7 +103,7 @@ impl GoalCheck<'_> {
     fn why_cannot_lead(&self, id: NodeId) -> Option<String> {
         // A stale leader needs no election: it satisfies `leader sN` again as soon as the newer leader is down.
         if self.view.node(id).is_some_and(|node| node.role() == Some(Role::Leader)) {
-            return self.why_stays_down(id);
+            return None;
         }
         self.why_stays_down(id).or_else(|| self.why_no_election())
     }
@@ -123,9 +123,7 @@ impl GoalCheck<'_> {
             return self.why_overshot(node, &test.field, bound);
         }
         match (&test.field, test.required_value()?) {
-            (Field::Role, Value::Role(Some(Role::Leader))) => {
-                self.why_stays_down(id).or_else(|| self.why_no_election())
-            }
+            (Field::Role, Value::Role(Some(Role::Leader))) => self.why_cannot_lead(id),
             (Field::Role, Value::Role(Some(_))) => self.why_stays_down(id),
             (Field::Log, Value::Log(log)) => {
                 let mut indices = (1..=log.last_index().0.min(SEARCHED_ENTRIES_MAX)).map(Index);
@@ -296,12 +294,7 @@ fn may_have_value(node: NodeView<'_>, key: &[u8], value: &[u8]) -> bool {
 }
 
 fn sets_value(payload: Payload<'_>, key: &[u8], value: &[u8]) -> bool {
-    match payload {
-        Payload::Command(bytes) => {
-            decode_command(bytes).is_ok_and(|command| command == Command::Set { key, value })
-        }
-        Payload::Noop => false,
-    }
+    decode_command(payload.as_bytes()).is_ok_and(|command| command == Command::Set { key, value })
 }
 
 /// Whether a monotonically increasing number has overshot its bound.

@@ -193,10 +193,6 @@ impl InitialState {
     }
 }
 
-fn majority(states: &[InitialState]) -> usize {
-    majority_of(states.len())
-}
-
 /// Checks each node's term against its log and its vote, and that a majority has reached the newest entry's term.
 fn check_terms(states: &[InitialState]) -> Result<(), String> {
     for InitialState { node, term, vote, log, .. } in states {
@@ -216,7 +212,7 @@ fn check_terms(states: &[InitialState]) -> Result<(), String> {
     }
     let highest_term = states.iter().map(|state| state.log.last_term()).max().unwrap_or(Term::ZERO);
     let servers_in_term = states.iter().filter(|state| state.term >= highest_term).count();
-    if servers_in_term < majority(states) {
+    if servers_in_term < majority_of(states.len()) {
         return Err(format!(
             "a log has an entry from term {highest_term}, which only {servers_in_term} of {} servers have reached: \
              no leader could have created it",
@@ -311,7 +307,7 @@ fn check_commits(states: &[InitialState]) -> Result<(), String> {
     };
     let copies =
         states.iter().filter(|state| state.has_entries_of(furthest, furthest.commit)).count();
-    if copies < majority(states) {
+    if copies < majority_of(states.len()) {
         return Err(format!(
             "{} has commit index {}, but only {copies} of {} servers have that entry",
             furthest.node,
@@ -337,7 +333,7 @@ fn check_electable(states: &[InitialState]) -> Result<(), String> {
             continue;
         }
         let votes = states.iter().filter(|voter| candidate.is_up_to_date_for(voter)).count();
-        if votes >= majority(states) {
+        if votes >= majority_of(states.len()) {
             return Err(format!(
                 "{} lacks some of the committed entries up to index {}, but could still win an election with these logs",
                 candidate.node, furthest.commit

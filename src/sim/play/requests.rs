@@ -2,7 +2,7 @@
 //!
 //! It is built from events alone, without reading logs or stores.
 
-use crate::raft::ids::{Index, NodeId, Term, Tick};
+use crate::raft::ids::{NodeId, Tick};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
 use crate::sim::cluster::action::Request;
@@ -67,7 +67,11 @@ impl RequestLog {
                     outcome: None,
                 }),
                 Fact::Node(Event::Appended { first, term, .. }) => {
-                    self.record_entry(event.cause, *first, *term);
+                    if let Cause::Request(request) = event.cause
+                        && let Some(record) = self.find_mut(request)
+                    {
+                        record.entry = Some(LogPosition { index: *first, term: *term });
+                    }
                 }
                 Fact::Answered { request, outcome } => {
                     self.last_answered = Some(*request);
@@ -99,15 +103,6 @@ impl RequestLog {
         records.push_back(record);
         if records.len() > self.capacity {
             records.pop_front();
-        }
-    }
-
-    fn record_entry(&mut self, cause: Cause, index: Index, term: Term) {
-        let Cause::Request(request) = cause else {
-            return;
-        };
-        if let Some(record) = self.find_mut(request) {
-            record.entry = Some(LogPosition { index, term });
         }
     }
 

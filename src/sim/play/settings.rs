@@ -168,11 +168,10 @@ fn peek_row(
 /// `WORD VALUE` for each setting that differs from its default.
 pub(super) fn non_default_settings(setup: &Setup) -> Vec<String> {
     let mut setup = setup.clone();
-    let mut default = Setup::default();
     let mut texts = Vec::new();
     for row in SETTINGS {
         let text = row.text(&mut setup);
-        if text != row.text(&mut default) {
+        if text != row.default_text() {
             texts.push(text);
         }
     }

@@ -6,7 +6,7 @@ use super::condition::{
     Bound, Comparison, Condition, ExpectedOutcome, FieldTest, MessageField, Operator, Same, Value,
     role_in_words,
 };
-use super::evaluate::{is_expected_outcome, outcome_text};
+use super::evaluate::outcome_text;
 use super::field::Field;
 use super::field_value::FieldValue;
 use super::log_literal::{EntryKind, LogLiteral};
@@ -329,7 +329,7 @@ fn describe_request(name: &Name, outcome: Option<&Outcome>, expected: &ExpectedO
     }
     let sentence = format!("the answer to {name} is {}", shortened(&outcome_text(outcome)));
     // If a `!=` failed, `expected` is the actual outcome, and "is ok, not ok" would make no sense.
-    if is_expected_outcome(outcome, expected) || *expected == ExpectedOutcome::Pending {
+    if *expected == ExpectedOutcome::of(outcome) || *expected == ExpectedOutcome::Pending {
         return sentence;
     }
     format!("{sentence}, not {}", shortened(&expected_text(expected)))

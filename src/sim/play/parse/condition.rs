@@ -130,11 +130,7 @@ fn read_negation(cursor: &mut Cursor<'_>) -> Result<Condition, ParseError> {
 }
 
 fn need_invariant(cursor: &mut Cursor<'_>) -> Result<Invariant, ParseError> {
-    cursor.add_expected(Expected::AnyOf(Vocabulary::INVARIANT));
-    let invariant =
-        cursor.peek_word().and_then(Invariant::named).ok_or_else(|| cursor.unexpected())?;
-    cursor.advance();
-    Ok(invariant)
+    cursor.need_word_of(Vocabulary::INVARIANT, Invariant::named)
 }
 
 fn read_field_tests(cursor: &mut Cursor<'_>, nodes: NodeSelector) -> Result<Condition, ParseError> {
@@ -188,23 +184,15 @@ fn take_filter_or_any(cursor: &mut Cursor<'_>) -> Result<MessageFilter, ParseErr
 
 fn read_message(cursor: &mut Cursor<'_>) -> Result<Condition, ParseError> {
     let filter = cursor.need_filter()?;
-    cursor.add_expected(Expected::AnyOf(Vocabulary::MESSAGE_FIELD));
-    let word = cursor.peek_word();
-    let Some(field) = MESSAGE_FIELDS.iter().find(|field| Some(field.word) == word) else {
-        return Err(cursor.unexpected());
-    };
-    cursor.advance();
+    let field_named = |word: &str| MESSAGE_FIELDS.iter().find(|field| field.word == word);
+    let field = cursor.need_word_of(Vocabulary::MESSAGE_FIELD, field_named)?;
     let comparison = fields::need_comparison(cursor, field.takes)?;
     Ok(Condition::Message(filter, field, comparison))
 }
 
 fn read_event(cursor: &mut Cursor<'_>) -> Result<Condition, ParseError> {
-    cursor.add_expected(Expected::AnyOf(Vocabulary::EVENT));
-    let word = cursor.peek_word();
-    let Some(row) = EVENTS.iter().find(|row| Some(row.word) == word) else {
-        return Err(cursor.unexpected());
-    };
-    cursor.advance();
+    let event_named = |word: &str| EVENTS.iter().find(|row| row.word == word);
+    let row = cursor.need_word_of(Vocabulary::EVENT, event_named)?;
     let node = cursor.take_node()?;
     cursor.add_expected(Expected::Described("a reason or outcome"));
     let detail = match cursor.peek_word() {

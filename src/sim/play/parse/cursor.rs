@@ -134,6 +134,18 @@ impl<'t> Cursor<'t> {
         self.take_choice(choices).ok_or_else(|| self.unexpected())
     }
 
+    /// Parses a word of this vocabulary, and returns the value that `look_up` finds for it.
+    pub(in crate::sim::play) fn need_word_of<T>(
+        &mut self,
+        vocabulary: Vocabulary,
+        look_up: impl FnOnce(&str) -> Option<T>,
+    ) -> Result<T, ParseError> {
+        self.add_expected(Expected::AnyOf(vocabulary));
+        let value = self.peek_word().and_then(look_up).ok_or_else(|| self.unexpected())?;
+        self.advance();
+        Ok(value)
+    }
+
     /// Takes a node if the word looks like one. It is an error if the cluster has no such node.
     pub fn take_node(&mut self) -> Result<Option<NodeId>, ParseError> {
         self.add_expected(Expected::AnyOf(Vocabulary::NODE));

@@ -17,11 +17,7 @@ pub(super) const VERBS: &[Verb] = &[
 ];
 
 fn read_reset(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
-    if cursor.take_word("counters") {
-        Ok(Instruction::ResetCounters)
-    } else {
-        Err(cursor.unexpected())
-    }
+    cursor.need_choice(&[("counters", Instruction::ResetCounters)])
 }
 
 fn write_reset(instruction: &Instruction) -> Option<String> {

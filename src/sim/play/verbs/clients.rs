@@ -109,7 +109,7 @@ const TARGET: Argument<RequestTarget> = Argument {
 };
 
 fn read_submit(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
-    let target = take_target(cursor)?.unwrap_or(RequestTarget::Leader);
+    let target = take_target(cursor)?;
     let request =
         if is_assignment(cursor) { need_assignment(cursor)? } else { need_request(cursor)? };
     let has_more_writes = matches!(request, Request::Set { .. }) && is_assignment(cursor);
@@ -206,7 +206,7 @@ const COUNT_OR_OFF: Argument<Option<u64>> = Argument {
 
 /// The node to ask; by default, the leader.
 const OPTIONAL_TARGET: Argument<RequestTarget> = Argument {
-    read: |cursor| take_target(cursor).map(|target| target.unwrap_or(RequestTarget::Leader)),
+    read: take_target,
     write: |target| match target {
         RequestTarget::Leader => String::new(),
         RequestTarget::Node(node) => spaced(node),
@@ -241,15 +241,15 @@ const KEY: Argument<Arc<[u8]>> = Argument {
     },
 };
 
-/// Takes the server to ask, if one is given. A word before `=` is always a key, even in `s1=5`.
-fn take_target(cursor: &mut Cursor<'_>) -> Result<Option<RequestTarget>, ParseError> {
-    if is_assignment(cursor) {
-        return Ok(None);
+/// Takes the server to ask, which defaults to the leader. A word before `=` is always a key, even in `s1=5`.
+fn take_target(cursor: &mut Cursor<'_>) -> Result<RequestTarget, ParseError> {
+    if !is_assignment(cursor) {
+        if let Some(node) = cursor.take_node()? {
+            return Ok(RequestTarget::Node(node));
+        }
+        cursor.take_word("leader");
     }
-    if let Some(node) = cursor.take_node()? {
-        return Ok(Some(RequestTarget::Node(node)));
-    }
-    if cursor.take_word("leader") { Ok(Some(RequestTarget::Leader)) } else { Ok(None) }
+    Ok(RequestTarget::Leader)
 }
 
 /// Whether the next tokens are `KEY=`.

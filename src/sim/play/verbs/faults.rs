@@ -208,9 +208,7 @@ fn read_crash(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
 }
 
 fn write_crash(instruction: &Instruction) -> Option<String> {
-    let Instruction::Act { action: Action::Node(nodes, action), .. } = instruction else {
-        return None;
-    };
+    let Action::Node(nodes, action) = instruction.action()? else { return None };
     let timing = match action {
         NodeAction::Crash => String::new(),
         NodeAction::CrashAt(ArmedCrash::AtSync) => " at sync".to_owned(),
@@ -311,9 +309,7 @@ fn read_sync(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
 }
 
 fn write_sync(instruction: &Instruction) -> Option<String> {
-    let Instruction::Act { action: Action::Node(nodes, action), .. } = instruction else {
-        return None;
-    };
+    let Action::Node(nodes, action) = instruction.action()? else { return None };
     let (keyword, _) = SYNC_CHOICES.iter().find(|(_, keyword_action)| keyword_action == action)?;
     Some((NODES.write)(nodes) + &spaced(keyword))
 }

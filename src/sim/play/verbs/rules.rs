@@ -7,7 +7,7 @@ use super::{Form, Syntax, Verb, instruction_text, verb, verb_named};
 use crate::raft::node::RuleName;
 use crate::sim::cluster::action::Action;
 use crate::sim::play::parse::cursor::Cursor;
-use crate::sim::play::parse::expected::{Expected, Vocabulary};
+use crate::sim::play::parse::expected::Vocabulary;
 use crate::sim::play::parse::header::HeaderDraft;
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::statement::{Half, Instruction};
@@ -45,13 +45,7 @@ fn read_break_in_header(
 }
 
 const RULE: Argument<RuleName> = Argument {
-    read: |cursor| {
-        cursor.add_expected(Expected::AnyOf(Vocabulary::RULE));
-        let rule =
-            cursor.peek_word().and_then(RuleName::named).ok_or_else(|| cursor.unexpected())?;
-        cursor.advance();
-        Ok(rule)
-    },
+    read: |cursor| cursor.need_word_of(Vocabulary::RULE, RuleName::named),
     write: |rule| spaced(rule),
 };
 

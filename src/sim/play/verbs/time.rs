@@ -67,8 +67,7 @@ fn read_tick(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
 }
 
 fn write_tick(instruction: &Instruction) -> Option<String> {
-    let Instruction::Act { action, .. } = instruction else { return None };
-    match action {
+    match instruction.action()? {
         Action::Tick(ticks) => Some(count_unless_one(*ticks)),
         Action::Node(nodes, NodeAction::Tick(ticks)) => {
             Some((NODES.write)(nodes) + &count_unless_one(*ticks))
