@@ -64,19 +64,19 @@ impl PointingText {
             }
             if pointers.len() < POINTERS_MAX
                 && pointer.servers.iter().all(|server| server.0 <= node_count)
-                && !pointer.is_in_row(before, after)
+                && !pointer.is_next_to_brackets(before, after)
             {
                 pointers.push(pointer);
             } else {
                 shows_group |= pointer.has_only_names();
             }
         }
-        let shows_all = has_spaced_list(text);
+        let keeps_all_brackets = has_spaced_list(text);
         let mut plain = String::new();
         let mut copied_to = 0;
         for pointer in &mut pointers {
-            let is_shown = shows_all || (shows_group && pointer.has_only_names());
-            let hidden_bytes = usize::from(!is_shown);
+            let keeps_brackets = keeps_all_brackets || (shows_group && pointer.has_only_names());
+            let hidden_bytes = usize::from(!keeps_brackets);
             plain.push_str(&text[copied_to..pointer.phrase.start - hidden_bytes]);
             copied_to = pointer.phrase.end + hidden_bytes;
             let phrase = &text[pointer.phrase.clone()];
@@ -130,7 +130,7 @@ impl Pointer {
 
     /// Whether the phrase is next to another bracketed one, as in `[s1] [s2]`. `before` and `after` are the surrounding
     /// text.
-    fn is_in_row(&self, before: &str, after: &str) -> bool {
+    fn is_next_to_brackets(&self, before: &str, after: &str) -> bool {
         // `[s1], [s2]` is a list of groups, but `[s1 leads], [s2 follows]` is two pointers.
         let separators: &[char] =
             if self.has_only_names() { &[' ', '|', '/', ','] } else { &[' ', '|'] };

@@ -28,7 +28,7 @@ const RESTART_TICKS_MAX: u64 = 10;
 /// The most bytes that a tear of random length keeps.
 const TEAR_BYTES_MAX: u64 = 199;
 /// The number of clients with sessions, whose commands carry serial numbers.
-const NUMBERING_CLIENTS: u64 = 3;
+const SESSION_CLIENTS: u64 = 3;
 /// The rates of faulty clocks, in thousandths.
 const CLOCK_RATES: [u64; 7] = [0, 100, 300, 700, 1500, 3000, 10_000];
 
@@ -355,7 +355,7 @@ impl Injector<'_> {
     /// Submits a client's next command, or retries its last one.
     fn submit_numbered_command(&mut self) {
         let recipient = self.draw_recipient();
-        let client = self.rng.range(1..=NUMBERING_CLIENTS);
+        let client = self.rng.range(1..=SESSION_CLIENTS);
         let is_new = one_in(2, self.rng);
         let key = self.draw_key();
         let request = match self.schedule.last_commands.get(&client) {

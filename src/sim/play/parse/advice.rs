@@ -61,9 +61,10 @@ fn follows_cut_solution(pieces: &[Piece<'_>], index: usize) -> bool {
 /// The author then probably forgot the `|` that continues the line.
 fn has_detached_answers(pieces: &[Piece<'_>], index: usize) -> bool {
     let statement = statement_at(pieces, index);
-    let has_none = !pieces[statement.start].text.contains('|');
+    let has_no_choices = !pieces[statement.start].text.contains('|');
     let is_answer = |piece: &Piece<'_>| {
-        piece.text.starts_with(['|', '"', '*', '-']) || (has_none && piece.likely_verb().is_none())
+        piece.text.starts_with(['|', '"', '*', '-'])
+            || (has_no_choices && piece.likely_verb().is_none())
     };
     pieces[statement.start].verb().is_some_and(|verb| verb.word == "ask")
         && pieces.get(statement.end).is_some_and(is_answer)
@@ -85,6 +86,6 @@ fn intended_write(piece: &Piece<'_>, error: SourcePosition) -> Option<String> {
     }
     let value = value.trim_start_matches([' ', '\t', '=']).trim_matches('"');
     let write = format!("{}={}", value_text(key.as_bytes()), value_text(value.as_bytes()));
-    let can_be_quoted = !write.contains('\\') && printable_word(&write) == write;
-    Some(if can_be_quoted { write } else { "KEY=VALUE".to_owned() })
+    let is_printable = !write.contains('\\') && printable_word(&write) == write;
+    Some(if is_printable { write } else { "KEY=VALUE".to_owned() })
 }

@@ -43,7 +43,7 @@ pub(super) fn pieces(text: &str) -> Vec<Piece<'_>> {
         line_end += rest.len();
         let mut column = 1;
         loop {
-            let (len, ends_in_string) = measure(rest);
+            let (len, ends_in_string) = scan_first_piece(rest);
             let padded = &rest[..len];
             let text = padded.trim_matches(BLANKS);
             if !text.is_empty() {
@@ -64,7 +64,7 @@ pub(super) fn pieces(text: &str) -> Vec<Piece<'_>> {
 const BLANKS: [char; 4] = [' ', '\t', '\r', '\n'];
 
 /// The length of a line's first piece, and whether it ends within a string.
-fn measure(line: &str) -> (usize, bool) {
+fn scan_first_piece(line: &str) -> (usize, bool) {
     let mut is_in_string = false;
     let mut chars = line.char_indices();
     while let Some((offset, c)) = chars.next() {

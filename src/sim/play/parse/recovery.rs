@@ -39,7 +39,7 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
     let pieces = pieces(&normalized);
     let rounds = if looks_like_play(&pieces) { ROUNDS_MAX } else { 1 };
     let mut is_removed = vec![false; pieces.len()];
-    let mut doubts = Doubts::default();
+    let mut effects = RemovalEffects::default();
     let mut errors = Vec::new();
     let mut bytes_read = 0;
     let mut result = parse_normalized(&normalized, &Setup::default(), &mut bytes_read);
@@ -55,12 +55,12 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
         result = parse_normalized(&rest, &Setup::default(), &mut bytes_read);
         // If the error survives the removal, it is a missing `end`: every other error belongs to a statement.
         if result.as_ref().is_err_and(|next| *next == error) {
-            if !doubts.verbs.contains("end") {
+            if !effects.verbs.contains("end") {
                 errors.push(error);
             }
             break;
         }
-        if !doubts.explain(&error, &pieces[index])
+        if !effects.could_cause(&error, &pieces[index])
             || is_malformed_question(&pieces[statement.clone()])
         {
             errors.push(error);
@@ -72,7 +72,7 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
             .iter()
             .zip(&is_removed)
             .all(|(piece, is_removed)| *is_removed || piece.verb().is_some_and(Verb::is_header));
-        doubts.add(&pieces[statement.start], is_in_header);
+        effects.add(&pieces[statement.start], is_in_header);
     }
     if let [_, later @ ..] = &mut errors[..] {
         later.sort_by_key(|error| error.place);
@@ -127,7 +127,7 @@ fn blank_out(text: &str, pieces: &[Piece<'_>], is_removed: &[bool]) -> String {
 
 /// Tracks what the removed statements may have defined, so that follow-on errors can be suppressed.
 #[derive(Default)]
-struct Doubts {
+struct RemovalEffects {
     /// The verbs whose statements may now be out of place.
     verbs: BTreeSet<&'static str>,
     /// The request and mark names that may now be undefined, each reduced to its [`stem`].
@@ -138,7 +138,7 @@ struct Doubts {
     settings: bool,
 }
 
-impl Doubts {
+impl RemovalEffects {
     fn add(&mut self, removed: &Piece<'_>, is_in_header: bool) {
         let verb = removed.likely_verb();
         let may_be = |verbs: &[&str]| verb.is_none_or(|verb| verbs.contains(&verb));
@@ -167,7 +167,7 @@ impl Doubts {
     }
 
     /// Whether a removed statement could be the cause of this error in `piece`.
-    fn explain(&self, error: &ParseError, piece: &Piece<'_>) -> bool {
+    fn could_cause(&self, error: &ParseError, piece: &Piece<'_>) -> bool {
         let word = piece.word_at(error.place);
         let verb = piece.verb().map_or("", |verb| verb.word);
         if error.place == piece.position {
