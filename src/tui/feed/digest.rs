@@ -1,7 +1,7 @@
-//! What the unfiltered Why pane leaves out of the [rows](super::rows) of the feed.
+//! Removes routine [rows](super::rows) from the Why pane when it has no filter.
 //!
-//! A routine row stays only while it is the newest one, so that a step always shows something. A series of
-//! rejections is shown once, at its newest one.
+//! A routine row is kept only while it is the newest row, so that every step shows something. A series of rejections is
+//! shown as one row, at the position of the newest rejection.
 
 use super::disk_write::DiskWrite;
 use super::recurrence::Extension;
@@ -12,8 +12,10 @@ use crate::session::Feed;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{EventId, Fact};
 
-/// Condenses the rows, whose last event is at the position `newest`. The row of `pinned` stays even if it is routine, and so
-/// do the first skips, which explain why there are fewer rejections than by Figure 2.
+/// Removes routine rows and merges identical rejections. `newest` is the feed position of the last event shown.
+///
+/// Two kinds of routine row are kept: the row of `pinned`, and the first rows in which `nextIndex` goes back by more
+/// than one. The latter explain why there are fewer rejections than Figure 2 would give.
 pub(super) fn condense(
     rows: &mut Vec<FeedRow>,
     feed: &Feed,
@@ -56,8 +58,8 @@ pub(super) fn condense(
     put_rejection_last(rows, events, pinned);
 }
 
-/// Moves a server's rejection below the requests that it leaves unanswered in the same tick. The rejection is what a
-/// repair is about, although it is decided first.
+/// Moves a server's rejection of an append below the rows of the client requests that it abandons in the same tick. The
+/// rejection happens first, but matters more to a user who is watching a log repair.
 fn put_rejection_last(rows: &mut [FeedRow], events: &FeedEvents<'_>, pinned: Option<EventId>) {
     for line in 1..rows.len() {
         if let Some(unanswered) = movable_event(&rows[line], events, pinned)
@@ -98,7 +100,7 @@ pub(crate) fn has_event(row: &FeedRow, feed: &Feed, id: EventId) -> bool {
     positions.any(|position| feed.get(position).is_some_and(|event| event.id == id))
 }
 
-/// Whether an event is bookkeeping, or a state that passes by itself.
+/// Whether an event is bookkeeping, or reports a temporary state such as a commit that waits for a majority.
 pub(crate) fn is_routine(event: &ClusterEvent) -> bool {
     event.off.is_none()
         && matches!(
@@ -115,7 +117,7 @@ pub(crate) fn is_routine(event: &ClusterEvent) -> bool {
         )
 }
 
-/// Whether an event is one with which a play arranges what happens next. The reader needs only what then happens.
+/// Whether an event only sets up a play's next scene, for example by holding messages or fixing a timeout.
 pub(super) fn is_staging(event: &ClusterEvent) -> bool {
     matches!(
         event.fact,

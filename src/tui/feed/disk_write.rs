@@ -1,4 +1,4 @@
-//! What a write to disk is about. Its event has only a number, so the content is read from the step that caused it.
+//! Works out what a disk write contains. The write's event does not say, so the preceding events of its step are read.
 
 use super::rows::are_in_same_step;
 use crate::raft::ids::Tick;
@@ -16,7 +16,7 @@ const SAME_WRITE_EVENTS_MAX: usize = 128;
 pub(crate) struct DiskWrite {
     /// `#4-5`, `its vote`, `term 3`.
     pub(crate) content: String,
-    /// The reply to a message waits for it.
+    /// Whether the server must finish this write before it replies to a message.
     pub(crate) delays_reply: bool,
     pub(crate) due: Tick,
 }

@@ -1,4 +1,5 @@
-//! The session's events as the rows of the Why pane: which are shown, and which share a row. Nothing here draws.
+//! Turns the session's events into the rows of the Why pane: decides which are shown, and which share a row. Nothing
+//! here draws.
 //!
 //! Begin with [`rows`]. [`filter`] and [`digest`] decide what is left out. The other files each read one kind of fact from
 //! the events. A row's sentence is in [`step_words`](crate::tui::context::step_words).

@@ -1,12 +1,12 @@
-//! Events that Why words differently because of what came before them: a server's answer to a retry, and the first use of
-//! something that Figure 2 does not have.
+//! Detects events whose wording in the Why pane depends on earlier events: a repeated answer to a retried request, and
+//! the first use of a feature that Figure 2 of the Raft paper lacks.
 
 use crate::raft::node::Event;
 use crate::raft::node::event::VoteIgnoreReason;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 
-/// The most events that are searched for the one that is repeated.
+/// How many earlier events [`is_repeat`] searches.
 const SEARCHED_MAX: usize = 64;
 
 /// Whether an event only repeats an earlier one, because a request was retried while its reply was slow or lost.
@@ -37,7 +37,7 @@ pub(crate) fn is_repeat<'a>(
         })
 }
 
-/// Something that the paper adds to Figure 2. Its first use cites its section.
+/// A feature that the paper describes outside Figure 2. The Why pane cites its section the first time it is used.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Extension {
     Noop,
@@ -61,7 +61,7 @@ impl Extension {
         oldest_first.find(|event| Self::of(event) == Some(self))
     }
 
-    /// What follows the sentence of its first use.
+    /// Returns the text to append to the sentence that reports the first use.
     pub(crate) fn citation(self) -> &'static str {
         match self {
             Self::Noop => "(§8)",

@@ -10,9 +10,9 @@ use crate::sim::cluster::event::{Fact, Outcome, Refusal};
 use crate::sim::explain::explain_as;
 
 pub(crate) struct ShortReason {
-    /// What follows the colon: `it has no #5`.
+    /// The text after the colon, such as `it has no #5`.
     pub(crate) text: String,
-    /// The event's full reason has no fact that this one lacks.
+    /// Whether `text` has every fact of the event's full reason.
     pub(crate) is_complete: bool,
     /// The rest of the full reason, if that begins with `text`.
     pub(crate) evidence: Option<String>,

@@ -1,4 +1,4 @@
-//! Series of rejections in the feed. The Why pane has one row for each, which counts them.
+//! Groups a follower's rejections of appends into series. The Why pane shows each series as one row, with a count.
 
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
@@ -13,7 +13,7 @@ use std::collections::BTreeSet;
 pub(super) struct RejectionSeries {
     follower: Option<NodeId>,
     leader: NodeId,
-    /// They are rejected for their term, not by the consistency check.
+    /// Whether the appends are rejected for a stale term, and not by the consistency check.
     is_stale: bool,
 }
 
@@ -43,7 +43,7 @@ impl RejectionSeries {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) struct RejectionCount {
     pub(crate) total: usize,
-    /// How many of them failed the consistency check at an index at which it had already failed.
+    /// The number of rejections at an index that had already failed the consistency check.
     pub(crate) repeats: usize,
 }
 

@@ -1,4 +1,4 @@
-//! Names requests by their content instead of their number, for Why and for its filter.
+//! Names requests by their content instead of their number, for the Why pane and its filter.
 
 use crate::raft::node::event::words::{Sentence, Wording};
 use crate::raft::node::{ChangeKind, MemberChange};

@@ -27,8 +27,8 @@ const RECENT_EVENTS_MIN: usize = 1000;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FeedRow {
-    /// Feed position of the row's oldest event, or of the newest in a series of rejections. `None` for the event of a
-    /// cause walk that is not in the feed.
+    /// Feed position of the row's oldest event, or of the newest in a series of rejections. `None` if the user followed
+    /// a chain of causes to an event that is not in the feed.
     pub place: Option<usize>,
     /// The number of events in the step, starting at `place`.
     pub events: usize,
@@ -36,9 +36,9 @@ pub struct FeedRow {
     pub others: Vec<usize>,
     /// Feed position of the row's newest event.
     pub newest: usize,
-    /// The number of similar events folded into the row. It holds for each of the row's servers or receivers.
+    /// The number of similar events folded into the row, per server or receiver.
     pub count: usize,
-    /// Set on the extra row, below the event's own, that reports that the event violated this invariant.
+    /// If set, the row reports that its event violated this invariant. The event also has an ordinary row, just above.
     pub alarm: Option<Invariant>,
 }
 
@@ -78,7 +78,8 @@ pub(crate) fn newest_rows(simulation: &Simulation, count: usize) -> Option<Vec<F
     let mut has_folds = false;
     for (age, event) in feed.newest_first().enumerate() {
         has_folds |= fold_key(event).is_some();
-        // Starting inside a fold would change its count. An election closes all folds.
+        // A fold is a row that counts repeats, so starting inside one would give a wrong count. No fold spans the start
+        // of an election.
         let is_campaign = matches!(event.fact, Fact::Node(Event::Campaign { .. }));
         if age >= RECENT_EVENTS_MIN && (!has_folds || is_campaign) {
             let rows = rows_from(feed.len() - 1 - age, simulation, &FeedFilter::Off, None, None);
@@ -143,7 +144,8 @@ fn rows_from(
                 builder.add_rejection(position, event);
             }
             Some(FoldKey::Lost { from, mut to, kind, why }) => {
-                // A broadcast folds only into one that was lost to the same receivers, so that one count is true of each.
+                // Fold lost broadcasts only if they have the same receivers, so that the row's count is right for every
+                // receiver.
                 let mut others = Vec::new();
                 while let Some(&(next_position, next)) = shown.peek()
                     && let Some(receiver) = receiver_of_same_loss(event, next)
@@ -204,7 +206,7 @@ impl<'a> FeedEvents<'a> {
             && row.place.iter().chain(&row.others).all(repeats)
     }
 
-    /// The first use of an extension, and those that directly follow it.
+    /// Returns the first run of consecutive events that use `extension`.
     pub(super) fn first_uses(&self, extension: Extension) -> Vec<EventId> {
         let is_use = |event: &ClusterEvent| Extension::of(event) == Some(extension);
         let from_first = self.events.iter().skip_while(|event| !is_use(event));
@@ -435,7 +437,7 @@ fn starts_row(event: &ClusterEvent) -> bool {
     matches!(event.fact, Fact::Node(Event::Campaign { .. })) || leaves_client(event)
 }
 
-/// Whether nothing may follow the event in its row. The sentences of a win and of a rejection fill their line.
+/// Whether the event must be the last in its row. An election win or a rejection needs the whole line.
 fn ends_row(event: &ClusterEvent) -> bool {
     is_rejection(event)
         || matches!(event.fact, Fact::Node(Event::Leader { .. }))
@@ -462,7 +464,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &FeedEvents<'_>) {
     let Some((last, earlier_rows)) = rows.split_last_mut() else { return };
     let Some(position) = last.place else { return };
     let Some(first_event) = last.step_events(feed).next() else { return };
-    // A row that counts repeats keeps its line, and is about one server.
+    // A row that can count repeats is never merged: `RowBuilder` holds its index, and its count is for one server.
     if !last.is_single() || !can_share_row(first_event) || fold_key(first_event).is_some() {
         return;
     }
@@ -519,7 +521,7 @@ fn is_same_decision(a: &ClusterEvent, b: &ClusterEvent) -> bool {
             let are_own_votes = Some(*from) == a.node && Some(*from_b) == b.node;
             are_own_votes && term == term_b && votes.len() == 1 && votes_b.len() == 1
         }
-        // A leader's reason is not that of its followers.
+        // The leader refuses because it leads, and followers because they hear from it, so the leader gets its own row.
         (
             Event::RequestIgnored { heard, .. }
             | Event::PrevoteDenied { why: PrevoteDenial::HearsLeader(heard), .. },

@@ -21,12 +21,12 @@ const DELETE_VERBS: &str = "delete del rm remove unset";
 const READ_VERBS: &str = "get read";
 /// Words that may stand before a command.
 const PROGRAMS: &str = "submit redis-cli etcdctl";
-/// Common commands of Redis, etcd, SQL and shells, which must not be taken for keys.
+/// Common commands of Redis, etcd, SQL and shells, which must not be mistaken for keys.
 const UNSUPPORTED_VERBS: &str = "append auth cas cat clear config copy dbsize dec decr decrby decrement dump echo erase \
     exec exists expire fetch flushall flushdb getdel getset hdel help hget hgetall hkeys hset inc incr incrby increment \
     info insert keys lease list llen lookup lpop lpush lrange ls member mget mset multi persist ping print publish query rename \
     rpop rpush sadd scan select setex setnx show smembers strlen subscribe ttl txn type unlink update watch zadd zrange";
-/// What to type instead of some of them.
+/// Unsupported commands, each with the input to suggest instead.
 const ALTERNATIVES: [(&str, &str); 3] = [
     ("keys scan ls list dump dbsize", "get KEY; outside this prompt, K shows all keys"),
     ("mset", "a=1 b=2"),
@@ -80,7 +80,8 @@ pub(crate) fn cluster_verb(line: &str) -> Option<&'static str> {
     (verb.acts() && !is_explicit(line)).then_some(verb.word)
 }
 
-/// The text after one of these verbs. In `delete = 5`, the word is a key instead.
+/// Strips one of the space-separated `verbs` from the start of a line. Returns `None` for a line like `delete = 5`,
+/// where the word is a key.
 fn strip_verb<'a>(line: &'a str, verbs: &str) -> Option<&'a str> {
     let (word, rest) = first_word(line);
     (is_one_of(word, verbs) && !rest.starts_with('=')).then_some(rest)
@@ -97,9 +98,9 @@ fn is_pair(text: &str) -> bool {
     split_key(text).is_some_and(|(_, rest)| rest.starts_with('='))
 }
 
-/// Splits a line into several commands, if every part is one.
+/// Splits a line at semicolons, commas or spaces, but only if every part is a command.
 fn split_commands(line: &str) -> Vec<&str> {
-    // The value of `dn=cn=bob,dc=org` or of a URL has pairs of its own.
+    // Keep `dn=cn=bob,dc=org` or a URL whole: its further `=` signs belong to the value.
     let is_one_word = !line.contains(char::is_whitespace);
     if is_one_word && line.split([',', ';']).any(|part| part.matches('=').count() > 1) {
         return vec![line];
@@ -274,7 +275,8 @@ fn is_other_verb(line: &str) -> bool {
     is_one_of(first_word(line).0, UNSUPPORTED_VERBS) || cluster_verb(line).is_some()
 }
 
-/// The write that is meant if words of its value look like syntax of another program. `None` if it has no such words.
+/// Strips other programs' syntax from a value, such as Redis's `EX 60` or the `to` of `set x to 5`, and returns the
+/// write to suggest. Returns `None` if there is nothing to strip.
 fn without_options(key: &str, value: &str) -> Option<String> {
     let all_words = split_unquoted(value, " ");
     let is_server =
@@ -347,7 +349,8 @@ fn misspelled_verb(word: &str, has_value: bool) -> Option<&'static str> {
     if has_value {
         return nearest(&word, SET_VERBS.split(' '));
     }
-    // Many keys, such as `pet`, are one letter away from `get`. A slip usually swaps, repeats or omits a letter.
+    // Many real keys, such as `pet`, are one edit away from `get`. A typo usually swaps, repeats or omits a letter, so
+    // accept only words made of the verb's own letters.
     nearest(&word, ["get", "del", "delete"])
         .filter(|verb| word.chars().all(|letter| verb.contains(letter)))
 }

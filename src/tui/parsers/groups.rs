@@ -1,7 +1,8 @@
 //! Groups of servers for a partition, such as `12|345`, `1,2 3,4,5` or `{s1, s2}`.
 //!
-//! The text is a list of servers with a [`Gap`] between each two, and the widest gaps separate the groups. If all gaps are
-//! alike, the text names one group. The servers that are not named form a group of their own.
+//! The text is a list of servers with a [`Gap`] between neighbours, and the widest gaps separate the groups. If all
+//! gaps are alike and narrower than a dash, the text names one group. The servers that are not named form a group of
+//! their own.
 
 use super::{first_word, is_one_of};
 use crate::raft::ids::{NodeId, NodeSet};
@@ -55,7 +56,7 @@ pub(crate) fn parse(
         .map(|group| group.iter().map(|(_, server)| *server).collect())
         .collect();
     let names_all = servers.len() as u64 == cluster_size;
-    // The other gaps also occur within a group, as in `1, 2 and 3`.
+    // Any other separator is ambiguous: `1, 2 and 3` could be one group.
     let is_clear = matches!(separator, None | Some(Gap::Space | Gap::Bar));
     match groups.len() {
         0 => Err(format!("name the servers of each group, such as {example}")),
@@ -72,7 +73,7 @@ pub(crate) fn example(cluster_size: u64) -> String {
     format!("{first}|{second}")
 }
 
-/// The groups, followed by one of the servers that they leave out, if there are any.
+/// Returns the groups as sets, plus one more set for any servers that are in no group.
 pub(crate) fn with_remainder(groups: &[Vec<NodeId>], cluster_size: u64) -> Vec<NodeSet> {
     let mut sets: Vec<NodeSet> =
         groups.iter().map(|group| group.iter().copied().collect()).collect();
@@ -102,7 +103,7 @@ fn read_servers(
             && let [last] = end_numbers[..]
             && first < last
         {
-            // One server too many is enough for the error below.
+            // Cap the range just past the last server, which is enough to trigger the error below.
             numbers.extend(first + 1..=last.min(cluster_size.saturating_add(1)));
             rest = after_range;
         }

@@ -25,7 +25,7 @@ pub(crate) fn unquote(typed: &str) -> String {
     }
 }
 
-/// Splits off the quoted text at the start. Its closing quote comes last, or before a separator, an escape or an extension.
+/// Splits off the quoted text at the start. A quote closes it only at the end of `text`, or before `/`, `\` or `.`.
 fn split_quoted(text: &str) -> Option<(&str, &str)> {
     let quote = text.chars().next().filter(|first| matches!(first, '"' | '\''))?;
     let text = &text[1..];
@@ -43,7 +43,7 @@ pub(crate) fn expand_home(path: &str, home: Option<&str>) -> String {
     }
 }
 
-/// Whether Windows takes this file for a device, as it does `con.play`. Neither the folder nor the extensions matter.
+/// Whether Windows treats this path as a device, like `con.play`. Neither the folder nor the extensions matter.
 pub(crate) fn is_windows_device(path: &str) -> bool {
     let name = path.rsplit(is_separator).next().unwrap_or_default();
     let stem = name.split('.').next().unwrap_or_default().trim_end().to_ascii_lowercase();

@@ -56,7 +56,8 @@ impl Bounds {
         (x.max(self.min.0).min(self.max.0), y.max(self.min.1).min(self.max.1))
     }
 
-    /// The fractions of a line at which it enters and leaves the rectangle. `None` if it passes by.
+    /// Returns where a line segment enters and leaves the rectangle, as fractions of its length, or `None` if it
+    /// misses.
     pub(crate) fn clip(self, (from, to): (Point, Point)) -> Option<(f64, f64)> {
         // A line that is parallel to an axis gives infinite fractions for it, which have the right signs.
         let between = |min: f64, max: f64, from: f64, to: f64| {

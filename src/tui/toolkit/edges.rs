@@ -7,7 +7,7 @@ use ratatui::layout::Rect;
 
 /// Draws a line in the column to the left of each pane that does not begin at the window's edge.
 ///
-/// The panes must have been drawn, because some have further headings inside, which the line joins too.
+/// Call this after drawing the panes. Some panes contain further headings, which are found by reading the buffer.
 pub(crate) fn draw(panes: &[Rect], theme: &Theme, buffer: &mut Buffer) {
     let [rule, _] = theme.signs.rules;
     for pane in panes.iter().filter(|pane| pane.x > 0 && !pane.is_empty()) {
@@ -42,7 +42,7 @@ fn is_heading(pane: Rect, y: u16, theme: &Theme, buffer: &Buffer) -> bool {
     y == pane.y || (is_rule(pane.x) && is_rule(pane.right().saturating_sub(1)))
 }
 
-/// The symbol for a line that goes down, and in the given directions.
+/// Returns the box-drawing character with a downward arm, plus the given arms.
 fn junction(up: bool, left: bool, right: bool, theme: &Theme) -> char {
     match (up, left, right) {
         (_, false, false) => theme.signs.upright,
@@ -55,7 +55,7 @@ fn junction(up: bool, left: bool, right: bool, theme: &Theme) -> char {
     }
 }
 
-/// The symbol with which a line begins in the middle of a heading.
+/// Returns `┬` or its ASCII fallback, for a vertical line that starts in the middle of a heading.
 pub(crate) fn top_junction(theme: &Theme) -> char {
     junction(false, true, true, theme)
 }

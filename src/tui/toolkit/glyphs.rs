@@ -1,4 +1,4 @@
-//! Splits escaped text into glyphs, which a terminal draws as one: single characters, and emoji made of several.
+//! Splits escaped text into glyphs. A glyph is a single character, or an emoji sequence that a terminal draws as one.
 
 use unicode_segmentation::UnicodeSegmentation;
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
@@ -20,11 +20,11 @@ pub(crate) fn glyphs(mut text: &str) -> impl Iterator<Item = (&str, usize)> {
     })
 }
 
-/// The emoji of several characters that a text begins with.
+/// Returns the multi-character emoji at the start of `text`, if there is one.
 pub(super) fn emoji_sequence(text: &str) -> Option<&str> {
     // Segmenting is slow, and the second character rules out nearly all text.
     let may_be_emoji = match text.chars().nth(1)? {
-        // The same joiner is used in words.
+        // Some scripts use the zero-width joiner between letters too. Their letters lie below U+2000.
         '\u{200d}' => text.starts_with(|first| first > '\u{2000}'),
         // The emoji selector, the letters of flags, skin tones, and tags.
         second => matches!(

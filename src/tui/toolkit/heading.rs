@@ -18,7 +18,7 @@ pub struct Heading {
     pub says: Line<'static>,
     /// The counter at the right end of the heading, such as `3 in flight`.
     pub counts: Line<'static>,
-    /// The position in a story and its length, which turn the line into a progress bar.
+    /// Progress as `(position, length)`. If set, the heading's line is drawn as a progress bar.
     pub progress: Option<(usize, usize)>,
 }
 

@@ -58,7 +58,7 @@ const ONE_TICK: u64 = 1_000_000_000;
 pub struct TickPacer {
     /// When `credit` was last brought up to date.
     updated_at: u64,
-    /// The elapsed part of the next tick, of which [`ONE_TICK`] is the whole.
+    /// Progress towards the next tick, which is due when this reaches [`ONE_TICK`].
     credit: u64,
 }
 
@@ -168,8 +168,8 @@ impl FrameLimiter {
     }
 }
 
-/// How long a question or task must be visible before a key applies to it, in microseconds. This is about the initial delay
-/// of key repeat; later repeats come within [`HELD_MAX`].
+/// How long a question or task must be visible before it accepts a key, in microseconds, so that a held key does not
+/// answer it. This is about the initial delay of key repeat; later repeats come within [`HELD_MAX`].
 pub const SEEN_MIN: u64 = 700_000;
 
 /// The same key within this many microseconds counts as held down.

@@ -121,7 +121,7 @@ impl<'b> Pen<'b> {
         self
     }
 
-    /// Resets the next columns without advancing, so that what is written next takes over none of their style.
+    /// Resets the next columns without advancing, so that text written there does not inherit their style.
     pub(crate) fn clear_ahead(&mut self, columns: u16) -> &mut Self {
         let end = (self.cursor + usize::from(columns)).min(self.end);
         self.cells[self.cursor..end].iter_mut().for_each(Cell::reset);
@@ -252,8 +252,8 @@ pub(crate) fn fitting_len(text: &str, width: u16) -> usize {
     text.len()
 }
 
-/// The first `len` bytes of a text, or fewer if they end inside a number such as `120`, `1.5` or `4-11`: its beginning would
-/// read as a different one. A run of digits that is too long for a number is cut like a word.
+/// Truncates `text` to `len` bytes. If that would split a number such as `120`, `1.5` or `4-11`, drops the whole
+/// number, so that `120` is never shown as `12`. A run of digits that is too long for a number is cut like a word.
 pub(crate) fn cut_outside_numbers(text: &str, len: usize) -> &str {
     const JOINERS: [char; 3] = ['.', '-', '/'];
     let is_digit = |character: char| character.is_ascii_digit();

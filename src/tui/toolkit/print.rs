@@ -109,8 +109,10 @@ pub fn write_changes(old: &Buffer, new: &Buffer, out: &mut String) {
     }
 }
 
-/// Appends an emoji of several characters at the cursor. A terminal that does not know it draws the characters one by one,
-/// so it may leave the second cell as it was, or wrap into the next row. Returns whether it may wrap.
+/// Appends a multi-character emoji at the cursor, and returns whether it may wrap into the next row.
+///
+/// A terminal that does not know the emoji draws its characters one by one, in fewer or more than two cells. Both cells
+/// are therefore blanked first.
 fn write_emoji_sequence(
     emoji: &str,
     (row, column): (usize, usize),

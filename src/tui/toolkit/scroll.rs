@@ -19,7 +19,7 @@ impl Motion {
         matches!(self, Self::Left | Self::Right)
     }
 
-    /// The motion in a list whose pages stand side by side.
+    /// Maps left and right to a page up and down, for a list that shows its pages as columns.
     pub(crate) fn in_columns(self) -> Self {
         match self {
             Self::Left => Self::PageUp,

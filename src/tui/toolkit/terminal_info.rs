@@ -93,9 +93,12 @@ impl TerminalInfo {
         Some(matches!(background, 7 | 9..=15))
     }
 
-    /// Whether to query the background colour: the terminal has 256 colours, the palette depends on the background, and the
-    /// reply will come in time. A query of the device attributes follows, whose reply marks the end. GNU screen answers
-    /// that at once, while the outer terminal reports its background later, and a shell could mistake that for typed keys.
+    /// Whether to query the terminal's background colour: it has 256 colours, and the palette depends on the
+    /// background.
+    ///
+    /// GNU screen is never queried. We detect the end of the replies by asking for the device attributes last, but
+    /// screen answers that query before the outer terminal reports its colour. The late report could reach the shell as
+    /// typed keys.
     pub fn asks_for_background(&self, choice: ColorChoice, theme: Option<Palette>) -> bool {
         let is_in_gnu_screen = is_set(self.sty.as_deref())
             || self.term.as_deref().is_some_and(|term| term.starts_with("screen."));

@@ -234,7 +234,7 @@ impl Theme {
         };
         let mut drawn = String::new();
         for character in text.chars() {
-            // After a term, a check mark is that of an entry.
+            // A check mark after a digit, as in `3✓`, marks a committed entry.
             let marks_entry =
                 character == '✓' && drawn.ends_with(|last: char| last.is_ascii_digit());
             drawn.push(if marks_entry { self.committed_sign() } else { translate(character) });
@@ -252,7 +252,8 @@ impl Theme {
         matches!(self.palette, Palette::Never | Palette::Sixteen) || self.is_ascii()
     }
 
-    /// The theme for text on [`Self::card`]. That fill makes the background known, even if the terminal's is not.
+    /// Returns the theme for text on a [`Self::card`] background. If the terminal's background is unknown, cards are
+    /// dark.
     pub(crate) fn on_fill(&self) -> Self {
         let palette = if self.palette == Palette::Any { Palette::Dark } else { self.palette };
         Self { palette, ..*self }
@@ -375,8 +376,8 @@ impl Theme {
         Style::new().fg(Color::Indexed(of_term(colors, term)))
     }
 
-    /// For a running election timer. In term 0 it is grey: weaker than the one that runs out first, and stronger than a
-    /// stopped one.
+    /// For a running election timer. In term 0 it is grey: dimmer than the timer that runs out first, and brighter than
+    /// a stopped timer.
     pub(crate) fn timer(&self, term: Term) -> Style {
         if term == Term::ZERO {
             self.foreground(246, 241, self.line(term))

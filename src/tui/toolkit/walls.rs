@@ -9,7 +9,7 @@ use super::dots::{Bounds, Point, along, distance};
 const HUB_POSITIONS: [f64; 6] = [0.0, 0.2, 0.4, 0.6, 0.8, 1.0];
 /// The dots by which a wall must miss a card. A closer one would share the card's cells, and be hidden.
 const CLEARANCE: f64 = 0.6;
-/// A wall bends if that keeps more than this many of its dots off the cards.
+/// The penalty for bending a wall. A wall's other cost is the length, in dots, over which it overlaps cards.
 const BEND_COST: f64 = 0.5;
 /// The length of a wall in dots, which is enough to reach the edge of any screen.
 const WALL_LENGTH: f64 = 2000.0;
@@ -84,14 +84,14 @@ impl Walls {
         self.0.iter().flat_map(|wall| wall.legs())
     }
 
-    /// The fraction of a straight line after which it meets a wall, if it does.
+    /// Returns where a line segment first meets a wall, as a fraction of its length.
     pub(crate) fn hit(&self, line: (Point, Point)) -> Option<f64> {
         self.lines().filter_map(|wall| intersection(line, wall)).min_by(f64::total_cmp)
     }
 }
 
-/// The wall from the hub through the gap between two neighbours, with its cost. Between wide cards, it has to turn and
-/// follow the gap.
+/// Returns the cheapest wall from the hub through the gap between two neighbouring cards, and its cost. Between wide
+/// cards, the wall bends to run along the gap.
 fn best_wall(hub: Point, gap: (Bounds, Bounds), centre: Point, cards: &[Bounds]) -> (f64, Route) {
     let [middle, inner_end] = crossings(gap, centre);
     let wall = |crossing: Point, (x, y): Point, bend_cost: f64| {
@@ -158,7 +158,7 @@ fn side((from, to): (Point, Point), point: Point) -> f64 {
 /// The fraction of `line` after which it crosses `other`, if it does.
 fn intersection(line: (Point, Point), other: (Point, Point)) -> Option<f64> {
     let (before, after) = (side(other, line.0), side(other, line.1));
-    // A line that ends on the other counts, so that no route can cross a wall at its own bend.
+    // Touching counts as crossing. Otherwise a route whose bend lies exactly on a wall could pass through it.
     let reaches = before * after <= 0.0 && (before - after).abs() > f64::EPSILON;
     let crosses = reaches && side(line, other.0) * side(line, other.1) <= 0.0;
     crosses.then(|| before / (before - after))

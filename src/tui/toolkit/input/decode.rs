@@ -39,7 +39,7 @@ const CAN: u8 = 0x18;
 const SUB: u8 = 0x1a;
 const ESC: u8 = 0x1b;
 const DEL: u8 = 0x7f;
-/// The range of the first byte of a UTF-8 character that has several.
+/// The range of lead bytes of multi-byte UTF-8 characters.
 const UTF8_LEAD_MIN: u8 = 0xc2;
 const UTF8_LEAD_MAX: u8 = 0xf4;
 

@@ -1,8 +1,8 @@
-//! Characters from keyboards that do not write ASCII.
+//! Handles input from non-Latin keyboard layouts and input methods.
 
 use super::{Key, KeyCode};
 
-/// The key with the [`ascii_twin`] of its character.
+/// Replaces the key's character with its [`ascii_twin`].
 pub(crate) fn key_twin(key: Key) -> Key {
     match key.code {
         KeyCode::Char(character) => Key { code: KeyCode::Char(ascii_twin(character)), ..key },
@@ -14,7 +14,8 @@ pub(crate) fn writes_foreign_letter(key: Key) -> bool {
     matches!(key.code, KeyCode::Char(character) if is_foreign_letter(character))
 }
 
-/// The ASCII character that the same key writes without an input method, or else the character itself.
+/// Maps a full-width or Arabic character to the ASCII one on the same key, such as `？` to `?`. Returns any other
+/// character unchanged.
 pub(crate) fn ascii_twin(character: char) -> char {
     // Each of these ranges is in the order of ASCII.
     let (first, first_twin) = match character {
@@ -32,11 +33,12 @@ pub(crate) fn ascii_twin(character: char) -> char {
 
 /// Whether a character is a letter of a script other than Latin.
 pub(crate) fn is_foreign_letter(character: char) -> bool {
-    // Greek is the first such script. The two ranges are Latin letters with further marks, and the full-width forms.
+    // Greek, at U+0370, is the first non-Latin script. The excluded ranges hold accented Latin letters and full-width
+    // forms.
     character.is_alphabetic()
         && character >= '\u{370}'
         && !matches!(character, '\u{1e00}'..='\u{1eff}' | '！'..='～')
 }
 
-/// The response to a key that writes such a letter. No key is bound to one.
+/// The message shown when the user presses a non-Latin letter. No such letter has a binding.
 pub(crate) const NEEDS_LATIN: &str = "the keys need a Latin layout: switch your keyboard";

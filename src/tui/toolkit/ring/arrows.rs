@@ -1,5 +1,5 @@
-//! Chooses the arrow of a message. A terminal has only eight arrows, or four in ASCII, so from many cells, no arrow points
-//! clearly at the receiver.
+//! Chooses the arrow on a message's label. There are only eight arrow characters, or four in ASCII, so some positions
+//! have no arrow that points clearly at the receiver's card.
 
 use crate::tui::toolkit::dots::{Bounds, Point};
 use crate::tui::toolkit::theme::Theme;
@@ -15,7 +15,7 @@ const RAY_LENGTH: f64 = 2000.0;
 #[derive(Clone, Copy)]
 pub(crate) struct Arrow {
     pub(crate) symbol: char,
-    /// It stands before the text of a label, and not after it.
+    /// Whether the arrow is drawn before the label's text instead of after it.
     pub(crate) is_leading: bool,
     /// A vector of length 1.
     direction: Point,
@@ -57,7 +57,7 @@ impl Arrow {
         if theme.is_ascii() { &ASCII } else { &UNICODE }
     }
 
-    /// The cosine of the angle between the arrow and the way from its cell to a point.
+    /// Returns the cosine of the angle between the arrow and the vector from `cell` to `target`.
     pub(super) fn alignment(self, cell: Point, target: Point) -> f64 {
         let (ahead, aside) = self.split(cell, target);
         ahead / (ahead * ahead + aside * aside).sqrt().max(f64::EPSILON)
@@ -90,7 +90,7 @@ impl Arrow {
         Aim::Miss(alignments.into_iter().fold(-1.0, f64::max).min(1.0).acos())
     }
 
-    /// Splits the way from a cell to a point into its parts along the arrow and across it.
+    /// Splits the vector from `cell` to `target` into its components parallel and perpendicular to the arrow.
     fn split(self, cell: Point, target: Point) -> (f64, f64) {
         let (x, y) = (target.0 - cell.0, target.1 - cell.1);
         (x * self.direction.0 + y * self.direction.1, x * self.direction.1 - y * self.direction.0)

@@ -1,5 +1,5 @@
-//! Places the labels of messages on a ring: clear of the cards and of each other, on each link in their order of arrival, and
-//! where their arrows point at their receivers.
+//! Places message labels on the Network pane's ring of server cards. A label must not overlap a card or another label,
+//! must appear on its link in order of arrival, and should have an arrow that points at the receiver.
 //!
 //! Each label goes to the position with the lowest cost. Moving it one dot sideways costs 1.
 
@@ -14,19 +14,19 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// How far along its link a lost message is drawn.
 const PROGRESS_LOST: f64 = 0.35;
-/// How far along its link a still frame shows a message that is due.
+/// How far along its link a message that is due is drawn when the picture is not animated.
 const PROGRESS_DUE: f64 = 0.9;
-/// In a still frame, any other message is this part of a tick away from both ends of its link, so that its trail shows the sender and
-/// the replies to one server do not pile up.
+/// When the picture is not animated, a message that is not yet due stays this many ticks of travel away from both ends
+/// of its link. Its trail then shows the sender, and replies to one server do not pile up.
 const STILL_TICKS: f64 = 0.5;
 /// The distance between a link and the lane of one direction, in dots.
 const LANE_OFFSET: f64 = 2.5;
 /// How much nearer to the receiver a message is drawn than the next one on its link, in dots.
 const GAP_MIN: f64 = 3.5;
-/// The cosine of the largest angle between an arrow and the way to the middle of its receiver's card.
+/// The cosine of the largest angle allowed between an arrow and the direction to the centre of the receiver's card.
 const ALIGNMENT_MIN: f64 = 0.75;
 
-/// The costs of each dot by which a label leaves its ideal place, along its link and across it.
+/// The cost per dot of moving a label from its ideal position, along its link and across it.
 const ALONG_COST: f64 = 0.5;
 const ACROSS_COST: f64 = 1.0;
 /// The cost of each step to a shorter wording.
@@ -39,20 +39,20 @@ const CARD_CORNER_COST: u8 = 6;
 const ABOVE_OR_BELOW_CARD_COST: u8 = 18;
 const BESIDE_CARD_COST: u8 = 60;
 const TAKEN: u8 = u8::MAX;
-/// The columns and rows by which a label may leave its ideal place. In a large pane, it may go a third of the way across.
+/// How many columns and rows a label may move from its ideal position. A third of the pane applies if that is more.
 const REACH_MIN: (u16, u16) = (12, 5);
 
-/// A placed message: its label, and the line that leads there from behind its sender's card.
+/// A placed message: its label, and the line from the sender's card to the label.
 pub(crate) struct Trail {
-    /// The index of its path.
+    /// The index of the message's [`FlightPath`] in the list given to [`place`].
     pub(crate) path: usize,
     pub(crate) route: Route,
-    /// Its width is one of those that the path offers, or 1 if no arrow could be aimed.
+    /// The label's area. Its width is one of [`FlightPath::widths`], or 1 if the label has no arrow.
     pub(crate) label: Rect,
     pub(crate) arrow: Option<Arrow>,
 }
 
-/// Which message gets its place first.
+/// A message's priority for placement, highest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Rank {
     Selected,
@@ -106,18 +106,19 @@ impl FlightPath {
 struct Lane {
     from: NodeId,
     to: NodeId,
-    /// The way from inside one card to inside the other.
+    /// The route from inside the sender's card to inside the receiver's.
     route: Route,
     /// The part of the route on which a label keeps its distance from the cards.
     course: Route,
     /// The index of each placed path, and its distance from the receiver.
     placed: Vec<(usize, f64)>,
-    /// A message has found no room. The rest are not tried, which bounds the work under load.
+    /// Set once a message did not fit. The lane's remaining messages are skipped, which bounds the work under load.
     is_full: bool,
 }
 
 impl Lane {
-    /// A lane for labels of this width. With oncoming messages, it keeps to the right of the link.
+    /// Creates a lane for labels of this width. If messages also travel the other way, the lane is shifted to its
+    /// right.
     fn new(ring: &Ring, (from, to): (NodeId, NodeId), width: u16, has_oncoming: bool) -> Self {
         let mut route = ring.route(from, to);
         if has_oncoming && route.bend.is_none() {
@@ -150,7 +151,8 @@ impl Lane {
         }
     }
 
-    /// How far a point is from the receiver. A reader compares only rows on a steep link, and only columns on a flat one.
+    /// Returns a point's distance from the receiver along the link's main axis, which is how a viewer judges the order
+    /// of labels.
     fn distance_left(&self, (x, y): Point) -> f64 {
         let (along_x, along_y) = self.direction();
         let (end_x, end_y) = self.route.end;
@@ -256,7 +258,7 @@ impl<'a> CostGrid<'a> {
         }
     }
 
-    /// The best place for a message's label. Without room for any wording with an arrow, it gets a single cell.
+    /// Finds the cheapest position for a message's label. If no label with an arrow fits, tries a single cell.
     fn cheapest_trail(&self, index: usize, path: &FlightPath, lane: &Lane) -> Option<Trail> {
         let travelled = lane.course.up_to(path.progress.clamp(0.0, 1.0));
         let mut search =
@@ -305,7 +307,8 @@ impl<'a> CostGrid<'a> {
         }
     }
 
-    /// Makes a place the best one of a search, if it is allowed and still the cheapest with all its costs.
+    /// Adds the remaining costs to `cost`, and records `label` as the best position if it is allowed and still the
+    /// cheapest.
     fn try_place(
         &self,
         search: &mut PlacementSearch<'_>,
@@ -337,7 +340,7 @@ impl<'a> CostGrid<'a> {
         }
     }
 
-    /// The arrow that points at a receiver from its end of a label, if there is one.
+    /// Returns the arrow that points best at `receiver` when drawn in the label's first or last cell, if any does.
     fn aim(&self, label: Rect, receiver: NodeId) -> Option<Arrow> {
         let target = self.cards.get(receiver.slot())?.centre();
         let [first, last] = [label.x, label.right() - 1]

@@ -21,7 +21,8 @@ const CELL_WIDTH: f64 = 2.0;
 const CELL_HEIGHT: f64 = 4.0;
 /// A link that is blocked by a wall ends after this fraction of the way to it.
 const SHORT_OF_WALL: f64 = 0.9;
-/// The bends that a link tries in turn, as fractions of the way from its middle to the centre of its servers' group.
+/// Candidate positions for the bend of a detour, from the link's midpoint (0) to the centre of its servers' group (1)
+/// and beyond.
 const BEND_POSITIONS: [f64; 6] = [0.0, 0.25, 0.5, 0.75, 1.0, 1.5];
 
 /// The positions of the servers.
@@ -41,7 +42,8 @@ impl Ring {
         Self { area, cards, groups: Vec::new(), walls: Walls::default() }
     }
 
-    /// Moves the servers of a new ring this fraction of the way from one [`seating_order`] to another.
+    /// Positions the cards partway between two [`seating_order`]s, for animation. `fraction` runs from 0 to 1. The
+    /// cards must still be where [`Self::new`] put them.
     pub(crate) fn seat(&mut self, from: &[NodeId], to: &[NodeId], fraction: f64) {
         let seats = self.cards.clone();
         let corner = |seat: usize| (f64::from(seats[seat].x), f64::from(seats[seat].y));
@@ -53,7 +55,8 @@ impl Ring {
         }
     }
 
-    /// Puts up walls between groups that sit in their [`seating_order`]. Messages that are placed later stay within them.
+    /// Builds the walls between a partition's groups. The cards must be in [`seating_order`]. Messages placed
+    /// afterwards never cross a wall.
     pub(crate) fn divide(&mut self, groups: &[NodeSet]) {
         let mut order = seating_order(self.cards.len(), groups);
         let is_together = |left: &NodeId, right: &NodeId| {
@@ -123,7 +126,8 @@ impl Ring {
         centre
     }
 
-    /// The way from inside one card to inside another, around walls and other cards. Between groups, it ends before the wall.
+    /// Finds a route from inside one card to inside another, around walls and other cards. If the servers are in
+    /// different groups, the route stops short of the wall.
     fn route(&self, from: NodeId, to: NodeId) -> Route {
         let line @ (start, end) = (self.card(from).centre(), self.card(to).centre());
         if are_apart(&self.groups, from, to) {
@@ -158,7 +162,8 @@ impl Ring {
         self.nodes().any(|node| node != from && node != to && self.card(node).clip(line).is_some())
     }
 
-    /// The part of a route that keeps a margin from the cards at its ends. If they are too close, that is its middle.
+    /// Trims both ends of a route to keep `margin` away from the two cards. If the cards are too close for that, the
+    /// route shrinks to its midpoint or bend.
     fn outside_cards(&self, route: Route, from: NodeId, to: NodeId, margin: Point) -> Route {
         let fraction_max = if route.bend.is_some() { 1.0 } else { 0.5 };
         let leave = |node: NodeId, inside: Point, target: Point| {

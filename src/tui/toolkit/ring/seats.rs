@@ -10,7 +10,7 @@ pub(crate) const CARD_GAP_WIDTH: u16 = 9;
 /// The places of `count` cards, clockwise from the top. They form an ellipse that fills the area, but
 /// move apart where they would touch each other.
 pub(super) fn seats(count: usize, card: Size, area: Rect) -> Vec<Rect> {
-    // The seats to the left and to the right of the vertical axis form pairs, and each pair has a level of its own.
+    // The ring is symmetric about its vertical axis. Two mirrored seats share a level, that is, a vertical position.
     let angles: Vec<_> = (0..=count / 2).map(|level| TAU * level as f64 / count as f64).collect();
     // With ample room, the cards keep away from the top and the bottom.
     let spare_height = area.height.saturating_sub(angles.len() as u16 * (card.height + 3));
@@ -70,7 +70,7 @@ pub(crate) fn seating_order(node_count: usize, groups: &[NodeSet]) -> Vec<NodeId
     let group = |node| group_of(groups, node).unwrap_or(0);
     let first_of_group = |node: &NodeId| nodes().position(|other| group(other) == group(*node));
     let mut order: Vec<_> = nodes().collect();
-    // The last servers are next to s1, so those of its group can stay.
+    // The ring wraps around, so servers at the end that belong to s1's group are already next to s1.
     if let Some(last_to_move) = order.iter().rposition(|node| first_of_group(node) != Some(0)) {
         order[..=last_to_move].sort_by_cached_key(first_of_group);
     }

@@ -62,7 +62,7 @@ enum Shape {
 struct RowMarks {
     rectangles: Vec<Mark>,
     texts: Vec<Mark>,
-    /// The previous cell holds an ASCII character, at the end of the last text.
+    /// Whether the previous cell added an ASCII character to the last of `texts`.
     follows_ascii: bool,
 }
 
@@ -125,7 +125,8 @@ impl RowMarks {
         self.rectangles.push(Mark { layer, color: color.to_owned(), y, x, shape });
     }
 
-    /// ASCII characters of one style share a mark. Any other character gets its own, so that nothing shifts.
+    /// Adds a cell's text. Adjacent ASCII characters of one style share a mark. Any other character gets its own mark,
+    /// because its width in the viewer's font could shift the text after it.
     fn add_text(&mut self, cell: &Cell, color: String, (x, y): (u32, u32)) {
         let is_ascii = cell.symbol().is_ascii();
         let is_bold = cell.modifier.contains(Modifier::BOLD);

@@ -120,7 +120,7 @@ fn grouped_marks(
     groups
 }
 
-/// The position of a value in a list of CSS classes, to which it is added if it is new.
+/// Returns the index of `value` in `classes`, appending it first if it is missing.
 fn class_number<T: PartialEq + Clone>(classes: &mut Vec<T>, value: &T) -> usize {
     classes.iter().position(|class| class == value).unwrap_or_else(|| {
         classes.push(value.clone());
@@ -146,7 +146,7 @@ impl Timeline {
     fn write_animation(&self, number: usize, visibility: &Visibility, style: &mut String) {
         let frame_count = self.0.len() - 1;
         let duration = self.0[frame_count].max(1);
-        // In hundredths of a percent: a frame lasts longer than that in any picture of at most a quarter of an hour.
+        // Two decimals are enough to resolve a tenth of a second in an animation of up to 15 minutes.
         let percent = |frame: usize| {
             let hundredths = u64::from(self.0[frame]) * 10_000 / u64::from(duration);
             format!("{}.{:02}%", hundredths / 100, hundredths % 100)

@@ -190,7 +190,8 @@ impl Drawing {
     }
 }
 
-/// After a Hebrew or Arabic key, a viewer would draw `=5` on its left. A left-to-right mark ends that run.
+/// Inserts a left-to-right mark before each `=` in Hebrew or Arabic text. Otherwise a viewer would draw the `=5` of
+/// `KEY=5` to the left of the key.
 fn with_keys_on_the_left(xml: String) -> String {
     let is_right_to_left = |letter| matches!(letter, '\u{590}'..='\u{8ff}' | '\u{fb1d}'..='\u{fdff}' | '\u{fe70}'..='\u{fefc}');
     if xml.contains(is_right_to_left) { xml.replace('=', "&#x200e;=") } else { xml }
