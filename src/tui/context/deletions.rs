@@ -19,7 +19,7 @@ use std::cmp::Reverse;
 /// Deleted entries stay on the screen until the next action, or until their log changes again. Under load both happen at
 /// once, so they stay for at least this many ticks, which is four seconds at `x1`.
 const FRESH_TICKS: u64 = 16;
-/// After this many later events, a deletion is no longer the latest news.
+/// The most events that [`Deletion::is_latest_news`] searches. An older deletion is not news.
 const LATER_EVENTS_MAX: usize = 200;
 /// The most entries that are searched for commands to name.
 const ENTRIES_SEARCHED_MAX: usize = 64;
@@ -102,7 +102,7 @@ impl<'a> Deletion<'a> {
         describe_suffix(self.simulation, &self.removal.entries, self.first.index)
     }
 
-    /// Whether none of the entries has been committed so far. No entry is committed before its predecessor.
+    /// Whether none of the entries has been committed so far. Entries commit in order, so checking the first is enough.
     pub(crate) fn was_never_committed(&self) -> bool {
         let checker = self.simulation.history().current_run().checker();
         checker.is_safe() && checker.is_committed(self.first.position()) == Some(false)
@@ -128,7 +128,7 @@ impl<'a> Deletion<'a> {
         };
         match self.removal.cause {
             _ if !self.was_never_committed() => vec![cause],
-            // Without this cause, a reader would assume the usual one, which is a conflict with an append.
+            // Name the snapshot first, or the user would assume the usual cause: a conflict with an append.
             RemovalCause::Snapshot(_) => {
                 let verb = if self.is_single() { "was" } else { "were" };
                 vec![cause, format!("the old {} {verb} never committed", self.range())]
@@ -139,7 +139,7 @@ impl<'a> Deletion<'a> {
 
     /// Whether there has been no action and no election since the deletion.
     fn is_latest_news(&self) -> bool {
-        // A leader that steps down and deletes in one step then leaves any number of clients unanswered.
+        // Skip abandoned client requests: a leader that steps down and deletes may abandon more than the search limit.
         let events = self.simulation.feed().newest_first().filter(|event| !leaves_client(event));
         let newest_first = events.take(LATER_EVENTS_MAX);
         let mut stops =
@@ -216,7 +216,8 @@ fn is_action(event: &ClusterEvent) -> bool {
     }
 }
 
-/// The newest event that is an action. If the feed has dropped events, its oldest event stands in for them.
+/// Returns the newest event that is an action. If the feed holds none but has dropped events, an action may be among
+/// those, so returns the first event after the gap.
 pub(super) fn last_action(simulation: &Simulation) -> EventId {
     let feed = simulation.feed();
     let mut unbroken = feed.newest_first().take(feed.len() - feed.unbroken_from());
@@ -304,7 +305,7 @@ impl<'a> View<'a> {
         sentences
     }
 
-    /// The last index of a snapshot that a server has just lost, until it has a log again.
+    /// Returns the last index of a snapshot that a server recently lost, as long as the server's log is still empty.
     pub(crate) fn lost_snapshot(&self, node: NodeView<'_>) -> Option<Index> {
         let (last, tick, event) = node.removals()?.lost_snapshot?;
         let is_recent = self.is_fresh(tick) || self.last_action() <= event;

@@ -38,7 +38,7 @@ struct LogCheck {
     reply: Option<MessageNumber>,
     /// The append is a heartbeat.
     is_heartbeat: bool,
-    /// Otherwise it is shown only for contrast.
+    /// Whether the append is part of a log repair. Other checks are shown only for comparison.
     is_repair: bool,
 }
 
@@ -58,8 +58,8 @@ enum PrevEntry {
     SameTerm,
     /// The index is 0, where all logs match.
     LogStart,
-    /// Its snapshot covers the index. That entry is committed, so every leader has the same one. The snapshot may be
-    /// newer than the check, so a verdict does not name it.
+    /// The follower's snapshot covers the index. That entry is committed, so every leader has the same one. The verdict
+    /// does not mention the snapshot, which may have been taken after the check.
     Compacted,
 }
 
@@ -219,7 +219,8 @@ impl LogChecks {
             .is_some_and(|check| check.is_repair && check.prev.index.next() == index)
     }
 
-    /// The verdicts so far. Before its own, the described follower has its `matchIndex`, unless a column shows that.
+    /// Returns the verdicts of the followers that have replied. Until the described follower replies, its note shows
+    /// its `matchIndex` instead, unless the table has a column for that.
     pub(crate) fn verdicts(
         &self,
         theme: &Theme,
@@ -267,7 +268,8 @@ impl LogChecks {
     }
 }
 
-/// A sentence for the case that the leader has already gone back before the index that a follower rejected.
+/// Says that the leader has already lowered `nextIndex` after a follower's rejection at `rejected`. `None` if it has
+/// not.
 pub(super) fn describe_back_off(
     view: &View<'_>,
     leader: NodeId,
@@ -281,7 +283,7 @@ pub(super) fn describe_back_off(
     Some(format!("{leader} has already gone back to {}", describe_attempt(progress.next_index)))
 }
 
-/// What a leader does with this `nextIndex`.
+/// Describes the leader's next append for this `nextIndex`, such as `check #4`.
 fn describe_attempt(next_index: Index) -> String {
     match next_index.prev() {
         Index::ZERO => "start from #1".to_owned(),
@@ -306,7 +308,8 @@ fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
                     checks.insert(envelope.from, check);
                 }
             }
-            // Only the first to arrive is checked against the log as it is now: it may change the log for the others.
+            // Only the first message to arrive can be checked against the follower's current log, because it may change
+            // that log.
             Message::AppendEntries(_)
             | Message::RoundHeartbeat { .. }
             | Message::InstallSnapshot(_)
@@ -370,7 +373,7 @@ fn check_of_reply(
             // Term zero means that the reply names no conflicting term.
             let reported_entry = match conflict_term {
                 Term::ZERO if conflict_first <= index => PrevEntry::Missing,
-                // It rejected an append of an earlier term.
+                // The follower rejected the append for its stale term, without checking its log.
                 Term::ZERO => return None,
                 term => PrevEntry::OtherTerm(term),
             };

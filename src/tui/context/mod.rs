@@ -1,7 +1,7 @@
-//! What all drawing shares. It can read the state, but names no particular pane's code and no key's handler.
+//! Types and helpers that all drawing code shares. They read the window's state, but depend on no pane or key handler.
 //!
-//! Begin with [`View`], from which a frame is drawn, and [`PaneRow`], which defines a pane. The view also carries the tables
-//! of panes and keys, which are defined further up: use `view.row(pane)` and `view.keymap`.
+//! Begin with [`View`], from which a frame is drawn, and [`PaneRow`], which defines a pane. The tables of panes and
+//! keys are defined in higher layers: reach them through `view.row(pane)` and `view.keymap`.
 //!
 //! - [`keymap`] says what a key means now, and [`window_verbs`] what a word at the prompt means.
 //! - A [`sheet`] is a pane that consists of text rows.

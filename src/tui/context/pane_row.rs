@@ -1,4 +1,4 @@
-//! What defines a pane: its name, its key modes, and the functions that draw it and answer for it.
+//! Defines [`PaneRow`], an entry in the table of panes: a pane's name, key modes and callbacks.
 
 use super::View;
 use super::sheet::Sheet;
@@ -18,11 +18,11 @@ pub(crate) struct PaneRow {
     pub(crate) name: &'static str,
     /// The key modes while it is on top, highest priority first.
     pub(crate) modes: Modes,
-    /// The contents of a text pane. Such a pane needs none of the next four.
+    /// Builds the contents of a text pane. If set, `title`, `rows`, `draw` and `hit` are not needed.
     pub(crate) sheet: Option<fn(&View<'_>) -> Sheet>,
-    /// The rest of its heading, for this width.
+    /// Builds the heading's caption and counter for a given width.
     pub(crate) title: fn(&View<'_>, u16) -> Heading,
-    /// The extent of its list, in its area.
+    /// Returns the length of the pane's list, and how many rows fit in an area.
     pub(crate) rows: fn(&View<'_>, Rect) -> Extent,
     pub(crate) draw: fn(&View<'_>, Rect, &mut Buffer),
     /// The target of a click in its area. With `None`, the click only focuses the pane.
@@ -33,9 +33,9 @@ pub(crate) struct PaneRow {
     pub(crate) texts: Option<fn(&View<'_>) -> Vec<String>>,
     /// Details of its selection. `None` falls back to the selected server.
     pub(crate) details: fn(&View<'_>) -> Option<Sheet>,
-    /// The subject that `w` explains.
+    /// Returns the subject that the `w` (why) key explains.
     pub(crate) why: fn(&View<'_>) -> Subject,
-    /// The event that a cause walk, from an event back to what caused it, starts from.
+    /// Returns the event from which the user starts to follow a chain of causes.
     pub(crate) event: fn(&View<'_>) -> Option<ClusterEvent>,
     /// Whether it stays visible during a lesson's question, because it cannot give the answer away.
     pub(crate) stays_at_questions: bool,

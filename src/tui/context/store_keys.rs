@@ -107,7 +107,8 @@ impl<'a> Keys<'a> {
         let leading = self.leading();
         let Some(wanted) = row.checked_sub(leading.len()) else { return Some(leading[row]) };
         let own_key = |index| Some(self.owner.store().iter().nth(index)?.0);
-        // Each differing key that comes earlier in the owner's store moves the wanted one back.
+        // Find the `wanted`-th key of the owner's store that does not differ. Each differing key before it adds 1 to
+        // its index.
         let index = first_index(wanted..row, |index| {
             own_key(index).is_some_and(|key| {
                 let up_to_key = |keys: &[&[u8]]| keys.partition_point(|other| *other <= key);
@@ -199,7 +200,8 @@ pub(crate) fn newest_keys(node: NodeView<'_>) -> impl Iterator<Item = &[u8]> {
     })
 }
 
-/// Whether a key only holds what a preset made up for an entry, `k7=t3`, and no two servers disagree about it.
+/// Whether a key holds only the placeholder that a preset log generates for an entry, such as `k7=t3`, and all servers
+/// that have the key agree on its value.
 pub(crate) fn is_filler(view: &View<'_>, key: &[u8]) -> bool {
     if view.cluster.setup().presets.is_empty() {
         return false;

@@ -1,4 +1,4 @@
-//! The race of the election timers: how many ticks each has left, on one scale for all, and which runs out first.
+//! Computes the election timers for display: the ticks that each has left, a common scale, and which runs out first.
 
 use super::{ServerStatus, View};
 use crate::raft::ids::{NodeId, NodeSet};
@@ -25,7 +25,8 @@ pub(crate) struct TimerRace {
 #[derive(Clone, Copy)]
 pub(crate) struct Timer {
     server: NodeId,
-    /// Ticks of the cluster, however fast the server's clock runs. For a stopped timer, those of its own clock.
+    /// The time left in cluster ticks, adjusted for the server's clock rate. For a stopped timer, in the server's own
+    /// ticks.
     pub(crate) ticks_left: u64,
     pub(crate) state: TimerState,
 }
@@ -101,16 +102,17 @@ impl Timer {
     }
 }
 
-/// The most ticks of the cluster that a timer takes on this server's clock, which must be running. It does not depend on
-/// the latest draw unless that was forced, so the scale stays put.
+/// Returns the longest election timeout of a server, in cluster ticks. Its clock must be running. The current `timeout`
+/// matters only if it exceeds the configured range, so the scale does not change with each random draw.
 fn longest_wait(node: NodeView<'_>, timeout: u64) -> u64 {
     let range = node.raft().and_then(|raft| raft.settings().election_ticks);
     let longest = range.map_or(timeout, |(_, longest)| longest.max(timeout));
     longest.saturating_mul(NORMAL_CLOCK_RATE).div_ceil(node.clock_rate())
 }
 
-/// Whether the next thing to happen is a timeout: no server leads a majority, and no message that could restart a timer is
-/// on its way. The messages of a leader without a majority never end, so [`first_to_run_out`] takes them into account.
+/// Whether the next thing to happen is a timeout: no server leads a majority, and no message in flight could restart a
+/// timer. Messages from a leader without a majority are ignored here, because it never stops sending;
+/// [`first_to_run_out`] simulates their effect.
 fn waits_for_election(view: &View<'_>) -> bool {
     let cluster = view.cluster;
     let has_leader = cluster.nodes().any(|node| view.server_status(node) == ServerStatus::Leader);
@@ -120,13 +122,13 @@ fn waits_for_election(view: &View<'_>) -> bool {
             && role(flight.envelope.from) != Some(Role::Leader)
             && role(flight.envelope.to).is_some_and(|role| role != Role::Leader)
     };
-    // While only some clocks have had their turn in a tick, the numbers cannot be compared.
+    // In the middle of a tick, only some clocks have advanced, so the timers cannot be compared.
     let can_tell = !cluster.is_advancing_clocks();
     let may_tell = !view.hides_answers && view.simulation.text_around_question().is_none();
     can_tell && may_tell && !has_leader && !cluster.messages_in_flight().any(may_restart_timer)
 }
 
-/// The servers whose timers are the next to run out, after just the ticks that they show.
+/// Returns the servers whose timers run out next, leaving out any whose timer would be restarted first.
 fn first_to_run_out(view: &View<'_>, timers: &[Timer]) -> NodeSet {
     let running = || timers.iter().filter(|timer| timer.state == TimerState::Running);
     let due_in = |ticks: u64| -> NodeSet {
@@ -142,7 +144,7 @@ fn first_to_run_out(view: &View<'_>, timers: &[Timer]) -> NodeSet {
         return running().map(|timer| timer.ticks_left).min().map(due_in).unwrap_or_default();
     }
 
-    // Whose timers those messages restart depends on every fault of the network, so a copy of the run finds it out.
+    // Future messages may restart some timers. That depends on all network faults, so simulate a copy of the run.
     let longest = running().map(|timer| timer.ticks_left).max().unwrap_or(0);
     let mut copy = view.simulation.history().current_run().clone();
     copy.stop();

@@ -48,7 +48,7 @@ pub struct View<'a> {
     pub playing_as: Option<&'a RolePlay>,
     /// How far the running clock is between two ticks.
     pub(crate) clock: ClockReading,
-    /// The messages that move while the clock stands still, and the time of this frame.
+    /// The animation that moves messages while the clock is paused, and the time of this frame.
     pub(crate) glide: Option<(&'a Glide, u64)>,
     /// While servers glide to new places on the ring: their previous order, and the fraction of the way that they have come.
     pub(crate) reseating: Option<(&'a [NodeId], f64)>,
@@ -94,7 +94,7 @@ pub enum ServerStatus {
 }
 
 impl<'a> View<'a> {
-    /// The panes and the keys are handed in, because their tables name code that needs a view.
+    /// The tables of panes and keys are arguments, because they are defined in higher layers that depend on `View`.
     pub(crate) fn new(
         simulation: &'a Simulation,
         ui: &'a Ui,
@@ -174,14 +174,16 @@ impl<'a> View<'a> {
         self.ui.prompt.is_some() && !self.ignores_overlays
     }
 
-    /// Whether the help's search holds text. Every character is then part of it, and none is a key.
+    /// Whether the help's search field holds text. Typed characters then extend the search instead of triggering
+    /// bindings.
     pub(crate) fn holds_search(&self) -> bool {
         self.top_pane() == Some(Pane::Help) && !self.ui.opened.typed.is_empty() && !self.is_typing()
     }
 
-    /// The modes in which a key is looked up, topmost first. The prompt, the help and lists have only their own keys; under
-    /// a text, details or an alarm the panes keep theirs. A question or a task stays in effect while the user looks at
-    /// something else.
+    /// Returns the modes in which a key is looked up, highest priority first.
+    ///
+    /// The prompt, the help and lists disable the keys of the fixed panes; a text, details or an alarm do not. The keys
+    /// of an open question or task stay active while the user looks at something else.
     pub(crate) fn key_modes(&self) -> &[Mode] {
         self.modes.get_or_init(|| {
             if self.is_typing() {
@@ -231,8 +233,9 @@ impl<'a> View<'a> {
             || self.simulation.is_answer_pending()
     }
 
-    /// Whether to leave out the `!` of conflicting entries. It tells which logs lose, so around a question it is drawn only
-    /// for a text that refers to it. In role play, the server cannot know of a conflict.
+    /// Whether to hide the `!` that marks conflicting entries. The mark reveals which entries will be overwritten, so
+    /// around a quiz question it is drawn only if the text mentions `!`. In role play, the played server cannot know of
+    /// a conflict.
     pub(crate) fn hides_conflicts(&self) -> bool {
         let is_mark =
             |word: &str| word.trim_matches(['(', ')', '.', ',', ':', '?', '`', '"']) == "!";
@@ -240,14 +243,15 @@ impl<'a> View<'a> {
         self.playing_as.is_some() || text.is_some_and(|text| !text.split(' ').any(is_mark))
     }
 
-    /// Whether to hide the consistency check of an append in flight. It is marked only if it belongs to a repair, which
-    /// would give an answer away. A question keeps a mark that the text before it has shown, because it may refer to that.
+    /// Whether to hide the upcoming consistency check of an append in flight. Only checks during a repair are marked,
+    /// so the mark could give an answer away. It stays if the text before the question showed it, because the question
+    /// may refer to it.
     pub(crate) fn hides_next_check(&self) -> bool {
         self.playing_as.is_some()
             || (self.hides_answers && self.simulation.text_before_question().is_none())
     }
 
-    /// The step that the user has just taken, unless it could give an answer away.
+    /// Returns the report on the RPC that the user has just stepped through, unless it could give an answer away.
     pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
         self.ui.stepping.as_ref()?.report.as_ref().filter(|_| !self.hides_majority())
     }
@@ -282,7 +286,7 @@ impl<'a> View<'a> {
             .max_by_key(|node| (node.hard_state().term, node.votes().len(), Reverse(node.id())))
     }
 
-    /// The term whose vote is split, unless that would give an answer away that the text does not.
+    /// Returns the term of a split vote. Around a quiz question it is hidden, unless the text itself says "split vote".
     pub(crate) fn split_vote(&self) -> Option<Term> {
         let election = self.simulation.undecided_election()?;
         let text = self.simulation.text_around_question();
@@ -322,7 +326,7 @@ impl<'a> View<'a> {
         Some(Index(self.ui.pane_scroll(Pane::Logs).cursor as u64 + 1))
     }
 
-    /// The event that a cause walk starts or continues from.
+    /// Returns the event whose cause is shown next when the user follows a chain of causes.
     pub(crate) fn event_for_walk(&self) -> Option<ClusterEvent> {
         match self.walk_event() {
             Some(event) => Some(event.clone()),
@@ -342,8 +346,8 @@ impl<'a> View<'a> {
         })
     }
 
-    /// Limits [`Self::rows`] to the end of the feed, if Why shows only that. Grouping a full feed takes half of a frame's
-    /// time. This changes the rows' indexes, so the view must then be used only for drawing.
+    /// Limits [`Self::rows`] to the end of the feed, if the Why pane shows no more than that. Grouping a full feed
+    /// takes half of a frame's time. This changes the rows' indexes, so the view must then be used only for drawing.
     pub(crate) fn keep_only_newest_rows(&self, height: u16) {
         let ui = self.ui;
         let shows_only_end = ui.follows_newest
@@ -364,7 +368,7 @@ impl<'a> View<'a> {
         self.log_checks.get_or_init(|| LogChecks::of(self)).as_ref()
     }
 
-    /// The messages in flight that matter.
+    /// Returns the notable messages in flight, classified by purpose, such as a log repair.
     pub(crate) fn topics(&self) -> &Topics {
         self.topics.get_or_init(|| Topics::of(self.cluster))
     }
@@ -385,13 +389,15 @@ impl<'a> View<'a> {
         self.timers.get_or_init(|| TimerRace::of(self))
     }
 
-    /// The text that points into the logs: one that is on the screen, while the cluster is still as it describes.
+    /// Returns the play's text whose references to the logs are highlighted. The text must be on the screen, and the
+    /// cluster must still be at the moment that it describes.
     pub(crate) fn pointing_text(&self) -> Option<&'a str> {
         let is_text_shown = self.ui.top_pane() == Some(Pane::Text) && !self.shows_only_logs();
         if is_text_shown { self.simulation.text_for_current_moment() } else { None }
     }
 
-    /// What that text points at. A question that points at nothing keeps the entries of the text before it underlined.
+    /// Returns the servers and entries that [`Self::pointing_text`] refers to. A question without references inherits
+    /// the entries of the preceding text.
     pub(crate) fn pointers(&self) -> &[Pointer] {
         let read = |text| PointingText::read(text, self.cluster.node_count() as u64).pointers;
         self.pointers.get_or_init(|| {
@@ -417,7 +423,7 @@ impl<'a> View<'a> {
         })
     }
 
-    /// The event under Why's cursor.
+    /// The event under the Why pane's cursor.
     pub fn selected_event(&self) -> Option<&'a ClusterEvent> {
         let line = self.ui.pane_cursor(Pane::Why, self.rows().len());
         let row = self.rows().get(line)?;
@@ -426,7 +432,8 @@ impl<'a> View<'a> {
         deletion.or_else(|| row.event(self.simulation.feed(), self.walk_event()))
     }
 
-    /// The event whose server, message and entry are highlighted: that of a cause walk, or one that the user has moved to.
+    /// Returns the event whose server, message and entry are highlighted: the current event in a chain of causes, or
+    /// the one that the user has selected in the Why pane.
     pub(crate) fn highlighted_event(&self) -> Option<&'a ClusterEvent> {
         if let Some(event) = self.walk_event() {
             return Some(event);
@@ -444,13 +451,13 @@ impl<'a> View<'a> {
         self.cluster.flight_count() + self.simulation.feed().lost().len()
     }
 
-    /// The message in flight under Network's cursor. `None` if the cursor is on a lost one.
+    /// The message in flight under the Network pane's cursor. `None` if the cursor is on a lost one.
     pub fn selected_message(&self) -> Option<&'a InFlight> {
         let cursor = self.ui.pane_cursor(Pane::Network, self.message_count());
         self.cluster.flights_by_arrival(cursor).next()
     }
 
-    /// The lost message under Network's cursor, if it is on one.
+    /// The lost message under the Network pane's cursor, if it is on one.
     pub fn selected_loss(&self) -> Option<&'a LostMessage> {
         let cursor = self.ui.pane_cursor(Pane::Network, self.message_count());
         self.simulation.feed().lost().nth(cursor.checked_sub(self.cluster.flight_count())?)

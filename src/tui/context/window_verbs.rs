@@ -18,7 +18,8 @@ use crate::tui::feed::filter::FeedFilter;
 use crate::tui::parsers::{first_word, path};
 use crate::tui::state::prompt::Candidate;
 
-/// The window verbs in alphabetical order, with their usual arguments and their descriptions. Newer ones are not listed.
+/// The window verbs in alphabetical order, with their usual arguments and their descriptions. The array's length is
+/// part of the public API, so the remaining verbs are in `all_window_verbs`.
 pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
     (
         "filter",
@@ -56,7 +57,7 @@ pub const WINDOW_VERBS: [(&str, &str, &str); 10] = [
     ("why", "NODE", "Explains why something is so, what is missing, and what could be done."),
 ];
 
-/// Every window verb. The length of [`WINDOW_VERBS`] is part of its released type, so newer verbs are added here.
+/// Returns every window verb: [`WINDOW_VERBS`] and the rest. Add new verbs here.
 pub(crate) fn all_window_verbs() -> impl Iterator<Item = (&'static str, &'static str, &'static str)>
 {
     let logs = (
@@ -101,7 +102,7 @@ pub enum WindowCommand {
     /// All questions about a server.
     AskNode(NodeId),
     Ask(WhyQuestion),
-    /// The fate of the last such write, for example `x=5`.
+    /// Asks what happened to the most recent write with this text, such as `x=5`.
     AskWrite(String),
     /// Previews one possible future after this statement.
     WhatIf(String),
@@ -174,8 +175,8 @@ pub(crate) fn parse(line: &str, leader: Option<NodeId>) -> Option<Result<WindowC
     }
 }
 
-/// The error for a line whose first word the play language does not know. Call it after [`read`] has declined the line.
-/// `cluster` is an error too, because this one has begun.
+/// Returns the error for a line that does not start with a verb of the play language. Call it after [`read`] has
+/// returned `None`. The verb `cluster` is an error too, because a cluster is already running.
 pub fn why_no_verb(line: &str, node_count: usize) -> Option<String> {
     let is_word_char =
         |character: char| character.is_alphanumeric() || character == '-' || character == '_';

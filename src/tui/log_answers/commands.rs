@@ -1,11 +1,11 @@
-//! What the keys of the Answers pane do.
+//! Handles the keys of the Answers pane.
 
 use super::list::Canvas;
 use super::{AnswersPane, Item, Question};
 use crate::raft::ids::NodeId;
 use crate::sim::explain::logs::{Logs, Subject, Verdict};
 
-/// What a key asks of the pane.
+/// An operation on the pane, triggered by a key.
 #[derive(Clone, Copy)]
 pub(crate) enum Command {
     /// Reveals the selected answer if it is hidden, and otherwise plays it.
@@ -16,14 +16,15 @@ pub(crate) enum Command {
     Previous,
     /// Hides all answers or, if any are hidden, shows them all.
     ToggleHidden,
-    /// Selects the answer on whether this server can win, and makes it the leader of the repair.
+    /// Selects the answer on whether this server can win an election, and makes it the leader in the log-repair
+    /// question.
     Select(NodeId),
     NextLeader,
     PreviousLeader,
     AddServers,
 }
 
-/// What the pane asks of the window.
+/// An effect outside the pane, which the caller must carry out.
 pub(crate) enum Request {
     /// Opens the play with this text as a new run, with a server selected.
     Play(String, Option<NodeId>),
@@ -92,7 +93,7 @@ impl AnswersPane {
                     }
                 };
             }
-            // The longest repair shows the most.
+            // Play the follower with the most rejections, because its repair is the most instructive.
             Item::Leader(repair) => {
                 repair.followers.iter().max_by_key(|follower| follower.rejected.len())?.server
             }
@@ -135,7 +136,7 @@ impl AnswersPane {
         let Some(hidden) = &mut self.quiz else { return };
         hidden.retain(|hidden| *hidden != question);
         if self.answers.occurs() == Verdict::No {
-            // That the logs cannot occur also answers the questions about elections and entries.
+            // If the logs cannot occur, the questions about elections and entries have no separate answers to reveal.
             hidden.retain(|hidden| *hidden == Question::Repair && self.repair.is_some());
         }
         self.select(|item| item.question() >= question);
@@ -162,8 +163,8 @@ impl AnswersPane {
         })
     }
 
-    /// Goes to the repair by the server whose election is selected. If the cursor is already in the repair, the leader
-    /// moves on by `step` servers, wrapping around.
+    /// Moves the cursor to the log-repair question, and chooses its leader. If the cursor is on a server's election,
+    /// that server leads. If it is already on the repair, the leader advances by `step` servers, wrapping around.
     fn show_repair(&mut self, step: u64) {
         let current = self.repair.as_ref().map_or(NodeId(1), |repair| repair.leader);
         let leader = match self.subject() {

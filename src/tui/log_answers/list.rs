@@ -21,7 +21,7 @@ pub(crate) struct Canvas<'a> {
     pub(crate) area: Rect,
 }
 
-/// What a line of the pane belongs to.
+/// The item that a drawn line belongs to.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Owner {
     /// The index of the item.
@@ -132,7 +132,7 @@ impl AnswersPane {
                 Item::Conclusion(text) => lines.extend(paragraph(own, text, theme.text())),
                 _ => lines.extend(paragraph(own, &self.text(item), theme.loud().bold())),
             }
-            // An objection to a repair that comes first is left until its end.
+            // If the repair is listed first, its objection is shown after its last item instead of below its question.
             let is_before_occurrence =
                 items.get(index + 1).is_some_and(|next| next.question() == Question::Occurrence);
             if is_before_occurrence
@@ -152,7 +152,7 @@ impl AnswersPane {
         lines
     }
 
-    /// The sentences below the question whether the logs can occur.
+    /// Returns the sentences shown below "Can these logs occur?".
     fn remarks_on_logs(&self) -> Vec<String> {
         let mut remarks = Vec::new();
         if let Some(size) = self.offered_cluster() {

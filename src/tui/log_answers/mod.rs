@@ -66,10 +66,10 @@ pub(crate) struct AnswersPane {
     repair: Option<Repair>,
     /// Whether the servers have these logs. If the logs are not valid presets, the servers' logs are empty.
     are_logs_loaded: bool,
-    /// The sentences on how the run starts, beyond those on how the text was read.
+    /// Notes on how the run starts. Notes on how the input was parsed are in [`Logs::notes`].
     start_notes: Vec<String>,
-    /// During a quiz, the questions whose answers are still hidden. The quiz goes on when the list is empty, so that the
-    /// clicker's keys keep their meaning.
+    /// During a quiz, the questions whose answers are still hidden. It stays `Some` after the last one is revealed, so
+    /// that the keys of a presentation remote keep their meaning.
     quiz: Option<Vec<Question>>,
     /// The cursor, which the window's common keys for scrolling and searching also move.
     pub(crate) scroll: Scroll,
@@ -80,7 +80,7 @@ pub(crate) struct AnswersPane {
 }
 
 impl AnswersPane {
-    /// `setup` is that of the run which was started for these logs.
+    /// Creates the pane. `setup` belongs to the run that was started from these logs.
     pub(crate) fn new(answers: Answers, setup: &Setup, hides_answers: bool) -> Self {
         let rows = answers.rows();
         let first_winner = rows.iter().find_map(|row| match row.subject {
@@ -125,7 +125,8 @@ impl AnswersPane {
         self.is_closed |= self.is_open();
     }
 
-    /// Tells the pane where the run is. Returns the server to select, if the cursor has moved to an answer about it.
+    /// Records whether the run is at its start. If the cursor has moved to an answer about another server, returns that
+    /// server for the window to select.
     pub(crate) fn update(&mut self, is_run_at_start: bool) -> Option<NodeId> {
         self.is_run_at_start = is_run_at_start;
         let server = match self.selected() {
@@ -219,8 +220,9 @@ impl AnswersPane {
         items
     }
 
-    /// Logs that need a larger cluster are an excerpt. If it has a leader, the question is about the repair. A quiz keeps its
-    /// order, because a different one would give the first answer away.
+    /// Whether to list the repair first. Logs that can occur only in a larger cluster, and that name a leader, are most
+    /// likely an exercise on log repair. A quiz keeps the usual order, because a different one would give the first
+    /// answer away.
     fn starts_with_repair(&self) -> bool {
         !self.is_quiz()
             && self.answers.logs().leader().is_some()

@@ -1,4 +1,4 @@
-//! The row of [`AnswersPane`] in the table of panes. It only passes the window's calls on.
+//! Registers [`AnswersPane`] in the table of panes, and forwards the window's calls to it.
 
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::logs::Subject;
@@ -36,7 +36,7 @@ fn texts(view: &View<'_>) -> Vec<String> {
     view.ui.shown_answers().map(AnswersPane::texts).unwrap_or_default()
 }
 
-/// The question that `w` asks: about the selected answer's server, or about its first entry.
+/// Returns the question for the `w` (why) key, which is about the selected answer's server or first entry.
 fn why(view: &View<'_>) -> state::Subject {
     state::Subject::Question(match view.ui.shown_answers().and_then(AnswersPane::subject) {
         Some(Subject::Occurrence) => WhyQuestion::Nothing,

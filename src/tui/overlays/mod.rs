@@ -1,10 +1,10 @@
-//! The contents of the reading column: what a key or a play opens beside the fixed panes.
+//! Overlays: the panes that a key or a play opens in the *reading column*, beside the fixed panes.
 //!
 //! There are [`texts`] to read, [`details`] of the selection, [`lists`] to choose from, the [`log_answers`], and the
 //! [`help`] with its [`help_search`]. Most are a [`Sheet`]; begin with `lists/safety.rs`, a short one. What their keys do is in
 //! `app/overlays`, and [`crate::tui::screen`] explains how to add one.
 //!
-//! This file says what the column needs and shows as a whole.
+//! This file computes the column's height, its default contents, and its text for screen readers.
 
 pub(crate) mod details;
 pub(crate) mod help;
@@ -24,8 +24,8 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 use texts::{alarm, members, role_play, text};
 
-/// The text for the presenter view, wrapped to the area. After a vote it includes all the replies, in the
-/// longest form that fits.
+/// Returns the current page for the presenter view, wrapped to the area. After an audience vote, it includes the
+/// replies to all wrong answers, in the longest form that fits.
 pub fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     // The presenter view has no margins, so make up for those of a sheet.
     let width = area.width.saturating_add(MARGINS);
@@ -49,7 +49,8 @@ pub fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     to_lines(rows)
 }
 
-/// The height that a text needs at this width, including its heading. During the animation to a text, that text's height.
+/// Returns the height that the reading column's text needs at this width, including its heading. While a play animates
+/// towards its next text, that text is measured.
 pub fn height(view: &View<'_>, width: u16) -> u16 {
     const HEADING_AND_PADDING: usize = 2;
     let sheet = match view.ui.top_pane() {

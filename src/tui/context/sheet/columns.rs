@@ -11,7 +11,7 @@ use std::ops::Range;
 const COLUMN_WIDTH_MIN: u16 = 40;
 const ITEM_INDENT: u16 = 2;
 
-/// The screenful of a list that has the cursor.
+/// The page of a list that contains the cursor.
 pub(super) struct ColumnPage {
     pub(super) rows: Range<usize>,
     first_column: Rect,

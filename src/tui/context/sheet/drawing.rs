@@ -146,7 +146,7 @@ fn draw_heading(
     heading.draw(&sheet.name, is_focused, theme, area, buffer);
 }
 
-/// The name of the group that the first visible row of a list is in, if that name has scrolled out of view.
+/// Returns the group heading of a list's first visible row, if that heading has scrolled out of view.
 fn hidden_group_name(sheet: &Sheet, top: usize) -> Option<&str> {
     if !sheet.is_list() {
         return None;

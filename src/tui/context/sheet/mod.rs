@@ -26,11 +26,11 @@ pub(crate) use row_lines::{MARGINS, all_lines};
 
 /// From this width on, a description gets three lines instead of five, because each line holds more.
 const WIDE_COLUMN_MIN: u16 = 80;
-/// From this width on, two lines hold as much.
+/// From this width on, a description gets two lines.
 const FULL_WIDTH_MIN: u16 = 120;
-/// A list with fewer rows has no description at all.
+/// A list in a shorter area has no description.
 const DESCRIBED_LIST_HEIGHT_MIN: u16 = 8;
-/// A list with fewer rows has only two lines for the description.
+/// A list in a shorter area has only two lines for the description.
 const TALL_LIST_HEIGHT_MIN: u16 = 13;
 /// The most voters that a [`meter`] shows.
 const METER_VOTERS_MAX: usize = 20;
@@ -42,13 +42,13 @@ pub struct Sheet {
     pub(crate) caption: String,
     /// Stands at the right end of the heading.
     pub(crate) counter: String,
-    /// The position in a story, and its length.
+    /// Progress through a play as `(position, length)`, for the heading's progress bar.
     pub(crate) progress: Option<(usize, usize)>,
     pub(crate) is_alarm: bool,
     pub(crate) rows: Vec<SheetRow>,
     /// The selected row's description, shown at the bottom. `None` if rows cannot be selected.
     pub(crate) description: Option<String>,
-    /// It has a bar in the margin, as for the texts of a play.
+    /// Whether a vertical bar is drawn in the margin, as for the texts of a play.
     pub(crate) has_bar: bool,
     pub(crate) list_layout: ListLayout,
 }
@@ -249,7 +249,7 @@ impl Sheet {
         let lines = fitted_lines(self, view.theme, inner);
         let top = self.scroll(view, inner).top;
         let height = usize::from(inner.height);
-        // If more lines follow, the last one says so instead.
+        // If the text continues below, the bottom row shows the `Down more` hint.
         let has_more_hint = top + height < lines.len() && height > 1;
         let first_line = lines.iter().position(|(row, _)| {
             matches!(self.rows[*row], SheetRow::Choice { letter: own, .. } if own == letter)
@@ -312,7 +312,7 @@ impl Sheet {
     }
 }
 
-/// `▮▮▯··`: counted, still needed, the rest.
+/// Draws a tally as `▮▮▯··`: the voters counted, those still needed for a majority, and the rest.
 pub(crate) fn meter(theme: &Theme, tally: Tally) -> String {
     let sign = |position| theme.signs.vote(position, tally.counted().len(), tally.needed());
     (0..tally.voters().len().min(METER_VOTERS_MAX)).map(sign).collect()

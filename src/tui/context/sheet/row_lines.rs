@@ -169,13 +169,13 @@ fn paragraph(text: &str, width: u16, style: Style) -> Vec<Line<'static>> {
     wrap(text, width).into_iter().map(|line| Line::styled(line, style)).collect()
 }
 
-/// Like [`paragraph`], with the phrases that point underlined.
+/// Like [`paragraph`], but underlines the phrases that refer to servers or entries in the logs.
 fn pointing_paragraph(text: &PointingText, width: u16, style: Style) -> Vec<Line<'static>> {
     let plain = &text.plain;
     let mut lines = Vec::new();
     let mut end = 0;
     for wrapped in wrap(plain, width) {
-        // Wrapping only drops spaces, so each line is the next such part of the text.
+        // Wrapping only drops spaces, so each wrapped line can be found in the original text, after the previous one.
         let mut start = end + plain[end..].find(&wrapped).unwrap_or(0);
         end = start + wrapped.len();
         let mut line = Line::default().style(style);

@@ -1,4 +1,4 @@
-//! Turns the rows of an RPC into styled lines, for Now, the presenter view and the details of an event.
+//! Turns the rows of an RPC into styled lines, for the Now pane, the presenter view and the details of an event.
 
 use crate::sim::explain::rpc::{Importance, RpcReport, RpcRow};
 use crate::tui::toolkit::pen::{cells, columns};

@@ -7,9 +7,9 @@ use std::ops::Range;
 
 /// The most bytes that are read for one column. An emoji of two columns can have 35.
 const BYTES_PER_COLUMN: usize = 20;
-/// The same in characters, including combining marks and joiners.
+/// The most characters that are read for one column, including combining marks and joiners.
 const CHARS_PER_COLUMN: usize = 5;
-/// The characters that are read beyond that, to see whether a number goes on.
+/// Extra characters that are read to see whether the cut falls inside a number.
 const LOOK_AHEAD: usize = 32;
 /// From this width on, a shortened URL or path keeps both ends.
 const WIDTH_FOR_BOTH_ENDS: u16 = 12;
@@ -24,7 +24,7 @@ pub(crate) fn value(bytes: &[u8], width: u16, theme: &Theme) -> String {
         return text;
     }
     let mut head = start(bytes, width / 2, theme);
-    // The end brings its own ellipsis.
+    // Drop the head's ellipsis: the tail starts with one.
     head.pop();
     let tail = end(bytes, width - columns(&head), theme);
     head + &tail
@@ -48,7 +48,7 @@ pub(crate) fn end(bytes: &[u8], width: u16, theme: &Theme) -> String {
         return text;
     }
     let mut kept = words::tail(&text, width.saturating_sub(1));
-    // The last digits of a number would read as a different one, so they stay only if there is nothing else.
+    // Drop a partial number, so that `120` is not shown as `…20`, unless nothing else would be left.
     let is_digit = |character: char| character.is_ascii_digit();
     if text[..text.len() - kept.len()].ends_with(is_digit) && !kept.chars().all(is_digit) {
         kept = kept.trim_start_matches(is_digit);
@@ -56,8 +56,8 @@ pub(crate) fn end(bytes: &[u8], width: u16, theme: &Theme) -> String {
     format!("{}{kept}", theme.signs.more)
 }
 
-/// Shortens different values to different texts: their starts or, if those are equal, their ends. If the ends are equal
-/// too, each shows the place where it departs from the most similar one: `…v2/ind…`.
+/// Shortens values so that they can still be told apart. Keeps their starts or, if those are equal, their ends. If the
+/// ends are equal too, shows where each value first differs from the most similar one: `…v2/ind…`.
 pub(crate) fn distinct(values: &[&[u8]], width: u16, theme: &Theme) -> Vec<String> {
     let ellipsis = theme.signs.more.to_string();
     for shorten in [value, end] {

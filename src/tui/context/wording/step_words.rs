@@ -44,7 +44,8 @@ pub struct StepWords<'a> {
     clauses: Vec<Clause<'a>>,
 }
 
-/// A reason and its source. They are kept apart, so that the source stays visible if the reason is cut short.
+/// A reason and the section of the paper that it cites. They are separate, so that the citation survives if the reason
+/// is truncated.
 #[derive(Default)]
 pub(crate) struct CitedReason {
     text: String,
@@ -121,7 +122,8 @@ impl<'a> StepWords<'a> {
         Self { what, view, row, first, clauses }
     }
 
-    /// The line below the row in Why: the reason, if it adds a fact, or what a rejection leads to.
+    /// Returns the line below the row in the Why pane: the reason, if it adds a fact, or the leader's next move after a
+    /// rejection.
     pub(crate) fn second_line(&self) -> Option<CitedReason> {
         // An event that is due to a rule being off always shows its reason.
         let Some(main) = self.main_clause().filter(|clause| clause.event.off.is_none()) else {
@@ -254,7 +256,7 @@ impl<'a> StepWords<'a> {
         }
         let explanation = view.simulation.explain_as(main.event, row.wording());
         let section = explanation.section();
-        // An answer to a client follows from what comes before it, so it shares that reason.
+        // An answer to a client is a consequence of the main clause, so the same reason covers both.
         let mut later_clauses = self.clauses.iter().filter(|clause| clause.index > main.index);
         if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
             return CitedReason { text: explanation.reason(), section };
@@ -312,7 +314,7 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
         if adopts_term && matches!(event.fact, Fact::Node(Event::VoteGranted { .. })) {
             text.clone_from(&brief);
         }
-        // Without its sender, the new entry could be taken for the deleted one.
+        // Name the sender, or the new entry could be mistaken for the deleted one.
         if deletes && let Fact::Node(Event::Taken { from, first, last, .. }) = event.fact {
             text = format!("append{} {from}'s {}", row.wording().s, entries(first, last));
             brief.clone_from(&text);
@@ -328,11 +330,11 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
         });
     }
     if is_campaign {
-        // Obvious: every candidate votes for itself, and then has one vote.
+        // Omit the obvious: every candidate votes for itself, and then has one vote.
         clauses.retain(|clause| clause.importance > Importance::Preliminary);
     }
-    // Obvious: a new entry has too few copies, a read that is answered was confirmed, a winner has the votes that it
-    // names, and entries come from the leader that a server follows.
+    // Omit clauses that another clause implies. For example, "appends" implies that the entry has too few copies to
+    // commit, and "wins" implies that a vote was counted.
     let answers_client = step.iter().any(|event| matches!(event.fact, Fact::Answered { .. }));
     let appends = step_has(|event| matches!(event, Event::Appended { .. }));
     let wins = step_has(|event| matches!(event, Event::Leader { .. }));
@@ -350,8 +352,8 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
     clauses
 }
 
-/// The predicate of an event's sentence, in full and in brief. A row knows more than the event alone: how often it was
-/// repeated, and what came before it.
+/// Returns an event's sentence without its subject, in full and in brief. `row` supplies the context: how often the
+/// event was repeated, and what came before it.
 fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, String) {
     let wording = row.wording();
     let verb_ending = wording.s;
@@ -367,12 +369,12 @@ fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, 
         };
     }
     match event.fact {
-        // The reason that follows is that of the newest rejection alone.
+        // Say "the last", because the reason that is appended applies only to the newest rejection.
         Fact::Node(Event::AppendRefused { from, .. }) if is_series(view, row, event) => {
             let rejects = format!("reject{verb_ending} {}", rejected_appends(view, row));
             (format!("{rejects} from {from}; the last"), format!("{rejects}; last"))
         }
-        // The result is the whole point of a read.
+        // Never use the brief form for a read: its result must stay visible.
         Fact::Answered {
             outcome: Outcome::Value(_) | Outcome::Absent | Outcome::Seen { .. },
             ..
@@ -420,8 +422,8 @@ fn is_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> bool {
     row.count > 1 && is_rejection(first) && view.ui.filter == FeedFilter::Off
 }
 
-/// What a series has rejected: `6 appends`, or `6 appends and 2 repeats`. It has no number unless that is known, and is the
-/// same for all of the row's servers.
+/// Counts a series of rejections as `6 appends` or `6 appends and 2 repeats`. Returns `more appends` if the count is
+/// unknown, or differs between the row's servers.
 fn rejected_appends(view: &View<'_>, row: &FeedRow) -> String {
     let describe = |position: usize| {
         let RejectionCount { total, repeats } = count_rejections(view.simulation.feed(), position)?;

@@ -99,7 +99,7 @@ pub(crate) fn request_in_brief(request: &Request) -> String {
     }
 }
 
-/// A command as a noun. One of several words, such as `del x`, gets quotes, or it would read as part of the sentence.
+/// Quotes a command that has a space, such as `del x`, so that it can serve as a noun in a sentence.
 pub(crate) fn as_noun(command: String) -> String {
     if command.contains(' ') { format!("\"{command}\"") } else { command }
 }
@@ -134,7 +134,8 @@ pub(crate) fn payload_in_brief(payload: Payload<'_>) -> String {
         .unwrap_or_else(|_| "?".to_owned())
 }
 
-/// Whether an entry's command was made up by a `preset`, which gives only its term.
+/// Whether an entry's command is a placeholder, such as `k7=t3`. A `preset` log gives only terms, so its commands are
+/// generated.
 pub(crate) fn is_made_up(simulation: &Simulation, entry: Entry<'_>) -> bool {
     if simulation.setup().presets.is_empty() {
         return false;
@@ -332,7 +333,8 @@ fn pending_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     Span::styled(text, waiting_style)
 }
 
-/// Why `owner`, the server that took a request, cannot answer it yet, unless it only waits for copies.
+/// Says why `owner`, the server that took a request, cannot answer it. Returns `None` if replication is merely in
+/// progress.
 fn stuck_entry_text(view: &View<'_>, owner: NodeView<'_>, position: LogPosition) -> Option<String> {
     let facts = &view.facts;
     let is_leader = owner.role() == Some(Role::Leader);
@@ -362,8 +364,8 @@ fn stuck_entry_text(view: &View<'_>, owner: NodeView<'_>, position: LogPosition)
     }
 }
 
-/// `waits: has 1 reply, needs 2`: counts the other voters that have confirmed the leadership. `position` is that of the
-/// read in the server's queue.
+/// Describes a pending read by how many other voters have confirmed the leader: `waits: has 1 reply, needs 2`.
+/// `position` is the read's index in the server's queue.
 fn pending_read_text(view: &View<'_>, node: NodeView<'_>, position: usize) -> String {
     let replies = match node.raft().and_then(|raft| raft.read_hold(position)) {
         Some(ReadHold::Round { round, .. }) => view.facts.replies(node, round),
@@ -436,7 +438,7 @@ pub(crate) fn selecting_digit(view: &View<'_>, server: NodeId) -> Option<String>
     (!view.is_selected(server)).then(|| server.0.to_string())
 }
 
-/// The keys that apply a key to a server: `2 then c`, or only `c` if that server is selected.
+/// Returns what to press to apply `key` to a server: `2 then c`, or only `c` if that server is already selected.
 pub(crate) fn keys_on(view: &View<'_>, server: NodeId, key: &str) -> String {
     key_sequence(selecting_digit(view, server).as_deref().into_iter().chain([key]))
 }

@@ -37,7 +37,7 @@ fn sheet(view: &View<'_>) -> Sheet {
     answers::sheet(view).or_else(|| selection_details(view)).unwrap_or_else(|| server::sheet(view))
 }
 
-/// The entry under the log's cursor.
+/// Returns the details of the entry under the Logs pane's cursor.
 pub fn entry(view: &View<'_>) -> Option<Sheet> {
     let node = view.selected();
     let entry_count = usize::try_from(view.last_index().0).unwrap_or(usize::MAX);
@@ -117,7 +117,7 @@ fn copy_remark(node: NodeView<'_>, index: Index) -> String {
     }
 }
 
-/// The message under the network's cursor.
+/// Returns the details of the message under the Network pane's cursor.
 pub fn message(view: &View<'_>) -> Option<Sheet> {
     match view.selected_message() {
         Some(flight) => Some(in_flight_sheet(view, flight)),
@@ -152,7 +152,7 @@ fn in_flight_sheet(view: &View<'_>, flight: &InFlight) -> Sheet {
     sheet
 }
 
-/// What a message waits for.
+/// Says when a message will arrive, or what holds it up.
 fn arrival_remark(view: &View<'_>, flight: &InFlight) -> String {
     if flight.held && view.is_replay() {
         "once its receiver's record has it".to_owned()
@@ -166,7 +166,7 @@ fn arrival_remark(view: &View<'_>, flight: &InFlight) -> String {
     }
 }
 
-/// Adds what the receiver would do if the message arrived now, worded as in Why.
+/// Adds what the receiver would do if the message arrived now, worded as in the Why pane.
 fn add_prediction(view: &View<'_>, flight: &InFlight, sheet: &mut Sheet) {
     let events = view.simulation.if_delivered(flight.number);
     if events.is_empty() {
@@ -267,7 +267,7 @@ fn lost_message_sheet(lost: &LostMessage) -> Sheet {
     sheet
 }
 
-/// The details of the key under the store's cursor, and of its value on each server.
+/// Returns the details of the key under the Store pane's cursor, with its value on each server.
 pub fn binding(view: &View<'_>) -> Option<Sheet> {
     let keys = Keys::of(view)?;
     let key = keys.in_row(view.ui.pane_cursor(Pane::Store, keys.count()))?;
@@ -296,7 +296,7 @@ pub fn binding(view: &View<'_>) -> Option<Sheet> {
     Some(sheet)
 }
 
-/// The event under the feed's cursor.
+/// Returns the details of the event under the Why pane's cursor.
 pub fn event(view: &View<'_>) -> Option<Sheet> {
     let event = view.selected_event()?;
     let explanation = view.simulation.explain(event);

@@ -25,7 +25,8 @@ pub fn sheet(view: &View<'_>) -> Sheet {
     sheet_within(view, None)
 }
 
-/// The sheet, optionally for an area that cannot scroll. Headings are left out if they would push a peer out of it.
+/// Builds the sheet. If `area` is given, the sheet cannot scroll, so a leader's sheet drops its headings when the list
+/// of peers would not fit otherwise.
 pub(crate) fn sheet_within(view: &View<'_>, area: Option<Rect>) -> Sheet {
     let node = view.selected();
     let mut sheet = Sheet::titled(node.id().to_string());
@@ -38,7 +39,7 @@ pub(crate) fn sheet_within(view: &View<'_>, area: Option<Rect>) -> Sheet {
         if area.is_some_and(|area| lines(&sheet, view.theme, area).len() > usize::from(area.height))
         {
             sheet.rows.retain(|row| match row {
-                // The pane's heading says that it leads.
+                // The pane's heading already says that the server leads.
                 SheetRow::Fact { name, .. } => name != "leader",
                 _ => !matches!(row, SheetRow::Group(_)),
             });
@@ -209,7 +210,8 @@ fn add_majorities(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     }
 }
 
-/// Adds the copies that a leader counts to commit `entry`. Those of an entry from an earlier term decide nothing.
+/// Adds the copies that a leader counts to commit `entry`. If `entry` is from an earlier term, the leader counts the
+/// copies of a later entry from its own term instead (§5.4.2).
 fn add_copies(view: &View<'_>, leader: NodeView<'_>, entry: Entry<'_>, sheet: &mut Sheet) {
     let Entry { index, term, .. } = entry;
     let counted_entry = view.facts.entry_to_count(leader, entry);

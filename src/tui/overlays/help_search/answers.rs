@@ -1,4 +1,5 @@
-//! Reads `assets/help-answers.txt`: the answers, and further ways to ask for sections of the manual. The paper's terms are answers too.
+//! Parses `assets/help-answers.txt`, which holds the help's answers and extra search phrases for sections of the
+//! manual. Each term of the Raft paper becomes an answer too.
 
 use super::intent::Intent;
 use super::paper_terms::{PaperTerm, TERMS};
@@ -14,11 +15,12 @@ pub(crate) struct Answer {
     /// The question or the term, then other ways to ask for it.
     pub(super) phrasings: Vec<&'static str>,
     text: String,
-    /// The start of `text`, without what does not apply in a web page.
+    /// `text` without its final sentences that apply only in a terminal.
     text_in_browser: String,
     /// The built-in play that shows it. Empty if there is none.
     pub(super) play: &'static str,
     pub(super) term: Option<&'static PaperTerm>,
+    /// The kind of search that this answer suits.
     pub(super) serves: Intent,
 }
 
@@ -35,7 +37,7 @@ pub(super) static ANSWERS: LazyLock<Vec<Answer>> = LazyLock::new(|| {
     answers
 });
 
-/// The other ways to ask for a section. Only sections about a task have some.
+/// Returns a section's extra search phrases. Only sections that explain a task have any.
 pub(super) fn section_phrasings(section: &Section) -> &'static [&'static str] {
     static BY_HEADING: LazyLock<BTreeMap<&str, Vec<&str>>> = LazyLock::new(|| {
         let blocks = FILE.split("\n\n").filter_map(|block| block.strip_prefix(SECTION_PREFIX));

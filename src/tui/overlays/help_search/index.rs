@@ -11,10 +11,11 @@ use std::ops::RangeInclusive;
 
 /// The weight of a word such as `why`, relative to other words that are equally rare.
 const WEAK_WORD_SHARE: f32 = 0.4;
-/// The same for a word such as `make`.
+/// The relative weight of an everyday word such as `make`.
 const VAGUE_WORD_SHARE: f32 = 0.65;
-/// A word that some text repeats, such as `heartbeat`, names a topic, unlike an equally rare one such as `contain`. Its
-/// weight grows with this power of the repetitions, up to [`TOPIC_MENTIONS`] of them.
+/// Boosts words that name a topic. If one text repeats a word (`heartbeat`), the word is likely a topic, unlike an
+/// equally rare word that is never repeated (`contain`). The weight is multiplied by `min(repetitions, TOPIC_MENTIONS)`
+/// raised to this power.
 const TOPIC_EXPONENT: f32 = 0.25;
 const TOPIC_MENTIONS: f32 = 6.0;
 /// The extra weight of a word in a text's first phrasing, which is its title.
@@ -37,7 +38,7 @@ const LONG_WORD_LEN: usize = 9;
 /// An unknown word with one of these suffixes stands for its root, as `replacement` does for `replace`.
 const SUFFIXES: [&str; 7] = ["abl", "al", "ation", "er", "ion", "ly", "ment"];
 const ROOT_LEN_MIN: usize = 4;
-/// The lengths of a stem that may be two words.
+/// The lengths at which an unknown stem is tried as a compound of two words.
 const COMPOUND_LENS: RangeInclusive<usize> = 7..=20;
 
 /// A word's position in [`Index::weights`].
@@ -69,7 +70,8 @@ pub(super) struct Match {
     pub(super) coverage: f32,
     /// How close its nearest phrasing is to the question, from 0 to 1.
     pub(super) closeness: f32,
-    /// Its phrasings have every subject of the question, and its `not`. A mention in the body may be chance.
+    /// Whether the text's phrasings contain every subject word of the question, and `not` if the question has it. The
+    /// body does not count, because it may mention a word by chance.
     pub(super) is_phrased: bool,
 }
 
@@ -79,7 +81,8 @@ struct Question {
     distinct: BTreeSet<Word>,
     /// The weight of all its words, known or not.
     weight: f32,
-    /// A text must have one of these. Weak words qualify only if the question has no other subject than Raft.
+    /// The words that name the question's subject. A text must contain one to match. Weak words, such as `why` or
+    /// `raft`, count only if the question has no other subject.
     subjects: BTreeSet<Word>,
     unknown_count: usize,
 }
@@ -171,7 +174,7 @@ impl Index {
         matches
     }
 
-    /// Whether no text has this word, or one that it may stand for.
+    /// Whether `word` is missing from the index, even after completing it, correcting its spelling or splitting it.
     pub(super) fn lacks(&self, word: &str) -> bool {
         let may_be_unfinished = true;
         stems(word).iter().any(|stem| {

@@ -1,12 +1,12 @@
-//! Tells from its form whether a search asks how to do something, or how Raft works. Both kinds use the same nouns:
-//! `delay a message`, and `what if a message is delayed`.
+//! Classifies a help search by its grammar: does it ask how to use the program, or how Raft works? The nouns cannot
+//! tell, as `delay a message` and `what if a message is delayed` show.
 
 /// Verbs that begin a request to do something, and rarely begin a Raft term.
 const VERBS: &str = "add adjust advance block break bring change check compare connect copy create cut delay deliver demo \
     demonstrate disable disconnect display drop dump enable export find fix force freeze generate get give go heal hide increase \
     inject inspect isolate jump keep kill launch let list load look lose make move open pause print put record reduce remove \
     run save see send set show simulate skip start stop store switch take test trigger try turn undo use view watch";
-/// Any first word that comes before one of these is a verb too.
+/// If the second word is one of these, the first is taken to be a verb, as in `wipe the disk`.
 const AFTER_VERBS: &str =
     "a an the my this it all every everything some one two out off up through";
 const QUESTION_WORDS: &str = "what whats what's why when who how which where can could is are do does must should will \

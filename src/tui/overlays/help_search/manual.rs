@@ -23,7 +23,7 @@ pub static PAGES: &[(&str, &str)] = &topics![
     "upgrading"
 ];
 
-/// Ten of the [`PAGES`]. The length is part of a released type, so it cannot grow.
+/// Ten of the [`PAGES`]. The array's length is part of the public API, so it cannot grow.
 pub static TOPICS: [(&str, &str); 10] = [
     PAGES[0], PAGES[1], PAGES[4], PAGES[5], PAGES[6], PAGES[7], PAGES[8], PAGES[10], PAGES[11],
     PAGES[12],

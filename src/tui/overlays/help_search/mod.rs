@@ -1,8 +1,9 @@
 //! Help contents and search. The help starts with the essential keys. A search lists explanations first, and then controls.
 //!
-//! [`ranking`] chooses among the [`answers`] and the manual's [`sections`], by an [`index`] of their [`words`] and by the
-//! question's [`intent`]. Only a certain answer is shown in full. Without one, the start of the best is shown as a guess.
-//! Anything else is a one-line choice, which the user can open.
+//! [`ranking`] chooses among the [`answers`] and the manual's [`sections`], by an [`index`] of their [`words`] and by
+//! the question's [`intent`]. A *certain* (high-confidence) match is shown in full. If there is none, the start of the
+//! best match is shown as a *guess*. The other matches are one-line *choices*, which the user can open.
+//!
 //! [`controls`] has the keys, actions, statements, settings and plays.
 //! [`printed_help`](crate::tui::frontends::printed_help) writes the same lines for the command line.
 
@@ -33,7 +34,8 @@ use ranking::{Results, Topic};
 
 /// From this many words on, a search is treated as a question.
 const QUESTION_WORDS_MIN: usize = 4;
-/// If more lines than this contain a question's words, they match by accident. A line must then contain the whole question.
+/// If more controls than this contain a question's keywords, the matches are likely accidental. Only controls that
+/// contain the whole question are then listed.
 const QUESTION_CONTROLS_MAX: usize = 4;
 
 /// The longest text of a guess, in columns. The other choices still fit below it in the smallest window.
@@ -207,7 +209,7 @@ fn full_lines(topics: &[Topic], view: &View<'_>) -> Vec<HelpItem> {
     titled("Answer", answers).into_iter().chain(sections).collect()
 }
 
-/// A search in lower case, with plain forms for the full-width ones that an input method writes.
+/// Lowercases a search, and converts full-width characters from an input method to ASCII.
 fn normalized(search: &str) -> String {
     search.trim().chars().map(script::ascii_twin).collect::<String>().to_lowercase()
 }
@@ -225,8 +227,8 @@ pub(crate) fn is_question(search: &str) -> bool {
     }
 }
 
-/// The line that the cursor starts on: a key or a statement whose name was typed, or else the first one. A line that has
-/// the typed phrase comes before a choice.
+/// Returns the line that the cursor starts on. Prefers a key or a statement whose name was typed. Next, if the top
+/// result is only a guess, prefers a line that contains the typed phrase. Falls back to the first line.
 pub(crate) fn best_line(search: &str, beneath: &View<'_>) -> usize {
     if search.trim().is_empty() || is_question(search) {
         return FIRST_LINE;

@@ -201,7 +201,7 @@ impl TermSearch {
     }
 
     fn is_name_or_plural(&self, name: &str) -> bool {
-        /// The endings of a search, each with the ending of the name that it stands for.
+        /// Pairs of a plural ending in the search and the matching singular ending in the name.
         const ENDINGS: [(&str, &str); 4] = [("", ""), ("s", ""), ("es", ""), ("ies", "y")];
         ENDINGS.iter().any(|(search_ending, name_ending)| {
             let stem = self.normalized.strip_suffix(search_ending);

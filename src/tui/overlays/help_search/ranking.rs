@@ -11,21 +11,22 @@ use std::sync::LazyLock;
 
 /// The most results of one search.
 const RESULTS_MAX: usize = 5;
-/// Beside a certain answer, a choice needs this share of its score.
+/// If the best answer is certain, other results are listed only if they reach this fraction of its score.
 const SHARE_OF_CERTAIN_MIN: f32 = 0.3;
 /// The weight of a term's one-line definition, relative to a full answer.
 const TERM_SHARE: f32 = 0.7;
 /// The weight of a passage, relative to a heading. The manual has so many that some match by chance.
 const PASSAGE_SHARE: f32 = 0.8;
 const PASSAGE_COVERAGE_MIN: f32 = 0.6;
-/// The weight of a section that is about no task of a student or a teacher.
+/// The weight of a reference section of the manual, relative to one that explains a task.
 const REFERENCE_SHARE: f32 = 0.85;
 /// The weight of a text that does not match the intent of the search.
 const OTHER_INTENT_SHARE: f32 = 0.65;
 /// The score of a term whose exact name was typed.
 const NAMED_SCORE: f32 = 1.45;
-/// A certain answer matches at least this well, and has this many times the score of any other answer.
+/// The thresholds that an answer must reach to count as certain.
 const CERTAIN: Match = Match { score: 1.45, coverage: 0.9, closeness: 0.7, is_phrased: true };
+/// A certain answer must also score this many times as much as the next answer.
 const CERTAIN_LEAD: f32 = 1.15;
 /// The closeness of a phrasing that has exactly the words of the search. If only one answer has such a phrasing,
 /// `CERTAIN_LEAD` does not apply to it.
@@ -33,12 +34,12 @@ const SAME_WORDS: f32 = 0.999;
 /// The number of answers from the top of the file that are offered if nothing matches.
 const BASICS: usize = 3;
 
-/// Something to read.
+/// A search result: an answer, or a section of the manual.
 #[derive(Clone, Copy)]
 pub(crate) enum Topic {
     /// `title` is the question, or the name by which a term was found.
     Answer { answer: &'static Answer, title: &'static str },
-    /// `passage` is the position of the one that matches best.
+    /// `passage` is the index of the section's best-matching passage.
     Section { section: &'static Section, passage: usize },
 }
 
@@ -56,11 +57,12 @@ struct Candidate {
     found: Match,
     /// The search is the name of this term.
     is_named: bool,
-    /// Outranks any score: how many words of the search it has literally, if they are its title or include an option.
+    /// The number of search words that match literally, or 0 unless the search equals the title or names an `--option`.
+    /// Candidates are sorted by this first, and then by score.
     literal_words: usize,
 }
 
-/// Its texts are the answers, and then each section's heading followed by its passages.
+/// The search index. It holds the answers, and then each section's heading followed by its passages.
 static INDEX: LazyLock<Index> = LazyLock::new(|| {
     let in_browser = false;
     let mut texts: Vec<_> = ANSWERS
@@ -69,12 +71,12 @@ static INDEX: LazyLock<Index> = LazyLock::new(|| {
         .collect();
     for section in SECTIONS.iter() {
         let phrasings = section_phrasings(section);
-        // A long section of the reference has words of nearly every question.
+        // Index no body for reference sections: they are so long that they would match nearly every question.
         let body = section.passages.iter().filter(|it| !phrasings.is_empty() && !it.is_example);
         let body = body.map(|passage| passage.text.as_str()).collect();
         texts.push(([&[section.heading], phrasings].concat(), body));
         for passage in &section.passages {
-            // As phrasings, words count more if they stand in one sentence.
+            // Index each sentence as a phrasing, so that words score higher when they occur in the same sentence.
             let sentences = std::iter::once(section.heading).chain(passage.text.split(". "));
             texts.push((sentences.filter(|_| !passage.is_example).collect(), Vec::new()));
         }
@@ -86,10 +88,11 @@ pub(super) fn prepare() {
     LazyLock::force(&INDEX);
 }
 
-/// Runs a search in lower case. A web page has no manual.
+/// Runs a search, which must be in lower case. In the browser, the manual is not searched.
 pub(super) fn find(search: &str, in_browser: bool) -> Results {
     thread_local! {
-        /// One key repeats the same search several times: to place the cursor, to count rows and to draw.
+        /// Caches the last result. Each key press runs the same search several times: to place the cursor, to count
+        /// rows and to draw.
         static LAST: RefCell<Option<(String, bool, Results)>> = const { RefCell::new(None) };
     }
     LAST.with_borrow_mut(|last| {
@@ -120,6 +123,7 @@ fn rank(search: &str, in_browser: bool) -> Vec<Candidate> {
     candidates
 }
 
+/// Splits ranked candidates into those to show in full and those to offer by title.
 fn divide(ranked: &[Candidate]) -> Results {
     let mut results = Results::default();
     let is_best_certain = is_first_certain(ranked);
@@ -140,7 +144,7 @@ fn divide(ranked: &[Candidate]) -> Results {
 
 fn is_first_certain(ranked: &[Candidate]) -> bool {
     let Some((best, others)) = ranked.split_first() else { return false };
-    // A section or a term that comes close usually says the same as the answer.
+    // Only another full answer counts as a rival. A section or a term with a close score usually says the same thing.
     let rival = others.iter().find(|other| other.is_full_answer());
     let is_listed = |candidate: &Candidate| candidate.found.closeness >= SAME_WORDS;
     let has_lead = rival.is_none_or(|rival| {
@@ -172,7 +176,8 @@ fn rate_answers(
         let mut literal_words = count_option_words(search, text);
         let mut is_named = false;
         if literal_words > 0 {
-            // With equal scores the order of the file decides, so the window's option comes before a command's.
+            // Give all such matches the same score, so that file order decides: the window's options come before those
+            // of subcommands.
             score = NAMED_SCORE;
         } else if let Some(term) = answer.term {
             score *= TERM_SHARE;
@@ -228,13 +233,13 @@ fn intent_share(asked: Intent, served: Intent) -> f32 {
     if may_fit { 1.0 } else { OTHER_INTENT_SHARE }
 }
 
-/// The number of words of a search that is this title, or else 0.
+/// Returns the number of words in `search` if it equals `title`, or else 0.
 fn count_title_words(search: &str, title: &str) -> usize {
     let is_title = search.trim_end_matches('?').eq_ignore_ascii_case(title.trim_end_matches('?'));
     if is_title { search.split(' ').count() } else { 0 }
 }
 
-/// How many words of a search a text has between backticks, or 0 if no option is among them.
+/// Counts the words of `search` that appear between backticks in `text`. Returns 0 unless one of them is an `--option`.
 fn count_option_words(search: &str, text: &str) -> usize {
     if !search.contains("--") {
         return 0;

@@ -50,7 +50,7 @@ fn passages(block: Block<'_>) -> Vec<Passage> {
     }
 }
 
-/// A table's row, with the name of its column before each cell, unless that only says "what".
+/// Formats a table row as `column: cell; column: cell`. Omits column names that are empty or start with "what".
 fn row_text(header: &[String], row: &[String]) -> String {
     let cells = header.iter().zip(row).filter(|(_, cell)| !cell.is_empty());
     let labelled = cells.map(|(name, cell)| {

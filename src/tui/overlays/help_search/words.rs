@@ -129,7 +129,7 @@ pub(super) fn synonym_stems() -> impl Iterator<Item = &'static String> {
     SYNONYMS.values().flatten().flat_map(|synonym| &synonym.phrase)
 }
 
-/// Whether a canonical word shapes a question without naming its subject.
+/// Whether a canonical word, such as `why` or `can`, says nothing about a question's subject.
 pub(super) fn is_weak(word: &str) -> bool {
     const WEAK: [&str; 16] = [
         "what", "why", "how", "when", "who", "wher", "can", "happen", "not", "my", "howto", "need",
@@ -154,7 +154,8 @@ pub(super) fn are_nearly_same(first: &str, second: &str) -> bool {
     4 * first.intersection(&second).count() >= 3 * first.union(&second).count()
 }
 
-/// The words of a search as they were typed, signs included, without those that name no subject. A single word always stays.
+/// Returns the words of a search, unstemmed, without fillers and weak words such as `why`. A one-word search is kept
+/// whole.
 pub(super) fn keywords(search: &str) -> Vec<&str> {
     let words: Vec<_> = search.split_whitespace().map(without_punctuation).collect();
     let names_subject = |word: &&str| {

@@ -84,7 +84,7 @@ fn rank(difference: &Difference) -> u8 {
     }
 }
 
-/// Each distinct text of the differences, in order, with the servers that it is true of.
+/// Groups the servers whose differences have the same text, in order of first appearance.
 fn group_by_text(
     here: ClusterView<'_>,
     there: ClusterView<'_>,

@@ -176,8 +176,8 @@ impl BranchLayout {
         self.branches.iter().map(|branch| branch.last_tick).max().unwrap_or(0).max(1)
     }
 
-    /// The column nearest to `preferred` where `width` columns are free below a branch, between the connectors of other
-    /// branches.
+    /// Finds where to draw a branch's name: the column nearest to `preferred` at which `width` columns below the branch
+    /// cross no connector.
     fn name_column(&self, row: usize, preferred: u16, width: u16) -> u16 {
         let mut connectors = Vec::new();
         for branch in &self.branches[row + 1..] {

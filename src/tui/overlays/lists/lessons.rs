@@ -156,7 +156,8 @@ pub fn chosen(ui: &Ui) -> Option<LessonSelection> {
     }
 }
 
-/// The line that the cursor starts on: the first unfinished item, starting from the open play and wrapping around.
+/// Returns the initial cursor line of the list: the first unfinished play or review question at or after `open_play`,
+/// wrapping around. If all are finished, returns the line of `open_play`, or 0.
 pub fn line_of(open_play: Option<&ShippedPlay>, ui: &Ui) -> usize {
     let start = find_line(ui, |listed| Some(listed.play) == open_play).unwrap_or(0);
     let lines = lines(ui);
@@ -180,8 +181,8 @@ pub(crate) fn line_of_figure(number: u8, ui: &Ui) -> Option<usize> {
     find_line(ui, |listed| listed.play == play)
 }
 
-/// The line of the play with this title, ignoring case and the lesson number. Falls back to a figure that it names, such as
-/// `fig. 4`, and then to the first title that contains it.
+/// Finds a play's line by its title, ignoring case and the lesson number. Without an exact match, tries `title` as the
+/// name of a figure, such as `fig. 4`, and then as part of a title.
 pub fn line_called(title: &str, ui: &Ui) -> Option<usize> {
     let search = title.trim().to_lowercase();
     if let Some(line) = find_line(ui, |listed| normalized_title(listed) == search) {

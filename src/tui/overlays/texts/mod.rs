@@ -1,4 +1,4 @@
-//! Texts that appear by themselves: those of a play, a role play, a change of members and an alarm. Begin with [`text`].
+//! Texts that open without a key press: for a play, a role play, a membership change and an alarm. Begin with [`text`].
 
 pub(crate) mod alarm;
 pub(crate) mod members;

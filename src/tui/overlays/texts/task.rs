@@ -10,7 +10,7 @@ use crate::tui::context::{View, words};
 const WAITING_VERBS: [&str; 5] = ["flush", "settle", "tick", "step", "until"];
 /// The count of remaining uses that stands for no limit.
 const UNLIMITED: u64 = u64::MAX;
-/// How long waiting is tried when nothing else is allowed: three of the usual election timeouts.
+/// How many ticks are simulated to see whether waiting alone would solve the task: three typical election timeouts.
 const PATIENCE_TICKS: u64 = 60;
 
 pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
@@ -33,7 +33,7 @@ pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
     } else if shows_options && let Some(keys) = allowed_keys(view, attempt) {
         rows.push(SheetRow::Text(keys));
     }
-    // Every challenge offers this, including the solvable ones.
+    // Solvable challenges show this too, so that it does not reveal which ones are impossible.
     if shows_options && !simulation.quiz().has_questions() {
         rows.push(SheetRow::Text("Think it cannot be done? Press 0.".to_owned()));
     }

@@ -1,4 +1,4 @@
-//! Text sheets: a play's texts, questions and tasks, shown above Why, and the welcome text.
+//! Text sheets: a play's texts, questions and tasks, shown above the Why pane, and the welcome text.
 //!
 //! A text is identified by its `position`: the index of its statement in the play.
 
@@ -53,7 +53,7 @@ pub fn welcome(view: &View<'_>) -> Sheet {
 }
 
 fn explain_timers(view: &View<'_>) -> String {
-    // Cards lose their bars if there are too many for the window.
+    // The Network pane omits the timer bars if there are too many servers for the window.
     let servers_with_bars_max = match view.ui.size_class {
         SizeClass::TooSmall | SizeClass::Tiny => 0,
         SizeClass::Small => 5,
@@ -150,7 +150,7 @@ fn add_refutation(letter: char, choice: &Choice, rows: &mut Vec<SheetRow>) {
 fn rows_with_solution(view: &View<'_>, page: Option<Page>) -> Vec<SheetRow> {
     let Some(page) = page else { return Vec::new() };
     let mut rows = Vec::new();
-    // Above a further task, it stays only until the student acts.
+    // If the next page is another task, the previous solution is shown only until the student acts.
     let has_acted = matches!(page, Page::Task(_)) && !view.simulation.narrator().is_in_play();
     if let Page::Way(Some(position))
     | Page::Text(position)
@@ -230,7 +230,7 @@ fn question_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     rows.push(SheetRow::blank());
     let Some(question) = simulation.quiz().question(position) else { return rows };
     rows.extend(choice_rows(view, question.choices.iter().map(|choice| &*choice.text)));
-    // The audience sees the reply to its majority answer at once.
+    // In the presenter view, the guess is the audience's vote. If it is wrong, show why at once.
     if view.ui.presents
         && let Some(guess) = simulation.quiz().guess_at(position)
         && let Some(choice) = question.choices.get(guess)
@@ -254,7 +254,7 @@ pub(super) fn choice_rows<'a>(
     ANSWER_LETTERS.into_iter().zip(texts).map(row).collect()
 }
 
-/// The reply to a wrong guess, which comes before the answer at this position.
+/// Returns the page that refutes a wrong guess. `position` identifies the text with the right answer, which comes next.
 fn wrong_guess_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     let Some((question, guess)) = view.simulation.quiz().question_and_guess(position) else {
         return Vec::new();
@@ -274,7 +274,8 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     let question_and_guess = simulation.quiz().question_and_guess(position);
     let guess = question_and_guess.map(|(_, guess)| guess);
     let is_right = question_and_guess.is_some_and(|(question, guess)| question.right == guess);
-    // Show every reply: an audience has given every answer, and a reader who skipped may have had any in mind.
+    // Refute all wrong answers if there is no single guess: in front of an audience, or if the reader skipped the
+    // question.
     let shows_all_replies =
         view.ui.presents || simulation.narrator().chapter().is_some() || guess.is_none();
 
@@ -360,7 +361,7 @@ fn pointing_paragraphs(view: &View<'_>, text: &str) -> Vec<SheetRow> {
     vec![SheetRow::Pointing { letter: None, text: pointing_text(view, text) }]
 }
 
-/// Only the phrases that the logs show at this moment are underlined.
+/// Parses a text's references to servers and entries, keeping only those that the Logs pane currently highlights.
 fn pointing_text(view: &View<'_>, text: &str) -> PointingText {
     let lines: Vec<_> = text.lines().map(words::escaped).collect();
     let mut text = PointingText::read(&lines.join("\n"), view.cluster.node_count() as u64);
@@ -420,7 +421,7 @@ fn left_story_rows(view: &View<'_>) -> Vec<SheetRow> {
     {
         "The servers act on their own"
     } else {
-        // In older versions, leaving a play changed no settings.
+        // Leaving a play normally switches timers and no-ops on, but not in runs saved by older versions.
         "You left the play"
     };
     let clock_verb = if view.ui.is_running { "stop" } else { "run" };
