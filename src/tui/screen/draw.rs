@@ -16,10 +16,10 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     fill_default_colors(view.theme, buffer);
 }
 
-/// Brings a frame up to date between two ticks. Only Network moves then, so the rest is kept, which spares reading the
+/// Updates a frame between two ticks. Only the Network pane is animated, so the rest is kept. This avoids reading the
 /// whole feed thirty times a second.
 pub(crate) fn redraw_motion(view: &View<'_>, layout: &Layout, frame: &mut Buffer) {
-    // The presenter view has its own layout, and completions or a long status may cover Network.
+    // The presenter view has its own layout, and completions or a long status may cover the Network pane.
     let has_long_status = status_line::extra_height(view.ui, layout.keys.width) > 0;
     if presenter::is_shown(view, layout) || view.ui.prompt.is_some() || has_long_status {
         frame.reset();

@@ -43,7 +43,7 @@ const STORE_WIDTH: u16 = 38;
 /// Columns that a headline takes besides its text: a gap, and a space on each side.
 const HEADLINE_PADDING: usize = 3;
 
-/// Whether the presenter view is showing: it is on, it fits, and nothing but a text or Answers is open.
+/// Whether the presenter view is showing: it is on, it fits, and nothing but a text or the Answers pane is open.
 pub(crate) fn is_shown(view: &View<'_>, layout: &Layout) -> bool {
     let is_uncovered = matches!(view.ui.top_pane(), None | Some(Pane::Text));
     view.shows_only_logs()
@@ -116,7 +116,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         draw_pane(left, buffer);
     }
     let lines = fit_lines(text_lines(view, text), text.height);
-    // A blank line sets the text off from the client's, if there is one to spare.
+    // Leave a blank line below the client line, if there is room.
     let top = u16::from(cells(lines.len()) < text.height);
     if spare_lines > 0 && top + cells(lines.len()) < text.height {
         draw_chapter(view, layout.keys, buffer);
@@ -138,7 +138,7 @@ fn network_width(view: &View<'_>, layout: &Layout, area: Rect) -> u16 {
     area.width.saturating_sub(text_width).max(usual_width)
 }
 
-/// Whether the answer to a question, with the replies to the wrong ones, needs the network's place too.
+/// Whether a quiz answer and its refutations overflow `area`, and so need the Network pane's space too.
 fn is_answer_too_long(view: &View<'_>, area: Rect) -> bool {
     let Some(Page::Text(position)) = view.simulation.page() else { return false };
     let line_count = || page_lines(view, area).iter().filter(|line| line.width() > 0).count();
@@ -325,7 +325,7 @@ fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
             .find(|event| is_worth_showing(event) && view.may_show(event))
     };
     let emphasis = view.theme.loud();
-    // The events right after a deletion are only the end of its repair.
+    // Describe a recent deletion instead of the newest event, which would only be the end of the same log repair.
     if let [deletion, details @ ..] = &view.deletion_sentences()[..] {
         add_paragraph(deletion, emphasis.bold());
         add_paragraph(&details.join(" "), view.theme.text());

@@ -1,4 +1,5 @@
-//! A server's role as a symbol and a label, and the columns of Servers that show its role, votes and election timer.
+//! A server's role as a symbol and a label, and the columns of the Servers pane that show its role, votes and election
+//! timer.
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::HardState;
@@ -98,8 +99,8 @@ pub(super) fn draw_role(
     }
 }
 
-/// The vote that a server's row shows: that of its term, until it knows who has won and no candidate is left in that term.
-/// A candidate's or a leader's own vote goes without saying.
+/// Returns the vote to show in a server's row. It is shown until the server knows the term's leader and no candidate of
+/// that term is left. The vote of a candidate or a leader is omitted, because it is always for itself.
 pub(super) fn shown_vote(view: &View<'_>, node: NodeView<'_>) -> Option<NodeId> {
     if matches!(node.role(), Some(Role::Candidate | Role::Leader)) {
         return None;
@@ -177,7 +178,7 @@ fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
     if progress.is_probing() && !shows_timers(view) { Some(progress.next_index) } else { None }
 }
 
-/// A meter that holds a majority, `▮▮▯`, or `2/7` if there are too many voters for that.
+/// Formats a candidate's votes as a meter, `▮▮▯`, or as `2/7` if a majority would not fit in the meter.
 fn votes_in_short(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
     let votes = view.facts.votes(node)?;
     if votes.voters().len() > METER_VOTERS_MAX {

@@ -393,7 +393,8 @@ impl Canvas<'_> {
     }
 }
 
-/// A server's name, after the symbol of its status where its state alone would mislead.
+/// Returns a server's name, with a symbol before it if Figure 4 lacks its status, such as stale leader, learner or
+/// paused.
 fn marked_name(view: &View<'_>, node: NodeView<'_>) -> String {
     let signs = view.theme.signs;
     let symbol = match view.server_status(node) {

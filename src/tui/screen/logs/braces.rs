@@ -1,4 +1,4 @@
-//! The braces after the logs, which join the servers that one phrase of a text points at.
+//! Draws a brace to the right of the logs, joining the servers that a phrase in a play's text refers to.
 
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::tui::toolkit::pen::Pen;
@@ -18,7 +18,7 @@ pub(super) fn spans(group: NodeSet, server: NodeId) -> bool {
 }
 
 impl Brace {
-    /// Draws its part in a server's lines.
+    /// Draws the part of the brace that lies in `server`'s row.
     pub(super) fn draw(&self, server: NodeId, theme: &Theme, lines: Rect, buffer: &mut Buffer) {
         if !spans(self.servers, server) {
             return;

@@ -52,7 +52,7 @@ fn is_recently_answered(view: &View<'_>, record: &RequestRecord) -> bool {
     answer_tick.0 + ANSWER_TICKS > view.cluster.now().0
 }
 
-/// Draws the line. It leaves out the requests that are `listed` in Clients.
+/// Draws the client line. It omits the requests in `listed`, which the Clients list already shows.
 pub(in crate::tui::screen) fn draw(
     view: &View<'_>,
     listed: &[RequestId],
@@ -62,7 +62,7 @@ pub(in crate::tui::screen) fn draw(
     let theme = view.theme;
     let mut records = visible_requests(view);
     records.retain(|record| !listed.contains(&record.id));
-    // What an earlier client heard would be taken for the answer to the question.
+    // During a quiz question, hide answered requests: their outcome could be mistaken for the quiz answer.
     if matches!(view.simulation.page(), Some(Page::Question(_))) {
         records.retain(|record| matches!(record.outcome, None | Some((Outcome::Unknown(_), _))));
     }

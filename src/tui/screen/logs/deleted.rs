@@ -69,8 +69,8 @@ fn old_range(view: &View<'_>, deletion: Deletion<'_>) -> String {
     format!("{}{}", if is_replaced { "old " } else { "" }, deletion.range())
 }
 
-/// The wordings of a server's note, longest first: `✗ x=1 (#2) deleted`. A second line replaces the note, except that it
-/// cannot show a snapshot.
+/// Returns the wordings of the note on a server's deleted entries, longest first: `✗ x=1 (#2) deleted`. With more than
+/// one line per server, [`draw_below`] shows the entries instead, and only a lost snapshot gets a note.
 pub(super) fn note_wordings(view: &View<'_>, node: NodeView<'_>, lines: u16) -> Vec<String> {
     let deletion = view.deletion(node);
     let mut wordings = Vec::new();

@@ -13,10 +13,11 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-/// If long indexes would run together, the multiples of this one are shown.
+/// If the index labels are too wide for their columns, only multiples of this number are labelled.
 const INDEX_LABEL_INTERVAL: u64 = 5;
 
-/// Draws the indexes on the first line of `area`. If they are the cluster's, their style shows what is committed.
+/// Draws the indexes on the first line of `area`. Committed indexes are highlighted if `is_cluster` is set, that is,
+/// unless the logs were typed by the user.
 pub(super) fn draw_indexes(
     view: &View<'_>,
     grid: &Grid,
@@ -140,7 +141,7 @@ pub(super) fn cell(
     }
 }
 
-/// In role play, only what the server itself knows is shown.
+/// Whether to mark an entry as conflicting. Always false in role play, because the played server cannot know.
 pub(super) fn is_conflict(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>) -> bool {
     view.playing_as.is_none() && view.facts.conflicts_up_to(node, entry)
 }

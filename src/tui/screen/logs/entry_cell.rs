@@ -1,7 +1,8 @@
-//! The look of a log entry: `▏3✓` if it is compact, and `▏3✓ x=5` if it is expanded. In a large window, the command stands
+//! Draws one log entry: `▏3✓` if it is compact, and `▏3✓ x=5` if it is expanded. In a large window, the command is
 //! below the term.
 //!
-//! The term always has its solid colour, so equal logs look equal. The command is filled once the entry is committed.
+//! The term always has its solid colour, so equal logs look equal. The command gets that background too once the server
+//! knows that the entry is committed.
 
 use crate::raft::ids::Term;
 use crate::tui::toolkit::pen::{Pen, digits};
@@ -97,7 +98,8 @@ impl CellShape {
         }
     }
 
-    /// Draws a deleted entry in the colour of its term. A digit that is struck through is hard to read, so the term is not.
+    /// Draws a deleted entry in the colour of its term. Only the command is struck through, because a struck digit is
+    /// hard to read.
     pub(super) fn draw_deleted(self, term: Term, command: &str, theme: &Theme, pen: &mut Pen<'_>) {
         let color = theme.line(term);
         pen.symbol(theme.signs.no, theme.lost().bold()).number(
@@ -116,7 +118,7 @@ pub(super) fn draw_edge(fill: Style, theme: &Theme, pen: &mut Pen<'_>) {
     let [hairline, ..] = theme.signs.eighths;
     match fill.bg {
         _ if theme.is_ascii() => pen.symbol(theme.signs.upright, fill.not_underlined().not_bold()),
-        // Reversed, the line takes the terminal's own background, whatever that is.
+        // In reverse video, the hairline is drawn in the terminal's default background colour.
         Some(color) => pen.symbol(hairline, Style::new().fg(color).reversed()),
         None => pen.symbol(hairline, theme.label()),
     };

@@ -1,4 +1,4 @@
-//! The table for logs that the user has typed. They need not be logs that servers can hold.
+//! Draws the table for logs that the user has typed. These may be invalid logs, which no server could hold.
 
 use super::entry_cell::{CellShape, EntryCell};
 use super::grid::{Column, Form, GridBuilder};
@@ -16,7 +16,8 @@ use ratatui::layout::{Position, Rect};
 /// The columns around a log's name.
 const NAME_MARGINS: u16 = 3;
 
-/// The logs that stand in for the servers while Answers is shown. The servers' state would give answers away.
+/// Returns the typed logs if the Answers pane is open. They replace the server table, whose state would give answers
+/// away.
 pub(super) fn shown<'a>(view: &View<'a>) -> Option<&'a Logs> {
     view.ui.shown_answers()?.current_logs()
 }
@@ -39,7 +40,7 @@ fn placed_rows(view: &View<'_>, logs: &Logs, area: Rect) -> impl Iterator<Item =
 /// Draws a line of indexes and the logs. The entries that the selected answer is about are underlined.
 pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
-    // While the user types, these may be other logs than those of the answers.
+    // While the user types, `logs` may be a preview to which the answers do not apply.
     let answers = view.ui.shown_answers().filter(|_| !view.is_typing());
     let is_marked = |server, index, term| {
         answers.is_some_and(|pane| pane.points_at(server, LogPosition { index, term }))

@@ -42,7 +42,7 @@ pub(super) struct Grid {
 }
 
 impl Grid {
-    /// Adds an ellipsis at the end. It keeps its distance from a command, which would otherwise seem to be cut short.
+    /// Appends an ellipsis for hidden indexes. After a command it leaves a space, or the command would look truncated.
     fn add_gap(&mut self, first_hidden: Index, x: u16) {
         let follows_command = self.columns.last().is_some_and(|it| it.form == Form::Expanded);
         self.gaps.push((first_hidden, x + u16::from(follows_command)));
@@ -66,7 +66,7 @@ impl Grid {
         self.columns.iter().copied().find(|column| column.index == index)
     }
 
-    /// The position after all that is drawn of a log that ends at `last`.
+    /// Returns the x position just past the last visible cell or ellipsis of a log that ends at `last`.
     pub(super) fn end_of(&self, last: Index) -> u16 {
         let column = self.columns.iter().rfind(|column| column.index <= last);
         let gap = self.gaps.iter().rfind(|(index, _)| *index <= last);

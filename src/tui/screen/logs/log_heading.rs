@@ -1,4 +1,5 @@
-//! The titles of Servers, Logs and Store, and the caption about an entry, a consistency check or a deletion.
+//! Draws the titles of the Servers, Logs and Store panes, and the caption about an entry, a consistency check or a
+//! deletion.
 
 use super::entry_text::cell_text;
 use super::grid::Form;
@@ -83,7 +84,8 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         let end = if columns(&text) > width { "" } else { " " };
         Some(Line::styled(format!(" {text}{end}"), style))
     };
-    // In role play, the server cannot know who else has the entry. At a question, its fate may be the answer.
+    // The entry's description is hidden in role play, where the server cannot know who else has it, and at a quiz
+    // question, which it might answer.
     if view.ui.on_entry && !view.hides_answers {
         return padded(words::selected_entry_text(view, width), theme.loud());
     }
@@ -91,7 +93,8 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
     let has_check_deleted = checks.is_some_and(|checks| {
         view.deletions().any(|deletion| checks.has_follower(deletion.server))
     });
-    // This view has only this caption. Explain the deletion, or the successful check would look like its cause.
+    // The logs-only view has no other pane for explanations. Describe the deletion, or the successful check would look
+    // like its cause.
     if has_check_deleted && table.style.kind == TableKind::LogsOnly {
         let sentences = view.deletion_sentences();
         if !sentences.is_empty() {
@@ -158,14 +161,14 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     if hidden_count > 0 {
         add(Span::styled(hidden_count.to_string(), theme.loud()), &[" hidden"]);
     }
-    // The samples have the two looks of a command, in a colour that belongs to no term.
+    // The legend's samples are styled like a committed and an uncommitted command, in term 0's neutral colour.
     let sample = format!("{} committed", theme.committed_sign());
     let committed = Span::styled(sample, theme.command(Term::ZERO, true));
     if has_conflict(view) {
         if !view.hides_conflicts() {
             add(Span::styled("!", theme.alarm()), &[" conflict"]);
         }
-        // A range of indexes would seem to include the entries in conflict.
+        // Omit "up to #N": it would suggest that the conflicting entries are committed too.
         add(committed, &[""]);
     } else if view.committed() > Index::ZERO {
         add(committed, &[&format!(" up to #{}", view.committed()), ""]);

@@ -1,7 +1,9 @@
-//! Notes beside or below the logs. A row has at most one note, which is the first of these that applies and fits: what the
-//! server [`deleted`], the tag of a text that points at it, its verdict in a consistency check, or its [`refusals`].
+//! Places notes beside or below the logs. A row has at most one note, the first of these that applies and fits: the
+//! entries that the server [`deleted`], a tag, the server's verdict in a consistency check, or the votes that it
+//! refused.
 //!
-//! The tag of several servers appears once, beside a [`Brace`].
+//! A *tag*, such as `← s1 is the leader`, repeats a phrase of the play's text beside the server that it refers to. A
+//! tag for several servers appears once, beside a [`Brace`].
 
 use super::braces::{Brace, spans};
 use super::grid::{Form, Grid};
@@ -73,7 +75,8 @@ fn tagged_pointers<'v>(view: &'v View<'_>) -> impl Iterator<Item = &'v Pointer> 
     view.pointers().iter().filter(|pointer| !pointer.tag.is_empty())
 }
 
-/// Whether a pointer is about entries that are followed by others, at which an arrow after the log would seem to point.
+/// Whether a pointer refers to entries before the end of a log. An arrow after the log would then point at the wrong
+/// entry.
 fn is_inside_log(view: &View<'_>, pointer: &Pointer) -> bool {
     let Some(indexes) = &pointer.indexes else { return false };
     let mut nodes = pointer.servers.iter().filter_map(|server| view.cluster.node(server));
@@ -81,7 +84,8 @@ fn is_inside_log(view: &View<'_>, pointer: &Pointer) -> bool {
 }
 
 impl Note {
-    /// A text's tag. Its shorter wordings omit the names, and then the indexes if those end the log.
+    /// Creates a tag. Its shorter wordings omit the servers' names, and then also the indexes if the entries are last
+    /// in the log.
     fn tag(view: &View<'_>, pointer: &Pointer, server: NodeId) -> Self {
         let entry =
             pointer.indexes.as_ref().filter(|_| is_inside_log(view, pointer)).map(|it| *it.start());
@@ -105,7 +109,8 @@ impl Note {
     /// The width of a wording that is short but clear.
     fn short_width(&self) -> u16 {
         self.full_width().min(match self.kind {
-            // Only the last wording of a deletion lacks its verb. High indexes make the one before it wider than usual.
+            // Use the second-shortest wording, the last that has a verb. With high indexes, it exceeds
+            // `DELETION_WIDTH`.
             NoteKind::Deletion => {
                 DELETION_WIDTH.max(self.width_of(self.wordings.iter().nth_back(1)))
             }
@@ -203,8 +208,8 @@ impl LogNotes {
         widths.into_iter().filter(|width| *width <= style.logs_width() * 2 / 3).max().unwrap_or(0)
     }
 
-    /// The columns after the longest log in which every note has its longest wording. A play always keeps some, so that its
-    /// entries do not shift whenever a tag comes or goes.
+    /// Returns the columns needed after the longest log for every note's longest wording. A play with texts always
+    /// reserves [`TAG_WIDTH`], so that entries do not shift when a tag appears or disappears.
     pub(super) fn ample_width(&self, view: &View<'_>) -> u16 {
         let tags = tagged_pointers(view).map(|pointer| columns(&pointer.label) + 1 + SIGN_WIDTH);
         let usual = if view.simulation.narrator().has_texts() { TAG_WIDTH } else { 0 };
@@ -308,12 +313,12 @@ impl LogNotes {
         self.deletions().any(|(_, text)| text.is_none())
     }
 
-    /// Whether a deletion has room for at most its shortest note, which does not say what the cross means.
+    /// Whether some deletion got no note, or only the shortest one (`✗ #2`), which does not explain the `✗`.
     pub(super) fn has_unlabelled_deletion(&self) -> bool {
         self.deletions().any(|(note, text)| text.is_none() || text == note.wordings.last())
     }
 
-    /// Whether a server's name has to show that a text points at it, because no tag does.
+    /// Whether to highlight a server's name, because the play's text refers to the server and no tag shows that.
     pub(super) fn marks_name(&self, server: NodeId) -> bool {
         self.marked_names.contains(server)
     }

@@ -125,7 +125,7 @@ fn appends_entry(fact: &Fact, index: Index) -> bool {
     }
 }
 
-/// With fewer columns in place of the logs, the start screen has the name in plain text.
+/// The narrowest area in which the start screen draws the logo. Below it, the name is plain text.
 const LOGO_WIDTH_MIN: u16 = 28;
 
 fn is_zoomed(ui: &Ui) -> bool {
@@ -150,8 +150,9 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
     }
 }
 
-/// Whether the caption gets the line below the table, because the title of Logs is too short for it. The caption of a
-/// check may also cover writes that have been answered.
+/// Whether the caption replaces the client line below the table. It does if the cursor is on an entry. It also does at
+/// widths where the Logs title is too short for it, if the client line is empty or, during a consistency check, has
+/// only finished writes.
 fn takes_client_line(view: &View<'_>, width: u16) -> bool {
     let is_asked_for = view.ui.on_entry && view.playing_as.is_none();
     let gives_way = |record: &&RequestRecord| {
@@ -202,14 +203,15 @@ pub(super) fn draw_panes(
     }
 }
 
-/// Draws the line between Servers and Logs, and joins it and the store's line to the titles.
+/// Draws the vertical line between the Servers and Logs panes, and the junctions of both vertical lines with the title
+/// row.
 fn draw_edges(view: &View<'_>, table: &Table<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let [_, logs, store] = table.split(area);
     for y in below_heading(area).rows().map(|row| row.y) {
         buffer[(logs.x - 1, y)].set_char(theme.signs.upright).set_style(theme.rule());
     }
-    // In a narrow window, a caption or a title can lie above a line.
+    // In a narrow window, a caption or a title may occupy a junction's cell, and must not be overwritten.
     let has_rule = |x, buffer: &Buffer| buffer[(x, area.y)].symbol().starts_with(theme.signs.rules);
     let mut joints = Vec::new();
     if has_rule(logs.x, buffer) && has_rule(logs.x - 2, buffer) {

@@ -101,7 +101,7 @@ pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid
 fn show_cursor(view: &View<'_>, style: &TableStyle, builder: &mut GridBuilder<'_>) -> Index {
     let extent = extent(view, style.logs_width(), style.shape);
     let scroll = view.ui.visible_scroll(Pane::Logs, extent);
-    // The cursor also follows the event that is selected in Why.
+    // The cursor also follows the event that is selected in the Why pane.
     if !view.ui.on_entry && view.highlighted_event().is_none() {
         return view.last_index();
     }

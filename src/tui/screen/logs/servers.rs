@@ -15,7 +15,7 @@ const VOTE_X: u16 = 30;
 /// The column at which the leader's variables begin.
 const LEADER_X: u16 = 43;
 
-/// The last of the columns that the pane has.
+/// The columns of the Servers pane. Each variant includes those of the variants before it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ServerColumns {
     Term,
@@ -44,7 +44,8 @@ impl ServerColumns {
         u16::from(self == Self::Term)
     }
 
-    /// What the title says above the column `next`: whose it is, and whether it differs from the paper's nextIndex.
+    /// Returns the note in the title above the `next` column: which leader's values these are, and whether pipelining
+    /// makes them differ from the paper's nextIndex.
     pub(super) fn title_note(self, view: &View<'_>) -> String {
         let is_pipelining = view.cluster.rules().is_pipelining();
         match (self, shown_leader(view).map(NodeView::id)) {

@@ -9,9 +9,9 @@ use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 
-/// The columns that an index gets for the words of a snapshot that ends there, if no log has its entry any more.
+/// The extra width for a snapshot's label, given to the column of its last index if no log still has that entry.
 pub(super) const WORDS_WIDTH: u16 = 18;
-/// A state with more keys is only counted.
+/// The most keys that are listed. A larger snapshot shows only their count.
 const KEYS_MAX: usize = 8;
 /// The most characters of a key or a value.
 const CHARS_MAX: usize = 12;

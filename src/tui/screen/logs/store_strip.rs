@@ -29,7 +29,7 @@ impl<'a> KeyColumn<'a> {
 
     /// The only column of a strip that is too narrow for the whole pair.
     fn squeezed(view: &View<'a>, key: &'a [u8], counter: &str, width: u16) -> Self {
-        // A word is known by its start, and a name such as `user:17:city` by its end.
+        // A plain word is recognised by its start, and a key such as `user:17:city` by its end.
         let cut =
             if key.iter().all(u8::is_ascii_alphabetic) { shorten::start } else { shorten::end };
         let values = KeyValues::new(view, key, width);
@@ -90,7 +90,8 @@ impl<'a> StoreStrip<'a> {
             free = free.saturating_sub(column.width + 1);
             strip.columns.push(column);
         }
-        // Rather than hide keys without saying so, each row only counts its keys.
+        // If the count of hidden keys does not fit in the heading, show no keys at all. Each row then shows how many it
+        // has.
         let counter = strip.counter(view, &strip.columns, 0);
         let name_width =
             if strip.columns.iter().any(|it| it.is_name_in_heading) { columns("k ") } else { 0 };
@@ -151,7 +152,7 @@ impl<'a> StoreStrip<'a> {
         } else if kind == TableKind::Presenter {
             "store".to_owned()
         } else if !self.differing.is_empty() && !view.ui.is_running {
-            // While the clock runs, the mark comes and goes too fast to explain.
+            // Explain the `◂` mark, but only while paused: with the clock running, it flickers too fast.
             let mut differing = view.seen_nodes().filter(|it| self.differing.contains(it.id()));
             let meaning = if differing.all(|node| self.lags(node)) { "lags" } else { "differs" };
             format!("{} {meaning}", theme.lags_sign())
@@ -180,7 +181,7 @@ impl<'a> StoreStrip<'a> {
         let word_fits = STRIP_WIDTH_MIN + columns(&word) <= pen.room();
         pen.skip(1);
         if self.differing.contains(node.id()) {
-            // Before a text, `≠` would negate it.
+            // Use `≠` only on its own: `≠x=5` would read as "x is not 5".
             let mark =
                 if has_values || word_fits { theme.lags_sign() } else { theme.differs_sign() };
             pen.symbol(mark, if self.lags(node) { theme.loud() } else { theme.alarm() });

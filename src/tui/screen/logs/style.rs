@@ -1,6 +1,6 @@
-//! The table's columns in each view, and the edges of its panes.
+//! Decides which columns the server table has in each view, and where its three panes begin.
 //!
-//! The edges depend only on the size and the open play, never on what has just happened.
+//! The boundaries depend only on the window's size and the open play, so they do not move during a run.
 
 use super::entry_cell::CellShape;
 use super::log_notes::NOTE_WIDTH;

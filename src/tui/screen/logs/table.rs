@@ -50,7 +50,7 @@ impl<'a> Table<'a> {
         let mut style = TableStyle::new(view, kind, area);
         let mut notes = LogNotes::new(view, &style);
         let mut grid = priorities::grid(view, &style, notes.reserved_width(view, &style));
-        // Commands get their spaces only from room that no entry and no note needs.
+        // Pad the commands with spaces only if all entries and notes still fit.
         let (padded, added_width) = style.shape.padded();
         let widened = grid.widened(added_width);
         let needed_width = widened.end_of(Index(u64::MAX)) + notes.ample_width(view);

@@ -73,7 +73,8 @@ impl<'a> ZoomedLogs<'a> {
         let width = self.area.width.saturating_sub(self.x_of(view.cluster.node_count())).max(1);
         for line in std::mem::take(&mut self.lines) {
             for entry in &line.entries {
-                // Half a page each leaves room for two entries in conflict.
+                // Limit each command to half a page, so that two conflicting entries at one index fit on the page
+                // together.
                 let command = cell_text(view, *entry, cells(usize::from(width) * page / 2));
                 let mut texts = wrap(&command, width).into_iter();
                 let text = texts.next().unwrap_or_default();

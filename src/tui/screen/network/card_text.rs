@@ -1,4 +1,5 @@
-//! What a server's card says: its role, and its part in an election. Each text comes in several wordings, longest first.
+//! The texts on a server's card in the Network pane: its role, and its part in an election. Each text comes in several
+//! wordings, longest first.
 
 use crate::raft::ids::NodeId;
 use crate::raft::node::Role;
@@ -18,12 +19,12 @@ pub(super) fn role_wordings(view: &View<'_>, node: NodeView<'_>) -> Vec<String> 
         ServerStatus::Damaged => &["DAMAGED", "DOWN"],
         _ => &[],
     };
-    // If no wording fits, the symbol says more than part of a word.
+    // End with an empty wording: the role's symbol alone is clearer than a truncated word.
     let shorter = shorter.iter().chain(&[""]).map(|text| (*text).to_owned());
     std::iter::once(label).chain(shorter).collect()
 }
 
-/// A candidate's tally, or a voter's choice. Empty if the server takes no part in an election that the picture shows.
+/// Returns the wordings of a candidate's tally or a voter's vote. Empty if the server is in no current election.
 pub(super) fn election_wordings(view: &View<'_>, node: NodeView<'_>) -> Vec<String> {
     if view.gathers_votes(node) {
         return tally_wordings(view, node);
@@ -38,7 +39,8 @@ pub(super) fn followed_leader(view: &View<'_>, node: NodeView<'_>) -> Option<Str
     Some(format!("follows {leader}"))
 }
 
-/// Whether the cards show votes from more than one term. Without their terms, those would seem to compete.
+/// Whether the cards show votes from more than one term. They must then show the terms too, or the votes would look
+/// like one election.
 pub(super) fn mixes_terms(view: &View<'_>) -> bool {
     // A pre-vote belongs to no term yet.
     let takes_part = |node: &NodeView<'_>| {
@@ -48,8 +50,8 @@ pub(super) fn mixes_terms(view: &View<'_>) -> bool {
     terms.next().is_some_and(|first| terms.any(|term| term != first))
 }
 
-/// A server's vote, if it belongs to an election that the picture shows. A vote for a server that is now a candidate in
-/// another term is left out, because it would seem to count.
+/// Returns a server's vote if its election is still current. A vote for a server that is now a candidate in another
+/// term is omitted, because it would seem to count in that term.
 fn current_vote(view: &View<'_>, voter: NodeView<'_>) -> Option<NodeId> {
     let vote = role::shown_vote(view, voter)?;
     // In role play, the server does not know what has become of the election.

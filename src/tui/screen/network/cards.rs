@@ -1,4 +1,5 @@
-//! The servers in Network. Each is a card with its name, its role or vote, and its election timer as a bar:
+//! Draws the servers in the Network pane. Each is a card with its name, its role or vote, and its election timer as a
+//! bar:
 //!
 //! ```text
 //!  ● s2
@@ -6,7 +7,7 @@
 //!  ━━━━── 15
 //! ```
 //!
-//! All cards have one size, which depends only on the area and the number of servers, so no card changes when its server does.
+//! All cards have the same size. It depends on the area and the number of servers, never on a server's state.
 
 use super::card_text::{election_wordings, followed_leader, mixes_terms, role_wordings};
 use super::regions::Regions;
@@ -35,7 +36,8 @@ const SIZES: [(Size, u32, u16); 9] = [
     (Size::new(8, 2), 40, 6),
     (Size::new(10, 1), 40, CARD_GAP_WIDTH),
 ];
-/// The sizes if none of those fits: with the timer as a number, and with only the symbol and the name. Such cards may touch.
+/// Fallbacks if none of [`SIZES`] fits. The first shows the timer as a number, the second only the symbol and the name.
+/// Such cards may touch.
 const SIZE_WITHOUT_BAR: Size = Size::new(7, 1);
 const SIZE_MIN: Size = Size::new(4, 1);
 /// Below this width, a card needs an extra column for its closing bracket.
@@ -59,7 +61,7 @@ pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> Ring {
     let mut ring = Ring::new(count, size, area);
     let (previous_order, fraction) = view.reseating.unwrap_or((&regions.order, 1.0));
     ring.seat(previous_order, &regions.order, fraction);
-    // The walls go up once the servers have arrived.
+    // Build a partition's walls only after the cards have finished moving to their new seats.
     if view.reseating.is_none() && !regions.is_preview {
         ring.divide(&regions.groups);
     }

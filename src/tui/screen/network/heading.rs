@@ -1,4 +1,5 @@
-//! The heading of Network: which links are cut, and what is in flight, in the paper's words: `4 RequestVote in flight`.
+//! The heading of the Network pane: which links are cut, and what is in flight, in the paper's words:
+//! `4 RequestVote in flight`.
 
 use super::cut_links;
 use super::message_signs::is_routine;
@@ -94,7 +95,8 @@ pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
     let total = view.cluster.flight_count();
     let counter_width = free_width.saturating_sub(COUNTER_PADDING);
     let cuts = describe_cuts(view, width).map(|text| format!(" {text} "));
-    // A list of groups that is cut off would name the wrong ones. The ring shows the cuts too, so they give way to news.
+    // Show the cuts whole or not at all: a truncated list would name the wrong groups. The ring shows them too, so a
+    // count of non-routine messages has priority.
     let cuts = cuts.filter(|text| {
         let shortest_counter = columns(&format!("{total} in flight")) + COUNTER_PADDING + 1;
         columns(text) + if is_routine { 0 } else { shortest_counter } <= free_width
@@ -118,7 +120,7 @@ fn count_by_name(view: &View<'_>) -> BTreeMap<Name, u64> {
             *counts.entry(Name::of(view, flight)).or_default() += 1;
         }
     }
-    // Beside other messages, a heartbeat's reply needs no name of its own.
+    // Unless only heartbeats and their replies are in flight, count all replies together.
     if counts.keys().any(|name| *name < Name::Heartbeat)
         && let Some(count) = counts.remove(&Name::HeartbeatReply)
     {

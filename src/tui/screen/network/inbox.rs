@@ -1,4 +1,5 @@
-//! The choice of a sender after the key `<`: the messages to one server in Network, and the question in the footer.
+//! Lets the user choose which message a server receives next, after pressing `<`. Draws the list of senders in the
+//! Network pane, and the question in the footer.
 
 use super::messages::describe;
 use crate::raft::ids::{NodeId, NodeSet};

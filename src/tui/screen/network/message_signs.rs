@@ -1,5 +1,5 @@
-//! The sign of a message in Network. Votes, entries and their replies are filled chips, with a word where there is room. A
-//! routine heartbeat and its acceptance are dots, so that they cannot be taken for news.
+//! Chooses the text and the look of a message in the Network pane. Votes, entries and their replies are *chips*: short
+//! labels on a coloured background. Routine heartbeats and their replies are dots, so that they do not draw attention.
 
 use crate::raft::ids::{Index, Term};
 use crate::raft::transport::{AppendOutcome, InFlight, Message, MessageKind};
@@ -49,7 +49,8 @@ pub(crate) enum SignLook {
     Lost,
 }
 
-/// Whether a message is a heartbeat, or the acceptance of one, that does not matter.
+/// Whether a message is a heartbeat, or the acceptance of one, that is not part of anything notable such as a log
+/// repair.
 pub(super) fn is_routine(view: &View<'_>, flight: &InFlight) -> bool {
     let topic = view.topics().get(flight.number);
     match &flight.envelope.message {
@@ -142,7 +143,7 @@ impl MessageSign {
         let term = if is_pre_vote { Term::ZERO } else { flight.envelope.term };
         // In a replay, every message is held until the records show that it arrived, so that is not marked.
         let is_held = !flight.is_deliverable() && !view.is_replay();
-        // Role play shows only the message that its question is about, and a page may be about heartbeats.
+        // Show heartbeats as chips when they are the subject: in role play, or if the play's text mentions them.
         let is_taught = || {
             view.playing_as.is_some()
                 || view.pointing_text().is_some_and(|it| it.to_lowercase().contains("heartbeat"))
@@ -187,7 +188,7 @@ impl MessageSign {
         matches!(&self.content, Content::Fixed([word, ..]) if word == "yes" || word == "no")
     }
 
-    /// Makes this sign stand for a later message on its link too, if both are of one kind. Returns whether it did.
+    /// Merges a later message on the same link into this sign, if both are of the same kind. Returns whether it did.
     pub(super) fn absorb(&mut self, other: &Self) -> bool {
         if (self.look, self.is_held) != (other.look, other.is_held) {
             return false;
@@ -212,7 +213,7 @@ impl MessageSign {
         true
     }
 
-    /// Its word, the short form of that, and its letter.
+    /// Returns the label's text in three lengths: full, short, and a single character.
     pub(super) fn wordings(&self, theme: &Theme) -> [String; 3] {
         let mut wordings = match &self.content {
             Content::Entries { first, last, command } => {

@@ -1,4 +1,5 @@
-//! Message list: the messages in flight, in order of arrival. It appears below the ring while Network has the focus.
+//! Message list: the messages in flight, in order of arrival. It appears below the ring while the Network pane has the
+//! focus.
 //!
 //! After the key `<`, the list of [`inbox`] takes its place.
 
@@ -24,7 +25,7 @@ const RING_HEIGHT_LARGE: u16 = 11;
 const WIDE: u16 = 44;
 const NUMBER_WIDTH: u16 = 6;
 
-/// The two parts of the pane Network. Either may be empty.
+/// The two parts of the Network pane. Either may be empty.
 pub(super) struct Areas {
     pub(super) ring: Rect,
     pub(super) list: Rect,

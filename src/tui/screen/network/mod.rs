@@ -104,7 +104,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let regions = Regions::of(view);
     let mut ring = cards::arrange(view, &regions, area);
     let (traffic, _) = place_messages(view, &ring);
-    // The walls of a preview come after the messages, because they stop none.
+    // A previewed partition blocks nothing yet, so its walls are built after the messages are placed.
     if regions.is_preview && view.reseating.is_none() {
         ring.divide(&regions.groups);
     }

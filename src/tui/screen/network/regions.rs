@@ -1,4 +1,5 @@
-//! The groups that Network draws as regions: those of the current partition, or those that the user is typing.
+//! The groups that the Network pane separates by walls: those of the current partition, or of one that the user is
+//! typing.
 
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::tui::context::View;
@@ -25,7 +26,7 @@ impl Regions {
 /// The groups between which no message can pass. Empty unless there are several.
 pub(super) fn current_groups(view: &View<'_>) -> Vec<NodeSet> {
     let groups = view.facts.reach.apart();
-    // `lose` spares the messages that are already in flight.
+    // Draw no walls while a message would cross them. That can happen because `lose` spares messages already in flight.
     let is_crossed = || {
         let mut envelopes = view.cluster.messages_in_flight().map(|flight| &flight.envelope);
         envelopes.any(|envelope| are_apart(&groups, envelope.from, envelope.to))

@@ -98,7 +98,8 @@ impl Traffic {
     }
 }
 
-/// Makes a label for each message, except that one joins the label just ahead of it if they are of one kind and close together.
+/// Creates a label for each message. A message that is close behind another of the same kind on its link shares that
+/// label.
 fn share_labels(messages: Vec<(FlightPath, MessageSign)>) -> (Vec<FlightPath>, Vec<Label>) {
     let mut paths: Vec<FlightPath> = Vec::new();
     let mut labels: Vec<Label> = Vec::new();
@@ -127,8 +128,8 @@ fn shorten(labels: &mut [Label], cells_max: u32, theme: &Theme) {
     for label in labels.iter_mut() {
         label.wordings = label.sign.wordings(theme).into();
     }
-    // While the labels need more cells than a step allows, those that it matches keep only their shortest wordings.
-    // Commands repeat what Logs shows, so they stay only while there is plenty of room.
+    // Each step is `(cell limit, wordings to keep, labels affected)`, and applies only if the labels exceed its limit.
+    // Appends lose their commands first, because the Logs pane shows those too.
     let steps: [(u32, usize, Filter); 5] = [
         (cells_max / 2, 2, MessageSign::is_append),
         (cells_max, 2, |_| true),
@@ -153,7 +154,8 @@ fn shorten(labels: &mut [Label], cells_max: u32, theme: &Theme) {
     }
 }
 
-/// Takes the fill from chips that are too many to stand out. A `yes` keeps it, because it would be overlooked otherwise.
+/// Removes the chips' coloured backgrounds if there are too many chips. A `yes` keeps its background, so that it stands
+/// out.
 fn remove_fills(labels: &mut [Label]) {
     let count = |is_counted: fn(SignLook) -> bool| {
         labels.iter().filter(|label| is_counted(label.sign.look)).count()

@@ -42,7 +42,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
 
 /// From this height on, the pane lists the requests without being asked.
 const HEIGHT_FOR_REQUESTS: u16 = 20;
-/// The keys that have priority over the requests.
+/// The number of rows of keys that the table gets before the requests get any.
 const KEY_ROWS_MIN: u16 = 4;
 
 fn key_texts(view: &View<'_>) -> Vec<String> {
@@ -69,7 +69,7 @@ fn title(view: &View<'_>, width: u16) -> Heading {
     Heading { name: Some("Store".to_owned()), ..Heading::counting(view.theme, counts) }
 }
 
-/// Whether the user or a page has asked for this pane.
+/// Whether the user, or the current page of a play, has asked for this pane.
 fn is_asked_for(view: &View<'_>) -> bool {
     view.ui.stores || view.simulation.shows_stores()
 }
@@ -80,13 +80,14 @@ fn table_height_min(view: &View<'_>) -> u16 {
     HEADER_ROWS + cells(key_count).clamp(1, KEY_ROWS_MIN)
 }
 
-/// Splits the pane into the table and the requests. No page of a play changes that.
+/// Splits the pane into the table and the requests. A play's request to show the stores does not affect the split.
 fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     if !view.ui.stores && area.height < HEIGHT_FOR_REQUESTS {
         return split_top(area, area.height);
     }
     let height = area.height.div_ceil(2).max(table_height_min(view));
-    // The requests need their heading and a row. The user who has asked for them gets them, and can scroll the keys.
+    // The requests need two rows, with their heading. If the user asked for them, they get those rows even if the keys
+    // must then scroll.
     let height_max = area.height.saturating_sub(2);
     let has_room = height <= height_max || (view.ui.stores && height_max > HEADER_ROWS);
     split_top(area, if has_room { height.min(height_max) } else { area.height })
@@ -119,7 +120,8 @@ fn page<'a>(view: &View<'a>, area: Rect) -> Result<Page<'a>, &'static str> {
     if newest.is_none() && view.cluster.last_request().0 == 0 && !is_asked_for(view) {
         return Err("K lists the keys of preset entries.");
     }
-    // The key that was written last stays in view, but it displaces a key that differs only if it differs too.
+    // Keep the most recently written key in view, in the last row. But a key on which servers differ is replaced only
+    // by another such key.
     let mut shown = keys_from(0);
     let differs = |row: usize| row < keys.leading().len();
     if let (Some((row, key)), Some(last)) = (newest, shown.last_mut())

@@ -1,4 +1,4 @@
-//! Clients: the newest requests, below the table of the Store pane.
+//! Draws the Clients list: the newest requests, below the table of the Store pane.
 
 use crate::session::RequestRecord;
 use crate::sim::cluster::event::RequestId;
@@ -48,7 +48,7 @@ fn rows<'a>(view: &View<'a>, area: Rect) -> Vec<RequestRow<'a>> {
     let mut rows = Vec::new();
     let mut free_height = usize::from(area.height);
     for record in records() {
-        // In a narrow pane, the reason why no server was asked takes the server's columns.
+        // In a narrow pane, if a request went to no server, its status also takes the server's column.
         let status_x =
             request_width + 2 + if record.node.is_some() || is_wide { server_width } else { 0 };
         let status = words::request_status(view, record);

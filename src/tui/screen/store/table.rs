@@ -69,7 +69,7 @@ impl<'a> Table<'_, 'a> {
         let longest = values.iter().map(KeyValues::width).max().unwrap_or(0);
         let stores = self.live_groups(|node| node.store().hash());
         let store_count = cells(stores.len()).max(1);
-        // Keys get two fifths of the width, and whatever the values leave.
+        // Keys get the width that the values leave, but at least two fifths.
         let values_width = store_count.saturating_mul(longest.max(columns(NOT_SET)) + GAP);
         let names = self.key_names(width.saturating_sub(1 + values_width).max(width * 2 / 5));
         let left = 2 + names.iter().map(|name| columns(name)).fold(columns(APPLIED), u16::max);
@@ -79,7 +79,7 @@ impl<'a> Table<'_, 'a> {
         if let Some(grid) = grid.or_else(|| self.group_columns(&stores, &values, columns_width)) {
             return self.under_headings(&names, &values, &grid, left);
         }
-        // Rows take more height, which pays only if they show the values whole or columns would show too little.
+        // Prefer truncated columns, which take less height, unless they are too narrow or rows would show whole values.
         let cut_width = ((columns_width + GAP) / store_count).saturating_sub(GAP);
         let label_width = self.label_width();
         if cut_width >= CUT_WIDTH_MIN && GAP + label_width + longest > width {
@@ -180,7 +180,8 @@ impl<'a> Table<'_, 'a> {
             row(None, Span::styled(hidden, theme.loud()), &heading),
             row(None, Span::styled(APPLIED, theme.label()), &|column| self.applied(column.servers)),
         ];
-        // All missing keys look the same, so the narrowest column that has one decides.
+        // Use one placeholder for all missing values: `not set` if it fits in every column that needs it, or else a
+        // dot.
         let lacks_key =
             |node: NodeView<'_>| values.iter().any(|it| it.text_of(node.id()).is_none());
         let lacking = groups.iter().filter(|column| self.live_nodes(column.servers).any(lacks_key));
@@ -287,7 +288,7 @@ impl<'a> Table<'_, 'a> {
         rows
     }
 
-    /// `all` or `s1,3-5`. With spaces, one heading would look like several.
+    /// Names a set of servers: `all` or `s1,3-5`. It has no spaces, which would make one heading look like several.
     fn names(&self, servers: NodeSet) -> String {
         if servers.len() > 1 && servers.len() == self.view.cluster.node_count() {
             return "all".to_owned();

@@ -16,7 +16,7 @@ const HIGHLIGHT_EVENTS: usize = 32;
 /// Values need this many columns to be told apart.
 pub(in crate::tui::screen) const VALUE_WIDTH_MIN: u16 = 4;
 pub(in crate::tui::screen) const NOT_SET: &str = "not set";
-/// The texts that stand where there is no value. A value that reads the same gets quotes.
+/// The texts that are shown in place of a missing value. A real value that equals one of them is quoted.
 const PLACEHOLDERS: [&str; 5] = [NOT_SET, "down", "empty", "·", "."];
 
 pub(in crate::tui::screen) struct KeyValues<'a> {

@@ -1,7 +1,7 @@
 //! Idle stretches of the time diagram, in which there is nothing to draw but the lanes.
 //!
-//! Those after the last election are compressed as far as it takes to keep that election in view. Lengths are in ticks, and
-//! [`super::time_layout`] turns them into columns.
+//! Idle stretches after the last election are compressed just enough to keep that election in view. Lengths are in
+//! ticks, and [`super::time_layout`] turns them into columns.
 
 use crate::raft::ids::Tick;
 use crate::session::feed::timeline::LaneState;

@@ -358,7 +358,7 @@ impl Canvas<'_> {
             }
             let count = ticks.end - ticks.start;
             let sign = BREAK_SIGN.to_string().repeat(2);
-            // The first wording that fits leaves no room for the others.
+            // Only the first wording that fits is drawn: `LabelRow` skips the later ones, which would overlap it.
             for text in [format!("{count} ticks, compressed"), format!("{count} ticks"), sign] {
                 if usize::from(columns(&text)) < span.len() {
                     axis.write_centred(stretch.middle(), &text, theme.label(), self.buffer);

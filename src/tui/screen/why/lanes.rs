@@ -20,7 +20,7 @@ pub(super) const FIRST_COLUMN: u16 = 6;
 /// The width of one lane in a pane of this width. `None` if no lanes are shown.
 pub(super) fn width(view: &View<'_>, pane_width: u16) -> Option<u16> {
     let is_zoomed = view.ui.zoom && view.ui.focused_pane() == Pane::Why;
-    // Time has the same lanes. A lesson has neither, unless the user asks for a diagram.
+    // The Time pane already shows these lanes. A lesson shows none, unless the user has opened a diagram.
     let is_wanted = match view.diagram() {
         Some(diagram) => diagram != Pane::Time,
         None => !view.simulation.narrator().is_lesson(),

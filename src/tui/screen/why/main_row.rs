@@ -1,4 +1,5 @@
-//! The row that Why explains: the main event of the last step, which need not be its last.
+//! Picks the row whose reason the Why pane shows: the most important event of the user's last step, which may not be
+//! the newest.
 
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
@@ -12,14 +13,14 @@ use crate::tui::feed::refusals::short_reason;
 use crate::tui::feed::rows::leaves_client;
 use crate::tui::state::Pane;
 
-/// The most rows that one step is taken to have, apart from those for clients that it leaves unanswered.
+/// The most rows that are searched. Rows for abandoned client requests do not count.
 const STEP_ROWS_MAX: usize = 12;
 
-/// Lowest first.
+/// The importance of an event, lowest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
     Other,
-    /// It follows from a leader's commit, or passes by itself.
+    /// A follower learns of a commit, or a commit still waits for a majority.
     CommitDetail,
     StepDown,
     Refusal,
@@ -44,13 +45,15 @@ fn rank(view: &View<'_>, event: &ClusterEvent) -> Rank {
     }
 }
 
-/// What the user has done last, which decides how far back its events go. None goes beyond a tick.
+/// How the user last advanced the run, which decides how many rows belong to that step. Only rows of the newest tick
+/// ever do.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Step {
-    /// `PgDn`: everything after this event.
+    /// The user advanced to a play's next text. The step has all events after this one.
     ToText(EventId),
-    /// One event or one delivery. Earlier events of the tick have had their turn.
+    /// The user stepped by one event or one delivery. Earlier events of the tick belong to earlier steps.
     Single,
+    /// Any other action. The step reaches back to the last event that a user or a client caused.
     Action,
 }
 
@@ -83,7 +86,8 @@ impl Step {
     }
 }
 
-/// The main row among those from `first_row` on. `None` if there are none, or if the user has the cursor.
+/// Returns the main row among those from `first_row` on. `None` if there are none, or if the user has focused the pane
+/// or moved its cursor.
 pub(super) fn main_row(view: &View<'_>, first_row: usize) -> Option<usize> {
     if !view.ui.follows_newest || view.ui.focused_pane() == Pane::Why {
         return None;
@@ -104,7 +108,7 @@ pub(super) fn main_row(view: &View<'_>, first_row: usize) -> Option<usize> {
             Some(_) => Rank::Violation,
             None => events.into_iter().map(|event| rank(view, event)).max()?,
         };
-        // Where several rounds of messages pass in one tick, what a leader has done since makes its win old news.
+        // Several rounds of messages can pass in one tick. A later commit or deletion then outranks the election win.
         let is_old_news =
             rank == Rank::NewLeader && matches!(main, Some((Rank::Commit | Rank::Deletion, _)));
         if !is_old_news {

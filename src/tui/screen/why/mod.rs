@@ -112,7 +112,7 @@ pub fn origin(simulation: &Simulation, event: &ClusterEvent) -> String {
 const RULE_OFF_WIDTH: u16 = 10;
 /// Indent of a reason, and of a row's continuation lines.
 const INDENT: u16 = 2;
-/// In a narrower pane, a reason needs the columns of its indent.
+/// In a narrower pane, reasons are not indented.
 const WIDTH_FOR_INDENT: u16 = 40;
 
 /// Width of the tick column. Zero while the clock has never advanced, as in many lessons.
@@ -209,7 +209,8 @@ impl<'a> WrappedRow<'a> {
         let text_width = area.width.saturating_sub(text_column(view, area.width) + mark_width);
         let step_words = StepWords::of(view, row, &step, text_width);
         let second_line = if shows_reason { step_words.second_line() } else { None };
-        // A reason that says how many votes or copies are needed waits for the answer, unless the user looks it up.
+        // While a quiz answer is pending, hide reasons that say how many votes or copies are needed, unless the user
+        // has moved the cursor there.
         let hides_count = view.ui.follows_newest && view.simulation.is_answer_pending();
         let second_line = second_line
             .filter(|line| !(hides_count && line.full_text().contains(" needs ")))
@@ -308,8 +309,8 @@ struct RowFitter<'a> {
     area: Rect,
     cursor: usize,
     free_lines: usize,
-    /// The next row with a deletion shows its reason, even without the cursor. The deletion is the main step of a repair,
-    /// and the cursor leaves it as soon as the leader takes its next step.
+    /// Whether the next row with a deletion shows its reason even without the cursor. A deletion is the main step of a
+    /// log repair, but the cursor moves on with the leader's next event.
     explains_next_deletion: bool,
 }
 
