@@ -2,7 +2,7 @@
 //!
 //! Names are listed one by one, because a glob would publish whatever is added to a module. Only `old_names` is taken whole.
 
-/// Publishes a pane's definition in the released type.
+/// Exports a pane's definition, converted to the public `PaneRow` type.
 macro_rules! released_row {
     ($name:ident = $($path:ident)::+) => {
         pub const $name: $crate::tui::released::PaneRow =

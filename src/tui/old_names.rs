@@ -71,7 +71,7 @@ pub(super) mod pace {
     /// Duration of one step of a short animation, in microseconds.
     const ANIMATION_STEP_TIME: u64 = 60_000;
 
-    /// Paces an animation with equal time for each step. The window no longer uses it.
+    /// Paces an animation with equal time for each step. It exists only for API compatibility.
     #[derive(Clone, Copy, PartialEq, Eq, Debug)]
     pub struct AnimationPacer {
         started_at: u64,

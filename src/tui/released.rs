@@ -1,4 +1,4 @@
-//! The public interface to panes and layouts, in the types that were released.
+//! The public types for panes and layouts, which are frozen for API compatibility.
 //!
 //! Programs can match or construct those types exhaustively, so they cannot describe a newer pane. The window therefore has
 //! private types of the same names, and this file converts between the two. Code in the window must not use it.
@@ -27,11 +27,11 @@ pub struct PaneRow {
     pub name: &'static str,
     /// The key modes while it is on top, highest priority first.
     pub modes: &'static [Mode],
-    /// The contents of a text pane. Such a pane needs none of the next four.
+    /// Builds the contents of a text pane. If set, `title`, `rows`, `draw` and `hit` are not needed.
     pub sheet: Option<fn(&View<'_>) -> Sheet>,
-    /// The rest of its heading, for this width.
+    /// Builds the heading's caption and counter for a given width.
     pub title: fn(&View<'_>, u16) -> Heading,
-    /// The extent of its list, in its area.
+    /// Returns the length of the pane's list, and how many rows fit in an area.
     pub rows: fn(&View<'_>, Rect) -> Extent,
     pub draw: fn(&View<'_>, Rect, &mut Buffer),
     /// The target of a click in its area. With `None`, the click only focuses the pane.
@@ -42,9 +42,9 @@ pub struct PaneRow {
     pub texts: Option<fn(&View<'_>) -> Vec<String>>,
     /// Details of its selection. `None` falls back to the selected server.
     pub details: fn(&View<'_>) -> Option<Sheet>,
-    /// The subject that `w` explains.
+    /// Returns the subject that the `w` (why) key explains.
     pub why: fn(&View<'_>) -> Subject,
-    /// The event that a cause walk, from an event back to what caused it, starts from.
+    /// Returns the event from which the user starts to follow a chain of causes.
     pub event: fn(&View<'_>) -> Option<ClusterEvent>,
     /// Whether it stays visible during a lesson's question, because it cannot give the answer away.
     pub stays_at_questions: bool,
@@ -112,7 +112,8 @@ impl Pane {
         self.shown_in(view.ui).texts(view)
     }
 
-    /// The pane that this one stands for: a newer one, if that is shown in its place.
+    /// Converts to the private pane type. Several private panes can map to one public pane, so the one on screen is
+    /// preferred.
     fn shown_in(self, ui: &Ui) -> state::Pane {
         let diagram = if let DiagramChoice::Shown(pane) = ui.diagram { Some(pane) } else { None };
         let mut shown = [ui.top_pane(), diagram].into_iter().flatten();
@@ -134,7 +135,7 @@ pub struct LayoutNeeds {
     pub reading: ReadingSpace,
     /// The pane that fills the window.
     pub zoom: Option<Pane>,
-    /// Clients and store replace Time and Why.
+    /// Whether the Store pane replaces the Time and Why panes.
     pub stores: bool,
 }
 
@@ -161,9 +162,9 @@ pub struct Layout {
     pub header: Rect,
     /// The visible panes that can have the focus. Empty if the class is [`SizeClass::TooSmall`].
     pub places: Vec<PanePlace>,
-    /// The area for reading matter, including its heading.
+    /// The area for texts and overlays, including its heading.
     pub reading: Option<Rect>,
-    /// The area for completions, including their heading. They replace Now and Why.
+    /// The area for completions, including their heading. They cover the Now and Why panes.
     pub offers: Rect,
     /// The footer: key hints, or the prompt.
     pub keys: Rect,
@@ -261,7 +262,7 @@ impl Ui {
         self.pane_scroll_mut(pane.shown_in(self))
     }
 
-    /// Clamps a pane's cursor, or moves it to the newest row if that is followed.
+    /// Clamps a pane's cursor, or moves it to the last row if the pane follows new rows.
     pub fn fit(&mut self, pane: Pane, extent: Extent) {
         self.fit_scroll(pane.shown_in(self), extent);
     }

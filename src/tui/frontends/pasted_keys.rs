@@ -10,13 +10,13 @@ const PAUSE_MAX: u64 = 100_000;
 pub(super) struct PastedKeys {
     /// Until this time, more keys continue the last paste.
     continues_until: u64,
-    /// That paste ended with a line break, which the prompt has dropped.
+    /// Whether the last paste ended with a line break. The prompt drops it, so a continuation must put it back.
     ends_line: bool,
 }
 
 impl PastedKeys {
-    /// Takes a paste from the front of inputs that arrived together: text that goes on after Enter or Tab, or is too long to
-    /// have been typed.
+    /// Removes a paste from the front of `inputs`, which arrived in one batch. Keys count as a paste if more text
+    /// follows an Enter or a Tab, if they are too many to have been typed, or if they continue the last paste.
     pub(super) fn take(&mut self, inputs: &mut &[Input], now: u64) -> Option<Input> {
         let mut text: String = inputs.iter().map_while(character).collect();
         let continues = now < self.continues_until && !text.is_empty();

@@ -17,8 +17,8 @@ const CONTROLS_MAX: usize = 6;
 const HOW_TO_CHOOSE: &str =
     "To read one, repeat the command with its number, such as -1, at the end.";
 
-/// The best of what the help of a new window finds for a search, in lines of at most `width` columns. Empty if nothing
-/// matches. The choices are numbered, and a search that ends in `-2` gives the full text of the second.
+/// Searches the help, and returns the best results as lines of at most `width` columns. Empty if nothing matches. The
+/// choices are numbered, and a search that ends in `-2` gives the full text of the second.
 pub fn search_help(search: &str, width: u16) -> Vec<String> {
     let app = App::new(Simulation::new(Setup::default()));
     let (search, chosen) = split_choice(search);

@@ -56,7 +56,8 @@ pub trait Device {
     fn set_mouse(&mut self, on: bool);
     /// Puts a text on the clipboard.
     fn copy(&mut self, text: &str) -> Result<(), String>;
-    /// Puts a text on a clipboard that confirms it, for a device whose [`Self::copy`] may go unheard. Returns whether it did.
+    /// Copies a text by a method that reports success, for a device whose [`Self::copy`] can fail silently. Returns
+    /// whether it worked.
     fn copy_surely(&mut self, _text: &str) -> bool {
         false
     }
@@ -84,7 +85,7 @@ pub struct Window<D> {
     step_batch: BatchSizer,
     /// Pacing of the animation to a play's next text, while one is running.
     animation: Option<ScenePacer>,
-    /// The latest motion of messages while the clock stands still. It may be over.
+    /// The latest animation of messages while the clock is paused. It may have finished.
     glide: Option<Glide>,
     seating: Seating,
     /// When the user requested the current or most recent work, in microseconds.
@@ -185,7 +186,8 @@ impl<D: Device> Window<D> {
             self.advance_time(start);
         }
         while let [input, rest @ ..] = inputs {
-            // Only the prompt for logs takes several lines. Elsewhere, keys after Enter are typed ahead.
+            // Only the prompt for logs accepts several lines. Elsewhere, keys that follow Enter are ordinary
+            // type-ahead.
             if self.app.ui.prompt.as_ref().map(Prompt::line_kind) == Some(LineKind::Logs)
                 && let Some(paste) = self.pasted_keys.take(&mut inputs, start)
             {
@@ -246,7 +248,8 @@ impl<D: Device> Window<D> {
         request
     }
 
-    /// Hands an input to the app. That ends the last glide, and begins one if it makes the run go on.
+    /// Passes an input to the app. Ends the current message animation, and starts a new one if the input advances the
+    /// run.
     fn update_app(&mut self, input: &Input, now: u64) -> LoopRequest {
         let steps_before = self.app.simulation.history().here().steps;
         let last_shown = newest_message(self.app.simulation.view());
@@ -318,7 +321,8 @@ impl<D: Device> Window<D> {
             },
             LoopRequest::Mouse(on) => self.device.set_mouse(*on),
             LoopRequest::Copy(line) => {
-                // The user may be at either clipboard: a tmux session that began locally can be attached from elsewhere.
+                // Try both clipboards, the terminal's and the desktop's: a tmux session that began locally can be
+                // attached remotely.
                 let result = self.device.copy(line);
                 if self.device.copy_surely(line) {
                     self.app.ui.say(format!("copied{}: {line}", self.app.copy_caveat()));
@@ -335,7 +339,7 @@ impl<D: Device> Window<D> {
         }
     }
 
-    /// Writes a file. Unless the user has confirmed it, that replaces only a file whose loss costs them nothing.
+    /// Writes a file. Without the user's confirmation, an existing file is replaced only if nothing would be lost.
     fn save(&mut self, name: &str, text: &str, is_confirmed: bool) {
         let old = if is_confirmed { None } else { self.device.existing_file(name) };
         let loss = old.map(|old| Loss::of_replacing(&old, text, &self.app.simulation));
@@ -365,7 +369,7 @@ impl<D: Device> Window<D> {
         }
         let ticks = self.tick_batch.of(due);
         self.app.pass_ticks(ticks);
-        // Retracing history leaves no work to do, so the change has to be noted here.
+        // Ticks that replay recorded history queue no work, so `work` would not mark the screen as changed.
         self.mark_changed();
         self.work_until(start + BATCH_TIME);
         self.tick_batch.took(ticks, self.device.now().saturating_sub(start));
@@ -397,7 +401,7 @@ impl<D: Device> Window<D> {
         true
     }
 
-    /// Does one step of the way to a play's next text, unless a scene is being shown. Returns whether anything changed.
+    /// Advances the animation towards a play's next text by one step, if one is due. Returns whether anything changed.
     fn animate_to_text(&mut self, now: u64) -> bool {
         let app = &mut self.app;
         let pacer = self
@@ -410,7 +414,7 @@ impl<D: Device> Window<D> {
             Some(glide) => self.glide = Some(glide),
             None => app.work(1),
         }
-        // After a pause for reading, the rest of the way gets its own time.
+        // End the animation at the text, or at a pause for reading. After such a pause, a new animation starts.
         if !app.has_work() || !app.simulation.narrator().is_playing_to_text() {
             self.glide = self.animation.take().map(|pacer| pacer.finish(now));
         }
@@ -421,7 +425,7 @@ impl<D: Device> Window<D> {
     /// Composes the next frame. Returns a copy of it if something in it moves between ticks.
     fn paint(&mut self, previous: Option<Buffer>) -> Option<Buffer> {
         let area = self.device.area();
-        // A frame of another size is of no use, and `Input::Resize` is about to say so.
+        // Discard a previous frame of another size. `Input::Resize` may not have arrived yet.
         let mut moving_frame = previous.filter(|frame| frame.area == area);
         if moving_frame.is_none() {
             self.app.lay_out_frame(area.width, area.height);

@@ -188,7 +188,7 @@ impl<P: WebPage> Window<Browser<P>> {
         self.update_page()
     }
 
-    /// Takes the page back from a trace that was shown in its place. Returns the same as [`Self::take_turn`].
+    /// Redraws this window after the trace window has used the page. Returns the same as [`Self::take_turn`].
     #[doc(hidden)]
     pub fn show_again(&mut self) -> Option<u64> {
         self.device.screen.invalidate();

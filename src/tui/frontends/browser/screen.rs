@@ -80,7 +80,7 @@ impl PageScreen {
         std::mem::swap(&mut self.previous_frame, &mut self.next_frame);
     }
 
-    /// Ends the pending output with a move to the caret of a text field, where the page has an input method draw.
+    /// Appends a cursor move to a text field's caret, so that the page can position an input method's pop-up there.
     pub(super) fn put_cursor(&mut self, caret: Option<Position>) {
         if let Some(Position { x, y }) = caret {
             let _ = write!(self.changes, "\x1b[{};{}H", y + 1, x + 1);

@@ -69,7 +69,7 @@ impl DroppedTrace {
     }
 }
 
-/// What the judge finds in a trace, as a line for a list.
+/// The judge's result for a trace, in one line.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct TraceSummary {

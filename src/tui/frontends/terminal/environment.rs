@@ -1,4 +1,4 @@
-//! What the environment variables say about where the window runs.
+//! Reads the environment: whether the session is remote, and where the home folder is.
 
 /// Whether the user is connected through SSH.
 pub(super) fn is_remote() -> bool {

@@ -33,7 +33,7 @@ struct Terminal<'a> {
     files: WindowFiles<'a>,
     clock: Clock,
     watcher: Watcher,
-    /// What this window wrote last, which is no news if it turns up in the watched file.
+    /// The contents that this window wrote last. If the watched file changes to these, it is not reloaded.
     last_written: Option<Version>,
 }
 
@@ -52,7 +52,8 @@ pub type FetchNews<'a> = &'a mut dyn FnMut() -> Result<News, String>;
 /// Polling interval for server processes, in microseconds.
 const POLL_INTERVAL: u64 = 100_000;
 
-/// The bytes per second that a link which may be slow gets. More would queue up there, ahead of the answer to a key.
+/// The output limit over SSH or with motion off, in bytes per second. On a slow link, more would queue up and delay the
+/// response to a key.
 const SLOW_LINK_RATE: u64 = 22_000;
 
 /// Runs an app until the user quits, or a signal, a hang-up or a panic ends it. Saves the run as it goes. Restores the

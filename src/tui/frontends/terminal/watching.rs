@@ -1,4 +1,4 @@
-//! Watches the file of the open play. It is read by its name each time, so an editor may replace it in any way.
+//! Polls the open play's file for changes. Each poll opens the path again, so editors that save by renaming work too.
 
 use crate::raft::text::decode;
 use crate::session::reloading::{PlayFile, Version};
@@ -7,11 +7,11 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
-/// The time between two looks at the file, in microseconds.
+/// The time between two polls, in microseconds.
 const INTERVAL: u64 = 500_000;
 /// How long new contents must stay the same, since an editor may still be writing.
 const SETTLING_TIME: u64 = 100_000;
-/// The same for a missing or empty file, which many editors leave for a moment.
+/// How long a file must stay missing or empty. Many editors leave it so for a moment while they save.
 const ABSENCE_TIME: u64 = 2_000_000;
 
 #[derive(Default)]
@@ -21,7 +21,7 @@ pub(super) struct Watcher {
     unsettled: Option<(Change, u64)>,
 }
 
-/// What a file has become.
+/// The new state of the watched file.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Change {
     Saved(Version),
@@ -30,12 +30,12 @@ pub(super) enum Change {
 }
 
 impl Watcher {
-    /// The microseconds until the next look.
+    /// The microseconds until the next poll.
     pub(super) fn wait(&self, now: u64) -> u64 {
         self.next_look.saturating_sub(now)
     }
 
-    /// Looks at the file if it is time to. Returns a change that has settled, and that the user does not know of.
+    /// Reads the file if a poll is due. Returns a change once it has settled, unless it has been reported already.
     pub(super) fn poll(&mut self, file: &PlayFile, now: u64) -> Option<Change> {
         if now < self.next_look {
             return None;

@@ -17,11 +17,11 @@ use std::ops::Range;
 /// The smallest screen. It needs one more row per server.
 const COLUMNS_MIN: u16 = 50;
 const ROWS_MIN: u16 = 13;
-/// From this height on, the line of the trace gets one more row.
+/// From this height on, the pane with the current trace line gets one more row.
 const TALL_ROWS: u16 = 32;
-/// From this width on, Network, Time and the logs get more columns.
+/// From this width on, the Network and Time panes and the logs get more columns.
 pub(super) const WIDE_COLUMNS: u16 = 100;
-/// The fewest rows of the ring of servers in Network, and of the list of steps, with their headings.
+/// The minimum heights of the Network pane and of the Steps pane, with their headings.
 const RING_ROWS_MIN: u16 = 10;
 const STEP_ROWS_MIN: u16 = 4;
 
@@ -41,14 +41,14 @@ pub(super) struct Panes {
     steps: Rect,
     /// The current step's line of the trace.
     line: Rect,
-    /// The report does not fit beside Network and Time.
+    /// Whether the report is too long to fit beside the Network and Time panes.
     is_report_truncated: bool,
 }
 
 impl Panes {
     pub(super) fn of(window: &TraceWindow, area: Rect) -> Self {
         use Constraint::{Fill, Length, Percentage};
-        // Servers and Time have a heading, a row of labels, and a row per server.
+        // The Servers and Time panes have a heading, a row of labels, and a row per server.
         let server_rows = cells(window.replay.servers.len()) + 2;
         let line_rows = if area.height >= TALL_ROWS { 4 } else { 3 };
         let rows = [Length(1), Length(server_rows), Fill(1), Length(line_rows), Length(1)];
@@ -59,7 +59,7 @@ impl Panes {
         let report_rows = |area: Rect| cells(short_report(window, area.width).len() + 1);
         let fits_report = |area: Rect| report_rows(area) + STEP_ROWS_MIN <= area.height;
         let is_report_truncated = !fits_report(right);
-        // The report first takes the space of Network and Time, and then that of the trace's line.
+        // A long report first displaces the Network and Time panes, and then the pane with the trace line.
         if is_report_truncated && window.priority == Priority::Report {
             left = Rect::ZERO;
             right = middle;
@@ -81,7 +81,7 @@ impl Panes {
         Self { servers, network, time, report, steps, line, is_report_truncated }
     }
 
-    /// What `v` switches to: the next thing that is not shown whole.
+    /// Returns the pane to which the `v` key gives priority next.
     pub(super) fn next_priority(&self) -> Priority {
         if !self.time.is_empty() {
             Priority::Report
@@ -92,7 +92,8 @@ impl Panes {
         }
     }
 
-    /// The hint for `v` in a pane's heading. It appears in the first of Time, Network and Steps that is shown.
+    /// Returns the hint for the `v` key in a pane's heading. Of the Time, Network and Steps panes, only the first
+    /// visible one has it.
     fn switch_hint(&self, pane: Rect) -> &'static str {
         let pane_with_hint =
             [self.time, self.network, self.steps].into_iter().find(|area| !area.is_empty());
@@ -107,7 +108,7 @@ impl Panes {
         }
     }
 
-    /// The moment, as a number of steps done, of the step or of the column of Time at this position.
+    /// Returns the moment that a click in the Steps or Time pane selects, as a number of steps done.
     pub(super) fn moment_at(&self, window: &TraceWindow, position: Position) -> Option<usize> {
         if pane_body(self.time).contains(position) {
             return time::moment_at(window, pane_body(self.time), position.x);

@@ -1,4 +1,5 @@
-//! Servers: each one's role, term and vote as its messages show them, and the entries that its log must and may have.
+//! The trace window's Servers pane: each server's role, term and vote as inferred from its messages, and the entries
+//! that its log must or may have.
 
 use super::TraceWindow;
 use super::draw::WIDE_COLUMNS;
@@ -199,8 +200,8 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// A trace shows that a server knows an entry to be committed only once it has applied it. An entry that the server may or
-/// may not have is not filled.
+/// Draws a log entry. It gets the check mark only once the server has applied it, because nothing else in a trace shows
+/// that the server knows of the commit. An entry that the server may or may not have has no background.
 fn draw_cell(cell: LogCell<'_>, has_applied: bool, width: u16, theme: &Theme, pen: &mut Pen<'_>) {
     let end = pen.column() + width;
     match cell {

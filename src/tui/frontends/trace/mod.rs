@@ -1,4 +1,4 @@
-//! The window on a trace of somebody else's Raft.
+//! The trace window, which steps through a trace recorded by another Raft implementation.
 //!
 //! Such a run can only be looked at, and little is known of its servers. So there is no simulated cluster behind this
 //! window: one would show timers, disks and reasons that the traced program may not have. The window shares the pen, the
@@ -38,7 +38,7 @@ pub enum TraceLoopRequest {
     Quit,
 }
 
-/// What covers the panes.
+/// A text that covers the panes: the help or the details.
 #[derive(Clone, Copy, Debug)]
 struct Overlay {
     kind: OverlayKind,
@@ -52,7 +52,7 @@ enum OverlayKind {
     Details,
 }
 
-/// What the user has asked for with `v`, where not everything fits.
+/// The pane that gets the space if not all fit. The `v` key changes it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Priority {
     /// The report takes the room of other panes if it needs it.

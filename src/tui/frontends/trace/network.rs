@@ -1,4 +1,4 @@
-//! Network: the servers on a ring, and the messages that have left and will arrive. A trace does not show cut links.
+//! The trace window's Network pane: the servers on a ring, and the messages in flight. A trace does not show cut links.
 
 use super::TraceWindow;
 use super::logs::{self, RoleAppearance};

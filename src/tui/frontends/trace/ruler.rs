@@ -13,7 +13,7 @@ pub(super) enum RulerEnd {
     Beyond(u16),
 }
 
-/// The ruler for logs that begin at `logs_column`, as a line that is drawn from `line_column` on. `padding` leads up to it.
+/// Builds the ruler. The returned line is to be drawn at `line_column`, and the logs begin at `logs_column`.
 pub(super) fn line(
     (line_column, logs_column): (u16, u16),
     end: RulerEnd,
@@ -21,7 +21,7 @@ pub(super) fn line(
     theme: &Theme,
 ) -> Line<'static> {
     let label = format!(" {} committed ", theme.committed_sign());
-    // The label ends above the first hairline.
+    // The label ends above the left edge of the first entry.
     let indent = (logs_column + 1).saturating_sub(line_column + columns(&label));
     let mut line = Line::from(vec![
         Span::styled(padding.to_string().repeat(indent.into()), theme.rule()),

@@ -130,7 +130,7 @@ fn add_rule_details(window: &TraceWindow, verdict: &TraceVerdict, rows: &mut Row
     rows.paragraph(&format!("What the rule is for: {how_to_open}"), style);
 }
 
-/// Hints are left out unless they may explain a stall, as `judge` does.
+/// Adds the judge's notes. Like the `judge` command, the short report omits hints unless the run has stalled.
 fn add_notes(window: &TraceWindow, with_details: bool, rows: &mut Rows) {
     let judgement = &window.replay.judgement;
     let shows_hints = with_details || judgement.progress.has_stalled;

@@ -1,4 +1,4 @@
-//! Time: a lane for each server over all steps of the trace, with the current moment as a vertical line.
+//! The trace window's Time pane: a lane for each server over all steps, with the current moment as a vertical line.
 
 use super::{TraceWindow, logs};
 use crate::judge::replay::{ProvedState, SeenRole};

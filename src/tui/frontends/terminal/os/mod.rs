@@ -22,7 +22,7 @@ pub(super) use system::{
     FORBIDDEN_IN_NAMES, HOME, below_home, create_private_folder, is_deleted, is_in_use, mark_in_use,
 };
 
-/// What the system tells a window apart from its input.
+/// A notification from the operating system. On Unix, each comes from a signal.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Notice {
     Suspend,

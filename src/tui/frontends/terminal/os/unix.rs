@@ -55,13 +55,13 @@ const SANE_LOCAL: LocalModes = LocalModes::ICANON
     .union(LocalModes::ECHOE)
     .union(LocalModes::ECHOK);
 
-/// Every tty passes escape sequences on.
+/// Always succeeds, because every tty passes escape sequences on.
 #[expect(clippy::unnecessary_wraps, reason = "it can fail on Windows")]
 pub(crate) fn check_terminal() -> Result<(), &'static str> {
     Ok(())
 }
 
-/// A terminal selects text by itself whenever it does not report the mouse.
+/// Does nothing: a Unix terminal allows selecting text whenever mouse reporting is off.
 pub(crate) fn set_selection(_is_allowed: bool) {}
 
 /// Does `stty sane` if a killed program left the tty in raw mode. Returns whether it did.

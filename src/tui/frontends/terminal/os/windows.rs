@@ -26,7 +26,8 @@ const SIGINT: i32 = 2;
 
 pub(crate) const HOME: &str = "LOCALAPPDATA";
 
-/// With a colon, the write would succeed, but into a hidden stream of a file that looks empty.
+/// The characters that a file name cannot have. With a colon, a write would succeed, but into an NTFS alternate data
+/// stream.
 pub(crate) const FORBIDDEN_IN_NAMES: &[char] = &['<', '>', ':', '"', '|', '?', '*'];
 
 pub(crate) const CANNOT_SUSPEND: &str =
@@ -46,7 +47,7 @@ const DISABLE_NEWLINE_AUTO_RETURN: u32 = 0x8;
 const RAW_OUTPUT: u32 =
     ENABLE_PROCESSED_OUTPUT | ENABLE_VIRTUAL_TERMINAL_PROCESSING | DISABLE_NEWLINE_AUTO_RETURN;
 
-/// The Alt key. A character that is typed by its number arrives with the release of this key.
+/// The Alt key. A character that is typed as an Alt code arrives when this key is released.
 const VK_MENU: u16 = 0x12;
 const HIGH_SURROGATES: Range<u16> = 0xd800..0xdc00;
 
@@ -79,7 +80,8 @@ fn output_mode() -> io::Result<ConsoleMode> {
     Handle::output_handle().map(ConsoleMode::from)
 }
 
-/// A legacy console refuses the modes. So do the pipes of some versions of Git Bash, which pass for a terminal.
+/// Checks that raw mode can be enabled. It cannot on a legacy console, or on the pipes that some versions of Git Bash
+/// present as a terminal.
 pub(crate) fn check_terminal() -> Result<(), &'static str> {
     let result = enable_raw_mode();
     let _ = disable_raw_mode();
@@ -96,14 +98,15 @@ pub(crate) fn disable_raw_mode() -> io::Result<()> {
     ORIGINAL_MODES.get().map_or(Ok(()), |original| original.set())
 }
 
-/// The old console either selects text with the mouse, or passes the mouse on.
+/// Switches Quick Edit mode. The classic console either selects text with the mouse or reports mouse events, never
+/// both.
 pub(crate) fn set_selection(is_allowed: bool) {
     let mode = if is_allowed { RAW_INPUT | ENABLE_QUICK_EDIT_MODE } else { RAW_INPUT };
     // A console that refuses this is gone.
     let _ = input_mode().and_then(|input| input.set_mode(mode));
 }
 
-/// PowerShell and cmd set the modes themselves after each program.
+/// Does nothing: PowerShell and cmd reset the console modes after each program.
 pub(crate) fn make_sane_if_raw() -> bool {
     false
 }
@@ -111,10 +114,11 @@ pub(crate) fn make_sane_if_raw() -> bool {
 /// A console has no queue of output that could be discarded.
 pub(crate) fn discard_output() {}
 
-/// Nor is there a signal that ends a blocked write.
+/// Does nothing: Windows has no signal that interrupts a blocked write.
 pub(crate) fn interrupt_main_thread() {}
 
-/// A console sets neither `TERM` nor a locale. Without a locale, the window draws only ASCII.
+/// Fills in `TERM` and the locale, which Windows does not set. The classic console gets no locale, so the window draws
+/// only ASCII there.
 pub(crate) fn complete_info(info: &mut TerminalInfo) {
     info.term.get_or_insert_with(|| "xterm-256color".to_owned());
     if !is_old_console() {
@@ -122,10 +126,10 @@ pub(crate) fn complete_info(info: &mut TerminalInfo) {
     }
 }
 
-/// Whether the output goes to the console's own window, whose fonts lack braille and many symbols.
+/// Whether the output goes to the classic console window, whose fonts lack braille and many symbols.
 ///
-/// Windows Terminal sets its variable only in shells that it has started itself. But like other terminals it keeps the
-/// earlier lines, so that the console's buffer is no taller than the screen.
+/// Windows Terminal sets `WT_SESSION` only in shells that it has started itself, so the buffer is checked too. Modern
+/// terminals keep their own scrollback, so only the classic console has a buffer that is taller than its window.
 fn is_old_console() -> bool {
     if env::var_os("WT_SESSION").is_some() || !io::stdout().is_terminal() {
         return false;
@@ -204,7 +208,7 @@ fn notify(notice: Notice) {
     }
 }
 
-/// A parent sees only the exit code.
+/// Does nothing: on Windows, a parent process sees only the exit code.
 pub(crate) fn reraise(_signal: i32) {}
 
 /// Windows has no job control.
@@ -236,7 +240,7 @@ pub(crate) fn is_deleted(_: &File, path: &Path) -> io::Result<bool> {
     Ok(!path.exists())
 }
 
-/// Windows knows which files are open.
+/// Does nothing: [`is_in_use`] can detect any open handle.
 pub(crate) fn mark_in_use(_: &File) {}
 
 pub(crate) fn is_in_use(path: &Path) -> bool {
