@@ -309,7 +309,10 @@ pub mod terminal {
     }
 
     pub mod panics {
-        pub use crate::tui::frontends::terminal::panics::{EXIT_CODE, install_panic_hook, speak};
+        pub use crate::tui::frontends::terminal::panics::{
+            EXIT_CODE, install_panic_hook, print_pending_panic,
+        };
+        pub use crate::tui::old_names::terminal_panics::*;
     }
 
     pub mod reader {

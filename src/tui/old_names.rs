@@ -159,6 +159,12 @@ pub(super) mod terminal {
 }
 
 #[cfg(not(target_family = "wasm"))]
+pub(super) mod terminal_panics {
+    #[doc(hidden)]
+    pub use crate::tui::frontends::terminal::panics::print_pending_panic as speak;
+}
+
+#[cfg(not(target_family = "wasm"))]
 pub(super) mod terminal_reader {
     pub use crate::tui::frontends::terminal::reader::LoopMessage as Arrival;
 }

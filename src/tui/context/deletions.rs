@@ -3,7 +3,9 @@
 //! Everything is derived from the current moment of the run, so stepping back and printing a frame show the same thing.
 
 use super::store_keys::partition_point;
-use super::words::{as_noun, entries, first_that_fits, is_made_up, payload_in_brief, sentence};
+use super::words::{
+    as_noun, entries, first_that_fits, has_placeholder_command, payload_in_brief, sentence,
+};
 use crate::raft::ids::{Index, NodeId, Term, Tick};
 use crate::raft::log::{Entry, Payload, RaftLog};
 use crate::raft::node::Event;
@@ -143,7 +145,7 @@ impl<'a> Deletion<'a> {
         let events = self.simulation.feed().newest_first().filter(|event| !leaves_client(event));
         let newest_first = events.take(LATER_EVENTS_MAX);
         let mut stops =
-            newest_first.filter(|event| event.id <= self.event() || starts_story(event));
+            newest_first.filter(|event| event.id <= self.event() || is_action_or_election(event));
         stops.next().is_some_and(|event| event.id <= self.event())
     }
 
@@ -169,7 +171,8 @@ fn name_commands(
     names_max: usize,
 ) -> Option<String> {
     let searched = log.iter_from(first).take(ENTRIES_SEARCHED_MAX);
-    let mut named: Vec<_> = searched.filter(|entry| !is_made_up(simulation, *entry)).collect();
+    let mut named: Vec<_> =
+        searched.filter(|entry| !has_placeholder_command(simulation, *entry)).collect();
     if named.iter().all(|entry| entry.payload == Payload::Noop) {
         return None;
     }
@@ -189,7 +192,7 @@ fn name_commands(
     Some(join_with("and", names))
 }
 
-fn starts_story(event: &ClusterEvent) -> bool {
+fn is_action_or_election(event: &ClusterEvent) -> bool {
     is_action(event)
         || matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))
 }

@@ -106,14 +106,14 @@ impl AnswersPane {
         let mut lines = Vec::new();
         for (index, &item) in items.iter().enumerate() {
             let own = Owner { item: index, is_remark: false };
-            let near = Owner { item: index, is_remark: true };
+            let remark = Owner { item: index, is_remark: true };
             if index == 0 || items[index - 1].question() != item.question() {
-                lines.push((near, Line::default()));
+                lines.push((remark, Line::default()));
             }
             match item {
                 Item::Shown(row) if row.subject != Subject::Occurrence => {
                     if let Some(heading) = &row.heading {
-                        lines.extend(paragraph(near, heading, theme.loud().bold()));
+                        lines.extend(paragraph(remark, heading, theme.loud().bold()));
                     }
                     lines.extend(self.row_lines(item, theme, width).map(|line| (own, line)));
                 }
@@ -123,10 +123,10 @@ impl AnswersPane {
                 Item::Leader(repair) => {
                     lines.extend(paragraph(own, &repair.question, theme.loud().bold()));
                     if let Some(objection) = repair.objection.as_ref().filter(|_| index > 0) {
-                        lines.extend(paragraph(near, objection, theme.lost()));
+                        lines.extend(paragraph(remark, objection, theme.lost()));
                     }
                     if !repair.followers.is_empty() {
-                        lines.extend(paragraph(near, &repair.assumption, theme.text()));
+                        lines.extend(paragraph(remark, &repair.assumption, theme.text()));
                     }
                 }
                 Item::Conclusion(text) => lines.extend(paragraph(own, text, theme.text())),
@@ -139,14 +139,14 @@ impl AnswersPane {
                 && let Some(objection) =
                     self.repair.as_ref().and_then(|repair| repair.objection.as_ref())
             {
-                lines.extend(paragraph(near, objection, theme.lost()));
+                lines.extend(paragraph(remark, objection, theme.lost()));
             }
             if item.question() == Question::Occurrence {
-                lines.extend(paragraph(near, &self.remarks_on_logs().join("\n"), theme.text()));
+                lines.extend(paragraph(remark, &self.remarks_on_logs().join("\n"), theme.text()));
             }
             if index + 1 == repair_start.unwrap_or(items.len()) {
-                lines.push((near, Line::default()));
-                lines.extend(paragraph(near, Answers::ASSUMPTIONS, theme.label()));
+                lines.push((remark, Line::default()));
+                lines.extend(paragraph(remark, Answers::ASSUMPTIONS, theme.label()));
             }
         }
         lines

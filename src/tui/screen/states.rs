@@ -94,7 +94,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         canvas.draw_servers(state);
     }
     if !diagram.has_arrow_labels {
-        canvas.draw_heavy_arrow_label();
+        canvas.draw_highlighted_arrow_label();
     }
     canvas.draw_transition_sentence();
 }
@@ -302,7 +302,7 @@ impl Canvas<'_> {
     }
 
     /// Labels the highlighted arrow alone, in the longest wording for which there is free room beside it.
-    fn draw_heavy_arrow_label(&mut self) {
+    fn draw_highlighted_arrow_label(&mut self) {
         let diagram = self.diagram;
         let Some(transition) = self.transition.filter(|transition| transition.is_in_figure) else {
             return;

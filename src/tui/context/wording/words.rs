@@ -136,7 +136,7 @@ pub(crate) fn payload_in_brief(payload: Payload<'_>) -> String {
 
 /// Whether an entry's command is a placeholder, such as `k7=t3`. A `preset` log gives only terms, so its commands are
 /// generated.
-pub(crate) fn is_made_up(simulation: &Simulation, entry: Entry<'_>) -> bool {
+pub(crate) fn has_placeholder_command(simulation: &Simulation, entry: Entry<'_>) -> bool {
     if simulation.setup().presets.is_empty() {
         return false;
     }

@@ -24,13 +24,13 @@ pub fn install_panic_hook() {
         *MESSAGE.lock().unwrap_or_else(PoisonError::into_inner) = Some(message);
         if thread::current().name() == Some("main") {
             guard::restore_in_time();
-            speak();
+            print_pending_panic();
         }
     }));
 }
 
 /// Prints the stored panic message, if it has not been printed yet. The terminal must be restored first.
-pub fn speak() {
+pub fn print_pending_panic() {
     let message = MESSAGE.lock().unwrap_or_else(PoisonError::into_inner).take();
     if let Some(message) = message {
         // If standard error is the terminal that has gone, there is nowhere to report to.

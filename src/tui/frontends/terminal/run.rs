@@ -115,8 +115,8 @@ fn event_loop(
             timeout = Some(timeout.unwrap_or(POLL_INTERVAL).min(POLL_INTERVAL));
         }
         if watched_file(&window.app).is_some() {
-            let next_look = window.device.watcher.wait(window.device.now());
-            timeout = Some(timeout.unwrap_or(next_look).min(next_look));
+            let next_poll = window.device.watcher.wait(window.device.now());
+            timeout = Some(timeout.unwrap_or(next_poll).min(next_poll));
         }
         let inputs = window.device.screen.next_inputs(timeout)?;
         if let Some(fetch) = &mut fetch_news

@@ -16,7 +16,7 @@ const ABSENCE_TIME: u64 = 2_000_000;
 
 #[derive(Default)]
 pub(super) struct Watcher {
-    next_look: u64,
+    next_poll: u64,
     /// A change that has not settled yet, and when it was first seen.
     unsettled: Option<(Change, u64)>,
 }
@@ -32,15 +32,15 @@ pub(super) enum Change {
 impl Watcher {
     /// The microseconds until the next poll.
     pub(super) fn wait(&self, now: u64) -> u64 {
-        self.next_look.saturating_sub(now)
+        self.next_poll.saturating_sub(now)
     }
 
     /// Reads the file if a poll is due. Returns a change once it has settled, unless it has been reported already.
     pub(super) fn poll(&mut self, file: &PlayFile, now: u64) -> Option<Change> {
-        if now < self.next_look {
+        if now < self.next_poll {
             return None;
         }
-        self.next_look = now + INTERVAL;
+        self.next_poll = now + INTERVAL;
         let unsettled = self.unsettled.take();
         let (change, settling_time) = match read_version(&file.path) {
             version if version == file.noticed => return None,
@@ -52,7 +52,7 @@ impl Watcher {
             return Some(change);
         }
         self.unsettled = Some((change, since));
-        self.next_look = now + SETTLING_TIME;
+        self.next_poll = now + SETTLING_TIME;
         None
     }
 }

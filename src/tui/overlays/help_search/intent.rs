@@ -12,7 +12,7 @@ const AFTER_VERBS: &str =
 const QUESTION_WORDS: &str = "what whats what's why when who how which where can could is are do does must should will \
     would if explain isnt isn't arent aren't doesnt doesn't cant can't wont won't wouldnt wouldn't shouldnt shouldn't did has was \
     were after before during in on with without only both once since suppose";
-const WISHES: [&str; 9] = [
+const HOW_TO_PHRASES: [&str; 9] = [
     "how do i",
     "how can i",
     "how to",
@@ -54,7 +54,9 @@ impl Intent {
             }
             _ => false,
         };
-        if is_imperative || has_any(&WISHES) || words.iter().any(|word| is_in(ABOUT_PROGRAM, word))
+        if is_imperative
+            || has_any(&HOW_TO_PHRASES)
+            || words.iter().any(|word| is_in(ABOUT_PROGRAM, word))
         {
             Self::UseProgram
         } else if has_any(&ABOUT_RAFT) {
@@ -67,8 +69,8 @@ impl Intent {
 
 /// Replaces the example values in a request with general words, because the answer for `7 nodes` or `x=5` does not
 /// depend on the value.
-pub(super) fn without_examples(wish: &str) -> String {
-    let words: Vec<_> = wish.split_whitespace().collect();
+pub(super) fn without_examples(search: &str) -> String {
+    let words: Vec<_> = search.split_whitespace().collect();
     let mut general = Vec::new();
     for (position, word) in words.iter().enumerate() {
         if word.contains('=') {

@@ -98,7 +98,7 @@ pub(super) fn find(search: &str, in_browser: bool) -> Results {
     LAST.with_borrow_mut(|last| {
         last.take_if(|(text, was_in_browser, _)| text != search || *was_in_browser != in_browser);
         let (.., results) = last.get_or_insert_with(|| {
-            (search.to_owned(), in_browser, divide(&rank(search, in_browser)))
+            (search.to_owned(), in_browser, split_by_certainty(&rank(search, in_browser)))
         });
         results.clone()
     })
@@ -124,7 +124,7 @@ fn rank(search: &str, in_browser: bool) -> Vec<Candidate> {
 }
 
 /// Splits ranked candidates into those to show in full and those to offer by title.
-fn divide(ranked: &[Candidate]) -> Results {
+fn split_by_certainty(ranked: &[Candidate]) -> Results {
     let mut results = Results::default();
     let is_best_certain = is_first_certain(ranked);
     for (position, candidate) in ranked.iter().enumerate() {
@@ -146,10 +146,10 @@ fn is_first_certain(ranked: &[Candidate]) -> bool {
     let Some((best, others)) = ranked.split_first() else { return false };
     // Only another full answer counts as a rival. A section or a term with a close score usually says the same thing.
     let rival = others.iter().find(|other| other.is_full_answer());
-    let is_listed = |candidate: &Candidate| candidate.found.closeness >= SAME_WORDS;
+    let has_same_words = |candidate: &Candidate| candidate.found.closeness >= SAME_WORDS;
     let has_lead = rival.is_none_or(|rival| {
         best.found.score >= rival.found.score * CERTAIN_LEAD
-            || (is_listed(best) && !is_listed(rival))
+            || (has_same_words(best) && !has_same_words(rival))
     });
     let is_good = best.found.score >= CERTAIN.score
         && best.found.coverage >= CERTAIN.coverage

@@ -118,7 +118,7 @@ pub(super) fn cell(
     let knows_commit = node.is_up() && entry.index <= node.commit_index();
     let mut fills = if !node.is_up() {
         [theme.dimmed_entry(entry.term); 2]
-    } else if words::is_made_up(view.simulation, entry) {
+    } else if words::has_placeholder_command(view.simulation, entry) {
         [theme.entry(entry.term); 2]
     } else {
         [theme.entry(entry.term), theme.command(entry.term, knows_commit)]

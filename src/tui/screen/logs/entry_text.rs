@@ -25,7 +25,7 @@ pub(in crate::tui::screen) fn cell_text(view: &View<'_>, entry: Entry<'_>, width
             ChangeKind::Learner => format!("{}{node}", theme.signs.outside),
         };
     }
-    if words::is_made_up(view.simulation, entry) {
+    if words::has_placeholder_command(view.simulation, entry) {
         return String::new();
     }
     let Ok(command) = decode_command(bytes) else { return "?".to_owned() };

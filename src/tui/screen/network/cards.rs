@@ -63,7 +63,7 @@ pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> Ring {
     ring.seat(previous_order, &regions.order, fraction);
     // Build a partition's walls only after the cards have finished moving to their new seats.
     if view.reseating.is_none() && !regions.is_preview {
-        ring.divide(&regions.groups);
+        ring.build_walls(&regions.groups);
     }
     ring
 }

@@ -106,7 +106,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let (traffic, _) = place_messages(view, &ring);
     // A previewed partition blocks nothing yet, so its walls are built after the messages are placed.
     if regions.is_preview && view.reseating.is_none() {
-        ring.divide(&regions.groups);
+        ring.build_walls(&regions.groups);
     }
     let mut dots = Dots::new(area);
     traffic.add_trails(view.theme, &mut dots);

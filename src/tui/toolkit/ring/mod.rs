@@ -57,7 +57,7 @@ impl Ring {
 
     /// Builds the walls between a partition's groups. The cards must be in [`seating_order`]. Messages placed
     /// afterwards never cross a wall.
-    pub(crate) fn divide(&mut self, groups: &[NodeSet]) {
+    pub(crate) fn build_walls(&mut self, groups: &[NodeSet]) {
         let mut order = seating_order(self.cards.len(), groups);
         let is_together = |left: &NodeId, right: &NodeId| {
             group_of(groups, *left).unwrap_or(0) == group_of(groups, *right).unwrap_or(0)
