@@ -1,13 +1,22 @@
-//! The reason for a refusal, short enough to share a line of Why with the refusal itself.
+//! The window's short wordings of refusals: [`short_reason`] for the Why pane, [`log_behind_notes`] for the Logs pane,
+//! and [`refused_request_status`] for the lists of client requests.
+//!
+//! Keep them consistent with the full wordings in [`crate::raft::node::event`] and [`crate::sim::cluster::event`].
+//! The Logs pane words a failed consistency check beside the successful ones, in `context/log_check.rs`.
 
-use crate::raft::ids::{NodeId, Term};
+use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::{Wording, log_difference};
 use crate::raft::node::event::{AppendDenial, ChangeDenial, CommitHold, PrevoteDenial, VoteDenial};
-use crate::sim::cluster::ClusterEvent;
+use crate::raft::text::join_with;
+use crate::session::Simulation;
 use crate::sim::cluster::event::{Fact, Outcome, Refusal};
+use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::explain::explain_as;
+
+/// The most events that are searched for the refusals of an election.
+const EVENTS_SEARCHED_MAX: usize = 256;
 
 pub(crate) struct ShortReason {
     /// The text after the colon, such as `it has no #5`.
@@ -26,7 +35,7 @@ fn partial(text: impl Into<String>) -> ShortReason {
     ShortReason { text: text.into(), is_complete: false, evidence: None }
 }
 
-/// `None` if the event is not a refusal.
+/// Returns a reason that is short enough to share a line with the refusal. `None` if the event is not a refusal.
 pub(crate) fn short_reason(event: &ClusterEvent, wording: Wording) -> Option<ShortReason> {
     let is_one_server = wording.plural.is_empty();
     // These words agree in number with the servers that the sentence is about.
@@ -99,6 +108,8 @@ fn stale_term(term: Term) -> ShortReason {
     partial(format!("term {term} is stale"))
 }
 
+/// Words a vote that was refused because of the candidate's log. The full wording is
+/// [`compared_as`](crate::raft::node::event::words::compared_as).
 fn log_behind(
     candidate: NodeId,
     theirs: LogPosition,
@@ -108,4 +119,65 @@ fn log_behind(
     let comparison = if theirs.term == mine.term { "shorter" } else { "behind" };
     let evidence = Some(log_difference(theirs, mine, wording));
     ShortReason { evidence, ..partial(format!("{candidate}'s log is {comparison}")) }
+}
+
+/// Words the same refusal as [`log_behind`] as a note beside each voter's log, while the election is undecided.
+/// Each note has several wordings, longest first.
+pub(crate) fn log_behind_notes(simulation: &Simulation) -> Vec<(NodeId, Vec<String>)> {
+    let Some(election) = simulation.undecided_election() else { return Vec::new() };
+    let newest_first = simulation.feed().newest_first().take(EVENTS_SEARCHED_MAX);
+    let refusals: Vec<_> = newest_first
+        .filter_map(|event| match event.fact {
+            Fact::Node(Event::VoteDenied {
+                to, term, why: VoteDenial::LogBehind { .. }, ..
+            }) if term == election.term => Some((event.node?, to)),
+            _ => None,
+        })
+        .collect();
+    let note = |node: NodeView<'_>| {
+        let own_refusals = refusals.iter().filter(|(voter, _)| *voter == node.id());
+        let refused: NodeSet = own_refusals.map(|(_, candidate)| *candidate).collect();
+        let refusal = format!("refused {}", join_with("and", refused.iter()));
+        let reason =
+            if refused.len() == 1 { "whose log is behind" } else { "whose logs are behind" };
+        let sentence = format!("{} {refusal}, {reason}", node.id());
+        let wordings = vec![sentence, refusal, format!("no to {}", refused.listed())];
+        let is_current = !refused.is_empty() && node.hard_state().term == election.term;
+        is_current.then_some((node.id(), wordings))
+    };
+    simulation.view().nodes().filter_map(note).collect()
+}
+
+/// Words a refused client request in the past tense, because its status stays on screen while the cluster moves on.
+pub(crate) fn refused_request_status(why: Refusal, server: &str) -> String {
+    match why {
+        Refusal::NotLeader(Some(leader)) => format!("refused: {server} was following {leader}"),
+        Refusal::NotLeader(None) => format!("refused: {server} knew no leader"),
+        Refusal::Transferring(to) => format!("refused: {server} was handing over to {to}"),
+        Refusal::Outdated(last) => format!("refused: this client was already at command {last}"),
+        Refusal::NoVote(to) => format!("refused: {to} had no vote"),
+        Refusal::Members(why) => format!("refused: {}", change_denial_text(why, server)),
+        Refusal::Down => format!("refused: {server} was down"),
+        Refusal::NoLeader => "refused: there was no leader".to_owned(),
+    }
+}
+
+fn change_denial_text(why: ChangeDenial, leader: &str) -> String {
+    match why {
+        ChangeDenial::Pending { index } => {
+            format!("{leader} had not committed #{index}")
+        }
+        ChangeDenial::OwnTerm { term } => {
+            format!("{leader} had not committed an entry from term {term}")
+        }
+        ChangeDenial::IsMember { node } => format!("{node} was already a member"),
+        ChangeDenial::HasVote { node } => format!("{node} was already a voter"),
+        ChangeDenial::NoMember { node } => format!("{node} was not a member"),
+        ChangeDenial::LastVoter { node } => format!("{node} was the only voter"),
+        ChangeDenial::Behind { node, commit } => {
+            format!("{leader} had not seen {node} catch up to #{commit}")
+        }
+        ChangeDenial::Silent { node } => format!("{leader} had not heard from {node} lately"),
+        ChangeDenial::UsedName { node } => format!("{node} had been removed and had lost its disk"),
+    }
 }

@@ -5,17 +5,18 @@ use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::codec::DecodeError;
 use crate::raft::log::wire::{decode_command, members_of};
 use crate::raft::log::{Entry, LogPosition, Members, Payload};
+use crate::raft::node::event::ReadHold;
 use crate::raft::node::event::words::Wording;
-use crate::raft::node::event::{ChangeDenial, ReadHold};
 use crate::raft::node::{Role, Tally};
 use crate::raft::snapshot::Snapshot;
 use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, visible};
 use crate::session::{RequestRecord, Simulation};
 use crate::sim::cluster::action::Request;
-use crate::sim::cluster::event::{self, Outcome, Refusal, TransferFailure, UnknownReason};
+use crate::sim::cluster::event::{self, Outcome, TransferFailure, UnknownReason};
 use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::play::names::node_word;
 use crate::tui::context::View;
+use crate::tui::feed::refusals::refused_request_status;
 use crate::tui::feed::request_names::explain_with_request_names;
 use crate::tui::toolkit::pen::{columns, cut_outside_numbers};
 use crate::tui::toolkit::theme::Theme;
@@ -249,7 +250,7 @@ fn outcome_text(node: Option<NodeId>, outcome: &Outcome) -> String {
         Outcome::Ok => "ok".to_owned(),
         Outcome::Value(value) => format!("value {}", clipped_for_line(value)),
         Outcome::Absent => "no such key".to_owned(),
-        Outcome::Refused(why) => refusal_text(*why, &server),
+        Outcome::Refused(why) => refused_request_status(*why, &server),
         Outcome::Transferred(leader) => format!("{leader} took over"),
         Outcome::Repeated(index) => format!("ok: already done, by #{index}"),
         Outcome::Seen { value, applied, proof } => {
@@ -275,39 +276,6 @@ fn outcome_text(node: Option<NodeId>, outcome: &Outcome) -> String {
             format!("no answer: {server} stepped down")
         }
         Outcome::Unknown(UnknownReason::Crashed) => format!("no answer: {server} crashed"),
-    }
-}
-
-fn refusal_text(why: Refusal, server: &str) -> String {
-    match why {
-        Refusal::NotLeader(Some(leader)) => format!("refused: {server} was following {leader}"),
-        Refusal::NotLeader(None) => format!("refused: {server} knew no leader"),
-        Refusal::Transferring(to) => format!("refused: {server} was handing over to {to}"),
-        Refusal::Outdated(last) => format!("refused: this client was already at command {last}"),
-        Refusal::NoVote(to) => format!("refused: {to} had no vote"),
-        Refusal::Members(why) => format!("refused: {}", change_denial_text(why, server)),
-        Refusal::Down => format!("refused: {server} was down"),
-        Refusal::NoLeader => "refused: there was no leader".to_owned(),
-    }
-}
-
-fn change_denial_text(why: ChangeDenial, leader: &str) -> String {
-    match why {
-        ChangeDenial::Pending { index } => {
-            format!("{leader} had not committed #{index}")
-        }
-        ChangeDenial::OwnTerm { term } => {
-            format!("{leader} had not committed an entry from term {term}")
-        }
-        ChangeDenial::IsMember { node } => format!("{node} was already a member"),
-        ChangeDenial::HasVote { node } => format!("{node} was already a voter"),
-        ChangeDenial::NoMember { node } => format!("{node} was not a member"),
-        ChangeDenial::LastVoter { node } => format!("{node} was the only voter"),
-        ChangeDenial::Behind { node, commit } => {
-            format!("{leader} had not seen {node} catch up to #{commit}")
-        }
-        ChangeDenial::Silent { node } => format!("{leader} had not heard from {node} lately"),
-        ChangeDenial::UsedName { node } => format!("{node} had been removed and had lost its disk"),
     }
 }
 

@@ -6,14 +6,15 @@
 //! tag for several servers appears once, beside a [`Brace`].
 
 use super::braces::{Brace, spans};
+use super::deleted;
 use super::grid::{Form, Grid};
 use super::servers::ServerColumns;
 use super::style::{TableKind, TableStyle};
-use super::{deleted, refusals};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::sim::cluster::NodeView;
 use crate::sim::play::pointing::Pointer;
 use crate::tui::context::View;
+use crate::tui::feed::refusals::log_behind_notes;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -179,7 +180,7 @@ impl LogNotes {
             }
         }
         if !view.hides_answers && style.kind != TableKind::LogsOnly {
-            for (server, wordings) in refusals::note_wordings(view) {
+            for (server, wordings) in log_behind_notes(view.simulation) {
                 wanted.push(Note { server, kind, wordings, style: theme.loud(), entry: None });
             }
         }

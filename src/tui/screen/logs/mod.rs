@@ -15,7 +15,6 @@ mod grid;
 mod log_heading;
 mod log_notes;
 mod priorities;
-mod refusals;
 mod servers;
 pub(crate) mod slide;
 mod snapshot_box;
