@@ -134,8 +134,7 @@ impl SheetRow {
             Self::Line(line) => line.to_string(),
             Self::Rpc(row) => row.to_string(),
             Self::KeyHint { key, label, .. } => format!("{}: {label}", input::name(key)),
-            Self::Item { name, remark, .. } => format!("{name} {remark}"),
-            Self::Impossible { name, .. } => name,
+            Self::Item { .. } | Self::Impossible { .. } => self.into_searchable_text(),
         }
     }
 }

@@ -410,3 +410,17 @@ pub(crate) fn selecting_digit(view: &View<'_>, server: NodeId) -> Option<String>
 pub(crate) fn keys_on(view: &View<'_>, server: NodeId, key: &str) -> String {
     key_sequence(selecting_digit(view, server).as_deref().into_iter().chain([key]))
 }
+
+/// Groups the servers that have equal values, so that they can share a text. Keeps the order of first appearance.
+pub(crate) fn group_servers<T: PartialEq>(
+    values: impl Iterator<Item = (T, NodeId)>,
+) -> Vec<(T, NodeSet)> {
+    let mut groups: Vec<(T, NodeSet)> = Vec::new();
+    for (value, server) in values {
+        match groups.iter_mut().find(|(other, _)| *other == value) {
+            Some((_, servers)) => _ = servers.insert(server),
+            None => groups.push((value, NodeSet::from_iter([server]))),
+        }
+    }
+    groups
+}

@@ -3,6 +3,7 @@
 use super::{Overlay, OverlayKind, Priority, TraceWindow, keys, logs, network, texts, time};
 use crate::judge::TraceOutcome;
 use crate::judge::replay::SeenRole;
+use crate::tui::state::layout::below_heading;
 use crate::tui::toolkit::edges;
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pace::SPEEDS;
@@ -110,10 +111,10 @@ impl Panes {
 
     /// Returns the moment that a click in the Steps or Time pane selects, as a number of steps done.
     pub(super) fn moment_at(&self, window: &TraceWindow, position: Position) -> Option<usize> {
-        if pane_body(self.time).contains(position) {
-            return time::moment_at(window, pane_body(self.time), position.x);
+        if below_heading(self.time).contains(position) {
+            return time::moment_at(window, below_heading(self.time), position.x);
         }
-        let list = pane_body(self.steps);
+        let list = below_heading(self.steps);
         if !list.contains(position) {
             return None;
         }
@@ -125,11 +126,6 @@ impl Panes {
 fn short_report(window: &TraceWindow, width: u16) -> Vec<Line<'static>> {
     let with_details = false;
     texts::report(window, width, with_details)
-}
-
-/// A pane without its heading.
-fn pane_body(pane: Rect) -> Rect {
-    Rect { y: pane.y + 1, height: pane.height.saturating_sub(1), ..pane }
 }
 
 pub(super) fn frame(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
@@ -162,11 +158,11 @@ pub(super) fn frame(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     let position = format!("{} of {}", window.steps_done, window.replay.steps.len());
     let counter = format!("{}   {position}", panes.switch_hint(panes.steps));
     draw_heading(Heading::counting(theme, counter.trim_start()), "Steps", panes.steps);
-    logs::draw(window, pane_body(panes.servers), buffer);
-    network::draw(window, pane_body(panes.network), buffer);
-    time::draw(window, pane_body(panes.time), buffer);
+    logs::draw(window, below_heading(panes.servers), buffer);
+    network::draw(window, below_heading(panes.network), buffer);
+    time::draw(window, below_heading(panes.time), buffer);
     draw_report(window, panes.report, buffer);
-    draw_steps(window, pane_body(panes.steps), buffer);
+    draw_steps(window, below_heading(panes.steps), buffer);
     draw_line(window, panes.line, buffer);
     edges::draw(&[panes.network, panes.time, panes.report, panes.steps], theme, buffer);
 }
@@ -174,14 +170,14 @@ pub(super) fn frame(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
 fn draw_overlay(window: &TraceWindow, overlay: Overlay, pane: Rect, buffer: &mut Buffer) {
     let theme = &window.preferences.theme;
     let rows = texts::overlay(window, overlay.kind, pane.width);
-    let is_truncated = rows.len() > overlay.top_row + usize::from(pane_body(pane).height);
+    let is_truncated = rows.len() > overlay.top_row + usize::from(below_heading(pane).height);
     let hint = if is_truncated { "Down shows more" } else { "" };
     let name = match overlay.kind {
         OverlayKind::Help => "Help",
         OverlayKind::Details => "Details",
     };
     Heading::counting(theme, hint).draw(name, FOCUSED, theme, pane, buffer);
-    draw_rows(rows.get(overlay.top_row..).unwrap_or_default(), pane_body(pane), theme, buffer);
+    draw_rows(rows.get(overlay.top_row..).unwrap_or_default(), below_heading(pane), theme, buffer);
 }
 
 fn draw_rows(rows: &[Line<'_>], area: Rect, theme: &Theme, buffer: &mut Buffer) {
@@ -257,11 +253,11 @@ fn draw_footer(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
 fn draw_report(window: &TraceWindow, pane: Rect, buffer: &mut Buffer) {
     let theme = &window.preferences.theme;
     let rows = short_report(window, pane.width);
-    let is_truncated = rows.len() > usize::from(pane_body(pane).height);
+    let is_truncated = rows.len() > usize::from(below_heading(pane).height);
     let name = if window.verdict().is_some() { "Verdict" } else { "No verdict" };
     Heading::counting(theme, if is_truncated { "Enter: all of it" } else { "" })
         .draw(name, FOCUSED, theme, pane, buffer);
-    draw_rows(&rows, pane_body(pane), theme, buffer);
+    draw_rows(&rows, below_heading(pane), theme, buffer);
 }
 
 /// The steps that the list shows: the latest ones, and a few of those to come.
@@ -312,9 +308,9 @@ fn draw_line(window: &TraceWindow, pane: Rect, buffer: &mut Buffer) {
         return;
     };
     let rows = texts::verbatim(&step.text, pane.width, theme);
-    let is_truncated = rows.len() > usize::from(pane_body(pane).height);
+    let is_truncated = rows.len() > usize::from(below_heading(pane).height);
     let name = format!("Line {} of {}", step.line.number, window.file_of(step.line));
     Heading::counting(theme, if is_truncated { "Enter: all of it" } else { "" })
         .draw(&name, UNFOCUSED, theme, pane, buffer);
-    draw_rows(&rows, pane_body(pane), theme, buffer);
+    draw_rows(&rows, below_heading(pane), theme, buffer);
 }

@@ -1,6 +1,8 @@
 //! Classifies a help search by its grammar: does it ask how to use the program, or how Raft works? The nouns cannot
 //! tell, as `delay a message` and `what if a message is delayed` show.
 
+use crate::tui::parsers::is_one_of;
+
 /// Verbs that begin a request to do something, and rarely begin a Raft term.
 const VERBS: &str = "add adjust advance block break bring change check compare connect copy create cut delay deliver demo \
     demonstrate disable disconnect display drop dump enable export find fix force freeze generate get give go heal hide increase \
@@ -44,19 +46,20 @@ impl Intent {
             |phrases: &[&str]| phrases.iter().any(|phrase| spaced.contains(&format!(" {phrase} ")));
         let is_imperative = match words[..] {
             [first, "node" | "server", number] if number.parse::<u8>().is_ok() => {
-                !is_in(QUESTION_WORDS, first)
+                !is_one_of(first, QUESTION_WORDS)
             }
-            [first, server] if is_in("s1 s2 s3 s4 s5 s6 s7 s8 s9", server) => {
-                !is_in(QUESTION_WORDS, first)
+            [first, server] if is_one_of(server, "s1 s2 s3 s4 s5 s6 s7 s8 s9") => {
+                !is_one_of(first, QUESTION_WORDS)
             }
             [first, second, ..] => {
-                is_in(VERBS, first) || (is_in(AFTER_VERBS, second) && !is_in(QUESTION_WORDS, first))
+                is_one_of(first, VERBS)
+                    || (is_one_of(second, AFTER_VERBS) && !is_one_of(first, QUESTION_WORDS))
             }
             _ => false,
         };
         if is_imperative
             || has_any(&HOW_TO_PHRASES)
-            || words.iter().any(|word| is_in(ABOUT_PROGRAM, word))
+            || words.iter().any(|word| is_one_of(word, ABOUT_PROGRAM))
         {
             Self::UseProgram
         } else if has_any(&ABOUT_RAFT) {
@@ -79,14 +82,10 @@ pub(super) fn without_examples(search: &str) -> String {
             general.push(word);
         } else if words
             .get(position + 1)
-            .is_some_and(|next| is_in("node nodes server servers", next))
+            .is_some_and(|next| is_one_of(next, "node nodes server servers"))
         {
             general.push("number of");
         }
     }
     general.join(" ")
-}
-
-fn is_in(list: &str, word: &str) -> bool {
-    list.split(' ').any(|listed| listed == word)
 }

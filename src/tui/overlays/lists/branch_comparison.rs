@@ -1,6 +1,6 @@
 //! Describes how two moments differ, for the branch overlay. `here` is the current moment, and `there` the other one.
 
-use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::Entry;
 use crate::raft::node::Role;
 use crate::raft::state::Store;
@@ -38,7 +38,10 @@ pub(crate) fn sentences(
 
     add_stale_leaders(here, there, &mut differences);
     differences.sort_by_key(rank);
-    let groups = group_by_text(here, there, &differences);
+    let groups = words::group_servers(differences.iter().flat_map(|difference| {
+        let (node, texts) = difference_texts(here, there, difference);
+        texts.into_iter().map(move |text| (text, node))
+    }));
     if groups.is_empty() {
         let same = "all servers have the same role, term, log, commit index and store in both";
         sentences.push(same.to_owned());
@@ -82,27 +85,6 @@ fn rank(difference: &Difference) -> u8 {
         Difference::Log(..) | Difference::Command(..) => 2,
         Difference::Term(..) | Difference::Commit(..) => 3,
     }
-}
-
-/// Groups the servers whose differences have the same text, in order of first appearance.
-fn group_by_text(
-    here: ClusterView<'_>,
-    there: ClusterView<'_>,
-    differences: &[Difference],
-) -> Vec<(String, NodeSet)> {
-    let mut groups: Vec<(String, NodeSet)> = Vec::new();
-    for difference in differences {
-        let (node, texts) = difference_texts(here, there, difference);
-        for text in texts {
-            if let Some((_, nodes)) = groups.iter_mut().find(|(group_text, _)| *group_text == text)
-            {
-                nodes.insert(node);
-            } else {
-                groups.push((text, NodeSet::from_iter([node])));
-            }
-        }
-    }
-    groups
 }
 
 /// Which links are cut: `no link cut`, `split 12│345`, `s1->s2 cut`.

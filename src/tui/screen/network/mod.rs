@@ -133,7 +133,7 @@ fn place_messages(view: &View<'_>, ring: &Ring) -> (Traffic, Vec<MessageNumber>)
     if let Some((glide, _)) = view.glide {
         flights.sort_by_cached_key(|flight| !glide.delivers(flight.number));
     }
-    let selected = selected_number(view);
+    let selected = view.focused_message().map(|flight| flight.number);
     let mut numbers = Vec::new();
     let mut messages = Vec::new();
     for flight in flights {
@@ -162,14 +162,6 @@ fn place_messages(view: &View<'_>, ring: &Ring) -> (Traffic, Vec<MessageNumber>)
         }
     }
     (Traffic::place(ring, messages, view.theme), numbers)
-}
-
-/// The message under the cursor, while the pane has the focus.
-fn selected_number(view: &View<'_>) -> Option<MessageNumber> {
-    if view.ui.focused_pane() != Pane::Network {
-        return None;
-    }
-    view.selected_message().map(|flight| flight.number)
 }
 
 /// Adds the cut links and the walls. Returns the points at which links are cut.

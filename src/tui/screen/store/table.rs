@@ -1,7 +1,7 @@
 //! The table of the Store pane, in the first of three forms that fits: a column per server, a column per group of servers
 //! with equal stores, or a row per value. In each form, a value stands under or beside the names of its servers.
 
-use super::values::{KeyValues, NOT_SET, group, hidden_keys, value_style};
+use super::values::{KeyValues, NOT_SET, hidden_keys, value_style};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::sim::cluster::NodeView;
 use crate::tui::context::{View, shorten, words};
@@ -103,7 +103,7 @@ impl<'a> Table<'_, 'a> {
     /// Groups the servers that are up by a property.
     fn live_groups<T: PartialEq>(&self, property: impl Fn(NodeView<'a>) -> T) -> Vec<NodeSet> {
         let live = self.view.seen_nodes().filter(|node| node.is_up());
-        let groups = group(live.map(|node| (property(node), node.id())));
+        let groups = words::group_servers(live.map(|node| (property(node), node.id())));
         groups.into_iter().map(|(_, servers)| servers).collect()
     }
 
@@ -252,7 +252,8 @@ impl<'a> Table<'_, 'a> {
     fn applied_rows(&self, x: u16, label_width: u16) -> Vec<Row> {
         let label = |text: String| Span::styled(text, self.view.theme.label());
         let servers = self.view.seen_nodes().map(NodeView::id);
-        let groups = group(servers.map(|id| (self.applied(NodeSet::from_iter([id])), id)));
+        let groups =
+            words::group_servers(servers.map(|id| (self.applied(NodeSet::from_iter([id])), id)));
         let widths = groups.iter().map(|(_, servers)| columns(&self.names(*servers)) + GAP);
         let index_x = x + widths.fold(label_width, u16::max);
         let mut name = Some((1, label(APPLIED.to_owned())));

@@ -29,7 +29,7 @@ impl<'a> KeyValues<'a> {
     /// Shortens the values to `width` columns, as far as they can still be told apart.
     pub(in crate::tui::screen) fn new(view: &View<'a>, key: &'a [u8], width: u16) -> Self {
         let held = view.seen_nodes().filter_map(|node| Some((value_of(node, key)?, node.id())));
-        let (values, servers): (Vec<_>, Vec<_>) = group(held).into_iter().unzip();
+        let (values, servers): (Vec<_>, Vec<_>) = words::group_servers(held).into_iter().unzip();
         let texts = shorten::distinct(&values, width, view.theme).into_iter().map(|text| {
             if PLACEHOLDERS.contains(&text.as_str()) { format!("\"{text}\"") } else { text }
         });
@@ -55,35 +55,19 @@ pub(in crate::tui::screen) fn hidden_keys(count: usize, width: u16) -> String {
     words::first_that_fits([format!("+{keys}"), format!("+{count}")], width)
 }
 
-/// Groups the servers that have equal values, in the order of their first servers.
-pub(super) fn group<T: PartialEq>(values: impl Iterator<Item = (T, NodeId)>) -> Vec<(T, NodeSet)> {
-    let mut groups: Vec<(T, NodeSet)> = Vec::new();
-    for (value, server) in values {
-        match groups.iter_mut().find(|(other, _)| *other == value) {
-            Some((_, servers)) => _ = servers.insert(server),
-            None => groups.push((value, NodeSet::from_iter([server]))),
-        }
-    }
-    groups
-}
-
 fn value_of<'a>(node: NodeView<'a>, key: &[u8]) -> Option<&'a [u8]> {
     node.store().get(key).map(|entry| &*entry.value)
 }
 
-/// A value is underlined if the server that has applied most has a different one.
-fn compared_style(view: &View<'_>, node: NodeView<'_>, key: &[u8]) -> Style {
-    let differs = value_of(node, key) != reference_server(view).and_then(|it| value_of(it, key));
-    if differs { view.theme.loud().bold().underlined() } else { view.theme.text() }
-}
-
-/// Like [`compared_style`], but a value that has just been applied has the colour of its entry.
+/// Returns a value's style. It is underlined if the server that has applied most has a different value, and has the
+/// colour of its entry if it has just been applied.
 pub(in crate::tui::screen) fn value_style(
     view: &View<'_>,
     node: NodeView<'_>,
     key: &[u8],
 ) -> Style {
-    let style = compared_style(view, node, key);
+    let differs = value_of(node, key) != reference_server(view).and_then(|it| value_of(it, key));
+    let style = if differs { view.theme.loud().bold().underlined() } else { view.theme.text() };
     if let Some(entry) = node.store().get(key)
         && just_applied_after(view, node).is_some_and(|index| entry.set_by > index)
         && let Some(term) = node.log().term_at(entry.set_by)
