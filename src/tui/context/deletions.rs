@@ -144,13 +144,9 @@ impl<'a> Deletion<'a> {
         // Skip abandoned client requests: a leader that steps down and deletes may abandon more than the search limit.
         let events = self.simulation.feed().newest_first().filter(|event| !leaves_client(event));
         let newest_first = events.take(LATER_EVENTS_MAX);
-        let mut stops =
-            newest_first.filter(|event| event.id <= self.event() || is_action_or_election(event));
-        stops.next().is_some_and(|event| event.id <= self.event())
-    }
-
-    fn event(&self) -> EventId {
-        self.removal.event
+        let mut stops = newest_first
+            .filter(|event| event.id <= self.removal.event || is_action_or_election(event));
+        stops.next().is_some_and(|event| event.id <= self.removal.event)
     }
 }
 
@@ -274,7 +270,7 @@ impl<'a> View<'a> {
         if self.facts.leader.is_none_or(|it| self.server_status(it) != ServerStatus::Leader) {
             deletions.retain(|deletion| self.is_fresh(deletion.removal.tick));
         }
-        deletions.sort_by_key(|deletion| Reverse(deletion.event()));
+        deletions.sort_by_key(|deletion| Reverse(deletion.removal.event));
         let mut sentences = Vec::new();
         while let Some(&newest) = deletions.first() {
             let is_same = |other: &mut Deletion<'_>| {

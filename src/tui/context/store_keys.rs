@@ -176,12 +176,8 @@ pub fn holding(node: NodeView<'_>, key: &[u8], owner_entry: Option<&StoreEntry>)
     if owner_entry.is_some_and(|owner_entry| entry.value == owner_entry.value) {
         StoreValue::Same
     } else {
-        StoreValue::Other(value_text(entry))
+        StoreValue::Other(words::value(&entry.value, CHARS_MAX))
     }
-}
-
-fn value_text(entry: &StoreEntry) -> String {
-    words::value(&entry.value, CHARS_MAX)
 }
 
 /// The keys that a server has set most recently and still has, newest first.

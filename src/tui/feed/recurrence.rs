@@ -54,13 +54,6 @@ impl Extension {
         }
     }
 
-    pub(crate) fn first_use<'a>(
-        self,
-        mut oldest_first: impl Iterator<Item = &'a ClusterEvent>,
-    ) -> Option<&'a ClusterEvent> {
-        oldest_first.find(|event| Self::of(event) == Some(self))
-    }
-
     /// Returns the text to append to the sentence that reports the first use.
     pub(crate) fn citation(self) -> &'static str {
         match self {

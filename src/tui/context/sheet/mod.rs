@@ -288,10 +288,7 @@ impl Sheet {
 
     /// A text begins with one blank row, if it has one to spare.
     fn top_padding(&self, line_count: usize, inner: Rect) -> u16 {
-        if self.is_list() || line_count >= usize::from(inner.height) {
-            return 0;
-        }
-        1
+        u16::from(!self.is_list() && line_count < usize::from(inner.height))
     }
 
     /// Height of the selected row's description, including the rule above it.

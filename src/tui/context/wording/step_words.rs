@@ -449,8 +449,8 @@ fn recurrence_note(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> Opti
     let feed = view.simulation.feed();
     let before = |end: usize| (0..end).filter_map(|position| feed.get(position));
     if let Some(extension) = Extension::of(event) {
-        let is_first = extension.first_use(before(feed.len()))?.id == event.id;
-        return is_first.then(|| extension.citation());
+        let first_use = before(feed.len()).find(|it| Extension::of(it) == Some(extension))?;
+        return (first_use.id == event.id).then(|| extension.citation());
     }
     let repeats = |position: &usize| {
         feed.get(*position).is_some_and(|event| is_repeat(event, before(*position).rev()))

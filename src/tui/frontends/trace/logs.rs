@@ -3,7 +3,7 @@
 
 use super::TraceWindow;
 use super::draw::WIDE_COLUMNS;
-use super::ruler::{self, RulerEnd};
+use super::ruler;
 use crate::judge::replay::{
     Certainty, LogCell, ProvedState, RequestKind, SeenRole, SentContent, StepKind, TraceStep,
 };
@@ -23,8 +23,6 @@ const NAME_COLUMNS_MAX: u16 = 10;
 const ROLE_COLUMNS: u16 = 12;
 const TERM_COLUMNS: u16 = 5;
 const NARROW_CELL_WIDTH: u16 = 8;
-/// The column after `─ Servers ─`.
-const HEADING_LINE_COLUMN: u16 = 11;
 
 /// Converts a term of the trace, which may be negative, to one that the theme has a colour for.
 pub(super) fn colour_term(term: i64) -> Term {
@@ -41,19 +39,14 @@ pub(super) struct RoleAppearance {
 pub(super) fn role_appearance(state: &ProvedState, theme: &Theme) -> RoleAppearance {
     let signs = theme.signs;
     let term = colour_term(state.term);
-    match state.role {
-        SeenRole::Leader => {
-            RoleAppearance { sign: signs.leader, name: "LEADER", style: theme.solid(term).bold() }
-        }
-        SeenRole::Candidate => {
-            RoleAppearance { sign: signs.candidate, name: "candidate", style: theme.ask() }
-        }
-        SeenRole::Follower => {
-            RoleAppearance { sign: signs.follower, name: "follower", style: theme.tint(term) }
-        }
-        SeenRole::Down => RoleAppearance { sign: signs.down, name: "down", style: theme.lost() },
-        SeenRole::Unknown => RoleAppearance { sign: '?', name: "not shown", style: theme.label() },
-    }
+    let (sign, name, style) = match state.role {
+        SeenRole::Leader => (signs.leader, "LEADER", theme.solid(term).bold()),
+        SeenRole::Candidate => (signs.candidate, "candidate", theme.ask()),
+        SeenRole::Follower => (signs.follower, "follower", theme.tint(term)),
+        SeenRole::Down => (signs.down, "down", theme.lost()),
+        SeenRole::Unknown => ('?', "not shown", theme.label()),
+    };
+    RoleAppearance { sign, name, style }
 }
 
 pub(super) fn name_columns(window: &TraceWindow) -> u16 {
@@ -82,9 +75,7 @@ pub(super) fn heading(window: &TraceWindow, width: u16) -> Heading {
     if let Some(last) = indexes.clone().rfind(|index| has_cell(*index, Certainty::Committed)) {
         let column = grid.first_column + cells(last + 1 - indexes.start) * grid.cell_width;
         let goes_on = has_cell(indexes.end, Certainty::Committed);
-        let end = if goes_on { RulerEnd::Beyond(column) } else { RulerEnd::At(column) };
-        let [thin_rule, _] = theme.signs.rules;
-        heading.says = ruler::line((HEADING_LINE_COLUMN, grid.first_column), end, thin_rule, theme);
+        heading.says = ruler::line(grid.first_column, column, goes_on, theme);
     }
     if indexes.into_iter().any(|index| has_cell(index, Certainty::MayHave)) {
         heading.counts = Line::styled("? may have", theme.label());

@@ -4,39 +4,28 @@ use crate::tui::toolkit::pen::{cells, columns};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::text::{Line, Span};
 
-/// Where the committed entries end, among the visible ones.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum RulerEnd {
-    /// Just before this column.
-    At(u16),
-    /// Beyond the last visible entry, which ends before this column.
-    Beyond(u16),
-}
+/// The column after `─ Servers ─`, at which the ruler's line is drawn.
+const LINE_COLUMN: u16 = 11;
 
-/// Builds the ruler. The returned line is to be drawn at `line_column`, and the logs begin at `logs_column`.
+/// Builds the ruler from `logs_column` up to `end_column`. If `goes_on`, more committed entries are out of view.
 pub(super) fn line(
-    (line_column, logs_column): (u16, u16),
-    end: RulerEnd,
-    padding: char,
+    logs_column: u16,
+    end_column: u16,
+    goes_on: bool,
     theme: &Theme,
 ) -> Line<'static> {
+    let [thin, heavy] = theme.signs.rules;
     let label = format!(" {} committed ", theme.committed_sign());
     // The label ends above the left edge of the first entry.
-    let indent = (logs_column + 1).saturating_sub(line_column + columns(&label));
+    let indent = (logs_column + 1).saturating_sub(LINE_COLUMN + columns(&label));
     let mut line = Line::from(vec![
-        Span::styled(padding.to_string().repeat(indent.into()), theme.rule()),
+        Span::styled(thin.to_string().repeat(indent.into()), theme.rule()),
         Span::styled(label, theme.loud().bold()),
     ]);
-    let bar_column = line_column + cells(line.width());
-    let bar = |end_column: u16, last: char| {
-        let [_, heavy] = theme.signs.rules;
-        let length = end_column.saturating_sub(bar_column + 1);
-        format!("{}{last}", heavy.to_string().repeat(length.into()))
-    };
-    let text = match end {
-        RulerEnd::At(column) => bar(column, theme.ruler_end_sign()),
-        RulerEnd::Beyond(column) => bar(column, theme.signs.more),
-    };
+    let bar_column = LINE_COLUMN + cells(line.width());
+    let length = end_column.saturating_sub(bar_column + 1);
+    let last = if goes_on { theme.signs.more } else { theme.ruler_end_sign() };
+    let text = format!("{}{last}", heavy.to_string().repeat(length.into()));
     line.push_span(Span::styled(text, theme.loud()));
     line
 }

@@ -193,20 +193,14 @@ fn add_volatile_state(node: NodeView<'_>, sheet: &mut Sheet) {
 fn add_majorities(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     let Some(votes) = view.facts.votes(node) else { return };
     let (_, plural) = words::vote_nouns(node);
-    match node.role() {
-        Some(Role::Candidate | Role::PreCandidate) => {
-            sheet.group("Its election").tally(view.theme, plural, votes);
-        }
-        Some(Role::Leader) => {
-            let index = node.commit_index().next();
-            if let Some(entry) = node.log().entry(index)
-                && view.facts.is_open(entry)
-            {
-                add_copies(view, node, entry, sheet);
-            }
-            sheet.group("Its election").tally(view.theme, plural, votes);
-        }
-        Some(Role::Follower | Role::Learner) | None => {}
+    if node.role() == Some(Role::Leader)
+        && let Some(entry) = node.log().entry(node.commit_index().next())
+        && view.facts.is_open(entry)
+    {
+        add_copies(view, node, entry, sheet);
+    }
+    if matches!(node.role(), Some(Role::Leader | Role::Candidate | Role::PreCandidate)) {
+        sheet.group("Its election").tally(view.theme, plural, votes);
     }
 }
 
@@ -378,18 +372,13 @@ fn add_disk(node: NodeView<'_>, sheet: &mut Sheet) {
         let count = node.messages_waiting().to_string();
         sheet.fact_with("messages", count, "waiting for a save to reach the disk");
     }
-    match node.scheduled_crash() {
-        Some(ArmedCrash::AtSync) => {
-            sheet.fact_with("armed", "crash", "at its next save");
-        }
-        Some(ArmedCrash::AtSend(count)) => {
-            let when = format!("before it has sent {count} more");
-            sheet.fact_with("armed", "crash", when);
-        }
-        Some(ArmedCrash::WriteFails) => {
-            sheet.fact_with("armed", "failure", "at its next save");
-        }
-        None => {}
+    if let Some(crash) = node.scheduled_crash() {
+        let (fault, when) = match crash {
+            ArmedCrash::AtSync => ("crash", "at its next save".to_owned()),
+            ArmedCrash::AtSend(count) => ("crash", format!("before it has sent {count} more")),
+            ArmedCrash::WriteFails => ("failure", "at its next save".to_owned()),
+        };
+        sheet.fact_with("armed", fault, when);
     }
     sheet.fact_with("life", node.incarnation().to_string(), "times it was started");
 }

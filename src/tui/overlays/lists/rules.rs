@@ -70,10 +70,7 @@ fn sheet(view: &View<'_>) -> Sheet {
         1 => format!("1 of {total} is off"),
         off_count => format!("{off_count} of {total} are off"),
     };
-    let description = match selected_rule(view.ui) {
-        Some(rule) => description(rule.row()),
-        None => String::new(),
-    };
+    let description = selected_rule(view.ui).map_or(String::new(), |rule| description(rule.row()));
     Sheet {
         caption,
         rows: rows.collect(),

@@ -15,10 +15,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
 
 /// The violations: which server caused them, and which rules are off.
 pub(in crate::tui::overlays) fn sheet(view: &View<'_>) -> Sheet {
-    let violations: &[Violation] = match &view.ui.alarm {
-        Some(alarm) => &alarm.broken,
-        None => &[],
-    };
+    let violations: &[Violation] = view.ui.alarm.as_ref().map_or(&[], |alarm| &alarm.broken);
     let name = match violations {
         [] => String::new(),
         [only] => format!("VIOLATED {}", only.invariant),

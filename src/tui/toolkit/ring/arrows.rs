@@ -59,7 +59,9 @@ impl Arrow {
 
     /// Returns the cosine of the angle between the arrow and the vector from `cell` to `target`.
     pub(super) fn alignment(self, cell: Point, target: Point) -> f64 {
-        let (ahead, aside) = self.split(cell, target);
+        let (x, y) = (target.0 - cell.0, target.1 - cell.1);
+        let ahead = x * self.direction.0 + y * self.direction.1;
+        let aside = x * self.direction.1 - y * self.direction.0;
         ahead / (ahead * ahead + aside * aside).sqrt().max(f64::EPSILON)
     }
 
@@ -88,11 +90,5 @@ impl Arrow {
         }
         let alignments = card.corners().map(|corner| self.alignment(cell, corner));
         Aim::Miss(alignments.into_iter().fold(-1.0, f64::max).min(1.0).acos())
-    }
-
-    /// Splits the vector from `cell` to `target` into its components parallel and perpendicular to the arrow.
-    fn split(self, cell: Point, target: Point) -> (f64, f64) {
-        let (x, y) = (target.0 - cell.0, target.1 - cell.1);
-        (x * self.direction.0 + y * self.direction.1, x * self.direction.1 - y * self.direction.0)
     }
 }
