@@ -5,11 +5,11 @@ use crate::raft::ids::NodeId;
 use crate::session::course::role_play::{RolePlay, ServerQuestion};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::explain;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::sheet::{Sheet, SheetRow};
 use crate::tui::context::{PLAIN, PaneRow, View, play_titles, words};
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::{Mode, Pane, modes};
-use crate::tui::toolkit::input::{Key, KeyCode};
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Be,
@@ -37,9 +37,13 @@ pub(in crate::tui::overlays) fn between_questions(view: &View<'_>) -> Option<She
         rows.push(SheetRow::blank());
     }
     let label = if view.ui.is_running { "pause the clock" } else { "run to the next choice" };
-    rows.push(SheetRow::KeyHint { key: Key::char(' '), label, is_next: true });
+    rows.push(SheetRow::KeyHint {
+        key: view.keymap.key(BindingId::RunOrPause),
+        label,
+        is_next: true,
+    });
     let label = "see all servers again";
-    rows.push(SheetRow::KeyHint { key: Key::plain(KeyCode::Esc), label, is_next: false });
+    rows.push(SheetRow::KeyHint { key: view.keymap.key(BindingId::Close), label, is_next: false });
     if let Some(peer) = view.cluster.nodes().map(NodeView::id).find(|id| *id != server) {
         let keys = words::keys_on(view, peer, "x");
         rows.push(SheetRow::blank());

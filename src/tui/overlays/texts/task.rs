@@ -26,9 +26,7 @@ pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
     let shows_options = is_still_trying && hint.is_none();
 
     let mut rows = vec![if is_done { SheetRow::Success(status) } else { SheetRow::Bold(status) }];
-    if let Some(refusal) = &view.ui.text.refusal
-        && view.ui.status.is_none()
-    {
+    if let Some(refusal) = view.ui.refusal_for_task_page() {
         rows.push(SheetRow::Text(words::sentence(refusal)));
     } else if shows_options && let Some(keys) = allowed_keys(view, attempt) {
         rows.push(SheetRow::Text(keys));

@@ -14,13 +14,13 @@ use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::ClusterEvent;
 use crate::sim::play::pointing::{PointingText, without_pointing};
 use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::sheet::{Sheet, SheetRow};
 use crate::tui::context::step_words::{self, is_deletion, is_worth_showing};
 use crate::tui::context::{PLAIN, PaneRow, View, words};
 use crate::tui::feed::digest::is_routine;
 use crate::tui::state::Pane;
 use crate::tui::state::layout::SizeClass;
-use crate::tui::toolkit::input::Key;
 
 pub(crate) const PANE: PaneRow =
     PaneRow { pane: Pane::Text, name: "Text", sheet: Some(sheet), ..PLAIN };
@@ -36,15 +36,20 @@ pub fn welcome(view: &View<'_>) -> Sheet {
     // While the clock runs, the timers are the thing to watch.
     if !view.ui.is_running {
         let election_keys: &[_] = if has_timers {
-            &[(' ', "watch the election"), ('t', "start one yourself, and step with e")]
+            &[
+                (BindingId::RunOrPause, "watch the election"),
+                (BindingId::Elect, "start one yourself, and step with e"),
+            ]
         } else {
-            &[('t', "start an election"), ('e', "step through it")]
+            &[(BindingId::Elect, "start an election"), (BindingId::Step, "step through it")]
         };
-        let other_keys =
-            [('L', "learn Raft, or see a log repaired"), ('?', "all keys, or ask a question")];
-        for (index, &(key, label)) in election_keys.iter().chain(&other_keys).enumerate() {
+        let other_keys = [
+            (BindingId::Lessons, "learn Raft, or see a log repaired"),
+            (BindingId::Help, "all keys, or ask a question"),
+        ];
+        for (index, &(id, label)) in election_keys.iter().chain(&other_keys).enumerate() {
             rows.push(SheetRow::blank());
-            rows.push(SheetRow::KeyHint { key: Key::char(key), label, is_next: index == 0 });
+            rows.push(SheetRow::KeyHint { key: view.keymap.key(id), label, is_next: index == 0 });
         }
     }
     let is_textbook = view.cluster.setup().is_textbook();

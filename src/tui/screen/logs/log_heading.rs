@@ -9,10 +9,10 @@ use super::{deleted, priorities};
 use crate::raft::ids::{Index, Term};
 use crate::raft::log::Payload;
 use crate::sim::cluster::NodeView;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::{View, keymap, words};
 use crate::tui::state::Pane;
 use crate::tui::toolkit::heading::Heading;
-use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -187,7 +187,7 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
         hidden_count > 0 || commands.any(|it| it.is_empty() || it.contains(theme.signs.more));
     let zooms_logs = table.style.kind == TableKind::Panes
         && view.ui.focused_pane() == Pane::Logs
-        && keymap::meaning(Key::char('z'), view).is_some();
+        && keymap::meaning(view.keymap.key(BindingId::Zoom), view).is_some();
     if is_abridged && zooms_logs && table.area.width > WIDTH_FOR_TITLES {
         add(Span::styled("z", theme.loud().bold()), &[" shows all"]);
     }
