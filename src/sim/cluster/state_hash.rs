@@ -190,7 +190,7 @@ impl ClusterGraph<'_> {
         // A sum does not depend on the order of servers and edges.
         let mut sum = self.global_hash;
         for (id, digest) in &self.members {
-            sum = sum.wrapping_add(hash_with(digest.number(rename), [rename(*id), 0]));
+            sum = sum.wrapping_add(hash_with(digest.finish_with(rename), [rename(*id), 0]));
         }
         for Edge { from, to, label } in &self.edges {
             sum = sum.wrapping_add(hash_with(*label, [rename(*from), rename(*to)]));
@@ -202,7 +202,7 @@ impl ClusterGraph<'_> {
     fn compute_signatures(&self, renaming: &Renaming, signatures: &mut [u64; SLOTS]) {
         let rename = |node| renaming[slot(node)];
         for (id, digest) in &self.members {
-            signatures[slot(*id)] = digest.number(rename);
+            signatures[slot(*id)] = digest.finish_with(rename);
         }
         let mut add_edge_end = |node: NodeId, peer: NodeId, label: u64| {
             // Signatures only order the servers, so a product mixes well enough.
@@ -254,25 +254,25 @@ impl SimMember {
             digest: _,
         } = self;
         let mut digest = Digest::new(clocks);
-        digest.take((syncs, armed_crash, disk.is_outside_model(), behaviour));
+        digest.write((syncs, armed_crash, disk.is_outside_model(), behaviour));
         if let Some(flow_limits) = flow_limits {
-            digest.take(flow_limits);
+            digest.write(flow_limits);
         }
         if *has_lost_disk {
-            digest.take(initial_config.voters.len());
+            digest.write(initial_config.voters.len());
         }
         match process {
             Process::Down(recovered) => hash_recovered(recovered.as_deref(), &mut digest),
             Process::Up(running) => {
                 let Running { server, pending_syncs, paused, stalled_requests } = running;
                 server.digest(&mut digest);
-                digest.take((paused, stalled_requests.len()));
+                digest.write((paused, stalled_requests.len()));
                 for (_, request) in stalled_requests {
-                    digest.take(request);
+                    digest.write(request);
                 }
                 if digest.clocks_run() {
                     for sync in pending_syncs {
-                        digest.take(sync.due.0.saturating_sub(now.0));
+                        digest.write(sync.due.0.saturating_sub(now.0));
                     }
                 }
                 if self.disk_may_differ() {
@@ -284,7 +284,7 @@ impl SimMember {
             // A second corruption at the same place can undo the first. So on a damaged disk, the generator that picks
             // the place affects the future.
             let damage_rng = if disk.is_damaged() { Some(damage_rng) } else { None };
-            digest.take((clock, forced_timeout, life, rng, damage_rng));
+            digest.write((clock, forced_timeout, life, rng, damage_rng));
         }
         digest
     }
@@ -370,6 +370,6 @@ fn hash_disk(disk: &MemDisk, digest: &mut Digest) {
 
 fn hash_recovered(recovery: Result<&Recovered, &StorageError>, digest: &mut Digest) {
     let recovered = recovery.ok();
-    digest.take(recovered.map(|recovered| (&recovered.log, &recovered.snapshot)));
+    digest.write(recovered.map(|recovered| (&recovered.log, &recovered.snapshot)));
     digest.hard_state(recovered.map(|recovered| recovered.hard_state).unwrap_or_default());
 }

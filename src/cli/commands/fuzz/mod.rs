@@ -152,7 +152,7 @@ impl Search<'_> {
             // Join explicitly, to keep the worker's own panic message.
             for worker in workers {
                 worker.join().unwrap_or_else(|panic| {
-                    panics::speak();
+                    panics::print_pending_panic();
                     panic::resume_unwind(panic)
                 });
             }

@@ -11,7 +11,7 @@ use granary::tui::terminal::{files, panics};
 const PLAY_NAME: &str = "granary-bug";
 
 pub fn save_and_print(simulation: &Simulation) {
-    panics::speak();
+    panics::print_pending_panic();
     let crash_report = crash_report(simulation);
     let saved = files::write_beside_others(PLAY_NAME, &crash_report.play);
     match &saved {
