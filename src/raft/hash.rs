@@ -84,12 +84,12 @@ pub type StateHasher = WordHasher<StateMixer>;
 pub struct StateMixer(u64);
 
 // Two odd constants with well-mixed bits.
-const SPREAD: u64 = 0x9E37_79B9_7F4A_7C15;
-const FOLD: u64 = 0xD6E8_FEB8_6659_FD93;
+const MIX_A: u64 = 0x9E37_79B9_7F4A_7C15;
+const MIX_B: u64 = 0xD6E8_FEB8_6659_FD93;
 
 impl Default for StateMixer {
     fn default() -> Self {
-        Self(FOLD)
+        Self(MIX_B)
     }
 }
 
@@ -98,7 +98,7 @@ impl Mixer for StateMixer {
     fn word(&mut self, word: u64) {
         // Folded multiply: every bit of the word affects every bit of the result.
         let mixed = self.0.rotate_left(29) ^ word;
-        let [low, high] = halves(u128::from(mixed.wrapping_add(SPREAD)) * u128::from(FOLD));
+        let [low, high] = halves(u128::from(mixed.wrapping_add(MIX_A)) * u128::from(MIX_B));
         self.0 = low ^ high ^ mixed.rotate_left(7);
     }
 
@@ -111,7 +111,7 @@ impl Mixer for StateMixer {
 pub fn hash_with(hash: u64, [first, second]: [u64; 2]) -> u64 {
     // Different odd factors distinguish the two positions, so one round of mixing is enough.
     let word =
-        hash.wrapping_add(first.wrapping_mul(SPREAD)).wrapping_add(second.wrapping_mul(FOLD));
+        hash.wrapping_add(first.wrapping_mul(MIX_A)).wrapping_add(second.wrapping_mul(MIX_B));
     let mut mixer = StateMixer::default();
     mixer.word(word);
     mixer.number()

@@ -44,7 +44,7 @@ impl fmt::Display for NodeId {
     }
 }
 
-/// As text: `"s1"`.
+/// Serialises as text: `"s1"`.
 impl Serialize for NodeId {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_str(self)
@@ -271,7 +271,7 @@ impl FromIterator<NodeId> for NodeSet {
     }
 }
 
-/// As a list of nodes: `["s1","s2"]`.
+/// Serialises as a list of nodes: `["s1","s2"]`.
 impl Serialize for NodeSet {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_seq(self.iter())
@@ -332,7 +332,6 @@ impl<T> NodeMap<T> {
         self.values.get_mut(position)
     }
 
-    /// The position of a node's value in `values`.
     fn position(&self, node: NodeId) -> Option<usize> {
         let slot = usize::try_from(node.0.wrapping_sub(1)).ok()?;
         if slot < self.gapless_len { Some(slot) } else { self.nodes.rank(node) }

@@ -1,5 +1,5 @@
-//! Names that earlier releases gave to public items of Raft. Each module below is re-exported, hidden, by the
-//! module that it is named after. New code must not use them.
+//! Keeps the old names of Raft's public items, for compatibility. New code must not use them. Each submodule holds the
+//! old names of one module, which re-exports them: `log_wal` is for `log::wal`.
 
 use crate::raft::command::{Command, Serial};
 use crate::raft::ids::{Index, NodeId, NodeSet};

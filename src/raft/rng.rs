@@ -30,8 +30,8 @@ pub enum Purpose {
 pub struct SeededRng(Xoshiro256PlusPlus);
 
 impl SeededRng {
-    /// The generator for a purpose. `life` changes with each start of the node. Both it and `node` are 0 for a generator
-    /// that belongs to no node.
+    /// The generator for a purpose. `life` changes with each start of the node. `node` and `life` are both 0 for a
+    /// generator that belongs to no node.
     pub fn new(seed: u64, purpose: Purpose, node: u64, life: u64) -> Self {
         let words = [seed, purpose as u64, node, life];
         // Every word must affect the whole state, because the first two outputs depend on only part of it.

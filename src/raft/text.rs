@@ -46,7 +46,6 @@ const INVISIBLE: [(char, char); 17] = [
     ('\u{e0000}', '\u{e0fff}'), // tags, more variation selectors
 ];
 
-/// The blocks of combining marks.
 const COMBINING_MARKS: [(char, char); 5] = [
     ('\u{300}', '\u{36f}'),
     ('\u{1ab0}', '\u{1aff}'),

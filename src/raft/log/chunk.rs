@@ -19,7 +19,7 @@ pub(crate) struct Chunk {
     pub(crate) first: Index,
     /// The term of the first run.
     first_term: Term,
-    /// The later runs of terms: the position at which each begins, and its term.
+    /// The start position and term of each run after the first.
     later_runs: Vec<(u32, Term)>,
     /// The offset in `bytes` at which each entry's payload ends.
     ends: Ends,
@@ -35,9 +35,9 @@ impl Chunk {
     }
 
     /// Creates an empty chunk, preallocated to this chunk's size.
-    pub(crate) fn successor(&self, first: Index) -> Self {
+    pub(crate) fn empty_like(&self, first: Index) -> Self {
         Self {
-            ends: self.ends.successor(),
+            ends: self.ends.empty_like(),
             bytes: Vec::with_capacity(self.bytes.len()),
             ..Self::starting_at(first)
         }
@@ -71,7 +71,6 @@ impl Chunk {
         self.bytes.len()
     }
 
-    /// The memory used, in bytes.
     pub(crate) fn own_bytes(&self) -> usize {
         size_of::<Self>()
             + self.bytes.len()

@@ -61,7 +61,7 @@ pub fn held_by(count: usize, match_indexes: impl Iterator<Item = Index>) -> Inde
         *slot = match_index;
         voter_count += 1;
     }
-    // In ascending order, the index at this rank is the lowest of the `count` highest.
+    // The position of the `count`-th highest index, in ascending order.
     let Some(rank) = voter_count.checked_sub(count) else {
         return Index::ZERO;
     };

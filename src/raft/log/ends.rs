@@ -6,23 +6,23 @@
 use crate::raft::capacity::trim;
 use std::ops::Range;
 
-/// The extra capacity reserved when `listed` is first filled, because it usually keeps growing.
+/// The extra capacity reserved when `offsets` is first filled, because it usually keeps growing.
 const SPARE_CAPACITY: usize = 16;
 
 /// The end offset of each entry, in order.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Ends {
     count: u32,
-    /// The length of each entry, while `listed` is empty.
-    each: u32,
+    /// The length of each entry, while `offsets` is empty.
+    entry_length: u32,
     /// The end of each entry. Empty as long as all entries have the same length.
-    listed: Vec<u32>,
+    offsets: Vec<u32>,
 }
 
 impl Ends {
     /// Creates an empty list, preallocated to this list's size.
-    pub(super) fn successor(&self) -> Self {
-        Self { listed: Vec::with_capacity(self.listed.len()), ..Self::default() }
+    pub(super) fn empty_like(&self) -> Self {
+        Self { offsets: Vec::with_capacity(self.offsets.len()), ..Self::default() }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -31,7 +31,7 @@ impl Ends {
 
     /// The heap memory used, in bytes.
     pub(super) fn own_bytes(&self) -> usize {
-        size_of_val(&self.listed[..])
+        size_of_val(&self.offsets[..])
     }
 
     /// Where the first `count` entries end.
@@ -39,7 +39,7 @@ impl Ends {
         match self.uniform_length() {
             Some(length) => count * length as usize,
             None if count == 0 => 0,
-            None => self.listed[count - 1] as usize,
+            None => self.offsets[count - 1] as usize,
         }
     }
 
@@ -48,7 +48,7 @@ impl Ends {
         if self.stays_uniform_with(to_u32(length)) {
             self.push_uniform(1, to_u32(length));
         } else {
-            self.push_listed(std::iter::once(length));
+            self.push_offsets(std::iter::once(length));
         }
     }
 
@@ -65,11 +65,11 @@ impl Ends {
         {
             self.push_uniform(to_u32(to - from), length);
         } else {
-            self.push_listed((from..to).map(|position| other.length(position)));
+            self.push_offsets((from..to).map(|position| other.length(position)));
         }
     }
 
-    /// Whether entries of this length can be added without a list.
+    /// Whether entries of this length can be added while `offsets` stays empty.
     fn stays_uniform_with(&self, length: u32) -> bool {
         self.count == 0 || self.uniform_length() == Some(length)
     }
@@ -77,21 +77,21 @@ impl Ends {
     /// Adds `count` entries of a length for which [`Self::stays_uniform_with`] holds.
     fn push_uniform(&mut self, count: u32, length: u32) {
         self.count += count;
-        self.each = length;
+        self.entry_length = length;
     }
 
-    /// Adds entries of these lengths to `listed`, first expanding the uniform representation if necessary.
-    fn push_listed(&mut self, lengths: impl Iterator<Item = usize>) {
+    /// Adds entries of these lengths to `offsets`, first expanding the uniform representation if necessary.
+    fn push_offsets(&mut self, lengths: impl Iterator<Item = usize>) {
         let mut end = self.end(self.len());
         if let Some(length) = self.uniform_length() {
-            self.listed.reserve(self.len() + SPARE_CAPACITY);
-            self.listed.extend((1..=self.count).map(|entries| entries * length));
+            self.offsets.reserve(self.len() + SPARE_CAPACITY);
+            self.offsets.extend((1..=self.count).map(|entries| entries * length));
         }
-        self.listed.extend(lengths.map(|length| {
+        self.offsets.extend(lengths.map(|length| {
             end += length;
             to_u32(end)
         }));
-        self.count = to_u32(self.listed.len());
+        self.count = to_u32(self.offsets.len());
     }
 
     /// Whether the entries at `positions` have the same lengths as those of `other` from `other_from` on.
@@ -109,15 +109,15 @@ impl Ends {
 
     pub(super) fn truncate(&mut self, len: usize) {
         self.count = self.count.min(u32::try_from(len).unwrap_or(u32::MAX));
-        self.listed.truncate(len);
+        self.offsets.truncate(len);
     }
 
     pub(super) fn shrink(&mut self) {
-        trim(&mut self.listed);
+        trim(&mut self.offsets);
     }
 
     fn uniform_length(&self) -> Option<u32> {
-        if self.listed.is_empty() { Some(self.each) } else { None }
+        if self.offsets.is_empty() { Some(self.entry_length) } else { None }
     }
 
     fn length(&self, position: usize) -> usize {

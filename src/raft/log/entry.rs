@@ -80,7 +80,6 @@ impl Piece {
         Self::new(Arc::new(chunk), 0, to)
     }
 
-    /// The chunk, if the piece covers all of it.
     pub(super) fn chunk_if_whole(&self) -> Option<&Arc<Chunk>> {
         if self.len() == self.chunk.len() { Some(&self.chunk) } else { None }
     }
@@ -108,7 +107,7 @@ impl Piece {
     }
 
     /// Whether the first `count` entries of both pieces have the same terms and payloads.
-    fn begins_like(&self, other: &Self, count: usize) -> bool {
+    fn has_same_prefix(&self, other: &Self, count: usize) -> bool {
         let is_same_memory = Arc::ptr_eq(&self.chunk, &other.chunk) && self.from == other.from;
         let from = self.from as usize;
         is_same_memory
@@ -337,7 +336,7 @@ impl PartialEq for Entries {
         // Each round compares the longest stretch that lies within one piece on both sides.
         while let (Some(mine), Some(theirs)) = (&mut my_rest, &mut their_rest) {
             let count = mine.len().min(theirs.len());
-            if !mine.begins_like(theirs, count) {
+            if !mine.has_same_prefix(theirs, count) {
                 return false;
             }
             mine.from += to_u32(count);

@@ -21,9 +21,9 @@ pub use crate::raft::old_names::log_raft_log::*;
 const CHUNK_ENTRIES_MAX: usize = 256;
 /// A chunk is also full at this many bytes of payload.
 const CHUNK_BYTES_MAX: usize = 32 << 10;
-/// A chunk that arrives whole is shared, not copied, if it is full or has this many bytes. Sharing smaller ones would
-/// fragment the heap, which costs far more than copying them.
-const ADOPTED_BYTES_MIN: usize = 8 << 10;
+/// A chunk that is appended whole is shared, not copied, if it is full or has this many bytes. Sharing smaller ones
+/// would fragment the heap, which costs far more than copying them.
+const SHARED_BYTES_MIN: usize = 8 << 10;
 /// The overhead of an entry in a message, in bytes: its length, index and term.
 const ENTRY_EXTRA_BYTES: usize = size_of::<u32>() + PLACE_BYTES;
 
@@ -183,13 +183,12 @@ impl RaftLog {
     /// Makes the tail an immutable, shared chunk, and starts an empty tail.
     fn seal(&mut self) {
         self.tail.shrink();
-        let new_tail = self.tail.successor(self.last_index().next());
+        let new_tail = self.tail.empty_like(self.last_index().next());
         let old_tail = std::mem::replace(&mut self.tail, new_tail);
         self.sealed.push(Arc::new(old_tail));
     }
 
-    /// Appends a whole chunk by sharing it.
-    fn adopt(&mut self, chunk: &Arc<Chunk>) {
+    fn append_shared(&mut self, chunk: &Arc<Chunk>) {
         if self.tail.len() > 0 {
             self.seal();
         }
@@ -217,16 +216,16 @@ impl RaftLog {
     fn fits_in_tail(&self, piece: &Piece) -> bool {
         let chunk = piece.chunk();
         chunk.len() + self.tail.len() < CHUNK_ENTRIES_MAX
-            && chunk.byte_len() < ADOPTED_BYTES_MIN
-            && self.tail.byte_len() < CHUNK_BYTES_MAX - ADOPTED_BYTES_MIN
+            && chunk.byte_len() < SHARED_BYTES_MIN
+            && self.tail.byte_len() < CHUNK_BYTES_MAX - SHARED_BYTES_MIN
     }
 
     /// Shares the piece's chunk if it is large. Otherwise copies the entries, and seals the tail whenever it is full.
     fn append_piece(&mut self, piece: &Piece) {
         if let Some(chunk) = piece.chunk_if_whole()
-            && (chunk.len() >= CHUNK_ENTRIES_MAX || chunk.byte_len() >= ADOPTED_BYTES_MIN)
+            && (chunk.len() >= CHUNK_ENTRIES_MAX || chunk.byte_len() >= SHARED_BYTES_MIN)
         {
-            self.adopt(chunk);
+            self.append_shared(chunk);
             return;
         }
         let chunk = piece.chunk();

@@ -44,7 +44,7 @@ impl<T: Clone> SharedList<T> {
 
     #[inline]
     pub fn get(&self, position: usize) -> Option<&T> {
-        if self.is_short() {
+        if self.is_only_tail() {
             return self.tail.get(position);
         }
         let run = position / ITEMS_PER_RUN;
@@ -103,7 +103,7 @@ impl<T: Clone> SharedList<T> {
 
     /// The length of the prefix that satisfies the predicate, like [`slice::partition_point`].
     pub fn partition_point(&self, mut predicate: impl FnMut(&T) -> bool) -> usize {
-        if self.is_short() {
+        if self.is_only_tail() {
             return self.tail.partition_point(predicate);
         }
         let mut low = 0;
@@ -120,7 +120,7 @@ impl<T: Clone> SharedList<T> {
     }
 
     /// Whether all items are in the tail, as in most lists.
-    fn is_short(&self) -> bool {
+    fn is_only_tail(&self) -> bool {
         self.runs.is_empty() && self.blocks.is_empty()
     }
 

@@ -37,7 +37,6 @@ pub const SAVE_MARK: u8 = 0x12;
 const TAG_BYTES: usize = 1;
 /// The size of the length before a key or a value.
 const LENGTH_BYTES: usize = size_of::<u32>();
-/// The offset of the index in a payload.
 const INDEX_OFFSET: usize = 0;
 /// The offset of the term in a payload, after the index.
 const TERM_OFFSET: usize = size_of::<u64>();
@@ -52,7 +51,7 @@ pub const SNAPSHOT_POINT_BYTES: usize = PAYLOAD_MIN + 12;
 /// The payload of a save mark, in bytes. Its body is `own_offset u64 | synced u64 | salt u64`.
 pub const SAVE_MARK_BYTES: usize = PAYLOAD_MIN + 24;
 
-/// The record that starts every save in a WAL. It proves how much of the file was synced when it was written.
+/// The record that starts every save in a WAL. It proves how much of the file had been synced by then.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct SaveMark {
     /// The offset at which the mark itself begins, in bytes.
@@ -138,7 +137,6 @@ pub fn encode_members(members: Members) -> Vec<u8> {
     encode_members_with_addresses(members, &Addresses::new())
 }
 
-/// Like [`encode_members`], with addresses.
 pub(crate) fn encode_members_with_addresses(members: Members, addresses: &Addresses) -> Vec<u8> {
     let mut bytes = vec![MEMBERS];
     let mut out = Writer::new(&mut bytes);
@@ -352,7 +350,6 @@ fn members_at(bytes: &[u8], offset: usize) -> Result<Members, DecodeError> {
     Ok(Members { voters, learners })
 }
 
-/// Reads the body of a configuration.
 fn read_configuration(reader: &mut Reader<'_>) -> Result<(Members, Addresses), DecodeError> {
     let voter_count = reader.u32()?;
     let voters = read_nodes(reader, voter_count)?;

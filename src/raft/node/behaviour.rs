@@ -28,7 +28,7 @@ pub(crate) enum Correction {
     /// A late vote is counted against the voters of its election, even if they have changed since.
     ElectionKeepsItsVoters,
     /// An append from a lower term that conflicts with the receiver's snapshot gets a rejection instead of no reply.
-    StaleLeadersAreTold,
+    StaleAppendsAreRejected,
     /// A simulated log file is rewritten after a snapshot even if it once had a torn write, just like a real file.
     TornLogsAreRewritten,
 }
@@ -57,7 +57,7 @@ impl Behaviour {
             | Correction::PromotionWaits
             | Correction::LostDiskForgetsMembers
             | Correction::DiskFollowsSnapshot
-            | Correction::StaleLeadersAreTold
+            | Correction::StaleAppendsAreRejected
             | Correction::ElectionKeepsItsVoters
             | Correction::TornLogsAreRewritten => 2,
         };

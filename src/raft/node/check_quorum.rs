@@ -21,9 +21,10 @@ impl RaftNode {
         leadership.progress.values_mut().for_each(Progress::tick_silence);
         let replies = self.tally(self.with_self(self.recently_active()));
         let (keeps_leading, rule_off) = self.rules.judge(|rules| {
+            // With `quorum-keeps-leading` on, a leader stays in office only if a quorum has replied.
             prevote::leads_on(rules, replies.counted().len(), self.quorum_under(rules).size())
         });
-        // If the node keeps leading only because a rule is off, attribute this input's later events to that rule.
+        // If the node keeps leading only because a rule is off, attribute the tick's later events to that rule.
         effects.rule_off = rule_off;
         if !keeps_leading {
             self.leader = None;

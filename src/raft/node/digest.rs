@@ -33,18 +33,18 @@ pub struct Digest {
     clocks: Clocks,
     hasher: StateHasher,
     /// Each server id in the state, with a hash of where it occurs and of the value that goes with it.
-    mentions: Vec<(NodeId, u64)>,
+    id_occurrences: Vec<(NodeId, u64)>,
 }
 
 /// The usual number of server ids in a state: the leader, the votes, and the votes on disk.
-const MENTIONS_CAPACITY: usize = 8;
+const ID_OCCURRENCES_CAPACITY: usize = 8;
 
 impl Digest {
     pub fn new(clocks: Clocks) -> Self {
         Self {
             clocks,
             hasher: StateHasher::default(),
-            mentions: Vec::with_capacity(MENTIONS_CAPACITY),
+            id_occurrences: Vec::with_capacity(ID_OCCURRENCES_CAPACITY),
         }
     }
 
@@ -65,15 +65,15 @@ impl Digest {
 
     /// Hashes servers with a value each; their order does not matter.
     pub fn each<T: Hash>(&mut self, values: impl IntoIterator<Item = (NodeId, T)>) {
-        let old_count = self.mentions.len();
+        let old_count = self.id_occurrences.len();
         // Start from the hash so far, so that the same id in different fields hashes differently.
         let context = self.hasher;
-        self.mentions.extend(values.into_iter().map(|(node, value)| {
+        self.id_occurrences.extend(values.into_iter().map(|(node, value)| {
             let mut hasher = context;
             value.hash(&mut hasher);
             (node, hasher.finish())
         }));
-        self.write(self.mentions.len() - old_count);
+        self.write(self.id_occurrences.len() - old_count);
     }
 
     /// Hashes a term and a vote.
@@ -86,7 +86,7 @@ impl Digest {
     pub fn finish_with(&self, rename: impl Fn(NodeId) -> u64) -> u64 {
         // A sum, so that the order of the servers does not matter.
         let mut sum = self.hasher.finish();
-        for &(node, hash) in &self.mentions {
+        for &(node, hash) in &self.id_occurrences {
             // `hash_with` takes two numbers; the second is not needed here.
             sum = sum.wrapping_add(hash_with(hash, [rename(node), 0]));
         }
@@ -143,7 +143,7 @@ impl RaftNode {
             digest.nodes(refusals.iter());
         }
         if settings.prevote || settings.checkquorum {
-            // With the clocks stopped, all that matters is whether it hears a leader.
+            // With the clocks stopped, all that matters is whether the node hears from a leader.
             let leader_heard_ago = self
                 .hears_leader()
                 .map(|contact| if digest.clocks_run() { contact.ago } else { 0 });
@@ -172,7 +172,7 @@ impl RaftNode {
             }
             digest.each(reads.answered.iter());
         }
-        // These tick counts are only compared with this timeout, so they can be capped at it.
+        // The tick counts below matter only until they reach this timeout, so they are capped there.
         let timeout = self.settings.election_ticks_min();
         let clocks_run = digest.clocks_run();
         if self.snapshot.is_some() {

@@ -80,7 +80,8 @@ impl Effects {
         self.emit_with(None, event);
     }
 
-    /// Records an event. `rule_off` names a disabled rule that would have changed it: see [`super::Rules::judge`].
+    /// Records an event. `rule_off` names a disabled rule that would have changed the event: see
+    /// [`super::Rules::judge`].
     #[inline(always)]
     pub(super) fn emit_with(&mut self, rule_off: Option<RuleName>, event: Event) {
         let decision = Decision { event, off: rule_off.or(self.rule_off) };

@@ -27,8 +27,8 @@ pub(super) struct Candidacy {
 }
 
 impl RaftNode {
-    /// Starts a new term, votes for itself and requests the other votes. Like any vote, its own counts only once it is
-    /// on disk: see [`Self::count_own_vote`].
+    /// Starts a new term, votes for itself and requests the other votes. Like any vote, the candidate's own vote counts
+    /// only once it is on disk: see [`Self::count_own_vote`].
     pub(super) fn campaign(
         &mut self,
         why: CampaignCause,
@@ -59,7 +59,7 @@ impl RaftNode {
         let last = self.log.last();
         let rule_off = term_rule_off
             .or_else(|| self.timeout_rule_off(why))
-            .or_else(|| self.unsaved_rule_off());
+            .or_else(|| self.persistence_rule_off());
         effects.emit_with(rule_off, Event::Campaign { term, why, last });
         let own_vote = Event::VoteGranted { to: self.id, term, mine: last, theirs: last };
         effects.emit_with(vote_rule_off, own_vote);
@@ -84,8 +84,7 @@ impl RaftNode {
         }
     }
 
-    /// The other voters that have not answered.
-    pub(super) fn silent_voters(&self, candidacy: Candidacy) -> NodeSet {
+    pub(super) fn voters_yet_to_reply(&self, candidacy: Candidacy) -> NodeSet {
         let answered = self.votes.union(candidacy.refusals);
         self.other_voters().filter(|voter| !answered.contains(*voter)).collect()
     }
@@ -93,7 +92,7 @@ impl RaftNode {
     /// Asks every voter that has not answered.
     fn request_votes(&self, candidacy: Candidacy, effects: &mut Effects) {
         let last = self.log.last();
-        for peer in self.silent_voters(candidacy).iter() {
+        for peer in self.voters_yet_to_reply(candidacy).iter() {
             let request = if candidacy.must_override_leader {
                 Message::RequestVoteInTransfer(RequestVote { last })
             } else {
@@ -127,7 +126,7 @@ impl RaftNode {
                 self.restart_timer(TimerCause::VoteGranted, rng);
                 let event =
                     Event::VoteGranted { to: from, term, mine: facts.mine, theirs: facts.theirs };
-                effects.emit_with(rule_off.or_else(|| self.unsaved_rule_off()), event);
+                effects.emit_with(rule_off.or_else(|| self.persistence_rule_off()), event);
             }
             Err(why) => {
                 effects.emit_with(rule_off, Event::VoteDenied { to: from, term, why });
@@ -152,8 +151,8 @@ impl RaftNode {
         self.send(to, Message::RequestVoteReply(reply), WaitsFor::TermAndVote, effects);
     }
 
-    /// Returns the disabled rule, if any, because of which the current term or vote is not saved.
-    pub(super) fn unsaved_rule_off(&self) -> Option<RuleName> {
+    /// If the current term or vote is not saved because a rule is off, returns that rule.
+    pub(super) fn persistence_rule_off(&self) -> Option<RuleName> {
         let (_, rule_off) = self.rules.judge(|rules| {
             elections::hard_state_to_save(rules, self.hard_state, self.saves.written)
         });
@@ -235,7 +234,6 @@ impl RaftNode {
         }
     }
 
-    /// Makes a candidate the leader if it has enough votes.
     fn lead_if_elected(&mut self, effects: &mut Effects) {
         let (has_won, mut rule_off) = self.rules.judge(|rules| self.has_enough_votes(rules));
         if !has_won {

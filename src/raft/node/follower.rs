@@ -36,8 +36,8 @@ impl RaftNode {
             .rules
             .judge(|rules| replication::append_matches(rules, prev, term_at_prev, last_index));
         effects.rule_off = effects.rule_off.or(rule_off);
-        // A change of the members can start or stop the election timer. This is checked before the append too, because the
-        // append may delete the only configuration entry.
+        // A change of the members can start or stop the election timer. Look for changes before the append as well as
+        // after, because the append may delete the only configuration entry.
         let had_member_changes = self.membership.has_changes();
         match verdict {
             Ok(()) => self.accept_append(from, append, effects),
@@ -170,11 +170,11 @@ impl RaftNode {
             }
             let event = Event::Taken { first: first_new, last: last_arriving, from };
             effects.emit_with(rule_off, event);
-            self.scan_members(&new_entries, MembersCause::Received, effects);
+            self.scan_for_config_entries(&new_entries, MembersCause::Received, effects);
             if tail.is_empty() {
                 self.save_entries(new_entries);
             } else {
-                self.scan_members(&tail, MembersCause::Received, effects);
+                self.scan_for_config_entries(&tail, MembersCause::Received, effects);
                 self.save_entries(self.entries_from(first_new));
             }
         }

@@ -24,7 +24,7 @@ use crate::raft::transport::{AppendEntries, AppendEntriesReply, AppendOutcome, M
 pub struct Leadership {
     /// One per member, including the leader, whose own `matchIndex` is its last durable index.
     pub(super) progress: NodeMap<Progress>,
-    /// The votes with which it won.
+    /// The votes that elected this leader.
     pub(super) election: Box<Tally>,
     /// Ticks since the last heartbeats. Without pipelining, each follower has a timer of its own instead.
     pub(super) silent_ticks: u64,
@@ -136,7 +136,7 @@ impl RaftNode {
         let is_config_entry = payload.first() == Some(&MEMBERS);
         if is_config_entry {
             let entry = Entries::single(index, term, payload);
-            self.scan_members(&entry, MembersCause::Appended, effects);
+            self.scan_for_config_entries(&entry, MembersCause::Appended, effects);
         }
         index
     }
@@ -213,7 +213,8 @@ impl RaftNode {
         leadership.silent_ticks = 0;
         effects.emit(Event::Heartbeat { term: self.hard_state.term });
         let round = self.pending_read_round();
-        // Heartbeats measure how long a learner has been idle. Skip those for reads, which can be arbitrarily frequent.
+        // Heartbeats measure how long a learner has been idle. Do not count heartbeats sent for reads, which can be
+        // arbitrarily frequent.
         if round.is_none() && !self.members().learners.is_empty() {
             self.count_heartbeat_to_learners();
         }
@@ -325,18 +326,19 @@ impl RaftNode {
             return;
         }
         let match_index = progress.match_index;
-        let is_news = if self.rules.is_pipelining() {
+        let is_current = if self.rules.is_pipelining() {
             progress.is_news(rejection.prev)
         } else {
             let settings = self.settings;
             self.member_progress_mut(from).rejected_unpipelined(rejection, &settings)
         };
-        let (is_current, rule_off) = self.rules.judge(|rules| {
+        let (should_back_off, rule_off) = self.rules.judge(|rules| {
             let contradicts_match = rejection.prev <= match_index;
-            let is_credible = !contradicts_match || replication::may_doubt(rules);
-            is_credible && is_news
+            let may_distrust_match_index = replication::may_doubt(rules);
+            let is_credible = !contradicts_match || may_distrust_match_index;
+            is_credible && is_current
         });
-        if !is_current {
+        if !should_back_off {
             let why = AckIgnoreReason::Overtaken;
             let event = Event::AckIgnored { from, term: self.hard_state.term, why };
             effects.emit_with(rule_off, event);

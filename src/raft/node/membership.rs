@@ -110,7 +110,7 @@ struct ConfigEntry {
 }
 
 impl Membership {
-    /// Builds the state from a log, treating all entries as uncommitted. `before_log` is the configuration at its
+    /// Builds the state from a log, treating all entries as uncommitted. `before_log` is the configuration at the log's
     /// start.
     pub(super) fn from_log(rules: Rules, before_log: Members, log: &RaftLog) -> Self {
         let mut membership = Self { current: before_log, before_log, in_log: Vec::new() };
@@ -203,8 +203,8 @@ impl RaftNode {
     }
 
     /// Checks that promoting a learner would not delay commits (diss. 4.2.1). Ideally the learner has every committed
-    /// entry. Under load that may never be true, so it also passes if it is making progress and is at most one round
-    /// trip behind.
+    /// entry. Under load that may never be true, so a learner that is making progress may be up to one round trip
+    /// behind.
     pub(crate) fn check_caught_up(&self, node: NodeId) -> Result<(), ChangeDenial> {
         let Some(progress) = self.progress(node) else {
             return Err(ChangeDenial::NoMember { node });
@@ -254,7 +254,6 @@ impl RaftNode {
         self.membership.as_of(index)
     }
 
-    /// The indexes of the configuration entries in the log.
     pub(crate) fn config_entry_indexes(&self) -> impl DoubleEndedIterator<Item = Index> {
         self.membership.in_log.iter().map(|entry| entry.index)
     }
@@ -297,8 +296,8 @@ impl RaftNode {
         self.rules.judge(|rules| self.may_campaign_under(rules))
     }
 
-    /// Scans newly appended entries: a configuration among them takes effect at once.
-    pub(super) fn scan_members(
+    /// Adopts any configuration among newly appended entries at once.
+    pub(super) fn scan_for_config_entries(
         &mut self,
         entries: &Entries,
         why: MembersCause,
@@ -323,7 +322,7 @@ impl RaftNode {
     }
 
     /// Rolls back the configurations from `from` on, after the log was truncated.
-    pub(super) fn forget_members(&mut self, from: Index, effects: &mut Effects) {
+    pub(super) fn roll_back_members(&mut self, from: Index, effects: &mut Effects) {
         if self.membership.last_change().is_none_or(|index| index < from) {
             return;
         }

@@ -60,10 +60,10 @@
 //! Why can no later leader lack it (*Leader Completeness*)? A server votes only for a candidate whose log is *at least
 //! as up-to-date* as its own: it ends in a higher term, or in the same term and is not shorter. A later winner has the
 //! votes of a majority, so one of its voters has the committed entry. That voter had it when it voted: afterwards, in
-//! the higher term, it would have rejected the old leader's append. And a log with that entry has all before it. If both
-//! logs end in the same term, one leader wrote both ends, and the longer log has everything that the shorter one has. If
-//! the winner's ends in a higher term, the leader of that term wrote its end, and that leader already had the committed
-//! entry, for the same reason.
+//! the higher term, it would have rejected the old leader's append. And a log with that entry has all before it. If
+//! both logs end in the same term, one leader wrote both ends, and the longer log has everything that the shorter one
+//! has. If the winner's log ends in a higher term, the leader of that term wrote its end, and that leader already had
+//! the committed entry, for the same reason.
 //!
 //! The words "of the leader's own term" are easily overlooked. Here are the terms of the entries in five logs (Figure
 //! 8):
@@ -78,10 +78,10 @@
 //! ```
 //!
 //! Entry 2 of term 2 is on three of five servers. But if s1 crashes now, s5 can win with the votes of s2, s3 and s4,
-//! since its last entry has the higher term, and replace it everywhere. So s1 must not count it. It waits until a
-//! majority has entry 3, of its own term 4: then s5 cannot win any more, and entries 2 and 3 are safe together. That
-//! is also why a new leader begins with an entry that does nothing. The plays `figure-8` and `figure-8-saved` show
-//! both endings.
+//! since its last entry has the higher term, and replace it everywhere. So s1 must not commit entry 2 by counting its
+//! copies. It waits until a majority has entry 3, of its own term 4: then s5 cannot win any more, and entries 2 and 3
+//! are safe together. That is also why a new leader begins with an entry that does nothing. The plays `figure-8` and
+//! `figure-8-saved` show both endings.
 //!
 //! # Disks
 //!
@@ -108,9 +108,9 @@
 //! # Logs that do not grow for ever (§7)
 //!
 //! Once entries are applied, only the resulting state matters. So a server may save that state in a *snapshot*, and
-//! delete the entries ([`snapshot`]). It remembers the index and term of the last one, to check the next append against.
-//! A follower that still needs a deleted entry gets the snapshot, which replaces its log and store. If its log already
-//! has that last entry, it keeps both.
+//! delete the entries ([`snapshot`]). It remembers the index and term of the last one, to check the next append
+//! against. A follower that still needs a deleted entry gets the snapshot, which replaces its log and store. If its log
+//! already has that last entry, the follower keeps its log and store instead.
 //!
 //! # Changing the servers (§6)
 //!

@@ -131,7 +131,6 @@ impl Progress {
         }
     }
 
-    /// Counts a tick without a reply from the follower.
     pub(super) fn tick_silence(&mut self) {
         self.silent_ticks = self.silent_ticks.saturating_add(1);
     }
@@ -150,7 +149,7 @@ impl Progress {
         u64::from(self.silent_ticks)
     }
 
-    /// Records that a snapshot up to `last` was sent. Replication continues after it, once it has arrived.
+    /// Records that a snapshot up to `last` was sent. Later entries are sent once the snapshot has arrived.
     pub(super) fn begin_installing(&mut self, last: LogPosition, is_pipelining: bool) {
         if is_pipelining {
             self.next_index = last.index.next();
@@ -176,7 +175,7 @@ impl Progress {
         }
     }
 
-    /// Ticks of the leader's clock since that snapshot was sent.
+    /// Ticks of the leader's clock since the unanswered snapshot was sent.
     pub fn installing_ticks(&self) -> u64 {
         u64::from(self.installing_ticks)
     }
@@ -298,7 +297,8 @@ impl Progress {
         self.next_index = self.next_index.max(ack_index.next()).max(last_in_flight.next());
     }
 
-    /// Like [`Self::acknowledged`], but `next_index` moves only past what is acknowledged. Returns whether it has moved.
+    /// Like [`Self::acknowledged`], but `next_index` moves only past what is acknowledged. Returns whether `next_index`
+    /// moved.
     pub(super) fn acknowledged_unpipelined(
         &mut self,
         ack_index: Index,

@@ -159,7 +159,8 @@ impl RaftNode {
         self.applied_index = self.commit_index;
     }
 
-    /// The fast path for a tick in which nothing happens. If it returns false, it did nothing: call [`Self::tick`].
+    /// The fast path for a tick in which nothing happens. Returns `false` and changes nothing if the tick needs
+    /// [`Self::tick`].
     #[inline(always)]
     pub fn pass_quiet_tick(&mut self) -> bool {
         let is_nothing_due = match &self.state {
@@ -222,7 +223,7 @@ impl RaftNode {
         verdict.is_ok()
     }
 
-    /// Sends heartbeats now, if the node leads. Returns whether it does.
+    /// Sends heartbeats now, if the node leads. Returns whether it leads.
     pub fn heartbeat(&mut self, effects: &mut Effects) -> bool {
         let is_leading = self.is_leading();
         if is_leading {
@@ -461,20 +462,20 @@ impl RaftNode {
         self.log.truncate_from(from);
         self.saves.truncate(from);
         self.forget_batch();
-        self.forget_members(from, effects);
+        self.roll_back_members(from, effects);
     }
 
     /// Ends every input: emits one save if anything changed, and the entries that can now be applied.
     #[inline(always)]
     pub(super) fn finish(&mut self, effects: &mut Effects) {
         effects.rule_off = None;
-        if !self.is_settled() {
+        if !self.has_nothing_to_save_or_apply() {
             self.save_and_apply(effects);
         }
     }
 
     /// Whether [`Self::save_and_apply`] can be skipped, as after most inputs. It is never skipped while a rule is off.
-    fn is_settled(&self) -> bool {
+    fn has_nothing_to_save_or_apply(&self) -> bool {
         self.rules.all_hold()
             && self.commit_index == self.applied_index
             && self.hard_state == self.saves.written

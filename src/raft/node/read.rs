@@ -63,7 +63,7 @@ impl Reads {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct StartedRead {
     pub(super) round: NonZeroU64,
-    /// The commit index when it began.
+    /// The commit index when the round began.
     pub(super) index: Index,
 }
 
@@ -72,7 +72,7 @@ pub(super) struct StartedRead {
 pub struct ReadProof {
     /// The round of heartbeats that was answered.
     pub round: NonZeroU64,
-    /// The other voters that have answered it, or a later one.
+    /// The other voters that have answered that round, or a later one.
     pub answered: NodeSet,
 }
 

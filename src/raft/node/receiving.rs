@@ -33,7 +33,9 @@ impl RaftNode {
         // Does nothing unless the rule `timer-reset-earned` is off.
         self.restart_timer(TimerCause::OtherMessage, rng);
         if self.settings.checkquorum {
-            if envelope.term == self.hard_state.term && self.shows_contact(&envelope.message) {
+            if envelope.term == self.hard_state.term
+                && self.proves_sender_hears_leader(&envelope.message)
+            {
                 self.record_contact(from);
             }
             let is_ignored = self.try_ignore_vote_request(envelope, effects);
@@ -53,9 +55,8 @@ impl RaftNode {
         self.finish(effects);
     }
 
-    /// Whether a message proves that its sender hears this leader (diss. 6.2). A pre-vote request, for example, does
-    /// not.
-    fn shows_contact(&self, message: &Message) -> bool {
+    /// Only a reply to an append or a snapshot is such proof (diss. 6.2). A pre-vote request, for example, is not.
+    fn proves_sender_hears_leader(&self, message: &Message) -> bool {
         let is_append_reply = term_check_kind(message) == TermCheckKind::AppendReply;
         is_append_reply || !self.has_correction(Correction::OnlyRepliesAreContact)
     }
@@ -196,7 +197,7 @@ impl RaftNode {
         // Compacted entries are committed, so only a stale leader can conflict with them.
         if self.conflicts_with_snapshot(append) {
             let is_stale_leader = leader_term < self.hard_state.term;
-            return is_stale_leader && self.has_correction(Correction::StaleLeadersAreTold);
+            return is_stale_leader && self.has_correction(Correction::StaleAppendsAreRejected);
         }
         true
     }
@@ -233,7 +234,7 @@ impl RaftNode {
             by: envelope.from,
             kind: envelope.message.kind(),
         };
-        effects.emit_with(rule_off.or_else(|| self.unsaved_rule_off()), event);
+        effects.emit_with(rule_off.or_else(|| self.persistence_rule_off()), event);
         self.leader = None;
         self.become_follower(
             StepDown::NewerTerm { from: envelope.from, mine: old_term },

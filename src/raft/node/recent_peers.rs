@@ -16,7 +16,6 @@ pub(super) struct RecentPeers {
 }
 
 impl RecentPeers {
-    /// Records a message from this node.
     pub(super) fn record(&mut self, sender: NodeId) {
         self.current.insert(sender);
     }

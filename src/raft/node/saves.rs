@@ -20,9 +20,10 @@ pub(super) struct Saves {
     pending: VecDeque<PendingSave>,
     /// The entries for the current input's save.
     pub(super) entries: Entries,
-    /// The snapshot for that save, which replaces the log up to its last entry.
+    /// The snapshot for the current input's save. It replaces the entries that it covers.
     pub(super) snapshot: Option<Arc<Snapshot>>,
-    /// An entry to rewrite before the snapshot, which truncates the log on disk after it. Empty unless a rule is off.
+    /// An entry to write again before the snapshot, so that all later entries are deleted from the disk. Empty unless a
+    /// rule is off.
     pub(super) entry_before_snapshot: Entries,
     /// Term and vote as last written, durable or not.
     pub(super) written: HardState,
@@ -119,7 +120,6 @@ impl Saves {
         durable_index
     }
 
-    /// Whether every save is durable.
     pub(super) fn are_all_durable(&self) -> bool {
         self.pending.is_empty()
     }

@@ -18,13 +18,13 @@ pub struct NodeSettings {
     pub inflight_max: u64,
     /// How a leader goes back after a rejection.
     pub backtrack: Backtrack,
-    /// Whether a node whose timer runs out first asks who would vote for it (diss. 9.6).
+    /// Whether a node asks who would vote for it before it starts an election (diss. 9.6).
     pub prevote: bool,
     /// Whether a leader steps down when no majority replies, and a server that hears from a leader ignores vote requests
     /// (diss. 6.2, 4.2.3).
     pub checkquorum: bool,
-    /// How many applied entries a compaction leaves in the log, 1 or more. A snapshot is taken at the first tick at which
-    /// the log has twice as many. With `None`, snapshots are taken only on request.
+    /// How many applied entries a compaction leaves in the log, 1 or more. A snapshot is taken at the first tick at
+    /// which the log has twice that many applied entries. With `None`, snapshots are taken only on request.
     pub snapshot_entries: Option<u64>,
 }
 

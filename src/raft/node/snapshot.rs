@@ -51,7 +51,7 @@ impl RaftNode {
     }
 
     /// Replaces applied entries with their snapshot: see [`Self::snapshot_position`]. `rule_off` names a disabled rule
-    /// because of which the snapshot is incomplete.
+    /// that would have made the snapshot complete.
     pub fn compact(
         &mut self,
         snapshot: Snapshot,
@@ -168,10 +168,10 @@ impl RaftNode {
         let last = snapshot.last;
         // With a rule off, a snapshot can replace a log that matches it. Recovery would then bring back the later
         // entries, so first truncate the log on disk at the snapshot's last entry.
-        let disk_keeps_rest = self.has_correction(Correction::DiskFollowsSnapshot)
+        let must_truncate_disk = self.has_correction(Correction::DiskFollowsSnapshot)
             && self.log.term_at(last.index) == Some(last.term)
             && self.log.last_index() > last.index;
-        if disk_keeps_rest {
+        if must_truncate_disk {
             self.saves.entry_before_snapshot = self.log.slice(last.index, 1, usize::MAX);
         }
         let rest = if keeps_rest { self.entries_from(last.index.next()) } else { Entries::NONE };

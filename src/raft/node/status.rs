@@ -64,7 +64,7 @@ impl RaftNode {
     pub(crate) fn voters_to_ask_again(&self) -> NodeSet {
         match self.state {
             RoleState::Candidate(candidacy) if !self.rules.is_pipelining() => {
-                self.silent_voters(candidacy)
+                self.voters_yet_to_reply(candidacy)
             }
             _ => NodeSet::EMPTY,
         }

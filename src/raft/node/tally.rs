@@ -115,7 +115,6 @@ impl RaftNode {
         self.tally_under(self.rules, servers)
     }
 
-    /// Like [`Self::tally`], but under `rules`.
     pub(super) fn tally_under(&self, rules: Rules, servers: NodeSet) -> Tally {
         Tally::empty(self.id, self.members(), rules, self.quorum_under(rules)).of(servers)
     }

@@ -23,7 +23,8 @@ pub struct Transfer {
 }
 
 impl RaftNode {
-    /// Starts a transfer to `to`. Repeating the target changes nothing; a different target replaces the earlier one.
+    /// Starts a transfer to `to`. A transfer in progress continues if it has the same target, and is replaced
+    /// otherwise.
     pub fn transfer(&mut self, to: NodeId, effects: &mut Effects) -> Result<(), ProposeError> {
         if !self.is_leading() {
             return Err(ProposeError::NotLeader(self.leader));

@@ -33,7 +33,7 @@ pub enum Outcome {
     Refused(Refusal),
     /// The entry may or may not still commit.
     Unknown(UnknownReason),
-    /// The transfer succeeded, and this server leads now.
+    /// The transfer succeeded, and the given server leads now.
     Transferred(NodeId),
     /// The transfer did not succeed, as far as the server that was asked knows.
     NotTransferred(TransferFailure),
@@ -68,7 +68,7 @@ impl From<&Outcome> for &'static str {
 pub struct Retry {
     pub serial: Serial,
     pub index: Index,
-    /// The entry that last applied this command, or a later one from the same client.
+    /// The index of this client's last applied command: either the same command or a later one.
     pub done_by: Index,
     /// Whether it was applied again anyway.
     pub again: bool,
@@ -105,7 +105,7 @@ pub enum UnknownReason {
 pub enum TransferFailure {
     /// It gave up waiting, or was asked to hand over to a different server.
     Ended,
-    /// This server, which is not the target, has become leader.
+    /// The given server, which is not the target, has become leader.
     OtherLeads(NodeId),
     Crashed,
 }

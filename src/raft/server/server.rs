@@ -49,8 +49,7 @@ pub struct Server {
     pub(super) reads: Vec<(RequestId, Arc<[u8]>)>,
     /// Messages that wait for the disk, first in, first out.
     outbox: VecDeque<Outgoing>,
-    /// The last save that is durable.
-    synced: SaveNumber,
+    last_synced: SaveNumber,
     /// A reused buffer for encoding a command; empty between requests.
     pub(super) payload_buffer: Vec<u8>,
 }
@@ -83,7 +82,7 @@ impl Server {
             transfers: Vec::new(),
             reads: Vec::new(),
             outbox: VecDeque::new(),
-            synced: SaveNumber::default(),
+            last_synced: SaveNumber::default(),
             payload_buffer: Vec::new(),
         }
     }
@@ -105,8 +104,16 @@ impl Server {
 
     /// Hashes everything that determines the server's future behaviour. Request ids are left out.
     pub fn digest(&self, digest: &mut Digest) {
-        let Self { node, store, waiting, transfers, reads, outbox, synced: _, payload_buffer: _ } =
-            self;
+        let Self {
+            node,
+            store,
+            waiting,
+            transfers,
+            reads,
+            outbox,
+            last_synced: _,
+            payload_buffer: _,
+        } = self;
         node.digest(digest);
         digest.write((store.hash(), waiting.len(), outbox.len()));
         for WaitingRequest { index, term, request: _ } in waiting {
@@ -225,7 +232,7 @@ impl Server {
             self.send_or_queue(&mut effects.messages, host)?;
         }
         let synced = host.sync(&self.node)?;
-        self.synced = synced.unwrap_or(self.synced);
+        self.last_synced = synced.unwrap_or(self.last_synced);
         if !self.outbox.is_empty() {
             self.send_due_messages(host)?;
         }
@@ -287,7 +294,7 @@ impl Server {
         effects: &mut Effects,
         host: &mut H,
     ) -> Result<(), H::End> {
-        self.synced = number;
+        self.last_synced = number;
         self.send_due_messages(host)?;
         effects.clear();
         self.node.persisted(number, effects);
@@ -307,7 +314,7 @@ impl Server {
         self.carry_out(effects, host)
     }
 
-    /// Builds a snapshot of `store` as of `last`. Also returns any disabled rule because of which it is incomplete.
+    /// Builds a snapshot of `store` as of `last`. Also returns any disabled rule that leaves it incomplete.
     pub(crate) fn snapshot_of(
         &self,
         last: LogPosition,
@@ -374,7 +381,7 @@ impl Server {
         match send_after {
             SendAfter::AtOnce => true,
             // `None`, for no save to wait for, is less than any `Some`.
-            SendAfter::InTurn(save) => save <= Some(self.synced),
+            SendAfter::InTurn(save) => save <= Some(self.last_synced),
         }
     }
 

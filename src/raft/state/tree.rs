@@ -14,7 +14,7 @@ use std::cmp::Ordering;
 use std::sync::{Arc, OnceLock};
 
 /// The most keys in a leaf, and the most children of a branch.
-const NODE_MAX: usize = 32;
+const NODE_ITEMS_MAX: usize = 32;
 /// A node's list grows by this many items at a time: with doubling, the spare capacity of every copy would be most of
 /// the memory.
 const GROWTH_STEP: usize = 4;
@@ -63,7 +63,7 @@ struct SearchKey<'a> {
 #[derive(Clone, Debug)]
 struct TreeNode {
     /// The prefixes of the node's keys, padded with `u64::MAX`. Most of a search happens in this contiguous array.
-    prefixes: [u64; NODE_MAX],
+    prefixes: [u64; NODE_ITEMS_MAX],
     items: NodeItems,
     /// The cached hash of the subtree.
     hash: OnceLock<u64>,
@@ -318,11 +318,11 @@ fn child_position(search_result: Result<usize, usize>) -> usize {
 /// Inserts an item. If the list is full, splits it and returns the upper part. An item added at the very end starts a
 /// new list, so that sequential inserts leave full nodes.
 fn insert_or_split<T>(list: &mut Vec<T>, position: usize, item: T) -> Option<Vec<T>> {
-    if list.len() < NODE_MAX {
+    if list.len() < NODE_ITEMS_MAX {
         insert_growing_slowly(list, position, item);
         return None;
     }
-    let split = if position == NODE_MAX { NODE_MAX } else { NODE_MAX / 2 };
+    let split = if position == NODE_ITEMS_MAX { NODE_ITEMS_MAX } else { NODE_ITEMS_MAX / 2 };
     let mut upper = list.split_off(split);
     if position < split {
         insert_growing_slowly(list, position, item);
@@ -361,14 +361,14 @@ fn search_from<T>(
 
 impl TreeNode {
     fn new(items: NodeItems) -> Self {
-        let mut node = Self { prefixes: [0; NODE_MAX], items, hash: OnceLock::new() };
+        let mut node = Self { prefixes: [0; NODE_ITEMS_MAX], items, hash: OnceLock::new() };
         node.update_prefixes();
         node
     }
 
     /// Call this whenever keys were added or removed.
     fn update_prefixes(&mut self) {
-        self.prefixes = [u64::MAX; NODE_MAX];
+        self.prefixes = [u64::MAX; NODE_ITEMS_MAX];
         match &self.items {
             NodeItems::Leaf(items) => {
                 for (prefix, item) in self.prefixes.iter_mut().zip(items) {
@@ -389,7 +389,7 @@ impl TreeNode {
     #[inline(always)]
     fn find(&self, search_key: SearchKey<'_>) -> Result<usize, usize> {
         // A branchless binary search for the first prefix that is not smaller than the key's. The first five steps
-        // narrow the `NODE_MAX` prefixes to one candidate, and the last step skips that candidate if it is smaller too.
+        // narrow the `NODE_ITEMS_MAX` prefixes to one candidate, and the last step skips it if it is smaller too.
         let mut first = 0;
         for step in [16, 8, 4, 2, 1, 1] {
             first += if self.prefixes[first + step - 1] < search_key.prefix { step } else { 0 };

@@ -169,7 +169,7 @@ impl MemDisk {
         let first = self.pieces.partition_point(|piece| piece.end() <= offset);
         let open_piece = self.open_run.as_piece();
         for piece in self.pieces.iter_from(first).chain(&open_piece) {
-            piece.render(self.salt, &mut bytes);
+            piece.encode_into(self.salt, &mut bytes);
         }
         bytes
     }
@@ -333,7 +333,7 @@ impl MemDisk {
             return;
         }
         if let Some(snapshot) = &save.snapshot {
-            self.keep_snapshot(snapshot);
+            self.store_snapshot(snapshot);
         }
         let is_large = save.entries.len() >= SHARED_ENTRIES_MIN
             || save.entries.payload_bytes() >= SHARED_BYTES_MIN;
@@ -369,7 +369,7 @@ impl MemDisk {
     }
 
     /// Stores a snapshot file. If the log is fully synced, deletes all earlier snapshots except the newest.
-    fn keep_snapshot(&mut self, snapshot: &Arc<Snapshot>) {
+    fn store_snapshot(&mut self, snapshot: &Arc<Snapshot>) {
         if self.synced == self.written {
             let obsolete_count = self.snapshots.len().saturating_sub(1);
             self.snapshots.drain(..obsolete_count);

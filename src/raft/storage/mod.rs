@@ -26,7 +26,7 @@ pub struct Save {
     pub hard_state: Option<HardState>,
     /// Entries to append. They replace any stored entries from their first index on.
     pub entries: Entries,
-    /// A snapshot that replaces the entries before these. Its file is on disk before the save is written.
+    /// A snapshot that replaces the entries before `entries`. Its file is on disk before the save is written.
     pub snapshot: Option<Arc<Snapshot>>,
 }
 

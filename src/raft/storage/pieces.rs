@@ -26,7 +26,7 @@ pub(super) struct PieceContents<'a> {
     pub(super) entries: &'a Entries,
 }
 
-/// A part of the file. Parts follow each other without a gap.
+/// A piece of the file. Pieces follow each other without a gap.
 #[derive(Clone, Debug)]
 pub(super) enum DiskPiece {
     Saves(Arc<SaveRun>),
@@ -212,7 +212,7 @@ impl SaveRun {
     }
 
     /// Encodes the run. Avoids [`Self::saves`], which would be slow for the long files that recovery reads.
-    fn render(&self, salt: u64, out: &mut Vec<u8>) {
+    fn encode_into(&self, salt: u64, out: &mut Vec<u8>) {
         let start = out.len();
         let mut entries = self.entries.iter();
         for SaveShape { hard_state, entry_count, unsynced_bytes } in self.shapes.iter() {
@@ -246,7 +246,7 @@ impl OpenRun {
 
     /// Creates the empty run that follows this one, preallocated to the same size.
     pub(super) fn successor(&self) -> Self {
-        Self { chunk: self.chunk.successor(Index::ZERO), ..Self::starting_at(self.end) }
+        Self { chunk: self.chunk.empty_like(Index::ZERO), ..Self::starting_at(self.end) }
     }
 
     /// Whether these entries directly follow the run's own.
@@ -275,7 +275,6 @@ impl OpenRun {
         self.end
     }
 
-    /// The memory used, in bytes.
     pub(super) fn own_bytes(&self) -> usize {
         let SaveShapes { groups, hard_states, .. } = &self.shapes;
         self.chunk.own_bytes() + size_of_val(&groups[..]) + size_of_val(&hard_states[..])
@@ -385,9 +384,9 @@ impl DiskPiece {
     }
 
     /// Appends its bytes to `out`.
-    pub(super) fn render(&self, salt: u64, out: &mut Vec<u8>) {
+    pub(super) fn encode_into(&self, salt: u64, out: &mut Vec<u8>) {
         match self {
-            Self::Saves(run) => run.render(salt, out),
+            Self::Saves(run) => run.encode_into(salt, out),
             Self::Raw { bytes, .. } => out.extend_from_slice(bytes),
         }
     }

@@ -28,7 +28,7 @@ type Rewound<R> = Chain<Cursor<Vec<u8>>, R>;
 
 /// Decodes a text file line by line.
 pub struct Lines<R> {
-    text: Rewound<Decoded<Rewound<R>>>,
+    text: Rewound<Utf8Reader<Rewound<R>>>,
     line_end: u8,
     line_bytes_max: u64,
 }
@@ -40,7 +40,7 @@ impl<R: BufRead> Lines<R> {
         source.by_ref().take(ENCODING_PROBE_BYTES).read_to_end(&mut first_bytes)?;
         let to_unit = utf16_byte_order(&first_bytes);
         let bytes = Cursor::new(first_bytes).chain(source);
-        let mut text = Decoded { bytes, to_unit, utf8: Cursor::default() };
+        let mut text = Utf8Reader { bytes, to_unit, utf8: Cursor::default() };
         let mut first_line = Vec::new();
         text.by_ref().take(line_bytes_max).read_until(b'\n', &mut first_line)?;
         if first_line.starts_with(UTF8_BYTE_ORDER_MARK) {
@@ -69,7 +69,7 @@ impl<R: BufRead> Lines<R> {
 /// Detects UTF-16 by a byte order mark or by two Latin characters. Returns the function that decodes a code unit.
 fn utf16_byte_order(first_bytes: &[u8]) -> Option<fn([u8; 2]) -> u16> {
     match first_bytes {
-        // That is UTF-32.
+        // The byte order mark of UTF-32 begins like that of UTF-16.
         [0xff, 0xfe, 0, 0] => None,
         [0xff, 0xfe, ..] | [1..=0x7f, 0, 1..=0xff, 0] => Some(u16::from_le_bytes),
         [0xfe, 0xff, ..] | [0, 1..=0x7f, 0, 1..=0xff] => Some(u16::from_be_bytes),
@@ -78,14 +78,14 @@ fn utf16_byte_order(first_bytes: &[u8]) -> Option<fn([u8; 2]) -> u16> {
 }
 
 /// Converts UTF-16 to UTF-8, and passes other text through.
-struct Decoded<R> {
+struct Utf8Reader<R> {
     bytes: R,
     /// `None` unless the text is UTF-16.
     to_unit: Option<fn([u8; 2]) -> u16>,
     utf8: Cursor<Vec<u8>>,
 }
 
-impl<R: BufRead> Decoded<R> {
+impl<R: BufRead> Utf8Reader<R> {
     /// Decodes the buffered input. Reads a few more bytes if the buffer ends within a character.
     fn decode_more(&mut self, to_unit: fn([u8; 2]) -> u16) -> io::Result<()> {
         const CHUNK_BYTES: usize = 1 << 16;
@@ -112,7 +112,7 @@ impl<R: BufRead> Decoded<R> {
     }
 }
 
-impl<R: BufRead> BufRead for Decoded<R> {
+impl<R: BufRead> BufRead for Utf8Reader<R> {
     fn fill_buf(&mut self) -> io::Result<&[u8]> {
         let Some(to_unit) = self.to_unit else { return self.bytes.fill_buf() };
         if self.utf8.fill_buf()?.is_empty() {
@@ -126,7 +126,7 @@ impl<R: BufRead> BufRead for Decoded<R> {
     }
 }
 
-impl<R: BufRead> Read for Decoded<R> {
+impl<R: BufRead> Read for Utf8Reader<R> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let length = self.fill_buf()?.read(buffer)?;
         self.consume(length);

@@ -91,7 +91,7 @@ impl Clone for MemTransport {
     }
 }
 
-/// Slots are compacted once the empty ones outnumber both the occupied ones and this.
+/// The most empty slots that never cause a compaction. More are tolerated until they outnumber the occupied slots.
 const EMPTY_SLOTS_TOLERATED: usize = 48;
 
 impl MemTransport {
@@ -108,7 +108,7 @@ impl MemTransport {
     pub fn launch(&mut self, flight: InFlight) {
         let number = flight.number;
         let arrival = if flight.is_deliverable() { Some(flight.due) } else { None };
-        self.admit(number, arrival);
+        self.register_arrival(number, arrival);
         self.slots.push(Slot { number, flight: Some(flight), hash: CachedHash::default() });
     }
 
@@ -121,7 +121,7 @@ impl MemTransport {
         sent: Tick,
         due: Tick,
     ) {
-        self.admit(number, Some(due));
+        self.register_arrival(number, Some(due));
         let slots = with_spare(&mut self.slots);
         let flight = InFlight { number, envelope, sent, due, held: false, waiting: false };
         slots.push(Slot { number, flight: Some(flight), hash: CachedHash::default() });
@@ -129,7 +129,7 @@ impl MemTransport {
 
     /// Counts a new message and records when it arrives. `arrival` is `None` if it is held up.
     #[inline(always)]
-    fn admit(&mut self, number: MessageNumber, arrival: Option<Tick>) {
+    fn register_arrival(&mut self, number: MessageNumber, arrival: Option<Tick>) {
         let is_highest = self.slots.last().is_none_or(|last| last.number < number);
         assert!(is_highest, "messages are numbered in the order of sending");
         match arrival {
@@ -241,7 +241,8 @@ impl MemTransport {
 
     /// The deliverable messages in the order of arrival, without the first `skip`.
     pub fn arrivals_from(&self, skip: usize) -> impl Iterator<Item = &InFlight> {
-        // One of the two is empty. They are chained because a function can return only one type of iterator.
+        // One of the next two iterators is empty. They are chained because a function can return only one type of
+        // iterator.
         let in_sending_order =
             if self.due_list.is_none() { Some(self.iter().skip(skip)) } else { None };
         let in_list_order = self
@@ -312,7 +313,7 @@ impl MemTransport {
         }
     }
 
-    /// Adds a new message to `due_list`, building that if necessary. A single message in flight needs no list.
+    /// Adds a new message to `due_list`, building the list if necessary. A single message in flight needs no list.
     fn add_to_due_list(&mut self, number: MessageNumber, arrival: Option<Tick>) {
         if self.is_empty()
             && let Some(due) = arrival

@@ -60,7 +60,7 @@ pub struct WalContents {
 
 /// Recovers a file in linear time. Only the entries are copied.
 pub fn recover(bytes: &[u8], strictness: Strictness) -> Result<Recovery, WalCorruption> {
-    if was_never_made(bytes) {
+    if is_creation_torn(bytes) {
         return Ok(Recovery::NeverMade);
     }
     check_header(bytes)?;
@@ -96,7 +96,7 @@ pub fn read_on(
 }
 
 /// Whether the one write that creates a file was torn: cut short in the header or in the first mark, or left as zeros.
-fn was_never_made(bytes: &[u8]) -> bool {
+fn is_creation_torn(bytes: &[u8]) -> bool {
     let length = bytes.len() as u64;
     HEADER.starts_with(bytes)
         || (bytes.starts_with(&HEADER) && length < NEW_FILE_BYTES)
@@ -176,8 +176,8 @@ impl Tail<'_> {
         None
     }
 
-    /// Detects a first record that is complete, has no zeroed sector, and is still invalid. No torn write can look like
-    /// this, because no proper prefix of a payload decodes.
+    /// Detects whether the tail's first record is invalid although it is complete and has no zeroed sector. No torn
+    /// write can look like this, because no proper prefix of a payload decodes.
     fn flaw_of_complete_record(&self) -> Option<CorruptionKind> {
         let (length, crc, rest) = frame_head_at(self.bytes, 0)?;
         if (PAYLOAD_MIN..=FRAME_PAYLOAD_MAX).contains(&length)

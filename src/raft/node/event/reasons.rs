@@ -33,7 +33,7 @@ pub enum ChangeDenial {
         /// That term.
         term: Term,
     },
-    /// A member cannot become a learner.
+    /// The server is already a member, so it cannot be added as a learner.
     IsMember { node: NodeId },
     /// The server is already a voter.
     HasVote { node: NodeId },
@@ -236,12 +236,12 @@ impl CommitCause {
 #[serde(untagged)]
 #[strum(serialize_all = "kebab-case")]
 pub enum CommitHold {
-    /// Too few servers are known to have it on disk.
+    /// Too few servers are known to have the entry on disk.
     Minority {
         /// How many make a majority.
         needed: usize,
     },
-    /// A majority holds it, but it is from an earlier term (§5.4.2).
+    /// A majority holds the entry, but the entry is from an earlier term (§5.4.2).
     OldTerm {
         /// The leader's term.
         current: Term,

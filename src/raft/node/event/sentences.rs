@@ -96,7 +96,7 @@ impl Event {
                 format!("{from}'s reply, sent in term {term}, grants no vote"),
             ),
             Self::VoteIgnored { from, term, why } => {
-                let verb = dismissal_verb(why == VoteIgnoreReason::NotCampaigning, wording);
+                let verb = unused_reply_verb(why == VoteIgnoreReason::NotCampaigning, wording);
                 sentence(format!("{verb} the vote reply"), why.clause(from, term, wording))
                     .and(&format!("from {from}"))
             }
@@ -196,7 +196,7 @@ impl Event {
                     }
                     _ => format!(
                         "{} {from}'s reply",
-                        dismissal_verb(why == AckIgnoreReason::NotLeading, wording)
+                        unused_reply_verb(why == AckIgnoreReason::NotLeading, wording)
                     ),
                 };
                 sentence(what, why.clause(from, term, wording))
@@ -280,7 +280,7 @@ impl Event {
                 format!("{from}'s reply grants no pre-vote for term {term}"),
             ),
             Self::PrevoteIgnored { from, term, why } => {
-                let verb = dismissal_verb(why == PrevoteIgnoreReason::NotAsking, wording);
+                let verb = unused_reply_verb(why == PrevoteIgnoreReason::NotAsking, wording);
                 sentence(format!("{verb} {from}'s pre-vote reply"), why.clause(from, term, wording))
             }
             Self::RequestIgnored { from, heard: contact, .. } => {
@@ -347,6 +347,6 @@ impl Event {
 
 /// The verb for an unused reply. If the server's role is the reason, "ignores" could be false, because the reply's term
 /// may have just made the server step down. So that case uses "does not count".
-fn dismissal_verb(is_due_to_role: bool, Wording { s, does, .. }: Wording) -> String {
+fn unused_reply_verb(is_due_to_role: bool, Wording { s, does, .. }: Wording) -> String {
     if is_due_to_role { format!("{does} not count") } else { format!("ignore{s}") }
 }

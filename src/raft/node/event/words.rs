@@ -6,7 +6,7 @@ use crate::raft::log::LogPosition;
 #[doc(hidden)]
 pub use crate::raft::old_names::node_event_words::*;
 
-/// What happened, and why. The subject is the server that it happened on, unless `what` names one.
+/// What happened, and why. Unless `what` names a subject, the subject is the server on which the event happened.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Sentence {
     /// What happened: `votes for s1 in term 3`.

@@ -62,7 +62,8 @@ pub fn ignores_requests(rules: Rules) -> bool {
     rules.is_on(RuleName::LeaderStickiness)
 }
 
-/// Whether a leader keeps leading, having heard from `heard_count` voters lately, itself included (`quorum-keeps-leading`).
+/// Whether a leader keeps leading (`quorum-keeps-leading`). `heard_count` counts the leader and the voters that have
+/// replied lately.
 pub fn leads_on(rules: Rules, heard_count: usize, needed: usize) -> bool {
     Quorum::of_size(needed).is_met_by(heard_count) || !rules.is_on(RuleName::QuorumKeepsLeading)
 }

@@ -120,7 +120,7 @@ pub fn back_off(
     let hinted_next = match backtrack {
         Backtrack::One => rejection.prev,
         Backtrack::Term if rejection.conflict_term == Term::ZERO => rejection.conflict_first,
-        // After the leader's last entry from the conflicting term, if it has any; else where the follower's run begins.
+        // Resume after the leader's last entry from the conflicting term, or else at the follower's first one.
         Backtrack::Term => {
             log.last_of_term(rejection.conflict_term).map_or(rejection.conflict_first, Index::next)
         }
@@ -139,8 +139,9 @@ pub fn match_at_election(rules: Rules, last: Index) -> Index {
     if rules.is_on(RuleName::MatchStartsUnknown) { Index::ZERO } else { last }
 }
 
-/// Whether a leader acts on a rejection at or below `matchIndex`. With `match-starts-unknown` off, the leader ignores
-/// such rejections, so its wrong initial `matchIndex` is never corrected.
+/// Whether a leader may doubt a follower's `matchIndex`, and so act on a rejection at or below it. With
+/// `match-starts-unknown` off, the leader ignores such rejections, so its wrong initial `matchIndex` is never
+/// corrected.
 pub fn may_doubt(rules: Rules) -> bool {
     rules.is_on(RuleName::MatchStartsUnknown)
 }

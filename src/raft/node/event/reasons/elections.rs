@@ -131,7 +131,7 @@ pub enum VoteDenial {
     LogBehind {
         /// The end of the voter's log.
         mine: LogPosition,
-        /// The end of the candidate's.
+        /// The end of the candidate's log.
         theirs: LogPosition,
     },
 }
@@ -202,9 +202,9 @@ pub enum PrevoteDenial {
     HearsLeader(LeaderContact),
     /// The pre-candidate's log is behind.
     LogBehind {
-        /// The end of its own log.
+        /// The end of the voter's log.
         mine: LogPosition,
-        /// The end of the pre-candidate's.
+        /// The end of the pre-candidate's log.
         theirs: LogPosition,
     },
 }
@@ -313,7 +313,7 @@ pub enum StepDown {
     NoQuorum {
         /// The other voters that have replied.
         heard: NodeSet,
-        /// How many are needed, itself included.
+        /// How many voters make a majority, including the leader.
         needed: usize,
     },
     /// A leader has committed its own removal.
