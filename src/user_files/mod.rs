@@ -99,34 +99,34 @@ pub(crate) fn keep_unless(
     path: &Path,
     is_superseded: impl Fn(&[u8]) -> bool,
 ) -> io::Result<Option<String>> {
-    let may_be_lost = |contents: Vec<u8>| contents.is_empty() || is_superseded(&contents);
-    if !path.is_file() || inspect(path).is_some_and(may_be_lost) {
+    let is_expendable = |contents: Vec<u8>| contents.is_empty() || is_superseded(&contents);
+    if !path.is_file() || inspect(path).is_some_and(is_expendable) {
         return Ok(None);
     }
-    let kept = keep_beside(path, path)
-        .or_else(|_| keep_beside(path, &env::temp_dir().join("granary")))
+    let kept = move_to_backup(path, path)
+        .or_else(|_| move_to_backup(path, &env::temp_dir().join("granary")))
         .map_err(|error| io::Error::other(format!("the existing file cannot be kept: {error}")))?;
     let (name, kept) = (path.display(), kept.display());
     Ok(Some(format!("{name} already existed; the old file is kept as {kept}")))
 }
 
-/// Moves a file to `SIBLING.bak`, `SIBLING.2.bak` and so on, or copies it if it cannot be moved.
-fn keep_beside(path: &Path, sibling: &Path) -> io::Result<PathBuf> {
+/// Moves a file to `BASE_PATH.bak`, `BASE_PATH.2.bak` and so on, or copies it if it cannot be moved.
+fn move_to_backup(path: &Path, base_path: &Path) -> io::Result<PathBuf> {
     let name = |number| {
-        let mut name = sibling.as_os_str().to_owned();
+        let mut name = base_path.as_os_str().to_owned();
         name.push(if number == 1 { ".bak".to_owned() } else { format!(".{number}.bak") });
         PathBuf::from(name)
     };
     let is_private = true;
-    let (mut copy, kept) = create_unused(name, is_private)?;
-    if fs::rename(path, &kept).is_err() {
+    let (mut copy, backup) = create_unused(name, is_private)?;
+    if fs::rename(path, &backup).is_err() {
         let copied = File::open(path).and_then(|mut file| io::copy(&mut file, &mut copy));
         copied.and_then(|_| copy.sync_all()).inspect_err(|_| {
-            let _ = fs::remove_file(&kept);
+            let _ = fs::remove_file(&backup);
         })?;
-        sync_name(&kept);
+        sync_name(&backup);
     }
-    Ok(kept)
+    Ok(backup)
 }
 
 /// Copies the owner and group of `replaced` to `file`, as far as permissions allow.
