@@ -89,7 +89,8 @@ impl fmt::Display for Judgement {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Achievement {
     Unsolved,
-    /// Right and wrong claims rank the same. Otherwise a student could learn the answer by saving.
+    /// Right and wrong claims rank the same. Otherwise a student could find out whether the claim is right by saving a
+    /// hand-in.
     ClaimsImpossible,
     /// Solved in this many actions; fewer is better.
     Solved(Reverse<usize>),
@@ -98,18 +99,17 @@ enum Achievement {
 /// Records during which statement the goal is reached.
 #[derive(Default)]
 struct GoalWatch {
-    /// How many statements have begun.
-    begun: usize,
-    /// How many had begun when the goal was reached.
+    statements_begun: usize,
+    /// How many statements had begun when the goal was reached.
     reached: Option<usize>,
 }
 
 impl Observer for GoalWatch {
     fn begins(&mut self, _: SourcePosition) {
-        self.begun += 1;
+        self.statements_begun += 1;
     }
     fn reached(&mut self) {
-        self.reached = Some(self.begun);
+        self.reached = Some(self.statements_begun);
     }
 }
 
@@ -161,7 +161,7 @@ impl Exercise {
     }
 
     /// Grades a hand-in that was parsed from `text`. If the hand-in was made for another exercise, also returns a
-    /// remark that names that exercise. The reason of a failing grade includes the remark.
+    /// remark that names that exercise. A failing grade repeats the remark in its reason.
     pub fn grade_with_remark(&self, hand_in: &Play, text: &str) -> (Grade, Option<String>) {
         if let Some(pipelined) = &self.pipelined
             && hand_in.setup.rules.is_pipelining()
@@ -240,7 +240,7 @@ impl Exercise {
                 Instruction::Act { action, name } => {
                     let refusal = task.refuses(&earlier_actions, action, self.play.setup.nodes);
                     earlier_actions.push(action.clone());
-                    let fits_task = refusal.is_none() || is_part_of_allowed(&task, action);
+                    let fits_task = refusal.is_none() || is_part_of_allowed_action(&task, action);
                     fits_task && !self.uses_name(name.as_ref())
                 }
                 Instruction::Until { .. } => true,
@@ -261,8 +261,8 @@ impl Exercise {
         }));
         let mut watch = GoalWatch::default();
         let (run, verdict) = run_play(&play, BUDGET, &mut watch);
-        if let Some(begun) = watch.reached {
-            let steps_taken = &steps[..begun - task.solution.start];
+        if let Some(statements_begun) = watch.reached {
+            let steps_taken = &steps[..statements_begun - task.solution.start];
             let actions = steps_taken.iter().filter_map(|step| step.what.action());
             return Judgement::Reached(actions.filter(|action| !action.passes_time()).count());
         }
@@ -299,7 +299,7 @@ fn is_step(statement: &Statement) -> bool {
 
 /// Whether `action` could be one step of an allowed `flush` or `settle`. A hand-in has such steps if the student went
 /// back to the middle of one of those statements.
-fn is_part_of_allowed(task: &Task<'_>, action: &Action) -> bool {
+fn is_part_of_allowed_action(task: &Task<'_>, action: &Action) -> bool {
     match action {
         Action::Message(_, _, MessageAction::Deliver) => {
             task.allows("flush") > 0 || task.allows("settle") > 0
@@ -309,7 +309,6 @@ fn is_part_of_allowed(task: &Task<'_>, action: &Action) -> bool {
     }
 }
 
-/// Whether a play is a student's hand-in.
 pub(crate) fn is_hand_in(play: &Play) -> bool {
     let statements = &play.statements;
     statements.iter().any(|statement| is_mark(statement, HAND_IN))
@@ -320,10 +319,10 @@ pub(crate) fn is_hand_in(play: &Play) -> bool {
 /// exercise in `play`.
 pub(crate) fn compare_hand_ins(play: &Play, first: &str, second: &str) -> Option<Ordering> {
     let exercise = Exercise::of(play.clone()).ok()?;
-    let contexts =
+    let checksum_contexts =
         [fingerprint(play, exercise.goal), text_without_title(&play.setup, &play.statements)];
     let parse_if_unedited = |text: &str| {
-        let is_unedited = contexts.iter().any(|context| checksum::matches(text, context));
+        let is_unedited = checksum_contexts.iter().any(|context| checksum::matches(text, context));
         if is_unedited { parse_bytes(text.as_bytes()).ok() } else { None }
     };
     let first = parse_if_unedited(first)?;
@@ -342,14 +341,15 @@ pub(crate) fn best_hand_in(
 ) -> Option<(String, Option<Judgement>)> {
     let (open, _) = simulation.play()?;
     let attempt = simulation.attempt()?;
-    let present = hand_in_text(simulation, student);
+    let current_text = hand_in_text(simulation, student);
     if attempt.claims_impossible() {
-        return Some((present?, None));
+        return Some((current_text?, None));
     }
     let exercise = Exercise::of(open.play.clone());
-    let earlier = simulation.solved_attempts().filter_map(|solved| hand_in_text(&solved, student));
+    let solved_texts =
+        simulation.solved_attempts().filter_map(|solved| hand_in_text(&solved, student));
     let mut first_failure = None;
-    for text in present.clone().filter(|_| attempt.is_done()).into_iter().chain(earlier) {
+    for text in current_text.clone().filter(|_| attempt.is_done()).into_iter().chain(solved_texts) {
         let judgement = match (&exercise, parse_bytes(text.as_bytes())) {
             (Ok(exercise), Ok(hand_in)) => exercise.grade(&hand_in).outcome,
             (Err(reason), _) => Judgement::Unreadable(reason.clone()),
@@ -360,7 +360,7 @@ pub(crate) fn best_hand_in(
         }
         first_failure.get_or_insert((text, Some(judgement)));
     }
-    first_failure.or(present.map(|text| (text, None)))
+    first_failure.or(current_text.map(|text| (text, None)))
 }
 
 /// Writes the current attempt as a hand-in: the exercise's start, then the student's steps. Returns `None` outside a

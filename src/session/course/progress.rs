@@ -44,7 +44,7 @@ enum ProgressLine {
 /// Progress in one lesson or challenge.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LessonProgress {
-    /// Texts that were read, and how many there are.
+    /// How many of the lesson's texts the student has read, out of how many.
     pub texts: Texts,
     /// The zero-based choice at each question, in the order of the questions.
     pub guesses: Vec<Option<usize>>,
@@ -96,17 +96,17 @@ impl CourseProgress {
         let Some(lesson) = course().find(|lesson| lesson.name == name) else {
             return;
         };
-        if let Some(before) = self.of(name) {
-            progress.task = progress.task.or(before.task);
-            progress.as_server = progress.as_server.or(before.as_server);
+        if let Some(saved) = self.of(name) {
+            progress.task = progress.task.or(saved.task);
+            progress.as_server = progress.as_server.or(saved.as_server);
             // A finished lesson stays finished when it is begun again.
-            let was_finished = before.texts.told == before.texts.all;
-            let has_same_length = before.texts.all == progress.texts.all;
+            let was_finished = saved.texts.told == saved.texts.all;
+            let has_same_length = saved.texts.all == progress.texts.all;
             if was_finished && has_same_length {
-                progress.texts = before.texts;
+                progress.texts = saved.texts;
             }
-            progress.guesses.resize(progress.guesses.len().max(before.guesses.len()), None);
-            for (guess, earlier_guess) in progress.guesses.iter_mut().zip(&before.guesses) {
+            progress.guesses.resize(progress.guesses.len().max(saved.guesses.len()), None);
+            for (guess, earlier_guess) in progress.guesses.iter_mut().zip(&saved.guesses) {
                 *guess = guess.or(*earlier_guess);
             }
         }

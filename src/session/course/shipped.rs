@@ -179,7 +179,8 @@ impl ShippedPlay {
         parse_play(self.text).expect("every built-in play is well formed")
     }
 
-    /// The play's display title and summary. Only these two lines are parsed, so listing all plays is quick.
+    /// The play's display title and summary. Only its `title` and `about` lines are parsed, so listing all plays is
+    /// quick.
     #[cfg(feature = "tui")]
     pub(crate) fn title_and_about(&self) -> (String, String) {
         let is_heading = |line: &&str| line.starts_with("title ") || line.starts_with("about ");
@@ -215,9 +216,9 @@ impl OpenPlay {
     /// Wraps a play that the user opened as `name`. Its display name is its title, prefixed by the number for a lesson.
     pub fn named(name: &str, play: Play) -> Self {
         // A user's file can have the name of a built-in play.
-        let is_same = |shipped: &&ShippedPlay| shipped.built_in().title == play.title;
+        let has_same_title = |shipped: &&ShippedPlay| shipped.built_in().title == play.title;
         let shipped = shipped_play(name).or_else(|| figures::named(name));
-        Self { shipped: shipped.filter(is_same), ..Self::titled(name, play) }
+        Self { shipped: shipped.filter(has_same_title), ..Self::titled(name, play) }
     }
 
     fn titled(name: &str, play: Play) -> Self {

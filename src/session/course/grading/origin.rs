@@ -55,7 +55,7 @@ impl Exercise {
             _ if hand_in.about.is_none() => Origin::ThisExercise,
             _ if checksum::matches(text, &self.hand_out_text()) => Origin::ThisExercise,
             _ => {
-                // If the exercise has no title, the hand-in names the student's file instead, which proves nothing.
+                // If the exercise has no title, the hand-in has the exercise's file name instead, which proves nothing.
                 let is_renamed = has_other_title && self.play.title.is_some();
                 match (is_renamed, self.begins_like(hand_in, mark_index)) {
                     (false, true) => Origin::ThisExercise,

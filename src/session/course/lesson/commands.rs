@@ -77,18 +77,18 @@ impl Simulation {
         has_more
     }
 
-    /// Returns why the task forbids the action `next`, if it does. `before` has the earlier actions of the same input
-    /// line. If acting now would start a task, that task's limits apply.
+    /// Returns why the task forbids `next` after the `earlier_actions` of the same input line, if it does. If acting
+    /// now would start a task, that task's limits apply.
     pub(crate) fn task_refusal(
         &self,
-        before: &[Action],
+        earlier_actions: &[Action],
         next: &Action,
     ) -> Option<ActionNotAllowed> {
         if let Some(goal) = self.narrator().goal_ahead() {
             let task = lesson::task(self.story.statements(), goal)?;
-            return task.refuses(before, next, self.view().node_count() as u64);
+            return task.refuses(earlier_actions, next, self.view().node_count() as u64);
         }
-        self.attempt()?.refusal(before, next)
+        self.attempt()?.refusal(earlier_actions, next)
     }
 
     /// If the goal has just been reached for the first time on this path, records that and returns `true`. Called after
@@ -107,7 +107,7 @@ impl Simulation {
     /// model's cluster. That requires the `expect`s around the text to hold now. Returns whether the text is shown.
     pub(crate) fn show_text_over_own_solution(&mut self) -> bool {
         let text = self.attempt().and_then(|attempt| {
-            attempt.fitting_text_after_task().filter(|_| attempt.differs_from_solution())
+            attempt.valid_text_after_task().filter(|_| attempt.differs_from_solution())
         });
         self.student.text_after_task = text.map(|index| (index, self.history.here()));
         text.is_some()
@@ -129,8 +129,9 @@ impl Simulation {
         })
     }
 
-    /// Handles the student's claim that the goal is impossible. If the model solution disproves the claim, returns its
-    /// number of actions. If the model solution switches a rule off, starts a search from the task's start to decide.
+    /// Handles the student's claim that the goal is impossible. If the model solution disproves the claim, returns how
+    /// many actions the solution takes. If the model solution switches a rule off, starts a search from the task's
+    /// start to decide.
     pub fn claim_impossible(&mut self) -> Result<Option<usize>, TravelError> {
         let Some(attempt) = self.attempt() else { return Ok(None) };
         let goal = attempt.goal();

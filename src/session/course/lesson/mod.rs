@@ -22,7 +22,7 @@ pub use crate::session::old_names::course_lesson::*;
 pub struct Student {
     /// The last guess at each question, by the question's index.
     guesses: BTreeMap<usize, usize>,
-    /// The index of the `answer` statement for which the student has already read the reply to their wrong guess.
+    /// The index of an `answer` statement. The student has read the reply to their wrong guess, which precedes it.
     reply_read: Option<usize>,
     /// How many hints are shown for each goal, by its index.
     hints: BTreeMap<usize, usize>,
@@ -50,7 +50,7 @@ impl Student {
         (*claimed_goal == goal).then_some(verdict)
     }
 
-    /// The index in the field `text_after_task`, if the history is still at the moment when that text was shown.
+    /// The index of the text after a task, while that text is shown with the student's own cluster.
     pub(in crate::session) fn text_after_task(&self, history: &History) -> Option<usize> {
         let (index, moment) = self.text_after_task?;
         history.is_at(moment).then_some(index)

@@ -38,7 +38,6 @@ impl<'a> Quiz<'a> {
         self.question(self.question_index(answer)?)
     }
 
-    /// The guess at the question at this index.
     pub(crate) fn guess_at(self, question: usize) -> Option<usize> {
         self.student.guesses.get(&question).copied()
     }
@@ -78,7 +77,6 @@ impl<'a> Quiz<'a> {
         Some(texts_between + 1)
     }
 
-    /// The page for the text at this index.
     pub(crate) fn page_of(self, index: usize) -> Page {
         match self.narrator.story.statements()[index].what {
             Instruction::Ask(_) => Page::Question(index),
@@ -110,10 +108,10 @@ impl<'a> Quiz<'a> {
             }
             _ => None,
         });
-        let present = self.narrator.history.current_run();
+        let run = self.narrator.history.current_run();
         let mut newest_first = feed.newest_first();
         match expected_event {
-            Some(condition) => newest_first.find(|event| satisfies(event, condition, present)),
+            Some(condition) => newest_first.find(|event| satisfies(event, condition, run)),
             None => newest_first.find(|event| event.row().notable),
         }
     }
@@ -146,8 +144,8 @@ pub fn last_sentence(question: &str) -> &str {
 }
 
 /// Whether this event alone satisfies a condition about events.
-fn satisfies(event: &ClusterEvent, condition: &Condition, present: &Run) -> bool {
+fn satisfies(event: &ClusterEvent, condition: &Condition, run: &Run) -> bool {
     let mut observations = Observations::new();
     observations.observe(std::slice::from_ref(event));
-    holds(condition, present.view(), &observations, present.checker()).is_ok()
+    holds(condition, run.view(), &observations, run.checker()).is_ok()
 }

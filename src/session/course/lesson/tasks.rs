@@ -49,13 +49,13 @@ pub enum ClaimVerdict {
     Noted,
     /// It can be done, in this many actions.
     Wrong(usize),
-    /// It cannot be done with every rule on. With one off, it takes `then` more actions.
+    /// The goal can only be reached by switching a rule off.
     Right {
         /// The search that found no path.
         sought: SearchResult,
         /// The action of the model solution that switches the rule off.
         first: Action,
-        /// How many actions follow it.
+        /// How many actions the model solution takes after `first`.
         then: usize,
     },
 }
@@ -95,7 +95,6 @@ impl<'a> Attempt<'a> {
         self.story.moment_after(self.goal)
     }
 
-    /// Whether the task comes with a model solution.
     pub(crate) fn has_solution(&self) -> bool {
         !self.task.solution.is_empty()
     }
@@ -110,7 +109,6 @@ impl<'a> Attempt<'a> {
         self.moment_of_success().is_some()
     }
 
-    /// Whether the current task is the play's last.
     pub(crate) fn is_last_task(&self) -> bool {
         let mut texts = self.story.text_indexes().iter().copied();
         texts.rfind(|index| self.story.statements()[*index].what.is_goal()) == Some(self.goal)
@@ -123,18 +121,19 @@ impl<'a> Attempt<'a> {
             let model = if self.has_solution() { count_actions(self.solution()) } else { actions };
             return Some(TaskState::Done { actions, model });
         }
-        let present = self.history.current_run();
-        let unmet = present.evaluate(self.task.condition).err()?;
+        let current_run = self.history.current_run();
+        let unmet = current_run.evaluate(self.task.condition).err()?;
         if !self.task.tells_unmet {
             return Some(TaskState::NotYet(String::new()));
         }
-        let missing = match lesson::first_unmet_need(self.story.statements(), self.goal, present) {
-            Some(text) => text.to_owned(),
-            None => unmet.in_task(present.view()),
-        };
+        let missing =
+            match lesson::first_unmet_need(self.story.statements(), self.goal, current_run) {
+                Some(text) => text.to_owned(),
+                None => unmet.in_task(current_run.view()),
+            };
         let actions: Vec<_> = self.actions().cloned().collect();
         if !actions.is_empty()
-            && let Some(reason) = missed(present, &self.task, &actions)
+            && let Some(reason) = missed(current_run, &self.task, &actions)
         {
             return Some(TaskState::Missed(reason));
         }
@@ -188,9 +187,13 @@ impl<'a> Attempt<'a> {
         (shown_hints.collect(), self.task.hints.len())
     }
 
-    /// Returns why the task forbids `next`, if it does. `before` has the earlier actions of the same input line.
-    pub(super) fn refusal(&self, before: &[Action], next: &Action) -> Option<ActionNotAllowed> {
-        // Once the text after the task has been shown, further actions are no part of the task.
+    /// Returns why the task forbids `next` after the `earlier_actions` of the same input line, if it does.
+    pub(super) fn refusal(
+        &self,
+        earlier_actions: &[Action],
+        next: &Action,
+    ) -> Option<ActionNotAllowed> {
+        // Once the text after the task has been shown, further actions are not part of the task.
         let shown_text = self.student.text_after_task;
         if shown_text.is_some_and(|(_, shown_at)| self.history.has_passed(shown_at)) {
             return None;
@@ -199,7 +202,7 @@ impl<'a> Attempt<'a> {
         if self.has_claimed_rightly() && matches!(next, Action::SetRule(..)) {
             return None;
         }
-        let actions: Vec<_> = self.actions().chain(before).cloned().collect();
+        let actions: Vec<_> = self.actions().chain(earlier_actions).cloned().collect();
         self.task.refuses(&actions, next, self.node_count())
     }
 
@@ -238,7 +241,7 @@ impl<'a> Attempt<'a> {
 
     /// The index of the note after the task, if that note is also true of the student's cluster. It counts as true if
     /// the goal holds, and the note has adjacent `expect`s that all hold.
-    pub(super) fn fitting_text_after_task(&self) -> Option<usize> {
+    pub(super) fn valid_text_after_task(&self) -> Option<usize> {
         let task_end = self.task.solution.end;
         if !self.is_at_goal() {
             return None;
@@ -254,8 +257,8 @@ impl<'a> Attempt<'a> {
             conditions.push(expected_condition(statement)?);
         }
         conditions.extend(statements[text + 1..].iter().map_while(expected_condition));
-        let present = self.history.current_run();
-        let all_hold = conditions.iter().all(|condition| present.evaluate(condition).is_ok());
+        let current_run = self.history.current_run();
+        let all_hold = conditions.iter().all(|condition| current_run.evaluate(condition).is_ok());
         if all_hold && !conditions.is_empty() { Some(text) } else { None }
     }
 
@@ -281,7 +284,6 @@ impl<'a> Attempt<'a> {
         writes
     }
 
-    /// Whether the task's goal holds right now.
     pub(crate) fn is_at_goal(&self) -> bool {
         self.history.current_run().evaluate(self.task.condition).is_ok()
     }

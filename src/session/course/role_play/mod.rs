@@ -24,24 +24,23 @@ pub struct RolePlay {
     questions: Vec<AskedQuestion>,
     /// The moment at which the server last rejected an append. Cleared when it accepts one.
     rejected_at: Option<Moment>,
-    earlier_score: Option<EarlierScore>,
+    restored_score: Option<RestoredScore>,
 }
 
 /// A score restored from saved progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct EarlierScore {
+struct RestoredScore {
     /// The moment that the user had reached. Going back before it drops the score.
     until: Moment,
     right: usize,
-    all: usize,
+    total: usize,
 }
 
-/// A question asked before a step.
+/// A question about the step that follows `moment`.
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct AskedQuestion {
-    before: Moment,
-    /// Whether the question counts against the [`AskLimit`] of its kind.
-    is_counted: bool,
+    moment: Moment,
+    counts_against_limit: bool,
     question: ServerQuestion,
     /// The answer; `None` where the question was skipped.
     answer: Option<usize>,
@@ -63,7 +62,7 @@ pub struct ServerQuestion {
 
 impl RolePlay {
     pub fn new(server: NodeId) -> Self {
-        Self { server, questions: Vec::new(), rejected_at: None, earlier_score: None }
+        Self { server, questions: Vec::new(), rejected_at: None, restored_score: None }
     }
 
     /// Previews the run's next step, and records and returns a question about it if one is due. `is_before` tests
@@ -84,15 +83,16 @@ impl RolePlay {
         let row_index = QuestionRow::of(&preview)?;
         let question = ServerQuestion::of(row_index, &preview);
         // After going back, questions are asked again.
-        self.questions.retain(|asked| is_before(asked.before));
-        self.earlier_score.take_if(|score| score.until != here && !is_before(score.until));
+        self.questions.retain(|asked| is_before(asked.moment));
+        self.restored_score.take_if(|score| score.until != here && !is_before(score.until));
         let mut same_kind =
             self.questions.iter().filter(|asked| asked.question.row == question.row);
         let limit = (ROWS[question.row].often)(&preview);
         let is_due = match limit {
             AskLimit::Never => false,
             AskLimit::AtMost(max) => {
-                let times_asked = same_kind.clone().filter(|asked| asked.is_counted).count();
+                let times_asked =
+                    same_kind.clone().filter(|asked| asked.counts_against_limit).count();
                 times_asked < max
             }
             AskLimit::Always => true,
@@ -103,8 +103,13 @@ impl RolePlay {
         if !is_due || is_repeat {
             return None;
         }
-        let is_counted = limit != AskLimit::Always;
-        self.questions.push(AskedQuestion { before: here, is_counted, question, answer: None });
+        let counts_against_limit = limit != AskLimit::Always;
+        self.questions.push(AskedQuestion {
+            moment: here,
+            counts_against_limit,
+            question,
+            answer: None,
+        });
         self.question()
     }
 
@@ -131,19 +136,19 @@ impl RolePlay {
 
     /// How many answers were right, and how many there were.
     pub fn score(&self) -> (usize, usize) {
-        let (mut right, mut all) =
-            self.earlier_score.map_or((0, 0), |score| (score.right, score.all));
+        let (mut right, mut total) =
+            self.restored_score.map_or((0, 0), |score| (score.right, score.total));
         for is_right in self.questions.iter().filter_map(AskedQuestion::is_right) {
-            all += 1;
+            total += 1;
             right += usize::from(is_right);
         }
-        (right, all)
+        (right, total)
     }
 
     /// Restores a saved [`Self::score`], which covers the questions up to the moment `here`.
     pub fn restore_score(&mut self, here: Moment, score: (usize, usize)) {
-        let (right, all) = score;
-        self.earlier_score = Some(EarlierScore { until: here, right, all });
+        let (right, total) = score;
+        self.restored_score = Some(RestoredScore { until: here, right, total });
     }
 
     /// The kinds of question that were answered wrong.

@@ -24,7 +24,7 @@ pub struct StepPreview<'a> {
     pub raft: &'a RaftNode,
     /// The message that arrives, if one does.
     pub flight: Option<&'a InFlight>,
-    /// The last append that reached the server was rejected.
+    /// Whether the last append that reached the server was rejected.
     pub after_rejection: bool,
     /// What the server does, in order.
     events: Vec<ClusterEvent>,
@@ -117,7 +117,6 @@ impl<'a> StepPreview<'a> {
         self.message_term() > self.own_term()
     }
 
-    /// The first of the other voters.
     pub(crate) fn other_voter(&self) -> Option<NodeId> {
         self.raft.vote_tally().of_others().voters().iter().next()
     }
@@ -172,7 +171,6 @@ impl<'a> StepPreview<'a> {
         }
     }
 
-    /// The match index that a reply reports.
     pub(crate) fn reported_match(&self) -> Option<Index> {
         match self.message()? {
             Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
@@ -220,7 +218,6 @@ impl<'a> StepPreview<'a> {
         })
     }
 
-    /// The client request that arrives in this step.
     pub(crate) fn client_request(&self) -> Option<&Request> {
         self.events.iter().find_map(|event| match &event.fact {
             Fact::Asked { what, .. } => Some(what),

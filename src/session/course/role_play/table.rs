@@ -29,7 +29,8 @@ pub struct QuestionRow {
     /// The topic to review after a wrong answer, and the lesson that teaches it.
     pub about: &'static str,
     pub lesson: &'static str,
-    /// How often to ask, or `Never` if the step has a different input. Must not depend on which answer is right.
+    /// How often to ask, or `Never` if this row is not about the step's input. Must not depend on which answer is
+    /// right.
     pub often: fn(&StepPreview<'_>) -> AskLimit,
     /// Finds the event that shows the server's decision. If there is none, the question is not asked.
     pub decided_by: for<'a> fn(&'a StepPreview<'_>) -> Option<&'a ClusterEvent>,
@@ -224,7 +225,7 @@ pub static ROWS: &[QuestionRow] = &[
         choices: &[
             (|_| "Append it, and say ok now".into(), |_| false),
             // A command with a serial number may turn out to be outdated when applied, so do not promise "ok".
-            (|step| format!("Append it, and {} once it is committed", if is_numbered(step) { "answer" } else { "say ok" }),
+            (|step| format!("Append it, and {} once it is committed", if has_serial(step) { "answer" } else { "say ok" }),
                 |step| step.does(Appended)),
             (|_| "Refuse it".into(), |step| !step.does(Appended)),
         ],
@@ -273,12 +274,12 @@ impl QuestionRow {
     }
 }
 
-/// An answer's text, if it applies.
+/// An answer's text, or an empty string to omit the answer.
 fn only_if(applies: bool, text: &str) -> String {
     if applies { text.to_owned() } else { String::new() }
 }
 
-/// Whether an append is more than routine: its sender or term is new, or the last one was rejected.
+/// Whether an append is more than routine: its sender or term is new, or the previous append was rejected.
 fn is_unusual_append(step: &StepPreview<'_>) -> bool {
     step.raft.leader() != Some(step.from())
         || step.message_term() != step.own_term()
@@ -291,8 +292,7 @@ fn has_voted_for_another(step: &StepPreview<'_>) -> bool {
     step.message_term() == step.own_term() && vote.is_some_and(|vote| vote != step.from())
 }
 
-/// Whether the client's request has a serial number.
-fn is_numbered(step: &StepPreview<'_>) -> bool {
+fn has_serial(step: &StepPreview<'_>) -> bool {
     step.client_request().is_some_and(|request| request.serial().is_some())
 }
 
@@ -341,7 +341,6 @@ fn prev_entry_text(step: &StepPreview<'_>) -> String {
     format!("{subject} entry {} from term {}.", prev.index, prev.term)
 }
 
-/// Why it is time for an election.
 fn election_cause_text(step: &StepPreview<'_>) -> String {
     if step.message().is_some() {
         return format!("{} hands its leadership to you.", step.from());
