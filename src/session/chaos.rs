@@ -60,7 +60,7 @@ const EPISODES: [&[Step]; 5] = [
 pub(crate) struct Chaos {
     rng: SeededRng,
     episode: usize,
-    /// The rest of the current episode.
+    /// The remaining steps of the current episode.
     steps: &'static [Step],
     acted_at: Tick,
     next_check: Tick,
@@ -108,7 +108,7 @@ impl ChaosActions {
 
     /// Whether `event` should be explained as "chaos caused it". Requests, restarts and an action's later events have
     /// more specific explanations.
-    pub(super) fn is_reason(&self, history: &History, event: &ClusterEvent) -> bool {
+    pub(super) fn is_explained_by_chaos(&self, history: &History, event: &ClusterEvent) -> bool {
         !matches!(event.fact, Fact::Asked { .. } | Fact::Restarted { .. })
             && self.origin(history, event) == Some(event.id)
     }
@@ -155,16 +155,16 @@ impl Chaos {
 
     fn choose(&mut self, facts: &Facts<'_>) -> Option<Choice> {
         let Some(leader) = working_leader(facts) else {
-            return self.start_election(facts).or_else(|| recovery(facts));
+            return self.start_election(facts).or_else(|| end_one_fault(facts));
         };
-        // This ends, because every episode has a `Set`, which is always possible.
+        // The loop ends, because every episode has a `Set`, which is always possible.
         loop {
             while let Some(step) = self.steps.split_off_first() {
                 if let Some(choice) = self.try_step(*step, facts, leader) {
                     return Some(choice);
                 }
             }
-            if let Some(choice) = recovery(facts) {
+            if let Some(choice) = end_one_fault(facts) {
                 return Some(choice);
             }
             let previous = self.episode;
@@ -173,7 +173,7 @@ impl Chaos {
         }
     }
 
-    /// Stands in for the election timers, if they are off.
+    /// Starts an election if the election timers are off, since no server would start one by itself.
     fn start_election(&mut self, facts: &Facts<'_>) -> Option<Choice> {
         if facts.view.setup().node.election_ticks.is_some() {
             return None;
@@ -191,8 +191,8 @@ impl Chaos {
             .map(|(key, _)| *key)
             .filter(|key| leader.store().get(key.as_bytes()).is_some());
         match step {
-            Step::Set => self.set_at(leader),
-            Step::SetAtCutOffLeader => self.set_at(
+            Step::Set => self.write_to(leader),
+            Step::SetAtCutOffLeader => self.write_to(
                 facts
                     .view
                     .nodes()
@@ -226,7 +226,7 @@ impl Chaos {
     }
 
     /// Writes a value that the server's store does not have yet.
-    fn set_at(&mut self, server: NodeView<'_>) -> Option<Choice> {
+    fn write_to(&mut self, server: NodeView<'_>) -> Option<Choice> {
         let (key, values) = self.pick(KEYS_AND_VALUES)?;
         let current = server.store().get(key.as_bytes()).map(|entry| &*entry.value);
         let value =
@@ -262,7 +262,7 @@ fn send(server: NodeId, request: Request, command: &str) -> Choice {
 }
 
 /// Ends one fault, if there is any: restarts a member, or else heals the network.
-fn recovery(facts: &Facts<'_>) -> Option<Choice> {
+fn end_one_fault(facts: &Facts<'_>) -> Option<Choice> {
     let can_restart = facts.servers_where(|node| !node.is_up() && node.damage().is_none());
     if let Some(id) = can_restart.intersection(facts.reach.members().all()).iter().next() {
         return Some((on_server(id, NodeAction::Restart), format!("restarted {id}")));
@@ -283,8 +283,8 @@ fn has_settled(facts: &Facts<'_>) -> bool {
     let reached = facts.reach.around(leader.id()).intersection(leader.members().all());
     reached.iter().filter_map(|id| facts.view.node(id)).all(|node| {
         // Under a load, the logs never stop growing.
-        let is_current =
+        let is_caught_up =
             facts.view.load().is_some() || node.commit_index() == leader.log().last_index();
-        is_current && node.leader() == Some(leader.id())
+        is_caught_up && node.leader() == Some(leader.id())
     })
 }

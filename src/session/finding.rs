@@ -39,7 +39,7 @@ pub struct PathSearch {
     bfs: BreadthFirstSearch<ConditionGoal>,
     budget: usize,
     /// The search checks a student's claim, so its path is not carried out.
-    is_claim: bool,
+    checks_claim: bool,
 }
 
 /// The result of a search.
@@ -60,28 +60,27 @@ pub struct SearchResult {
 
 impl PathSearch {
     fn new(condition: Condition, moves: Moves, simulation: &Simulation, budget: usize) -> Self {
-        let present = simulation.trial_copy();
+        let run = simulation.trial_copy();
         let goal = ConditionGoal::new(condition);
-        let symmetric_nodes = goal.alike(present.view().node_count() as u64);
-        let path_memory = goal.memory(present.observations(), present.checker());
+        let symmetric_nodes = goal.alike(run.view().node_count() as u64);
+        let path_memory = goal.memory(run.observations(), run.checker());
         // Half of the memory for states, half for copies of the cluster.
         let half_bytes = simulation.history.bytes_max() / 2;
-        let copy_bytes = present.view().own_bytes() + present.checker().own_bytes();
+        let copy_bytes = run.view().own_bytes() + run.checker().own_bytes();
         let copies_max = usize::try_from(half_bytes).unwrap_or(usize::MAX) / (2 * copy_bytes);
         let states_max = usize::try_from(half_bytes / STATE_BYTES).unwrap_or(usize::MAX);
         let budget = budget.min(states_max);
-        let start = present.cluster().clone().without_trace_hash();
+        let start = run.cluster().clone().without_trace_hash();
         let bfs = BreadthFirstSearch::new(goal, start, path_memory, moves, budget)
             .with_symmetric_nodes(symmetric_nodes)
             .keeping(copies_max.min(COPIES));
-        Self { bfs, budget, is_claim: false }
+        Self { bfs, budget, checks_claim: false }
     }
 
     pub fn condition(&self) -> String {
         condition_text(self.bfs.goal().condition())
     }
 
-    /// The result so far.
     pub(crate) fn result(&self) -> SearchResult {
         SearchResult {
             condition: self.condition(),
@@ -93,7 +92,7 @@ impl PathSearch {
         }
     }
 
-    /// The section of the paper that proves the condition impossible. Its proofs apply only with every rule on.
+    /// The section of the paper that proves the condition impossible. The paper's proofs apply only with every rule on.
     fn proof_section(&self) -> Option<&'static str> {
         if !self.bfs.start().view().rules().all_hold() {
             return None;
@@ -191,10 +190,9 @@ impl Simulation {
     /// Starts a search that checks a student's claim that these moves cannot reach a condition.
     pub(super) fn start_claim_search(&mut self, condition: Condition, moves: Moves) {
         let search = PathSearch::new(condition, moves, self, CLAIM_STATES);
-        self.player.search = Some(Box::new(PathSearch { is_claim: true, ..search }));
+        self.player.search = Some(Box::new(PathSearch { checks_claim: true, ..search }));
     }
 
-    /// The search in progress, if any.
     pub(crate) fn current_search(&self) -> Option<&PathSearch> {
         self.player.search.as_deref()
     }
@@ -229,17 +227,17 @@ impl Simulation {
             return None;
         }
         let result = search.result();
-        let is_claim = search.is_claim;
+        let checks_claim = search.checks_claim;
         self.player.search = None;
-        if is_claim {
+        if checks_claim {
             self.judge_claim(&result);
             return Some(StatementOutcome::Done);
         }
         if !result.way.is_empty() {
             let has_woken_servers = self.prepare_user_action();
             for (index, action) in result.way.iter().enumerate() {
-                let joined = has_woken_servers || index > 0;
-                self.player.queue_action(action.clone(), joined);
+                let undo_with_previous = has_woken_servers || index > 0;
+                self.player.queue_action(action.clone(), undo_with_previous);
             }
         }
         Some(StatementOutcome::SearchEnded(result))

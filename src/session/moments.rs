@@ -1,4 +1,4 @@
-//! Time travel: moves to any moment of the history, and keeps the feed and the position in the play in step.
+//! Time travel: moves to any moment of the history, and updates the feed and the play position to match.
 //!
 //! After going back, the steps already recorded ahead are the *known path*. Going forward replays them, and performs
 //! new actions only at their end.
@@ -18,7 +18,7 @@ use thiserror::Error;
 pub use crate::session::old_names::moments::*;
 
 /// How many upcoming actions [`Simulation::known_next_actions`] lists.
-const NAMED_MAX: usize = 4;
+const LISTED_ACTIONS_MAX: usize = 4;
 
 /// The run has reached its limit on memory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Error)]
@@ -61,7 +61,7 @@ impl Simulation {
         }
         let instructions = self.history.actions_ahead().filter_map(|record| record.what());
         let texts: Vec<_> = instructions
-            .take(NAMED_MAX)
+            .take(LISTED_ACTIONS_MAX)
             .map(|instruction| instruction_text(&instruction))
             .collect();
         if texts.is_empty() {
@@ -101,12 +101,12 @@ impl Simulation {
         let start = self.history.here();
         let end = self.history.end_of(start.branch);
         if end.steps - start.steps > STEPS_MAX {
-            return Err(NoMessage::NotRecorded(server));
+            return Err(NoMessage::NoneWithinLimit(server));
         }
         self.go_to(end)?;
         let result = self.queue_steps_to_next_message(server);
         if result.is_err() && start != end {
-            // The error describes the end of the path and may be false at `start`, so return a general one.
+            // The error describes the end of the path and may not apply at `start`, so return a less specific error.
             self.go_to(start)?;
             return Err(NoMessage::NoneLeft(server));
         }
@@ -119,9 +119,9 @@ impl Simulation {
             self.prepare_user_action();
         }
         let count = next_message::count_events(self.trial_copy(), server)?;
-        let joined = self.prepare_user_action();
+        let undo_with_previous = self.prepare_user_action();
         let steps = QueuedStatement::act(Action::Step(count));
-        self.player.queue(QueuedStatement { joined, suspends_chaos: true, ..steps });
+        self.player.queue(QueuedStatement { undo_with_previous, suspends_chaos: true, ..steps });
         Ok(())
     }
 
@@ -132,7 +132,7 @@ impl Simulation {
 
     fn go_forward(&mut self, stop: Stop, action: Action) -> Result<(), TravelError> {
         if self.replays_known_path() {
-            // If the path has no such stop, this goes to its end.
+            // Goes to the end of the path if `stop` does not occur on it.
             self.history.forward(stop)?;
             self.update_after_travel();
         } else {
@@ -236,7 +236,7 @@ impl Simulation {
         if self.attempt().is_none() {
             self.story.follow(&self.history);
         }
-        self.restore_departure();
+        self.recompute_story_exit();
         self.record_goal_if_reached();
     }
 }

@@ -11,7 +11,7 @@ use crate::sim::play::statement::Instruction;
 use thiserror::Error;
 
 /// The look-ahead ends after this many ticks, which is more than any election timeout of the paper.
-const TICKS_MAX: u64 = 500;
+const LOOK_AHEAD_TICKS_MAX: u64 = 500;
 /// The look-ahead also ends after this many steps, so that the key press stays responsive with a busy cluster.
 pub(super) const STEPS_MAX: u64 = 10_000;
 
@@ -25,7 +25,7 @@ pub(crate) enum NoMessage {
     #[error("{server} receives nothing in the next {ticks} ticks, because {}", .reason.clause(*.server))]
     Silence { server: NodeId, ticks: u64, reason: SilenceReason },
     #[error("{0} receives nothing in the next {STEPS_MAX} steps of the recorded run")]
-    NotRecorded(NodeId),
+    NoneWithinLimit(NodeId),
     #[error("{0} receives nothing in the rest of the recorded run")]
     NoneLeft(NodeId),
     #[error(transparent)]
@@ -85,7 +85,7 @@ pub(super) fn count_events(mut run: Run, server: NodeId) -> Result<u64, NoMessag
         if is_delivered || run.checker().violations().len() > violation_count {
             return Ok(event_count);
         }
-        if run.view().now() > start.plus(TICKS_MAX) {
+        if run.view().now() > start.plus(LOOK_AHEAD_TICKS_MAX) {
             break;
         }
         losses.observe(server, &buffer.events);

@@ -1,7 +1,7 @@
 //! Keeps the old names of the session's public items, for compatibility.
 //!
-//! Each module below is re-exported, hidden, by the module that it is named after. The library must not use these
-//! names. The binary is a separate crate, so it may use one whose replacement is private to the library.
+//! Each submodule holds the old names of one module, which re-exports them: `feed_timeline` is for `feed::timeline`.
+//! The library must not use old names. The binary, a separate crate, may do so where the new name is crate-private.
 
 use crate::raft::ids::{Index, NodeId, Term, Tick};
 use crate::raft::log::LogPosition;

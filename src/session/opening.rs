@@ -35,7 +35,7 @@ pub(super) enum Opening {
     Reload(Reopening),
     /// A saved session that is being replayed.
     Session(SessionReplay),
-    /// The same, for a session in the old file format.
+    /// A session in the old file format that is being replayed.
     Old(OldSession),
 }
 
@@ -180,7 +180,7 @@ impl Simulation {
         Ok(())
     }
 
-    /// Continues the current statement by at most `steps_max` steps, and takes them from the budget.
+    /// Continues the current statement by at most `steps_max` steps, and subtracts them from the budget.
     pub(super) fn work_within_budget(
         &mut self,
         steps_max: usize,
@@ -197,8 +197,8 @@ impl Simulation {
         }
     }
 
-    /// Runs the open play towards a moment, and returns whether it is there. A tick after the play's end is reached by
-    /// passing time.
+    /// Runs the open play towards a moment, and returns whether that moment has been reached. A tick after the play's
+    /// end is reached by passing time.
     fn go_towards(&mut self, at: &At, steps: usize) -> Result<bool, OpenError> {
         let mut budget = steps;
         while budget > 0 {
@@ -218,8 +218,8 @@ impl Simulation {
             let now = self.view().now();
             match now.cmp(&tick) {
                 Ordering::Less => {
-                    let joined = false;
-                    self.player.queue_action(Action::Tick(tick.0 - now.0), joined);
+                    let undo_with_previous = false;
+                    self.player.queue_action(Action::Tick(tick.0 - now.0), undo_with_previous);
                 }
                 Ordering::Equal => return Ok(true),
                 Ordering::Greater => {

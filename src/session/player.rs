@@ -47,8 +47,7 @@ pub(super) enum PlaybackLimit {
 #[expect(clippy::struct_excessive_bools, reason = "the flags are set independently")]
 pub(super) struct QueuedStatement {
     pub(super) statement: Statement,
-    /// Whether undo treats this statement and the previous one as a unit.
-    pub(super) joined: bool,
+    pub(super) undo_with_previous: bool,
     pub(super) is_auto_tick: bool,
     /// Whether the user typed the statement at the prompt.
     pub(super) is_typed: bool,
@@ -56,7 +55,7 @@ pub(super) struct QueuedStatement {
     pub(super) suspends_chaos: bool,
     /// Whether Granary inserted the statement to make the servers run on their own (for example by enabling election
     /// timers) when the user leaves a play or a replay. Its events are hidden from the feed.
-    pub(super) takes_over: bool,
+    pub(super) is_hidden_setup: bool,
     /// For a statement of the open play: how many of the play's statements are done once it ends.
     pub(super) play_position: Option<usize>,
 }
@@ -65,11 +64,11 @@ impl QueuedStatement {
     pub(super) fn new(statement: Statement) -> Self {
         Self {
             statement,
-            joined: false,
+            undo_with_previous: false,
             is_auto_tick: false,
             is_typed: false,
             suspends_chaos: false,
-            takes_over: false,
+            is_hidden_setup: false,
             play_position: None,
         }
     }
@@ -86,16 +85,15 @@ impl Player {
         self.queue.push_back(queued);
     }
 
-    /// Queues an action; with `joined`, it is undone together with the one before.
-    pub(super) fn queue_action(&mut self, action: Action, joined: bool) {
-        self.queue(QueuedStatement { joined, ..QueuedStatement::act(action) });
+    pub(super) fn queue_action(&mut self, action: Action, undo_with_previous: bool) {
+        self.queue(QueuedStatement { undo_with_previous, ..QueuedStatement::act(action) });
     }
 
     /// Queues automatic ticks. Consecutive ones are undone together.
-    pub(super) fn queue_auto_ticks(&mut self, count: u64, joined: bool) {
-        let joined = joined || self.was_auto_tick;
+    pub(super) fn queue_auto_ticks(&mut self, count: u64, undo_with_previous: bool) {
+        let undo_with_previous = undo_with_previous || self.was_auto_tick;
         let ticks = QueuedStatement::act(Action::Tick(count));
-        self.queue(QueuedStatement { joined, is_auto_tick: true, ..ticks });
+        self.queue(QueuedStatement { undo_with_previous, is_auto_tick: true, ..ticks });
     }
 
     /// Ends the current series of automatic ticks, so that later ones are undone separately.

@@ -92,18 +92,18 @@ pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
     let bookmark = Bookmark::of(old, unit);
     let is_saved_run = unit == Unit::Text
         && matches!(new.player.opening.as_deref(), Some(Opening::At(At::StartWithStory)));
-    let (indexes, names) = stops(new, unit);
+    let (indexes, new_stops) = stops(new, unit);
     let position =
         if is_saved_run || (is_between_texts && old.narrator().next_statement().is_none()) {
             new.story.statements().len()
         } else {
-            indexes[..bookmark.find_in(&names)].last().map_or(0, |index| index + 1)
+            indexes[..bookmark.find_in(&new_stops)].last().map_or(0, |index| index + 1)
         };
     copy_guesses(new, old);
     let is_shorter = if is_saved_run {
         new.story.statements().len() < old.story.statements().len()
     } else {
-        names.len() < bookmark.stops.len()
+        new_stops.len() < bookmark.stops.len()
     };
     let longer_version = is_shorter.then(|| {
         let mut version = Box::new(old.clone());
@@ -111,8 +111,8 @@ pub(crate) fn open_at_same_place(new: &mut Simulation, old: &Simulation) {
         version.story.file = None;
         version
     });
-    let page = is_saved_run.then_some(bookmark);
-    let reopening = Reopening { position, page, longer_version, failure: None };
+    let page_bookmark = is_saved_run.then_some(bookmark);
+    let reopening = Reopening { position, page_bookmark, longer_version, failure: None };
     new.player.opening = Some(Box::new(Opening::Reload(reopening)));
 }
 
@@ -124,7 +124,7 @@ fn copy_guesses(new: &mut Simulation, old: &Simulation) {
         let question = old.quiz().question(index);
         if let Some(choice) = old.quiz().guess_at(index)
             && let Some(found) =
-                candidates.iter().position(|it| new.quiz().question(*it) == question)
+                candidates.iter().position(|new_index| new.quiz().question(*new_index) == question)
         {
             new.guess(candidates[found], choice);
             if old.page().is_some_and(|page| is_answer_to(old, page, index)) {
@@ -145,14 +145,14 @@ pub(super) struct Reopening {
     /// How many statements to run.
     position: usize,
     /// For a saved run: the page to return to once all statements have run.
-    page: Option<Bookmark>,
+    page_bookmark: Option<Bookmark>,
     longer_version: Option<Box<Simulation>>,
     /// The first statement that failed. The play goes on, so that its author does not lose their place.
     failure: Option<OpenError>,
 }
 
 impl Reopening {
-    /// Takes about this many steps. Returns whether the place is reached.
+    /// Runs about `steps` steps. Returns whether the user's place has been reached.
     pub(super) fn advance(
         &mut self,
         simulation: &mut Simulation,
@@ -168,7 +168,7 @@ impl Reopening {
             } else if next.is_some_and(|(index, _)| index < self.position) {
                 simulation.queue_next_statement();
             } else {
-                if let Some(bookmark) = &self.page {
+                if let Some(bookmark) = &self.page_bookmark {
                     simulation.narrate_from_start().map_err(OpenError::Lost)?;
                     let keys = simulation.saved_run().map(|run| run.page_keys(simulation.feed()));
                     let page = bookmark.find_in(&keys.unwrap_or_default());
@@ -241,28 +241,28 @@ impl Bookmark {
         let (old, new, reached) = (&old[head..], &new[head..], self.reached - head);
         let tail =
             old.iter().rev().zip(new.iter().rev()).take_while(|(old, new)| old == new).count();
-        let ahead = old.len() - reached;
-        if ahead < tail {
-            return head + new.len() - ahead;
+        let unreached_count = old.len() - reached;
+        if unreached_count < tail {
+            return head + new.len() - unreached_count;
         }
         head + find_among_edits(&old[..old.len() - tail], &new[..new.len() - tail], reached)
     }
 }
 
-/// Maps stop number `reached` of `old` to `new`. Anchors on the last reached stop that is also in `new`. If reached
-/// stops after the anchor are missing, unknown stops after the anchor in `new` are taken as their rewordings.
+/// Maps stop number `reached` of `old` to a stop number of `new`. Starts from the *anchor*: the last reached stop that
+/// survived the edit. Then skips one unfamiliar stop for each later stop that was reached, taking it for a rewording.
 fn find_among_edits(old: &[String], new: &[String], reached: usize) -> usize {
     let mut new_numbers: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for (stop, number) in new.iter().zip(1..) {
         new_numbers.entry(stop).or_default().push(number);
     }
-    let lost =
+    let missing =
         old[..reached].iter().rev().take_while(|stop| !new_numbers.contains_key(stop)).count();
-    let anchor = old[..reached - lost].split_last().map_or(0, |(stop, earlier)| {
+    let anchor = old[..reached - missing].split_last().map_or(0, |(stop, earlier)| {
         let repetitions = earlier.iter().filter(|earlier| *earlier == stop).count();
         let numbers = &new_numbers[stop];
         numbers[repetitions.min(numbers.len() - 1)]
     });
     let known: BTreeSet<_> = old.iter().collect();
-    anchor + new[anchor..].iter().take(lost).take_while(|stop| !known.contains(stop)).count()
+    anchor + new[anchor..].iter().take(missing).take_while(|stop| !known.contains(stop)).count()
 }

@@ -13,7 +13,7 @@ use super::following::Following;
 use super::player::{PlaybackLimit, Player, QueuedStatement};
 use super::saved::journal::Journal;
 use super::story::Story;
-use super::story::chance::Chance;
+use super::story::chance::ElectionAnalysis;
 use super::story::narrator::Narrator;
 use crate::raft::ids::NodeId;
 use crate::sim::check::Violation;
@@ -184,7 +184,7 @@ impl Simulation {
             && self.history.current_run().rest_from_next_tick().is_some()
     }
 
-    /// Gives chaos its turn before a tick. Its action interrupts the current statement, and is undone together with it.
+    /// Gives chaos its turn before a tick. Its action interrupts the current statement; undo treats the two as one.
     pub(crate) fn let_chaos_act(&mut self) {
         let Some(mut chaos) = self.chaos.take() else { return };
         let choice = chaos.next_action(&self.facts());
@@ -192,7 +192,7 @@ impl Simulation {
         let Some((action, report)) = choice else { return };
         let Some(current) = self.player.statements().next() else { return };
         let has_begun = self.history.here().steps > self.player.statement_start;
-        let joined = !current.is_auto_tick && (current.joined || has_begun);
+        let undo_with_previous = !current.is_auto_tick && (current.undo_with_previous || has_begun);
         let rest = match self.history.current_run().rest_from_next_tick() {
             // Automatic ticks end here, so that the action gets a frame of its own.
             _ if current.is_auto_tick => None,
@@ -204,7 +204,7 @@ impl Simulation {
         self.history.stop();
         self.player.end_auto_ticks();
         self.reports.feed.begin_action();
-        self.begin_instruction(Instruction::act(action), joined)
+        self.begin_instruction(Instruction::act(action), undo_with_previous)
             .expect("chaos names only servers that exist");
         self.player.interruption = Some(Interruption { report, previous_event, rest });
     }
@@ -266,9 +266,9 @@ impl Simulation {
         let has_woken_servers =
             if first_action.is_some() { self.prepare_user_action() } else { false };
         for (index, statement) in statements.into_iter().enumerate() {
-            let joined = has_woken_servers && first_action == Some(index);
+            let undo_with_previous = has_woken_servers && first_action == Some(index);
             self.player.queue(QueuedStatement {
-                joined,
+                undo_with_previous,
                 is_typed,
                 ..QueuedStatement::new(statement)
             });
@@ -307,14 +307,14 @@ impl Simulation {
     /// Finishes the current tick, because a saved `tick` statement could not reproduce a stop in the middle of one.
     fn finish_tick(&mut self) {
         while self.history.is_passing_time() && self.view().is_mid_tick() {
-            let takes_over = false;
+            let is_hidden_setup = false;
             // A failure has already ended the instruction.
-            let _ = self.step(takes_over);
+            let _ = self.step(is_hidden_setup);
         }
     }
 
     /// Runs at most `steps` steps of the pending work, and returns at the first outcome: a statement has ended, an
-    /// invariant is violated, a goal is reached. `None`: there is more to do, or nothing at all.
+    /// invariant is violated, a goal is reached. Returns `None` if the steps run out or no work is pending.
     pub fn work(&mut self, steps: usize) -> Option<StatementOutcome> {
         if self.player.search.is_some() && !self.player.is_running() {
             return self.continue_search(steps);
@@ -391,7 +391,7 @@ impl Simulation {
     fn advance_statement(&mut self, queued: QueuedStatement) -> Option<StatementOutcome> {
         let violations_before = self.violations().len();
         let status = if self.history.is_busy() {
-            self.step(queued.takes_over)
+            self.step(queued.is_hidden_setup)
         } else {
             self.begin_next_instruction(&queued)
         };
@@ -423,7 +423,7 @@ impl Simulation {
         if self.violations().len() > violations_before {
             alarm = self.take_new_violations();
         }
-        // Checked even after an alarm, since this records the moment of the goal.
+        // Checked even after an alarm, since this call records when the goal was reached.
         let has_reached_goal = self.record_goal_if_reached();
         if alarm.is_none() && has_reached_goal {
             return Some(StatementOutcome::Reached);
@@ -431,19 +431,18 @@ impl Simulation {
         alarm
     }
 
-    /// Begins the statement's next instruction.
     fn begin_next_instruction(&mut self, queued: &QueuedStatement) -> Result<PlanStatus, Failure> {
         if let Some(Interruption { rest: Some(rest), .. }) = self.player.interruption.take() {
             self.reports.feed.begin_action();
-            let joined = true;
+            let undo_with_previous = true;
             return self
-                .begin_instruction(Instruction::act(rest), joined)
+                .begin_instruction(Instruction::act(rest), undo_with_previous)
                 .map(|()| PlanStatus::More);
         }
         match self.player.script.next(self.history.current_run())? {
             ScriptStep::Do { instruction, joined } => {
-                self.begin_instruction(instruction, joined || queued.joined)?;
-                if queued.takes_over {
+                self.begin_instruction(instruction, joined || queued.undo_with_previous)?;
+                if queued.is_hidden_setup {
                     self.history.take_over();
                 }
             }
@@ -456,22 +455,26 @@ impl Simulation {
         Ok(PlanStatus::More)
     }
 
-    fn record_note(&mut self, text: Arc<str>, is_of_play: bool) {
+    fn record_note(&mut self, text: Arc<str>, is_from_play: bool) {
         // Kept in the history, so that it is shown again after going back.
         self.history.remark(Remark::Note(Arc::clone(&text)));
-        if !is_of_play {
+        if !is_from_play {
             self.reports.set_note(text, &self.history);
         }
     }
 
-    fn begin_instruction(&mut self, instruction: Instruction, joined: bool) -> Result<(), Failure> {
+    fn begin_instruction(
+        &mut self,
+        instruction: Instruction,
+        undo_with_previous: bool,
+    ) -> Result<(), Failure> {
         let branch_count_before = self.history.tree().branch_count();
         let branch_before = self.history.here().branch;
         let last_event = self.view().last_event();
         if self.player.is_replaying && self.history.has_future() {
             self.history.fork();
         }
-        self.history.begin(instruction, joined)?;
+        self.history.begin(instruction, undo_with_previous)?;
         let branch = self.history.here().branch;
         if self.history.tree().branch_count() > branch_count_before {
             self.reports.feed.begin_branch(branch, last_event);
@@ -482,8 +485,8 @@ impl Simulation {
         Ok(())
     }
 
-    /// Runs one step of the current instruction. With [`QueuedStatement::takes_over`], its events stay out of the feed.
-    fn step(&mut self, takes_over: bool) -> Result<PlanStatus, Failure> {
+    /// Runs one step of the current instruction. With `is_hidden_setup`, its events stay out of the feed.
+    fn step(&mut self, is_hidden_setup: bool) -> Result<PlanStatus, Failure> {
         let branch = self.history.here().branch;
         let is_on_known_path = self.history.has_future();
         let violations_before = self.violations().len();
@@ -495,15 +498,15 @@ impl Simulation {
             if !events.is_empty() {
                 self.reports.follow(&self.history);
             }
-        } else if takes_over {
+        } else if is_hidden_setup {
             self.reports.feed.observe_unlisted(branch, events);
         } else {
             let violations =
                 &self.history.current_run().checker().violations()[violations_before..];
             let traffic = Traffic::of(self.history.view());
             self.reports.feed.observe_traffic(traffic, branch, events, violations);
-            if let Some(chance) = Chance::of(events, self.narrator(), self.feed()) {
-                self.story.set_chance(chance);
+            if let Some(analysis) = ElectionAnalysis::of(events, self.narrator(), self.feed()) {
+                self.story.set_election_analysis(analysis);
             }
         }
         self.player.buffer.clear();

@@ -13,7 +13,7 @@ pub trait Dated {
 const AFTER_ALL_EVENTS: EventId = EventId(u64::MAX);
 
 /// The limit on the items of all branches together, as a multiple of the limit for one branch.
-const TOTAL_FACTOR: usize = 5;
+const TOTAL_LIMIT_FACTOR: usize = 5;
 
 /// One list for each branch, of which the newest `items_max` items are kept.
 #[derive(Clone, Debug)]
@@ -66,7 +66,7 @@ impl<T: Dated> Branches<T> {
     /// Starts the list of a branch that forks after `fork_event`. If the total number of items is over the limit, first
     /// drops the older half of the longest list, as often as needed.
     pub fn begin(&mut self, branch: BranchId, fork_event: EventId) {
-        while self.total_items() > self.items_max * TOTAL_FACTOR {
+        while self.total_items() > self.items_max * TOTAL_LIMIT_FACTOR {
             let longest = self.segments.values_mut().max_by_key(|segment| segment.items.len());
             let Some(longest) = longest else { break };
             let half = longest.items.len() / 2;

@@ -30,7 +30,7 @@ pub const LOST_MAX: usize = 200;
 pub const SENT_MAX: usize = 512;
 
 /// The most events that are searched for a duplicate.
-const SEARCHED_MAX: usize = 64;
+const LOOK_BACK_MAX: usize = 64;
 
 /// A message that never arrived, and why.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -65,9 +65,10 @@ struct SentMessage {
 #[derive(Clone, Copy)]
 pub(super) enum Traffic {
     Pipelined,
-    /// Without pipelining, unanswered requests are retried.
-    Retried,
-    /// A replay of real servers. It drops every undelivered message explicitly, so even dropped heartbeats are routine.
+    /// Unanswered requests are retried at every heartbeat.
+    Unpipelined,
+    /// A replay of real servers. Every undelivered message is replayed as a `drop`, so dropped heartbeats are routine
+    /// too.
     Replayed,
 }
 
@@ -78,7 +79,7 @@ impl Traffic {
         } else if view.rules().is_pipelining() {
             Self::Pipelined
         } else {
-            Self::Retried
+            Self::Unpipelined
         }
     }
 }
@@ -122,7 +123,7 @@ impl Feed {
     fn is_worth_listing(&self, event: &ClusterEvent, traffic: Traffic) -> bool {
         let is_routine = match traffic {
             Traffic::Pipelined => false,
-            Traffic::Retried => {
+            Traffic::Unpipelined => {
                 retries::is_futile(event, self.events.newest_first())
                     || retries::is_repetitive(event, self.events.newest_first())
             }
@@ -193,7 +194,7 @@ impl Feed {
         }
     }
 
-    /// Forgets the messages that the previous action lost.
+    /// Forgets the messages that were lost during the previous action.
     pub fn begin_action(&mut self) {
         self.lost.clear();
     }
@@ -233,7 +234,7 @@ impl Feed {
     }
 
     /// The events before this one, newest first, back to the first gap.
-    pub(crate) fn unbroken_before(&self, id: EventId) -> impl Iterator<Item = &ClusterEvent> {
+    pub(crate) fn contiguous_before(&self, id: EventId) -> impl Iterator<Item = &ClusterEvent> {
         // Use a binary search, because filtering the feed calls this method for every event.
         let mut undecided = 0..self.len();
         while !undecided.is_empty() {
@@ -265,7 +266,7 @@ fn repeats_held_commit<'a>(
     let Fact::Node(Event::CommitHeld { index, holders, why, .. }) = &event.fact else {
         return false;
     };
-    for earlier in newest_first.take(SEARCHED_MAX) {
+    for earlier in newest_first.take(LOOK_BACK_MAX) {
         if let Fact::Node(Event::CommitHeld {
             index: old_index,
             holders: old_holders,
@@ -280,7 +281,7 @@ fn repeats_held_commit<'a>(
     false
 }
 
-/// Whether both events are of the same server, with no restart between them.
+/// Whether both events come from the same server, with no restart between them.
 fn is_same_incarnation(a: &ClusterEvent, b: &ClusterEvent) -> bool {
     a.node == b.node && a.life == b.life
 }

@@ -7,7 +7,6 @@ use crate::sim::check::Violation;
 use crate::sim::history::{History, Moment};
 use std::sync::Arc;
 
-/// The most violations that are remembered as reported.
 const REPORTED_MAX: usize = 1000;
 
 #[derive(Clone, Debug, Default)]

@@ -9,7 +9,7 @@ use crate::raft::transport::MessageKind;
 use crate::sim::cluster::event::{ClusterEvent, Fact, Loss};
 
 /// The most events that are searched for the first loss. If it is further back, the feed reports the fault again.
-const SEARCHED_MAX: usize = 512;
+const LOOK_BACK_MAX: usize = 512;
 /// How many identical, ineffective retries in a row the feed lists.
 const REPEATS_LISTED: usize = 3;
 
@@ -51,9 +51,9 @@ impl Channel {
         }
     }
 
-    /// Whether `event` makes this channel's next message worth listing: it may end the fault, or it starts a new
-    /// request.
-    fn is_renewed_by(self, event: &ClusterEvent) -> bool {
+    /// Whether `event` makes this channel's next message worth listing again, by possibly ending the fault or by
+    /// starting a new request.
+    fn is_reset_by(self, event: &ClusterEvent) -> bool {
         let is_reply = matches!(self.kind, MessageKind::VoteReply | MessageKind::SnapshotReply);
         let requester = if is_reply { self.to } else { self.from };
         match event.fact {
@@ -75,8 +75,8 @@ pub(super) fn is_futile<'a>(
 ) -> bool {
     let Some(channel) = Channel::of(event) else { return false };
     newest_first
-        .take(SEARCHED_MAX)
-        .take_while(|earlier| !channel.is_renewed_by(earlier))
+        .take(LOOK_BACK_MAX)
+        .take_while(|earlier| !channel.is_reset_by(earlier))
         .any(|earlier| is_lasting_loss(earlier) && Channel::of(earlier) == Some(channel))
 }
 
@@ -86,7 +86,7 @@ pub(super) fn is_repetitive<'a>(
     event: &ClusterEvent,
     newest_first: impl Iterator<Item = &'a ClusterEvent>,
 ) -> bool {
-    let series = newest_first.take(SEARCHED_MAX).take_while(|earlier| changes_nothing(earlier));
+    let series = newest_first.take(LOOK_BACK_MAX).take_while(|earlier| changes_nothing(earlier));
     let repeats = series.filter(|earlier| earlier.node == event.node && earlier.fact == event.fact);
     changes_nothing(event) && repeats.count() >= REPEATS_LISTED
 }

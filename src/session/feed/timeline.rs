@@ -14,7 +14,7 @@ pub use crate::session::old_names::feed_timeline::*;
 
 /// The most changes of role that are kept for a branch.
 const ROLE_CHANGES_MAX: usize = 4_096;
-/// The most other marks that are kept for a branch.
+/// The most marks that are kept for a branch.
 const MARKS_MAX: usize = 8_192;
 
 /// A server's state over a stretch of time.
@@ -90,12 +90,12 @@ pub enum Intervention {
 }
 
 impl RoleChange {
-    /// Whether it happened after an event.
+    /// Whether the change happened after an event.
     pub fn is_after(&self, event: EventId) -> bool {
         self.event > event
     }
 
-    /// Whether it happened before a mark.
+    /// Whether the change happened before a mark.
     pub fn is_before(&self, mark: &Mark) -> bool {
         self.event < mark.event
     }
@@ -199,7 +199,7 @@ fn role_change(event: &ClusterEvent) -> Option<RoleChange> {
 }
 
 fn mark_kind(event: &ClusterEvent) -> Option<MarkKind> {
-    let is_by_hand = event.cause == Cause::Hand;
+    let is_intervention = event.cause == Cause::Hand;
     Some(match &event.fact {
         Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }) => {
             MarkKind::Commit(event.node?)
@@ -210,7 +210,7 @@ fn mark_kind(event: &ClusterEvent) -> Option<MarkKind> {
         }
         Fact::Delivered { number, kind, .. } if !kind.is_routine() => MarkKind::Arrived(*number),
         Fact::Lost { number, kind, .. } if !kind.is_routine() => MarkKind::Lost(*number),
-        Fact::Crashed { .. } | Fact::Torn { .. } if is_by_hand => {
+        Fact::Crashed { .. } | Fact::Torn { .. } if is_intervention => {
             MarkKind::Done(Intervention::Crash(event.node?))
         }
         Fact::Partitioned { .. } => MarkKind::Done(Intervention::Partition),

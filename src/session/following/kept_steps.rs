@@ -14,8 +14,8 @@ const ACTION_BYTES: u64 = 700;
 const REQUEST_BYTES: u64 = 300;
 /// Estimated copies of each written key and value: in the action, in the logs, and in the keyframes' stores.
 const VALUE_COPIES: u64 = 4;
-/// Enough for about an hour of an idle cluster. With more, dropping the older half would freeze the window for too
-/// long.
+/// Enough for about an hour of an idle cluster. With a higher limit, discarding the older half of the steps would
+/// freeze the window for too long.
 const KEPT_BYTES_MAX: u64 = 200_000 * ACTION_BYTES;
 /// While a run is opened, its steps are kept in this many batches, and the oldest batch is dropped as a whole.
 const BATCHES: usize = 4;
@@ -52,15 +52,15 @@ pub(crate) struct KeptSteps {
 
 struct StepBatch {
     /// The run before these actions.
-    before: Run,
+    start: Run,
     actions: Vec<Action>,
     bytes: u64,
 }
 
 impl KeptSteps {
-    pub(crate) fn new(before: Run, has_start: bool, memory_bytes: u64) -> Self {
+    pub(crate) fn new(start: Run, has_start: bool, memory_bytes: u64) -> Self {
         Self {
-            batches: [StepBatch { before, actions: Vec::new(), bytes: 0 }].into(),
+            batches: [StepBatch { start, actions: Vec::new(), bytes: 0 }].into(),
             has_start,
             memory_bytes,
         }
@@ -82,31 +82,31 @@ impl KeptSteps {
             return true;
         }
         if self.batches.len() == BATCHES {
-            let oldest_batch_end = self.batches[1].before.view().now();
+            let oldest_batch_end = self.batches[1].start.view().now();
             if wanted_tick.is_some_and(|tick| tick <= oldest_batch_end) {
                 return false;
             }
             self.batches.pop_front();
             self.has_start = false;
         }
-        self.batches.push_back(StepBatch { before: after.clone(), actions: Vec::new(), bytes: 0 });
+        self.batches.push_back(StepBatch { start: after.clone(), actions: Vec::new(), bytes: 0 });
         true
     }
 
     /// Builds a simulation that starts before the oldest kept step, and has the kept steps as its open play.
     pub(crate) fn into_simulation(self, name: &str) -> Simulation {
-        let before = self.batches[0].before.clone();
+        let start = self.batches[0].start.clone();
         let actions = self.batches.into_iter().flat_map(|batch| batch.actions);
         let statements = (1..).zip(actions).map(|(line, action)| Statement {
             place: SourcePosition { line, column: 1 },
             what: Instruction::act(action),
         });
         let title = Some(name.to_owned());
-        let setup = before.view().setup().clone();
+        let setup = start.view().setup().clone();
         let play = Play { title, about: None, setup, statements: statements.collect() };
         let mut simulation = Simulation::open(OpenPlay::named(name, play));
         let begins_late = !self.has_start;
-        simulation.history = History::starting_from(before, begins_late);
+        simulation.history = History::starting_from(start, begins_late);
         simulation.set_bytes_max(self.memory_bytes);
         simulation
     }

@@ -33,9 +33,9 @@ pub(super) struct Following {
     /// Whether the user has stopped following the servers.
     is_stopped: bool,
     /// The recorded actions that have not been replayed yet.
-    waiting: VecDeque<Action>,
-    /// Estimated memory of the waiting actions, and of the steps kept for going back.
-    waiting_bytes: u64,
+    backlog: VecDeque<Action>,
+    /// Estimated memory of the backlog, and of the steps kept for going back.
+    backlog_bytes: u64,
     kept_bytes: u64,
     /// The moment after the last replayed action; `None` until the open play has ended.
     end: Option<Moment>,
@@ -92,8 +92,8 @@ impl Simulation {
     pub(crate) fn receive_server_news(&mut self, mut news: News) -> bool {
         let Some(following) = &mut self.following else { return false };
         let has_actions = !news.actions.is_empty();
-        following.waiting_bytes += news.actions.iter().map(action_bytes).sum::<u64>();
-        following.waiting.extend(std::mem::take(&mut news.actions));
+        following.backlog_bytes += news.actions.iter().map(action_bytes).sum::<u64>();
+        following.backlog.extend(std::mem::take(&mut news.actions));
         following.stalls.append(&mut news.silences);
         let has_changed = following.latest_news != news;
         following.latest_news = news;
@@ -103,7 +103,7 @@ impl Simulation {
     /// Whether so many actions are waiting that no more should be read from the records.
     pub(crate) fn is_backlog_full(&self) -> bool {
         let bytes_max = step_bytes_max(self.history.bytes_max()) / 2;
-        self.following.as_ref().is_some_and(|following| following.waiting_bytes > bytes_max)
+        self.following.as_ref().is_some_and(|following| following.backlog_bytes > bytes_max)
     }
 
     /// A message that names the first tick still kept, if older steps were dropped.
@@ -128,7 +128,7 @@ impl Simulation {
 
     /// How many of the processes' actions have not been replayed; `None` if none are followed.
     pub(crate) fn server_backlog(&self) -> Option<usize> {
-        self.active_following().map(|following| following.waiting.len())
+        self.active_following().map(|following| following.backlog.len())
     }
 
     /// The latest update from the servers' records; `None` if no servers are followed.
@@ -194,11 +194,11 @@ impl Simulation {
             following.takeovers.push(takeover);
         }
         for (index, action) in actions.into_iter().enumerate() {
-            // `takes_over` hides an action's events from the feed, but those of a completed sync should be shown.
-            let takes_over = !matches!(action, Action::Node(_, NodeAction::SyncNow));
+            // The feed should still show the events of a completed sync.
+            let is_hidden_setup = !matches!(action, Action::Node(_, NodeAction::SyncNow));
             self.player.queue(QueuedStatement {
-                joined: index > 0,
-                takes_over,
+                undo_with_previous: index > 0,
+                is_hidden_setup,
                 ..QueuedStatement::act(action)
             });
         }
@@ -210,7 +210,7 @@ impl Simulation {
         follow::detach(self.view(), stalls)
     }
 
-    /// Who caused an event. In a replay of processes or of a saved run, it was not the user who is watching.
+    /// Who caused an event. In a replay of processes or of a saved run, this is never the current user.
     pub(crate) fn actor(&self, event: &ClusterEvent) -> Actor {
         if self.following.is_some()
             && self.takeover().is_none_or(|takeover| event.id <= takeover.last_event)
@@ -234,7 +234,7 @@ impl Simulation {
         event: &ClusterEvent,
         reason: impl FnOnce(Actor) -> String,
     ) -> String {
-        if self.chaos_actions.is_reason(&self.history, event) {
+        if self.chaos_actions.is_explained_by_chaos(&self.history, event) {
             return BY_CHAOS.to_owned();
         }
         let actor = self.actor(event);
@@ -265,7 +265,7 @@ impl Simulation {
     pub fn explain_as(&self, event: &ClusterEvent, wording: Wording) -> Explanation {
         let actor = self.actor(event);
         let mut explanation = explain_as(event, wording.by(actor));
-        circumstances::adapt(&mut explanation, event, wording, self.feed(), self.view());
+        circumstances::add_context(&mut explanation, event, wording, self.feed(), self.view());
         if actor == Actor::RealServers
             && let Some(text) = follow::news::describe_event(event)
         {
@@ -293,14 +293,14 @@ impl Simulation {
         if following.end != Some(here) {
             return alarms;
         }
-        let count = actions_max.min(following.waiting.len());
-        let actions: Vec<_> = following.waiting.drain(..count).collect();
+        let count = actions_max.min(following.backlog.len());
+        let actions: Vec<_> = following.backlog.drain(..count).collect();
         let bytes = actions.iter().map(action_bytes).sum::<u64>();
-        following.waiting_bytes -= bytes;
+        following.backlog_bytes -= bytes;
         following.kept_bytes += bytes;
         let keeps_too_much = following.kept_bytes > step_bytes_max(self.history.bytes_max());
         for action in actions {
-            alarms.extend(self.run_at_once(QueuedStatement::act(action)));
+            alarms.extend(self.run_to_completion(QueuedStatement::act(action)));
         }
         if keeps_too_much || self.history.is_full() {
             self.drop_older_half();
@@ -313,7 +313,7 @@ impl Simulation {
     }
 
     /// Runs a statement to its end, and returns its alarms.
-    fn run_at_once(&mut self, queued: QueuedStatement) -> Vec<StatementOutcome> {
+    fn run_to_completion(&mut self, queued: QueuedStatement) -> Vec<StatementOutcome> {
         let mut alarms = Vec::new();
         self.player.queue(queued);
         while self.player.is_running() {
@@ -338,7 +338,7 @@ impl Simulation {
         }
         for instruction in second_half {
             // These alarms have been reported already.
-            drop(self.run_at_once(QueuedStatement::new(instruction.into())));
+            drop(self.run_to_completion(QueuedStatement::new(instruction.into())));
         }
     }
 }

@@ -24,8 +24,8 @@ struct TimedInstruction {
     instruction: Instruction,
     from: Tick,
     to: Tick,
-    /// Whether a `step` may have timed out waiting for an event. If so, later steps cannot be merged into it.
-    gave_up: bool,
+    /// Later steps cannot be merged into a `step` that may have timed out waiting for an event.
+    may_have_timed_out: bool,
 }
 
 /// Merges a path that begins at tick `from` into the fewest instructions that a play can express. With `keep_last`, the
@@ -36,7 +36,7 @@ pub fn folded(mut from: Tick, path: Vec<PathInstruction>, keep_last: bool) -> Ve
     let mut names = NamesInUse::default();
     for (index, PathInstruction { instruction, tick }) in path.into_iter().enumerate() {
         let timed = TimedInstruction {
-            gave_up: tick.0 - from.0 >= QUIET_TICKS_MAX,
+            may_have_timed_out: tick.0 - from.0 >= QUIET_TICKS_MAX,
             instruction: without_duplicate_name(instruction, &mut names),
             from,
             to: tick,
@@ -79,7 +79,7 @@ fn push_folded(merged: &mut Vec<TimedInstruction>, mut timed: TimedInstruction) 
                 return;
             }
         }
-        (act!(Action::Step(more)), Some(last)) if !last.gave_up => {
+        (act!(Action::Step(more)), Some(last)) if !last.may_have_timed_out => {
             if let act!(Action::Step(steps)) = last.instruction {
                 timed.instruction = Instruction::act(Action::Step(steps + more));
                 timed.from = last.from;

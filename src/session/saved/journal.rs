@@ -70,11 +70,10 @@ pub struct Journal {
     is_from_file: bool,
 }
 
-/// The text so far: lines that are final, and a tail that can still change.
+/// The text so far: stable lines, which are never rewritten, and a tail that can still change.
 #[derive(Clone, Debug)]
 struct WrittenText {
-    /// The length of the final lines.
-    bytes: usize,
+    stable_bytes: usize,
     writer: SessionWriter,
     tail: String,
     saved_focus: String,
@@ -96,7 +95,7 @@ struct SessionWriter {
 pub(super) struct StepNumbers {
     /// Never empty.
     stretches: Vec<Stretch>,
-    /// Where the statements so far lead.
+    /// The moment after the last statement.
     here: Moment,
 }
 
@@ -155,7 +154,7 @@ impl StepNumbers {
         Some(Moment { steps: start.steps + number - number_before, ..start })
     }
 
-    /// The step that leads to a moment.
+    /// The number of the step that leads to a moment.
     fn number(&self, moment: Moment, tree: &Tree) -> Option<u64> {
         let mut last_number = self.last();
         for &Stretch { number_before, start } in self.stretches.iter().rev() {
@@ -249,8 +248,8 @@ impl Journal {
             Some(written) => written.writer.clone(),
             None => SessionWriter { text: header(simulation), ..SessionWriter::default() },
         };
-        writer.write_new(simulation, Extent::OnlyFinal);
-        // The lines that have become final since the last change.
+        writer.write_new(simulation, Extent::OnlyStable);
+        // The lines that have become stable since the last change.
         let mut text = std::mem::take(&mut writer.text);
         let mut tail_writer = writer.clone();
         tail_writer.write_all(simulation);
@@ -267,10 +266,10 @@ impl Journal {
                 return self.next_change(simulation);
             }
         }
-        let old_tail_start = self.written.as_ref().map(|written| written.bytes);
-        let bytes = old_tail_start.unwrap_or_default() + text.len();
+        let old_tail_start = self.written.as_ref().map(|written| written.stable_bytes);
+        let stable_bytes = old_tail_start.unwrap_or_default() + text.len();
         let _ = writeln!(text, "{tail}{}", SessionLine::Focus(&saved_focus));
-        self.written = Some(WrittenText { bytes, writer, tail, saved_focus });
+        self.written = Some(WrittenText { stable_bytes, writer, tail, saved_focus });
         Some(match old_tail_start {
             None => FileChange::Whole(text),
             Some(from) => FileChange::Tail { from, text },
@@ -282,7 +281,7 @@ impl Journal {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Extent {
     /// All except the last instruction, if that can still grow.
-    OnlyFinal,
+    OnlyStable,
     All,
 }
 
@@ -306,7 +305,7 @@ impl SessionWriter {
             let may_grow = branch == here.branch && !history.has_future();
             for mut record in tree.path(branch, from, len) {
                 let is_growing = may_grow && record.end == len;
-                if is_growing && (extent == Extent::OnlyFinal || history.is_busy()) {
+                if is_growing && (extent == Extent::OnlyStable || history.is_busy()) {
                     break;
                 }
                 if record.start < self.written_steps(branch) {
@@ -426,10 +425,10 @@ impl SessionWriter {
                 instructions.into_iter().flat_map(split_large_count).enumerate()
             {
                 if record.joined || index > 0 {
-                    self.write_line(SessionLine::Joined);
+                    self.write_line(SessionLine::UndoWithPrevious);
                 }
                 if record.takes_over {
-                    self.write_line(SessionLine::TakesOver);
+                    self.write_line(SessionLine::HiddenSetup);
                 }
                 self.write_statement(instruction);
             }
@@ -443,7 +442,6 @@ impl SessionWriter {
         self.ends[branch.0] = (record.end, record.to);
     }
 
-    /// Writes the completed ticks of the instruction in progress.
     fn write_unfinished_ticks(&mut self, simulation: &Simulation) {
         let branch = simulation.history.here().branch;
         let Some(record) = simulation.history.tree().before(simulation.history.here()) else {
@@ -457,7 +455,7 @@ impl SessionWriter {
         if record.asked.passes_time() && ticks > 0 && record.start >= self.written_steps(branch) {
             self.write_jump(Moment { branch, steps: record.start }, simulation.history.tree());
             if record.joined {
-                self.write_line(SessionLine::Joined);
+                self.write_line(SessionLine::UndoWithPrevious);
             }
             // How many steps these ticks took is unknown, so they get no numbers.
             self.write_statement(Instruction::act(Action::Tick(ticks)));

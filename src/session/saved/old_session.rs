@@ -16,7 +16,6 @@ use crate::sim::play::statement::Statement;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-/// The prefix of lines on other paths.
 const OTHER_PATH_PREFIX: &str = "#| ";
 
 /// An old session that is being replayed.
@@ -31,7 +30,7 @@ pub(in crate::session) struct OldSession {
     /// The moments that the replay has not passed yet.
     markers: Vec<Marker>,
     started_over_at: Vec<PathPosition>,
-    left_at: Option<LeftAt>,
+    quit_point: Option<QuitPoint>,
     /// How many statements of the open play had begun when the session was saved.
     position: Option<usize>,
     /// How many lost messages were on the screen when the session was saved.
@@ -39,7 +38,7 @@ pub(in crate::session) struct OldSession {
     /// The current path was started over, and is empty.
     is_blank: bool,
     /// The next line is undone together with the one before.
-    is_joined: bool,
+    undo_with_previous: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -90,9 +89,9 @@ enum MarkerKind {
     /// Right after a number of statements.
     After,
     /// Somewhere in the statements that follow, where the fingerprint matches.
-    Within,
+    ByFingerprint,
     /// A number of steps into the next statement.
-    Begun,
+    StepsInto,
 }
 
 /// A moment to find during the replay: a named mark, or, if `name` is `None`, the moment at which the user quit.
@@ -102,17 +101,17 @@ struct Marker {
     kind: MarkerKind,
     /// How many statements of the path lie before it.
     statements: usize,
-    /// For [`MarkerKind::Begun`], how many steps into the next statement it lies.
+    /// For [`MarkerKind::StepsInto`], how many steps into the next statement it lies.
     steps: u64,
     fingerprint: Fingerprint,
 }
 
 /// The moment at which the user quit, and the lost messages that were on the screen then.
 #[derive(Clone, Debug)]
-struct LeftAt {
+struct QuitPoint {
     moment: Moment,
     lost: VecDeque<LostMessage>,
-    /// The replay led to the state that the session recorded.
+    /// Whether the replay led to the state that the session recorded.
     is_same_run: bool,
 }
 
@@ -192,11 +191,11 @@ impl OldSession {
         let (name, kind) = match words.next()? {
             "here" => match words.next()? {
                 "behind" => (None, MarkerKind::After),
-                "within" => (None, MarkerKind::Within),
-                "begun" => (None, MarkerKind::Begun),
+                "within" => (None, MarkerKind::ByFingerprint),
+                "begun" => (None, MarkerKind::StepsInto),
                 _ => return None,
             },
-            "mark" => (Some(words.next()?.into()), MarkerKind::Within),
+            "mark" => (Some(words.next()?.into()), MarkerKind::ByFingerprint),
             _ => return None,
         };
         let statements = number(words.next())?;
@@ -216,7 +215,7 @@ impl OldSession {
         Some(())
     }
 
-    /// Replays about this many steps. Returns whether the session is complete.
+    /// Replays about this many steps. Returns whether the replay is finished.
     pub(in crate::session) fn advance(
         &mut self,
         simulation: &mut Simulation,
@@ -235,9 +234,9 @@ impl OldSession {
                 self.queue_statement(statement, simulation);
                 budget -= 1;
             } else if let Some(path) = self.paths.front_mut() {
-                let is_joined = std::mem::take(&mut self.is_joined);
+                let undo_with_previous = std::mem::take(&mut self.undo_with_previous);
                 match path.lines.pop_front() {
-                    Some(line) => self.begin_line(&line, is_joined, simulation)?,
+                    Some(line) => self.begin_line(&line, undo_with_previous, simulation)?,
                     None => self.begin_next_path(simulation)?,
                 }
             } else {
@@ -250,11 +249,13 @@ impl OldSession {
 
     /// Queues a statement that was just taken from the current line.
     fn queue_statement(&mut self, statement: Statement, simulation: &mut Simulation) {
-        let joined = self.is_joined;
+        let undo_with_previous = self.undo_with_previous;
         if self.statements.is_empty() {
-            self.is_joined = false;
+            self.undo_with_previous = false;
         }
-        simulation.player.queue(QueuedStatement { joined, ..QueuedStatement::new(statement) });
+        simulation
+            .player
+            .queue(QueuedStatement { undo_with_previous, ..QueuedStatement::new(statement) });
     }
 
     /// Records that a statement ends here. Marks and notes do not count.
@@ -287,10 +288,10 @@ impl OldSession {
             MarkerKind::After => {
                 !simulation.history.is_busy() && statements == marker.statements && steps == 0
             }
-            MarkerKind::Within => {
+            MarkerKind::ByFingerprint => {
                 statements >= marker.statements && Fingerprint::of(simulation) == marker.fingerprint
             }
-            MarkerKind::Begun => statements == marker.statements && steps == marker.steps,
+            MarkerKind::StepsInto => statements == marker.statements && steps == marker.steps,
         };
         let reached: Vec<_> = self.markers.extract_if(.., is_here).collect();
         for marker in reached {
@@ -307,14 +308,14 @@ impl OldSession {
             return;
         }
         let is_same_run = Fingerprint::of(simulation) == marker.fingerprint;
-        if marker.kind == MarkerKind::Begun {
+        if marker.kind == MarkerKind::StepsInto {
             // The user quit in the middle of this statement, so drop the rest of the path.
             simulation.stop_within_tick();
             self.paths[0].lines.clear();
             self.statements.clear();
         }
         let lost = simulation.reports.feed.lost().take(self.lost_count).cloned().collect();
-        self.left_at = Some(LeftAt { moment: simulation.history.here(), lost, is_same_run });
+        self.quit_point = Some(QuitPoint { moment: simulation.history.here(), lost, is_same_run });
     }
 
     /// Ends the path whose lines are all done, and goes to the fork of the next one.
@@ -324,7 +325,11 @@ impl OldSession {
         // (The session of a killed program has no such marker.)
         let is_same_run = self.markers.iter().all(|marker| marker.name.is_some());
         self.markers.retain(|marker| marker.name.is_some());
-        self.left_at.get_or_insert_with(|| LeftAt { moment, lost: VecDeque::new(), is_same_run });
+        self.quit_point.get_or_insert_with(|| QuitPoint {
+            moment,
+            lost: VecDeque::new(),
+            is_same_run,
+        });
         self.paths.pop_front();
         if let Some(&OldPath { fork, .. }) = self.paths.front()
             && let Some(fork_moment) = self.moment(fork)
@@ -336,15 +341,14 @@ impl OldSession {
         Ok(())
     }
 
-    /// Begins a line; with `is_joined`, its statements are undone together with those before.
     fn begin_line(
         &mut self,
         line: &str,
-        is_joined: bool,
+        undo_with_previous: bool,
         simulation: &mut Simulation,
     ) -> Result<(), OpenError> {
         match SessionLine::read(line) {
-            SessionLine::Joined => self.is_joined = true,
+            SessionLine::UndoWithPrevious => self.undo_with_previous = true,
             SessionLine::Played(position) => simulation.advance_play(position),
             _ => {
                 let is_marker = self.try_add_marker(line).is_some();
@@ -352,7 +356,7 @@ impl OldSession {
                     let statements = parse_statements(line, simulation)?;
                     simulation.names.take_from(&statements);
                     self.statements = statements.into();
-                    self.is_joined = is_joined;
+                    self.undo_with_previous = undo_with_previous;
                 }
             }
         }
@@ -365,7 +369,7 @@ impl OldSession {
 
     /// Goes to the moment at which the user quit.
     fn finish(&mut self, simulation: &mut Simulation) -> Result<(), OpenError> {
-        let Some(LeftAt { moment, lost, is_same_run }) = self.left_at.take() else {
+        let Some(QuitPoint { moment, lost, is_same_run }) = self.quit_point.take() else {
             return Ok(());
         };
         if self.is_blank {

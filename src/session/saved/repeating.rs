@@ -45,7 +45,7 @@ struct Block {
 impl Block {
     /// Matches the start of `statements` as a repeated block of `length` statements. `None` if it repeats too few
     /// times.
-    fn leading(statements: &[String], length: usize) -> Option<Self> {
+    fn at_start_of(statements: &[String], length: usize) -> Option<Self> {
         let mut chunks = statements.chunks_exact(length);
         let first_chunk = chunks.next()?;
         let second_chunk = chunks.next()?;
@@ -70,7 +70,6 @@ impl Block {
         Some(Self { patterns, iterations })
     }
 
-    /// How many statements it stands for.
     fn statement_count(&self) -> usize {
         self.patterns.len() * self.iterations
     }
@@ -81,7 +80,7 @@ pub fn lines(statements: &[String]) -> String {
     let mut text = String::new();
     let mut rest = statements;
     while let Some((first, others)) = rest.split_first() {
-        let blocks = (1..=BLOCK_MAX).filter_map(|length| Block::leading(rest, length));
+        let blocks = (1..=BLOCK_MAX).filter_map(|length| Block::at_start_of(rest, length));
         // On a tie, prefer the shortest block. `max_by_key` returns the last maximum, hence the `rev`.
         if let Some(block) = blocks.rev().max_by_key(Block::statement_count) {
             let body: Vec<_> = block.patterns.iter().map(|pattern| &*pattern.text).collect();
@@ -95,8 +94,9 @@ pub fn lines(statements: &[String]) -> String {
     text
 }
 
-/// Finds the pattern of two statements that differ only by a 1 against a 2: `x=1` and `x=2` give `x=$i`. Rejects text
-/// with a backslash escape, whose digits are not numbers, or with a `$`, which could be read as the placeholder.
+/// Finds the pattern of two statements that differ only where the first has 1 and the second has 2: `x=1` and `x=2`
+/// give `x=$i`. Rejects text with a backslash escape, whose digits are not numbers, or with a `$`, which could be read
+/// as the placeholder.
 fn numbered_pattern(first: &str, second: &str) -> Option<String> {
     if first.contains(['\\', '$']) {
         return None;

@@ -31,9 +31,9 @@ pub(in crate::session) struct SessionReplay {
     unterminated_line: Option<String>,
     numbers: StepNumbers,
     /// The next line is undone together with the one before.
-    is_joined: bool,
-    /// The value of [`QueuedStatement::takes_over`] for the next line.
-    takes_over: bool,
+    undo_with_previous: bool,
+    /// The value of [`QueuedStatement::is_hidden_setup`] for the next line.
+    is_hidden_setup: bool,
     /// The last event before the newest line of statements.
     previous_event: EventId,
     /// The steps at which runs were started over.
@@ -41,7 +41,7 @@ pub(in crate::session) struct SessionReplay {
     /// The last step of a narrated saved run.
     narrated_end: Option<u64>,
     claims_impossible: bool,
-    here: Option<Here>,
+    saved_at: Option<Here>,
     focus: Option<String>,
 }
 
@@ -72,7 +72,7 @@ impl Simulation {
             return None;
         }
         let mut simulation = initial_state(&header, name, &play)?;
-        simulation.own_logs = own_logs.or_else(|| unmarked_own_logs(&simulation));
+        simulation.own_logs = own_logs.or_else(|| legacy_own_logs(&simulation));
         let lines: VecDeque<_> = lines.map(str::to_owned).collect();
         let last_line = text.rsplit('\n').next().map(str::trim_ascii_end);
         let unterminated_line = last_line.filter(|line| !line.is_empty()).map(str::to_owned);
@@ -92,8 +92,8 @@ pub(super) fn initial_state(header: &str, name: Option<String>, play: &str) -> O
     Some(Simulation::open(OpenPlay::from_session(name, play)))
 }
 
-/// Recovers the logs that the user entered from a 0.1.7 session, which stores them as a play named "Your logs".
-fn unmarked_own_logs(start: &Simulation) -> Option<Logs> {
+/// Recovers the logs that the user entered. A 0.1.7 session stores them as a play named "Your logs".
+fn legacy_own_logs(start: &Simulation) -> Option<Logs> {
     let (open, _) = start.play()?;
     let has_only_presets = !start.setup().presets.is_empty() && open.play.statements.is_empty();
     if open.name == "Your logs" && has_only_presets { Logs::of(start.view()) } else { None }
@@ -104,7 +104,7 @@ impl SessionReplay {
         self.lines.len()
     }
 
-    /// Replays about this many steps. Returns whether the session is complete.
+    /// Replays about this many steps. Returns whether the replay is finished.
     pub(in crate::session) fn advance(
         &mut self,
         simulation: &mut Simulation,
@@ -117,7 +117,8 @@ impl SessionReplay {
                 continue;
             }
             self.numbers.advance_to(simulation.history.here());
-            let Some(line) = self.lines.pop_front().or_else(|| self.appended_line(simulation))
+            let Some(line) =
+                self.lines.pop_front().or_else(|| self.take_line_added_by_user(simulation))
             else {
                 self.finish(simulation)?;
                 return Ok(true);
@@ -130,15 +131,15 @@ impl SessionReplay {
 
     /// Takes the last line if it lacks a newline and was added by hand, rather than torn by a crash. Granary writes no
     /// statement after `#: here`, so a valid statement there must be the user's.
-    fn appended_line(&mut self, simulation: &Simulation) -> Option<String> {
+    fn take_line_added_by_user(&mut self, simulation: &Simulation) -> Option<String> {
         let line = self.unterminated_line.take()?;
-        (self.here.is_some() && parse_statements(&line, simulation).is_ok()).then_some(line)
+        (self.saved_at.is_some() && parse_statements(&line, simulation).is_ok()).then_some(line)
     }
 
     fn replay_line(&mut self, line: &str, simulation: &mut Simulation) -> Result<(), OpenError> {
         match SessionLine::read(line) {
-            SessionLine::Joined => self.is_joined = true,
-            SessionLine::TakesOver => self.takes_over = true,
+            SessionLine::UndoWithPrevious => self.undo_with_previous = true,
+            SessionLine::HiddenSetup => self.is_hidden_setup = true,
             SessionLine::ByChaos => simulation.attribute_to_chaos(self.previous_event),
             SessionLine::Focus(focus) => self.focus = Some(focus.to_owned()),
             SessionLine::Played(position) => simulation.advance_play(position),
@@ -146,7 +147,7 @@ impl SessionReplay {
             SessionLine::StartedOver(end) => self.started_over_at.push(end),
             SessionLine::NarratedEnd(end) => self.narrated_end = Some(end),
             SessionLine::Impossible => self.claims_impossible = true,
-            SessionLine::Here(here) => self.here = Some(here),
+            SessionLine::Here(here) => self.saved_at = Some(here),
             SessionLine::BackTo(step) => {
                 let moment = self.numbers.moment(step).ok_or(OpenError::Otherwise)?;
                 simulation.go_to(moment).map_err(OpenError::Lost)?;
@@ -169,8 +170,8 @@ impl SessionReplay {
         line: &str,
         simulation: &mut Simulation,
     ) -> Result<(), OpenError> {
-        let joined = std::mem::take(&mut self.is_joined);
-        let takes_over = std::mem::take(&mut self.takes_over);
+        let undo_with_previous = std::mem::take(&mut self.undo_with_previous);
+        let is_hidden_setup = std::mem::take(&mut self.is_hidden_setup);
         let statements = parse_statements(line, simulation)?;
         self.previous_event = simulation.view().last_event();
         simulation.names.take_from(&statements);
@@ -181,8 +182,8 @@ impl SessionReplay {
                 continue;
             }
             simulation.player.queue(QueuedStatement {
-                joined,
-                takes_over,
+                undo_with_previous,
+                is_hidden_setup,
                 ..QueuedStatement::new(statement)
             });
         }
@@ -193,7 +194,7 @@ impl SessionReplay {
     fn finish(&mut self, simulation: &mut Simulation) -> Result<(), OpenError> {
         // Restore the focus only now, because the window overwrites it at every frame during the replay.
         simulation.saved_focus = self.focus.take().unwrap_or_default();
-        let Some(here) = self.here.take() else {
+        let Some(here) = self.saved_at.take() else {
             return Ok(());
         };
         // Automatic ticks are merged into one line, but only the messages lost in the last of them were on the screen.
@@ -203,17 +204,17 @@ impl SessionReplay {
         let branch = self.numbers.moment(here.end_step).ok_or(OpenError::Otherwise)?.branch;
         let steps = self.numbers.moment(here.step).ok_or(OpenError::Otherwise)?.steps;
         let moment = Moment { branch, steps };
-        let was_left_within_instruction = here.end_step == 0;
+        let was_saved_mid_instruction = here.end_step == 0;
         if here.is_start() {
             simulation.start_over();
-        } else if !was_left_within_instruction && simulation.history.here() != moment {
+        } else if !was_saved_mid_instruction && simulation.history.here() != moment {
             simulation.go_to(moment).map_err(OpenError::Lost)?;
         }
         simulation.reports.feed.set_lost(lost);
         let ends = self.started_over_at.iter().filter_map(|end| self.numbers.moment(*end));
         simulation.history.put_started_over_at(ends.collect());
         simulation.story.set_position(here.position);
-        simulation.restore_departure();
+        simulation.recompute_story_exit();
         if self.claims_impossible {
             simulation.restore_claim().map_err(OpenError::Lost)?;
         }
@@ -226,7 +227,6 @@ impl SessionReplay {
     }
 }
 
-/// Parses a line of a session's statements.
 pub(super) fn parse_statements(
     line: &str,
     simulation: &Simulation,

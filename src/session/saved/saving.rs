@@ -29,8 +29,8 @@ pub use super::shell::{in_shell_quotes, shell_word};
 #[doc(hidden)]
 pub use crate::session::old_names::saved_saving::*;
 
-/// The first bytes of a saved run, and of one that a search or a test found.
 pub(in crate::session) const SAVED_RUN_PREFIX: &str = "# Saved by granary-tui: what was done";
+/// The first bytes of a run that a search or a test found.
 pub(in crate::session) const FOUND_RUN_PREFIX: &str = "# Found by granary-tui";
 const CAPTIONS_COMMENT: &str = "# Delete the line above to turn automatic captions off.\n";
 const COMMAND_PREFIX: &str = "granary-tui --do ";
@@ -38,7 +38,6 @@ const COMMAND_PREFIX: &str = "granary-tui --do ";
 pub const LINE_BYTES_MAX: usize = 2000;
 /// Stands for `tick 0`, which the language lacks. The condition always holds, so this only finishes the current tick.
 pub(super) const END_OF_TICK: &str = "until s1 term>=0 max 0";
-/// The advice for a run that exceeds a play's size limits.
 const TOO_LONG_ADVICE: &str = "save an earlier moment; `granary-tui --last` can still resume here";
 /// The longest log or store that an `expect` lists, in bytes. A longer log is checked by length, a longer store not at
 /// all.
@@ -75,7 +74,7 @@ fn command_line(
     let mut statements = minimal_header_lines(simulation.setup());
     statements.extend(instructions);
     if statements.is_empty() {
-        // `--do` needs a statement. Use the setting in which a play's defaults differ from a new window's.
+        // `--do` needs a statement. This one restates a default of plays that a new window does not share.
         statements.push("set pipeline on".to_owned());
     }
     let line = format!("{COMMAND_PREFIX}{}", in_shell_quotes(&join_wrapped(&statements, columns)));
@@ -115,14 +114,14 @@ fn join_wrapped(statements: &[String], columns: usize) -> String {
 pub struct CrashReport {
     /// A play of everything that was begun. It has no expectations, since the last statement may be unfinished.
     pub play: String,
-    /// The same as a command line, like [`replay_line`].
+    /// The run as a command line; see [`replay_line`].
     pub line: Option<String>,
 }
 
 /// Reports all instructions begun so far, including the one in progress. Avoids replaying, which could hit the bug
 /// again.
 pub fn crash_report(simulation: &Simulation) -> CrashReport {
-    // How far the last instruction came is unknown, so it is not folded into others.
+    // The last instruction may be unfinished, so it is not folded into others.
     let history = simulation.history();
     let keep_last = history.is_busy() || history.here().steps > 0;
     let instructions = statement_texts(folded(Tick(0), history.begun_path(), keep_last));

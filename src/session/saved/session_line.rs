@@ -5,9 +5,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-/// The prefix of a comment that carries data.
 pub(super) const DATA_PREFIX: &str = "#: ";
-/// The prefix of a line of the open play.
 const PLAY_LINE_PREFIX: &str = "#< ";
 /// A first statement with no effect. It ends the header, so that the next statement is not parsed as a header line.
 pub(super) const FIRST_STATEMENT: &str = "reset counters";
@@ -25,12 +23,12 @@ pub(super) enum SessionLine<'a> {
     OwnLogs(&'a str),
     HeaderEnd,
     /// The next statement is undone together with the one before.
-    Joined,
+    UndoWithPrevious,
     /// The next statement was inserted by the program, and is not shown.
-    TakesOver,
+    HiddenSetup,
     /// Chaos chose the previous statement.
     ByChaos,
-    /// Goes to the moment after a step.
+    /// Goes to the moment after the step with this number.
     BackTo(u64),
     /// A mark whose name is not valid in a `mark` statement.
     Mark(&'a str),
@@ -82,8 +80,8 @@ impl fmt::Display for SessionLine<'_> {
             Self::PlayName(name) => write!(f, "{DATA_PREFIX}play {name}"),
             Self::OwnLogs(logs) => write!(f, "{DATA_PREFIX}logs {logs}"),
             Self::HeaderEnd => write!(f, "{DATA_PREFIX}done"),
-            Self::Joined => write!(f, "{DATA_PREFIX}joined"),
-            Self::TakesOver => write!(f, "{DATA_PREFIX}takes over"),
+            Self::UndoWithPrevious => write!(f, "{DATA_PREFIX}joined"),
+            Self::HiddenSetup => write!(f, "{DATA_PREFIX}takes over"),
             Self::ByChaos => write!(f, "{DATA_PREFIX}chaos"),
             Self::Mark(name) => write!(f, "{DATA_PREFIX}mark {name}"),
             Self::Played(position) => write!(f, "{DATA_PREFIX}played {position}"),
@@ -124,8 +122,8 @@ impl<'a> SessionLine<'a> {
             "play" => Self::PlayName(rest),
             "logs" => Self::OwnLogs(rest),
             "done" => Self::HeaderEnd,
-            "joined" => Self::Joined,
-            "takes" => Self::TakesOver,
+            "joined" => Self::UndoWithPrevious,
+            "takes" => Self::HiddenSetup,
             "chaos" => Self::ByChaos,
             "mark" => Self::Mark(rest),
             "played" => Self::Played(number(words.next())?),
@@ -145,7 +143,6 @@ impl<'a> SessionLine<'a> {
     }
 }
 
-/// Parses the next word of a line as a number.
 pub(super) fn number<T: FromStr>(word: Option<&str>) -> Option<T> {
     word?.parse().ok()
 }

@@ -3,7 +3,7 @@
 const IS_WINDOWS: bool = cfg!(windows);
 
 /// The punctuation that needs no quotes.
-const PLAIN: &str = if IS_WINDOWS { r"._-/+:=\" } else { "._-/+,:@%=" };
+const SAFE_PUNCTUATION: &str = if IS_WINDOWS { r"._-/+:=\" } else { "._-/+,:@%=" };
 
 /// PowerShell reads these specially between double quotes, and cmd cannot quote a line break.
 const SPECIAL_IN_DOUBLE_QUOTES: [char; 7] = ['$', '`', '"', '“', '”', '„', '\n'];
@@ -35,7 +35,8 @@ fn in_unix_quotes(text: &str) -> String {
 
 /// A file name as a shell word that no program mistakes for an option, quoted only if necessary.
 pub fn shell_word(file: &str) -> String {
-    let is_plain = |character: char| character.is_alphanumeric() || PLAIN.contains(character);
+    let is_plain =
+        |character: char| character.is_alphanumeric() || SAFE_PUNCTUATION.contains(character);
     let file = if file.starts_with('-') { format!("./{file}") } else { file.to_owned() };
     if file.chars().all(is_plain) {
         return file;

@@ -33,10 +33,10 @@ pub(super) struct AutoNarration {
     stops: Arc<[StoryStop]>,
     /// The tick of the oldest event that is still kept; `None` if all are.
     first_kept_tick: Option<Tick>,
-    /// How many stops lie before the last step. The others are shown at the end of the run.
+    /// How many stops lie before the run's final step. The others are shown on the last page.
     stops_before_end: usize,
-    /// The step that was narrated last. The stops within one step share a page.
-    last_step: NarratedStep,
+    /// The step whose page was shown most recently. The stops within one step share a page.
+    shown_step: NarratedStep,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -85,7 +85,7 @@ fn subject_of(event: &ClusterEvent) -> Option<StopSubject> {
         Fact::Node(Event::Campaign { .. } | Event::Leader { .. }) => StopSubject::Other(event.id),
         Fact::Crashed { .. } | Fact::Torn { .. } => StopSubject::Crash(event.tick),
         Fact::Restarted { .. } => StopSubject::Restart(event.tick),
-        // A message lost with its link or server needs no page.
+        // Side effects need no page, even if the user's action caused them, such as a message lost in a crash.
         Fact::Node(_) | Fact::Lost { .. } | Fact::Answered { .. } => return None,
         // Something that the user or the play did.
         _ if event.cause == Cause::Hand && event.row().notable => StopSubject::Other(event.id),
@@ -169,9 +169,9 @@ impl AutoNarration {
         }
         dated_stops.sort_by_key(|(event, _)| *event);
         let stops: Arc<[_]> = dated_stops.into_iter().map(|(_, stop)| stop).collect();
-        let last_step = NarratedStep::leading_to(end, &stops, history)?;
-        let stops_before_end = last_step.stops_before;
-        Ok(Self { end, last_event, stops, first_kept_tick, stops_before_end, last_step })
+        let shown_step = NarratedStep::leading_to(end, &stops, history)?;
+        let stops_before_end = shown_step.stops_before;
+        Ok(Self { end, last_event, stops, first_kept_tick, stops_before_end, shown_step })
     }
 
     /// Whether the last stop is at the end of the run.
@@ -192,7 +192,6 @@ impl<'a> SavedRun<'a> {
         self.narration.first_kept_tick
     }
 
-    /// Whether the current moment lies on the path of the saved run.
     pub(crate) fn is_on_path(&self) -> bool {
         let here = self.history.here();
         let end = self.narration.end;
@@ -228,12 +227,12 @@ impl<'a> SavedRun<'a> {
     /// The stops shown on a page: stop number `page` (one-based), preceded by any earlier stops of the same step.
     pub(crate) fn stops_on_page(&self, page: usize) -> &'a [StoryStop] {
         let last = page.saturating_sub(1);
-        let NarratedStep { after, stops_before } = self.narration.last_step;
+        let NarratedStep { after, stops_before } = self.narration.shown_step;
         let first = if self.history.is_at(after) { stops_before.min(last) } else { last };
         &self.narration.stops[first..page]
     }
 
-    /// The stops on the page at the end of the run; none if the last step has no stop.
+    /// The stops on the page at the end of the run; none if the final step has no stop.
     pub(crate) fn stops_at_end(&self) -> &'a [StoryStop] {
         let narration = self.narration;
         if narration.ends_with_stop() { self.stops_on_page(narration.stops.len()) } else { &[] }
@@ -242,9 +241,9 @@ impl<'a> SavedRun<'a> {
     /// How many pages there are, and how many have been reached. The end of the run is the last one.
     pub(in crate::session) fn page_counts(&self) -> Texts {
         let stop_count = self.narration.stops.len();
-        let all = if self.narration.ends_with_stop() { stop_count } else { stop_count + 1 };
-        let shown = if self.is_at_end() { all } else { self.stops_so_far() };
-        Texts { told: shown, all }
+        let total = if self.narration.ends_with_stop() { stop_count } else { stop_count + 1 };
+        let shown = if self.is_at_end() { total } else { self.stops_so_far() };
+        Texts { told: shown, all: total }
     }
 
     /// A string for each page, which identifies that page after the run's file has been edited.
@@ -282,7 +281,6 @@ impl Simulation {
         self.go_to(Moment { steps: 0, ..end })
     }
 
-    /// Prepares the narration of the run up to `end`.
     pub(in crate::session) fn prepare_narration(&mut self, end: Moment) -> Result<(), TravelError> {
         self.story.narration = Some(AutoNarration::new(&self.history, self.feed(), end)?);
         Ok(())
@@ -292,7 +290,7 @@ impl Simulation {
     fn remember_stops_before_step(&mut self) -> Result<(), TravelError> {
         if let Some(narration) = &mut self.story.narration {
             let here = self.history.here();
-            narration.last_step = NarratedStep::leading_to(here, &narration.stops, &self.history)?;
+            narration.shown_step = NarratedStep::leading_to(here, &narration.stops, &self.history)?;
         }
         Ok(())
     }
@@ -304,23 +302,23 @@ impl Simulation {
         let narration = saved_run.narration.clone();
         let end = narration.end;
         if !saved_run.is_on_path() {
-            let shared = self.history.tree().shared(end.branch, self.history.here().branch);
-            self.go_to(Moment { steps: shared.min(end.steps), ..end })?;
+            let shared_steps = self.history.tree().shared(end.branch, self.history.here().branch);
+            self.go_to(Moment { steps: shared_steps.min(end.steps), ..end })?;
             return Ok(Some(NextText::Back));
         }
-        let page = saved_run.stops_so_far();
+        let stop = saved_run.stops_so_far();
         let is_at_end = saved_run.is_at_end();
         if back {
-            if page == 0 && self.history.is_at_start() {
+            if stop == 0 && self.history.is_at_start() {
                 return Ok(None);
             }
             // If the run does not end at a stop, its end is one extra page.
-            let page = if is_at_end && !narration.ends_with_stop() { page + 1 } else { page };
-            self.go_to_page_before(&narration, page)?;
+            let stop = if is_at_end && !narration.ends_with_stop() { stop + 1 } else { stop };
+            self.go_to_page_before(&narration, stop)?;
         } else if is_at_end {
-            self.go_to_page(&narration, 0)?;
+            self.go_to_stop(&narration, 0)?;
         } else {
-            self.go_to_page(&narration, page + 1)?;
+            self.go_to_stop(&narration, stop + 1)?;
         }
         self.remember_stops_before_step()?;
         Ok(Some(if is_at_end && !back { NextText::End } else { NextText::On }))
@@ -332,33 +330,34 @@ impl Simulation {
         page: usize,
     ) -> Result<(), TravelError> {
         let Some(narration) = self.story.narration.clone() else { return Ok(()) };
-        self.go_to_page(&narration, page)?;
+        self.go_to_stop(&narration, page)?;
         self.remember_stops_before_step()
     }
 
-    /// Goes back from the page with this number until the page changes: several stops can lie in one step.
+    /// Goes to the nearest page before stop number `stop`. Skips the stops that share the current page.
     fn go_to_page_before(
         &mut self,
         narration: &AutoNarration,
-        page: usize,
+        stop: usize,
     ) -> Result<(), TravelError> {
         let old_page = self.saved_run().map(|run| run.page());
-        for earlier in (1..page).rev() {
-            self.go_to_page(narration, earlier)?;
+        for earlier in (1..stop).rev() {
+            self.go_to_stop(narration, earlier)?;
             if self.saved_run().map(|run| run.page()) != old_page {
                 return Ok(());
             }
         }
-        self.go_to_page(narration, 0)
+        self.go_to_stop(narration, 0)
     }
 
-    /// Goes to the stop with this number, from 1. Page 0 is the start, and the page after the last stop is the end.
-    fn go_to_page(&mut self, narration: &AutoNarration, page: usize) -> Result<(), TravelError> {
+    /// Goes to the stop with this one-based number. 0 means the start of the run, and a number past the last stop its
+    /// end.
+    fn go_to_stop(&mut self, narration: &AutoNarration, stop: usize) -> Result<(), TravelError> {
         let end = narration.end;
-        if page == 0 {
+        if stop == 0 {
             return self.go_to(Moment { steps: 0, ..end });
         }
-        match narration.stops.get(page - 1) {
+        match narration.stops.get(stop - 1) {
             Some(StoryStop::Note(moment, _)) => self.go_to(Moment { steps: moment.steps, ..end }),
             Some(StoryStop::Event(event)) => {
                 self.travel(|history| history.go_to_event(end.branch, *event))

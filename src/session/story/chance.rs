@@ -23,13 +23,13 @@ const ENTRIES_MAX: u64 = 1000;
 
 /// The explanation of one election, and the moment at which it was won.
 #[derive(Clone, Debug)]
-pub(in crate::session) struct Chance {
+pub(in crate::session) struct ElectionAnalysis {
     won_at: Moment,
     text: Option<String>,
 }
 
 /// The log and commit index of a server that won.
-struct Victory {
+struct WinnerLog {
     /// The term of each entry, from index 1.
     terms: Vec<Term>,
     commit: Index,
@@ -43,7 +43,7 @@ enum EntryFate {
     Replaced,
 }
 
-impl Victory {
+impl WinnerLog {
     /// The fate of this entry; `None` if nothing is committed at its index.
     fn fate_of(&self, index: Index, term: Term) -> Option<EntryFate> {
         let offset = usize::try_from(index.0).ok()?.checked_sub(1)?;
@@ -54,7 +54,6 @@ impl Victory {
         Some(if has_entry { EntryFate::Committed } else { EntryFate::Replaced })
     }
 
-    /// The terms of the entries up to this index.
     fn terms_through(&self, last: Index) -> &[Term] {
         let length = usize::try_from(last.0).unwrap_or(usize::MAX).min(self.terms.len());
         &self.terms[..length]
@@ -66,7 +65,7 @@ struct Rival {
     node: NodeId,
     /// How many ticks later than the winner's timer this server's timer would have run out.
     ticks_later: u64,
-    victory: Victory,
+    log_if_elected: WinnerLog,
 }
 
 impl Rival {
@@ -83,7 +82,7 @@ impl Rival {
     }
 }
 
-impl Chance {
+impl ElectionAnalysis {
     /// Analyses the election won in `events`. Returns `None` if there is none, or if the user has not left the play.
     pub(in crate::session) fn of(
         events: &[ClusterEvent],
@@ -92,7 +91,7 @@ impl Chance {
     ) -> Option<Self> {
         let election =
             events.iter().rfind(|event| matches!(event.fact, Fact::Node(Event::Leader { .. })))?;
-        if narrator.story.departure.is_none() || !narrator.has_diverged() {
+        if narrator.story.exit.is_none() || !narrator.has_diverged() {
             return None;
         }
         let history = narrator.history;
@@ -106,7 +105,7 @@ impl Chance {
     }
 }
 
-/// The text for [`Chance::text`]; `None` if no timeout began the election, or any winner would have done the same.
+/// Returns `None` if no timeout began the election, or any winner would have done the same.
 fn explain_election(election: &ClusterEvent, history: &History, feed: &Feed) -> Option<String> {
     let winner = election.node?;
     let Fact::Node(Event::Leader { term: won_term, .. }) = election.fact else {
@@ -122,7 +121,7 @@ fn explain_election(election: &ClusterEvent, history: &History, feed: &Feed) -> 
     };
     let before = history.run_before(campaign.id)?;
     let view = before.view();
-    // Some clocks may have advanced in this tick already, so the timers are read before it.
+    // Some clocks may have advanced in this tick already, so read the timers as they were before the tick.
     let events_of_tick = feed.newest_first().filter(|event| event.tick == campaign.tick);
     let oldest_of_tick = events_of_tick.last()?;
     let run_before_tick = history.run_before(oldest_of_tick.id)?;
@@ -130,22 +129,22 @@ fn explain_election(election: &ClusterEvent, history: &History, feed: &Feed) -> 
         return None;
     }
     let winner_ticks = random_ticks_left(view.node(winner)?, &run_before_tick)?;
-    let victory = victory_if_first(&before, winner)?;
+    let winner_log = log_if_campaigning_first(&before, winner)?;
     let mut rivals = Vec::new();
     for node in view.nodes().filter(|node| node.id() != winner) {
         if let Some(ticks_left) = random_ticks_left(node, &run_before_tick)
             && let Some(ticks_later) = ticks_left.checked_sub(winner_ticks)
-            && let Some(victory) = victory_if_first(&before, node.id())
+            && let Some(log_if_elected) = log_if_campaigning_first(&before, node.id())
         {
-            rivals.push(Rival { node: node.id(), ticks_later, victory });
+            rivals.push(Rival { node: node.id(), ticks_later, log_if_elected });
         }
     }
     rivals.sort_by_key(|rival| (rival.ticks_later, rival.node));
     // People assume that an entry on a majority is safe, so its fate matters most.
     for rival in &rivals {
         for (index, term) in entries_on_majority(&before) {
-            if let Some(real_fate) = victory.fate_of(index, term)
-                && let Some(rival_fate) = rival.victory.fate_of(index, term)
+            if let Some(real_fate) = winner_log.fate_of(index, term)
+                && let Some(rival_fate) = rival.log_if_elected.fate_of(index, term)
                 && rival_fate != real_fate
             {
                 let fate = match rival_fate {
@@ -163,12 +162,12 @@ fn explain_election(election: &ClusterEvent, history: &History, feed: &Feed) -> 
     let last = view.nodes().map(|node| node.log().last_index()).max()?;
     let rival = rivals
         .iter()
-        .find(|rival| rival.victory.terms_through(last) != victory.terms_through(last))?;
+        .find(|rival| rival.log_if_elected.terms_through(last) != winner_log.terms_through(last))?;
     let count = rivals.len() + 1;
     Some(format!("{count} of these logs can win. {}.", rival.margin_text(winner)))
 }
 
-/// The ticks left on a server's election timer before this tick; `None` if more than the random timeout affected them.
+/// The ticks left on a server's election timer before this tick; `None` if anything but chance affected the timer.
 fn random_ticks_left(node: NodeView<'_>, run_before_tick: &Run) -> Option<u64> {
     // A changed clock rate, a forced timeout or a pause is not chance.
     if node.clock_rate() != NORMAL_CLOCK_RATE || node.forced_timeout().is_some() || node.is_paused()
@@ -183,7 +182,7 @@ fn random_ticks_left(node: NodeView<'_>, run_before_tick: &Run) -> Option<u64> {
 }
 
 /// The result if this server campaigns now, before all others; `None` if it does not win.
-fn victory_if_first(before: &Run, node: NodeId) -> Option<Victory> {
+fn log_if_campaigning_first(before: &Run, node: NodeId) -> Option<WinnerLog> {
     let mut copy = before.clone();
     let mut buffer = EventBuffer::default();
     copy.stop();
@@ -198,7 +197,7 @@ fn victory_if_first(before: &Run, node: NodeId) -> Option<Victory> {
         return None;
     }
     let terms = leader.log().iter().map(|entry| entry.term).collect();
-    Some(Victory { terms, commit: leader.commit_index() })
+    Some(WinnerLog { terms, commit: leader.commit_index() })
 }
 
 /// The entries that a majority of the voters have, and that are not known to be committed.

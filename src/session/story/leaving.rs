@@ -4,7 +4,7 @@
 //! Before the user's first action, ordinary statements undo these settings. This *wakes* the servers, which then run on
 //! their own. [`super::surprises`] explains the consequences to the user.
 
-use super::chance::Chance;
+use super::chance::ElectionAnalysis;
 use super::narrator::Narrator;
 use crate::session::player::QueuedStatement;
 use crate::session::simulation::Simulation;
@@ -23,18 +23,18 @@ const HEARTBEATS_PER_TIMEOUT: u64 = 3;
 
 /// The cluster at the moment when the user left the story.
 #[derive(Clone, Debug)]
-pub(super) struct Departure {
+pub(super) struct StoryExit {
     moment: Moment,
     pub(super) run: Box<Run>,
     /// The analysis of the latest election since then.
-    pub(super) chance: Option<Chance>,
+    pub(super) election: Option<ElectionAnalysis>,
 }
 
-impl Departure {
-    /// The departure that led to the current moment; `None` unless the user has acted since.
+impl StoryExit {
+    /// Where the current path leaves the story; `None` unless the user has acted since.
     pub(super) fn current(narrator: Narrator<'_>) -> Option<&Self> {
-        let departure = narrator.story.departure.as_ref()?;
-        (departure.moment == narrator.fork_moment() && narrator.has_diverged()).then_some(departure)
+        let exit = narrator.story.exit.as_ref()?;
+        (exit.moment == narrator.fork_moment() && narrator.has_diverged()).then_some(exit)
     }
 }
 
@@ -94,8 +94,8 @@ impl Simulation {
         actions
     }
 
-    /// Leaves the story or the replay of real servers, ahead of a user's action. Returns whether undo should join that
-    /// action to the ones inserted here.
+    /// Leaves the story or the replay of real servers, ahead of a user's action. Returns whether actions were inserted
+    /// to wake a play's servers. The user's action must be undone together with those.
     pub(in crate::session) fn prepare_user_action(&mut self) -> bool {
         self.take_over_from_processes();
         self.leave_story()
@@ -111,16 +111,16 @@ impl Simulation {
             return false;
         }
         let actions = self.actions_to_wake_servers();
-        self.story.departure = Some(Departure {
+        self.story.exit = Some(StoryExit {
             moment: self.narrator().fork_moment(),
             run: Box::new(self.history.current_run().clone()),
-            chance: None,
+            election: None,
         });
         for (index, action) in actions.iter().enumerate() {
-            let joined = index > 0;
+            let undo_with_previous = index > 0;
             self.player.queue(QueuedStatement {
-                joined,
-                takes_over: true,
+                undo_with_previous,
+                is_hidden_setup: true,
                 ..QueuedStatement::act(action.clone())
             });
         }
@@ -129,14 +129,13 @@ impl Simulation {
     }
 
     /// Recomputes, after time travel, the cluster at the moment when the story was left.
-    pub(in crate::session) fn restore_departure(&mut self) {
+    pub(in crate::session) fn recompute_story_exit(&mut self) {
         let fork = self.narrator().fork_moment();
-        let is_known =
-            self.story.departure.as_ref().is_some_and(|departure| departure.moment == fork);
+        let is_known = self.story.exit.as_ref().is_some_and(|exit| exit.moment == fork);
         if !is_known && self.narrator().has_texts() && self.narrator().has_diverged() {
             let run = self.history.run_at(fork).ok();
-            self.story.departure =
-                run.map(|run| Departure { moment: fork, run: Box::new(run), chance: None });
+            self.story.exit =
+                run.map(|run| StoryExit { moment: fork, run: Box::new(run), election: None });
         }
     }
 }

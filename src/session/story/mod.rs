@@ -22,8 +22,8 @@ use crate::sim::cluster::event::EventId;
 use crate::sim::history::{History, Moment};
 use crate::sim::play::statement::{Instruction, Play, Statement};
 use auto_narration::AutoNarration;
-use chance::Chance;
-use leaving::Departure;
+use chance::ElectionAnalysis;
+use leaving::StoryExit;
 use std::sync::Arc;
 
 #[doc(hidden)]
@@ -45,7 +45,7 @@ pub(super) struct Story {
     /// The last event before the most recent playback began.
     playback_start: EventId,
     /// Where the user left the story, if they have.
-    departure: Option<Departure>,
+    exit: Option<StoryExit>,
     /// The narration, if this is a saved run without texts of its own.
     narration: Option<AutoNarration>,
 }
@@ -60,7 +60,7 @@ impl Default for Story {
             last_events: vec![EventId::default()],
             text_indexes: Arc::default(),
             playback_start: EventId::default(),
-            departure: None,
+            exit: None,
             narration: None,
         }
     }
@@ -99,13 +99,11 @@ impl Story {
         self.path[index + 1]
     }
 
-    /// The last event at this position.
     fn last_event(&self, position: usize) -> EventId {
         self.last_events[position.min(self.last_events.len() - 1)]
     }
 
-    /// The moment at the current position.
-    fn moment_at_position(&self) -> Moment {
+    fn current_play_moment(&self) -> Moment {
         self.path[self.position]
     }
 
@@ -125,7 +123,7 @@ impl Story {
 
     /// Records that the play has reached this position at the history's current moment.
     fn advance(&mut self, position: usize, history: &History) {
-        let moment_before = self.moment_at_position();
+        let moment_before = self.current_play_moment();
         if self.moment(position).is_none_or(|moment| !history.is_at(moment)) {
             // The path is new from here on. Statements that were skipped get the moment before them.
             self.path.truncate(self.position + 1);
@@ -140,7 +138,7 @@ impl Story {
         // If all remaining statements would be skipped, the play is over.
         if self.next_statement(history.view().rules()).is_none() {
             let end = self.statements().len();
-            self.path.resize(end + 1, self.moment_at_position());
+            self.path.resize(end + 1, self.current_play_moment());
             self.position = end;
         }
     }
@@ -196,15 +194,14 @@ impl Story {
         self.moment(index + 1)
     }
 
-    /// Whether the statement at this index is a question or a task.
     pub(super) fn is_question_or_task(&self, index: usize) -> bool {
         matches!(self.statements()[index].what, Instruction::Ask(_) | Instruction::Goal(..))
     }
 
     /// Keeps the analysis of an election that was won after the story was left.
-    pub(super) fn set_chance(&mut self, chance: Chance) {
-        if let Some(departure) = &mut self.departure {
-            departure.chance = Some(chance);
+    pub(super) fn set_election_analysis(&mut self, analysis: ElectionAnalysis) {
+        if let Some(exit) = &mut self.exit {
+            exit.election = Some(analysis);
         }
     }
 
@@ -214,7 +211,7 @@ impl Story {
     }
 
     pub(super) fn text_under_any_rules(&self, index: usize) -> Option<&str> {
-        words_of(self.statements().get(index)?)
+        prose_of(self.statements().get(index)?)
     }
 
     /// The indexes of the texts before and after `position`. A binary search, since this is needed at every step.
@@ -225,11 +222,11 @@ impl Story {
 
 fn text_indexes(play: &Play) -> Arc<[usize]> {
     (0..play.statements.len())
-        .filter(|index| words_of(&play.statements[*index]).is_some())
+        .filter(|index| prose_of(&play.statements[*index]).is_some())
         .collect()
 }
 
-fn words_of(statement: &Statement) -> Option<&str> {
+fn prose_of(statement: &Statement) -> Option<&str> {
     let instruction = match &statement.what {
         Instruction::Only(_, instruction) => &**instruction,
         instruction => instruction,

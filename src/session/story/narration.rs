@@ -13,20 +13,20 @@ use crate::sim::play::statement::Instruction;
 /// The result of asking for the next text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NextText {
-    /// The story goes on to its next text.
+    /// Moved on, towards the next text.
     On,
-    /// The user had left the play, and is now back where they left it.
+    /// Moved back, to the point where the user had left the play.
     Back,
     /// The play is at its end.
     End,
 }
 
-/// How many texts a play has, not counting its introduction, and how many have been shown.
+/// The reader's progress through a play: `told` out of `all` texts. The introduction does not count.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Texts {
-    /// How many have been shown. At a text, this is its number, from 1.
+    /// How many texts have been shown. At a text, this is its number, from 1.
     pub told: usize,
-    /// How many there are; at least 1.
+    /// How many texts the play has; at least 1.
     pub all: usize,
 }
 
@@ -56,7 +56,7 @@ pub enum Page {
 }
 
 impl Page {
-    /// Whether it waits for the student: a question or a task.
+    /// Whether the page waits for the student: a question or a task.
     pub fn waits(self) -> bool {
         matches!(self, Self::Question(_) | Self::Task(_))
     }
@@ -190,12 +190,14 @@ impl Simulation {
         let statements = self.story.statements();
         let is_question = |at: usize| matches!(statements[at].what, Instruction::Ask(_));
         // After a `back`, the question is about a different moment.
-        let leads_up = self.story.texts_around(index + 1).1.first().is_some_and(|next| {
+        let precedes_question = self.story.texts_around(index + 1).1.first().is_some_and(|next| {
             let mut between = statements[index..*next].iter().map(|statement| &statement.what);
             is_question(*next)
-                && !between.any(|it| matches!(it, Instruction::Back(_) | Instruction::BackTo(_)))
+                && !between.any(|instruction| {
+                    matches!(instruction, Instruction::Back(_) | Instruction::BackTo(_))
+                })
         });
-        let is_around = leads_up || is_question(index) || self.is_answer_pending();
+        let is_around = precedes_question || is_question(index) || self.is_answer_pending();
         self.narrator().text_at(index).filter(|_| is_around)
     }
 

@@ -36,7 +36,7 @@ impl<'a> Narrator<'a> {
 
     /// The last moment that the play's path and the current path have in common.
     pub(super) fn fork_moment(self) -> Moment {
-        let play_moment = self.story.moment_at_position();
+        let play_moment = self.story.current_play_moment();
         let Some(next) = self.story.moment(self.story.position + 1) else { return play_moment };
         let here = self.history.here();
         // The user may have left in the middle of the next statement.
@@ -47,7 +47,7 @@ impl<'a> Narrator<'a> {
 
     /// Whether the cluster is exactly as the play left it.
     pub(crate) fn is_in_play(self) -> bool {
-        self.story.play.is_some() && self.history.is_at(self.story.moment_at_position())
+        self.story.play.is_some() && self.history.is_at(self.story.current_play_moment())
     }
 
     /// Whether the play has a next statement, and the cluster is as that statement expects it.
@@ -106,7 +106,6 @@ impl<'a> Narrator<'a> {
         self.next_text().is_some() && violations.iter().all(is_expected)
     }
 
-    /// Whether the open play has any text.
     pub(crate) fn has_texts(self) -> bool {
         let has_introduction = self.story.play().is_some_and(|open| open.play.about.is_some());
         has_introduction || self.texts_before(usize::MAX).next().is_some()
@@ -153,7 +152,6 @@ impl<'a> Narrator<'a> {
         })
     }
 
-    /// Whether the open play is running.
     pub(crate) fn is_playing(self) -> bool {
         self.player.playback.is_some()
     }
@@ -194,8 +192,8 @@ impl<'a> Narrator<'a> {
         lesson::task(statements, next)?.solution.is_empty().then_some(next)
     }
 
-    /// The last event on this path that the play caused; later ones are the user's. Event 0 for a saved run or a play
-    /// without texts.
+    /// The last event on this path that the play caused; later ones are the user's. Returns event 0 for a saved run or
+    /// a play without texts.
     pub(crate) fn last_scripted_event(self) -> EventId {
         if !self.has_texts() || self.is_saved_run() {
             EventId::default()
@@ -211,8 +209,8 @@ impl<'a> Narrator<'a> {
         if self.is_lesson() { self.last_event_of_previous_text() } else { EventId::default() }
     }
 
-    /// The last event covered by the previous text. The current text (during playback, the next) describes later
-    /// events.
+    /// The last event that the previous text describes. Later events belong to the current text or, during playback, to
+    /// the upcoming one.
     pub(crate) fn last_event_of_previous_text(self) -> EventId {
         let mut texts = self.texts_before(self.story.position);
         let Some(current_text) = texts.next() else { return EventId::default() };

@@ -108,7 +108,7 @@ struct SceneFinder {
     wave_topics: Topics,
     /// Whether a fault still needs its scene. The scene is added at the next activity, so consecutive faults share one,
     /// and a fault just before the text gets none.
-    has_new_fault: bool,
+    has_pending_fault: bool,
 }
 
 impl SceneFinder {
@@ -118,16 +118,16 @@ impl SceneFinder {
             point,
             topics: Topics::default(),
             wave_topics: Topics::default(),
-            has_new_fault: false,
+            has_pending_fault: false,
         }
     }
 
     fn observe(&mut self, events: &[ClusterEvent], has_begun_tick: bool) {
         let has_fault = events.iter().any(|event| is_fault(&event.fact));
         let has_activity =
-            has_begun_tick || events.iter().any(|it| matches!(it.fact, Fact::Node(_)));
-        if self.has_new_fault && has_activity && !has_fault {
-            self.has_new_fault = false;
+            has_begun_tick || events.iter().any(|event| matches!(event.fact, Fact::Node(_)));
+        if self.has_pending_fault && has_activity && !has_fault {
+            self.has_pending_fault = false;
             self.add(SceneKind::Fault);
         }
         if has_begun_tick {
@@ -138,7 +138,7 @@ impl SceneFinder {
                 self.deliver(number);
             }
         }
-        self.has_new_fault |= has_fault;
+        self.has_pending_fault |= has_fault;
     }
 
     fn deliver(&mut self, message: MessageNumber) {

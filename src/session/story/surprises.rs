@@ -1,7 +1,7 @@
 //! Explains surprising states that arise after the user leaves a play's scripted path (its *story*). The explanations
 //! are derived from the cluster, so plays need not provide them. Throughout, `before` is the run when the user left.
 
-use super::leaving::Departure;
+use super::leaving::StoryExit;
 use super::narrator::Narrator;
 use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::{LogPosition, Payload};
@@ -23,7 +23,7 @@ pub struct Surprise {
     pub remedy: Option<Remedy>,
 }
 
-/// What the user can do about it.
+/// What the user can do about a [`Surprise`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Remedy {
     /// Restore the links that are cut.
@@ -48,8 +48,8 @@ pub(crate) fn most_important(
     feed: &Feed,
     facts: &Facts<'_>,
 ) -> Option<Surprise> {
-    let departure = Departure::current(narrator)?;
-    let before = &departure.run;
+    let exit = StoryExit::current(narrator)?;
+    let before = &exit.run;
     let now = narrator.history.current_run();
     if let Some(surprise) = new_violation(now, before).or_else(|| no_quorum(facts)) {
         return Some(surprise);
@@ -58,7 +58,7 @@ pub(crate) fn most_important(
         .or_else(|| entry_lost_in_crash(facts, before))
         // Try this before the next two. They name entries by index, which misleads once an entry has been replaced.
         .or_else(|| replaced_writes(now, facts, before))
-        .or_else(|| departure.chance.as_ref()?.text(narrator.history))
+        .or_else(|| exit.election.as_ref()?.text(narrator.history))
         .or_else(|| committed_with_noop(feed, facts, before))
         .or_else(|| stopped_disk(facts))
         .or_else(|| endless_elections(facts))
@@ -68,7 +68,7 @@ pub(crate) fn most_important(
 
 /// Explains no-ops, if a leader has appended one although the play runs without them. Shown besides any other surprise.
 pub(crate) fn noop_explanation(narrator: Narrator<'_>, facts: &Facts<'_>) -> Option<String> {
-    first_noop(facts, &Departure::current(narrator)?.run)
+    first_noop(facts, &StoryExit::current(narrator)?.run)
 }
 
 /// Names the last invariant that was violated since `before`, and the rules that are off. `None` if all are on.
@@ -137,7 +137,7 @@ fn replaced_writes(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<String>
     let is_replaced =
         |index, term| facts.committed_entry(index).is_some_and(|entry| entry.term != term);
     // With all rules on, replacing an entry also deletes all later entries of that log.
-    let has_all_rules = now.view().rules().all_hold();
+    let are_all_rules_on = now.view().rules().all_hold();
     // Each server that had entries which are now replaced, with the index of the first such entry.
     let mut diverged_logs = Vec::new();
     for node in before.view().nodes() {
@@ -151,10 +151,10 @@ fn replaced_writes(now: &Run, facts: &Facts<'_>, before: &Run) -> Option<String>
     for record in now.requests().iter() {
         let Some(LogPosition { index, term }) = record.entry else { continue };
         let Request::Set { key, value } = &record.what else { continue };
-        // An entry that no server still had was already lost before the story was left.
+        // Skip entries that were already gone from every log when the user left the story.
         let holder = diverged_logs.iter().find(|(node, _)| node.log().term_at(index) == Some(term));
         let Some(&(_, first_replaced)) = holder else { continue };
-        let is_lost = is_replaced(index, term) || (has_all_rules && index > first_replaced);
+        let is_lost = is_replaced(index, term) || (are_all_rules_on && index > first_replaced);
         // With a rule off, a client may hear ok before its entry is committed.
         let was_acknowledged = matches!(record.outcome, Some((Outcome::Ok, _)));
         if is_lost && !was_acknowledged {

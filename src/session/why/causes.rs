@@ -24,17 +24,17 @@ impl Simulation {
 
     /// The event that caused this one; `None` if there is none, or it lies too far back.
     pub fn cause_of(&self, id: EventId) -> Option<ClusterEvent> {
-        let mut stretch = self.history().events_through(id).ok()?;
-        let event = stretch.pop()?;
+        let mut events = self.history().events_through(id).ok()?;
+        let event = events.pop()?;
         let mut oldest = id;
         for _ in 0..CAUSE_STRETCHES_MAX {
-            match origin(&event, &stretch) {
-                Origin::At(index) => return Some(stretch.swap_remove(index)),
+            match origin(&event, &events) {
+                Origin::At(index) => return Some(events.swap_remove(index)),
                 Origin::Nothing => return None,
                 Origin::FurtherBack => {
-                    oldest = stretch.first().map_or(oldest, |first| first.id);
+                    oldest = events.first().map_or(oldest, |first| first.id);
                     let previous = EventId(oldest.0.checked_sub(1)?);
-                    stretch = self.history().events_through(previous).ok()?;
+                    events = self.history().events_through(previous).ok()?;
                 }
             }
         }
@@ -68,11 +68,11 @@ impl Simulation {
     pub fn newest_event(&self, predicate: &dyn Fn(&ClusterEvent) -> bool) -> Option<ClusterEvent> {
         let mut last = self.view().last_event();
         for _ in 0..CAUSE_STRETCHES_MAX {
-            let mut stretch = self.history().events_through(last).ok()?;
-            if let Some(index) = stretch.iter().rposition(predicate) {
-                return Some(stretch.swap_remove(index));
+            let mut events = self.history().events_through(last).ok()?;
+            if let Some(index) = events.iter().rposition(predicate) {
+                return Some(events.swap_remove(index));
             }
-            let oldest = stretch.first()?.id;
+            let oldest = events.first()?.id;
             last = EventId(oldest.0.checked_sub(1)?);
         }
         None

@@ -11,7 +11,7 @@ use crate::sim::cluster::{ClusterView, Preset};
 use crate::sim::explain::Explanation;
 
 /// Adapts the explanation of an event to the run that `feed` and `view` describe.
-pub(in crate::session) fn adapt(
+pub(in crate::session) fn add_context(
     explanation: &mut Explanation,
     event: &ClusterEvent,
     wording: Wording,
@@ -65,7 +65,7 @@ fn hard_state_before(
     view: ClusterView<'_>,
 ) -> Option<HardState> {
     let earlier_events =
-        feed.unbroken_before(event.id).filter(|earlier| earlier.node == event.node);
+        feed.contiguous_before(event.id).filter(|earlier| earlier.node == event.node);
     for earlier in earlier_events {
         match earlier.fact {
             Fact::Node(Event::VoteGranted { to, term, .. }) => {

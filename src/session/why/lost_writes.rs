@@ -33,7 +33,7 @@ pub struct Deletion {
 enum ClientState {
     /// The client was told at this tick that its request is done.
     Acknowledged(RequestId, Tick),
-    /// The client was never told that, or the entry has no client.
+    /// The client was never told that its request is done, or the entry has no client.
     NotAcknowledged,
     /// The events of that time are no longer kept.
     Unknown,

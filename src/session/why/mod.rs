@@ -34,7 +34,7 @@ pub const WHAT_IF_STEPS_MAX: usize = 100_000;
 /// How many events of a possible future are reported.
 pub const WHAT_IF_EVENTS_MAX: usize = 8;
 
-/// A caveat for predictions. They assume the play's settings, such as no election timers, which end when the user acts.
+/// Predictions assume the play's settings, such as no election timers. Those settings are undone when the user acts.
 const PLAY_SETTINGS_CAVEAT: &str =
     "that holds only within the play: if you let time pass yourself, the servers act on their own";
 
@@ -139,7 +139,8 @@ impl Simulation {
         answer.reasons.push(Reason::plain(format!(
             "a copy of the cluster ran for {WHAT_IF_TICKS} ticks after it, with no other change; this is one possible future"
         )));
-        let mut notable_events = buffer.events.iter().filter(|event| is_notable(event)).peekable();
+        let mut notable_events =
+            buffer.events.iter().filter(|event| is_worth_reporting(event)).peekable();
         if notable_events.peek().is_none() {
             answer
                 .reasons
@@ -174,13 +175,12 @@ fn carry_out(
         if script.advance(copy, buffer)? == PlanStatus::Done {
             break;
         }
-        buffer.events.retain(is_notable);
+        buffer.events.retain(is_worth_reporting);
     }
     Ok(())
 }
 
-/// Whether an event of a possible future is worth reporting.
-fn is_notable(event: &ClusterEvent) -> bool {
+fn is_worth_reporting(event: &ClusterEvent) -> bool {
     matches!(
         event.fact,
         Fact::Node(
