@@ -119,7 +119,7 @@ impl Admin {
             }
         }
         let stopped = StoppedServers::lock(&self.data_dir).map_err(to_refusal)?;
-        if !has_begun && !stopped.is_whole_cluster {
+        if !has_begun && !stopped.are_all_stopped {
             return Err(self.no_answer_error());
         }
         stopped.delete_records().map_err(to_refusal)?;
@@ -135,18 +135,18 @@ impl Admin {
         if let Some(contact) = contact {
             self.contacts.insert(0, contact.to_owned());
         }
-        let must_ask =
+        let error_prefix =
             format!("{server} is not a founder, and must ask the cluster for its address");
         let MembersReport { reply, .. } = self
             .fetch_members()
-            .map_err(|error| AdminError::Unavailable(format!("{must_ask}: {error}")))?;
+            .map_err(|error| AdminError::Unavailable(format!("{error_prefix}: {error}")))?;
         if let Some(member) = reply.member(server) {
             return Ok(member.address.clone());
         }
         if !reply.is_authoritative() {
             let reason = describe_obstacle(&reply);
             return Err(AdminError::Unavailable(format!(
-                "{must_ask}, so try again later: {reason}"
+                "{error_prefix}, so try again later: {reason}"
             )));
         }
         let next_number = reply.next_number.unwrap_or(server.0);
@@ -238,7 +238,7 @@ impl Admin {
         }))
     }
 
-    /// Waits a moment, and updates a report.
+    /// Sleeps for [`RETRY_INTERVAL`], and then refreshes `report`.
     fn fetch_again(&mut self, report: &mut MembersReport) {
         thread::sleep(RETRY_INTERVAL);
         match self.fetch_members() {
@@ -314,7 +314,7 @@ impl Admin {
         self.call(address, request).map(|(_, reply)| reply)
     }
 
-    /// Like [`Self::ask`], and keeps the connection.
+    /// Like [`Self::ask`], but also returns the connection.
     fn call(
         &mut self,
         address: &str,

@@ -3,8 +3,8 @@
 //!
 //! The refusal stays in force while the peer is down; otherwise an old copy of the folder could get in by restarting.
 //! But the peer may have been wrong, or the right files may have been put back, so the peer can lift its refusal. The
-//! refusal also ends if the peer is removed, because a majority without this server has then committed everything that
-//! the peer could have relied on.
+//! refusal also ends if the peer is removed: to commit the removal, a majority without this server must hold every
+//! entry that the peer could have relied on.
 
 use super::UPKEEP_PERIOD;
 use super::admin::Admin;
@@ -111,13 +111,13 @@ pub fn ask_refusing_peers(
 /// The message for a refused server whose `silent` peers could not be asked again.
 fn explain_silence(file: &ServerFile, amnesia: Amnesia, silent: NodeSet) -> String {
     let id = NodeId(file.server);
-    let condition = match &file.refused_by {
+    let retry_condition = match &file.refused_by {
         Some(refuser) => format!("while s{} runs, or once it has been removed", refuser.server),
         None => "while all other members run, or with --moved while some do".to_owned(),
     };
     format!(
         "{id} {amnesia}, as its peers have found. Put the current folder back. If it is already in place, start {id} again \
-         {condition}: there was no answer from {}. If neither helps, {REPLACE_SERVER}",
+         {retry_condition}: there was no answer from {}. If neither helps, {REPLACE_SERVER}",
         silent.listed()
     )
 }

@@ -23,13 +23,13 @@ use std::time::{Duration, Instant};
 const MISSING_BYTES_MAX: u64 = 12 << 20;
 /// The maximum number of catch-up rounds for the new log, in case clients write as fast as the thread does.
 const ROUNDS_MAX: u32 = 8;
-/// While a follower catches up, compaction waits until the log has this multiple of [`Compactor::threshold`].
+/// While a follower catches up, compaction waits until the log reaches this multiple of [`Compactor::threshold`].
 const CATCH_UP_FACTOR: u64 = 3;
 /// Clients are throttled if the log grows by more than `threshold / THROTTLE_DIVISOR` while a snapshot is written.
 const THROTTLE_DIVISOR: u64 = 8;
 const RETRY_AFTER: Duration = Duration::from_secs(5);
 
-/// The result of a thread of the compactor.
+/// The result that a background thread sends to the compactor.
 pub type CompactorMail = Result<Box<WrittenSnapshot>>;
 
 #[derive(Debug)]
@@ -62,7 +62,7 @@ pub struct WrittenSnapshot {
     log: NewLog,
     /// The length of the old log when the snapshot was taken.
     log_bytes_before: u64,
-    /// How often a thread has appended entries to the new log.
+    /// How many times a thread has appended entries to the new log.
     rounds: u32,
 }
 

@@ -14,7 +14,8 @@ const PEERS_MIN: u64 = 2;
 /// Bounds on both [`Descriptors::lobby`] and [`Descriptors::handshakes`].
 const CALLERS_MIN: u64 = 3;
 const CALLERS_MAX: u64 = 32;
-/// The number of descriptors that clients may not use. A large cluster reserves more, and a very low limit fewer.
+/// The number of descriptors that clients may not use. More are reserved in a large cluster, and fewer if the limit on
+/// open files is very low.
 const USUAL_RESERVE: u64 = 128;
 
 /// The most connections of each kind that a server keeps open.

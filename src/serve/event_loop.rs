@@ -40,8 +40,8 @@ use std::sync::mpsc::Receiver;
 use std::time::{Duration, Instant};
 
 const EVENTS_MAX: usize = 1024;
-/// Syncs of this size keep a disk busy. While a snapshot or a follower cannot keep up, the loop sleeps after each such
-/// sync for twice the sync's duration, but at most for a tick.
+/// While compaction or a follower cannot keep up, the loop sleeps after each sync of at least this size, to relieve the
+/// disk. It sleeps for twice the sync's duration, but at most for a tick.
 const LARGE_SYNC_BYTES: usize = 256 << 10;
 /// The record must leave this multiple of the compaction threshold free on disk. The space is for the next snapshot,
 /// and for the log to grow while a follower catches up.
@@ -133,7 +133,7 @@ impl EventLoop {
             address,
             &folder,
             poll.registry().try_clone()?,
-            mailbox.for_part(Mail::Peer),
+            mailbox.wrapping(Mail::Peer),
             env.notifier.clone(),
         );
         let descriptors = Descriptors::for_cluster(replica.node().members().all().len());
@@ -143,12 +143,12 @@ impl EventLoop {
             ClusterKey::of(&env.cluster),
             links.timeout(),
             poll.registry().try_clone()?,
-            mailbox.for_part(Mail::IncomingCall),
+            mailbox.wrapping(Mail::IncomingCall),
         )?;
         let now = Instant::now();
         let tick = Duration::from_millis(env.cluster.tick_ms);
         Ok(Self {
-            compactor: Compactor::new(options.log_bytes, mailbox.for_part(Mail::Compactor)),
+            compactor: Compactor::new(options.log_bytes, mailbox.wrapping(Mail::Compactor)),
             clients: Clients::new(descriptors.clients, options.store_bytes),
             roll_call: RollCall::new(2 * links.timeout()),
             backup_sender: BackupSender::default(),

@@ -37,7 +37,7 @@ impl Handover {
         if node.transferring().is_some_and(|transfer| reachable_voters.contains(transfer.to)) {
             return false;
         }
-        let candidates = match membership.roll_call.ask(voters, node) {
+        let candidates = match membership.roll_call.poll(voters, node) {
             Attendance::Majority(present) => present.intersection(reachable_voters),
             // Stop waiting for the roll call. It needs a heartbeat, which may come too late if ticks are long.
             _ if elapsed >= self.timeout / 2 => reachable_voters,

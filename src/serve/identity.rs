@@ -103,8 +103,9 @@ impl Credentials {
     /// Checks that this life is `known_life` or a successor of it. A successor must also have started at or above the
     /// peer's watermark.
     pub fn check(&self, known_life: KnownLife, watermark: Watermark) -> Result<(), Amnesia> {
-        let age = self.age_of(known_life)?;
-        let has_shrunk = age > 0 && self.began_with.is_some_and(|start| start.is_below(watermark));
+        let restarts = self.restarts_since(known_life)?;
+        let has_shrunk =
+            restarts > 0 && self.began_with.is_some_and(|start| start.is_below(watermark));
         if has_shrunk { Err(Amnesia::OldCopy) } else { Ok(()) }
     }
 
@@ -119,30 +120,31 @@ impl Credentials {
         let Some(start) = self.began_with else { return false };
         let has_more = start.index > unheard.began_with.index;
         if self.folder != known.folder {
-            // The known terms belong to the other folder, so they are not lower bounds for this one.
+            // The terms that we have seen came from the other folder, so they are not lower bounds for this one.
             return has_more && unheard.before.is_none();
         }
         has_more
             && !start.is_below(unheard.began_with)
             && !start.is_below(watermark)
-            && unheard.before.is_none_or(|before| self.age_of(before).is_ok())
+            && unheard.before.is_none_or(|before| self.restarts_since(before).is_ok())
     }
 
     /// The number of restarts since a known life. Fails if this life is neither that one nor a successor of it.
     ///
     /// If either side's `server` file has no checksum, one of `folder`, `life` and `draw` may be corrupt. So finding `draw`
     /// in the lineage is sufficient, even if the other two fields do not match.
-    fn age_of(&self, known_life: KnownLife) -> Result<u64, Amnesia> {
-        if let Some(age) = self.lineage.iter().position(|draw| is_same_draw(*draw, known_life.draw))
+    fn restarts_since(&self, known_life: KnownLife) -> Result<u64, Amnesia> {
+        if let Some(restarts) =
+            self.lineage.iter().position(|draw| is_same_life_id(*draw, known_life.draw))
         {
-            return Ok(age as u64);
+            return Ok(restarts as u64);
         }
         if self.folder != known_life.folder {
             return Err(Amnesia::LostFolder);
         }
         match self.life.checked_sub(known_life.life) {
             // The known life is older than any in the lineage, so it cannot be checked and is accepted.
-            Some(age) if age >= self.lineage.len() as u64 => Ok(age),
+            Some(restarts) if restarts >= self.lineage.len() as u64 => Ok(restarts),
             _ => Err(Amnesia::OldCopy),
         }
     }
@@ -164,7 +166,7 @@ pub fn is_promise(message: &Message) -> bool {
 
 /// Whether two ids of lives are equal, allowing for one corrupt digit. Files store them in decimal or in hexadecimal. Two
 /// independent random ids are practically never this similar.
-fn is_same_draw(a: u64, b: u64) -> bool {
+fn is_same_life_id(a: u64, b: u64) -> bool {
     differing_digits(&format!("{a:020}"), &format!("{b:020}")) <= 1
         || differing_digits(&format!("{a:016x}"), &format!("{b:016x}")) <= 1
 }

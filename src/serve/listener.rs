@@ -41,7 +41,7 @@ pub struct Listener {
     /// Connections that have sent nothing yet, and may be clients.
     silent: BTreeMap<usize, Socket>,
     /// Connections that cannot be clients, and may still show that they are peers.
-    lobby: BTreeMap<usize, Visitor>,
+    lobby: BTreeMap<usize, LobbyEntry>,
     /// The connections in `silent` and `lobby` that have had an event.
     woken: Vec<usize>,
     /// The number of handshakes that are running in threads.
@@ -52,9 +52,8 @@ pub struct Listener {
     mailbox: Mailbox<IncomingCall>,
 }
 
-/// A connection in the lobby.
 #[derive(Debug)]
-struct Visitor {
+struct LobbyEntry {
     socket: Socket,
     /// The error reply to send if this is a client; `None` once it has been sent.
     pending_refusal: Option<&'static str>,
@@ -135,12 +134,12 @@ impl Listener {
 
     pub fn upkeep(&mut self) {
         self.may_accept = true;
-        self.lobby.retain(|_, visitor| {
-            visitor.upkeeps += 1;
-            if visitor.upkeeps == LOBBY_UPKEEPS {
-                visitor.refuse();
+        self.lobby.retain(|_, connection| {
+            connection.upkeeps += 1;
+            if connection.upkeeps == LOBBY_UPKEEPS {
+                connection.refuse();
             }
-            visitor.upkeeps < 2 * LOBBY_UPKEEPS
+            connection.upkeeps < 2 * LOBBY_UPKEEPS
         });
     }
 
@@ -165,13 +164,13 @@ impl Listener {
         {
             oldest.refuse();
         }
-        self.lobby.insert(token, Visitor { socket, pending_refusal: Some(refusal), upkeeps: 0 });
+        self.lobby.insert(token, LobbyEntry { socket, pending_refusal: Some(refusal), upkeeps: 0 });
         Ok(())
     }
 
     /// Finds out from a connection's first byte whether it is a peer or a client, and hands it on.
     fn classify(&mut self, token: usize, clients: &mut Clients) {
-        let is_refused = self.lobby.get(&token).is_some_and(Visitor::is_refused);
+        let is_refused = self.lobby.get(&token).is_some_and(LobbyEntry::is_refused);
         let Some(socket) = self.socket_mut(token) else { return };
         if !socket.is_readable {
             return;
@@ -189,8 +188,8 @@ impl Listener {
             Ok(_) => {
                 if let Some(socket) = self.silent.remove(&token) {
                     clients.insert(token, socket);
-                } else if let Some(visitor) = self.lobby.get_mut(&token) {
-                    visitor.refuse();
+                } else if let Some(connection) = self.lobby.get_mut(&token) {
+                    connection.refuse();
                 }
             }
         }
@@ -200,14 +199,14 @@ impl Listener {
         if let Some(socket) = self.silent.get_mut(&token) {
             return Some(socket);
         }
-        self.lobby.get_mut(&token).map(|visitor| &mut visitor.socket)
+        self.lobby.get_mut(&token).map(|connection| &mut connection.socket)
     }
 
     fn remove(&mut self, token: usize) -> Option<Socket> {
         if let Some(socket) = self.silent.remove(&token) {
             return Some(socket);
         }
-        self.lobby.remove(&token).map(|visitor| visitor.socket)
+        self.lobby.remove(&token).map(|connection| connection.socket)
     }
 
     fn spawn_handshake(&mut self, socket: Socket) {
@@ -219,15 +218,14 @@ impl Listener {
             let mut stream = stream?;
             socket::set_timeout(&stream, timeout)?;
             let caller =
-                handshake::accept(&mut socket::Deadline::new(&mut stream, 2 * timeout), key)?;
+                handshake::accept(&mut socket::DeadlineStream::new(&mut stream, 2 * timeout), key)?;
             Ok((stream, caller))
         };
         self.mailbox.spawn(accept, identity);
     }
 }
 
-impl Visitor {
-    /// Whether its error reply has been sent.
+impl LobbyEntry {
     fn is_refused(&self) -> bool {
         self.pending_refusal.is_none()
     }

@@ -25,7 +25,7 @@ impl<M: Send + 'static> Mailbox<M> {
     }
 
     /// Returns a mailbox that converts each message with `wrap`, and posts it to this one.
-    pub fn for_part<P: 'static>(&self, wrap: fn(P) -> M) -> Mailbox<P> {
+    pub fn wrapping<P: 'static>(&self, wrap: fn(P) -> M) -> Mailbox<P> {
         let mailbox = self.clone();
         Mailbox(Arc::new(move |mail| mailbox.post(wrap(mail))))
     }
@@ -61,7 +61,7 @@ impl<M> fmt::Debug for Mailbox<M> {
     }
 }
 
-/// Does slow work without making the loop wait: even freeing a large store can take as long as an election.
+/// Runs slow work outside the event loop: even freeing a large store can take as long as an election.
 pub fn in_background(work: impl FnOnce() + Send + 'static) {
     // If no thread can be started, the closure is dropped here. Files that it would have deleted are removed at the
     // next startup.

@@ -70,12 +70,12 @@ impl Membership<'_> {
         if let Some(owner) = owner {
             return AdminStatus::Refused(format!("{owner} already has the address {address}"));
         }
-        if let Some(legacy_peer) = self.links.legacy().iter().next() {
+        if let Some(legacy_peer) = self.links.legacy_peers().iter().next() {
             return AdminStatus::Refused(format!(
                 "{legacy_peer} runs an earlier release: upgrade it first"
             ));
         }
-        match self.roll_call.ask(members.voters, self.replica.node()) {
+        match self.roll_call.poll(members.voters, self.replica.node()) {
             Attendance::Pending => AdminStatus::Later,
             Attendance::Missing(missing) => AdminStatus::Refused(format!(
                 "no majority could commit the change: {}",
@@ -89,7 +89,6 @@ impl Membership<'_> {
         }
     }
 
-    /// Checks that a new server can have this number.
     fn check_is_next_number(&self, id: NodeId) -> Result<(), String> {
         let next = self.links.directory.next_number().0;
         if next > NODES_MAX {
@@ -131,7 +130,7 @@ impl Membership<'_> {
         if reachable_count < majority_of(voters.len()) {
             return refuse(format!("the leader cannot reach {}", unreachable.listed()));
         }
-        match self.roll_call.ask(voters, node) {
+        match self.roll_call.poll(voters, node) {
             Attendance::Pending => AdminStatus::Later,
             Attendance::Missing(missing) => refuse(describe_missing(missing)),
             // Transfer leadership first. If the leader removed itself, the others would have to wait for an election
@@ -247,7 +246,7 @@ fn member_list(node: &RaftNode, links: &Links) -> MemberList {
     }
 }
 
-/// How many of the leader's entries a member is not known to have. `None` until it has accepted an append.
+/// How many of the leader's entries a member is not known to have. `None` until the member has accepted an append.
 fn lag_of(node: &RaftNode, member: NodeId) -> Option<u64> {
     let match_index = node.progress(member)?.match_index;
     if member == node.id() {

@@ -2,7 +2,7 @@
 //! real server inside your own program.
 //!
 //! [`ServerProcess`] runs one server, [`Admin`] changes the members of a running cluster, [`Backup`] saves and restores
-//! its store, and [`Recording`] opens the inputs that the servers recorded as a run. `granary-tui help servers` is the
+//! its store, and [`Recording`] replays the inputs that the servers have recorded. `granary-tui help servers` is the
 //! manual.
 //!
 //! ```
@@ -29,8 +29,8 @@
 //!              └──▶ admin ──┘  (a Server)     └──▶ messages and replies
 //! ```
 //!
-//! Begin with `event_loop`, which has the order of effects. It blocks only on syncs, and briefly when writes outrun a
-//! snapshot. Handshakes and snapshots run in threads, and report to its `mailbox`.
+//! Begin with `event_loop`, which defines the order of effects. It blocks only on syncs, and briefly when writes outrun
+//! a snapshot. Handshakes and snapshots run in threads, and report to its `mailbox`.
 //!
 //! A *life* of a server lasts from one start to the next. Its *record* is the file of its inputs, and the records of
 //! all servers together make up a *run*. The *founders* are the servers that the cluster was created with.
@@ -89,7 +89,7 @@ pub struct Options {
     pub data: PathBuf,
     pub server: NodeId,
     /// The `HOST:PORT` of every founder, in their order; if empty, three on this machine from port 7001. Like `tick_ms`
-    /// and `seed`, it applies when the cluster is created, and may later be repeated but not changed.
+    /// and `seed`, it applies when the cluster is created, and later starts must omit it or give the same value.
     pub addresses: Vec<String>,
     /// The length of a tick; 100 by default.
     pub tick_ms: Option<u64>,
@@ -102,7 +102,7 @@ pub struct Options {
     pub store_bytes: u64,
     /// A snapshot is taken when the log reaches this size or the store's size, whichever is larger.
     pub log_bytes: u64,
-    /// The record ends at this length.
+    /// Recording stops when the file of recorded inputs reaches this length.
     pub record_bytes: u64,
 }
 
@@ -271,7 +271,7 @@ fn open_cluster(data_dir: &Path, options: &Options) -> Result<ClusterSpec> {
     if existing.is_none() {
         ensure!(!is_in_use, "{} is gone. {RESTORE_CLUSTER}", data_dir.join("cluster").display());
         let id = options.server;
-        let cluster = cluster_file::propose(options)?;
+        let cluster = cluster_file::from_options(options)?;
         if id.0 == 0 || id.slot() >= cluster.addresses.len() {
             bail!(
                 "there is no {id}: {} has no file `cluster`, and a new cluster would have {} servers",

@@ -29,7 +29,7 @@ use std::time::{Duration, Instant};
 /// How long a new input is held back, because another server may not have recorded an earlier input yet.
 const HOLD_BACK_MS: u64 = 300;
 /// How long an input may wait for its cause, such as the sending of a message, before the gap is reported.
-const MISSING_MS: u64 = 2000;
+const MISSING_CAUSE_MS: u64 = 2000;
 /// The approximate memory limit for the actions from one call of [`Recording::news`]. It keeps the window responsive.
 const NEWS_BYTES: u64 = 16 << 20;
 
@@ -230,7 +230,7 @@ impl Recording {
         if let Some((server, since_ms)) = self.replayer.missing() {
             let missing_ms = clock_ms.saturating_sub(since_ms);
             let was_cut_short = bytes >= NEWS_BYTES;
-            if missing_ms >= MISSING_MS && !was_cut_short {
+            if missing_ms >= MISSING_CAUSE_MS && !was_cut_short {
                 missing = Some((server, missing_ms / 1000));
             }
         }

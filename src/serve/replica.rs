@@ -35,7 +35,7 @@ use std::sync::Arc;
 /// The maximum number of entries in one append. Multiplied by [`INFLIGHT_MAX`], it far exceeds the limit on pending
 /// commands, so a lagging follower can catch up under load.
 const BATCH_ENTRIES_MAX: u64 = 2048;
-/// Unanswered appends to one follower.
+/// The maximum number of unanswered appends to one follower.
 const INFLIGHT_MAX: u64 = 32;
 /// A batch of `SET`s is submitted at this size.
 const BATCH_BYTES: usize = 1 << 20;
@@ -73,8 +73,8 @@ struct ProcessHost {
     unsynced_saves: VecDeque<SaveNumber>,
     outgoing: Vec<Envelope>,
     answers: Vec<(RequestId, Outcome)>,
-    /// The request that is answered next, if it is a delete of a missing key.
-    deleted_nothing: Option<RequestId>,
+    /// A `DEL` request that found no key and is about to be answered.
+    missed_delete: Option<RequestId>,
     confirmation: Confirmation,
     /// Whether anything was saved, sent or answered since the last [`Replica::flush_record`].
     has_output: bool,
@@ -87,7 +87,7 @@ impl ProcessHost {
             unsynced_saves: VecDeque::new(),
             outgoing: Vec::new(),
             answers: Vec::new(),
-            deleted_nothing: None,
+            missed_delete: None,
             confirmation: Confirmation::None,
             has_output: false,
         }
@@ -106,7 +106,7 @@ impl Host for ProcessHost {
         Ok(())
     }
 
-    /// Nothing is durable yet: [`Replica::sync`] does that later, once for all saves.
+    /// Does nothing: [`Replica::sync`] syncs later, once for all saves.
     fn sync(&mut self, _: &RaftNode) -> Result<Option<SaveNumber>, Infallible> {
         Ok(None)
     }
@@ -118,7 +118,7 @@ impl Host for ProcessHost {
     }
 
     fn deletes_nothing(&mut self, request: RequestId) {
-        self.deleted_nothing = Some(request);
+        self.missed_delete = Some(request);
     }
 
     /// A delete that found no key is answered with [`Outcome::Absent`].
@@ -128,7 +128,7 @@ impl Host for ProcessHost {
             self.confirmation =
                 if is_confirmed { Confirmation::Confirmed } else { Confirmation::None };
         }
-        let found_nothing = self.deleted_nothing.take() == Some(request);
+        let found_nothing = self.missed_delete.take() == Some(request);
         let outcome = if found_nothing { Outcome::Absent } else { outcome };
         self.answers.push((request, outcome));
         self.has_output = true;
@@ -446,7 +446,7 @@ impl Replica {
     ) {
         self.effects.clear();
         let Ok(()) = input(&mut self.server, &mut self.rng, &mut self.effects, &mut self.host);
-        if self.recorder.is_large() {
+        if self.recorder.is_buffer_full() {
             self.recorder.flush(self.host.log.len());
         }
     }

@@ -24,12 +24,12 @@ struct Round {
     /// The servers that have confirmed `index`, the leader included.
     present: NodeSet,
     began_at: Instant,
-    last_asked_at: Instant,
+    last_polled_at: Instant,
 }
 
 /// The result of a roll call so far.
 pub enum Attendance {
-    /// Too few have confirmed so far: ask again.
+    /// Too few have confirmed so far: poll again.
     Pending,
     /// These voters have confirmed.
     Majority(NodeSet),
@@ -46,11 +46,11 @@ impl RollCall {
     }
 
     /// Polls the current round, or begins one. The round ends once a majority of `voters` has confirmed, or time is up.
-    pub fn ask(&mut self, voters: NodeSet, leader: &RaftNode) -> Attendance {
+    pub fn poll(&mut self, voters: NodeSet, leader: &RaftNode) -> Attendance {
         let now = Instant::now();
         let term = leader.hard_state().term;
         if let Some(round) = &self.round
-            && (round.term != term || now - round.last_asked_at > Self::ABANDONED_AFTER)
+            && (round.term != term || now - round.last_polled_at > Self::ABANDONED_AFTER)
         {
             self.round = None;
         }
@@ -59,9 +59,9 @@ impl RollCall {
             index: leader.commit_index(),
             present: [leader.id()].into_iter().collect(),
             began_at: now,
-            last_asked_at: now,
+            last_polled_at: now,
         });
-        round.last_asked_at = now;
+        round.last_polled_at = now;
         let present = voters.intersection(round.present);
         let verdict = if present.len() >= majority_of(voters.len()) {
             Attendance::Majority(present)

@@ -97,7 +97,7 @@ fn resolve(address: &str) -> io::Result<Vec<SocketAddr>> {
     Ok(addresses)
 }
 
-/// Whether two addresses are the same, also under different names. This may ask a name server.
+/// Whether two addresses reach the same IP address and port, even under different host names. This may query DNS.
 pub fn is_same_address(a: &str, b: &str) -> bool {
     let (_, port_a) = host_and_port(a);
     let (_, port_b) = host_and_port(b);
@@ -205,18 +205,18 @@ pub fn set_timeout(stream: &std::net::TcpStream, timeout: Duration) -> io::Resul
 }
 
 /// A blocking connection that cannot be read after a deadline, however slowly its bytes trickle in.
-pub struct Deadline<'a> {
+pub struct DeadlineStream<'a> {
     stream: &'a mut std::net::TcpStream,
     deadline: Instant,
 }
 
-impl<'a> Deadline<'a> {
+impl<'a> DeadlineStream<'a> {
     pub fn new(stream: &'a mut std::net::TcpStream, timeout: Duration) -> Self {
         Self { stream, deadline: Instant::now() + timeout }
     }
 }
 
-impl Read for Deadline<'_> {
+impl Read for DeadlineStream<'_> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         if Instant::now() >= self.deadline {
             return Err(ErrorKind::TimedOut.into());
@@ -225,7 +225,7 @@ impl Read for Deadline<'_> {
     }
 }
 
-impl Write for Deadline<'_> {
+impl Write for DeadlineStream<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.stream.write(bytes)
     }

@@ -102,19 +102,19 @@ impl Destination {
     pub fn begin(&self, head: Head) -> Result<Draft<'_>> {
         let mut sink = self.open()?;
         let mut encoder = Encoder::default();
-        let length = self.name_error(sink.append(&encoder.head(&head)))?;
+        let length = self.relabel_error(sink.append(&encoder.head(&head)))?;
         Ok(Draft { destination: self, head, sink, encoder, length })
     }
 
     fn open(&self) -> Result<Sink<'_>> {
         Ok(match &self.path {
-            Some(path) => Sink::File(self.name_error(TempFile::beside(path))?, path),
+            Some(path) => Sink::File(self.relabel_error(TempFile::beside(path))?, path),
             None => Sink::Stream(streams::open_stdout()?),
         })
     }
 
     /// Replaces the temporary file's name in an error with the destination's name, which the user knows.
-    fn name_error<T>(&self, result: Result<T>) -> Result<T> {
+    fn relabel_error<T>(&self, result: Result<T>) -> Result<T> {
         let cause = result.map_err(|error| anyhow::Error::msg(error.root_cause().to_string()));
         cause.with_context(cannot("write", &self.name))
     }
@@ -122,7 +122,7 @@ impl Destination {
 
 impl Draft<'_> {
     pub fn append(&mut self, part: &[u8], progress: &mut Progress<'_>) -> Result<()> {
-        self.length += self.destination.name_error(self.sink.append(self.encoder.part(part)))?;
+        self.length += self.destination.relabel_error(self.sink.append(self.encoder.part(part)))?;
         let activity = format!("writing {}", self.destination.name.display());
         progress.show_bytes(&activity, self.length, self.head.bytes)
     }
@@ -130,18 +130,18 @@ impl Draft<'_> {
     /// Gives the file its final name. Returns what to tell the user, beginning with a summary that names `origin`.
     pub fn finish(mut self, origin: &str) -> Result<Vec<Notice>> {
         let destination = self.destination;
-        self.length += destination.name_error(self.sink.append(self.encoder.end()))?;
-        let kept_message = destination.name_error(self.sink.finish(&self.head))?;
+        self.length += destination.relabel_error(self.sink.append(self.encoder.end()))?;
+        let moved_message = destination.relabel_error(self.sink.finish(&self.head))?;
         if let Some(path) = &destination.path {
             let name = destination.name.display();
-            files::sync_name(path)
+            files::sync_parent_dir(path)
                 .with_context(|| format!("{name} is written, but may not survive a power cut"))?;
         }
         let size = size_text(self.length);
         let name = destination.name.display();
         let summary = format!("{name} ({size}) has {}, from {origin}", self.head.summary());
         let mut notices = vec![Notice::Info(summary)];
-        notices.extend(kept_message.map(Notice::Warning));
+        notices.extend(moved_message.map(Notice::Warning));
         Ok(notices)
     }
 }
@@ -158,22 +158,22 @@ impl Sink<'_> {
 
     /// Returns a message for the user if another file had to be moved out of the way.
     fn finish(self, head: &Head) -> Result<Option<String>> {
-        let mut kept_message = None;
+        let mut moved_message = None;
         match self {
             Self::File(mut file, path) => {
                 file.sync()?;
-                kept_message = user_files::keep_unless(path, |old| {
+                moved_message = user_files::keep_unless(path, |old| {
                     Decoder::open(old).is_ok_and(|(_, earlier)| head.supersedes(&earlier))
                 })?;
                 // Copy the owner of the replaced file only if it is a real backup. Otherwise another user could get the
                 // data by leaving an empty file here.
-                if kept_message.is_none()
+                if moved_message.is_none()
                     && let Ok(earlier) = path.metadata()
                     && earlier.len() > 0
                 {
                     user_files::keep_owner(&file.file, &earlier);
                 }
-                file.rename_to(path).map_err(|error| match &kept_message {
+                file.rename_to(path).map_err(|error| match &moved_message {
                     Some(message) => anyhow!("{}; {message}", error.root_cause()),
                     None => error,
                 })?;
@@ -181,7 +181,7 @@ impl Sink<'_> {
             Self::Stream(stream) if stream.metadata()?.is_file() => files::sync(&stream)?,
             Self::Stream(_) => {}
         }
-        Ok(kept_message)
+        Ok(moved_message)
     }
 }
 

@@ -15,9 +15,9 @@ const ATTEMPTS_MAX: u32 = 5;
 
 enum Download {
     /// The file is complete. The notices describe it.
-    Whole(Vec<Notice>),
+    Complete(Vec<Notice>),
     /// The stream from the leader failed with this error.
-    BrokenOff(Error),
+    Interrupted(Error),
 }
 
 pub fn run(
@@ -33,13 +33,13 @@ pub fn run(
         attempts += 1;
         let origin = format!("{leader}, the leader");
         match download(stream, secret, &origin, &destination, progress).map_err(to_failure)? {
-            Download::Whole(notices) => return Ok(notices),
-            Download::BrokenOff(error) if attempts == ATTEMPTS_MAX => {
+            Download::Complete(notices) => return Ok(notices),
+            Download::Interrupted(error) if attempts == ATTEMPTS_MAX => {
                 return Err(AdminError::Unavailable(format!(
                     "gave up after {attempts} attempts: the backup from {leader} {error:#}"
                 )));
             }
-            Download::BrokenOff(_) => {}
+            Download::Interrupted(_) => {}
         }
     }
 }
@@ -54,21 +54,21 @@ fn download(
 ) -> Result<Download> {
     let (mut decoder, mut head) = match Decoder::open(stream) {
         Ok(opened) => opened,
-        Err(error) => return Ok(Download::BrokenOff(error)),
+        Err(error) => return Ok(Download::Interrupted(error)),
     };
-    // Set the cluster's fingerprint here, because a leader that runs an earlier release could not.
+    // Set the cluster's fingerprint here, because a leader that runs an earlier release does not set it.
     head.set_cluster(secret);
     let mut draft = destination.begin(head)?;
     loop {
         match decoder.next_part() {
             Ok(Some(part)) => draft.append(part, progress)?,
-            Ok(None) => return draft.finish(origin).map(Download::Whole),
+            Ok(None) => return draft.finish(origin).map(Download::Complete),
             Err(error) if destination.is_stream() => bail!(
                 "the leader's backup {error:#}, so the output is incomplete. Try again. The leader gives up if the \
                  pipe is not read for {} seconds",
                 BACKUP_TIMEOUT.as_secs()
             ),
-            Err(error) => return Ok(Download::BrokenOff(error)),
+            Err(error) => return Ok(Download::Interrupted(error)),
         }
     }
 }

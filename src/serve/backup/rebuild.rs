@@ -13,23 +13,23 @@ use crate::session::saved::saving::shell_word;
 use crate::sim::play::BUDGET;
 use std::path::{Path, PathBuf};
 
-/// Returns advice if a replay may recover more than `taken`, the best store that can be read directly from the folders.
-/// `taken_keys` is the number of keys in that store, if it has been loaded.
+/// Returns advice if a replay may recover more than `chosen`, the best store that can be read from the folders.
+/// `chosen_keys` is the number of keys in that store, if it has been loaded.
 pub fn advice(
     damaged: &StoppedFolder,
-    taken: Option<Source>,
-    taken_keys: Option<u64>,
+    chosen: Option<Source>,
+    chosen_keys: Option<u64>,
     progress: &mut Progress<'_>,
 ) -> Option<String> {
     let record = damaged.path.join("record");
     if !record.metadata().is_ok_and(|metadata| metadata.len() > 0) {
         return None;
     }
-    let gather_folders = format!(
+    let gather_advice = format!(
         "{} may hold more. To find out, put the folders of all servers (s1, s2, ...) beside the file `cluster`, and try again",
         record.display()
     );
-    let Some(data) = cluster_folder(&damaged.path) else { return Some(gather_folders) };
+    let Some(data) = cluster_folder(&damaged.path) else { return Some(gather_advice) };
     let recording = Recording::open(&data, |rules| rules).ok()?;
     let run = recording.last_state(|| progress.show("replaying the records").is_ok());
     // An interrupted replay is incomplete, so give no advice.
@@ -42,10 +42,11 @@ pub fn advice(
     }
     let keys = store.iter().len() as u64;
     let last = server.log().last();
-    let has_more = taken.map_or(keys > 0, |taken| {
-        let is_ahead = last.recency() > taken.last.recency();
-        let is_fuller = taken_keys.map_or(last == taken.last, |taken_keys| keys > taken_keys);
-        is_ahead || (taken.lacks_keys && is_fuller)
+    let has_more = chosen.map_or(keys > 0, |chosen| {
+        let is_ahead = last.recency() > chosen.last.recency();
+        let may_add_keys =
+            chosen_keys.map_or(last == chosen.last, |chosen_keys| keys > chosen_keys);
+        is_ahead || (chosen.lacks_keys && may_add_keys)
     });
     if has_more {
         let keys = count(keys, "key", "keys");
@@ -57,18 +58,18 @@ pub fn advice(
     }
     let lacks_folder =
         run.view().nodes().any(|server| !data.join(server.id().to_string()).is_dir());
-    if lacks_folder { Some(gather_folders) } else { None }
+    if lacks_folder { Some(gather_advice) } else { None }
 }
 
 /// Returns the cluster folder that contains this server's folder, if a replay can use it.
 fn cluster_folder(folder: &Path) -> Option<PathBuf> {
     let real_path = folder.canonicalize().ok()?;
-    let has_it = |data: &PathBuf| {
+    let contains_folder = |data: &PathBuf| {
         let mut paths =
             local_servers(data).filter_map(|id| data.join(id.to_string()).canonicalize().ok());
         data.is_dir() && Recording::exists(data) && paths.any(|path| path == real_path)
     };
-    [folder.parent()?.to_owned(), folder.join("..")].into_iter().find(has_it)
+    [folder.parent()?.to_owned(), folder.join("..")].into_iter().find(contains_folder)
 }
 
 /// Returns the shell commands that replay the records and back up the result. `work` is the number of ticks and

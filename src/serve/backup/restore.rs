@@ -53,7 +53,7 @@ fn write(
     snapshot: &Snapshot,
     progress: &mut Progress<'_>,
 ) -> Result<()> {
-    claim(data, cluster)?;
+    claim_folder(data, cluster)?;
     let result = cluster
         .founders()
         .try_for_each(|(id, _)| write_folder(data, id, cluster, snapshot, progress));
@@ -75,11 +75,11 @@ fn prepare(
 ) -> Result<(ClusterSpec, Snapshot)> {
     let mut options = Options::new(data, NodeId(1));
     options.addresses = addresses.to_vec();
-    let mut cluster = cluster_file::propose(&options)?;
+    let mut cluster = cluster_file::from_options(&options)?;
     check_is_empty(data)?;
     let Contents { head, snapshot } = read(file, progress)?;
     if let Some(settings) = &head.settings {
-        apply(settings, &mut cluster).with_context(|| {
+        apply_settings(settings, &mut cluster).with_context(|| {
             format!("{} has settings that need a newer granary-tui", file.display())
         })?;
     }
@@ -96,7 +96,7 @@ fn check_is_empty(data: &Path) -> Result<()> {
     let name = data.display();
     ensure!(data.is_dir(), "{name} is a file, but --data must name a new or empty folder");
     let mut entries = fs::read_dir(data).with_context(cannot("read", data))?;
-    // A disk that was just formatted has this folder.
+    // A newly formatted disk already contains `lost+found`.
     let is_empty = entries.all(|entry| entry.is_ok_and(|entry| entry.file_name() == "lost+found"));
     ensure!(is_empty, "{name} is not empty, but --data must name a new or empty folder");
     Ok(())
@@ -120,13 +120,13 @@ fn read(path: &Path, progress: &mut Progress<'_>) -> Result<Contents> {
     ensure!(!source.is_terminal(), "{name} is a terminal: name a file, or use a pipe");
     let progress = RefCell::new(progress);
     let on_wait = || progress.borrow_mut().show(&format!("waiting for {name}"));
-    let about_file = |error| anyhow!("{name} {error:#}");
+    let prefix_name = |error| anyhow!("{name} {error:#}");
     let (mut decoder, head) =
-        Decoder::open(Interruptible { source, on_wait }).map_err(about_file)?;
+        Decoder::open(Interruptible { source, on_wait }).map_err(prefix_name)?;
     let activity = format!("reading {name}");
     let mut reader = SnapshotReader::default();
     let mut done = 0;
-    while let Some(part) = decoder.next_part().map_err(about_file)? {
+    while let Some(part) = decoder.next_part().map_err(prefix_name)? {
         reader.push(part).with_context(|| format!("{name} is damaged"))?;
         done += part.len() as u64;
         progress.borrow_mut().show_bytes(&activity, done, head.bytes)?;
@@ -135,7 +135,7 @@ fn read(path: &Path, progress: &mut Progress<'_>) -> Result<Contents> {
     Ok(Contents { head, snapshot })
 }
 
-fn apply(settings: &Settings, cluster: &mut ClusterSpec) -> Result<()> {
+fn apply_settings(settings: &Settings, cluster: &mut ClusterSpec) -> Result<()> {
     let setup = parse_play(&settings.header).map_err(|error| anyhow!("{}", error.fault))?.setup;
     ensure!(TICK_MS.contains(&settings.tick_ms), "a tick of {} ms", settings.tick_ms);
     cluster.tick_ms = settings.tick_ms;
@@ -145,7 +145,7 @@ fn apply(settings: &Settings, cluster: &mut ClusterSpec) -> Result<()> {
 }
 
 /// Writes the file `cluster`. Fails if a server or another restore has already created it.
-fn claim(data: &Path, cluster: &ClusterSpec) -> Result<()> {
+fn claim_folder(data: &Path, cluster: &ClusterSpec) -> Result<()> {
     let data = std::path::absolute(data).with_context(cannot("create", data))?;
     cluster_file::create(&data, cluster)?;
     let is_ours = cluster_file::require(&data)?.secret == cluster.secret;
@@ -175,7 +175,7 @@ fn write_folder(
         progress.show_bytes(&activity, done, point.length)
     })?;
     file.sync()?;
-    file.keep_as(&snapshot_path)?;
+    file.persist_as(&snapshot_path)?;
 
     let salt = log_file::salts(cluster.setup.seed, id).bits();
     let hard_state = HardState { term: point.last.term, vote: None };

@@ -21,12 +21,11 @@ use std::path::{Path, PathBuf};
 const UNCOMMITTED_NOTE: &str = "The last writes in a log may or may not be committed. They are included, in case they \
     were acknowledged.";
 
-/// A folder, and what was found in it.
 struct Candidate<'a> {
     folder: &'a StoppedFolder,
     survey: Survey,
     /// The reason to suspect that the folder is an old copy, if any.
-    doubt: Option<String>,
+    stale_reason: Option<String>,
 }
 
 /// The store that was chosen, and what the user must know about it.
@@ -77,13 +76,13 @@ pub fn run(
 /// If a folder is damaged, returns advice on recovering more from the records than `--salvage` can.
 fn record_advice(
     candidates: &[Candidate<'_>],
-    taken_keys: Option<u64>,
+    chosen_keys: Option<u64>,
     progress: &mut Progress<'_>,
 ) -> Option<String> {
     let accept_damage = true;
-    let taken = best_log(candidates, accept_damage).map(|(_, source)| source);
+    let chosen = best_log(candidates, accept_damage).map(|(_, source)| source);
     let mut damaged = candidates.iter().filter(|candidate| candidate.survey.damage.is_some());
-    damaged.find_map(|candidate| rebuild::advice(candidate.folder, taken, taken_keys, progress))
+    damaged.find_map(|candidate| rebuild::advice(candidate.folder, chosen, chosen_keys, progress))
 }
 
 fn open_all(paths: &[PathBuf]) -> Result<Vec<StoppedFolder>> {
@@ -114,7 +113,11 @@ fn survey_all<'a>(
     for folder in folders {
         progress.show(&format!("checking {}", folder.path.display()))?;
         let survey = folder.survey()?;
-        candidates.push(Candidate { folder, doubt: folder.doubt(&survey, folders), survey });
+        candidates.push(Candidate {
+            folder,
+            stale_reason: folder.stale_reason(&survey, folders),
+            survey,
+        });
     }
     Ok(candidates)
 }
@@ -144,8 +147,8 @@ fn salvage<'a>(
 
     let mut notices = vec![Notice::Info(UNCOMMITTED_NOTE.to_owned())];
     for candidate in candidates {
-        let is_taken = std::ptr::eq(candidate, winner);
-        notices.extend(candidate.warning(is_taken).map(Notice::Warning));
+        let is_chosen = std::ptr::eq(candidate, winner);
+        notices.extend(candidate.warning(is_chosen).map(Notice::Warning));
         notices.extend(candidate.alternative_to(source).map(Notice::Warning));
     }
     if source.uses_copy {
@@ -171,7 +174,7 @@ fn salvage<'a>(
         notices,
         has_majority,
         lacks_keys: source.lacks_keys,
-        may_be_old_copy: winner.doubt.is_some(),
+        may_be_old_copy: winner.stale_reason.is_some(),
     }))
 }
 
@@ -228,24 +231,26 @@ impl Salvaged<'_> {
 
 impl Candidate<'_> {
     fn is_intact(&self) -> bool {
-        self.survey.damage.is_none() && self.doubt.is_none()
+        self.survey.damage.is_none() && self.stale_reason.is_none()
     }
 
-    fn warning(&self, is_taken: bool) -> Option<String> {
+    fn warning(&self, is_chosen: bool) -> Option<String> {
         let name = self.folder.path.display();
-        match (&self.survey.damage, &self.doubt) {
-            (Some(damage), _) if is_taken => Some(format!("{damage}. {}.", self.loss("are")?)),
+        match (&self.survey.damage, &self.stale_reason) {
+            (Some(damage), _) if is_chosen => {
+                Some(format!("{damage}. {}.", self.loss_text("are")?))
+            }
             (Some(damage), _) => Some(format!("{damage}. Nothing is taken from {name}.")),
-            (None, Some(doubt)) => Some(format!("{name} does not count as intact: {doubt}.")),
+            (None, Some(reason)) => Some(format!("{name} does not count as intact: {reason}.")),
             (None, None) => None,
         }
     }
 
     /// Returns advice on recovering this folder's store, if it was skipped only because it lacks keys. It may still
-    /// hold far more than the store that was `taken`.
-    fn alternative_to(&self, taken: Source) -> Option<String> {
+    /// hold far more than the store that was `chosen`.
+    fn alternative_to(&self, chosen: Source) -> Option<String> {
         let Source { last, lacks_keys, .. } = self.survey.source?;
-        let is_ahead = last.recency() > taken.last.recency();
+        let is_ahead = last.recency() > chosen.last.recency();
         if !lacks_keys || !is_ahead {
             return None;
         }
@@ -259,7 +264,7 @@ impl Candidate<'_> {
 
     /// Describes the writes that cannot be recovered from a damaged folder. Returns `None` if it yields no store at
     /// all.
-    fn loss(&self, verb: &str) -> Option<String> {
+    fn loss_text(&self, verb: &str) -> Option<String> {
         let source = self.survey.source?;
         let last = source.last.index;
         let commit = self.folder.known_commit();
@@ -287,7 +292,7 @@ fn damage_refusal(candidates: &[Candidate<'_>]) -> String {
         return "no store can be recovered from these folders".to_owned();
     };
     let has_undamaged = candidates.iter().any(|other| other.survey.damage.is_none());
-    match candidate.loss("would be") {
+    match candidate.loss_text("would be") {
         Some(_) if has_undamaged => format!(
             "{damage}, and the intact folders are not a majority. Add --salvage to continue anyway"
         ),

@@ -10,7 +10,7 @@ use std::os::unix::fs::{FileTypeExt, MetadataExt};
 
 /// The file name that means standard output or standard input.
 pub const NAME: &str = "-";
-const WAIT: Timespec = Timespec { tv_sec: 0, tv_nsec: 100_000_000 };
+const POLL_TIMEOUT: Timespec = Timespec { tv_sec: 0, tv_nsec: 100_000_000 };
 
 /// A stream without the standard library's buffer.
 pub fn unbuffered(stream: impl AsFd) -> io::Result<File> {
@@ -46,7 +46,7 @@ pub struct Interruptible<F> {
 impl<F: FnMut() -> Result<()>> Read for Interruptible<F> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         while let Ok(0) | Err(Errno::INTR) =
-            poll(&mut [PollFd::new(&self.source, PollFlags::IN)], Some(&WAIT))
+            poll(&mut [PollFd::new(&self.source, PollFlags::IN)], Some(&POLL_TIMEOUT))
         {
             (self.on_wait)().map_err(io::Error::other)?;
         }

@@ -175,7 +175,7 @@ impl<R: Read> Decoder<R> {
         self.read_frame()?;
         let crc = self.crc.clone().finalize().to_le_bytes();
         if self.frame[FRAME_HEAD_BYTES..] == [&[END], &crc[..]].concat() {
-            self.forget_frame();
+            self.consume_frame();
             self.read_up_to(1)?;
             ensure!(self.frame.is_empty(), "is damaged: it has extra data after its end");
             return Ok(None);
@@ -188,7 +188,7 @@ impl<R: Read> Decoder<R> {
 
     /// Returns the payload of the next frame.
     fn read_frame(&mut self) -> Result<&[u8]> {
-        self.forget_frame();
+        self.consume_frame();
         let offset = self.offset;
         self.read_up_to(FRAME_HEAD_BYTES)?;
         let (length, ..) = frame_head_at(&self.frame, 0).context("is cut short")?;
@@ -199,7 +199,7 @@ impl<R: Read> Decoder<R> {
         frame_at(&self.frame, 0, length_min).with_context(|| format!("is damaged at byte {offset}"))
     }
 
-    fn forget_frame(&mut self) {
+    fn consume_frame(&mut self) {
         self.offset += self.frame.len() as u64;
         self.crc.update(&self.frame);
         self.frame.clear();

@@ -26,8 +26,7 @@ pub fn require(data_dir: &Path) -> Result<ClusterSpec> {
     read(data_dir)?.with_context(|| format!("the folder {} {problem}", data_dir.display()))
 }
 
-/// The cluster that the options describe.
-pub fn propose(options: &Options) -> Result<ClusterSpec> {
+pub fn from_options(options: &Options) -> Result<ClusterSpec> {
     let mut addresses = parse_addresses(options)?;
     if addresses.is_empty() {
         addresses = DEFAULT_ADDRESSES.map(Arc::from).into();
@@ -51,8 +50,8 @@ pub fn propose(options: &Options) -> Result<ClusterSpec> {
     );
     let mut setup = Setup { nodes: addresses.len() as u64, ..Setup::default() };
     setup.seed = options.seed.unwrap_or(setup.seed);
-    // Real processes pause and real links fail. Without these two, that could depose a working leader, or keep one that
-    // no longer hears its followers.
+    // Real processes pause and real links fail. Pre-vote stops a returning server from deposing a working leader, and
+    // check-quorum makes a leader step down when it no longer hears from a majority.
     setup.node.prevote = true;
     setup.node.checkquorum = true;
     Ok(ClusterSpec { secret: files::random(), tick_ms, addresses, setup, restored: None })

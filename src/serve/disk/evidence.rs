@@ -36,7 +36,8 @@ impl Evidence<'_> {
     /// sends the snapshot again.
     pub fn snapshot_ahead_of(&self, log: &WalContents, has_loss: bool) -> Result<Option<PathBuf>> {
         let saved_end = self.server.stopped_at.or(self.progress.log);
-        let is_current = saved_end.is_some_and(|saved_end| LogEnd::of(log).follows(saved_end));
+        let is_current =
+            saved_end.is_some_and(|saved_end| LogEnd::of(log).is_at_or_after(saved_end));
         let may_be_from_leader = is_current || !self.server.peers.is_empty();
         if may_be_from_leader && !has_loss {
             return Ok(None);
@@ -78,7 +79,7 @@ impl Evidence<'_> {
         let has_log_grown = self
             .server
             .stopped_at
-            .is_some_and(|stopped_at| end != stopped_at && end.follows(stopped_at));
+            .is_some_and(|stopped_at| end != stopped_at && end.is_at_or_after(stopped_at));
         if has_log_grown || self.progress.life > self.server.credentials.life {
             let path = self.folder.join("server");
             bail!(WrongFile(format!("{} is older than the rest of its folder", path.display())));
@@ -125,7 +126,7 @@ impl Evidence<'_> {
         let end = LogEnd::of(log);
         let saved_ends = [self.server.stopped_at, self.synced_end(end, record)];
         let expected =
-            saved_ends.into_iter().flatten().find(|saved_end| !end.follows(*saved_end))?;
+            saved_ends.into_iter().flatten().find(|saved_end| !end.is_at_or_after(*saved_end))?;
         let path = self.folder.join("log");
         let is_same_file = end.salt == expected.salt;
         let detail = if is_same_file {
@@ -144,12 +145,12 @@ impl Evidence<'_> {
         let is_from_earlier_release =
             self.server.stopped_at.is_none() && self.server.refused_by.is_none();
         match (self.progress.log, record) {
-            (Some(saved_end), FoundRecord::Whole(record)) if saved_end.salt == actual_end.salt => {
+            (Some(saved_end), FoundRecord::Intact(record)) if saved_end.salt == actual_end.salt => {
                 Some(LogEnd { length: saved_end.length.max(record.synced_log_bytes), ..saved_end })
             }
-            // Earlier releases did not save the log's end, so use the length in the record's stop frame. Other frames
-            // will not do if a power cut has lost that one: compaction may have shortened the log since.
-            (None, FoundRecord::Whole(record))
+            // Earlier releases did not save the log's end, so use the length in the record's stop frame. If a power cut
+            // has lost the stop frame, an earlier frame is no substitute: compaction may have shortened the log since.
+            (None, FoundRecord::Intact(record))
                 if is_from_earlier_release
                     && self.server.has_stopped_cleanly()
                     && !record.lacks_stop =>

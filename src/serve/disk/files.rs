@@ -65,7 +65,7 @@ pub fn readable_length(path: &Path) -> u64 {
     length
 }
 
-/// Makes a file's data durable. On macOS, some file systems lack the full sync and only have the plain one.
+/// Makes a file's data durable. Falls back to `fsync`, because some file systems on macOS lack `F_FULLFSYNC`.
 pub fn sync(file: &File) -> io::Result<()> {
     file.sync_data().or_else(|error| match Errno::from_io_error(&error) {
         Some(Errno::NOTSUP | Errno::NOTTY | Errno::INVAL) => Ok(rustix::fs::fsync(file)?),
@@ -75,7 +75,7 @@ pub fn sync(file: &File) -> io::Result<()> {
 
 /// Makes a file's name durable, by syncing its directory. Some file systems, such as SMB, cannot sync a directory and
 /// say so with `EINVAL`. Nothing more can be done there.
-pub fn sync_name(path: &Path) -> Result<()> {
+pub fn sync_parent_dir(path: &Path) -> Result<()> {
     let directory = folder_of(path);
     let handle = match File::open(directory) {
         // A directory without read permission cannot be opened, so sync all file systems instead.
@@ -96,10 +96,10 @@ pub fn create_directory(path: &Path) -> Result<()> {
     let missing: Vec<_> = path.ancestors().take_while(|path| !path.exists()).collect();
     let result = DirBuilder::new().recursive(true).mode(0o700).create(path);
     result.with_context(cannot("create", path))?;
-    missing.into_iter().try_for_each(sync_name)
+    missing.into_iter().try_for_each(sync_parent_dir)
 }
 
-/// Writes a whole file and syncs it. On a full disk, no part of it stays behind.
+/// Writes a whole file and syncs it. Deletes the file if that fails, for example on a full disk.
 pub fn write(path: &Path, bytes: &[u8]) -> Result<()> {
     let result = private_options().truncate(true).open(path).and_then(|mut file| {
         file.write_all(bytes)?;
@@ -111,12 +111,12 @@ pub fn write(path: &Path, bytes: &[u8]) -> Result<()> {
     result.with_context(cannot("write", path))
 }
 
-/// Replaces a file as a whole: a crash leaves the old one or the new one.
+/// Replaces a file atomically: a crash leaves the old one or the new one.
 pub fn replace(path: &Path, bytes: &[u8]) -> Result<()> {
     let mut file = TempFile::at(path.with_extension("new"))?;
     file.append(bytes)?;
     file.sync()?;
-    file.keep_as(path)
+    file.persist_as(path)
 }
 
 /// Creates a file unless it exists. If several processes try at once, one of them wins.
@@ -131,10 +131,9 @@ pub fn create_once(path: &Path, bytes: &[u8]) -> Result<()> {
         if path.exists() { Ok(()) } else { file.path.rename_to(path) }
     });
     result.with_context(cannot("create", path))?;
-    sync_name(path)
+    sync_parent_dir(path)
 }
 
-/// The result of trying to lock a folder.
 #[derive(Debug)]
 pub enum Lock {
     /// This process holds the lock until the file is closed.
@@ -270,12 +269,12 @@ impl TempFile {
     }
 
     /// Gives the file its final name, and syncs the directory. Call [`Self::sync`] first.
-    pub fn keep_as(self, path: &Path) -> Result<()> {
+    pub fn persist_as(self, path: &Path) -> Result<()> {
         self.rename_to(path)?;
-        sync_name(path)
+        sync_parent_dir(path)
     }
 
-    /// Like [`Self::keep_as`], but the name is not durable yet.
+    /// Like [`Self::persist_as`], but the name is not durable yet.
     pub fn rename_to(self, path: &Path) -> Result<()> {
         self.path.rename_to(path).with_context(cannot("replace", path))
     }

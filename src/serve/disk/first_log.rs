@@ -20,7 +20,7 @@ use std::thread::{self, JoinHandle};
 /// A pending or running copy of the first log. Dropping it cancels the copy, and the next startup tries again.
 #[derive(Debug, Default)]
 pub struct FirstLogCopy {
-    /// The files that no thread has taken yet.
+    /// The files whose copying has not begun.
     waiting: Vec<Original>,
     thread: Option<JoinHandle<Result<()>>>,
     is_cancelled: Arc<AtomicBool>,
@@ -115,6 +115,6 @@ impl Original {
             copy.append(&chunk)?;
         }
         copy.sync()?;
-        copy.keep_as(&self.copy_path)
+        copy.persist_as(&self.copy_path)
     }
 }

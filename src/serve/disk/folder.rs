@@ -122,7 +122,7 @@ impl Folder {
             ));
         }
         self.record_space.retry_if_full(|| {
-            log_file::truncate_and_rewrite(&file, log.proven, length)
+            log_file::truncate_and_rewrite(&file, log.known_synced_bytes, length)
                 .with_context(cannot("write", &path))
         })?;
         Ok(length + torn_write.len() as u64)
@@ -140,7 +140,7 @@ impl Folder {
         self.server_file.run
     }
 
-    /// Sets the run number for the record that the next life begins.
+    /// Sets the run number. The next life begins a new record with this number.
     pub fn set_run(&mut self, run: u64) {
         self.server_file.run = run;
     }
@@ -174,7 +174,7 @@ impl Folder {
         self.save_server_file()
     }
 
-    /// Saves a clean stop. From now on the folder may be moved.
+    /// Notes on disk that the server has stopped cleanly. From now on the folder may be moved.
     pub fn close(&mut self, log: LogEnd, is_removed: bool) -> Result<()> {
         self.server_file.running = None;
         self.server_file.stopped_at = Some(log);
@@ -300,8 +300,8 @@ impl Folder {
 
 /// Deletes the snapshots before the one that the log names. Later snapshots are kept: if the log is old or truncated,
 /// one of them may be the only copy of the store.
-fn remove_earlier_snapshots(log: &Path, named: Index) -> Result<()> {
-    for index in snapshot_file::indexes(log)?.into_iter().filter(|index| *index < named) {
+fn remove_earlier_snapshots(log: &Path, current_base: Index) -> Result<()> {
+    for index in snapshot_file::indexes(log)?.into_iter().filter(|index| *index < current_base) {
         let path = snapshot_file::path(log, index);
         fs::remove_file(&path).with_context(cannot("delete", &path))?;
     }

@@ -18,7 +18,7 @@ pub const LACKS_END: &str = "its end is missing";
 pub enum FoundRecord {
     /// There is no record, or only one with a different run number.
     None,
-    Whole(Box<WholeRecord>),
+    Intact(Box<IntactRecord>),
     /// The record cannot be continued, and is left unchanged.
     Ended {
         checkpoint: Checkpoint,
@@ -28,7 +28,7 @@ pub enum FoundRecord {
 
 /// A record that is intact, except perhaps for a torn write at its end.
 #[derive(Debug)]
-pub struct WholeRecord {
+pub struct IntactRecord {
     pub first: Start,
     /// The last index of the server's snapshot when the record began; 0 if it had none.
     pub first_base: Index,
@@ -40,7 +40,6 @@ pub struct WholeRecord {
     pub lacks_stop: bool,
 }
 
-/// Whether a record's last frame has closed it.
 enum LastFrame {
     /// More frames may follow.
     Open,
@@ -79,7 +78,7 @@ impl FoundRecord {
             }
             reader.skip_to(saved.length);
         }
-        let mut record = WholeRecord {
+        let mut record = IntactRecord {
             first: reader.first.clone(),
             first_base: reader.base,
             checkpoint,
@@ -89,7 +88,7 @@ impl FoundRecord {
         let result = record.read_frames(&mut reader);
         record.checkpoint.length = reader.offset();
         let reason = match result {
-            Ok(LastFrame::Open) => return Self::Whole(Box::new(record)),
+            Ok(LastFrame::Open) => return Self::Intact(Box::new(record)),
             Ok(LastFrame::EndsRecord(reason)) => reason,
             Err(error) => end_reason(&error),
         };
@@ -97,7 +96,7 @@ impl FoundRecord {
     }
 }
 
-impl WholeRecord {
+impl IntactRecord {
     /// Reads to the end, and updates the fields from each frame.
     fn read_frames(&mut self, reader: &mut RecordReader) -> Result<LastFrame> {
         // The log's length after the previous frame, which the next sync makes durable. Ignore the length from before

@@ -48,7 +48,7 @@ pub(super) struct FoundLog {
     /// The length of the torn write after `end`.
     pub torn_bytes: u64,
     /// A save mark in the log proves that everything before this offset was synced.
-    pub proven: u64,
+    pub known_synced_bytes: u64,
 }
 
 impl Inspection {
@@ -113,7 +113,7 @@ impl Inspection {
         let log = contents.as_ref().map(|log| FoundLog {
             end: LogEnd::of(log),
             torn_bytes: log.torn_bytes,
-            proven: log.proven,
+            known_synced_bytes: log.proven,
         });
         let recovered = match contents {
             Some(contents) => {
@@ -195,9 +195,9 @@ fn has_been_used(folder: &Path) -> Result<bool> {
     if !folder.exists() {
         return Ok(false);
     }
-    let is_created_later = |name: &str| name == "record" || name.starts_with("log.snapshot-");
+    let shows_use = |name: &str| name == "record" || name.starts_with("log.snapshot-");
     let log_bytes = files::length(&folder.join("log"))?.unwrap_or(0);
-    Ok(log_bytes > NEW_FILE_BYTES || !files::find_all(folder, is_created_later)?.is_empty())
+    Ok(log_bytes > NEW_FILE_BYTES || !files::find_all(folder, shows_use)?.is_empty())
 }
 
 /// Reads the log. Returns `None` if the folder is new and has no log yet.
@@ -273,20 +273,20 @@ fn check_move(
 ) -> Result<Option<String>> {
     let members = KnownMembers::of(disk, cluster).members;
     let added = members.difference(NodeSet::first(cluster.setup.nodes));
-    let limit = format!(
+    let limitation = format!(
         "--moved cannot change the address of a server that was added ({}). To move the whole cluster, {NEW_CLUSTER}: \
          {SEE_BACKUP}",
         added.listed()
     );
     if moved {
-        return Ok(if added.is_empty() { None } else { Some(limit) });
+        return Ok(if added.is_empty() { None } else { Some(limitation) });
     }
     let advice = if added.is_empty() {
         format!(
             ", or, if the whole cluster has moved, start each server once with --moved, or {NEW_CLUSTER}"
         )
     } else {
-        format!(": {limit}")
+        format!(": {limitation}")
     };
     bail!(
         "the members in {} were edited: their addresses were {}. Put them back{advice}",

@@ -21,7 +21,7 @@ use std::io::{self, Seek, SeekFrom, Write};
 use std::os::unix::fs::{FileExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-/// The buffer for saves keeps this much memory between two syncs.
+/// After a sync, the buffer for saves shrinks to this capacity.
 const BUFFER_BYTES: usize = 4 << 20;
 /// On Linux, a write to a file that is opened with `O_DSYNC` is also its `fdatasync`.
 const IS_EVERY_WRITE_SYNCED: bool = cfg!(target_os = "linux");
@@ -41,7 +41,7 @@ const SALTS_MAX: usize = 1 << 22;
 pub struct LogFile {
     pub path: PathBuf,
     file: File,
-    /// Generates the salts that identify log files, as the simulated disk does. The next draw is for the next file.
+    /// Generates the salts that identify log files, as the simulated disk does. Its next value is the next file's salt.
     salts: SeededRng,
     salt: u64,
     hard_state: HardState,
@@ -108,7 +108,7 @@ impl LogFile {
             files::write(&path, &wal::new_file(salt))?;
             LogEnd { salt, base: 0, length: wal::NEW_FILE_BYTES }
         };
-        files::sync_name(&path)?;
+        files::sync_parent_dir(&path)?;
         Ok(Self {
             file: open_for_saves(&path)?,
             path,
@@ -166,7 +166,7 @@ impl LogFile {
         self.hard_state = hard_state.unwrap_or(self.hard_state);
     }
 
-    /// Makes the buffered saves durable; `log` is the log after them. After an error, the server must end.
+    /// Makes the buffered saves durable; `log` is the log after them. After an error, the server must exit.
     pub fn sync(&mut self, log: &RaftLog, folder: &mut Folder) -> Result<SyncOutcome> {
         let Some((point, StagedSnapshot { snapshot, log: prepared_log })) =
             self.buffered_snapshot.take()
@@ -174,7 +174,7 @@ impl LogFile {
             folder.record_space().retry_if_full(|| self.append())?;
             return Ok(SyncOutcome::Synced);
         };
-        snapshot.keep_as(&snapshot_file::path(&self.path, point.last.index))?;
+        snapshot.persist_as(&snapshot_file::path(&self.path, point.last.index))?;
         let (new_log, outcome) = match self.write_shorter_log(point, prepared_log, log, folder) {
             Ok(new_log) => (new_log, SyncOutcome::Synced),
             Err(error) => (None, SyncOutcome::NotShortened(error)),
@@ -269,7 +269,7 @@ impl LogFile {
     }
 
     fn replace(&mut self, new_log: NewLog) -> Result<()> {
-        new_log.file.keep_as(&self.path)?;
+        new_log.file.persist_as(&self.path)?;
         let old_file = std::mem::replace(&mut self.file, open_for_saves(&self.path)?);
         // Closing the last handle frees the old file's blocks, which takes time.
         in_background(move || drop(old_file));
@@ -311,7 +311,7 @@ impl NewLog {
     ) -> Result<LogEnd> {
         let mut new_log = Self::begin(log, salt, point)?;
         new_log.finish(hard_state)?;
-        new_log.file.keep_as(log)?;
+        new_log.file.persist_as(log)?;
         Ok(LogEnd { salt, base: point.last.index.0, length: new_log.length })
     }
 

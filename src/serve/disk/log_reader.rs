@@ -41,7 +41,7 @@ impl LogEnd {
 
     /// Whether a log that ended at `earlier` can have reached this state. A log file only grows, until compaction
     /// replaces it with a file that has a later snapshot.
-    pub fn follows(self, earlier: Self) -> bool {
+    pub fn is_at_or_after(self, earlier: Self) -> bool {
         if self.salt == earlier.salt {
             self.length >= earlier.length
         } else {

@@ -138,7 +138,7 @@ impl RecordReader {
         self.offset >= self.end
     }
 
-    /// Whether its path now leads to a different file than the open one.
+    /// Whether `path` now leads to a different file than the open one.
     pub fn is_replaced(&self) -> bool {
         let Ok(open_file) = self.file.metadata() else { return false };
         fs::metadata(&self.path).is_ok_and(|named_file| named_file.ino() != open_file.ino())

@@ -80,7 +80,7 @@ pub fn is_first_log(name: &str) -> bool {
     snapshot_file::log_name(TempFile::sibling_of(name).unwrap_or(name)) == FIRST_LOG
 }
 
-/// Deletes a record, and the state that it began with.
+/// Deletes a record, and the copies of the log and snapshot that it began with.
 pub fn delete(folder: &Path) -> Result<()> {
     // Blocks are freed when the last handle closes, which is slow. So hold the files open, and close them in a thread.
     let record = File::options().write(true).open(folder.join("record"));
@@ -104,7 +104,7 @@ pub fn delete(folder: &Path) -> Result<()> {
 pub struct StoppedServers {
     folders: Vec<(PathBuf, Lock)>,
     /// There is at least one folder, and none of the servers runs.
-    pub is_whole_cluster: bool,
+    pub are_all_stopped: bool,
 }
 
 impl StoppedServers {
@@ -117,7 +117,7 @@ impl StoppedServers {
                 lock => folders.push((folder, lock)),
             }
         }
-        Ok(Self { is_whole_cluster: !is_any_running && !folders.is_empty(), folders })
+        Ok(Self { are_all_stopped: !is_any_running && !folders.is_empty(), folders })
     }
 
     pub fn delete_records(self) -> Result<()> {

@@ -6,7 +6,7 @@
 
 use super::files::{self, cannot};
 use super::first_log::FirstLogCopy;
-use super::found_record::{FoundRecord, LACKS_END, WholeRecord};
+use super::found_record::{FoundRecord, IntactRecord, LACKS_END};
 use super::progress_file::Checkpoint;
 use super::record_space::{self, NEARLY_FULL, RecordSpace};
 use crate::raft::ids::Index;
@@ -25,7 +25,7 @@ use std::time::Instant;
 const BUFFERED_MS: u64 = 1000;
 /// Buffered items are written as a frame once they reach this size. A frame holds at most 16 MiB.
 const BUFFERED_BYTES: usize = 1 << 20;
-/// Space below the limit for the final frame.
+/// The part of the record's size limit that is reserved for the final frame.
 const FINAL_FRAME_BYTES: u64 = 128;
 /// The disk's free space is checked when the record has grown by this much.
 const SPACE_CHECK_BYTES: u64 = 64 << 10;
@@ -46,7 +46,7 @@ pub struct Recorder {
     space_checked_at: u64,
     /// The encoded items of the next frame.
     items: Vec<u8>,
-    /// A buffer for one frame, which is used again.
+    /// A reusable buffer for one frame.
     frame: Vec<u8>,
     /// The ticks that are not in `items` yet.
     ticks: u64,
@@ -98,8 +98,8 @@ impl Recorder {
                 }
             }
             _ if was_emptied => recorder.end_as_emptied(),
-            FoundRecord::Whole(record) => match recorder.resume(&record, life) {
-                Ok(()) => recorder.end_unless_continued_by(&record, life.start),
+            FoundRecord::Intact(record) => match recorder.resume(&record, life) {
+                Ok(()) => recorder.end_if_gap_before_start(&record, life.start),
                 Err(error) => recorder.end(format!("{error:#}")),
             },
             FoundRecord::Ended { checkpoint, reason } => {
@@ -128,7 +128,7 @@ impl Recorder {
     }
 
     /// Opens the record for appending, and cuts off a torn write.
-    fn resume(&mut self, record: &WholeRecord, life: &NewLife<'_>) -> Result<()> {
+    fn resume(&mut self, record: &IntactRecord, life: &NewLife<'_>) -> Result<()> {
         self.checkpoint = record.checkpoint.clone();
         // The copy of the first log may be missing: the previous process was interrupted, or ran a release that made
         // none.
@@ -142,7 +142,7 @@ impl Recorder {
     }
 
     /// Ends the record if a replay could not get from its last frame to this start.
-    fn end_unless_continued_by(&mut self, record: &WholeRecord, start: &Start) {
+    fn end_if_gap_before_start(&mut self, record: &IntactRecord, start: &Start) {
         let settings = |start: &Start| {
             ClusterSpec::read(&start.cluster).map(|cluster| (cluster.tick_ms, cluster.setup))
         };
@@ -173,8 +173,7 @@ impl Recorder {
         self.ticks += 1;
     }
 
-    /// Whether enough items are buffered for a frame.
-    pub fn is_large(&self) -> bool {
+    pub fn is_buffer_full(&self) -> bool {
         self.items.len() >= BUFFERED_BYTES
     }
 
@@ -210,7 +209,7 @@ impl Recorder {
         }
     }
 
-    /// Housekeeping. `reserve`: the space that log and snapshots need on the disk.
+    /// Advances the copy of the first log. `reserve` is the disk space to leave free for the log and snapshots.
     pub fn upkeep(&mut self, reserve: u64) {
         self.reserve = reserve;
         self.end_if_emptied();

@@ -166,7 +166,6 @@ fn decode_first_version(text: &str) -> Option<ServerFile> {
     Some(ServerFile { server, credentials, peers, is_upgraded: true, ..ServerFile::default() })
 }
 
-/// A server's number and its life.
 fn decode_first_version_line(line: &str) -> Option<(u64, KnownLife)> {
     let [server, folder, life, draw] = line.split(' ').collect::<Vec<_>>()[..] else {
         return None;

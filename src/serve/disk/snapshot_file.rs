@@ -55,11 +55,11 @@ pub fn indexes(log: &Path) -> Result<Vec<Index>> {
 
 /// Reads the snapshot that a log names.
 pub fn load(log: &Path, point: SnapshotPoint) -> Result<Snapshot> {
-    load_watched(log, point, |_, _| Ok(()))
+    load_with_progress(log, point, |_, _| Ok(()))
 }
 
 /// Like [`load`]. `on_read` gets the number of bytes so far, and their total.
-pub fn load_watched(
+pub fn load_with_progress(
     log: &Path,
     point: SnapshotPoint,
     mut on_read: impl FnMut(u64, u64) -> Result<()>,

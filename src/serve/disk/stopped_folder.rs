@@ -29,7 +29,7 @@ pub struct StoppedFolder {
     pub path: PathBuf,
     /// The cluster's configuration, from the file `cluster` beside the folder or from the server's input record.
     pub cluster: Option<ClusterSpec>,
-    /// `None` if it is missing or damaged.
+    /// `None` if the file `server` is missing or damaged.
     server: Option<ServerFile>,
     progress: ProgressFile,
     /// Keeps the server from starting while the folder is read.
@@ -112,7 +112,7 @@ impl StoppedFolder {
     }
 
     /// Returns a reason to suspect that this folder is outdated, based on its own files and on the `others`.
-    pub fn doubt(&self, survey: &Survey, others: &[Self]) -> Option<String> {
+    pub fn stale_reason(&self, survey: &Survey, others: &[Self]) -> Option<String> {
         let Some(server) = &self.server else {
             return Some("its file `server` is missing or damaged".to_owned());
         };
@@ -180,7 +180,7 @@ impl StoppedFolder {
         Ok(Survey { source: if is_empty { None } else { Some(source) }, damage, term })
     }
 
-    /// The log up to its first damage, and that damage.
+    /// Returns the log up to its first damage, and a description of the damage.
     fn read_intact_part(&self) -> Result<(Option<WalContents>, Option<String>)> {
         let path = self.log_path();
         let result = files::length(&path).and_then(|length| match length {
@@ -238,9 +238,11 @@ impl StoppedFolder {
                 snapshot_file::load_intact_part(&self.log_path(), point)
             }
             Some(point) if source.uses_copy => {
-                Some(snapshot_file::load_watched(&self.path.join(FIRST_LOG), point, on_read)?)
+                Some(snapshot_file::load_with_progress(&self.path.join(FIRST_LOG), point, on_read)?)
             }
-            Some(point) => Some(snapshot_file::load_watched(&self.log_path(), point, on_read)?),
+            Some(point) => {
+                Some(snapshot_file::load_with_progress(&self.log_path(), point, on_read)?)
+            }
             None => None,
         };
         if let Some(snapshot) = snapshot {

@@ -19,7 +19,8 @@ const HOLD_STEP: Duration = Duration::from_millis(2);
 const HOLD_MAX: Duration = Duration::from_millis(20);
 /// Appends are no longer held back once their entries have this many bytes.
 const HOLD_BYTES_MAX: u64 = 64 << 10;
-/// Once the queue is this long, messages without entries are dropped. The leader's in-flight limit bounds the others.
+/// Once the queue is this long, messages without entries are dropped. The leader's in-flight limit bounds the messages
+/// with entries.
 const QUEUE_MAX: usize = 4096;
 const BUFFER_BYTES: usize = 128 << 10;
 /// The maximum number of bytes that a connection reads or writes in one turn of the event loop.
@@ -34,7 +35,7 @@ const KEEPALIVE_NUMBER: u64 = 0;
 #[derive(Debug)]
 pub struct Endpoint {
     pub socket: Socket,
-    /// The peer's incarnation number, which increases each time it starts.
+    /// The number of times that the peer has started.
     pub life: u64,
     /// Whether the peer speaks version 1 of the handshake, and so neither sends nor expects keepalives.
     pub is_legacy: bool,

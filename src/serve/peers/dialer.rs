@@ -28,7 +28,7 @@ pub struct Dialer {
 
 impl Dialer {
     pub fn call(&self, call: &Call) -> io::Result<(TcpStream, CallReply)> {
-        match self.call_in(Version::Current, call) {
+        match self.call_using(Version::Current, call) {
             Err(error) if error.kind() == ErrorKind::Unsupported => self.call_earlier_release(call),
             result => result,
         }
@@ -43,19 +43,19 @@ impl Dialer {
                 Ok((stream, CallReply::Refused(CallRefusal::WrongReceiver)))
             }
             Ok(CallReply::Admin(reply)) if reply.handshake < Version::Current as u8 => {
-                self.call_in(Version::Second, call)
+                self.call_using(Version::Second, call)
             }
             // The peer speaks the current version, and hung up only because it was busy.
             Ok(CallReply::Admin(_)) => Err(ErrorKind::ConnectionAborted.into()),
             Ok(_) => Ok((stream, CallReply::Refused(CallRefusal::OtherCluster))),
             Err(error) if error.kind() == ErrorKind::Unsupported && self.may_be_legacy => {
-                self.call_in(Version::Legacy, call)
+                self.call_using(Version::Legacy, call)
             }
             Err(error) => Err(error),
         }
     }
 
-    fn call_in(&self, version: Version, call: &Call) -> io::Result<(TcpStream, CallReply)> {
+    fn call_using(&self, version: Version, call: &Call) -> io::Result<(TcpStream, CallReply)> {
         let mut stream = self.connect()?;
         let reply = handshake::call(&mut stream, self.key, version, call)?;
         Ok((stream, reply))

@@ -28,7 +28,6 @@ struct LogState {
 }
 
 impl Directory {
-    /// Brings the directory up to date with the log.
     pub fn update(&mut self, replica: &Replica, cluster: &ClusterSpec) {
         let node = replica.node();
         let log = node.log();
@@ -46,8 +45,8 @@ impl Directory {
         self.addresses = cluster.founders().chain(replica.store().addresses()).collect();
         // A new server knows no members until it has applied a change or a snapshot.
         if !applied_members.voters.is_empty() {
-            let ever_members: NodeSet = self.addresses.keys().copied().collect();
-            let former_members = ever_members.difference(applied_members.all());
+            let known_servers: NodeSet = self.addresses.keys().copied().collect();
+            let former_members = known_servers.difference(applied_members.all());
             self.removed = self.removed.union(former_members);
         }
         for entry in node.config_entry_indexes().filter_map(|index| log.entry(index)) {

@@ -22,7 +22,7 @@ use std::io::{self, ErrorKind, Read, Write};
 
 /// The first byte of a handshake. No Redis client begins with it.
 pub const FIRST_BYTE: u8 = 0;
-/// The length of a legacy hello. The opening is padded to it, so that an old server hangs up at once.
+/// The length of a legacy hello. A caller pads its first message to match, so that an old server hangs up at once.
 const OPENING_BYTES: usize = 53;
 const SIGNED_BYTES_MAX: u32 = 64 << 10;
 /// The values of the verdict byte in a legacy hello.
@@ -141,7 +141,7 @@ impl ClusterKey {
 
     /// Converts a hello between the current version and `version`, in either direction, by swapping the two checksums.
     /// A checksum that is neither of them is left alone, so it is still refused.
-    fn translate(self, hello: Option<&mut Hello>, version: Version) {
+    fn convert_checksum(self, hello: Option<&mut Hello>, version: Version) {
         let Some(hello) = hello else { return };
         if version == Version::Current {
             return;
@@ -181,13 +181,13 @@ pub fn call(
     call: &Call,
 ) -> io::Result<CallReply> {
     let mut call = call.clone();
-    key.translate(call.hello_mut(), version);
+    key.convert_checksum(call.hello_mut(), version);
     let mut reply = match (version, &call) {
         (Version::Legacy, Call::Link(hello)) => call_legacy(stream, hello)?,
         (Version::Legacy, _) => return Err(ErrorKind::Unsupported.into()),
         _ => call_signed(stream, key.secret, version, &call)?,
     };
-    key.translate(reply.hello_mut(), version);
+    key.convert_checksum(reply.hello_mut(), version);
     Ok(reply)
 }
 
@@ -257,7 +257,7 @@ pub fn accept(stream: &mut (impl Read + Write), key: ClusterKey) -> io::Result<C
             key,
         }
     };
-    key.translate(caller.call.hello_mut(), caller.version);
+    key.convert_checksum(caller.call.hello_mut(), caller.version);
     Ok(caller)
 }
 
@@ -268,14 +268,14 @@ impl Caller {
 
     /// Sends the answer, in the caller's version. It is short enough never to block.
     pub fn answer(&self, stream: &mut impl Write, mut reply: CallReply) -> io::Result<()> {
-        self.key.translate(reply.hello_mut(), self.version);
+        self.key.convert_checksum(reply.hello_mut(), self.version);
         let bytes = match (self.version, &reply, &self.call) {
             (Version::Legacy, CallReply::Peer(hello), _) => encode_legacy(hello, LEGACY_ACCEPTED),
             (Version::Legacy, _, Call::Link(caller_hello)) => {
                 // Echo the caller's checksum, so that an attacker does not learn the right one.
                 let mut echo =
                     Hello { from: caller_hello.to, to: caller_hello.from, ..caller_hello.clone() };
-                self.key.translate(Some(&mut echo), self.version);
+                self.key.convert_checksum(Some(&mut echo), self.version);
                 encode_legacy(&echo, LEGACY_REFUSED)
             }
             _ => encode_signed(&reply, self.key.secret, self.nonce)?,

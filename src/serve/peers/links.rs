@@ -77,7 +77,7 @@ struct Peer {
     /// The number of messages sent to this peer since this server started, including dropped ones.
     sent_count: u64,
     /// The random id of the peer's life, from its latest inbound connection.
-    draw: u64,
+    life_id: u64,
     last_message: LastArrival,
     last_snapshot: LastArrival,
     /// The snapshot that is being sent to this peer.
@@ -191,7 +191,7 @@ impl Links {
     }
 
     /// Returns the reachable peers that speak version 1 of the handshake.
-    pub fn legacy(&self) -> NodeSet {
+    pub fn legacy_peers(&self) -> NodeSet {
         self.peers_where(|peer| {
             peer.outbound.as_ref().is_some_and(|outbound| outbound.endpoint.is_legacy)
         })
@@ -222,7 +222,7 @@ impl Links {
         self.peers.values().filter_map(next_work_at).min()
     }
 
-    /// Hands over the messages that have arrived.
+    /// Calls `deliver` for each new message that has arrived.
     pub fn receive(
         &mut self,
         mut deliver: impl FnMut(Arrival, &Envelope) -> Result<()>,
@@ -312,7 +312,7 @@ impl Links {
     /// Starts sending a snapshot, and returns whether it did. The node resends a snapshot after an election timeout, so
     /// a repeat of the running transfer is ignored.
     fn send_snapshot(&mut self, to: NodeId, offer: SnapshotOffer, snapshot: Arc<Snapshot>) -> bool {
-        if self.legacy().contains(to) {
+        if self.legacy_peers().contains(to) {
             self.warn_about(
                 to,
                 "needs a snapshot, but runs an earlier release: upgrade it".to_owned(),
@@ -323,7 +323,7 @@ impl Links {
         let timeout = self.transfer_timeout();
         let number = offer.number;
         let peer = self.peers.entry(to).or_default();
-        // The offers of the same snapshot differ only in their number.
+        // Two offers of the same snapshot differ only in their message number.
         if let Some((running, _)) = &peer.sending
             && (SnapshotOffer { number, ..*running }) == offer
         {

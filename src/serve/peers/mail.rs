@@ -6,7 +6,7 @@ use crate::raft::ids::NodeId;
 use anyhow::Result;
 use std::net::TcpStream;
 
-/// `life` is this server's incarnation number when the work began. Results from before a restart are ignored.
+/// `life` is this server's count of starts when the work began. Results from before a restart are ignored.
 #[derive(Debug)]
 pub enum PeerMail {
     /// A call to a peer has ended.

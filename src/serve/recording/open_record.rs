@@ -126,7 +126,7 @@ impl OpenRecord {
         self.life > 0 && self.stopped_life == self.life
     }
 
-    /// The times of the last frame that was read.
+    /// Returns when the last frame read was written, and when it was first seen.
     fn time(&mut self) -> ItemTime {
         ItemTime { written_ms: self.written_ms, seen_ms: self.growth.seen_ms(self.reader.offset()) }
     }

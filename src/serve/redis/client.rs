@@ -4,7 +4,7 @@
 //! but nothing orders reads against writes. So a `GET` that follows a pending write goes through the log too. Any other
 //! switch between reading and writing waits until the earlier commands are answered.
 
-use super::clients::{Admission, Backend, CommandId, SharedLoad, Work};
+use super::clients::{Admission, Backend, CommandId, CommandKind, SharedLoad};
 use super::commands::{self, RedisCommand};
 use super::keys::Query;
 use super::output::{RedisReply, ReplyQueue};
@@ -34,7 +34,7 @@ const HASHING_PER_TURN: Duration = Duration::from_millis(1);
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Wait {
     /// It waits for its socket, or for the answer to one of its own commands.
-    Itself,
+    SocketOrAnswer,
     /// It waits for other clients' commands, or for a leadership transfer.
     Server,
     /// It waits for some of the shared memory to become free.
@@ -166,7 +166,7 @@ impl Client {
                 // If the socket is full, keep buffering requests. Otherwise a client that sends a whole pipeline before
                 // reading would deadlock.
                 if self.socket.is_writable {
-                    return Ok(Wait::Itself);
+                    return Ok(Wait::SocketOrAnswer);
                 }
                 let unconsumed = self.input.len() - self.consumed;
                 unconsumed + 1
@@ -189,7 +189,7 @@ impl Client {
     fn take_request(&mut self, load: &mut SharedLoad, backend: &mut Backend<'_>) -> NextStep {
         match self.parser.parse(&self.input[self.consumed..]) {
             Ok(Parsed::Request(length)) => {
-                // The command borrows from the input, so that is taken out while `begin` borrows `self`.
+                // The command borrows from the input buffer, so move the buffer out while `begin` borrows `self`.
                 let input = std::mem::take(&mut self.input);
                 let request =
                     commands::parse_command(&resp::arguments(&input[self.consumed..][..length]));
@@ -242,7 +242,7 @@ impl Client {
     /// `free_memory`. Returns `Break` if the client has to wait.
     fn read(&mut self, needed: usize, free_memory: usize) -> io::Result<ControlFlow<Wait>> {
         if !self.socket.is_readable || self.phase == Phase::HalfClosed {
-            return Ok(ControlFlow::Break(Wait::Itself));
+            return Ok(ControlFlow::Break(Wait::SocketOrAnswer));
         }
         let unconsumed = self.input.len() - self.consumed;
         let is_cheap_to_move = unconsumed <= self.consumed;
@@ -272,7 +272,7 @@ impl Client {
             }
             // The end of the stream: the client has sent its last byte.
             Err(_) if self.phase == Phase::Open => self.phase = Phase::HalfClosed,
-            Err(_) => return Ok(ControlFlow::Break(Wait::Itself)),
+            Err(_) => return Ok(ControlFlow::Break(Wait::SocketOrAnswer)),
         }
         Ok(ControlFlow::Continue(()))
     }
@@ -285,12 +285,12 @@ impl Client {
         backend: &mut Backend<'_>,
     ) -> Result<(), Wait> {
         if self.replies.len() >= UNANSWERED_MAX {
-            return Err(Wait::Itself);
+            return Err(Wait::SocketOrAnswer);
         }
         let command_id =
             CommandId { client: self.id, number: self.first_reply_number + self.replies.len() };
         match request {
-            RedisCommand::Write(_) if self.read_count > 0 => return Err(Wait::Itself),
+            RedisCommand::Write(_) if self.read_count > 0 => return Err(Wait::SocketOrAnswer),
             RedisCommand::Write(command) if !self.in_transaction => {
                 let admission = load.begin_logged(&command, command_id, backend)?;
                 if let Admission::Refused(refusal) = admission {
@@ -310,7 +310,7 @@ impl Client {
                 self.read_count += 1;
             }
             // The remaining reads, and commands that are answered locally, wait until earlier commands are answered.
-            _ if self.has_unanswered() => return Err(Wait::Itself),
+            _ if self.has_unanswered() => return Err(Wait::SocketOrAnswer),
             _ if self.output.len() > INPUT_BYTES && load.free_memory() == 0 => {
                 return Err(Wait::Memory);
             }
@@ -404,7 +404,7 @@ impl Client {
     ///
     /// A half-closed connection still expects replies, and only a write distinguishes it from a closed one. So this
     /// sends the reply's first byte early. The client is local, so a closed socket rejects the byte at once.
-    pub fn probe(&mut self, command_number: usize, query: &Query) -> io::Result<()> {
+    pub fn check_connected(&mut self, command_number: usize, query: &Query) -> io::Result<()> {
         if !self.socket.has_hung_up {
             return Ok(());
         }
@@ -419,11 +419,11 @@ impl Client {
     }
 
     /// Stores a command's reply, and moves replies to the output up to the first unanswered command.
-    pub fn answer(&mut self, command_number: usize, work: &Work, reply: RedisReply) {
-        match work {
-            Work::Read(_) => self.read_count -= 1,
-            Work::LoggedGet => self.logged_count -= 1,
-            Work::Set | Work::Delete => {
+    pub fn answer(&mut self, command_number: usize, kind: &CommandKind, reply: RedisReply) {
+        match kind {
+            CommandKind::Read(_) => self.read_count -= 1,
+            CommandKind::LoggedGet => self.logged_count -= 1,
+            CommandKind::Set | CommandKind::Delete => {
                 self.logged_count -= 1;
                 self.write_count -= 1;
             }

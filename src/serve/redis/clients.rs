@@ -23,7 +23,7 @@ use std::time::{Duration, Instant};
 const MEMORY_BYTES: usize = 64 << 20;
 /// The maximum number of pending commands that go through the log.
 const LOGGED_MAX: usize = 8192;
-/// The limit on those commands' total size. It is doubled when admitting a command of at most [`SMALL_COMMAND_BYTES`].
+/// The limit on the total size of pending logged commands; doubled for a command of at most [`SMALL_COMMAND_BYTES`].
 const LOGGED_BYTES_MAX: usize = 4 << 20;
 const SMALL_COMMAND_BYTES: usize = 256;
 /// The limit on the total [`Query::weight`] of pending reads. Light and heavy reads are counted separately, so that a
@@ -41,7 +41,6 @@ pub struct Backend<'a> {
     pub links: &'a Links,
 }
 
-/// A client, and the number of one of its commands.
 #[derive(Clone, Copy, Debug)]
 pub struct CommandId {
     pub client: usize,
@@ -54,9 +53,8 @@ pub enum Admission {
     Refused(RedisReply),
 }
 
-/// The kind of a pending command.
 #[derive(Debug)]
-pub enum Work {
+pub enum CommandKind {
     Set,
     Delete,
     LoggedGet,
@@ -66,7 +64,7 @@ pub enum Work {
 #[derive(Debug)]
 struct PendingCommand {
     id: CommandId,
-    work: Work,
+    kind: CommandKind,
     /// The hash slot of its key, for a redirect.
     slot: u16,
     bytes: usize,
@@ -117,14 +115,14 @@ pub struct Clients {
     /// The ready clients left in the current round. Each is served once before the next round begins.
     round: VecDeque<usize>,
     /// A client has had to wait for memory since the last upkeep.
-    lacks_memory: bool,
+    is_memory_short: bool,
     cursors: Cursors,
 }
 
 /// An idle client that may be disconnected. The field order sets the priority: clients that should have hung up go
 /// first, then those with the most memory.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Idler {
+struct IdleClient {
     is_lingering: bool,
     held_bytes: usize,
     id: usize,
@@ -143,16 +141,16 @@ impl SharedLoad {
         backend: &mut Backend<'_>,
     ) -> Result<Admission, Wait> {
         let replica = &mut *backend.replica;
-        let (work, bytes, growth) = match *command {
+        let (kind, bytes, growth) = match *command {
             Command::Set { key, value } => {
                 let growth = match replica.store().get(key) {
                     Some(entry) => value.len().saturating_sub(entry.value.len()),
                     None => KEY_OVERHEAD_BYTES + key.len() + value.len(),
                 };
-                (Work::Set, key.len() + value.len(), growth as u64)
+                (CommandKind::Set, key.len() + value.len(), growth as u64)
             }
-            Command::Delete { key } => (Work::Delete, key.len(), 0),
-            Command::Get { key } => (Work::LoggedGet, key.len(), 0),
+            Command::Delete { key } => (CommandKind::Delete, key.len(), 0),
+            Command::Get { key } => (CommandKind::LoggedGet, key.len(), 0),
         };
         // A small command does not queue behind large ones.
         let bytes_max =
@@ -180,7 +178,7 @@ impl SharedLoad {
         self.growth += growth;
         let slot = slot(command.key());
         let request = replica.request(command);
-        self.pending.insert(request, PendingCommand { id, work, slot, bytes, growth });
+        self.pending.insert(request, PendingCommand { id, kind, slot, bytes, growth });
         Ok(Admission::Accepted)
     }
 
@@ -204,19 +202,18 @@ impl SharedLoad {
         let slot = query.first_key().map_or(0, |key| slot(key));
         self.pending.insert(
             request,
-            PendingCommand { id, work: Work::Read(query), slot, bytes: 0, growth: 0 },
+            PendingCommand { id, kind: CommandKind::Read(query), slot, bytes: 0, growth: 0 },
         );
         Ok(())
     }
 
-    /// The counter for reads of this query's kind.
     fn read_weight_mut(&mut self, query: &Query) -> &mut usize {
         if query.is_heavy() { &mut self.heavy_read_weight } else { &mut self.light_read_weight }
     }
 
     fn finish(&mut self, request: RequestId) -> Option<PendingCommand> {
         let pending = self.pending.remove(&request)?;
-        if let Work::Read(query) = &pending.work {
+        if let CommandKind::Read(query) = &pending.kind {
             *self.read_weight_mut(query) -= query.weight();
         } else {
             self.logged_count -= 1;
@@ -306,11 +303,11 @@ impl Clients {
             let wait = connection.client.serve(&mut self.load, backend);
             connection.recount_memory(&mut self.load);
             connection.flush_soon(id, &mut self.to_flush);
-            self.lacks_memory |= matches!(wait, Ok(Wait::Memory));
+            self.is_memory_short |= matches!(wait, Ok(Wait::Memory));
             match wait {
                 Ok(Wait::NextTurn) => connection.wake(id, &mut self.ready),
                 Ok(Wait::Server | Wait::Memory) => connection.park(id, &mut self.parked),
-                Ok(Wait::Itself) => {}
+                Ok(Wait::SocketOrAnswer) => {}
                 Err(_) => self.remove(id),
             }
         }
@@ -324,23 +321,23 @@ impl Clients {
         for (request, outcome) in answers {
             has_answers = true;
             let Some(pending) = self.load.finish(request) else { continue };
-            let PendingCommand { id: command_id, work, slot, .. } = pending;
+            let PendingCommand { id: command_id, kind, slot, .. } = pending;
             let id = command_id.client;
             let Some(connection) = self.connections.get_mut(&id) else { continue };
-            let reply = match (outcome, &work) {
+            let reply = match (outcome, &kind) {
                 (Outcome::Refused(Refusal::NotLeader(leader)), _) => {
                     status::redirect(leader, slot, links)
                 }
-                (Outcome::Unknown(_), Work::Set | Work::Delete) => RedisReply::error(
+                (Outcome::Unknown(_), CommandKind::Set | CommandKind::Delete) => RedisReply::error(
                     "UNKNOWN this server stopped leading: the command may or may not take effect",
                 ),
                 (Outcome::Refused(_) | Outcome::Unknown(_), _) => {
                     let other_leader = server.node.leader().filter(|leader| *leader != links.id());
                     status::redirect(other_leader, slot, links)
                 }
-                (_, Work::Read(query)) => {
+                (_, CommandKind::Read(query)) => {
                     let is_gone = query.is_heavy()
-                        && connection.client.probe(command_id.number, query).is_err();
+                        && connection.client.check_connected(command_id.number, query).is_err();
                     if is_gone {
                         self.remove(id);
                         continue;
@@ -350,12 +347,12 @@ impl Clients {
                     query.answer(&server.store, &mut self.cursors)
                 }
                 (Outcome::Value(value), _) => RedisReply::Bulk(value),
-                (_, Work::LoggedGet) => RedisReply::Nil,
-                (Outcome::Absent, Work::Delete) => RedisReply::Integer(0),
-                (_, Work::Delete) => RedisReply::Integer(1),
-                (_, Work::Set) => RedisReply::OK,
+                (_, CommandKind::LoggedGet) => RedisReply::Nil,
+                (Outcome::Absent, CommandKind::Delete) => RedisReply::Integer(0),
+                (_, CommandKind::Delete) => RedisReply::Integer(1),
+                (_, CommandKind::Set) => RedisReply::OK,
             };
-            connection.client.answer(command_id.number, &work, reply);
+            connection.client.answer(command_id.number, &kind, reply);
             connection.recount_memory(&mut self.load);
             connection.wake(id, &mut self.ready);
             connection.flush_soon(id, &mut self.to_flush);
@@ -380,14 +377,14 @@ impl Clients {
                 Err(_) => self.remove(id),
             }
         }
-        if self.lacks_memory && self.load.memory < memory_before {
+        if self.is_memory_short && self.load.memory < memory_before {
             self.unpark();
         }
     }
 
-    /// Frees the buffers of idle clients, and disconnects those that keep memory from others.
+    /// Frees the buffers of idle clients, and disconnects those that hold memory that other clients need.
     pub fn upkeep(&mut self) {
-        let mut idlers = Vec::new();
+        let mut idle_clients = Vec::new();
         for (id, connection) in &mut self.connections {
             let client = &mut connection.client;
             // A client that only waits for its turn to be written to is not idle.
@@ -403,18 +400,18 @@ impl Clients {
             let is_lingering = client.is_lingering();
             let held_bytes = client.held_bytes();
             if client.idle_upkeeps >= IDLE_UPKEEPS_MAX
-                && (is_lingering || (self.lacks_memory && held_bytes > 0))
+                && (is_lingering || (self.is_memory_short && held_bytes > 0))
             {
-                idlers.push(Idler { is_lingering, held_bytes, id: *id });
+                idle_clients.push(IdleClient { is_lingering, held_bytes, id: *id });
             }
         }
-        idlers.sort_unstable();
-        while let Some(idler) = idlers.pop()
-            && (idler.is_lingering || self.load.memory > MEMORY_BYTES / 2)
+        idle_clients.sort_unstable();
+        while let Some(idle) = idle_clients.pop()
+            && (idle.is_lingering || self.load.memory > MEMORY_BYTES / 2)
         {
-            self.disconnect(idler.id);
+            self.disconnect(idle.id);
         }
-        self.lacks_memory = false;
+        self.is_memory_short = false;
         self.unpark();
     }
 

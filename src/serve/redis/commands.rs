@@ -11,7 +11,7 @@ use std::sync::Arc;
 /// An error quotes at most this much of a client's request.
 const QUOTED_BYTES_MAX: usize = 128;
 const NAME_BYTES_MAX: usize = 1024;
-/// The `COUNT` of a `SCAN` that gives none, as in Redis.
+/// The same default as in Redis.
 const SCAN_COUNT_DEFAULT: usize = 10;
 
 #[derive(Debug)]
@@ -286,7 +286,7 @@ fn parse_cluster_args<'a>(args: &Args<'a>) -> Result<RedisCommand<'a>, String> {
     match (&*name, rest) {
         ("slots", []) => Ok(RedisCommand::Report(StatusReport::Slots)),
         ("nodes", []) => Ok(RedisCommand::Report(StatusReport::Nodes)),
-        ("info", []) => Ok(RedisCommand::Report(StatusReport::State)),
+        ("info", []) => Ok(RedisCommand::Report(StatusReport::ClusterInfo)),
         ("keyslot", [key]) => Ok(RedisCommand::Reply(RedisReply::count(keys::slot(key)))),
         _ => Err(unknown_subcommand("cluster", args, &["slots", "nodes", "info", "keyslot"])),
     }

@@ -53,7 +53,7 @@ impl Query {
         }
     }
 
-    /// Its cost in `GET`s: the number of keys that it may look at.
+    /// The query's cost in `GET`s: the number of keys that it may look at.
     pub fn weight(&self) -> usize {
         match self {
             Self::Get(_) | Self::Size => 1,

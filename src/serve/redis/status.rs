@@ -20,8 +20,7 @@ pub enum StatusReport {
     Info(InfoSections),
     Slots,
     Nodes,
-    /// `CLUSTER INFO`
-    State,
+    ClusterInfo,
 }
 
 /// The client count and the limits, which `INFO` reports.
@@ -87,7 +86,7 @@ pub fn report(
             let lines = servers.iter().map(|server| node_line(server, master, replica, links));
             RedisReply::Text(lines.collect())
         }
-        StatusReport::State => {
+        StatusReport::ClusterInfo => {
             let state = if leader.is_some() { "ok" } else { "fail" };
             let slots = if leader.is_some() { LAST_SLOT + 1 } else { 0 };
             RedisReply::Text(format!(

@@ -34,8 +34,8 @@ pub enum PeerNotice {
 }
 
 impl Links {
-    /// Handles the result of dialling peer `id`. It is ignored if this server has restarted since its life number
-    /// `life`.
+    /// Handles the result of dialling peer `id`. `life` is this server's life number when it dialled; if it has
+    /// restarted since, the result is ignored.
     pub fn on_dialed(
         &mut self,
         id: NodeId,
@@ -160,8 +160,8 @@ impl Links {
         }
         // If the peer ran from an old copy of its folder in between, its life number may not have increased. Reset
         // `last_message`, or its new messages would count as stale.
-        let draw = hello.credentials.known_life().draw;
-        if std::mem::replace(&mut peer.draw, draw) != draw
+        let life_id = hello.credentials.known_life().draw;
+        if std::mem::replace(&mut peer.life_id, life_id) != life_id
             && peer.last_message.life >= endpoint.life
         {
             peer.last_message = LastArrival::default();
