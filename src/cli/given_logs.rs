@@ -46,12 +46,12 @@ fn read_file(name: &OsStr) -> Result<Logs> {
     );
     let bytes = decode(&bytes);
     let logs = Logs::parse(&String::from_utf8_lossy(&bytes));
-    let Some(invalid) =
+    let Some(bad_line) =
         bytes.split(|byte| *byte == b'\n').position(|line| str::from_utf8(line).is_err())
     else {
         return Ok(logs?);
     };
-    let advice = format!("line {}: this is not valid UTF-8; save the file as UTF-8", invalid + 1);
+    let advice = format!("line {}: this is not valid UTF-8; save the file as UTF-8", bad_line + 1);
     ensure!(logs.is_ok(), advice);
     // The logs were parsed, so the invalid bytes can only be in a label or a comment.
     output::print_error(&format!("{}: warning: {advice}", display_name(name)));

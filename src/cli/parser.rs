@@ -128,7 +128,7 @@ pub fn parse(args: impl Iterator<Item = OsString>) -> Result<Cli, u8> {
     drop_topic_before_help_option(&mut args);
     given_logs::protect_leading_dash(&mut args);
     prefer_existing_play(&mut args);
-    if let Some(message) = misspelled_command(&args) {
+    if let Some(message) = misspelled_command_error(&args) {
         output::print_error(&message);
         return Err(USAGE_ERROR);
     }
@@ -139,7 +139,7 @@ fn try_parse(args: &[OsString]) -> Result<Cli, clap::Error> {
     // Building the full help takes longer than most commands take to run, so do it only on demand.
     let matches = match Cli::command().try_get_matches_from(args) {
         Err(error) if is_help(&error) => {
-            help::with_window_first(command()).try_get_matches_from(args)?
+            help::with_commands_last(command()).try_get_matches_from(args)?
         }
         result => result?,
     };
@@ -188,7 +188,7 @@ fn drop_topic_before_help_option(args: &mut Vec<OsString>) {
     }
 }
 
-/// Keeps `granary-tui backup` opening a play or folder called `backup`, if one exists and the other arguments suit the
+/// Makes `granary-tui backup` open a play or folder called `backup`, if one exists and the other arguments suit the
 /// window. The same goes for `restore` and `explain`. The name is moved behind `--`, where clap does not read it as a
 /// command.
 fn prefer_existing_play(args: &mut Vec<OsString>) {
@@ -214,7 +214,7 @@ fn prefer_existing_play(args: &mut Vec<OsString>) {
 }
 
 /// Returns an error if the first argument looks like a misspelled command, and is not a file or a play.
-fn misspelled_command(args: &[OsString]) -> Option<String> {
+fn misspelled_command_error(args: &[OsString]) -> Option<String> {
     let word = args.get(1)?.to_str()?;
     if word.starts_with('-') || CliCommand::has_subcommand(word) || sources::exists(word.as_ref()) {
         return None;
@@ -239,11 +239,13 @@ fn is_help(error: &clap::Error) -> bool {
 fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     let is_error = error.use_stderr();
     // There is no point in correcting the arguments of a command that cannot run here.
-    if is_error && let Some(refusal) = args.get(1).and_then(|command| os::refusal_of(command)) {
+    if is_error
+        && let Some(refusal) = args.get(1).and_then(|command| os::unsupported_reason(command))
+    {
         output::print_error(&format!("granary-tui: {refusal}"));
         return USAGE_ERROR;
     }
-    if let Some(message) = stray_word(error, args) {
+    if let Some(message) = extra_argument_error(error, args) {
         output::print_error(&message);
         return USAGE_ERROR;
     }
@@ -264,7 +266,7 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
 }
 
 /// Returns the error for an extra argument after the window's file. Clap's own error would call it a subcommand.
-fn stray_word(error: &clap::Error, args: &[OsString]) -> Option<String> {
+fn extra_argument_error(error: &clap::Error, args: &[OsString]) -> Option<String> {
     if error.kind() != ErrorKind::ArgumentConflict {
         return None;
     }

@@ -7,14 +7,15 @@ use unicode_width::UnicodeWidthStr;
 /// The maximum width of help.
 pub const HELP_COLUMNS: u16 = 80;
 
-/// Wraps `text` beside `margin` to the width of help. Line breaks in the text count as spaces.
-pub fn wrapped(margin: &str, text: &str) -> Vec<String> {
-    wrap_beside(margin, &text.split_whitespace().collect::<Vec<_>>().join(" "), HELP_COLUMNS)
+/// Wraps `text` at [`HELP_COLUMNS`]. The first line starts with `prefix`, and the others are indented to match. Line
+/// breaks in the text count as spaces.
+pub fn wrapped(prefix: &str, text: &str) -> Vec<String> {
+    wrap_beside(prefix, &text.split_whitespace().collect::<Vec<_>>().join(" "), HELP_COLUMNS)
 }
 
-/// Prints `text` beside `margin`.
-pub fn paragraph(margin: &str, text: &str, out: &mut Output) {
-    for line in wrapped(margin, text) {
+/// Prints the lines of [`wrapped`].
+pub fn paragraph(prefix: &str, text: &str, out: &mut Output) {
+    for line in wrapped(prefix, text) {
         out.line(&line);
     }
 }

@@ -1,6 +1,6 @@
 //! The commands `backup` and `restore`. The work is done by `granary::serve::Backup`.
 
-use super::serve::{print_notice, report_failure, with_hangup};
+use super::serve::{print_notice, report_failure, with_sighup};
 use super::serve_args::{BackupArgs, RestoreArgs};
 use crate::cli::exit::SUCCESS;
 use crate::cli::{output, status_line};
@@ -85,7 +85,7 @@ fn catch_signals(writes_to_stdout: bool) -> io::Result<Arc<AtomicUsize>> {
     let number = Arc::new(AtomicUsize::new(0));
     // With standard output, exit on the first signal: there is no file to delete, and a write may block forever.
     let ends_at_once = Arc::new(AtomicBool::new(writes_to_stdout));
-    for signal in with_hangup(&[SIGINT, SIGTERM]) {
+    for signal in with_sighup(&[SIGINT, SIGTERM]) {
         flag::register_conditional_default(signal, Arc::clone(&ends_at_once))?;
         flag::register(signal, Arc::clone(&ends_at_once))?;
         flag::register_usize(signal, Arc::clone(&number), signal.unsigned_abs() as usize)?;

@@ -78,13 +78,13 @@ pub struct ExplainArgs {
 
 pub fn run(args: &ExplainArgs) -> Result<u8> {
     let logs = given_logs::read(&args.logs.join(OsStr::new(" ")))?;
-    let lost = args.lose.as_ref().map(|(name, index)| entry_at(&logs, name, *index));
-    let lost = lost.transpose().context("--lose")?;
+    let entry_to_lose = args.lose.as_ref().map(|(name, index)| entry_at(&logs, name, *index));
+    let entry_to_lose = entry_to_lose.transpose().context("--lose")?;
     let leader = args.leader.as_ref().map(|name| find_server(&logs, name));
     let leader = leader.transpose().context("--leader")?.or(logs.leader());
     let answers = Analysis::new(logs).finish();
     let repair = leader.map(|leader| answers.repair(leader));
-    let play = match lost {
+    let play = match entry_to_lose {
         Some((term, index)) => Some(answers.loss_play(term, index, index)),
         None => args.how.then(|| answers.origin_play()),
     };
@@ -173,10 +173,10 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
             out.line("");
             out.line(heading);
         }
-        let is_alike = |other: &&Row| {
+        let has_same_kind = |other: &&Row| {
             std::mem::discriminant(&other.subject) == std::mem::discriminant(&row.subject)
         };
-        match rows.iter().filter(is_alike).map(|row| row.label.width()).max() {
+        match rows.iter().filter(has_same_kind).map(|row| row.label.width()).max() {
             Some(width @ 1..) => {
                 out.line(&format!("  {}  {}", padded(&row.label, width), row.text));
             }

@@ -18,7 +18,7 @@ pub fn serve(args: &ServeArgs) -> Result<u8> {
     let id = NodeId(args.server);
     // Catch signals before the server starts, so that one during a long start still leads to a clean stop. SIGXFSZ is caught
     // and ignored, so that a write beyond `ulimit -f` fails with an error that names the file.
-    let signal_numbers = with_hangup(&[SIGINT, SIGTERM, SIGXFSZ]);
+    let signal_numbers = with_sighup(&[SIGINT, SIGTERM, SIGXFSZ]);
     let mut signals = Signals::new(signal_numbers).context("cannot install the signal handlers")?;
     let server = ServerProcess::start(&options(args), print_notice)?;
     let stopper = server.stopper();
@@ -64,7 +64,7 @@ fn options(args: &ServeArgs) -> Options {
 
 /// Returns `signals` plus SIGHUP, unless SIGHUP is being ignored, as under `nohup`. The check needs Linux's `/proc`, so
 /// other systems never add SIGHUP.
-pub(super) fn with_hangup(signals: &[i32]) -> Vec<i32> {
+pub(super) fn with_sighup(signals: &[i32]) -> Vec<i32> {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let hex_mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
     let ignored = hex_mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());

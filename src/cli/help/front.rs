@@ -13,7 +13,7 @@ const EXAMPLE_COLUMNS: usize = 40;
 const COMMAND_COLUMNS: usize = 13;
 
 /// Moves the commands after the options. Clap would list them first, so this hides them and appends its own list.
-pub fn with_window_first(program: Command) -> Command {
+pub fn with_commands_last(program: Command) -> Command {
     let mut commands: Vec<_> = program.get_subcommands().collect();
     commands.sort_by_key(|command| command.get_display_order());
     let (common, rare) = commands.split_at(COMMON_COMMANDS);

@@ -214,7 +214,6 @@ impl ExampleRun {
     }
 }
 
-/// Collects the names of the events that occur.
 #[derive(Default)]
 struct EventNames(Vec<&'static str>);
 

@@ -18,7 +18,7 @@ pub fn print(program: Command) -> Result<u8> {
 fn page(program: Command) -> Result<String> {
     let mut program = unhidden(program);
     program.build();
-    let mut page = beginning(&program)?;
+    let mut page = opening_sections(&program)?;
     page.push_str(".SH COMMANDS\n");
     for command in all_commands(&program).into_iter().skip(1) {
         page.push_str(&command_section(command)?);
@@ -39,7 +39,7 @@ fn unhidden(command: Command) -> Command {
 }
 
 /// The title, and the sections about the window.
-fn beginning(program: &Command) -> Result<String> {
+fn opening_sections(program: &Command) -> Result<String> {
     let name = escape(program.get_name());
     let version = program.get_version().unwrap_or_default();
     let about = escape(&program.get_about().unwrap_or_default().to_string());

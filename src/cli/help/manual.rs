@@ -52,8 +52,8 @@ pub fn table(topic: &str, heading: &str) -> Option<Vec<Vec<String>>> {
     })
 }
 
-/// Appends a code block, indented unless the indent is what makes it too wide. Code is never wrapped, so that it can be
-/// pasted.
+/// Appends a code block, indented unless it fits the page only without the indent. Code is never wrapped, so that it
+/// can be pasted.
 fn push_code(lines: &[&str], output: &mut Vec<String>) {
     let width = lines.iter().map(|line| line.chars().count()).max().unwrap_or(0);
     let columns = usize::from(HELP_COLUMNS);
@@ -76,10 +76,10 @@ fn push_table(mut rows: Vec<Vec<String>>, output: &mut Vec<String>) {
     let indent: usize = widths.iter().sum();
     let width = HELP_COLUMNS.max(u16::try_from(indent + LAST_COLUMN_MIN).unwrap_or(u16::MAX));
     for row in &rows {
-        let mut margin = String::new();
+        let mut prefix = String::new();
         for (cell, width) in row.iter().zip(&widths) {
-            let _ = write!(margin, "{cell:width$}");
+            let _ = write!(prefix, "{cell:width$}");
         }
-        output.extend(wrap_beside(&margin, &row[last_column], width));
+        output.extend(wrap_beside(&prefix, &row[last_column], width));
     }
 }

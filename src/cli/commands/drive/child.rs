@@ -69,7 +69,7 @@ impl NodeProcess {
     }
 
     /// Whether the child reads its input fast enough to be sent another line.
-    pub fn can_take_input(&self) -> bool {
+    pub fn has_input_space(&self) -> bool {
         self.pending_input.len() < INPUT_BYTES_MAX
     }
 
@@ -205,18 +205,18 @@ impl Watchdog {
         let mut line: String = groups.map(|group| group.to_string() + " ").collect();
         line.push('\n');
         if let Some(input) = &mut self.shell.stdin {
-            // If this fails, the children are still killed, unless this program is killed first.
+            // Ignore errors: the shell is needed only if this program is killed before it can clean up.
             let _ = input.write_all(line.as_bytes());
         }
     }
 }
 
 impl Drop for Watchdog {
-    /// The nodes must already have been killed.
+    /// Stops the shell and kills any descendants that the nodes left behind. The nodes must be dropped first.
     fn drop(&mut self) {
         let _ = self.shell.kill();
         let _ = self.shell.wait();
-        // The nodes' orphans are now children of this program. Killing them orphans the next generation.
+        // This program has adopted the nodes' children. Once those are killed, it adopts their children, so repeat.
         for _ in 0..GENERATIONS_MAX {
             let mut killed = Vec::new();
             for pid in child_pids() {

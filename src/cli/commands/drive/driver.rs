@@ -34,7 +34,7 @@ const SHORT_DOWNTIME_MS: u64 = 100;
 const LONG_DOWNTIME_MS: u64 = 1500;
 /// The longest wait for the pipes.
 const WAIT_MS_MAX: u64 = 10;
-/// The time between progress updates on a terminal, and the minimum time between them without a terminal.
+/// The time between redraws of the status line, and the minimum time between plain progress lines.
 const REDRAW_INTERVAL_MS: u64 = 200;
 const PLAIN_INTERVAL_MS_MIN: u64 = 1000;
 /// The run ends when its trace has this many bytes.
@@ -60,7 +60,7 @@ pub struct DriveResult {
     /// What the nodes did wrong, and how often they were killed.
     pub remarks: Vec<String>,
     /// Whether a node has ended by itself, or has never answered.
-    pub has_deaths: bool,
+    pub has_node_died: bool,
 }
 
 pub struct Driver<'a> {
@@ -159,15 +159,15 @@ impl<'a> Driver<'a> {
         if self.is_trace_full {
             remarks.push("the run ended early: its trace reached the limit of 256 MiB".to_owned());
         }
-        let has_deaths = self.has_remark(RemarkKind::Died);
-        if (has_deaths || self.has_remark(RemarkKind::SendsToN0)) && !self.args.from_n0 {
+        let has_node_died = self.has_remark(RemarkKind::Died);
+        if (has_node_died || self.has_remark(RemarkKind::SendsToN0)) && !self.args.from_n0 {
             let advice = "the nodes are named from n1; if yours expects n0, add --from-n0";
             remarks.push(advice.to_owned());
         }
         if self.args.kill {
             remarks.push(format!("the run had {}", self.kills_text()));
         }
-        DriveResult { judgement: self.judge.judgement(), remarks, has_deaths }
+        DriveResult { judgement: self.judge.judgement(), remarks, has_node_died }
     }
 
     fn duration_ms(&self) -> u64 {
@@ -253,7 +253,7 @@ impl<'a> Driver<'a> {
 
     fn on_error_lines(&mut self, index: usize, lines: &[Vec<u8>]) -> Result<()> {
         self.nodes[index].save_stderr(lines)?;
-        // Maelstrom allows nothing but messages on standard output, so `apply` lines may come here.
+        // Maelstrom allows only messages on standard output, so a node may print `apply` lines to standard error.
         for line in lines {
             if line.starts_with(b"{")
                 && let Ok(object) = serde_json::from_slice(line)
@@ -354,7 +354,7 @@ impl<'a> Driver<'a> {
     fn write_to_node(&mut self, index: usize, line: &str) -> bool {
         let node = &mut self.nodes[index];
         let ProcessState::Up(child) = &mut node.state else { return false };
-        if !child.can_take_input() {
+        if !child.has_input_space() {
             self.add_remark(index, RemarkKind::InputFull, || {
                 "does not keep up with its input; messages to it were dropped".to_owned()
             });

@@ -10,8 +10,7 @@ use std::collections::BTreeMap;
 
 /// Once a node has this many bytes in flight, its output is not read until some are delivered.
 const IN_FLIGHT_BYTES_MAX: usize = 1 << 20;
-/// How many of ten messages are late.
-const LATE_IN_TEN: i32 = 3;
+const LATE_MESSAGES_PER_TEN: i32 = 3;
 /// The longest delay of a message that is not late.
 const USUAL_DELAY_MAX: u64 = 2;
 /// The longest delay of a late message. Each phase draws one of these.
@@ -59,7 +58,7 @@ impl FaultyNetwork {
     }
 
     pub fn send(&mut self, message: DelayedMessage, now: u64) {
-        let is_late = self.rng.random_range(0..10) < LATE_IN_TEN;
+        let is_late = self.rng.random_range(0..10) < LATE_MESSAGES_PER_TEN;
         let delay_max = if is_late { self.late_delay_max } else { USUAL_DELAY_MAX };
         let delay = self.rng.random_range(0..=delay_max);
         self.sent_count += 1;

@@ -13,7 +13,7 @@ mod node;
 use super::drive_args::DriveArgs;
 use super::judge::files::JudgedTrace;
 use super::judge::print_reports;
-use super::serve::with_hangup;
+use super::serve::with_sighup;
 use crate::cli::exit::{FAILED, USAGE_ERROR};
 use crate::cli::output::print_error;
 use crate::cli::sources::display_name;
@@ -64,13 +64,13 @@ pub fn run(args: &DriveArgs) -> Result<u8> {
     if signal_number != 0 {
         return Ok(SIGNAL_EXIT_BASE + signal_number);
     }
-    Ok(if result.has_deaths { USAGE_ERROR } else { code })
+    Ok(if result.has_node_died { USAGE_ERROR } else { code })
 }
 
 /// Installs handlers for the signals that end a run. The result holds the number of the last one caught, or 0.
 fn catch_signals() -> Result<Arc<AtomicUsize>> {
     let last_signal = Arc::new(AtomicUsize::new(0));
-    for signal in with_hangup(&[SIGINT, SIGQUIT, SIGTERM]) {
+    for signal in with_sighup(&[SIGINT, SIGQUIT, SIGTERM]) {
         let number = signal.unsigned_abs() as usize;
         signal_hook::flag::register_usize(signal, Arc::clone(&last_signal), number)
             .context("cannot install the signal handlers")?;

@@ -5,8 +5,7 @@ use super::trial::{Downtimes, GIVE_UP_MS, MsRange};
 /// The widths of the timeout column and of the bars.
 const TIMEOUT_COLUMNS: usize = 9;
 const BAR_COLUMNS: usize = 55;
-/// The left end of the axis.
-const LEFT_MS: u64 = 10;
+const AXIS_MIN_MS: u64 = 10;
 
 /// The marks of the axis, each with its label.
 const AXIS: [(u64, &str); 7] = [
@@ -92,7 +91,7 @@ fn bar(downtimes: &Downtimes, glyphs: Glyphs) -> String {
     cells[worst] = glyphs.right_end;
     cells[lower_quartile..=upper_quartile].fill(glyphs.middle_half);
     cells[median] = glyphs.median;
-    if downtimes.given_up > 0 {
+    if downtimes.timed_out_count > 0 {
         cells[worst] = glyphs.beyond;
     }
     cells.iter().collect()
@@ -106,7 +105,8 @@ fn bar(downtimes: &Downtimes, glyphs: Glyphs) -> String {
     reason = "the numbers are small and positive"
 )]
 fn column(ms: Option<u64>) -> usize {
-    let log_distance = |ms: u64| (ms.clamp(LEFT_MS, GIVE_UP_MS) as f64 / LEFT_MS as f64).ln();
+    let log_distance =
+        |ms: u64| (ms.clamp(AXIS_MIN_MS, GIVE_UP_MS) as f64 / AXIS_MIN_MS as f64).ln();
     let fraction = log_distance(ms.unwrap_or(GIVE_UP_MS)) / log_distance(GIVE_UP_MS);
     (fraction * (BAR_COLUMNS - 1) as f64).round() as usize
 }

@@ -52,11 +52,11 @@ impl Experiment {
     /// Runs all trials, with the seeds from 1 on.
     pub fn run(self) -> Result<Downtimes> {
         let play = self.play()?;
-        let mut downtimes = Downtimes { sorted: Vec::new(), given_up: 0 };
+        let mut downtimes = Downtimes { sorted: Vec::new(), timed_out_count: 0 };
         for seed in 1..=self.trials() {
             match self.downtime(&play, seed)? {
                 Some(ms) => downtimes.sorted.push(ms),
-                None => downtimes.given_up += 1,
+                None => downtimes.timed_out_count += 1,
             }
         }
         downtimes.sorted.sort_unstable();
@@ -123,12 +123,12 @@ impl Experiment {
 pub struct Downtimes {
     sorted: Vec<u64>,
     /// The number of trials without a leader after [`GIVE_UP_MS`].
-    pub given_up: usize,
+    pub timed_out_count: usize,
 }
 
 impl Downtimes {
     pub fn trials(&self) -> usize {
-        self.sorted.len() + self.given_up
+        self.sorted.len() + self.timed_out_count
     }
 
     /// The downtime that this percentage of the trials does not exceed: 0 is the best, and 100 the worst.
@@ -139,7 +139,7 @@ impl Downtimes {
 
     /// The mean, rounded to the nearest millisecond.
     pub fn mean(&self) -> Option<u64> {
-        if self.given_up > 0 {
+        if self.timed_out_count > 0 {
             return None;
         }
         let count = self.sorted.len() as u64;

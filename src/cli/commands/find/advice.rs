@@ -64,7 +64,7 @@ fn command_from_shipped_play(args: &FindArgs, condition: &Condition) -> Option<S
     for shipped in rule_plays.chain(other_plays) {
         let Ok(mut play) = parse_play(shipped.text) else { continue };
         play.setup.rules = args.rules.apply_to(play.setup.rules);
-        for line in lines_before(&play, condition).unwrap_or_default() {
+        for line in action_lines_before(&play, condition).unwrap_or_default() {
             if let Some(command) = command_from_line(args, condition, shipped, line) {
                 return Some(command);
             }
@@ -94,7 +94,7 @@ fn command_from_line(
 
 /// The line numbers of the last few actions before the condition first holds, in order. `None` if it never holds, or the
 /// play fails first.
-fn lines_before(play: &Play, condition: &Condition) -> Option<Vec<u64>> {
+fn action_lines_before(play: &Play, condition: &Condition) -> Option<Vec<u64>> {
     let mut run = Run::new(play.setup.clone());
     let mut script = Script::default();
     let mut events = EventBuffer::default();

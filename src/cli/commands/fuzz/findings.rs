@@ -19,7 +19,6 @@ const SHRINK_RUNS_MAX: u64 = 4000;
 /// The same for a missed liveness goal, whose runs are far longer.
 const LIVENESS_SHRINK_RUNS_MAX: u64 = 300;
 
-/// The findings reported so far.
 pub struct Findings<'a> {
     args: &'a FuzzArgs,
     options: FuzzOptions,

@@ -1,7 +1,7 @@
 //! The `fuzz` command: runs seeds on a pool of threads. `granary::fuzz` defines a single run.
 //!
-//! Outcomes are reported in seed order, so the output does not depend on the number of threads. A "mark" is a
-//! coverage counter: one of the situations in [`MARKS`] that the runs count.
+//! Outcomes are reported in seed order, so the output does not depend on the number of threads. A "mark" is a coverage
+//! counter: it counts how often one of the situations in [`MARKS`] occurs.
 
 pub mod args;
 mod findings;

@@ -24,7 +24,7 @@ pub struct Entry {
     pub name: String,
     pub grade: Grade,
     pub kind: Kind,
-    /// Names the hand-in's exercise, if it is not the one being graded.
+    /// Set if the hand-in is for a different exercise, and names that exercise.
     pub remark: Option<String>,
 }
 
@@ -34,7 +34,6 @@ impl Entry {
     }
 }
 
-/// The kind of file or folder that an [`Entry`] describes.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
     /// A hand-in, which may be damaged.
@@ -111,8 +110,8 @@ impl<'a> Class<'a> {
             return;
         }
         let target = real_path(path);
-        let leads_back = target.starts_with(&self.root) || self.root.starts_with(&target);
-        if (path.is_symlink() && leads_back) || self.visited.contains(&target) {
+        let overlaps_root = target.starts_with(&self.root) || self.root.starts_with(&target);
+        if (path.is_symlink() && overlaps_root) || self.visited.contains(&target) {
             let reason = "following this link would read files twice";
             self.skipped.push(Entry::unreadable(path, name, Kind::Unopened, reason));
             return;

@@ -68,8 +68,8 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
     let folders: BTreeSet<_> =
         hand_ins.iter().chain(&skipped).map(|entry| entry.path.parent()).collect();
     // Show full paths: after `grade exercise.play hand-ins/*`, the folder may be all that identifies the student.
-    let is_for_programs = args.json || args.csv;
-    if !is_for_programs && args.files.len() > 1 && folders.len() > 1 {
+    let is_machine_readable = args.json || args.csv;
+    if !is_machine_readable && args.files.len() > 1 && folders.len() > 1 {
         for entry in hand_ins.iter_mut().chain(&mut skipped) {
             entry.name = sources::display_name(entry.path.as_os_str());
         }
@@ -94,7 +94,7 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
         if same_as.is_none() && !grade.steps.is_empty() {
             first_file_by_steps.insert(&grade.steps, file_name);
         }
-        if is_for_programs {
+        if is_machine_readable {
             print_record(&GradeLine { same_as, ..record(entry) }, args, &mut out);
             continue;
         }
@@ -116,7 +116,7 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
     }
     let has_reached = |entry: &&Entry| matches!(entry.grade.outcome, Judgement::Reached(_));
     let reached_count = hand_ins.iter().filter(has_reached).count();
-    if !is_for_programs {
+    if !is_machine_readable {
         let suffix =
             if skipped.is_empty() { String::new() } else { format!(", {} skipped", skipped.len()) };
         out.line(&format!("{reached_count} of {} reached{suffix}", hand_ins.len()));

@@ -12,7 +12,6 @@ use std::path::{Path, is_separator};
 
 const READ_BUFFER_BYTES: usize = 64 << 10;
 
-/// A trace and what was found in it.
 pub struct JudgedTrace {
     /// The sanitized names of its files.
     pub names: Vec<String>,
@@ -24,7 +23,7 @@ impl JudgedTrace {
         &self.names[line.file as usize]
     }
 
-    /// `run.log:77`.
+    /// Formats a line's location, such as `run.log:77`.
     pub fn location(&self, line: TraceLine) -> String {
         format!("{}:{}", self.file_of(line), line.number)
     }

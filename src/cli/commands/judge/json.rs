@@ -42,10 +42,10 @@ pub fn to_json(trace: &JudgedTrace) -> String {
             record.verdict = "nothing-proved";
             record.progress = Some(progress(trace));
         }
-        TraceOutcome::CannotJudge(doubt) => {
+        TraceOutcome::CannotJudge(obstacle) => {
             record.verdict = "cannot-judge";
-            record.text = Some(&doubt.why);
-            line = doubt.line;
+            record.text = Some(&obstacle.why);
+            line = obstacle.line;
         }
         TraceOutcome::Broken(verdict) => {
             record.verdict = "broken";

@@ -39,13 +39,13 @@ pub fn print(traces: &[JudgedTrace], field_args: &FieldArgs, shows_stalls: bool,
                     print_nothing_proved(trace, shows_stalls, out);
                 }
             }
-            TraceOutcome::CannotJudge(doubt) => {
+            TraceOutcome::CannotJudge(obstacle) => {
                 unjudged_count += 1;
-                let location = match doubt.line {
+                let location = match obstacle.line {
                     Some(line) => trace.location(line),
                     None => trace.names.join(" "),
                 };
-                out.line(&format!("{location}: cannot be judged: {}", doubt.why));
+                out.line(&format!("{location}: cannot be judged: {}", obstacle.why));
             }
             TraceOutcome::Broken(verdict) => {
                 broken_count += 1;

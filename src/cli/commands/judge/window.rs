@@ -37,8 +37,8 @@ pub fn open_trace(args: &WindowArgs) -> Result<Option<u8>> {
         if !has_trace_options {
             return Ok(None);
         }
-        if let TraceOutcome::CannotJudge(doubt) = &replay.judgement.outcome {
-            bail!("{}: cannot be judged: {}", names[0], doubt.why);
+        if let TraceOutcome::CannotJudge(obstacle) = &replay.judgement.outcome {
+            bail!("{}: cannot be judged: {}", names[0], obstacle.why);
         }
     }
     if args.wants_picture() || args.hand_out || args.from.is_some() {

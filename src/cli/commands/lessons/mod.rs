@@ -77,8 +77,8 @@ pub fn print_guide(name: &str) -> Result<u8> {
     if [PLAN, "lecture"].contains(&name) {
         LECTURE.lines().for_each(|line| out.line(line));
         print_questions(&mut out)?;
-    } else if let Some(own) = read_own_play(name)? {
-        print_answer_key(own, &mut out);
+    } else if let Some(user_play) = read_user_play(name)? {
+        print_answer_key(user_play, &mut out);
     } else {
         print_lessons(name, &mut out)?;
     }
@@ -103,8 +103,8 @@ fn print_questions(out: &mut Output) -> Result<()> {
 
 /// Prints the questions of a lesson, or those of [`ALL`], as sheets for students.
 fn print_worksheets(name: &str) -> Result<u8> {
-    if let Some(own) = read_own_play(name)? {
-        return worksheet::print(vec![(&own.name, own.play)]);
+    if let Some(user_play) = read_user_play(name)? {
+        return worksheet::print(vec![(&user_play.name, user_play.play)]);
     }
     let mut plays = Vec::new();
     for Lesson { shipped, .. } in select(name)? {
@@ -115,18 +115,18 @@ fn print_worksheets(name: &str) -> Result<u8> {
 
 /// Reads the user's own play, if `name` refers to a file. Rejects a play that fails, because its answers could be
 /// wrong.
-fn read_own_play(name: &str) -> Result<Option<NamedPlay>> {
+fn read_user_play(name: &str) -> Result<Option<NamedPlay>> {
     let arg = OsStr::new(name);
     let may_be_file =
         name.contains('.') || (sources::exists(arg) && sources::built_in(arg).is_none());
     if !may_be_file || select(name).is_ok() {
         return Ok(None);
     }
-    let own = sources::read(arg)?;
-    match run_play_quoting(&own.play, BUDGET, &mut NoObserver).1 {
-        Verdict::Held => Ok(Some(own)),
-        Verdict::Failed { place, failure } => bail!("{}:{place}: {failure}", own.name),
-        Verdict::OverBudget { place, .. } => bail!("{}:{place}: it takes too long", own.name),
+    let user_play = sources::read(arg)?;
+    match run_play_quoting(&user_play.play, BUDGET, &mut NoObserver).1 {
+        Verdict::Held => Ok(Some(user_play)),
+        Verdict::Failed { place, failure } => bail!("{}:{place}: {failure}", user_play.name),
+        Verdict::OverBudget { place, .. } => bail!("{}:{place}: it takes too long", user_play.name),
     }
 }
 

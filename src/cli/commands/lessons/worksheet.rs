@@ -76,12 +76,12 @@ fn print_sheet(name: &str, play: Play, out: &mut Output) {
             }
             // A later `back` to this mark shows an alternative outcome, so ask students to predict the logs for both.
             Instruction::Mark(mark) => {
-                let comes_back = statements[statements_done..].iter().any(
+                let is_back_target = statements[statements_done..].iter().any(
                     |later| matches!(&later.what, Instruction::Back(target) if target == mark),
                 );
                 let has_entries =
                     simulation.view().nodes().any(|node| node.log().last_index() > Index::ZERO);
-                if has_entries && comes_back {
+                if has_entries && is_back_target {
                     print_heading(chapter.take(), out);
                     print_logs(simulation.view(), out);
                 }

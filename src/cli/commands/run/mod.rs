@@ -123,7 +123,7 @@ fn read_all(args: &RunArgs) -> (Vec<Source>, Vec<anyhow::Error>) {
     if let Some(statements) = &args.statements {
         let start =
             StartArgs { nodes: args.nodes, textbook: args.textbook, ..StartArgs::default() };
-        match sources::read_line("--do", statements, &start.defaults(&Setup::default())) {
+        match sources::parse_statements("--do", statements, &start.defaults(&Setup::default())) {
             Ok(play) => inputs.push(Source::Play(Box::new(play))),
             Err(error) => errors.push(error.into()),
         }
@@ -166,7 +166,7 @@ fn run_named_play(mut named_play: NamedPlay, args: &RunArgs, out: &mut Output) -
 
 /// Replays and reports the records of server processes. Incomplete or inconsistent records also fail.
 fn run_records(name: &str, recording: Recording, args: &RunArgs, out: &mut Output) -> (Run, bool) {
-    // Records can fail, like a play with expectations.
+    // A replay is itself a check, so do not warn that it expects nothing.
     let has_expectations = true;
     let mut report = Report::new(name, has_expectations, args, out);
     let Checked { run, verdict, summary, .. } = recording.check(args.budget, &mut report);

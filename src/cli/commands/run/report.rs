@@ -352,21 +352,21 @@ fn state_object(node: NodeView<'_>) -> StateLine<'_> {
 /// The field `kv`, and `kv_hex` if some key or value is not UTF-8.
 fn store_fields(node: NodeView<'_>) -> Pairs {
     let is_text = |bytes: &[u8]| str::from_utf8(bytes).is_ok();
-    let mut texts = Map::new();
-    let mut others = Map::new();
+    let mut text_entries = Map::new();
+    let mut hex_entries = Map::new();
     for (key, entry) in node.store().iter() {
         let name = for_json(key);
         // If a binary key is escaped as `\xff` and a text key is literally `\xff`, keep the text key.
-        if is_text(key) || !texts.contains_key(&name) {
-            texts.insert(name, for_json(&entry.value).into());
+        if is_text(key) || !text_entries.contains_key(&name) {
+            text_entries.insert(name, for_json(&entry.value).into());
         }
         if !is_text(key) || !is_text(&entry.value) {
-            others.insert(hex(key), hex(&entry.value).into());
+            hex_entries.insert(hex(key), hex(&entry.value).into());
         }
     }
-    let mut fields = vec![("kv", texts.into())];
-    if !others.is_empty() {
-        fields.push(("kv_hex", others.into()));
+    let mut fields = vec![("kv", text_entries.into())];
+    if !hex_entries.is_empty() {
+        fields.push(("kv_hex", hex_entries.into()));
     }
     fields
 }

@@ -100,7 +100,7 @@ pub fn write_new(name: &OsStr, bytes: &[u8]) -> Result<()> {
     let mut file = os::create_private_file(name).context("cannot be created")?;
     let result = file.write_all(bytes).and_then(|()| file.sync_all());
     if result.is_err() {
-        // `create_new` ensures that the file is ours. The write error is the one worth reporting.
+        // We have just created this file, so it is safe to remove. If that fails too, report only the write error.
         let _ = std::fs::remove_file(name);
     }
     result.context("cannot be written")

@@ -107,7 +107,6 @@ impl WindowArgs {
         }
     }
 
-    /// Whether `--svg` or `--cast` is given.
     pub fn wants_picture(&self) -> bool {
         self.svg.is_some() || self.cast.is_some()
     }

@@ -1,4 +1,4 @@
-//! Terminal setup and colour theme, for the windows on both plays and traces.
+//! Terminal setup and colour theme, shared by the main window and the trace window.
 
 use super::args::WindowArgs;
 use crate::cli::os;

@@ -5,7 +5,7 @@ use super::syntax::{
 };
 use std::fmt::Write as _;
 
-/// The number of values that stands for "any".
+/// The value count that tells the script that there is no limit.
 const UNLIMITED: usize = 9999;
 
 pub fn script(commands: &[CommandSyntax]) -> String {
