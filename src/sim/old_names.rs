@@ -1,5 +1,5 @@
-//! Keeps the old names of renamed public items working. Each module below is named after the module that re-exports it:
-//! `cluster_action` belongs to `cluster::action`. New code must not use these names.
+//! Keeps the old names of renamed public items working. Each module below holds the aliases for one public module:
+//! `cluster::action`, for example, re-exports the contents of `cluster_action`. New code must not use these names.
 
 use crate::raft::ids::NodeId;
 use crate::raft::node::event::words::{Sentence, Wording, ticks};

@@ -33,7 +33,7 @@ pub enum Action {
     Isolate(NodeSelector),
     /// A client's request.
     Submit(RequestTarget, Request),
-    /// Have a client submit every N ticks; `None` stops it.
+    /// Have a client send a write every N ticks; `None` stops it.
     Load(Option<u64>),
     Set(Setting),
     /// Switch one of Raft's rules on or off, on every node.
@@ -114,7 +114,7 @@ pub enum NetworkAction {
     /// Reset all links: cut between groups, connected within each. Unlisted nodes form one more group.
     Partition(Vec<Vec<NodeId>>),
     Heal(Heal),
-    /// Set the address that a later configuration entry will carry when it adds this server. Emits no event.
+    /// Set this server's address, for the configuration entry that later adds the server. Emits no event.
     Address(NodeId, Arc<str>),
 }
 
@@ -158,7 +158,7 @@ pub enum Request {
     },
     /// Transfer leadership. Appends no entry.
     Transfer { to: NodeId },
-    /// Read a key from the leader's store, once the leader has confirmed that it is current. Appends no entry.
+    /// Read a key from the leader's store, once the leader has confirmed that it still leads. Appends no entry.
     Read {
         /// 1 to 4096 bytes.
         key: Arc<[u8]>,

@@ -42,7 +42,7 @@ pub struct Cluster {
     pub(super) work: u64,
     /// Whether a membership change was ever requested.
     pub(super) has_changed_members: bool,
-    /// The servers whose removal a leader has appended: see [`super::used_names`].
+    /// The servers for which a leader has appended a removal entry: see [`super::used_names`].
     pub(super) removed: NodeSet,
 }
 

@@ -138,13 +138,13 @@ impl SimHost<'_, '_> {
 }
 
 impl SimMember {
-    /// Runs `work` on the server, if it is up, and crashes the process if `work` fails.
+    /// Runs `operation` on the server, if it is up, and crashes the process if `operation` fails.
     #[inline(always)]
     fn with_host(
         &mut self,
         env: &mut MemberEnv<'_>,
         effects: &mut Effects,
-        work: impl FnOnce(&mut Server, &mut Effects, &mut SimHost<'_, '_>) -> Result<(), CrashKind>,
+        operation: impl FnOnce(&mut Server, &mut Effects, &mut SimHost<'_, '_>) -> Result<(), CrashKind>,
     ) {
         let Process::Up(running) = &mut self.process else {
             return;
@@ -157,7 +157,7 @@ impl SimMember {
             armed_crash: &mut self.armed_crash,
             env: &mut *env,
         };
-        let result = work(&mut running.server, effects, &mut host);
+        let result = operation(&mut running.server, effects, &mut host);
         if let Err(kind) = result {
             effects.clear();
             self.crash(kind, env);
@@ -178,8 +178,7 @@ impl SimMember {
         );
     }
 
-    /// Takes a snapshot up to `through`, by default the last applied entry. Panics if no snapshot can end at that
-    /// index.
+    /// Takes a snapshot up to `through`, by default the last applied entry. Panics if no snapshot can end there.
     pub(super) fn take_snapshot(
         &mut self,
         through: Option<Index>,

@@ -89,7 +89,7 @@ impl SimMember {
             for (request, outcome) in running.server.abort_requests() {
                 env.answer(request, outcome);
             }
-            for (request, _) in &running.stalled_requests {
+            for (request, _) in &running.queued_requests {
                 env.answer(*request, Outcome::Refused(Refusal::Down));
             }
         }
@@ -109,7 +109,7 @@ impl SimMember {
             None => self.disk.peek(),
         };
         let old_process = mem::replace(&mut self.process, Process::Down(recovered.map(Box::new)));
-        self.record_loss(&old_process, event, env);
+        self.record_lost_entries(&old_process, event, env);
     }
 
     /// Starts a new process from the disk. The member stays down if synced data is corrupt.
@@ -143,7 +143,7 @@ impl SimMember {
             }
         }
         if let Some(old_process) = old_process {
-            self.record_loss(&old_process, event, env);
+            self.record_lost_entries(&old_process, event, env);
         }
     }
 
@@ -189,10 +189,10 @@ impl SimMember {
     pub(super) fn resume(&mut self, env: &mut MemberEnv<'_>, effects: &mut Effects) {
         let running = self.running_mut().expect("a paused process is up");
         running.paused = false;
-        let stalled = std::mem::take(&mut running.stalled_requests);
+        let queued = std::mem::take(&mut running.queued_requests);
         env.network.set_paused(self.id, false);
         env.recorder.record(Fact::Resumed);
-        for (id, request) in stalled {
+        for (id, request) in queued {
             if self.is_up() {
                 env.recorder.set_cause(Cause::Request(id));
                 self.handle_request(id, &request, env, effects);

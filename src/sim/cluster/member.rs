@@ -76,7 +76,6 @@ impl CachedDigest {
     }
 }
 
-/// A server's process.
 #[derive(Clone, Debug)]
 #[expect(
     clippy::large_enum_variant,
@@ -118,7 +117,7 @@ pub(super) struct Running {
     pub(super) pending_syncs: VecDeque<PendingSync>,
     pub(super) paused: bool,
     /// Requests that arrived while the process was paused.
-    pub(super) stalled_requests: Vec<(RequestId, Request)>,
+    pub(super) queued_requests: Vec<(RequestId, Request)>,
 }
 
 /// A save that is written but not yet synced.
@@ -141,7 +140,7 @@ pub(super) struct LocalClock {
     partial_tick: u64,
 }
 
-/// The environment of a member during one step.
+/// The parts of the cluster that a member uses during one step.
 pub(super) struct MemberEnv<'a> {
     pub(super) network: &'a mut Network,
     pub(super) recorder: EventRecorder<'a>,
@@ -161,7 +160,7 @@ impl LocalClock {
     }
 
     /// Advances by one global tick, and returns the number of local ticks in it.
-    pub(super) fn ticks_due(&mut self) -> u64 {
+    pub(super) fn advance(&mut self) -> u64 {
         if self.rate == NORMAL_CLOCK_RATE {
             return 1;
         }
@@ -183,7 +182,7 @@ impl LocalClock {
 
 impl Running {
     pub(super) fn new(server: Server) -> Self {
-        Self { server, pending_syncs: VecDeque::new(), paused: false, stalled_requests: Vec::new() }
+        Self { server, pending_syncs: VecDeque::new(), paused: false, queued_requests: Vec::new() }
     }
 }
 
@@ -305,9 +304,9 @@ impl SimMember {
         if server.transfers_waiting() > 0 || server.node.snapshot_due().is_some() {
             return false;
         }
-        let has_passed = server.node.pass_quiet_tick();
-        self.local_ticks += u64::from(has_passed);
-        has_passed
+        let has_ticked = server.node.pass_quiet_tick();
+        self.local_ticks += u64::from(has_ticked);
+        has_ticked
     }
 
     /// Runs one local tick. Returns whether the node acted.
@@ -324,7 +323,7 @@ impl SimMember {
         }
         let has_effects = self.feed_node(effects, |node, rng, effects| {
             node.tick(rng, effects);
-            // After a persistence rule is switched back on, a save can come without an event.
+            // After a persistence rule is switched back on, the node may save without emitting an event.
             !effects.events.is_empty() || !effects.messages.is_empty() || effects.save.is_some()
         });
         let has_acted = has_effects == Some(true)
@@ -377,7 +376,7 @@ impl SimMember {
         for (id, request) in batch.numbered_from(first_id) {
             env.recorder.set_cause(Cause::Request(id));
             match &mut self.process {
-                Process::Up(running) => running.stalled_requests.push((id, request.clone())),
+                Process::Up(running) => running.queued_requests.push((id, request.clone())),
                 Process::Down(_) => env.answer(id, Outcome::Refused(Refusal::Down)),
             }
         }

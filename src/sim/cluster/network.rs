@@ -107,7 +107,7 @@ impl Network {
         !self.settings.has_random_faults() && self.is_below_link_limit()
     }
 
-    /// Whether every message arrives, unless its link is cut or its receiver does not run.
+    /// Whether every message arrives, unless its link is cut or its receiver is down or paused.
     pub(crate) fn is_reliable(&self) -> bool {
         self.holds.is_empty()
             && self.losses.is_empty()
@@ -207,7 +207,7 @@ impl Network {
     pub(super) fn hold(&mut self, filter: MessageFilter, recorder: &mut EventRecorder<'_>) {
         insert_sorted(&mut self.holds, filter);
         recorder.record_global(Fact::Held(filter));
-        self.update_obstacles();
+        self.update_blocked_messages();
     }
 
     /// Ends one hold, or all if `filter` is `None`. Fails if the named hold does not exist.
@@ -219,7 +219,7 @@ impl Network {
         let removed_count = remove_filters(&mut self.holds, filter);
         if removed_count > 0 {
             recorder.record_global(Fact::Released(filter));
-            self.update_obstacles();
+            self.update_blocked_messages();
         } else if filter.is_some() {
             return Err(StepError::NotHeld);
         }
@@ -252,7 +252,7 @@ impl Network {
             if is_paused { self.paused.insert(node) } else { self.paused.remove(node) };
         if has_changed {
             self.update_is_fault_free();
-            self.update_obstacles();
+            self.update_blocked_messages();
         }
     }
 
@@ -379,7 +379,7 @@ impl Network {
     }
 
     /// Recomputes which messages in flight are held, and which wait for a paused node.
-    fn update_obstacles(&mut self) {
+    fn update_blocked_messages(&mut self) {
         self.flights.set_obstacles(
             |flight| any_matches(&self.holds, &flight.envelope),
             |flight| self.paused.contains(flight.envelope.to),

@@ -21,7 +21,7 @@ pub const QUIET_TICKS_MAX: u64 = 1000;
 pub const FLUSH_DELIVERIES_MAX: u64 = 100_000;
 /// The rounds of heartbeats in a `settle`.
 const SETTLE_ROUNDS: u64 = 2;
-/// The rounds of heartbeats in a `flush`.
+/// Unlike `settle`, `flush` sends no heartbeats.
 const FLUSH_ROUNDS: u64 = 0;
 
 /// An action in progress.
@@ -185,7 +185,7 @@ impl Plan {
             *ticks_left = ticks_left.saturating_sub(1);
         }
         match &mut self.last {
-            // Overwriting only the outcome avoids dropping the previous step.
+            // Overwriting only the outcome saves a call to `Step`'s destructor.
             Some((Step::Part, last_outcome)) => *last_outcome = outcome,
             last => *last = Some((Step::Part, outcome)),
         }

@@ -1,8 +1,8 @@
 //! Keeps the entries that a member has truncated or lost, so that the window can still show them. Compacted entries are
 //! not kept.
 //!
-//! Events cannot serve for this, because they carry only ranges of indexes. These records do not affect the simulation,
-//! and are in neither the trace hash nor the state hash.
+//! Events are not enough, because they carry only ranges of indexes. The kept entries do not affect the simulation, and
+//! are in neither the trace hash nor the state hash.
 
 use super::event::EventId;
 use super::member::{MemberEnv, Process, SimMember};
@@ -79,7 +79,7 @@ impl SimMember {
     }
 
     /// Records the entries that `old_process` had and that the member now lacks, after a crash or a restart.
-    pub(super) fn record_loss(
+    pub(super) fn record_lost_entries(
         &mut self,
         old_process: &Process,
         event: EventId,
@@ -87,9 +87,9 @@ impl SimMember {
     ) {
         let old_log = old_process.log();
         let new_log = self.process.log();
-        let lowest = old_log.base().index.max(new_log.base().index);
-        let mut last_kept = old_log.last_index().min(new_log.last_index()).max(lowest);
-        while last_kept > lowest && old_log.term_at(last_kept) != new_log.term_at(last_kept) {
+        let base_index = old_log.base().index.max(new_log.base().index);
+        let mut last_kept = old_log.last_index().min(new_log.last_index()).max(base_index);
+        while last_kept > base_index && old_log.term_at(last_kept) != new_log.term_at(last_kept) {
             last_kept = last_kept.prev();
         }
         let cause = match old_process {
@@ -115,19 +115,19 @@ impl SimMember {
     ) {
         // With a rule off, a node can put back entries that it has just removed.
         let log = self.process.log();
-        let mut gone = entries.iter().filter(|entry| log.entry(entry.index) != Some(*entry));
-        let Some(first) = gone.next() else { return };
-        let last = gone.last().unwrap_or(first).index;
-        let mut entries_gone =
+        let mut missing = entries.iter().filter(|entry| log.entry(entry.index) != Some(*entry));
+        let Some(first) = missing.next() else { return };
+        let last = missing.last().unwrap_or(first).index;
+        let mut removed =
             RaftLog::starting_after(LogPosition { index: first.index.prev(), term: Term::ZERO });
-        entries_gone.extend(&entries.starting_at(first.index).below(last.next()));
+        removed.extend(&entries.starting_at(first.index).below(last.next()));
         let removal = Removal {
             event,
             tick: env.recorder.now(),
             term: self.process.hard_state().term,
             log_end: log.last(),
             cause,
-            entries: entries_gone,
+            entries: removed,
         };
         let removals = Arc::make_mut(self.removals.get_or_insert_default());
         removals.latest.push_back(Arc::new(removal));

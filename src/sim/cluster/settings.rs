@@ -69,18 +69,17 @@ impl Setup {
     /// The server that leads from the start. Returns `None` unless the presets give it the votes of a majority.
     pub(crate) fn preset_leader(&self) -> Option<PresetLeader> {
         let node = self.rules.preset_leader()?;
-        let own = self.presets.iter().find(|preset| preset.node == node)?.hard_state();
+        let leader_state = self.presets.iter().find(|preset| preset.node == node)?.hard_state();
         let needed = majority_of(usize::try_from(self.nodes).ok()?);
-        let voters = self.presets.iter().filter(|preset| preset.hard_state() == own);
+        let voters = self.presets.iter().filter(|preset| preset.hard_state() == leader_state);
         let mut votes: NodeSet = voters.map(|preset| preset.node).collect();
-        // A server in a higher term no longer stores its vote for the leader's term, so it may have voted for the
-        // leader.
-        let later = self.presets.iter().filter(|preset| preset.term > own.term);
-        for preset in later.take(needed.saturating_sub(votes.len())) {
+        // A server in a higher term has forgotten its earlier vote, so count it for the leader if votes are missing.
+        let in_higher_term = self.presets.iter().filter(|preset| preset.term > leader_state.term);
+        for preset in in_higher_term.take(needed.saturating_sub(votes.len())) {
             votes.insert(preset.node);
         }
-        let has_won = own.vote == Some(node) && votes.len() >= needed;
-        has_won.then_some(PresetLeader { node, term: own.term, votes })
+        let has_won = leader_state.vote == Some(node) && votes.len() >= needed;
+        has_won.then_some(PresetLeader { node, term: leader_state.term, votes })
     }
 }
 

@@ -66,7 +66,7 @@ const IDENTITY: Renaming = {
     renaming
 };
 
-/// Set in every rank in [`Cluster::state_hash_among`], so that a rank that is used as a name cannot equal a node id.
+/// [`Cluster::state_hash_among`] uses ranks as temporary node ids. This bit keeps them distinct from real ids.
 const RANK_BIT: u64 = 1 << 63;
 
 /// The maximum number of passes in which the servers are ranked; a pass without ties is the last.
@@ -264,10 +264,10 @@ impl SimMember {
         match process {
             Process::Down(recovered) => hash_recovered(recovered.as_deref(), &mut digest),
             Process::Up(running) => {
-                let Running { server, pending_syncs, paused, stalled_requests } = running;
+                let Running { server, pending_syncs, paused, queued_requests } = running;
                 server.digest(&mut digest);
-                digest.write((paused, stalled_requests.len()));
-                for (_, request) in stalled_requests {
+                digest.write((paused, queued_requests.len()));
+                for (_, request) in queued_requests {
                     digest.write(request);
                 }
                 if digest.clocks_run() {

@@ -30,7 +30,7 @@ pub enum Step {
     Isolate(NodeSet),
     /// A client's request.
     Submit(RequestTarget, Request),
-    /// Have a client submit every N ticks; `None` stops it.
+    /// Have a client send a write every N ticks; `None` stops it.
     Load(Option<u64>),
     Set(Setting),
     /// Switch a rule on (`true`) or off.

@@ -120,7 +120,7 @@ impl Cluster {
             }
             let member = member.make_mut();
             let node = member.id;
-            let mut ticks = member.clock.ticks_due();
+            let mut ticks = member.clock.advance();
             // Ticks at which the node does not act take a shortcut, without recording events.
             while ticks > 0 && member.try_quiet_tick() {
                 ticks -= 1;

@@ -57,7 +57,7 @@ impl Stamp {
 /// `EventRecorder::record`, but is computed without a match on the variant.
 macro_rules! record_fast {
     ($recorder:expr, $kind:ident { $($field:ident),* }) => {
-        $recorder.record_as(None, (FactKind::$kind as u64, $($field),*), || Fact::$kind { $($field),* })
+        $recorder.record_hashed_as(None, (FactKind::$kind as u64, $($field),*), || Fact::$kind { $($field),* })
     };
 }
 
@@ -79,7 +79,7 @@ impl<'a> EventRecorder<'a> {
         self.stamp.tick
     }
 
-    /// Attributes the following events to this node and life.
+    /// Attributes the following events to this node. `life` is its incarnation number.
     pub(super) fn set_node(&mut self, node: NodeId, life: u64) {
         self.stamp = Stamp::new(self.now(), Some(node), life, self.stamp.cause);
     }
@@ -96,7 +96,7 @@ impl<'a> EventRecorder<'a> {
         self.record_despite(None, fact);
     }
 
-    /// Records a fact about the current node, with the disabled rule that would have prevented it.
+    /// Records a fact about the current node. `disabled_rule` is the rule that would have prevented it, had it been on.
     pub(super) fn record_despite(&mut self, disabled_rule: Option<RuleName>, fact: Fact) {
         let id = self.next_id();
         self.hash_event(id, OutOfLine(&fact));
@@ -121,7 +121,9 @@ impl<'a> EventRecorder<'a> {
             return;
         }
         let Decision { event, off: disabled_rule } = decision;
-        self.record_as(*disabled_rule, (FactKind::Node as u64, event), || Fact::Node(*event));
+        self.record_hashed_as(*disabled_rule, (FactKind::Node as u64, event), || {
+            Fact::Node(*event)
+        });
     }
 
     /// The slow path for a full buffer. If `record_decision` grew the buffer itself, every call would have to save more
@@ -145,12 +147,12 @@ impl<'a> EventRecorder<'a> {
                 let commit = append.leader_commit;
                 let summary = || MessageSummary::Append { prev, count, commit };
                 let words = (prefix(summary()), prev, count, commit);
-                self.record_as(None, words, || make_fact(summary()));
+                self.record_hashed_as(None, words, || make_fact(summary()));
             }
             &Message::AppendEntriesReply(AppendEntriesReply { prev_index: prev, outcome }) => {
                 let summary = || MessageSummary::AppendReply { prev, outcome };
                 let words = (prefix(summary()), prev, outcome);
-                self.record_as(None, words, || make_fact(summary()));
+                self.record_hashed_as(None, words, || make_fact(summary()));
             }
             _ => self.record(make_fact(MessageSummary::of(envelope))),
         }
@@ -184,7 +186,7 @@ impl<'a> EventRecorder<'a> {
 
     /// Records a fact, but hashes `words` instead of the fact. Both must feed exactly the same input to the hasher.
     #[inline(always)]
-    fn record_as(
+    fn record_hashed_as(
         &mut self,
         disabled_rule: Option<RuleName>,
         words: impl Hash,

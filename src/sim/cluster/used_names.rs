@@ -2,8 +2,8 @@
 //!
 //! Raft identifies a server by its name, and an old configuration may still list that name as a voter. A server with an
 //! empty disk could then win an election under the old configuration, or vote for a server that still uses it. So a
-//! removed name is never reused with an empty disk, and a wiped server is not given the initial configuration once that
-//! is out of date.
+//! removed name is never reused with an empty disk, and a wiped server is not given the initial configuration once the
+//! membership has changed.
 
 use super::action::Request;
 use super::cluster::{Cluster, EventBuffer};
@@ -37,7 +37,7 @@ impl Cluster {
         self.update_removed(receiver);
     }
 
-    /// Updates `removed`, in case this server has just appended a removal.
+    /// Updates `removed`, in case this server has just appended an entry that removes a server.
     pub(super) fn update_removed(&mut self, node: NodeId) {
         if let Some(member) = self.members.get(node)
             && let Some(raft) = member.raft()

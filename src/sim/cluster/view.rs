@@ -121,7 +121,7 @@ impl<'a> ClusterView<'a> {
         MemberChange::between(before, after)
     }
 
-    /// Whether a leader has ever appended the removal of a server.
+    /// Whether a leader has ever appended an entry that removes this server.
     pub(crate) fn was_removed(self, node: NodeId) -> bool {
         self.cluster.removed.contains(node)
     }
@@ -398,10 +398,9 @@ impl<'a> NodeView<'a> {
         self.member.local_ticks
     }
 
-    /// Returns how many global ticks it takes for `own_ticks` local ticks to pass, or `None` if the node's clock is
-    /// stopped.
-    pub(crate) fn global_ticks(self, own_ticks: u64) -> Option<u64> {
-        self.member.clock.global_ticks(own_ticks)
+    /// Returns how many global ticks it takes for `local_ticks` to pass, or `None` if the node's clock is stopped.
+    pub(crate) fn global_ticks(self, local_ticks: u64) -> Option<u64> {
+        self.member.clock.global_ticks(local_ticks)
     }
 
     /// The length of its log file, in bytes.
@@ -416,7 +415,7 @@ impl<'a> NodeView<'a> {
 
     /// Whether the entry at `index` is on disk, and a later record in the file shows that it was synced. Recovery can
     /// then tell corruption of the entry from a torn write. Reads the whole file.
-    pub(crate) fn is_proven(self, index: Index) -> bool {
+    pub(crate) fn is_provably_synced(self, index: Index) -> bool {
         let disk = &self.member.disk;
         disk.record_of(index).is_some_and(|record| record.start < disk.proven())
     }
@@ -470,8 +469,8 @@ impl<'a> NodeView<'a> {
         self.member.running().into_iter().flat_map(|running| {
             let appended =
                 running.server.waiting().map(|client| (client.request, Some(client.index)));
-            let stalled = running.stalled_requests.iter().map(|(id, _)| (*id, None));
-            appended.chain(stalled)
+            let queued = running.queued_requests.iter().map(|(id, _)| (*id, None));
+            appended.chain(queued)
         })
     }
 

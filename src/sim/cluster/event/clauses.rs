@@ -17,7 +17,7 @@ use crate::sim::cluster::member::NORMAL_CLOCK_RATE;
 
 pub(super) use crate::raft::node::event::words::ticks;
 
-/// Words a cause as a clause, such as "m3 arrived". It is used for events that have no reason of their own.
+/// Returns the clause that follows "since" or "because", such as "m3 arrived", for an event with no reason of its own.
 pub fn since(cause: Cause, actor: Actor) -> String {
     match cause {
         Cause::Hand if actor == Actor::RealServers => format!("{} say so", actor.name()),
@@ -100,7 +100,7 @@ const NO_SUCH_KEY: &str = "(no such key)";
 
 /// Describes the outcome of a request. `id` is the text that names the request, such as `r1` or `set x=7`.
 ///
-/// The subject of the sentence is the answering server. If there was no leader to ask, it is the request.
+/// The sentence's subject is the answering server, or the request itself if there was no leader to ask.
 pub fn answered(id: &str, outcome: &Outcome) -> Sentence {
     let answers_with = |answer: &str, because: &str| {
         sentence(format!("answers {id}"), because).and(&format!("with {answer}"))

@@ -59,7 +59,7 @@ impl ClusterEvent {
 /// The trigger of an event.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Cause {
-    /// An action by a user, a play or an injected fault.
+    /// Done "by hand": an [`Action`](super::Action) from a user, a play or the fuzzer.
     Hand,
     /// A clock ticked.
     Tick,

@@ -161,8 +161,8 @@ impl Injector<'_> {
         let index = usize::try_from(bits % count).expect("it is below a length");
         let flight = view.messages_in_flight().nth(index).expect("the index is below their count");
         let filter = MessageFilter::of(&flight.envelope);
-        // Skip a link and kind that already has a late message. The actions below pick the first or the last match, so
-        // they could otherwise delay the same message again and again.
+        // Do nothing if a message of this kind on this link is already late. The actions below pick the first or the
+        // last match, so they could otherwise delay the same message again and again.
         let latest_due = view.messages_matching(filter).map(|flight| flight.due).max();
         if latest_due > Some(view.now().plus(LATE_TICKS_MAX)) {
             return;
@@ -301,7 +301,7 @@ impl Injector<'_> {
             return;
         }
         let index = Index(1 + bits % durable_index.0);
-        if node.is_proven(index) {
+        if node.is_provably_synced(index) {
             self.schedule.damaged_nodes = damaged_nodes;
             self.act(on_node(id, NodeAction::Rot(index, damage)));
         }
@@ -328,8 +328,8 @@ impl Injector<'_> {
         let drawn_recipient = self.draw_recipient();
         let roll = self.rng.range(0..=5);
         let key = self.draw_key();
-        self.schedule.last_value += 1;
-        let value = self.schedule.last_value;
+        self.schedule.request_count += 1;
+        let value = self.schedule.request_count;
         let request = match (fault, roll) {
             (FaultKind::Requests, 0 | 1) => Request::Get { key },
             (FaultKind::Requests, 2) => Request::Delete { key },
@@ -376,9 +376,9 @@ impl Injector<'_> {
         let node = self.draw_victim();
         let entries_back = self.rng.range(0..=7);
         let applied = self.cluster.view().node(node).map_or(0, |node| node.applied_index().0);
-        // Half of all snapshots name no index.
-        let names_index = entries_back < 4;
-        let last_index = if names_index && entries_back < applied {
+        // Half of all snapshots use the default index, the last applied one.
+        let has_explicit_index = entries_back < 4;
+        let last_index = if has_explicit_index && entries_back < applied {
             Some(Index(applied - entries_back))
         } else {
             None

@@ -25,16 +25,15 @@ pub(super) struct Schedule {
     setup: Setup,
     streams: Vec<FaultStream>,
     /// The earliest due tick of `streams`; `None` if there are none.
-    next_fault: Option<u64>,
+    next_fault_tick: Option<u64>,
     /// The actions that end temporary faults, sorted by descending tick.
     recoveries: Vec<(u64, Action)>,
     /// Nodes whose disk was damaged.
     pub(super) damaged_nodes: NodeSet,
-    /// Counts requests, so that each write has a different value.
-    last_value: u64,
+    /// Numbers the values, so that each write has a different one.
+    request_count: u64,
     /// The last command of each client session, by client id, kept for retries.
     last_commands: BTreeMap<u64, Request>,
-    /// The keys that clients use.
     keys: Vec<Arc<[u8]>>,
 }
 
@@ -59,12 +58,12 @@ impl Schedule {
             streams.push(FaultStream { fault, mean_ticks, due, rng });
         }
         Self {
-            next_fault: streams.iter().map(|stream| stream.due).min(),
+            next_fault_tick: streams.iter().map(|stream| stream.due).min(),
             streams,
             setup: swarm.setup.clone(),
             recoveries: Vec::new(),
             damaged_nodes: NodeSet::EMPTY,
-            last_value: 0,
+            request_count: 0,
             last_commands: BTreeMap::new(),
             keys: (1..=KEYS).map(|key| label(b'k', &[key])).collect(),
         }
@@ -73,7 +72,7 @@ impl Schedule {
     /// The next tick with something to do, if any.
     pub(super) fn next_due(&self) -> Option<u64> {
         let next_recovery = self.recoveries.last().map(|(tick, _)| *tick);
-        self.next_fault.into_iter().chain(next_recovery).min()
+        self.next_fault_tick.into_iter().chain(next_recovery).min()
     }
 
     /// Appends the actions that are due at this tick.
@@ -81,12 +80,12 @@ impl Schedule {
         while let Some((_, action)) = self.recoveries.pop_if(|(tick, _)| *tick <= now) {
             actions.push(action);
         }
-        if self.next_fault.is_none_or(|due| due > now) {
+        if self.next_fault_tick.is_none_or(|due| due > now) {
             return;
         }
         // Taken out, because the injector borrows the whole schedule.
         let mut streams = std::mem::take(&mut self.streams);
-        let mut next_fault = u64::MAX;
+        let mut next_fault_tick = u64::MAX;
         for stream in &mut streams {
             if stream.due <= now {
                 let mut injector =
@@ -94,9 +93,9 @@ impl Schedule {
                 injector.inject(stream.fault);
                 stream.due = now + stream.rng.range(1..=2 * stream.mean_ticks);
             }
-            next_fault = next_fault.min(stream.due);
+            next_fault_tick = next_fault_tick.min(stream.due);
         }
-        self.next_fault = Some(next_fault);
+        self.next_fault_tick = Some(next_fault_tick);
         self.streams = streams;
     }
 }
