@@ -21,10 +21,10 @@ pub(super) struct Ballots {
     elections: Arc<BTreeMap<Term, Arc<TermVotes>>>,
     leaders: Arc<BTreeMap<Term, NodeSet>>,
     /// Counts the votes added, to tell which term was used least recently.
-    clock: u64,
+    vote_count: u64,
     /// The highest term whose votes were forgotten.
     highest_evicted: Term,
-    /// The last vote recorded, with its term. It only saves look-ups.
+    /// Caches the last recorded vote and its term, to avoid a look-up.
     last_vote: Option<(Term, Vote)>,
 }
 
@@ -34,12 +34,11 @@ struct Vote {
     candidate: NodeId,
 }
 
-/// The votes of one term.
 #[derive(Clone, Debug, Default)]
 struct TermVotes {
     /// Without duplicates.
     votes: Vec<Vote>,
-    /// The value of [`Ballots::clock`] when a vote was last added.
+    /// The value of [`Ballots::vote_count`] when a vote was last added.
     last_used: u64,
 }
 
@@ -76,8 +75,8 @@ impl Ballots {
         }
     }
 
-    /// Returns the `voters` that did not vote for `candidate` in `term`. Returns none if that term may have been
-    /// evicted.
+    /// Returns the `voters` that did not vote for `candidate` in `term`. Returns an empty set if that term may have
+    /// been evicted.
     pub(super) fn did_not_vote_for(
         &self,
         term: Term,
@@ -125,7 +124,7 @@ impl Ballots {
 
     /// The votes of a term, marked as just used. A new term may evict the least recently used one.
     fn election_mut(&mut self, term: Term) -> &mut TermVotes {
-        self.clock += 1;
+        self.vote_count += 1;
         let elections = Arc::make_mut(&mut self.elections);
         if elections.len() >= ELECTIONS_MAX && !elections.contains_key(&term) {
             let least_recent = elections.iter().min_by_key(|(_, election)| election.last_used);
@@ -135,7 +134,7 @@ impl Ballots {
             }
         }
         let election = Arc::make_mut(elections.entry(term).or_default());
-        election.last_used = self.clock;
+        election.last_used = self.vote_count;
         election
     }
 }

@@ -84,8 +84,7 @@ impl Chains {
         self.first_hashes.get(slot).copied()
     }
 
-    /// Returns the term of the first entry that any log had at `index`. Most lookups hit the last run, so try that
-    /// first.
+    /// Returns the term of the first entry that any log had at `index`. Tries the newest term first, as the usual case.
     fn first_term_at(&self, index: Index) -> Term {
         match self.first_terms.last() {
             Some((run_start, term)) if *run_start <= index => *term,
@@ -116,7 +115,7 @@ impl Chains {
     }
 }
 
-/// A term for each index, stored as runs: the first index of each run, and its term.
+/// A term for each index, run-length encoded: the first index of each run, and its term.
 pub(super) type TermRuns = SharedList<(Index, Term)>;
 
 /// The term of the run that contains an index; 0 before the first run.

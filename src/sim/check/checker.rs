@@ -13,7 +13,7 @@ use super::committed_log::CommittedLog;
 use super::disks::{Corruption, DiskImage, DiskModel};
 use super::invariants::Invariant;
 use super::logs::END_OF_LOG;
-use super::node_model::{KnownHashes, NodeModel, last_agreed};
+use super::node_model::{KnownHashes, NodeModel, last_common_index};
 use super::violation::{DiskLosses, Violation, describe_log};
 use crate::raft::ids::{Index, NodeId, NodeMap, NodeSet, Term};
 use crate::raft::log::{HardState, LogPosition};
@@ -23,9 +23,8 @@ use crate::sim::cluster::{ClusterView, NodeView};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Checks one run and records its violations. It is a plain value: a clone continues from the same point, and is cheap
-/// however long the logs are, unless they violate Log Matching. A node's whole log is read once at each crash and each
-/// restart.
+/// Checks one run and records its violations. A clone continues from the same point. Cloning is cheap even with long
+/// logs, unless they violate Log Matching. A node's whole log is read once at each crash and each restart.
 #[derive(Clone, Debug)]
 pub struct Checker {
     pub(super) nodes: NodeMap<NodeModel>,
@@ -35,7 +34,7 @@ pub struct Checker {
     pub(super) clients: ClientLedger,
     /// The hashes of recent snapshots, by their last index.
     pub(super) snapshot_hashes: Arc<BTreeMap<Index, u64>>,
-    /// Nodes that have applied more than was ever committed.
+    /// Nodes that have applied entries beyond the end of the committed log.
     pub(super) applied_ahead: NodeSet,
     /// Set if a leader commits and crashes in the same step: the last entry that it committed, and the leader's term.
     pub(super) unobserved_commit: Option<(LogPosition, Term)>,
@@ -78,7 +77,7 @@ impl Checker {
         };
         checker.presume_committed(view);
         if let Some(leader) = view.setup().preset_leader() {
-            checker.nodes[leader.node].leading = Some(leader.term);
+            checker.nodes[leader.node].led_term = Some(leader.term);
             // This cannot fail, because no other leader is recorded yet.
             let _ = checker.ballots.record_leader(leader.term, leader.node);
         }
@@ -184,7 +183,8 @@ impl Checker {
             }
         }
 
-        // After a violation, a server can also treat as committed whatever overwrote a committed entry in its log.
+        // After a violation, a committed entry may have been overwritten. Its server then treats the replacement as
+        // committed.
         if !self.is_safe() {
             for node in self.nodes.values() {
                 holders.push((node.id, node.commit.min(node.last.index)));
@@ -210,7 +210,9 @@ impl Checker {
     /// The last index up to which a node's log equals the committed log.
     fn committed_prefix(&self, node: &NodeModel, view: ClusterView<'_>) -> Index {
         let through = self.committed_log.last().min(node.last_readable(view));
-        last_agreed(through, |index| self.log_hash(node, index, view) == self.committed_hash(index))
+        last_common_index(through, |index| {
+            self.log_hash(node, index, view) == self.committed_hash(index)
+        })
     }
 
     /// Records the server's log up to `commit` as a rival if it conflicts with the committed log.
@@ -332,7 +334,7 @@ impl Checker {
             Event::VoteCounted { from, term, .. } => self.on_vote_counted(cx, from, term),
             Event::Leader { term, votes, .. } => self.on_elected(cx, term, votes),
             Event::Follows { leader, term } => self.on_follows(cx, leader, term),
-            Event::SteppedDown { .. } => self.nodes[cx.node].leading = None,
+            Event::SteppedDown { .. } => self.nodes[cx.node].led_term = None,
             Event::Appended { first, last, .. } => self.on_appended(cx, first, last),
             // A follower has appended its leader's entries.
             Event::Taken { first, .. } => self.check_new_entries(cx, first, END_OF_LOG),
@@ -367,14 +369,14 @@ impl Checker {
         };
         let node = &mut self.nodes[cx.node];
         node.is_up = false;
-        node.leading = None;
+        node.led_term = None;
         let is_torn = matches!(kind, CrashKind::Torn { .. } | CrashKind::TornZero);
         node.disk.crash(is_torn);
         if kind == CrashKind::Wiped {
             // Forget the server's earlier state. Losing a disk is not itself a violation, though it may lead to one.
             node.disk = DiskModel::default();
             node.term = Term::ZERO;
-            node.sent_term = Term::ZERO;
+            node.highest_sent_term = Term::ZERO;
             self.disk_losses.wiped.insert(cx.node);
         }
         node.commit = Index::ZERO;
@@ -387,7 +389,7 @@ impl Checker {
             node.disk.synced = node.disk_image(node_view);
         }
         if let Some((last, commit_term)) = self.unobserved_commit.take() {
-            self.commit_from_other_log(cx, last, commit_term);
+            self.record_commit_from_other_log(cx, last, commit_term);
         }
     }
 
@@ -407,7 +409,7 @@ impl Checker {
             && self.chains.hash_at(node.last) == Some(recovered.hash);
         let is_valid_recovery = node.disk.may_recover(recovered) || is_shortened_by_corruption;
 
-        let sent_term = node.sent_term;
+        let highest_sent_term = node.highest_sent_term;
         let snapshot_index = node_view.log().base().index;
         node.commit = snapshot_index;
         node.applied = snapshot_index;
@@ -424,8 +426,8 @@ impl Checker {
             );
             self.report(cx, Invariant::RecoveryExact, problem);
         }
-        if hard_state.term < sent_term {
-            self.report_term_fell(cx, sent_term, hard_state.term);
+        if hard_state.term < highest_sent_term {
+            self.report_term_decrease(cx, highest_sent_term, hard_state.term);
         }
     }
 }

@@ -1,8 +1,8 @@
 //! Linearizability checks: every answer to a client is compared with the committed log, with no search.
 //!
-//! The log already orders the requests that go through it. An answer from the entry at index N is right if that entry
-//! is committed, no client had seen N or a higher index when the request was made, and a read returns the key's value
-//! as of N.
+//! The log already orders the requests that go through it. An answer from the entry at index N is right under three
+//! conditions: that entry is committed; no client had seen index N or higher when the request was made; and a read
+//! returns the key's value as of N.
 
 use super::checker::{Checker, EventContext};
 use super::commits::command_of;
@@ -25,7 +25,7 @@ const RECENT_ANSWERS_MAX: usize = 64;
 pub(super) struct ClientLedger {
     /// The pending requests, oldest first.
     open_requests: VecDeque<OpenRequest>,
-    /// The last index that any completed request has shown to a client.
+    /// The highest index whose state any answer has revealed to a client.
     last_seen: Index,
     /// The highest index that has been acknowledged to a client.
     pub(super) last_acknowledged: Index,
@@ -41,7 +41,7 @@ pub(super) struct Sessions {
     /// Each client's highest serial number.
     last_serials: BTreeMap<u64, u64>,
     /// The entries that repeat an earlier command.
-    repetitions: BTreeSet<Index>,
+    retries: BTreeSet<Index>,
     /// How far the committed log was scanned.
     scanned_through: Index,
 }
@@ -58,7 +58,7 @@ impl Sessions {
             };
             let last_serial = self.last_serials.get(&serial.client);
             if last_serial.is_some_and(|last| serial.number <= *last) {
-                self.repetitions.insert(entry.index);
+                self.retries.insert(entry.index);
             } else {
                 self.last_serials.insert(serial.client, serial.number);
             }
@@ -184,7 +184,7 @@ impl Checker {
             Outcome::Seen { .. } => self.check_local_read(cx, request, open_request.seen_before),
             Outcome::Ok | Outcome::Value(_) | Outcome::Absent | Outcome::Repeated(_) => {
                 if let Some((position, hash)) = open_request.entry {
-                    self.check_logged_answer(
+                    self.check_answer_from_log(
                         cx,
                         request,
                         position.index,
@@ -209,7 +209,7 @@ impl Checker {
     }
 
     /// Checks an answer that comes from the entry at `index`. `hash` is the log's running hash at that entry.
-    fn check_logged_answer(
+    fn check_answer_from_log(
         &mut self,
         cx: EventContext<'_>,
         request: RequestId,
@@ -258,8 +258,8 @@ impl Checker {
         if sessions.scanned_through < committed {
             Arc::make_mut(sessions).scan(node.log(), committed);
         }
-        let mut repetitions = sessions.repetitions.range(first..=last).copied();
-        if let Some(index) = repetitions.find(|index| is_last_write_of_its_key(node, *index)) {
+        let mut retries = sessions.retries.range(first..=last).copied();
+        if let Some(index) = retries.find(|index| is_last_write_of_its_key(node, *index)) {
             let problem = format!("applies #{index}, a command that was already done");
             self.report(cx, Invariant::ExactlyOnce, problem);
         }

@@ -12,8 +12,8 @@ use crate::raft::node::event::CommitCause;
 use crate::raft::state::Store;
 use crate::sim::cluster::NodeView;
 
-/// About this many of the entries applied in one go are checked against the store.
-const APPLIED_SAMPLE: u64 = 2;
+/// Roughly how many entries of each applied batch are checked against the store.
+const STORE_SAMPLE_SIZE: u64 = 2;
 
 impl Checker {
     /// Checks a change of a node's commit index.
@@ -64,7 +64,7 @@ impl Checker {
 
     /// Records the commit of a leader that crashed in the same step. The leader's log cannot be read, so the entries
     /// come from another log that has `last`. Such a log exists, because the leader counted copies of that entry.
-    pub(super) fn commit_from_other_log(
+    pub(super) fn record_commit_from_other_log(
         &mut self,
         cx: EventContext<'_>,
         last: LogPosition,
@@ -216,7 +216,7 @@ impl Checker {
         let log = node.log();
         let store = node.store();
         let span = last.above(first);
-        let stride = span / APPLIED_SAMPLE + 1;
+        let stride = span / STORE_SAMPLE_SIZE + 1;
         for sample in 0..=span / stride {
             let index = first.plus(sample * stride);
             let Some(entry) = log.entry(index) else {

@@ -5,7 +5,7 @@ use crate::raft::ids::{Index, Term};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// Gives the running hash at each committed index. The committed entry is nearly always the first that any log had at
+/// Gives the running hash at each committed index. The committed entry is nearly always the first entry ever seen at
 /// its index, and [`Chains`] already has that hash. So only the exceptions are stored here.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommittedLog {

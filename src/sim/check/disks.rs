@@ -15,7 +15,7 @@ pub(super) struct DiskModel {
     pub(super) synced: DiskImage,
     /// Written and not synced, in order.
     unsynced: VecDeque<UnsyncedSave>,
-    /// The index of the first of `unsaved_hashes`.
+    /// The log index that `unsaved_hashes[0]` belongs to.
     unsaved_from: Index,
     /// The running hashes of the entries that are appended in memory but not yet written.
     unsaved_hashes: Vec<u64>,
@@ -31,7 +31,7 @@ pub(super) struct DiskModel {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Corruption {
     Detectable,
-    /// It may be taken for a torn write, so the log may come back shorter.
+    /// Recovery may mistake the corruption for a torn write, and return a shorter log.
     Undetectable,
 }
 
@@ -49,7 +49,6 @@ impl Default for DiskImage {
     }
 }
 
-/// A save that is written and not synced.
 #[derive(Clone, Debug)]
 struct UnsyncedSave {
     number: SaveNumber,
@@ -57,7 +56,7 @@ struct UnsyncedSave {
     /// The index of its first entry; 0 if it has none.
     first: Index,
     hashes: Vec<u64>,
-    /// The log's last index when it was written, lowered by later truncations.
+    /// The log's last index at the time of this save, lowered by later truncations.
     through: Index,
 }
 

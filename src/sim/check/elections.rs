@@ -2,7 +2,7 @@
 
 use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
-use super::node_model::last_agreed;
+use super::node_model::last_common_index;
 use super::violation::describe_prefix;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::HardState;
@@ -17,14 +17,14 @@ impl Checker {
         let old_term = node.term;
         node.term = term;
         if term != old_term {
-            node.leading = None;
+            node.led_term = None;
         }
         if term < old_term {
-            self.report_term_fell(cx, old_term, term);
+            self.report_term_decrease(cx, old_term, term);
         }
     }
 
-    pub(super) fn report_term_fell(&mut self, cx: EventContext<'_>, from: Term, to: Term) {
+    pub(super) fn report_term_decrease(&mut self, cx: EventContext<'_>, from: Term, to: Term) {
         let problem = format!("is in term {to}, but was in term {from} before");
         self.report(cx, Invariant::TermMonotonic, problem);
     }
@@ -39,9 +39,9 @@ impl Checker {
     ) {
         let node = &mut self.nodes[cx.node];
         let sender = node.id;
-        let highest_sent = node.sent_term;
+        let highest_sent = node.highest_sent_term;
         let synced_term = node.disk.synced.hard_state.term;
-        node.sent_term = highest_sent.max(term);
+        node.highest_sent_term = highest_sent.max(term);
         if term < highest_sent {
             let problem =
                 format!("sends in term {term}, but has sent in term {highest_sent} before");
@@ -132,7 +132,7 @@ impl Checker {
     }
 
     pub(super) fn on_elected(&mut self, cx: EventContext<'_>, term: Term, votes: NodeSet) {
-        self.nodes[cx.node].leading = Some(term);
+        self.nodes[cx.node].led_term = Some(term);
         self.check_elected_by_quorum(cx, term, votes);
         if let Err(earlier_leader) = self.ballots.record_leader(term, cx.node) {
             let problem = format!("leads term {term}, but {earlier_leader} has led it before");
@@ -195,7 +195,7 @@ impl Checker {
     /// The first index, at most `through`, at which a node's log differs from the committed log.
     pub(super) fn first_difference(&self, cx: EventContext<'_>, through: Index) -> Index {
         let node = &self.nodes[cx.node];
-        let last_equal = last_agreed(through, |index| {
+        let last_equal = last_common_index(through, |index| {
             self.log_hash(node, index, cx.view) == self.committed_hash(index)
         });
         last_equal.next().min(through)

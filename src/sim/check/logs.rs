@@ -3,7 +3,7 @@
 use super::chains::extend_hash;
 use super::checker::{Checker, EventContext};
 use super::invariants::Invariant;
-use super::node_model::{ConfigChange, NodeModel, last_agreed};
+use super::node_model::{ConfigChange, NodeModel, last_common_index};
 use super::violation::describe_prefix;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::{Entry, LogPosition};
@@ -120,8 +120,8 @@ impl Checker {
 
     /// Checks the deletion of the entries from `from` on.
     fn check_deletion(&mut self, cx: EventContext<'_>, from: Index, is_committed: bool) {
-        let NodeModel { leading, applied, .. } = self.nodes[cx.node];
-        if let Some(term) = leading {
+        let NodeModel { led_term, applied, .. } = self.nodes[cx.node];
+        if let Some(term) = led_term {
             let problem = format!("leads term {term}, but deletes #{from} from its own log");
             self.report(cx, Invariant::LeaderAppendOnly, problem);
         }
@@ -224,7 +224,7 @@ impl Checker {
         if follower.term == leader.term && is_on_disk && logs_agree_at(match_index) {
             return;
         }
-        let last_equal = last_agreed(match_index, logs_agree_at);
+        let last_equal = last_common_index(match_index, logs_agree_at);
         let on_disk = describe_prefix(last_on_disk.min(last_equal));
         let problem = format!(
             "assumes that {peer} has its log up to #{match_index}, but {peer}'s disk has {on_disk}"

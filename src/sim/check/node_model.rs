@@ -20,10 +20,9 @@ pub(super) struct NodeModel {
     initial_members: Members,
     pub(super) is_up: bool,
     pub(super) term: Term,
-    /// The highest term in which it has sent a message.
-    pub(super) sent_term: Term,
-    /// The term that it leads.
-    pub(super) leading: Option<Term>,
+    pub(super) highest_sent_term: Term,
+    /// The term that the node currently leads, if any.
+    pub(super) led_term: Option<Term>,
     /// The end of its log; `hash` is the running hash up to there.
     pub(super) last: LogPosition,
     pub(super) hash: u64,
@@ -49,7 +48,6 @@ struct Divergence {
     hashes: Vec<u64>,
 }
 
-/// A change of the configuration in a log.
 pub(super) struct ConfigChange {
     pub(super) old: Members,
     /// The index of the entry with the old configuration; 0 for the initial one.
@@ -71,8 +69,8 @@ impl NodeModel {
             initial_members: Config { voters }.into(),
             is_up: node.is_up(),
             term: node.hard_state().term,
-            sent_term: Term::ZERO,
-            leading: None,
+            highest_sent_term: Term::ZERO,
+            led_term: None,
             last: LogPosition::default(),
             hash: EMPTY_HASH,
             divergence: None,
@@ -107,7 +105,7 @@ impl NodeModel {
         self.installed_snapshot = Index::ZERO;
     }
 
-    /// Records the entry's configuration, if it is one.
+    /// Records the entry's membership, if it is a configuration entry.
     pub(super) fn record_config(&mut self, entry: &Entry<'_>) {
         if let Some(members) = members_of(entry.payload.as_bytes()) {
             self.configs.push((entry.index, members));
@@ -260,7 +258,7 @@ impl NodeModel {
 
 /// Binary search for the last index, at most `through`, at which two logs agree. Once they differ, they must differ at
 /// every later index.
-pub(super) fn last_agreed(through: Index, agree_at: impl Fn(Index) -> bool) -> Index {
+pub(super) fn last_common_index(through: Index, agree_at: impl Fn(Index) -> bool) -> Index {
     let mut low = 0;
     let mut high = through.0;
     while low < high {

@@ -17,8 +17,8 @@ pub(super) fn hashes_from_snapshots(view: ClusterView<'_>) -> (Chains, Committed
     let mut logs: Vec<_> = view.nodes().map(NodeView::log).collect();
     logs.sort_by_key(|log| log.base().index);
 
-    // A snapshot follows a gap if no log with an older snapshot reaches its position. The logs are sorted by base, so
-    // the first log that has the position then begins there.
+    // There is a gap before a snapshot if no older log reaches it. The logs are sorted by base, so in that case the
+    // first log that has the snapshot's position is the one that starts from it.
     let follows_gap =
         |base: &LogPosition| first_log_with(&logs, *base).is_some_and(|log| log.base() == *base);
     let start = logs.iter().map(|log| log.base()).rfind(follows_gap).unwrap_or_default();
