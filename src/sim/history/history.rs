@@ -27,7 +27,6 @@ pub struct History {
     pub(super) keyframes: Keyframes,
     pub(super) present: Run,
     pub(super) here: Moment,
-    /// The instruction in progress.
     pub(super) in_progress: Option<ActiveInstruction>,
     /// Annotations of moments, oldest first.
     pub(super) remarks: Vec<(Moment, Remark)>,
@@ -168,9 +167,9 @@ impl History {
         moment.steps == self.here.steps && self.tree.passes(self.here.branch, moment)
     }
 
-    /// Returns the last moment on `branch` at which the clock is at most `tick`.
+    /// Returns the last moment on `branch` at which the clock has not passed `tick`.
     pub fn last_through(&self, branch: BranchId, tick: Tick) -> Result<Moment, TravelError> {
-        let mut low = self.tree.last_through(branch, tick);
+        let mut low = self.tree.last_boundary_by_tick(branch, tick);
         // One record can span many ticks, so search within it.
         let mut high = self.tree.after(branch, low).map_or(low, |next| next.end);
         while low < high {
@@ -190,7 +189,7 @@ impl History {
         moment.steps <= self.here.steps && self.tree.passes(self.here.branch, moment)
     }
 
-    /// Whether the present branch goes on from here.
+    /// Whether the current branch has steps after the present moment.
     pub fn has_future(&self) -> bool {
         self.here.steps < self.tree.len(self.here.branch)
     }
@@ -202,11 +201,12 @@ impl History {
         self.here.branch
     }
 
-    /// Begins an instruction at the present moment. If `joined`, it is undone together with the previous instruction.
+    /// Begins an instruction at the present moment. If `joins_previous`, one undo reverts it together with the previous
+    /// one.
     ///
     /// At an earlier moment, this follows a branch that has the same instruction next, or else forks. On error, nothing
     /// changes.
-    pub fn begin(&mut self, instruction: Instruction, joined: bool) -> Result<(), Failure> {
+    pub fn begin(&mut self, instruction: Instruction, joins_previous: bool) -> Result<(), Failure> {
         assert!(!self.is_busy(), "one instruction at a time");
         self.present.begin(&instruction)?;
         let existing_branch = self.branch_continuing_with(&instruction);
@@ -216,22 +216,22 @@ impl History {
             if self.has_future() {
                 self.here.branch = self.tree.fork_off(self.here, self.summary());
             }
-            self.tree.begin(self.here.branch, instruction, joined);
+            self.tree.begin(self.here.branch, instruction, joins_previous);
         }
         self.in_progress =
             Some(ActiveInstruction { start: self.here.steps, is_new: existing_branch.is_none() });
         Ok(())
     }
 
-    /// Marks the instruction that has just begun as inserted by the program, not by the user. Such instructions let the
-    /// servers run on their own from here on.
+    /// Marks the current instruction as part of a takeover: the program inserted it to let the servers run on their own
+    /// from here on.
     pub fn take_over(&mut self) {
         if self.is_recording() {
             self.tree.take_over(self.here.branch);
         }
     }
 
-    /// Whether an instruction is in progress that was not on the path before.
+    /// Whether a new instruction is in progress, as opposed to one that is being replayed.
     fn is_recording(&self) -> bool {
         self.in_progress.is_some_and(|instruction| instruction.is_new)
     }
@@ -302,7 +302,7 @@ impl History {
         &self.remarks
     }
 
-    /// The named moments, sorted by name. A reused name refers to the moment that got it last.
+    /// The named moments, sorted by name. If a name was used more than once, the latest use wins.
     pub fn marks(&self) -> impl Iterator<Item = (&str, Moment)> {
         let mut marks = BTreeMap::new();
         for (moment, remark) in &self.remarks {

@@ -8,7 +8,7 @@ use crate::sim::play::Run;
 use crate::sim::play::verbs::instruction_text;
 
 /// The number of records after the present moment that are searched for the user's actions.
-const AHEAD_MAX: usize = 100;
+const LOOKAHEAD_RECORDS_MAX: usize = 100;
 
 impl History {
     /// Whether the next recorded instruction does something other than advance time.
@@ -22,7 +22,8 @@ impl History {
     /// those that the program inserted.
     pub(crate) fn actions_ahead(&self) -> impl Iterator<Item = PathRecord<'_>> {
         let here = self.here();
-        let records = self.tree().path(here.branch, here.steps, u64::MAX).take(AHEAD_MAX);
+        let records =
+            self.tree().path(here.branch, here.steps, u64::MAX).take(LOOKAHEAD_RECORDS_MAX);
         records.filter(|record| !record.takes_over && !record.asked.passes_time())
     }
 

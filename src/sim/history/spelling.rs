@@ -75,12 +75,12 @@ impl History {
                 continue;
             }
             let end = record.end.min(self.here.steps);
-            let mut partial = PartialRecord::new(self, self.here.branch, record);
+            let mut exporter = RecordExporter::new(self, self.here.branch, record);
             while let Some(annotation) = annotations.next_if(|next| next.steps < end) {
-                partial.export_up_to(annotation.steps, &mut path)?;
-                path.push(annotation.at_tick(partial.tick));
+                exporter.export_up_to(annotation.steps, &mut path)?;
+                path.push(annotation.at_tick(exporter.tick));
             }
-            partial.export_up_to(end, &mut path)?;
+            exporter.export_up_to(end, &mut path)?;
         }
         append_annotations(&mut path, annotations);
         Ok(path)
@@ -96,7 +96,7 @@ impl History {
             return Ok(vec![instruction]);
         }
         let mut path = Vec::new();
-        PartialRecord::new(self, branch, *record).export_up_to(record.end, &mut path)?;
+        RecordExporter::new(self, branch, *record).export_up_to(record.end, &mut path)?;
         Ok(path.into_iter().map(|item| item.instruction).collect())
     }
 
@@ -128,7 +128,7 @@ impl History {
 
     /// The marks on the current path, and optionally the notes, in step order.
     fn annotations_on_path(&self, with_notes: bool, play: &[Statement]) -> Vec<Annotation> {
-        // A reused name marks only the moment that got it last.
+        // If a name was used more than once, the latest use wins.
         let marks: BTreeSet<_> = self.marks().collect();
         let mut annotations = Vec::new();
         let is_chapter = |index: &usize| matches!(play[*index].what, Instruction::Chapter(..));
@@ -145,11 +145,11 @@ impl History {
                 Remark::Note(text) if with_notes => {
                     // If the note comes from the play, the next remark is a `Played`, which identifies the note's
                     // statement.
-                    let done = match self.remarks.get(index + 1) {
+                    let played_statements = match self.remarks.get(index + 1) {
                         Some((_, Remark::Played(position))) => play.get(..*position),
                         _ => None,
                     };
-                    let statement = done.and_then(<[_]>::last);
+                    let statement = played_statements.and_then(<[_]>::last);
                     let kv = statement.is_some_and(|it| is_text_with_kv(&it.what, text));
                     Instruction::Note(Text { words: Arc::clone(text), kv })
                 }
@@ -157,9 +157,11 @@ impl History {
                 // statement that ran on this branch.
                 Remark::Played(position) if with_notes => {
                     let chapter = chapters.range(..*position).next_back();
-                    let Some(new) = chapter.filter(|_| chapter > last_chapter) else { continue };
+                    let Some(chapter_index) = chapter.filter(|_| chapter > last_chapter) else {
+                        continue;
+                    };
                     last_chapter = chapter;
-                    play[*new].what.clone()
+                    play[*chapter_index].what.clone()
                 }
                 _ => continue,
             };
@@ -202,18 +204,18 @@ fn requested_instruction(record: &PathRecord<'_>) -> Instruction {
     }
 }
 
-/// A record that is being exported piece by piece.
-struct PartialRecord<'a> {
+/// Exports one record piece by piece.
+struct RecordExporter<'a> {
     history: &'a History,
     branch: BranchId,
     record: PathRecord<'a>,
-    /// The step up to which it has been exported.
+    /// The step up to which the record has been exported.
     steps: u64,
     /// The clock at that step.
     tick: Tick,
 }
 
-impl<'a> PartialRecord<'a> {
+impl<'a> RecordExporter<'a> {
     fn new(history: &'a History, branch: BranchId, record: PathRecord<'a>) -> Self {
         Self { history, branch, record, steps: record.start, tick: record.from.tick }
     }

@@ -81,7 +81,7 @@ impl History {
         Ok(StepRecord { before, events: replay.events().to_vec(), after })
     }
 
-    /// Makes the next steps quick to replay, by taking a keyframe now unless one is near.
+    /// Takes a keyframe now unless one is near, so that the next steps are quick to replay.
     pub(crate) fn prepare_steps_forward(&mut self) {
         if !self.has_keyframe_near(self.here) {
             self.keyframes.insert(self.tree.owner(self.here), &self.present);

@@ -133,8 +133,8 @@ fn replay_step(
     if status == PlanStatus::More {
         return Some(status);
     }
-    // The instruction has finished, but its record has more steps, because later ticks were merged into it. Run it
-    // again.
+    // The instruction has finished, but its record has more steps, because later ticks were merged into it. Run the
+    // instruction again.
     run.begin(instruction).ok()?;
     run.advance(buffer).ok().filter(|status| *status == PlanStatus::More)
 }
@@ -148,7 +148,7 @@ impl History {
         }
         let mut replay = self.replay_towards(target)?;
         replay.advance_to(target.steps, &self.tree)?;
-        self.adopt(replay);
+        self.set_present(replay);
         Ok(())
     }
 
@@ -175,7 +175,7 @@ impl History {
                 None => break false,
             }
         };
-        self.adopt(replay);
+        self.set_present(replay);
         Ok(has_found_stop)
     }
 
@@ -189,7 +189,7 @@ impl History {
         let steps = if record.is_by_tick {
             self.previous_stop(Stop::TickEnd)?.max(record.start)
         } else {
-            self.start_of_action(record)
+            self.start_of_undo_group(record)
         };
         self.go_to(Moment { steps, ..self.here })?;
         Ok(true)
@@ -206,7 +206,7 @@ impl History {
 
     /// Returns the step count at which `record`'s undo group begins. A `joined` record is in the same group as the one
     /// before it.
-    fn start_of_action<'a>(&'a self, mut record: PathRecord<'a>) -> u64 {
+    fn start_of_undo_group<'a>(&'a self, mut record: PathRecord<'a>) -> u64 {
         while record.joined
             && let Some(previous) = self.tree.before(Moment { steps: record.start, ..self.here })
         {
@@ -259,7 +259,7 @@ impl History {
             None => self.tree.fork_off(start, RunSummary::default()),
         };
         let replay = self.replay_from_keyframe(Moment { branch, ..start });
-        self.adopt(replay.expect("the start always has a keyframe"));
+        self.set_present(replay.expect("the start always has a keyframe"));
         branch
     }
 
@@ -272,7 +272,7 @@ impl History {
     pub fn go_to_tick(&mut self, tick: Tick) -> Result<(), TravelError> {
         self.stop();
         let branch = self.here.branch;
-        let boundary = Moment { branch, steps: self.tree.last_through(branch, tick) };
+        let boundary = Moment { branch, steps: self.tree.last_boundary_by_tick(branch, tick) };
         if self.tree.before(boundary).is_some_and(|record| record.to.tick == tick) {
             return self.go_to(boundary);
         }
@@ -290,7 +290,7 @@ impl History {
                 break;
             }
         }
-        self.adopt(replay);
+        self.set_present(replay);
         Ok(())
     }
 
@@ -311,12 +311,11 @@ impl History {
         while is_before(&replay.run) {
             replay.advance(&self.tree)?.ok_or(TravelError::NoSuchMoment)?;
         }
-        self.adopt(replay);
+        self.set_present(replay);
         Ok(())
     }
 
-    /// Makes a replay's state the present.
-    fn adopt(&mut self, replay: PathReplay) {
+    fn set_present(&mut self, replay: PathReplay) {
         let nearest = self.keyframes.nearest(replay.moment, &self.tree);
         self.work_at_keyframe = nearest.map_or(0, |(_, run)| run.view().work());
         self.here = replay.moment;

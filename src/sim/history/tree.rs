@@ -30,7 +30,7 @@ pub struct Moment {
 pub struct RunSummary {
     pub hash: TraceHash,
     pub tick: Tick,
-    /// The number of actions that led there; actions that are undone together count as one.
+    /// The number of actions so far; actions that are undone together count as one.
     pub actions: u32,
     /// Whether a tick has begun and not ended.
     pub is_mid_tick: bool,
@@ -52,11 +52,11 @@ pub struct HistoryRecord {
     tick: Tick,
     actions: u32,
     is_mid_tick: bool,
-    /// It is undone together with the previous record.
-    joined: bool,
+    /// Whether one undo reverts this record together with the previous one.
+    joins_previous: bool,
     /// Whether the program inserted the instruction, rather than the user.
     takes_over: bool,
-    /// It ran to completion.
+    /// Whether the instruction ran to completion.
     is_complete: bool,
     /// Whether the record holds ticks that were requested one at a time, and so are undone one at a time.
     is_by_tick: bool,
@@ -71,7 +71,7 @@ impl HistoryRecord {
             end: self.end,
             from: start.summary,
             to: self.summary(),
-            joined: self.joined,
+            joined: self.joins_previous,
             takes_over: self.takes_over,
             is_by_tick: self.is_by_tick,
             is_complete: self.is_complete,
@@ -95,7 +95,7 @@ struct Boundary {
 #[derive(Clone, Copy, Debug)]
 #[expect(clippy::struct_excessive_bools, reason = "it mirrors the flags of its record")]
 pub struct PathRecord<'a> {
-    /// The instruction as it was requested. [`Self::what`] says how much time actually passed.
+    /// The instruction as it was requested. [`Self::what`] returns what actually ran.
     pub asked: &'a Arc<Instruction>,
     /// The path's step count at the start of this record.
     pub start: u64,
@@ -105,13 +105,14 @@ pub struct PathRecord<'a> {
     pub from: RunSummary,
     /// The run's state after it.
     pub to: RunSummary,
-    /// It is undone together with the previous record.
+    /// Whether one undo reverts this record together with the previous one.
     pub joined: bool,
-    /// Whether the program inserted the instruction, to let the servers run on their own from here on.
+    /// Whether the program, not the user, inserted the instruction: see
+    /// [`History::take_over`](super::History::take_over).
     pub takes_over: bool,
     /// Whether the record holds ticks that are undone one at a time.
     pub is_by_tick: bool,
-    /// It ran to completion on this path.
+    /// Whether the instruction ran to completion on this path.
     is_complete: bool,
 }
 
@@ -255,7 +256,7 @@ impl Tree {
     }
 
     /// Finds the last record on a branch's path that ends at or before `tick`, and returns the step count at its end.
-    pub(super) fn last_through(&self, branch: BranchId, tick: Tick) -> u64 {
+    pub(super) fn last_boundary_by_tick(&self, branch: BranchId, tick: Tick) -> u64 {
         let mut current = &self.branches[branch.0];
         // The step count at which the path leaves `current`.
         let mut exit_steps = u64::MAX;
@@ -320,13 +321,18 @@ impl Tree {
         BranchId(self.branches.len() - 1)
     }
 
-    /// Begins an instruction at the end of a branch. If `joined`, it is undone together with the previous one.
+    /// Begins an instruction at the end of a branch. If `joins_previous`, it is undone together with the previous one.
     ///
-    /// Joined ticks extend the previous record, and single ticks are merged into one record. Step counts are not
-    /// affected.
-    pub(super) fn begin(&mut self, branch: BranchId, instruction: Instruction, joined: bool) {
+    /// A `tick` that joins a previous `tick` extends its record. Consecutive single ticks are merged into one record
+    /// too. Step counts are not affected.
+    pub(super) fn begin(
+        &mut self,
+        branch: BranchId,
+        instruction: Instruction,
+        joins_previous: bool,
+    ) {
         let branch = &mut self.branches[branch.0];
-        if joined
+        if joins_previous
             && let Some(last) = branch.records.last_mut()
             && is_ticks(&instruction)
             && is_ticks(&last.instruction)
@@ -335,13 +341,14 @@ impl Tree {
             last.is_by_tick = false;
             return;
         }
-        // The newest record could not be merged earlier, because this instruction might have joined it.
-        if !joined {
+        // Merging had to wait until now, when it is certain that no further instruction joins the newest record.
+        if !joins_previous {
             branch.merge_single_ticks();
         }
         let Boundary { steps, summary } = branch.start_of(branch.records.len());
-        let is_by_tick =
-            !joined && !summary.is_mid_tick && instruction == Instruction::act(Action::Tick(1));
+        let is_by_tick = !joins_previous
+            && !summary.is_mid_tick
+            && instruction == Instruction::act(Action::Tick(1));
         let instruction = match branch.records.last() {
             // A repeated instruction shares its allocation.
             Some(last) if *last.instruction == instruction => Arc::clone(&last.instruction),
@@ -352,9 +359,9 @@ impl Tree {
             end: steps,
             hash: summary.hash,
             tick: summary.tick,
-            actions: if joined { summary.actions } else { summary.actions + 1 },
+            actions: if joins_previous { summary.actions } else { summary.actions + 1 },
             is_mid_tick: summary.is_mid_tick,
-            joined,
+            joins_previous,
             takes_over: false,
             is_complete: false,
             is_by_tick,
