@@ -24,45 +24,45 @@ table! {
     /// The kinds of move with their verbs in the play language, in the order in which they are tried.
     enum MoveKind, MOVE_KINDS: [MoveKindRow] {}
 
-    /// An election timer fires.
+    /// A server's election timer runs out.
     Elect("elect"),
-    /// A message arrives, any of those in flight.
+    /// One of the messages in flight is delivered.
     Deliver("deliver"),
-    /// Everything in flight arrives, and what is answered.
+    /// All messages in flight are delivered, and so are the replies.
     Flush("flush"),
-    /// A client writes, to a leader.
+    /// A client sends a write to a leader.
     Submit("submit"),
     /// A leader sends heartbeats.
     Heartbeat("heartbeat"),
-    /// A node is cut from everyone.
+    /// A server is cut off from all others.
     Isolate("isolate"),
     /// Every link is healed.
     Heal("heal"),
-    /// A node that stands still goes on.
+    /// A paused server resumes.
     Resume("resume"),
-    /// What waits for a disk is synced.
+    /// A server's disk syncs its pending saves.
     Sync("sync"),
-    /// A node crashes.
+    /// A server crashes.
     Crash("crash"),
-    /// And comes back.
+    /// A crashed server restarts.
     Restart("restart"),
-    /// A message is lost.
+    /// A message in flight is dropped.
     Drop("drop"),
-    /// A message arrives twice.
+    /// A message in flight is duplicated.
     Duplicate("dup"),
-    /// A client reads, from a leader.
+    /// A client reads a key through a leader's log.
     Read("submit"),
-    /// The same without an entry of the log.
+    /// A client reads a key from a leader's store, without a log entry.
     ReadStore("read"),
-    /// A node takes a snapshot of all that it has applied.
+    /// A server takes a snapshot up to its last applied entry.
     Snapshot("snapshot"),
-    /// The leader is asked to take a server in as a learner.
+    /// The leader is asked to add a server as a learner.
     Learner("learner"),
-    /// To give a learner a vote.
+    /// The leader is asked to promote a learner to voter.
     Promote("promote"),
-    /// To take a server in as a voter at once.
+    /// The leader is asked to add a server directly as a voter.
     Add("add"),
-    /// To remove a server.
+    /// The leader is asked to remove a server.
     Remove("remove"),
 }
 
@@ -106,7 +106,7 @@ pub(super) type MoveCounts = [u8; KIND_COUNT];
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Move {
     pub kind: MoveKind,
-    /// The node or the message, by its number; 0 for the whole cluster.
+    /// The move's target: a node id or a message number, or 0 for the whole cluster.
     pub what: u64,
 }
 

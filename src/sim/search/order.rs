@@ -51,7 +51,7 @@ impl LastMove {
 
     /// Whether `next` can be skipped after this move, because the two commute and the search has already tried the
     /// opposite order.
-    pub(super) fn was_tried_after(&self, next: Move, view: ClusterView<'_>) -> bool {
+    pub(super) fn makes_redundant(&self, next: Move, view: ClusterView<'_>) -> bool {
         // The moves of a state are tried in ascending order.
         if next >= self.search_move {
             return false;
@@ -93,7 +93,7 @@ impl Footprint {
         }
     }
 
-    /// Whether two moves commute. The table lists each pair once, so the caller asks both ways.
+    /// Whether two moves commute. The table lists each pair once, so the caller must also try the arguments swapped.
     fn commutes_with(self, other: Self) -> bool {
         use Footprint::{Arrival, Crash, Links, Message, Server};
         match (self, other) {
@@ -116,7 +116,7 @@ impl Footprint {
 ///
 /// It is unsound if a crash is scheduled, because any move can then trigger the crash and lose messages. It is also
 /// unsound if one order of two moves could exceed the bounds while the other does not.
-pub(super) fn can_skip_orders(moves: &Moves, view: ClusterView<'_>) -> bool {
+pub(super) fn is_reduction_sound(moves: &Moves, view: ClusterView<'_>) -> bool {
     moves.bounds.in_flight == Bounds::NONE.in_flight
         && moves.bounds.hold(view)
         && view.network().is_predictable()

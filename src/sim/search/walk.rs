@@ -81,8 +81,8 @@ pub struct BreadthFirstSearch<G: Goal> {
     /// Interchangeable nodes, for symmetry reduction.
     symmetric_nodes: NodeSet,
     /// Whether moves that commute are made in one order only: see [`super::order`].
-    skips_orders: bool,
-    /// The most states to discover.
+    uses_order_reduction: bool,
+    /// The search stops after discovering this many states.
     budget: usize,
     copies_max: usize,
     start: SearchState<G::Memory>,
@@ -93,13 +93,12 @@ pub struct BreadthFirstSearch<G: Goal> {
     level_starts: Vec<usize>,
     /// The number of the next state to expand.
     next_state: usize,
-    /// The queue of states from `next_state` on, with `None` for a state that must be rebuilt. Boxing keeps each `None`
-    /// small.
-    copies: VecDeque<Option<Box<SearchState<G::Memory>>>>,
-    /// How many of `copies` are not `None`.
+    /// The states from `next_state` on, with `None` for a state that must be rebuilt. Boxing keeps each `None` small.
+    queue: VecDeque<Option<Box<SearchState<G::Memory>>>>,
+    /// The number of clones in `queue`.
     copy_count: usize,
     /// Clones along the path to the state that was rebuilt last.
-    trail: Vec<(StateNumber, SearchState<G::Memory>)>,
+    ancestor_cache: Vec<(StateNumber, SearchState<G::Memory>)>,
     expansion: Option<Expansion<G::Memory>>,
     moves_made: u64,
     buffer: EventBuffer,
@@ -125,7 +124,8 @@ impl<G: Goal> BreadthFirstSearch<G> {
         if goal.is_about_members(servers) {
             moves = moves.with_changes(CHANGES);
         }
-        let skips_orders = !goal.minds_order() && order::can_skip_orders(&moves, cluster.view());
+        let uses_order_reduction =
+            !goal.minds_order() && order::is_reduction_sound(&moves, cluster.view());
         let is_reached = goal.is_reached(&memory, cluster.view());
         let start =
             SearchState { cluster, memory, move_counts: MoveCounts::default(), last_move: None };
@@ -133,10 +133,10 @@ impl<G: Goal> BreadthFirstSearch<G> {
             goal,
             moves,
             symmetric_nodes: NodeSet::EMPTY,
-            skips_orders,
+            uses_order_reduction,
             budget: budget.min(StateNumber::MAX as usize),
             copies_max: COPIES,
-            copies: VecDeque::from([Some(Box::new(start.clone()))]),
+            queue: VecDeque::from([Some(Box::new(start.clone()))]),
             copy_count: 1,
             start,
             visited: VisitedSet::default(),
@@ -144,7 +144,7 @@ impl<G: Goal> BreadthFirstSearch<G> {
             // Depth 0 has only the start, so depth 1 begins with state 1.
             level_starts: vec![0, 1],
             next_state: 0,
-            trail: Vec::new(),
+            ancestor_cache: Vec::new(),
             expansion: None,
             moves_made: 0,
             buffer: EventBuffer::default(),
@@ -269,7 +269,7 @@ impl<G: Goal> BreadthFirstSearch<G> {
             self.level_starts.push(self.states());
         }
         let number = state_number(self.next_state);
-        let state = match self.copies.pop_front().flatten() {
+        let state = match self.queue.pop_front().flatten() {
             Some(copy) => {
                 self.copy_count -= 1;
                 *copy
@@ -279,10 +279,10 @@ impl<G: Goal> BreadthFirstSearch<G> {
         self.next_state += 1;
         let view = state.cluster.view();
         let mut moves = self.moves.possible_moves(view, &state.move_counts);
-        if self.skips_orders
+        if self.uses_order_reduction
             && let Some(last_move) = state.last_move
         {
-            moves.retain(|next| !last_move.was_tried_after(*next, view));
+            moves.retain(|next| !last_move.makes_redundant(*next, view));
         }
         Some(Expansion { number, state, moves, tried_count: 0 })
     }
@@ -330,14 +330,14 @@ impl<G: Goal> BreadthFirstSearch<G> {
             self.status = SearchStatus::OverBudget;
         } else if self.copy_count < self.copies_max {
             self.copy_count += 1;
-            self.copies.push_back(Some(Box::new(state)));
+            self.queue.push_back(Some(Box::new(state)));
         } else {
-            self.copies.push_back(None);
+            self.queue.push_back(None);
         }
     }
 
     fn make_move(&mut self, state: &mut SearchState<G::Memory>, next_move: Move) -> MoveResult {
-        state.last_move = if self.skips_orders {
+        state.last_move = if self.uses_order_reduction {
             Some(LastMove::new(next_move, state.cluster.view()))
         } else {
             None
@@ -351,7 +351,7 @@ impl<G: Goal> BreadthFirstSearch<G> {
         }
         // Once a link may be full, the order of moves decides which message is lost. So turn partial-order reduction
         // off.
-        self.skips_orders &= state.cluster.view().network().is_predictable();
+        self.uses_order_reduction &= state.cluster.view().network().is_predictable();
         self.moves.count_move(next_move.kind, &mut state.move_counts);
         if self.goal.is_reached(&state.memory, state.cluster.view()) {
             MoveResult::ReachedGoal
@@ -376,28 +376,28 @@ impl<G: Goal> BreadthFirstSearch<G> {
         self.parent_links.get(position).copied()
     }
 
-    /// Rebuilds a state that has no clone, from its nearest ancestor on the trail.
+    /// Rebuilds a state that has no clone, from its nearest cached ancestor.
     fn rebuild(&mut self, target: StateNumber) -> SearchState<G::Memory> {
-        // Walk up to that ancestor, and shorten the trail so that it ends there.
+        // Walk up to that ancestor, and shorten the cache so that it ends there.
         let mut states_to_rebuild = Vec::new();
         let mut ancestor = target;
         while ancestor != START {
-            // The trail is sorted, because a state's number is higher than its parent's.
-            while self.trail.last().is_some_and(|(number, _)| *number > ancestor) {
-                self.trail.pop();
+            // The cache is sorted, because a state's number is higher than its parent's.
+            while self.ancestor_cache.last().is_some_and(|(number, _)| *number > ancestor) {
+                self.ancestor_cache.pop();
             }
-            if self.trail.last().is_some_and(|(number, _)| *number == ancestor) {
+            if self.ancestor_cache.last().is_some_and(|(number, _)| *number == ancestor) {
                 break;
             }
             states_to_rebuild.push(ancestor);
             ancestor = self.parent_link(ancestor).map_or(START, |link| link.parent);
         }
         if ancestor == START {
-            self.trail.clear();
+            self.ancestor_cache.clear();
         }
 
         // Make the moves from there again.
-        let mut state = match self.trail.last() {
+        let mut state = match self.ancestor_cache.last() {
             Some((_, ancestor_state)) => ancestor_state.clone(),
             None => self.start.clone(),
         };
@@ -406,7 +406,7 @@ impl<G: Goal> BreadthFirstSearch<G> {
                 self.make_move(&mut state, link.last_move);
             }
             if number != target {
-                self.trail.push((number, state.clone()));
+                self.ancestor_cache.push((number, state.clone()));
             }
         }
         state

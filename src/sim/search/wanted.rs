@@ -129,7 +129,8 @@ impl Goal for ConditionGoal {
                 tests.iter().any(|test| matches!(test.field, Field::Timer | Field::Timeout))
             }
             Condition::Message(..) => true,
-            // Both orders have the same events, except for the reason why a message is lost.
+            // Swapping two independent moves gives the same events, except that a message may be lost for a different
+            // reason.
             Condition::Event { kind, .. } => *kind == "lost",
             _ => false,
         };
@@ -182,8 +183,7 @@ fn hash_relevant_observations(condition: &Condition, observations: &Observations
         Condition::Rejected(link, bound) => observations.rejected(*link).min(bound.number + 1),
         Condition::Request { name, .. } => hash_of(outcome_text(observations.outcome(name))),
         Condition::Each(parts) => {
-            // All parts must hold at once, so a path on which an `event` part already holds differs from one on which
-            // it does not.
+            // All parts must hold at once, so it matters which of the `event` parts have already happened.
             let part_state = |part| {
                 (hash_relevant_observations(part, observations), has_happened(part, observations))
             };
