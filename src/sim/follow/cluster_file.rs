@@ -58,9 +58,9 @@ pub(crate) struct ClusterSpec {
     pub(crate) restored: Option<FirstSnapshot>,
 }
 
-/// Identifies the snapshot that every founder of a restored cluster must start from. If the file did not name it,
-/// founders that lack the snapshot could elect a leader with an empty store. Releases without backups reject the
-/// `restored` line.
+/// Identifies the snapshot that every founder of a restored cluster must start from. If the file did not name this
+/// snapshot, founders that lack the snapshot could elect a leader with an empty store. Releases without backups reject
+/// the `restored` line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct FirstSnapshot {
     /// The last entry that it covers.
@@ -140,7 +140,7 @@ impl fmt::Display for ClusterSpec {
     }
 }
 
-/// The values of the lines that are not part of the play's header.
+/// The values of the file's own lines, as opposed to those in the syntax of a play's header.
 #[derive(Default)]
 struct ClusterLines {
     secret: Option<u64>,

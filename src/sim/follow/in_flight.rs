@@ -78,7 +78,8 @@ impl Lanes {
         Lane::both(from, to).iter().find_map(|lane| self.lanes.get(lane)?.get(&sequence).copied())
     }
 
-    /// Removes the message that has arrived, and all earlier ones on its lane, which must have been lost. Returns both.
+    /// Removes the message that has arrived, and all earlier ones on its lane, which must have been lost. Returns the
+    /// arrived message and the lost ones.
     pub(super) fn take_arrived(
         &mut self,
         to: NodeId,

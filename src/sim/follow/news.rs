@@ -11,8 +11,8 @@ use crate::sim::cluster::{Action, ClusterEvent};
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct News {
     pub actions: Vec<Action>,
-    /// The server that the replay is waiting for, and the wait in seconds. Its record lacks an input that another
-    /// record depends on.
+    /// The server that the replay is waiting for, and the wait in seconds. That server's record lacks an input that
+    /// another record depends on.
     pub missing: Option<(NodeId, u64)>,
     /// The servers that have recorded nothing recently, each with its silence in seconds, longest first.
     pub silent: Vec<(NodeId, u64)>,

@@ -26,10 +26,10 @@ impl Replayer {
         let corrected_ms = if at_ms.saturating_add(SILENCE_MS) < self.now_ms {
             self.now_ms
         } else if at_ms > self.now_ms.saturating_add(SILENCE_MS)
-            && let Some(effect_ms) = self.earliest_effect_of(id)
-            && at_ms > effect_ms.saturating_add(SILENCE_MS)
+            && let Some(dependent_ms) = self.earliest_dependent_ms(id)
+            && at_ms > dependent_ms.saturating_add(SILENCE_MS)
         {
-            effect_ms.max(self.now_ms)
+            dependent_ms.max(self.now_ms)
         } else {
             return at_ms;
         };
@@ -44,7 +44,7 @@ impl Replayer {
     ///
     /// Such a peer's clock is ahead. It must be corrected before the replay's time advances, or the waiting servers
     /// would seem silent.
-    pub(super) fn overdue_cause(&self, at_ms: u64) -> Option<(&ReplayedServer, &QueuedItem)> {
+    pub(super) fn overdue_peer(&self, at_ms: u64) -> Option<(&ReplayedServer, &QueuedItem)> {
         let due_ms = at_ms.saturating_sub(SILENCE_MS / 2);
         let is_overdue = |server: &&ReplayedServer| {
             server.items.front().is_some_and(|next| server.time_of(next) < due_ms)
@@ -56,7 +56,7 @@ impl Replayer {
     }
 
     /// Returns the earliest timestamp among the items that are waiting for server `id`.
-    fn earliest_effect_of(&self, id: NodeId) -> Option<u64> {
+    fn earliest_dependent_ms(&self, id: NodeId) -> Option<u64> {
         let waiting = self.servers.values().filter_map(|server| {
             let (peer, next) = self.awaited_peer(server)?;
             if peer == id { Some(server.time_of(next)) } else { None }
@@ -92,7 +92,7 @@ impl Replayer {
         }
     }
 
-    /// A running server that has been silent for too long, and for how many milliseconds.
+    /// Returns a running server that has been silent for too long, and the length of its silence in milliseconds.
     fn find_silent_server(&self, at_ms: u64) -> Option<(NodeId, u64)> {
         for (&id, server) in &self.servers {
             let silent_ms = at_ms.saturating_sub(server.last_item_ms.unwrap_or(self.begin_ms));

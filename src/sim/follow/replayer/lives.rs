@@ -17,9 +17,9 @@ impl Replayer {
         items.skip(directives_offset).map_while(|next| Directive::from_item(&next.item))
     }
 
-    /// Crashes a server so that its disk keeps as many bytes as `next_start` found. The directives of that start begin
-    /// at index `directives_offset` of the server's queue.
-    pub(super) fn end_life(
+    /// Crashes a server, leaving its log file at the length recorded in `next_start`. The directives of that start
+    /// begin at index `directives_offset` of the server's queue.
+    pub(super) fn end_process(
         &mut self,
         id: NodeId,
         next_start: &Start,
@@ -33,7 +33,7 @@ impl Replayer {
         }
         // Convert the length of the real log file to a length of the simulated one.
         let found_bytes =
-            next_start.found_bytes.saturating_add_signed(server.extra_bytes.saturating_neg());
+            next_start.found_bytes.saturating_add_signed(server.log_size_offset.saturating_neg());
         let written_bytes = node.disk_len();
         let synced_bytes = node.disk_synced();
         if found_bytes > written_bytes {
@@ -58,12 +58,12 @@ impl Replayer {
     }
 
     /// Starts a server, and checks its term, vote and log against the record.
-    pub(super) fn start_life(&mut self, id: NodeId, start: &Start) -> Result<(), String> {
+    pub(super) fn start_process(&mut self, id: NodeId, start: &Start) -> Result<(), String> {
         // End the previous life, in case this start arrived too late for the lookahead in `replay_next_item`. The start
         // has left the queue, so its directives are at the front.
         let directives_offset = 0;
-        self.end_life(id, start, directives_offset)?;
-        let settings = self.settings_of_life(id)?;
+        self.end_process(id, start, directives_offset)?;
+        let settings = self.start_settings(id)?;
         let old_settings = std::mem::replace(&mut self.server_mut(id).settings, settings.clone());
         for setting in settings.into_iter().filter(|setting| !old_settings.contains(setting)) {
             self.act_on_node(id, setting);
@@ -74,7 +74,7 @@ impl Replayer {
         }
         let is_first_start = self.server_mut(id).life == 0;
         self.server_mut(id).life = start.life;
-        self.update_extra_bytes(id, start.kept_bytes);
+        self.update_log_size_offset(id, start.kept_bytes);
         let node = self.node(id)?;
         let hard_state = node.hard_state();
         let last = node.log().last_index();
@@ -92,7 +92,7 @@ impl Replayer {
 
     /// Returns the actions that apply the `Behaviour` and `Flow` directives of a start. Records from old releases have
     /// neither.
-    fn settings_of_life(&self, id: NodeId) -> Result<Vec<NodeAction>, String> {
+    fn start_settings(&self, id: NodeId) -> Result<Vec<NodeAction>, String> {
         // The behaviour comes first, and is replaced if the start names one.
         let mut settings = vec![NodeAction::Behave(Behaviour::FIRST)];
         for directive in self.directives(id, 0) {
@@ -112,10 +112,10 @@ impl Replayer {
         Ok(settings)
     }
 
-    /// Stores by how much a server's real log file, of `log_bytes` bytes, is longer than the simulated one.
-    pub(super) fn update_extra_bytes(&mut self, id: NodeId, log_bytes: u64) {
+    /// Updates the server's `log_size_offset`, given the length of its real log file.
+    pub(super) fn update_log_size_offset(&mut self, id: NodeId, log_bytes: u64) {
         let simulated_bytes = self.node(id).map_or(0, NodeView::disk_len);
-        let extra = i128::from(log_bytes) - i128::from(simulated_bytes);
-        self.server_mut(id).extra_bytes = i64::try_from(extra).unwrap_or_default();
+        let offset = i128::from(log_bytes) - i128::from(simulated_bytes);
+        self.server_mut(id).log_size_offset = i64::try_from(offset).unwrap_or_default();
     }
 }

@@ -77,7 +77,7 @@ pub(crate) struct ItemTime {
 struct QueuedItem {
     time: ItemTime,
     item: Item,
-    /// The length of the log file after it, where that is known.
+    /// The length of the log file after this item, if known.
     log_bytes: Option<u64>,
 }
 
@@ -96,7 +96,7 @@ struct ReplayedServer {
     clock_offset_ms: i64,
     /// The length of the real log file minus that of the simulated one. They can differ because the simulated disk
     /// writes all initial entries in one save.
-    extra_bytes: i64,
+    log_size_offset: i64,
 }
 
 impl ReplayedServer {
@@ -108,7 +108,7 @@ impl ReplayedServer {
             settings: Vec::new(),
             last_item_ms: None,
             clock_offset_ms: 0,
-            extra_bytes: 0,
+            log_size_offset: 0,
         }
     }
 
@@ -133,7 +133,7 @@ pub struct Replayer {
     event_ends: Vec<usize>,
     servers: BTreeMap<NodeId, ReplayedServer>,
     lanes: Lanes,
-    /// The first moment, in milliseconds since 1970.
+    /// The time of tick 0, in milliseconds since 1970.
     begin_ms: u64,
     /// The latest moment that was replayed.
     now_ms: u64,
@@ -291,7 +291,7 @@ impl Replayer {
     fn earliest_ready_item(&self) -> Option<(&ReplayedServer, &QueuedItem)> {
         let ready_items = self.servers.values().filter_map(|server| self.ready_item(server));
         let (server, next) = ready_items.min_by_key(|(server, next)| server.time_of(next))?;
-        self.overdue_cause(server.time_of(next)).or(Some((server, next)))
+        self.overdue_peer(server.time_of(next)).or(Some((server, next)))
     }
 
     fn ready_item<'a>(
@@ -308,7 +308,7 @@ impl Replayer {
         };
         self.replay_item(id, item)?;
         if let Some(log_bytes) = log_bytes {
-            self.update_extra_bytes(id, log_bytes);
+            self.update_log_size_offset(id, log_bytes);
         }
         // If the next item is a start, the process ended after this item. Crash it now rather than at the time of that
         // start.
@@ -317,7 +317,7 @@ impl Replayer {
                 let start = start.clone();
                 // The start is still in the queue, so its directives begin one item further on.
                 let directives_offset = 1;
-                self.end_life(id, &start, directives_offset)
+                self.end_process(id, &start, directives_offset)
             }
             _ => Ok(()),
         }
@@ -358,7 +358,7 @@ impl Replayer {
         self.run.view().network().losses().any(|filter| *filter == link_filter(from, to))
     }
 
-    /// Drops the messages in flight to a server that can never receive them.
+    /// Drops all messages in flight to a server.
     fn drop_messages_to(&mut self, id: NodeId) {
         let flights =
             self.run.view().messages_in_flight().filter(|flight| flight.envelope.to == id);
@@ -370,9 +370,9 @@ impl Replayer {
 
     fn replay_item(&mut self, id: NodeId, item: Item) -> Result<(), String> {
         match item {
-            Item::Start(start) => self.start_life(id, &start)?,
-            // `Ticks(0)` is only a sign of life. After `Stop`, the server's last state stays visible until its next
-            // start.
+            Item::Start(start) => self.start_process(id, &start)?,
+            // `Ticks(0)` only shows that the server is running. After `Stop`, the server's last state stays visible
+            // until its next start.
             Item::Ticks(0) | Item::Stop => {}
             Item::Ticks(count) if count > ITEM_TICKS_MAX => {
                 return Err(format!("it has {count} ticks in one item, which is too many"));
@@ -428,7 +428,7 @@ impl Replayer {
                 }
             }
             Directive::End(reason) => self.ended = Some((id, visible(&reason).into_owned())),
-            // `start_life` has already handled these, together with the preceding start.
+            // `start_process` has already handled these, together with the preceding start.
             Directive::Behaviour(_)
             | Directive::Flow { .. }
             | Directive::Run(_)
