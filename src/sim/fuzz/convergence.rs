@@ -43,7 +43,7 @@ const TIMEOUTS_MAX: u64 = 400;
 const TICKS_PER_ENTRY: u64 = 20;
 /// The ticks to wait after the logs become equal, because messages that are still in flight may cause more traffic.
 const GRACE_TICKS: u64 = 6;
-/// The longest election timeout that is assumed if the set-up has no range.
+/// Stands in for the longest election timeout if the set-up has no range.
 const ELECTION_TICKS_FALLBACK: u64 = 20;
 
 /// The liveness phase of a run.
@@ -76,16 +76,16 @@ impl Convergence {
         for non_voter in view.nodes().filter(|node| !voters.contains(node.id())) {
             // A crash would answer its clients, and so hide any that are left waiting (L7).
             let fault =
-                if has_clients(non_voter) { LastingFault::CutOff } else { LastingFault::Down };
+                if has_clients(non_voter) { PermanentFault::CutOff } else { PermanentFault::Down };
             actions.extend(fault.actions(non_voter.id(), core));
         }
         let settings = view.setup().node;
         let allows_deaf = settings.prevote || settings.checkquorum;
         for node in voters.difference(core).iter() {
-            let fault = LastingFault::draw(allows_deaf, rng);
+            let fault = PermanentFault::draw(allows_deaf, rng);
             actions.extend(fault.actions(node, core));
             // Only check-quorum deposes a leader that gets no replies, so without it the node is restarted.
-            if fault == LastingFault::Deaf && !settings.checkquorum {
+            if fault == PermanentFault::Deaf && !settings.checkquorum {
                 actions.push(on_node(node, NodeAction::Crash));
                 actions.push(on_node(node, NodeAction::Restart));
             }
@@ -96,7 +96,7 @@ impl Convergence {
 
 /// A fault that keeps a server out of the core for ever.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum LastingFault {
+enum PermanentFault {
     Down,
     CutOff,
     /// It hears the core, but the core does not hear it.
@@ -107,7 +107,7 @@ enum LastingFault {
     Deaf,
 }
 
-impl LastingFault {
+impl PermanentFault {
     fn draw(allows_deaf: bool, rng: &mut SeededRng) -> Self {
         // Rolls 5 to 7 are deafness: three chances in eight, if it is allowed.
         let roll_max = if allows_deaf { 7 } else { 4 };
@@ -211,31 +211,31 @@ pub(super) fn converge(trial: &mut Trial<'_>, convergence: &Convergence) {
     let view = trial.view();
     let is_up = |node| view.node(node).is_some_and(NodeView::is_up);
     if is_majority && convergence.core.iter().all(is_up) {
-        run_until_verdict(trial, convergence.core);
+        check_liveness(trial, convergence.core);
     }
 }
 
-fn run_until_verdict(trial: &mut Trial<'_>, core: NodeSet) {
-    let mut watch = LivenessWatch::new(trial, core);
-    while !watch.trial.is_over() {
-        match watch.judge() {
-            Verdict::Missed(goal) => {
-                watch.trial.miss(goal);
+fn check_liveness(trial: &mut Trial<'_>, core: NodeSet) {
+    let mut monitor = LivenessMonitor::new(trial, core);
+    while !monitor.trial.is_over() {
+        match monitor.next_step() {
+            NextStep::Missed(goal) => {
+                monitor.trial.record_missed_goal(goal);
                 return;
             }
-            Verdict::Reached => return,
-            Verdict::Submit(leader) => watch.submit(leader),
-            Verdict::Elect(node) => {
-                watch.act(on_node(node, NodeAction::Elect));
-                watch.tick();
+            NextStep::Reached => return,
+            NextStep::Submit(leader) => monitor.submit(leader),
+            NextStep::Elect(node) => {
+                monitor.act(on_node(node, NodeAction::Elect));
+                monitor.tick();
             }
-            Verdict::Wait => watch.tick(),
+            NextStep::Wait => monitor.tick(),
         }
     }
 }
 
 /// Runs the liveness phase tick by tick, and tracks the core's progress.
-struct LivenessWatch<'t, 'a> {
+struct LivenessMonitor<'t, 'a> {
     trial: &'t mut Trial<'a>,
     core: NodeSet,
     /// The longest election timeout, in ticks.
@@ -258,11 +258,11 @@ struct LivenessWatch<'t, 'a> {
     /// The value of `ticks` at the latest election.
     last_campaign_at: u64,
     /// Whether the core has just granted a vote to a server outside it.
-    has_voted_outside: bool,
+    has_voted_for_outsider: bool,
 }
 
 /// What the liveness phase does next.
-enum Verdict {
+enum NextStep {
     /// Let a tick pass.
     Wait,
     /// Submit a command to this leader.
@@ -275,7 +275,7 @@ enum Verdict {
     Reached,
 }
 
-impl<'t, 'a> LivenessWatch<'t, 'a> {
+impl<'t, 'a> LivenessMonitor<'t, 'a> {
     fn new(trial: &'t mut Trial<'a>, core: NodeSet) -> Self {
         let setup = trial.view().setup();
         let election_ticks_max =
@@ -294,42 +294,42 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
             agreed_ticks: 0,
             disturbed_by: None,
             last_campaign_at: 0,
-            has_voted_outside: false,
+            has_voted_for_outsider: false,
             trial,
         }
     }
 
     /// Decides what to do next. Restarts `agreed_ticks` whenever the core does not agree.
-    fn judge(&mut self) -> Verdict {
+    fn next_step(&mut self) -> NextStep {
         let idle_ticks_max = IDLE_TIMEOUTS_MAX * self.election_ticks_max;
         if self.idle_ticks > idle_ticks_max {
-            return Verdict::Missed(self.missed_goal());
+            return NextStep::Missed(self.missed_goal());
         }
         if self.ticks > self.ticks_max {
             let is_still_electing = self.last_campaign_at > self.ticks - idle_ticks_max;
             let goal = if is_still_electing { LivenessGoal::Stays } else { self.missed_goal() };
-            return Verdict::Missed(goal);
+            return NextStep::Missed(goal);
         }
         let Some(leader) = self.core_leader() else {
             self.agreed_ticks = 0;
-            return self.suppressed_candidate().map_or(Verdict::Wait, Verdict::Elect);
+            return self.candidate_to_force().map_or(NextStep::Wait, NextStep::Elect);
         };
         if self.needs_new_command(leader) {
             self.agreed_ticks = 0;
             return if self.has_committed_inherited(leader) {
-                Verdict::Submit(leader)
+                NextStep::Submit(leader)
             } else {
-                Verdict::Wait
+                NextStep::Wait
             };
         }
         if !self.is_core_in_agreement(leader) || !self.are_old_messages_gone() {
             self.agreed_ticks = 0;
-            return Verdict::Wait;
+            return NextStep::Wait;
         }
         // Elections and appends are tolerated only during the first `GRACE_TICKS` of agreement.
         if let Some(goal) = self.disturbed_by.take() {
             if self.agreed_ticks > GRACE_TICKS {
-                return Verdict::Missed(goal);
+                return NextStep::Missed(goal);
             }
             self.agreed_ticks = 0;
         }
@@ -337,20 +337,20 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
         if has_agreed_long_enough && !self.has_waiting_clients() {
             let view = self.trial.cluster.view();
             self.trial.coverage.classify_unknown_outcomes(view, leader);
-            return Verdict::Reached;
+            return NextStep::Reached;
         }
-        Verdict::Wait
+        NextStep::Wait
     }
 
     /// Returns the server that must be made to start an election, if any: the one with the core's most up-to-date log.
     ///
     /// This is needed if a deaf candidate's repeated vote requests have kept resetting the core's timers for longer
     /// than any timeout. It is not needed with pre-vote, where a deaf server soon stops asking for votes.
-    fn suppressed_candidate(&self) -> Option<NodeId> {
+    fn candidate_to_force(&self) -> Option<NodeId> {
         let view = self.trial.view();
         let may_repeat_for_ever = !view.rules().is_pipelining() && !view.setup().node.prevote;
         let is_overdue = self.ticks - self.last_campaign_at > self.election_ticks_max;
-        if !(may_repeat_for_ever && self.has_voted_outside && is_overdue) {
+        if !(may_repeat_for_ever && self.has_voted_for_outsider && is_overdue) {
             return None;
         }
         self.core_nodes().max_by_key(|node| node.log().last().recency()).map(NodeView::id)
@@ -471,7 +471,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
     fn act(&mut self, action: Action) {
         let mut activity = CoreActivity::default();
         self.trial.act_and_observe(action, &mut |event| activity.observe(event, self.core));
-        self.has_voted_outside = activity.has_voted_outside;
+        self.has_voted_for_outsider = activity.has_voted_for_outsider;
         if activity.has_progress {
             self.idle_ticks = 0;
         }
@@ -492,7 +492,7 @@ impl<'t, 'a> LivenessWatch<'t, 'a> {
 #[derive(Default)]
 struct CoreActivity {
     has_progress: bool,
-    has_voted_outside: bool,
+    has_voted_for_outsider: bool,
     /// A newly elected leader, and the last index of its log.
     leader: Option<(NodeId, Index)>,
     /// The goal to report if the core had already converged: L4 for an election, or L5 for an append.
@@ -518,7 +518,7 @@ impl CoreActivity {
                 self.has_progress |= to < from && core.contains(*peer);
             }
             Fact::Node(Event::VoteGranted { to, .. }) => {
-                self.has_voted_outside |= !core.contains(*to);
+                self.has_voted_for_outsider |= !core.contains(*to);
             }
             Fact::Node(Event::Campaign { .. }) => self.disturbance = Some(LivenessGoal::Stays),
             Fact::Sent { to, brief: MessageSummary::Append { count: 1.., .. }, .. }

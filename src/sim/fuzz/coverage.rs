@@ -43,7 +43,7 @@ struct NodeCoverage {
     restarted_at: Option<Tick>,
     /// The value of `Coverage::elections_won` when the node was paused; `None` if it is not paused.
     elections_won_at_pause: Option<u64>,
-    /// Its consecutive backtracks for each follower.
+    /// For each follower, how many times in a row this node has lowered its `nextIndex`.
     backtracks: Vec<u64>,
 }
 

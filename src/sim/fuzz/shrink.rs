@@ -52,7 +52,7 @@ impl<'a> Shrinker<'a> {
     fn new(case: &Case, stop: &'a StopCondition, runs_max: u64) -> Option<Self> {
         let result = run_case(case, stop);
         result.alarm(stop)?;
-        // Leave out the actions that the run did not reach or could not do.
+        // Leave out the actions that failed, or that came after the run had ended.
         let case = Case { fault_actions: result.fault_actions(), ..case.clone() };
         Some(Self { stop, runs_max, best: Shrunk { case, ending: result, runs: 1 } })
     }
@@ -61,7 +61,7 @@ impl<'a> Shrinker<'a> {
         self.best.runs >= self.runs_max
     }
 
-    /// Runs a candidate, and keeps it if it still raises the alarm. Returns whether it does.
+    /// Runs a candidate, and keeps it if it still raises the alarm. Returns whether it was kept.
     fn try_case(&mut self, case: Case) -> bool {
         if self.is_out_of_runs() {
             return false;
@@ -70,7 +70,7 @@ impl<'a> Shrinker<'a> {
         let result = run_case(&case, self.stop);
         let still_fails = result.alarm(self.stop).is_some();
         if still_fails {
-            // Leave out the actions that the run did not reach or could not do.
+            // Leave out the actions that failed, or that came after the run had ended.
             self.best.case = Case { fault_actions: result.fault_actions(), ..case };
             self.best.ending = result;
         }
@@ -174,7 +174,7 @@ impl<'a> Shrinker<'a> {
             let removed_node = NodeId(case.setup.nodes);
             case.setup.nodes -= 1;
             let nodes = case.setup.nodes;
-            case.fault_actions.retain(|action| !filters_missing_node(action, nodes));
+            case.fault_actions.retain(|action| !has_filter_on_missing_node(action, nodes));
             if let Some(convergence) = &mut case.convergence {
                 convergence.core.remove(removed_node);
                 let majority = Config { voters: NodeSet::first(nodes) }.majority();
@@ -235,7 +235,7 @@ impl<'a> Shrinker<'a> {
 
 /// Whether the action has a message filter that names a node beyond the first `nodes`. Only such actions need removing:
 /// any other action on a missing node fails, and is dropped automatically.
-fn filters_missing_node(action: &Action, nodes: u64) -> bool {
+fn has_filter_on_missing_node(action: &Action, nodes: u64) -> bool {
     let Action::Network(
         NetworkAction::Hold(filter)
         | NetworkAction::Lose(filter)

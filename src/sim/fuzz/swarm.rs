@@ -12,9 +12,9 @@ use crate::sim::play::print::header_text;
 use std::fmt;
 
 /// The choices for the mean ticks between two faults of a kind.
-const FAULT_TICKS: [u64; 6] = [8, 15, 30, 60, 120, 250];
+const FAULT_INTERVALS: [u64; 6] = [8, 15, 30, 60, 120, 250];
 /// The choices for the mean ticks between two requests.
-const REQUEST_TICKS: [u64; 4] = [2, 4, 8, 20];
+const REQUEST_INTERVALS: [u64; 4] = [2, 4, 8, 20];
 /// The highest value that is drawn for the setting `snapshot_entries`.
 const SNAPSHOT_ENTRIES_MAX: u64 = 8;
 
@@ -36,7 +36,7 @@ pub struct Swarm {
 }
 
 impl Swarm {
-    /// Draws the parameters that a seed stands for.
+    /// Draws a run's parameters from its seed.
     pub fn of(seed: u64, options: &FuzzOptions) -> Self {
         let mut rng = SeededRng::new(seed, Purpose::Faults, SETUP_STREAM, BEFORE_RUN);
         // Drawn even if the options fix it, so that the later draws stay the same.
@@ -85,9 +85,9 @@ impl Swarm {
         match frequency {
             Frequency::Strength(max) => self.set_strength(fault, 1 + bits % max),
             Frequency::Recurring | Frequency::Seldom => {
-                self.recurring.push((fault, one_of(&FAULT_TICKS, bits)));
+                self.recurring.push((fault, one_of(&FAULT_INTERVALS, bits)));
             }
-            Frequency::Clients => self.recurring.push((fault, one_of(&REQUEST_TICKS, bits))),
+            Frequency::Clients => self.recurring.push((fault, one_of(&REQUEST_INTERVALS, bits))),
         }
     }
 
@@ -105,7 +105,6 @@ impl Swarm {
     }
 }
 
-/// The stream number of the generators of a kind of fault.
 fn fault_stream(fault: FaultKind) -> u64 {
     SETUP_STREAM + 1 + fault as u64
 }

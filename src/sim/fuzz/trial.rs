@@ -61,7 +61,8 @@ pub enum StopCondition {
 }
 
 impl StopCondition {
-    /// Stops once this condition holds. If it is a violation, the run ends with the tick or action in which that happens.
+    /// Returns the stop condition for `condition`. A plain `violation X` becomes [`Self::OneOf`] with that alarm; any
+    /// other condition becomes [`Self::Holds`].
     pub fn that(condition: Condition) -> Self {
         match condition {
             Condition::Violation { invariant, is: true } => {
@@ -98,7 +99,7 @@ pub(super) struct ActionLog {
 }
 
 impl ActionLog {
-    /// Empty if they were only counted.
+    /// Returns the actions, or an empty list if they were only counted.
     pub(super) fn into_actions(self) -> Vec<Action> {
         self.actions.unwrap_or_default()
     }
@@ -112,9 +113,9 @@ impl ActionLog {
         self.ends_with_ticks = false;
     }
 
-    /// With `merges`, consecutive ticks are merged into one action.
-    fn push_ticks(&mut self, ticks: u64, merges: bool) {
-        if merges && self.ends_with_ticks {
+    /// With `should_merge`, consecutive ticks are merged into one action.
+    fn push_ticks(&mut self, ticks: u64, should_merge: bool) {
+        if should_merge && self.ends_with_ticks {
             if let Some([.., Action::Tick(total)]) = self.actions.as_deref_mut() {
                 *total += ticks;
             }
@@ -132,8 +133,7 @@ pub(super) struct Trial<'a> {
     pub(super) checker: Checker,
     pub(super) coverage: Coverage,
     pub(super) action_log: ActionLog,
-    /// The liveness goal that was missed, if any.
-    pub(super) missed: Option<LivenessGoal>,
+    pub(super) missed_goal: Option<LivenessGoal>,
     /// The condition that was searched for, once it holds.
     pub(super) reached: Option<Condition>,
     pub(super) event_count: u64,
@@ -142,7 +142,7 @@ pub(super) struct Trial<'a> {
     /// Whether the run ended at that limit.
     pub(super) is_full: bool,
     /// The number of actions so far, including failed ones. It determines when memory use is checked.
-    ended_action_count: u64,
+    attempted_action_count: u64,
     buffer: EventBuffer,
     stop: &'a StopCondition,
     /// The condition that is searched for, and the history that it needs.
@@ -168,12 +168,12 @@ impl<'a> Trial<'a> {
                 count: 0,
                 ends_with_ticks: false,
             },
-            missed: None,
+            missed_goal: None,
             reached: None,
             event_count: 0,
             bytes_max: u64::MAX,
             is_full: false,
-            ended_action_count: 0,
+            attempted_action_count: 0,
             buffer: EventBuffer::default(),
             stop,
             target,
@@ -195,7 +195,7 @@ impl<'a> Trial<'a> {
         let violations = self.checker.violations().iter();
         let mut alarms: Vec<_> =
             violations.map(|violation| Alarm::Broken(violation.invariant)).collect();
-        if let Some(goal) = self.missed {
+        if let Some(goal) = self.missed_goal {
             alarms.push(Alarm::Missed(goal));
         }
         if self.reached.is_some() {
@@ -204,8 +204,8 @@ impl<'a> Trial<'a> {
         alarms
     }
 
-    pub(super) fn miss(&mut self, goal: LivenessGoal) {
-        self.missed = Some(goal);
+    pub(super) fn record_missed_goal(&mut self, goal: LivenessGoal) {
+        self.missed_goal = Some(goal);
         self.is_over |= self.stop.wants(Alarm::Missed(goal));
     }
 
@@ -242,7 +242,7 @@ impl<'a> Trial<'a> {
                 };
                 self.end_action(was_possible, || Some(Action::Node(nodes, node_action)));
             }
-            action => self.follow_plan(action, observe),
+            action => self.run_plan(action, observe),
         }
     }
 
@@ -259,9 +259,9 @@ impl<'a> Trial<'a> {
         }
         let ticks_passed = self.view().now().0 - start.0;
         // While searching for a condition, ticks come one at a time, so the log merges them.
-        let merges = self.target.is_some();
-        self.action_log.push_ticks(ticks_passed, merges);
-        self.end_if_reached_or_full();
+        let should_merge = self.target.is_some();
+        self.action_log.push_ticks(ticks_passed, should_merge);
+        self.check_for_end();
     }
 
     /// Returns whether the step was possible.
@@ -272,7 +272,7 @@ impl<'a> Trial<'a> {
         was_possible
     }
 
-    fn follow_plan(&mut self, action: Action, observe: &mut impl FnMut(&ClusterEvent)) {
+    fn run_plan(&mut self, action: Action, observe: &mut impl FnMut(&ClusterEvent)) {
         let Ok(mut plan) = Plan::new(&action, &self.cluster) else {
             return;
         };
@@ -291,15 +291,15 @@ impl<'a> Trial<'a> {
         if was_possible {
             self.action_log.push(make_action);
         }
-        self.end_if_reached_or_full();
+        self.check_for_end();
     }
 
     /// Ends the run if the condition holds or the memory is full.
     #[inline(always)]
-    fn end_if_reached_or_full(&mut self) {
+    fn check_for_end(&mut self) {
         self.end_if_reached();
-        self.ended_action_count += 1;
-        if self.ended_action_count.is_multiple_of(ACTIONS_PER_MEMORY_CHECK)
+        self.attempted_action_count += 1;
+        if self.attempted_action_count.is_multiple_of(ACTIONS_PER_MEMORY_CHECK)
             && self.memory_bytes() > self.bytes_max
             && !self.is_over
         {
