@@ -68,7 +68,7 @@ pub enum Condition {
 }
 
 impl Condition {
-    /// Whether it tests for an event. An `expect` that does so clears the events seen so far.
+    /// Whether any part is an `event` condition. An `expect` with such a part clears the events seen so far.
     pub fn asks_for_event(&self) -> bool {
         self.parts().iter().any(|part| matches!(part, Self::Event { .. }))
     }
@@ -81,7 +81,7 @@ impl Condition {
         }
     }
 
-    /// Turns every `violation` into `no violation`.
+    /// Adapts the condition to a run with all rules on ("mended"): every `violation` becomes `no violation`.
     pub fn mend(&mut self) {
         match self {
             Self::Violation { is, .. } => *is = false,
@@ -243,7 +243,7 @@ pub type MessageField = &'static MessageFieldRow;
 #[derive(PartialEq, Eq, Debug)]
 pub struct MessageFieldRow {
     pub word: &'static str,
-    /// Its names in `--json`, which depend on the kind of message.
+    /// The field's names in `--json` output. There can be several, because they depend on the kind of message.
     pub facts: &'static [&'static str],
     /// The type of its value.
     pub takes: FieldType,
@@ -268,16 +268,16 @@ pub static MESSAGE_FIELDS: &[MessageFieldRow] = &[
 
 const fn number(
     word: &'static str,
-    facts: &'static [&'static str],
+    json_names: &'static [&'static str],
     sentence: &'static str,
 ) -> MessageFieldRow {
-    MessageFieldRow { word, facts, takes: FieldType::Number, sentence }
+    MessageFieldRow { word, facts: json_names, takes: FieldType::Number, sentence }
 }
 
 const fn yes_no(
     word: &'static str,
-    facts: &'static [&'static str],
+    json_names: &'static [&'static str],
     sentence: &'static str,
 ) -> MessageFieldRow {
-    MessageFieldRow { word, facts, takes: FieldType::YesNo, sentence }
+    MessageFieldRow { word, facts: json_names, takes: FieldType::YesNo, sentence }
 }

@@ -56,7 +56,7 @@ pub struct FieldRow {
 }
 
 impl FieldRow {
-    /// Whether the keyword takes a dot and a suffix.
+    /// Whether the keyword takes a suffix that names a key or a node, as in `kv.x` and `match.s2`.
     pub fn is_of_something(&self) -> bool {
         !matches!(self.shape, FieldShape::Plain(_))
     }

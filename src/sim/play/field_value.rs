@@ -32,12 +32,13 @@ pub enum FieldValue<'a> {
 impl FieldValue<'_> {
     /// A field of a message; `None` if that kind of message has no such field.
     pub fn of_message(envelope: &Envelope, field: MessageField) -> Option<Self> {
+        let json_names = field.facts;
         // The term is on the envelope, not in the summary.
-        if field.facts == ["term"] {
+        if json_names == ["term"] {
             return Some(Self::Number(envelope.term.0));
         }
         let message_fields = MessageSummary::of(envelope).fields();
-        let (_, value) = message_fields.into_iter().find(|(name, _)| field.facts.contains(name))?;
+        let (_, value) = message_fields.into_iter().find(|(name, _)| json_names.contains(name))?;
         match value.as_bool() {
             Some(flag) => Some(Self::YesNo(flag)),
             None => value.as_u64().map(Self::Number),

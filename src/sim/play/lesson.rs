@@ -26,15 +26,14 @@ use thiserror::Error;
 #[doc(hidden)]
 pub use crate::sim::old_names::play_lesson::*;
 
-/// The maximum number of different marks that a play's `back` statements may name. A clone of the cluster is kept for
-/// each.
+/// The maximum number of different marks that a play's `back` statements may name. Each costs a clone of the cluster.
 pub const MARKS_GONE_BACK_TO_MAX: usize = 16;
 
 /// Verbs that every goal allows, since they only advance time.
 pub(super) const ALWAYS_ALLOWED: [&str; 3] = ["tick", "step", "until"];
 
 /// Verbs that a goal must allow explicitly, since they change the settings or the rules.
-const ALLOWED_BY_NAME: [&str; 3] = ["set", "break", "mend"];
+const FORBIDDEN_BY_DEFAULT: [&str; 3] = ["set", "break", "mend"];
 
 /// Returns the index of the question that `statements[answer]` answers, which is the latest unanswered `ask` above it.
 /// Returns `None` if that statement is not an answer.
@@ -177,13 +176,13 @@ impl Task<'_> {
         self.violations().next().is_some()
     }
 
-    /// The limit on uses of a verb: 0 if it is forbidden, `u64::MAX` if it is unlimited.
+    /// Returns how many uses of `verb` the task allows: 0 if it is forbidden, `u64::MAX` if it is unlimited.
     pub fn allows(&self, verb: &str) -> u64 {
         if ALWAYS_ALLOWED.contains(&verb) {
             return u64::MAX;
         }
         if self.allowed.is_empty() {
-            return if ALLOWED_BY_NAME.contains(&verb) { 0 } else { u64::MAX };
+            return if FORBIDDEN_BY_DEFAULT.contains(&verb) { 0 } else { u64::MAX };
         }
         let entries = self.allowed.iter().filter(|allowed| allowed.verb() == verb);
         entries.map(|allowed| allowed.times.unwrap_or(u64::MAX)).max().unwrap_or(0)
@@ -211,7 +210,7 @@ impl Task<'_> {
             return None;
         }
         if self.allowed.is_empty() {
-            let verb = ALLOWED_BY_NAME.into_iter().find(|verb| starts_with(verb))?;
+            let verb = FORBIDDEN_BY_DEFAULT.into_iter().find(|verb| starts_with(verb))?;
             return Some(ActionNotAllowed::NotNamed(verb.into()));
         }
         let Some(allowed) = self.allowed.iter().find(|allowed| starts_with(&allowed.beginning))
@@ -321,7 +320,7 @@ pub(super) fn check_order(statements: &[Statement], is_complete: bool) -> Result
                 let question = unanswered.pop();
                 if question.is_none() {
                     let message = "an `answer` needs an `ask` above it";
-                    return Err(ParseError::impossible(position, message));
+                    return Err(ParseError::custom(position, message));
                 }
             }
             Instruction::Goal(..) => check_task(statements, index)?,
@@ -332,14 +331,14 @@ pub(super) fn check_order(statements: &[Statement], is_complete: bool) -> Result
                 if !is_in_order =>
             {
                 let message = "`allow`, `need`, `hint` and `solve:` must follow a `goal`, in this order and with nothing between them";
-                return Err(ParseError::impossible(position, message));
+                return Err(ParseError::custom(position, message));
             }
             Instruction::Back(name) => {
                 back_targets.insert(name);
                 if back_targets.len() > MARKS_GONE_BACK_TO_MAX {
                     let message =
                         format!("a play can go back to at most {MARKS_GONE_BACK_TO_MAX} marks");
-                    return Err(ParseError::impossible(position, message));
+                    return Err(ParseError::custom(position, message));
                 }
             }
             _ => {}
@@ -347,7 +346,7 @@ pub(super) fn check_order(statements: &[Statement], is_complete: bool) -> Result
         previous_rank = rank;
     }
     if is_complete && let Some(position) = unanswered.first() {
-        return Err(ParseError::impossible(*position, "an `ask` needs an `answer` below it"));
+        return Err(ParseError::custom(*position, "an `ask` needs an `answer` below it"));
     }
     Ok(())
 }
@@ -370,11 +369,11 @@ fn check_task(statements: &[Statement], goal: usize) -> Result<(), ParseError> {
     let play_continues = task.solution.end < statements.len();
     if task.solution.is_empty() && play_continues {
         let message = "a `goal` needs a `solve:` below it, unless the play ends there";
-        return Err(ParseError::impossible(position, message));
+        return Err(ParseError::custom(position, message));
     }
     if task.needs_break && !task.asks_for_violation() {
         let message = "a goal whose solution begins with `break` must ask for a `violation`";
-        return Err(ParseError::impossible(position, message));
+        return Err(ParseError::custom(position, message));
     }
     Ok(())
 }

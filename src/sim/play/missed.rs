@@ -67,7 +67,7 @@ impl GoalCheck<'_> {
         self.view.nodes().filter(move |node| node.is_up() || may_restart)
     }
 
-    /// Whether a server may still crash, by the student's action or by a crash that is armed.
+    /// Whether a server may still crash, by the student's action or by a scheduled crash.
     fn may_crash(&self) -> bool {
         self.may_use(&["crash", "fail"])
             || self.view.nodes().any(|node| node.scheduled_crash().is_some())
@@ -120,7 +120,7 @@ impl GoalCheck<'_> {
             return None;
         }
         if let Comparison::Number(bound) = test.with {
-            return self.why_overshot(node, &test.field, bound);
+            return self.why_beyond_bound(node, &test.field, bound);
         }
         match (&test.field, test.required_value()?) {
             (Field::Role, Value::Role(Some(Role::Leader))) => self.why_cannot_lead(id),
@@ -143,7 +143,7 @@ impl GoalCheck<'_> {
     }
 
     /// Returns a reason if the field can only grow and is already beyond the bound.
-    fn why_overshot(&self, node: NodeView<'_>, field: &Field, bound: Bound) -> Option<String> {
+    fn why_beyond_bound(&self, node: NodeView<'_>, field: &Field, bound: Bound) -> Option<String> {
         let id = node.id();
         let term = node.hard_state().term;
         let commit = node.commit_index();

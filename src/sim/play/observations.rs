@@ -48,7 +48,7 @@ impl Observations {
                 }
                 Fact::Lost { from, to, kind, why: loss, .. } => {
                     let counters = Arc::make_mut(&mut self.counters);
-                    counters.cell_mut(*from, *to).lost[*kind as usize] = Some(*loss);
+                    counters.link_mut(*from, *to).last_loss[*kind as usize] = Some(*loss);
                 }
                 Fact::Asked { request, what: Request::Numbered { serial, .. } } => {
                     Arc::make_mut(&mut self.pending_serials).insert(*request, *serial);
@@ -59,7 +59,7 @@ impl Observations {
                         if let Outcome::Repeated(_) = outcome
                             && let Some(node) = event.node
                         {
-                            seen.repeats.entry(serial_word(serial)).or_default().insert(node);
+                            seen.repeats.entry(serial_text(serial)).or_default().insert(node);
                         }
                     }
                     Arc::make_mut(&mut self.requests).record_outcome(*request, outcome);
@@ -106,7 +106,7 @@ impl Observations {
         for (from, to, cell) in self.counters.cells() {
             for (kind, _) in MessageKind::ALL {
                 if filter.matches(from, to, kind) && cell.sent[kind as usize] > 0 {
-                    let loss = cell.lost[kind as usize]?;
+                    let loss = cell.last_loss[kind as usize]?;
                     last = Some((to, loss));
                 }
             }
@@ -151,16 +151,15 @@ impl Observations {
 }
 
 /// Formats a command's client and serial number as the condition `event repeated` does: `c1:2`.
-pub(super) fn serial_word(serial: Serial) -> String {
+pub(super) fn serial_text(serial: Serial) -> String {
     format!("c{}:{}", serial.client, serial.number)
 }
 
-/// The counters of one link.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 struct LinkCounters {
     sent: [u64; KIND_COUNT],
     /// For each kind, the reason that the last message was lost, if it was.
-    lost: [Option<Loss>; KIND_COUNT],
+    last_loss: [Option<Loss>; KIND_COUNT],
     rejected: u64,
 }
 
@@ -174,10 +173,10 @@ struct Counters {
 
 impl Counters {
     fn record_sent(&mut self, from: NodeId, to: NodeId, summary: &MessageSummary) {
-        let cell = self.cell_mut(from, to);
+        let cell = self.link_mut(from, to);
         let kind = summary.kind() as usize;
         cell.sent[kind] += 1;
-        cell.lost[kind] = None;
+        cell.last_loss[kind] = None;
         let is_rejection = matches!(
             summary,
             MessageSummary::AppendReply { outcome: AppendOutcome::Refused { .. }, .. }
@@ -185,11 +184,11 @@ impl Counters {
         );
         if is_rejection {
             // Count the rejection on the append's link, which is the reverse of the reply's link.
-            self.cell_mut(to, from).rejected += 1;
+            self.link_mut(to, from).rejected += 1;
         }
     }
 
-    fn cell_mut(&mut self, from: NodeId, to: NodeId) -> &mut LinkCounters {
+    fn link_mut(&mut self, from: NodeId, to: NodeId) -> &mut LinkCounters {
         let nodes_needed = from.slot().max(to.slot()) + 1;
         if nodes_needed > self.nodes {
             self.grow(nodes_needed);
@@ -227,7 +226,6 @@ impl Counters {
     }
 }
 
-/// Request names and outcomes.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 struct Requests {
     names: BTreeMap<Name, RequestId>,
@@ -286,7 +284,7 @@ impl SeenEvents {
     }
 }
 
-/// String equality with a pointer comparison first, which nearly always decides.
+/// Compares two details. Equal ones nearly always have the same address, so that is checked first.
 fn is_same_detail(left: Option<&'static str>, right: Option<&'static str>) -> bool {
     match (left, right) {
         (Some(left), Some(right)) => std::ptr::eq(left, right) || left == right,

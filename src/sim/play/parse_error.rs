@@ -37,7 +37,7 @@ pub enum ParseErrorKind {
 
 impl ParseError {
     /// An error with a message of its own, as opposed to "expected .., found ..".
-    pub(super) fn impossible(position: SourcePosition, message: impl Into<String>) -> Self {
+    pub(super) fn custom(position: SourcePosition, message: impl Into<String>) -> Self {
         Self { place: position, fault: ParseErrorKind::Impossible(message.into()) }
     }
 

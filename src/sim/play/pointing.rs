@@ -33,7 +33,7 @@ pub(crate) struct Pointer {
     /// The phrase's bytes in [`PointingText::plain`].
     pub(crate) phrase: Range<usize>,
     pub(crate) servers: NodeSet,
-    /// The first indexes in the phrase, written as `#4` or `#4-11`.
+    /// The first index or range of indexes in the phrase, written as `#4` or `#4-11`.
     pub(crate) indexes: Option<RangeInclusive<Index>>,
     /// The words that follow the names and their indexes. May be empty.
     pub(crate) tag: String,
@@ -145,7 +145,7 @@ impl Pointer {
         }
         let (first, mut rest) = split_name(phrase)?;
         let mut servers = NodeSet::from_iter([first]);
-        while let Some((server, after)) = split_further_name(rest) {
+        while let Some((server, after)) = split_next_name(rest) {
             servers.insert(server);
             rest = after;
         }
@@ -173,7 +173,7 @@ fn split_name(text: &str) -> Option<(NodeId, &str)> {
     Some((server, &text[end..]))
 }
 
-fn split_further_name(text: &str) -> Option<(NodeId, &str)> {
+fn split_next_name(text: &str) -> Option<(NodeId, &str)> {
     NAME_SEPARATORS.iter().find_map(|separator| split_name(text.strip_prefix(separator)?))
 }
 

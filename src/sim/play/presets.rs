@@ -21,8 +21,8 @@ pub const PRESET_ENTRIES_MAX: u64 = 10_000_000;
 /// short.
 pub(super) const COMMAND_INDEX_MAX: u64 = 1000;
 
-/// The commands that presets spell out, by index and term. By Log Matching (§5.3), each applies to every log with that
-/// entry.
+/// The commands that presets spell out, by index and term. By Log Matching (§5.3), such a command applies to every log
+/// that has an entry with that index and term.
 type Commands<'a> = BTreeMap<(Index, Term), &'a Assignment>;
 
 /// One `preset` line.
@@ -46,7 +46,6 @@ pub(super) enum PresetVote {
     For(NodeId),
 }
 
-/// A field that a line can set.
 #[derive(Clone, Copy)]
 pub(super) enum PresetField {
     Term,
@@ -107,7 +106,7 @@ pub(super) fn apply_presets(setup: &mut Setup, lines: &[PresetLine]) -> Result<(
     check_terms(&states)?;
     check_logs(&distinct_logs(&states))?;
     check_commits(&states)?;
-    check_electable(&states)?;
+    check_leader_completeness(&states)?;
     setup.presets = to_presets(&states, &merge_commands(lines)?);
     let leader = check_leader(&states)?;
     setup.rules = setup.rules.with_preset_leader(leader);
@@ -302,16 +301,16 @@ fn check_commits(states: &[InitialState]) -> Result<(), String> {
             }
         }
     }
-    let Some(furthest) = furthest_committer(states) else {
+    let Some(committer) = highest_committer(states) else {
         return Ok(());
     };
     let copies =
-        states.iter().filter(|state| state.has_entries_of(furthest, furthest.commit)).count();
+        states.iter().filter(|state| state.has_entries_of(committer, committer.commit)).count();
     if copies < majority_of(states.len()) {
         return Err(format!(
             "{} has commit index {}, but only {copies} of {} servers have that entry",
-            furthest.node,
-            furthest.commit,
+            committer.node,
+            committer.commit,
             states.len()
         ));
     }
@@ -319,24 +318,24 @@ fn check_commits(states: &[InitialState]) -> Result<(), String> {
 }
 
 /// The node with the highest commit index, unless that is 0.
-fn furthest_committer(states: &[InitialState]) -> Option<&InitialState> {
+fn highest_committer(states: &[InitialState]) -> Option<&InitialState> {
     states.iter().filter(|state| state.commit > Index::ZERO).max_by_key(|state| state.commit)
 }
 
 /// Checks that no node that lacks a committed entry could win an election (§5.4.1).
-fn check_electable(states: &[InitialState]) -> Result<(), String> {
-    let Some(furthest) = furthest_committer(states) else {
+fn check_leader_completeness(states: &[InitialState]) -> Result<(), String> {
+    let Some(committer) = highest_committer(states) else {
         return Ok(());
     };
     for candidate in states {
-        if candidate.has_entries_of(furthest, furthest.commit) {
+        if candidate.has_entries_of(committer, committer.commit) {
             continue;
         }
         let votes = states.iter().filter(|voter| candidate.is_up_to_date_for(voter)).count();
         if votes >= majority_of(states.len()) {
             return Err(format!(
                 "{} lacks some of the committed entries up to index {}, but could still win an election with these logs",
-                candidate.node, furthest.commit
+                candidate.node, committer.commit
             ));
         }
     }

@@ -106,7 +106,7 @@ impl RequestLog {
         }
     }
 
-    /// Ids increase in send order, so the records are sorted.
+    /// Finds a record by binary search: ids increase in send order.
     fn find_mut(&mut self, id: RequestId) -> Option<&mut RequestRecord> {
         let index = self.records.binary_search_by_key(&id, |record| record.id).ok()?;
         Arc::make_mut(&mut self.records).get_mut(index)

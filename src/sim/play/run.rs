@@ -26,7 +26,7 @@ pub struct Run {
     checker: Checker,
     active: Option<ActiveInstruction>,
     /// The reasons why parts of the last instruction had no effect.
-    remarks: Vec<NoEffect>,
+    no_effect_reasons: Vec<NoEffect>,
 }
 
 /// An instruction in progress.
@@ -51,7 +51,7 @@ impl Run {
             observations: Observations::default(),
             requests: RequestLog::default(),
             active: None,
-            remarks: Vec::new(),
+            no_effect_reasons: Vec::new(),
         }
     }
 
@@ -95,8 +95,8 @@ impl Run {
         };
         match instruction {
             Instruction::ResetCounters => self.observations.reset_counters(),
-            // The script has already checked the condition. Forget the events seen, so that the next `expect event`
-            // needs new ones.
+            // The script passes on an `expect` only if it has an `event` part and has held. Forget the events seen, so
+            // that the next `expect event` needs new ones.
             Instruction::Expect(_) => self.observations.forget_events(),
             Instruction::Goal(..) => {
                 self.observations.reset_counters();
@@ -105,12 +105,12 @@ impl Run {
             _ => {}
         }
         self.active = Some(active);
-        self.remarks.clear();
+        self.no_effect_reasons.clear();
         Ok(())
     }
 
-    /// If `error` says that no matching message is in flight because it was lost, adds the reason for the loss. The
-    /// cluster does not remember lost messages, but the observations do.
+    /// If `error` is about a missing message, and that message was lost, adds the reason for the loss. The cluster does
+    /// not remember lost messages, but the observations do.
     fn add_loss_reason(&self, error: ActionError) -> ActionError {
         let filter = match error {
             ActionError::NoSuchMessage(MessageChoice::On(filter))
@@ -141,7 +141,7 @@ impl Run {
             self.observations.name(self.cluster.last_request(), name);
         }
         if status != Ok(PlanStatus::More) {
-            self.remarks.extend_from_slice(plan.remarks());
+            self.no_effect_reasons.extend_from_slice(plan.remarks());
             self.active = None;
         }
         status
@@ -196,6 +196,6 @@ impl Run {
 
     /// The reasons why parts of the last instruction had no effect.
     pub fn no_effect_reasons(&self) -> &[NoEffect] {
-        &self.remarks
+        &self.no_effect_reasons
     }
 }

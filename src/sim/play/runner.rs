@@ -6,7 +6,7 @@ use crate::sim::check::Violation;
 use crate::sim::cluster::{ClusterEvent, ClusterView, EventBuffer, NoEffect, PlanStatus};
 use crate::sim::play::condition::Condition;
 use crate::sim::play::lesson::task;
-use crate::sim::play::parse::CONTINUE_SOLUTION;
+use crate::sim::play::parse::SOLUTION_ADVICE;
 use crate::sim::play::run::Run;
 use crate::sim::play::script::{Failure, Script, ScriptStep};
 use crate::sim::play::statement::{Instruction, Play, Question, SourcePosition, Statement};
@@ -34,7 +34,7 @@ pub trait Observer {
     fn went_back(&mut self, _position: SourcePosition, _mark: &str, _view: ClusterView<'_>) {}
     /// The current goal's condition holds for the first time.
     fn reached(&mut self) {}
-    /// A statement had nothing to do.
+    /// A statement, or part of it, had no effect.
     fn remark(&mut self, _position: SourcePosition, _reason: NoEffect) {}
     /// Called at the end with the first violation that the play did not expect, if any.
     fn unexpected(&mut self, _violation: &Violation) {}
@@ -88,7 +88,7 @@ struct PlayRunner<'a> {
     script: Script,
     /// A clone of the run for each mark that a `back` names; `None` until the mark is reached.
     mark_checkpoints: BTreeMap<Arc<str>, Option<Run>>,
-    /// Likewise, a clone for each N in a `back step N`.
+    /// A clone of the run for each N in a `back step N`; `None` until step N is reached.
     step_checkpoints: BTreeMap<u64, Option<Run>>,
     steps_done: u64,
     /// The events that the observer has not seen yet.
@@ -199,7 +199,7 @@ impl<'a> PlayRunner<'a> {
             self.position = goal.position;
             let mut message = format!("the model solution does not reach this goal: {unmet}");
             if is_line_continued {
-                message.extend(["; ", CONTINUE_SOLUTION]);
+                message.extend(["; ", SOLUTION_ADVICE]);
             }
             return Err(Failure::Unmet(message).into());
         }
@@ -310,7 +310,7 @@ impl<'a> PlayRunner<'a> {
         self.observer.went_back(self.position, name, self.run.view());
     }
 
-    /// The first violation that no expectation named, and its statement.
+    /// Returns the first violation that the play did not expect, with the position of the statement that caused it.
     fn unexpected_violation(&self) -> Option<(SourcePosition, Violation)> {
         let violations = self.run.checker().violations().iter().cloned();
         let on_this_branch = self.violation_positions.iter().copied().zip(violations);

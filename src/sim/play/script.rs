@@ -26,11 +26,11 @@ pub use crate::sim::old_names::play_script::*;
 #[derive(Clone, Debug, Default)]
 pub struct Script {
     state: StatementState,
-    /// The violations that a successful expectation has named.
+    /// The invariants whose violation the play has expected.
     expected_violations: Vec<Invariant>,
     /// Separate observations for an `until` that ignores earlier events. The run's own observations cannot be cleared
     /// instead, because `expect` and goals still need those events.
-    new_events: Option<Observations>,
+    until_observations: Option<Observations>,
 }
 
 /// The unfinished part of a statement.
@@ -55,7 +55,7 @@ pub enum ScriptStep {
     /// Execute this on the run, to completion: an action, or an update of its observers.
     Do {
         instruction: Instruction,
-        /// Whether it joins the statement's previous instruction, so that both are undone together.
+        /// Whether one undo reverts this instruction together with the statement's previous one.
         joined: bool,
     },
     /// Show this text to the student.
@@ -110,20 +110,20 @@ impl Script {
             Some(instruction) => StatementState::NotStarted(instruction.clone()),
             None => StatementState::Finished,
         };
-        self.new_events = None;
+        self.until_observations = None;
     }
 
     /// Makes an `until` that has just begun ignore earlier events. It then sees only the events that are passed to
     /// [`Self::observe`].
     pub(crate) fn ignore_earlier_events(&mut self, run: &Run) {
         if let StatementState::NotStarted(Instruction::Until { .. }) = self.state {
-            self.new_events.insert(run.observations().clone()).forget_events();
+            self.until_observations.insert(run.observations().clone()).forget_events();
         }
     }
 
     pub(crate) fn observe(&mut self, events: &[ClusterEvent]) {
-        if let Some(new_events) = &mut self.new_events {
-            new_events.observe(events);
+        if let Some(until_observations) = &mut self.until_observations {
+            until_observations.observe(events);
         }
     }
 
@@ -193,7 +193,7 @@ impl Script {
         ticks_left: u64,
         run: &Run,
     ) -> Result<ScriptStep, Failure> {
-        let observations = self.new_events.as_ref().unwrap_or(run.observations());
+        let observations = self.until_observations.as_ref().unwrap_or(run.observations());
         let Err(unmet) = evaluate::holds(&condition, run.view(), observations, run.checker())
         else {
             self.name_violations(&condition);
@@ -240,7 +240,7 @@ impl Script {
         }
     }
 
-    /// Whether no successful expectation has named this violation's invariant.
+    /// Whether the play has not expected this violation: see [`Self::name_violations`].
     pub fn is_unexpected(&self, violation: &Violation) -> bool {
         !self.expected_violations.contains(&violation.invariant)
     }

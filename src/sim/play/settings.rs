@@ -15,7 +15,7 @@ use crate::sim::cluster::settings::{BURST_MAX, Setup};
 #[derive(Clone, Copy, Debug)]
 pub struct SettingRow {
     pub word: &'static str,
-    /// A non-default value.
+    /// An example value, different from the default.
     pub example: &'static str,
     /// What it sets, in one sentence.
     pub sentence: &'static str,
@@ -147,7 +147,7 @@ pub(super) fn read_during_run(cursor: &mut Cursor<'_>) -> Result<Setting, ParseE
     let Some(make_setting) = row.during_run else {
         let message =
             format!("`set {}` must be in the header, before the first statement", row.word);
-        return Err(ParseError::impossible(cursor.position(), message));
+        return Err(ParseError::custom(cursor.position(), message));
     };
     cursor.advance();
     let mut setup = Setup::default();

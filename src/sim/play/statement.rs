@@ -127,7 +127,7 @@ pub enum Instruction {
     /// Ticks until a condition holds.
     Until {
         condition: Condition,
-        /// The play fails if it does not hold within this many ticks; may be 0.
+        /// The play fails if the condition does not hold within this many ticks; may be 0.
         max: u64,
     },
     /// Resets `sent` and `rejected`.
@@ -210,9 +210,9 @@ pub struct Allowed {
 /// the same actions, but their notes and expectations may differ.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Half {
-    /// While a rule is off.
+    /// The run with a rule off. Statements for it begin with `broken:`.
     Broken,
-    /// While all rules are on.
+    /// The run with all rules on ("whole" as the opposite of "broken"). Statements for it begin with `whole:`.
     Whole,
 }
 
@@ -248,7 +248,7 @@ impl Instruction {
         matches!(self, Self::Goal(..))
     }
 
-    /// Its text for the student, if any. The play stops at such a statement so that it can be read.
+    /// Returns the text that the instruction shows, if any. The play stops there, so that the student can read it.
     pub fn words(&self) -> Option<&Arc<str>> {
         match self {
             Self::Note(text) | Self::Answer(text) | Self::Goal(_, text) => Some(&text.words),

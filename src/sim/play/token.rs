@@ -45,7 +45,7 @@ impl Token<'_> {
     }
 
     /// Whether it contains `$i`.
-    pub(super) fn has_slots(&self) -> bool {
+    pub(super) fn has_counter(&self) -> bool {
         self.content().is_some_and(|content| !content.slots.is_empty())
     }
 }
@@ -181,11 +181,11 @@ pub(super) fn is_single_word(text: &str) -> bool {
     tokens(text)
         .list
         .first()
-        .is_some_and(|token| token.as_word() == Some(text) && !token.has_slots())
+        .is_some_and(|token| token.as_word() == Some(text) && !token.has_counter())
 }
 
 /// The counter of a `repeat`, as it is written in a word or string.
-const SLOT: &str = "$i";
+const COUNTER: &str = "$i";
 
 /// The tokenizer for one line.
 struct LineReader<'a> {
@@ -260,9 +260,9 @@ impl<'a> LineReader<'a> {
             match &rest.as_bytes()[length..] {
                 [b'$', b'i', ..] => {
                     // The offset refers to the text without the earlier slots.
-                    let earlier_slot_bytes = SLOT.len() * slots.len();
+                    let earlier_slot_bytes = COUNTER.len() * slots.len();
                     slots.push(length - earlier_slot_bytes);
-                    length += SLOT.len();
+                    length += COUNTER.len();
                 }
                 [byte, ..] if is_word_byte(*byte) => length += 1,
                 [b'.' | b'-', after @ ..] if starts_word(after) => length += 1,
@@ -271,8 +271,11 @@ impl<'a> LineReader<'a> {
         }
         let word = &rest[..length];
         self.advance(length);
-        let text =
-            if slots.is_empty() { Cow::Borrowed(word) } else { Cow::Owned(word.replace(SLOT, "")) };
+        let text = if slots.is_empty() {
+            Cow::Borrowed(word)
+        } else {
+            Cow::Owned(word.replace(COUNTER, ""))
+        };
         TokenText { text, slots }
     }
 
@@ -291,9 +294,9 @@ impl<'a> LineReader<'a> {
                 text.push(self.unescape(after_backslash)?);
                 // The backslash and the escaped character, which is ASCII.
                 self.advance(2);
-            } else if special.starts_with(SLOT) {
+            } else if special.starts_with(COUNTER) {
                 slots.push(text.len());
-                self.advance(SLOT.len());
+                self.advance(COUNTER.len());
             } else if special.starts_with('$') {
                 text.push('$');
                 self.advance(1);
@@ -302,7 +305,7 @@ impl<'a> LineReader<'a> {
                 return Ok(TokenText { text: Cow::Owned(text), slots });
             } else {
                 let message = "this string has no closing `\"` on its line";
-                return Err(ParseError::impossible(opening_quote, message));
+                return Err(ParseError::custom(opening_quote, message));
             }
         }
     }
@@ -331,7 +334,7 @@ impl<'a> LineReader<'a> {
 
 /// Whether the bytes start with a letter, a digit, `_` or `$i`.
 fn starts_word(bytes: &[u8]) -> bool {
-    bytes.starts_with(SLOT.as_bytes()) || bytes.first().is_some_and(|byte| is_word_byte(*byte))
+    bytes.starts_with(COUNTER.as_bytes()) || bytes.first().is_some_and(|byte| is_word_byte(*byte))
 }
 
 fn is_word_byte(byte: u8) -> bool {

@@ -7,9 +7,9 @@ use crate::sim::play::settings::SETTINGS;
 use crate::sim::play::statement::SourcePosition;
 use crate::sim::play::verbs::verb_named;
 
-const CONTINUE_QUESTION: &str =
+const QUESTION_ADVICE: &str =
     "to continue a question on the next line, end the line before it with `|`";
-pub(in crate::sim::play) const CONTINUE_SOLUTION: &str =
+pub(in crate::sim::play) const SOLUTION_ADVICE: &str =
     "a semicolon ends `solve:`, so give each step its own `solve:`";
 const TEXTBOOK_SETTINGS: &str =
     "for Figure 2, write `set noop off; set backtrack one; set pipeline off` in the header";
@@ -19,24 +19,24 @@ pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
     let pieces = pieces(text);
     let Some(index) = index_at(&pieces, error.place) else { return error };
     let with_advice =
-        |advice: &str| ParseError::impossible(error.place, format!("{}; {advice}", error.fault));
+        |advice: &str| ParseError::custom(error.place, format!("{}; {advice}", error.fault));
     let piece = &pieces[index];
     let is_keyword =
         piece.position == error.place || piece.word_at(piece.position).eq_ignore_ascii_case("set");
     if is_keyword && piece.word_at(error.place).eq_ignore_ascii_case("textbook") {
-        return ParseError::impossible(
+        return ParseError::custom(
             error.place,
             format!("`textbook` is not part of a play; {TEXTBOOK_SETTINGS}"),
         );
     }
-    if pieces[index].position == error.place && follows_cut_solution(&pieces, index) {
-        return with_advice(CONTINUE_SOLUTION);
+    if pieces[index].position == error.place && follows_interrupted_solution(&pieces, index) {
+        return with_advice(SOLUTION_ADVICE);
     }
     if pieces[index].position == error.place
-        && (has_detached_answers(&pieces, index)
-            || (index > 0 && has_detached_answers(&pieces, index - 1)))
+        && (has_detached_choices(&pieces, index)
+            || (index > 0 && has_detached_choices(&pieces, index - 1)))
     {
-        return with_advice(CONTINUE_QUESTION);
+        return with_advice(QUESTION_ADVICE);
     }
     if matches!(error.fault, ParseErrorKind::Unexpected { hint: None, .. })
         && let Some(write) = intended_write(&pieces[index], error.place)
@@ -47,7 +47,7 @@ pub(super) fn advise(text: &str, error: ParseError) -> ParseError {
 }
 
 /// Whether the piece at `index` is a `solve:` after a line such as `solve: elect s1; settle`.
-fn follows_cut_solution(pieces: &[Piece<'_>], index: usize) -> bool {
+fn follows_interrupted_solution(pieces: &[Piece<'_>], index: usize) -> bool {
     let is_solve = |piece: &Piece<'_>| piece.verb().is_some_and(|verb| verb.word == "solve");
     let [earlier @ .., previous, current] = &pieces[..=index] else { return false };
     is_solve(current)
@@ -59,15 +59,15 @@ fn follows_cut_solution(pieces: &[Piece<'_>], index: usize) -> bool {
 
 /// Whether the piece at `index` belongs to an `ask` that is followed by something that looks like one of its choices.
 /// The author then probably forgot the `|` that continues the line.
-fn has_detached_answers(pieces: &[Piece<'_>], index: usize) -> bool {
+fn has_detached_choices(pieces: &[Piece<'_>], index: usize) -> bool {
     let statement = statement_at(pieces, index);
     let has_no_choices = !pieces[statement.start].text.contains('|');
-    let is_answer = |piece: &Piece<'_>| {
+    let is_choice = |piece: &Piece<'_>| {
         piece.text.starts_with(['|', '"', '*', '-'])
             || (has_no_choices && piece.likely_verb().is_none())
     };
     pieces[statement.start].verb().is_some_and(|verb| verb.word == "ask")
-        && pieces.get(statement.end).is_some_and(is_answer)
+        && pieces.get(statement.end).is_some_and(is_choice)
 }
 
 /// Recognises `set x 1` or `set x=1` as an attempt to write a key, and returns `x=1` to suggest. The error must be at

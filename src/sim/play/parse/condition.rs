@@ -10,7 +10,7 @@ use crate::sim::play::condition::{
     AND, Condition, ExpectedOutcome, MESSAGE_FIELDS, OUTCOMES, Same,
 };
 use crate::sim::play::names::{Name, node_word};
-use crate::sim::play::observations::serial_word;
+use crate::sim::play::observations::serial_text;
 use crate::sim::play::parse_error::{ParseError, nearest};
 use crate::sim::play::token::Symbol;
 use crate::sim::play::verbs::clients::take_serial;
@@ -175,7 +175,7 @@ fn unknown_request(cursor: &Cursor<'_>, word: &str) -> ParseError {
         Some(name) => format!("did you mean `{name}`?"),
         None => format!("name it first: `submit ... as {}`", found.trim_matches('`')),
     };
-    ParseError::impossible(cursor.position(), format!("no request is called {found}; {advice}"))
+    ParseError::custom(cursor.position(), format!("no request is called {found}; {advice}"))
 }
 
 fn take_filter_or_any(cursor: &mut Cursor<'_>) -> Result<MessageFilter, ParseError> {
@@ -198,7 +198,7 @@ fn read_event(cursor: &mut Cursor<'_>) -> Result<Condition, ParseError> {
     let detail = match cursor.peek_word() {
         None | Some("max" | AND) => None,
         Some(_) if row.word == "repeated" && cursor.is_symbol(1, Symbol::Colon) => {
-            take_serial(cursor)?.map(|serial| serial_word(serial).into())
+            take_serial(cursor)?.map(|serial| serial_text(serial).into())
         }
         Some(word) => {
             cursor.advance();

@@ -263,7 +263,7 @@ impl<'t> Cursor<'t> {
         let lists_words = false;
         let expected = describe_alternatives(&alternatives, lists_words);
         let message = format!("the statement is not complete: expected {expected}");
-        ParseError::impossible(self.position(), message)
+        ParseError::custom(self.position(), message)
     }
 
     /// Suggests the valid word that was probably meant: one with a similar spelling, `s2` for `2`, or `crash` for the

@@ -4,7 +4,7 @@ use super::cursor::Cursor;
 use super::expected::{Expected, Vocabulary};
 use super::outline::{OutlineItem, TokenSpan};
 use super::scope::Scope;
-use super::typed::{Source, read_typed};
+use super::typed::{Source, read_prompt_statement};
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::statement::{
     Instruction, REPEATED_BYTES_MAX, STATEMENTS_MAX, SourcePosition, Statement,
@@ -19,8 +19,8 @@ pub(super) struct Expander<'t> {
     pub(super) statements: Vec<Statement>,
     /// The total size of the statements so far.
     pub(super) bytes: usize,
-    /// The index of the previous statement's first token, if parsing that statement again would give the same result.
-    /// This lets `repeat 1000: tick` copy the statement instead of parsing it each time.
+    /// Where the previous statement's tokens begin, or `None` if parsing them again could give a different result. This
+    /// lets `repeat 1000: tick` copy the statement instead of parsing it each time.
     repeatable_start: Option<usize>,
 }
 
@@ -50,7 +50,7 @@ impl<'t> Expander<'t> {
     }
 
     fn repeat_count(&self, head: &TokenSpan, iteration: Option<u64>) -> Result<u64, ParseError> {
-        let tokens = fill_slots(&self.tokens[head.tokens.clone()], iteration)?;
+        let tokens = substitute_counter(&self.tokens[head.tokens.clone()], iteration)?;
         let mut cursor = Cursor::new(&tokens, head.end, &self.scope);
         // Skip the word `repeat`.
         cursor.advance();
@@ -66,7 +66,7 @@ impl<'t> Expander<'t> {
     ) -> Result<(), ParseError> {
         let source = &self.tokens[span.tokens.clone()];
         let position = source.first().map_or(span.end, |token| token.place);
-        let tokens = fill_slots(source, iteration)?;
+        let tokens = substitute_counter(source, iteration)?;
         self.bytes += tokens.iter().map(counted_bytes).sum::<usize>();
         self.check_limits(position)?;
         if self.repeatable_start == Some(span.tokens.start) {
@@ -80,11 +80,11 @@ impl<'t> Expander<'t> {
                 // `leader` can stand for the current leader only in the first statement, because that statement may
                 // change the leader.
                 let leader = leader.filter(|_| self.statements.is_empty() && iteration.is_none());
-                read_typed(&tokens, span.end, &self.scope, leader)?
+                read_prompt_statement(&tokens, span.end, &self.scope, leader)?
             }
         };
 
-        let mut is_repeatable = !source.iter().any(Token::has_slots);
+        let mut is_repeatable = !source.iter().any(Token::has_counter);
         if let Some(name) = instruction.name() {
             self.scope.names.insert(name.clone());
             is_repeatable = false;
@@ -120,7 +120,7 @@ fn too_long(position: SourcePosition) -> ParseError {
     let message = format!(
         "the play is too long: the limit is {STATEMENTS_MAX} statements, including repetitions"
     );
-    ParseError::impossible(position, message)
+    ParseError::custom(position, message)
 }
 
 fn too_large(position: SourcePosition) -> ParseError {
@@ -128,7 +128,7 @@ fn too_large(position: SourcePosition) -> ParseError {
     let message = format!(
         "the play is too large: the limit is {mebibytes} MiB of statements, including repetitions"
     );
-    ParseError::impossible(position, message)
+    ParseError::custom(position, message)
 }
 
 /// Whether the error is about the size of the whole play, so that every later statement would repeat it.
@@ -143,11 +143,11 @@ fn counted_bytes(token: &Token<'_>) -> usize {
 }
 
 /// Replaces each `$i` with `iteration`. Outside a `repeat`, `$i` is kept in a quoted string, and is an error in a word.
-pub(super) fn fill_slots<'a>(
+pub(super) fn substitute_counter<'a>(
     tokens: &'a [Token<'a>],
     iteration: Option<u64>,
 ) -> Result<Cow<'a, [Token<'a>]>, ParseError> {
-    if !tokens.iter().any(Token::has_slots) {
+    if !tokens.iter().any(Token::has_counter) {
         return Ok(Cow::Borrowed(tokens));
     }
     let replacement = match iteration {
@@ -155,11 +155,11 @@ pub(super) fn fill_slots<'a>(
         None => "$i".to_owned(),
     };
     let mut tokens = tokens.to_vec();
-    for token in tokens.iter_mut().filter(|token| token.has_slots()) {
+    for token in tokens.iter_mut().filter(|token| token.has_counter()) {
         match &mut token.kind {
             TokenKind::Word(_) if iteration.is_none() => {
                 let message = "`$i` works only inside a `repeat`";
-                return Err(ParseError::impossible(token.place, message));
+                return Err(ParseError::custom(token.place, message));
             }
             TokenKind::Word(content) | TokenKind::Quoted(content) => {
                 content.text = Cow::Owned(content.filled(&replacement));
@@ -213,11 +213,11 @@ pub fn read_statement(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError
         Form::Header(_) => {
             let message =
                 format!("`{}` must be in the header, before the first statement", verb.word);
-            return Err(ParseError::impossible(cursor.position(), message));
+            return Err(ParseError::custom(cursor.position(), message));
         }
         Form::Block => {
             let message = format!("`{}` cannot begin a statement here", verb.word);
-            return Err(ParseError::impossible(cursor.position(), message));
+            return Err(ParseError::custom(cursor.position(), message));
         }
     };
     cursor.advance();

@@ -4,7 +4,7 @@ use super::cursor::Cursor;
 use super::expected::{Expected, Vocabulary};
 use crate::raft::ids::NodeSet;
 use crate::sim::play::condition::{Bound, Comparison, FieldTest, OPERATORS, ROLES, Value};
-use crate::sim::play::field::{FIELDS, Field, FieldShape, FieldType};
+use crate::sim::play::field::{FIELDS, Field, FieldRow, FieldShape, FieldType};
 use crate::sim::play::names::node_word;
 use crate::sim::play::parse_error::ParseError;
 use crate::sim::play::statement::COMPARED_MAX;
@@ -15,7 +15,6 @@ pub(super) fn need_test(cursor: &mut Cursor<'_>) -> Result<FieldTest, ParseError
     take_test(cursor)?.ok_or_else(|| cursor.unexpected())
 }
 
-/// Parses a field test, if the next word is a field.
 pub(super) fn take_test(cursor: &mut Cursor<'_>) -> Result<Option<FieldTest>, ParseError> {
     let Some((field, field_type)) = take_field(cursor)? else {
         return Ok(None);
@@ -35,7 +34,8 @@ fn take_field(cursor: &mut Cursor<'_>) -> Result<Option<(Field, FieldType)>, Par
         None => (word, None),
     };
     let has_suffix = suffix.is_some();
-    let row = FIELDS.iter().find(|row| row.word == keyword && row.is_of_something() == has_suffix);
+    let takes_suffix = FieldRow::is_of_something;
+    let row = FIELDS.iter().find(|row| row.word == keyword && takes_suffix(row) == has_suffix);
     let Some(row) = row else {
         return Ok(None);
     };
@@ -129,7 +129,7 @@ fn need_store(cursor: &mut Cursor<'_>) -> Result<Value, ParseError> {
         let value = cursor.need_bytes("a value")?;
         if store.contains_key(&key) {
             let message = format!("the key {key_text} appears twice");
-            return Err(ParseError::impossible(position, message));
+            return Err(ParseError::custom(position, message));
         }
         store.insert(key, value);
     }

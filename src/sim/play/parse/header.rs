@@ -1,7 +1,7 @@
 //! Header parser: title, size, seed, settings and presets in any order, and the consistency checks between them.
 
 use super::cursor::Cursor;
-use super::expand::{fill_slots, lowercased};
+use super::expand::{lowercased, substitute_counter};
 use super::expected::{Expected, Vocabulary};
 use super::outline::{Outline, OutlineItem, TokenSpan, is_keyword};
 use super::scope::Scope;
@@ -30,7 +30,7 @@ pub struct HeaderDraft {
     pub(super) about: Option<String>,
     pub setup: Setup,
     presets: Vec<PresetLine>,
-    /// The position of the value of each setting given.
+    /// For each setting in the header, the position of its value.
     setting_positions: BTreeMap<&'static str, SourcePosition>,
     /// The once-only verbs seen so far.
     verbs_seen: BTreeSet<&'static str>,
@@ -89,7 +89,7 @@ fn read_line(
     scope: &Scope,
     draft: &mut HeaderDraft,
 ) -> Result<(), ParseError> {
-    let tokens = fill_slots(&tokens[span.tokens.clone()], None)?;
+    let tokens = substitute_counter(&tokens[span.tokens.clone()], None)?;
     let keywords = lowercased(&tokens);
     let mut cursor = Cursor::new(&tokens, span.end, scope).with_keywords(&keywords);
     cursor.add_expected(Expected::AnyOf(Vocabulary::HEADER_VERB));
@@ -99,7 +99,7 @@ fn read_line(
     };
     if draft.verbs_seen.contains(verb.word) {
         let message = format!("`{}` appears twice in the header", verb.word);
-        return Err(ParseError::impossible(cursor.position(), message));
+        return Err(ParseError::custom(cursor.position(), message));
     }
     if !REPEATABLE_VERBS.contains(&verb.word) {
         draft.verbs_seen.insert(verb.word);
@@ -148,7 +148,7 @@ pub(in crate::sim::play) fn need_behaviour(
         let latest = Behaviour::LATEST;
         let message =
             format!("behaviour {number} needs a newer granary-tui: this one knows 1 to {latest}");
-        ParseError::impossible(position, message)
+        ParseError::custom(position, message)
     })
 }
 
@@ -158,7 +158,7 @@ pub fn read_set(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Result<(), 
         && draft.setting_positions.contains_key(word)
     {
         let message = format!("`set {word}` appears twice in the header");
-        return Err(ParseError::impossible(position, message));
+        return Err(ParseError::custom(position, message));
     }
     let value_position = cursor.peek(1).map_or(position, |token| token.place);
     let row = read_in_header(cursor, &mut draft.setup)?;
@@ -206,7 +206,7 @@ fn read_preset_field(cursor: &mut Cursor<'_>, line: &mut PresetLine) -> Result<(
     let field = cursor.need_choice(&PresetField::ALL)?;
     if line.has(field) {
         let message = format!("`{word}` appears twice in this preset");
-        return Err(ParseError::impossible(position, message));
+        return Err(ParseError::custom(position, message));
     }
     cursor.need_symbol(Symbol::Equal)?;
     match field {
@@ -232,7 +232,7 @@ fn read_preset_field(cursor: &mut Cursor<'_>, line: &mut PresetLine) -> Result<(
             })?;
             if log.falls() {
                 let message = "the terms in a log cannot decrease";
-                return Err(ParseError::impossible(log_position, message));
+                return Err(ParseError::custom(log_position, message));
             }
             line.log = Some(log);
         }
@@ -257,7 +257,7 @@ fn need_command(
             "a command must follow a plain term, up to #{COMMAND_INDEX_MAX}, with at most {TEXT_CHARS_MAX} letters or \
              digits on each side: `2:x=3`"
         );
-        ParseError::impossible(position, message)
+        ParseError::custom(position, message)
     })
 }
 
@@ -266,7 +266,7 @@ const GENERATED_PREFIXES: [&str; 3] =
     ["# Written by granary-tui", "# Saved by granary-tui", "# Found by granary-tui"];
 
 impl HeaderDraft {
-    /// Selects behaviour 1 for a generated play without a `behaviour` line. Only releases with that behaviour omit the
+    /// Selects behaviour 1 for a generated play without a `behaviour` line, because later releases always write that
     /// line.
     pub(super) fn infer_behaviour(&mut self, text: &str) {
         let is_generated = GENERATED_PREFIXES.iter().any(|prefix| starts_with_words(text, prefix))
@@ -296,14 +296,14 @@ impl HeaderDraft {
         let message = format!(
             "the heartbeat interval ({heartbeat} ticks) must be shorter than the minimum election timeout ({election_min} ticks)"
         );
-        Err(ParseError::impossible(position, message))
+        Err(ParseError::custom(position, message))
     }
 
     /// Checks the `preset` lines against each other, and puts the result into the setup.
     fn apply_presets(&mut self) -> Result<(), ParseError> {
         if let Some(last_line) = self.presets.last() {
             apply_presets(&mut self.setup, &self.presets)
-                .map_err(|message| ParseError::impossible(last_line.position, message))?;
+                .map_err(|message| ParseError::custom(last_line.position, message))?;
         }
         Ok(())
     }

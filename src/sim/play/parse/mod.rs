@@ -28,10 +28,10 @@ use super::token::{Symbol, Token, Tokens, tokens};
 use super::verbs::{Verb, verb_named};
 use crate::raft::text::decode;
 use crate::sim::cluster::settings::Setup;
-pub(super) use advice::CONTINUE_SOLUTION;
+pub(super) use advice::SOLUTION_ADVICE;
 use cursor::Cursor;
 pub(super) use expand::read_statement;
-use expand::{Expander, fill_slots, lowercased};
+use expand::{Expander, lowercased, substitute_counter};
 use expected::Expected;
 use header::read_header;
 use outline::{Outline, OutlineItem, is_keyword, outline};
@@ -97,7 +97,7 @@ pub fn parse_bytes(bytes: &[u8]) -> Result<Play, ParseError> {
     let bytes = decode(bytes);
     for (signature, advice) in OTHER_FORMATS {
         if bytes.starts_with(signature) {
-            return Err(ParseError::impossible(SourcePosition::START, advice));
+            return Err(ParseError::custom(SourcePosition::START, advice));
         }
     }
     match str::from_utf8(&bytes) {
@@ -182,7 +182,7 @@ fn check_size(bytes: usize) -> Result<(), ParseError> {
         return Ok(());
     }
     let message = format!("the play is too large: it has {bytes} bytes, and the limit is 1 MiB");
-    Err(ParseError::impossible(SourcePosition::START, message))
+    Err(ParseError::custom(SourcePosition::START, message))
 }
 
 /// The error for invalid UTF-8, positioned at the first bad byte.
@@ -194,7 +194,7 @@ fn invalid_utf8_error(bytes: &[u8], valid_len: usize) -> ParseError {
         line: before.matches('\n').count() as u64 + 1,
         column: line.chars().count() as u64 + 1,
     };
-    ParseError::impossible(position, "this is not UTF-8: save the file as UTF-8 text")
+    ParseError::custom(position, "this is not UTF-8: save the file as UTF-8 text")
 }
 
 /// The alternatives expected at the end of an unfinished line; none if it has an earlier error.
@@ -209,7 +209,7 @@ pub(super) fn expected_after(text: &str, scope: &Scope) -> Vec<Expected> {
     list.retain(|token| !token.is_line_end());
     // The statement may be inside a `repeat`, so `$i` needs a value.
     let first_iteration = Some(1);
-    let Ok(statement) = fill_slots(last_statement(&list), first_iteration) else {
+    let Ok(statement) = substitute_counter(last_statement(&list), first_iteration) else {
         return Vec::new();
     };
     let keywords = lowercased(&statement);

@@ -54,7 +54,6 @@ pub(super) fn outline(tokens: &Tokens<'_>) -> Outline {
     Outline { items, error: outliner.error.or_else(|| tokens.mistake.clone()) }
 }
 
-/// The terminator of a list of items.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Terminator {
     TextEnd,
@@ -82,7 +81,7 @@ impl Outliner<'_> {
             let Some(token) = self.tokens.get(self.index) else {
                 if terminator == Terminator::EndKeyword && !self.is_truncated {
                     let message = "the lines below `repeat N:` need a closing `end`";
-                    self.error = Some(ParseError::impossible(self.end, message));
+                    self.error = Some(ParseError::custom(self.end, message));
                 }
                 break;
             };
@@ -95,7 +94,7 @@ impl Outliner<'_> {
                         break;
                     }
                     let message = "`end` without a `repeat N:` above it";
-                    self.error = Some(ParseError::impossible(token.place, message));
+                    self.error = Some(ParseError::custom(token.place, message));
                 }
                 _ if is_keyword(token, "repeat") => items.extend(self.read_repeat(depth)),
                 _ => items.push(OutlineItem::Simple(self.read_span(ends_statement))),
@@ -110,13 +109,13 @@ impl Outliner<'_> {
         let head = self.read_span(|token| ends_statement(token) || token.is_symbol(Symbol::Colon));
         if !self.peek().is_some_and(|token| token.is_symbol(Symbol::Colon)) {
             let message = "a colon is missing: `repeat N: STATEMENTS`";
-            self.error = Some(ParseError::impossible(head.end, message));
+            self.error = Some(ParseError::custom(head.end, message));
             return None;
         }
         self.index += 1;
         if depth >= REPEAT_DEPTH_MAX {
             let message = format!("`repeat` can be nested at most {REPEAT_DEPTH_MAX} deep");
-            self.error = Some(ParseError::impossible(position, message));
+            self.error = Some(ParseError::custom(position, message));
             return None;
         }
         let is_multiline = self.peek().is_none_or(Token::is_line_end);
@@ -128,7 +127,7 @@ impl Outliner<'_> {
         let body_may_follow = self.is_truncated && self.index == self.tokens.len();
         if self.error.is_none() && !body_may_follow {
             let message = "this `repeat` has no statements";
-            self.error = Some(ParseError::impossible(position, message));
+            self.error = Some(ParseError::custom(position, message));
         }
         None
     }
@@ -173,5 +172,5 @@ fn ends_statement(token: &Token<'_>) -> bool {
 
 /// Whether the token is this keyword, in any case.
 pub(super) fn is_keyword(token: &Token<'_>, keyword: &str) -> bool {
-    token.as_word().is_some_and(|word| word.eq_ignore_ascii_case(keyword)) && !token.has_slots()
+    token.as_word().is_some_and(|word| word.eq_ignore_ascii_case(keyword)) && !token.has_counter()
 }

@@ -30,7 +30,7 @@ pub(super) fn normalize(text: &str) -> String {
 /// Replaces each CR that ends a line by itself with LF. A CR in a string is part of the string.
 pub fn with_lf_line_ends(text: &str) -> Cow<'_, str> {
     #[derive(Clone, Copy)]
-    enum Within {
+    enum ScanState {
         Code,
         String { is_curly: bool },
         Escape { is_curly: bool },
@@ -40,25 +40,25 @@ pub fn with_lf_line_ends(text: &str) -> Cow<'_, str> {
         return Cow::Borrowed(text);
     }
     let mut output = String::with_capacity(text.len());
-    let mut within = Within::Code;
+    let mut state = ScanState::Code;
     for (offset, mut c) in text.char_indices() {
         let rest = &text[offset..];
         if c == '\r'
             && !rest.starts_with("\r\n")
-            && matches!(within, Within::Code | Within::Comment)
+            && matches!(state, ScanState::Code | ScanState::Comment)
         {
             c = '\n';
         }
-        within = match (within, c) {
-            (_, '\n') | (Within::String { .. }, '"') => Within::Code,
-            (Within::String { is_curly: true }, _) if is_quote(c) => Within::Code,
-            (Within::Code, _) if is_quote(c) => Within::String { is_curly: c != '"' },
-            (Within::String { is_curly }, '\\') => Within::Escape { is_curly },
-            (Within::Escape { is_curly }, _) => Within::String { is_curly },
+        state = match (state, c) {
+            (_, '\n') | (ScanState::String { .. }, '"') => ScanState::Code,
+            (ScanState::String { is_curly: true }, _) if is_quote(c) => ScanState::Code,
+            (ScanState::Code, _) if is_quote(c) => ScanState::String { is_curly: c != '"' },
+            (ScanState::String { is_curly }, '\\') => ScanState::Escape { is_curly },
+            (ScanState::Escape { is_curly }, _) => ScanState::String { is_curly },
             // In a session file, `#< ` precedes a line of the embedded play. That line can contain strings, so treat it
             // as code.
-            (Within::Code, '#') if !rest.starts_with("#< ") => Within::Comment,
-            _ => within,
+            (ScanState::Code, '#') if !rest.starts_with("#< ") => ScanState::Comment,
+            _ => state,
         };
         output.push(c);
     }

@@ -28,9 +28,10 @@ const DEPENDENTS: [(&[&str], &[&str]); 4] = [
     (&["repeat", "end"], &["end"]),
 ];
 /// The verbs that can add a server to a cluster.
-const ADDS_SERVERS: [&str; 2] = ["add", "learner"];
+const SERVER_ADDING_VERBS: [&str; 2] = ["add", "learner"];
 
-/// Up to ten syntax errors of a play. The first is that of [`super::parse_play`]; the others are sorted by position.
+/// Returns up to ten syntax errors. The first is the one that [`super::parse_play`] reports; the others are sorted by
+/// position.
 pub fn syntax_errors(text: &str) -> Vec<ParseError> {
     if let Err(error) = check_size(text.len()) {
         return vec![error];
@@ -55,7 +56,7 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
         result = parse_normalized(&rest, &Setup::default(), &mut bytes_read);
         // If the error survives the removal, it is a missing `end`: every other error belongs to a statement.
         if result.as_ref().is_err_and(|next| *next == error) {
-            if !effects.verbs.contains("end") {
+            if !effects.suspect_verbs.contains("end") {
                 errors.push(error);
             }
             break;
@@ -84,9 +85,9 @@ pub fn syntax_errors(text: &str) -> Vec<ParseError> {
 /// one error.
 fn looks_like_play(pieces: &[Piece<'_>]) -> bool {
     let first = &pieces[..pieces.len().min(ROUNDS_MAX)];
-    let is_of_play =
+    let looks_like_statement =
         |piece: &&Piece<'_>| piece.likely_verb().is_some() || piece.text.contains("\" |");
-    3 * first.iter().filter(is_of_play).count() >= first.len()
+    3 * first.iter().filter(looks_like_statement).count() >= first.len()
 }
 
 /// The statement of the piece at `index`, with the later lines that its author probably meant as part of it.
@@ -129,13 +130,13 @@ fn blank_out(text: &str, pieces: &[Piece<'_>], is_removed: &[bool]) -> String {
 #[derive(Default)]
 struct RemovalEffects {
     /// The verbs whose statements may now be out of place.
-    verbs: BTreeSet<&'static str>,
+    suspect_verbs: BTreeSet<&'static str>,
     /// The request and mark names that may now be undefined, each reduced to its [`stem`].
     names: BTreeSet<String>,
     /// Whether a removed statement may have added servers or set the cluster size.
-    servers: bool,
+    may_lack_servers: bool,
     /// Whether the header may have changed: it may have lost a setting, or now extend to a `set` that was in the body.
-    settings: bool,
+    may_change_header: bool,
 }
 
 impl RemovalEffects {
@@ -143,26 +144,26 @@ impl RemovalEffects {
         let verb = removed.likely_verb();
         let may_be = |verbs: &[&str]| verb.is_none_or(|verb| verbs.contains(&verb));
         for (_, dependents) in DEPENDENTS.iter().filter(|(verbs, _)| may_be(verbs)) {
-            self.verbs.extend(*dependents);
+            self.suspect_verbs.extend(*dependents);
         }
         // Any statement may have been the only one in a `repeat`.
-        self.verbs.insert("repeat");
+        self.suspect_verbs.insert("repeat");
         if is_in_header {
-            self.settings = true;
-            self.verbs.insert("preset");
+            self.may_change_header = true;
+            self.suspect_verbs.insert("preset");
         }
         let words: Vec<_> =
             removed.text.split(|c: char| !c.is_alphanumeric() && !"_-.$".contains(c)).collect();
         let may_set_size = verb.map_or(is_in_header, |verb| verb == "cluster");
         let names_server = words.iter().any(|word| node_word(&word.to_lowercase()).is_some());
-        self.servers |= may_set_size
-            || (names_server && may_be(&ADDS_SERVERS))
-            || words.iter().any(|word| ADDS_SERVERS.contains(word));
+        self.may_lack_servers |= may_set_size
+            || (names_server && may_be(&SERVER_ADDING_VERBS))
+            || words.iter().any(|word| SERVER_ADDING_VERBS.contains(word));
         let after_as = words.iter().skip_while(|word| !word.eq_ignore_ascii_case("as"));
-        let of_mark = words.iter().filter(|_| may_be(&["mark"]));
+        let mark_words = words.iter().filter(|_| may_be(&["mark"]));
         // The `as` itself may be misspelled, so also treat a request's last word as a name.
-        let of_request = words.last().filter(|_| may_be(&["submit", "read", "peek"]));
-        let names = after_as.skip(1).chain(of_mark.skip(1)).chain(of_request);
+        let request_name = words.last().filter(|_| may_be(&["submit", "read", "peek"]));
+        let names = after_as.skip(1).chain(mark_words.skip(1)).chain(request_name);
         self.names.extend(names.map(|name| stem(name).to_owned()));
     }
 
@@ -171,16 +172,16 @@ impl RemovalEffects {
         let word = piece.word_at(error.place);
         let verb = piece.verb().map_or("", |verb| verb.word);
         if error.place == piece.position {
-            let closes_block = piece.text == "}" && self.verbs.contains("end");
-            return closes_block || self.verbs.contains(verb);
+            let closes_block = piece.text == "}" && self.suspect_verbs.contains("end");
+            return closes_block || self.suspect_verbs.contains(verb);
         }
-        // A server is also part of a field such as `next.s6`.
+        // A server's name can also appear in a field, as in `next.s6`.
         if word.to_lowercase().split('.').any(|part| node_word(part).is_some()) {
-            return self.servers;
+            return self.may_lack_servers;
         }
         let is_contradiction = matches!(error.fault, ParseErrorKind::Impossible(_));
-        (word.contains("$i") && (self.servers || self.verbs.contains("end")))
-            || (verb == "set" && is_contradiction && self.settings)
+        (word.contains("$i") && (self.may_lack_servers || self.suspect_verbs.contains("end")))
+            || (verb == "set" && is_contradiction && self.may_change_header)
             || (!stem(&word).is_empty() && self.names.contains(stem(&word)))
     }
 }

@@ -9,7 +9,7 @@ use std::sync::Arc;
 pub struct Scope {
     /// The number of nodes, from `s1`.
     pub nodes: u64,
-    /// Names that earlier statements have given.
+    /// The request and server names that earlier statements have introduced.
     pub names: NamesInUse,
     /// Marks that earlier statements have set outside any `repeat`.
     pub marks: BTreeSet<Arc<str>>,

@@ -23,7 +23,7 @@ pub(crate) enum Source {
     Prompt { leader: Option<NodeId> },
 }
 
-pub(super) fn read_typed(
+pub(super) fn read_prompt_statement(
     tokens: &[Token<'_>],
     end: SourcePosition,
     scope: &Scope,
@@ -42,7 +42,7 @@ pub(super) fn read_typed(
         tokens.drain(index + 1..index + length);
         match read_ignoring_case(&tokens, end, scope) {
             Err(next_error) if next_error.place <= error.place => break,
-            further => result = further,
+            next_result => result = next_result,
         }
     }
     result

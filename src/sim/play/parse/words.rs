@@ -58,7 +58,7 @@ impl Cursor<'_> {
         let position = self.position();
         let to = self.need_link_end()?;
         if from.is_some() && from == to {
-            return Err(ParseError::impossible(position, "a link needs two different servers"));
+            return Err(ParseError::custom(position, "a link needs two different servers"));
         }
         Ok(Some(Link { from, to }))
     }
@@ -122,12 +122,12 @@ impl Cursor<'_> {
         let word = self.peek_name().ok_or_else(|| self.unexpected())?;
         if let Some(meaning) = Name::other_meaning(word) {
             let message = format!("{name_text} is {meaning}, and cannot be a name");
-            return Err(ParseError::impossible(position, message));
+            return Err(ParseError::custom(position, message));
         }
         let name = Name::new(word).ok_or_else(|| self.unexpected())?;
         if self.scope().names.contains(&name) {
             let message = format!("the name {name_text} is already taken");
-            return Err(ParseError::impossible(position, message));
+            return Err(ParseError::custom(position, message));
         }
         self.advance();
         Ok(Some(name))
@@ -155,7 +155,7 @@ impl Cursor<'_> {
             entries += run.count;
             if entries > ENTRIES_MAX {
                 let message = format!("a log can have at most {ENTRIES_MAX} entries");
-                return Err(ParseError::impossible(self.position(), message));
+                return Err(ParseError::custom(self.position(), message));
             }
             self.advance();
             read_suffix(self, run, entries)?;

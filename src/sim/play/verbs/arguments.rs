@@ -17,7 +17,7 @@ use std::fmt::Display;
 
 pub(super) struct Argument<T> {
     pub(super) read: fn(&mut Cursor<'_>) -> Result<T, ParseError>,
-    /// Prints it with a leading space.
+    /// Prints the value with a leading space.
     pub(super) write: fn(&T) -> String,
 }
 

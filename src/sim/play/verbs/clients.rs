@@ -293,7 +293,7 @@ fn need_key(cursor: &mut Cursor<'_>) -> Result<Arc<[u8]>, ParseError> {
         return Ok(key);
     }
     let message = format!("a key must be 1 to {KEY_BYTES_MAX} bytes long, not {}", key.len());
-    Err(ParseError::impossible(position, message))
+    Err(ParseError::custom(position, message))
 }
 
 fn need_value(cursor: &mut Cursor<'_>) -> Result<Arc<[u8]>, ParseError> {
@@ -303,5 +303,5 @@ fn need_value(cursor: &mut Cursor<'_>) -> Result<Arc<[u8]>, ParseError> {
         return Ok(value);
     }
     let message = format!("a value must be at most {VALUE_BYTES_MAX} bytes long");
-    Err(ParseError::impossible(position, message))
+    Err(ParseError::custom(position, message))
 }

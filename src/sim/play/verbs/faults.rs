@@ -91,7 +91,7 @@ const CUT: Argument<Cut> = Argument {
     },
 };
 
-/// A link as in [`CUT`], a node to heal all of that node's links, or no argument to heal every link.
+/// What to heal: one link (written as for [`CUT`]), all links of one node, or, with no argument, every link.
 const HEAL: Argument<Heal> = Argument {
     read: |cursor| {
         let Some(from) = cursor.take_node()? else {
@@ -119,7 +119,7 @@ fn need_other_end(cursor: &mut Cursor<'_>, from: NodeId) -> Result<NodeId, Parse
     let to = cursor.need_node()?;
     if to == from {
         let message = "a link needs two different servers";
-        return Err(ParseError::impossible(position, message));
+        return Err(ParseError::custom(position, message));
     }
     Ok(to)
 }
@@ -155,7 +155,7 @@ fn need_group(cursor: &mut Cursor<'_>, grouped: &mut NodeSet) -> Result<Vec<Node
         for node in nodes {
             if grouped.contains(node) {
                 let message = format!("`{node}` is already in a group");
-                return Err(ParseError::impossible(position, message));
+                return Err(ParseError::custom(position, message));
             }
             grouped.insert(node);
             group.push(node);
@@ -178,16 +178,16 @@ fn take_digits(cursor: &mut Cursor<'_>) -> Result<Vec<NodeId>, ParseError> {
     // Each server must fit in one digit.
     if cluster_size > 9 {
         let message = "with more than nine servers, write their names: s1 s2 | s3";
-        return Err(ParseError::impossible(position, message));
+        return Err(ParseError::custom(position, message));
     }
     let nodes: Vec<_> = digits.bytes().map(|digit| NodeId(u64::from(digit - b'0'))).collect();
     if let Some(node) = nodes.iter().find(|node| !(1..=cluster_size).contains(&node.0)) {
-        return Err(ParseError::impossible(position, format!("there is no {node}")));
+        return Err(ParseError::custom(position, format!("there is no {node}")));
     }
     let distinct_nodes: NodeSet = nodes.iter().copied().collect();
     if cluster_size > 1 && distinct_nodes.len() as u64 == cluster_size {
         let message = "a split needs at least two groups, such as 12|345";
-        return Err(ParseError::impossible(position, message));
+        return Err(ParseError::custom(position, message));
     }
     cursor.advance();
     Ok(nodes)
@@ -247,7 +247,7 @@ fn need_sectors(cursor: &mut Cursor<'_>) -> Result<Vec<u64>, ParseError> {
     while let Some(sector) = cursor.take_number(0..=COUNT_MAX)? {
         if sectors.len() >= SECTORS_MAX {
             let message = format!("at most {SECTORS_MAX} sectors can be torn at once");
-            return Err(ParseError::impossible(cursor.position(), message));
+            return Err(ParseError::custom(cursor.position(), message));
         }
         sectors.push(sector);
     }
@@ -296,7 +296,6 @@ fn parse_rate(word: &str) -> Option<u64> {
     }
 }
 
-/// The keywords of `sync`, and their actions.
 const SYNC_CHOICES: [(&str, NodeAction); 3] = [
     ("off", NodeAction::Sync(false)),
     ("on", NodeAction::Sync(true)),

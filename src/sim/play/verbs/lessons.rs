@@ -58,7 +58,6 @@ pub(super) const VERBS: &[Verb] = &[
         Form::Script(syntax!(|server: NODE_OR_NOBODY| Instruction::Be(server)))),
 ];
 
-/// A node, or `nobody` as `None`.
 const NODE_OR_NOBODY: Argument<Option<NodeId>> = Argument {
     read: |cursor| {
         if cursor.take_word("nobody") { Ok(None) } else { cursor.need_node().map(Some) }
@@ -103,11 +102,11 @@ fn need_question(cursor: &mut Cursor<'_>) -> Result<Arc<Question>, ParseError> {
     if !CHOICE_COUNTS.contains(&choices.len()) {
         let message =
             format!("a question must have two to four answers; this one has {}", choices.len());
-        return Err(ParseError::impossible(position, message));
+        return Err(ParseError::custom(position, message));
     }
     let [right] = starred_indices[..] else {
         let message = "mark exactly one answer as right, with a `*` before it";
-        return Err(ParseError::impossible(position, message));
+        return Err(ParseError::custom(position, message));
     };
     Ok(Arc::new(Question { text, choices, right }))
 }
@@ -159,10 +158,7 @@ fn need_allowed(cursor: &mut Cursor<'_>) -> Result<Allowed, ParseError> {
         Some(word) if ALWAYS_ALLOWED.contains(&word) => {
             cursor.advance();
             if cursor.take_number(1..=COUNT_MAX)?.is_some() {
-                return Err(ParseError::impossible(
-                    position,
-                    format!("`{word}` is always allowed"),
-                ));
+                return Err(ParseError::custom(position, format!("`{word}` is always allowed")));
             }
             return Ok(Allowed { beginning: word.into(), times: None });
         }
@@ -175,7 +171,7 @@ fn need_allowed(cursor: &mut Cursor<'_>) -> Result<Allowed, ParseError> {
             let text = cursor.take_quoted().ok_or_else(|| cursor.unexpected())?;
             if !is_action_prefix(text, cursor.scope()) {
                 let message = "no action begins with these words";
-                return Err(ParseError::impossible(position, message));
+                return Err(ParseError::custom(position, message));
             }
             text
         }
@@ -213,7 +209,7 @@ const SOLUTION: Argument<Box<Instruction>> = Argument {
             && word != "until"
         {
             let message = format!("a solution can contain only actions and `until`, not `{word}`");
-            return Err(ParseError::impossible(cursor.position(), message));
+            return Err(ParseError::custom(cursor.position(), message));
         }
         read_statement(cursor).map(Box::new)
     },

@@ -79,7 +79,7 @@ const SYNONYMS: &[(&str, &str)] = &[
     ("assert", "expect"),
 ];
 
-/// The verb for a synonym from another program.
+/// Returns the verb for which `word` is a synonym, such as `crash` for `kill`.
 pub fn verb_called(word: &str) -> Option<&'static str> {
     SYNONYMS.iter().find(|(synonym, _)| *synonym == word).map(|(_, verb)| *verb)
 }

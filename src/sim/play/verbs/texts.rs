@@ -45,7 +45,7 @@ const MARK: Argument<Arc<str>> = Argument {
         if !is_mark(name) {
             let message =
                 format!("`{name}` is a built-in moment; choose a different name for this mark");
-            return Err(ParseError::impossible(cursor.position(), message));
+            return Err(ParseError::custom(cursor.position(), message));
         }
         cursor.advance();
         Ok(name.into())
