@@ -91,7 +91,7 @@ impl Judge {
         }
     }
 
-    /// Why a trace that ends without a verdict cannot pass either.
+    /// Why the trace cannot be judged, if it ends without a verdict. `None` means that it passes.
     fn doubt(&self) -> Option<Doubt> {
         if let Some(accusation) = self.accusation()
             && let Some(why) =
@@ -103,6 +103,6 @@ impl Judge {
             return Some(Doubt { line: None, why: self.reader.no_trace_advice() });
         }
         self.facts
-            .insufficient_evidence(self.reader.skipped_lines, self.reader.other_type.as_deref())
+            .insufficient_evidence(self.reader.skipped_lines, self.reader.unknown_type.as_deref())
     }
 }

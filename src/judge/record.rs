@@ -163,7 +163,7 @@ pub enum Applied {
 pub struct TracedMessage {
     pub from: NameId,
     pub to: NameId,
-    /// The id of the request that this is, or that it replies to.
+    /// A request's own id or, in a reply, the id of its request.
     pub id: Option<ValueHash>,
     pub is_reply: bool,
     pub body: Body,
@@ -230,7 +230,7 @@ pub struct ReplyBody {
     pub hints: Option<HintRange>,
     /// Whether the sender answers at once, as a single-threaded program does. If so, this reply answers the last
     /// request that arrived.
-    pub is_prompt: bool,
+    pub is_synchronous: bool,
     /// The guesses about field meanings that were used to parse this reply.
     pub choices: ChoiceSet,
 }

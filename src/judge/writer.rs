@@ -130,10 +130,10 @@ impl TraceWriter {
             }
             Fact::Node(decision) => {
                 if let Cause::Message(number) = event.cause
-                    && let Some(is_yes) = answer_of(&decision)
+                    && let Some(success) = success_of(&decision)
                     && let Some(request) = self.messages.get(number.0)
                 {
-                    self.decisions.entry(node).or_default().push((*request, is_yes));
+                    self.decisions.entry(node).or_default().push((*request, success));
                 }
             }
             _ => {}
@@ -169,8 +169,8 @@ impl TraceWriter {
         let mut body = json!({"type": type_name(message.summary.kind())});
         if message.summary.kind().is_reply() {
             let decisions = self.decisions.entry(message.from).or_default();
-            let position = decisions.iter().position(|(request, is_yes)| {
-                request.from == to && is_reply_to(&message, request, *is_yes)
+            let position = decisions.iter().position(|(request, success)| {
+                request.from == to && is_reply_to(&message, request, *success)
             })?;
             let (request, _) = decisions.remove(position);
             message.id = request.id;
@@ -196,7 +196,7 @@ impl TraceWriter {
 }
 
 /// Returns `Some(true)` if the event accepts a request, `Some(false)` if it refuses one, and `None` otherwise.
-fn answer_of(decision: &Event) -> Option<bool> {
+fn success_of(decision: &Event) -> Option<bool> {
     match decision {
         Event::VoteGranted { .. } | Event::PrevoteGranted { .. } | Event::Acknowledged { .. } => {
             Some(true)
@@ -209,14 +209,14 @@ fn answer_of(decision: &Event) -> Option<bool> {
     }
 }
 
-/// Whether `reply` can be the answer to `request`, given that the server's decision was `is_yes`.
-fn is_reply_to(reply: &SentMessage, request: &SentMessage, is_yes: bool) -> bool {
+/// Whether `reply` can be the answer to `request`, which the server accepted if `success` is set.
+fn is_reply_to(reply: &SentMessage, request: &SentMessage, success: bool) -> bool {
     use MessageSummary as Summary;
     match (request.summary, reply.summary) {
         (Summary::Vote(_) | Summary::VoteInTransfer(_), Summary::VoteReply(granted))
-        | (Summary::PreVote(_), Summary::PreVoteReply { granted, .. }) => granted == is_yes,
+        | (Summary::PreVote(_), Summary::PreVoteReply { granted, .. }) => granted == success,
         (Summary::Snapshot(last), Summary::SnapshotReply(index)) => {
-            let expected = if is_yes { last.index } else { Index::ZERO };
+            let expected = if success { last.index } else { Index::ZERO };
             index == expected
         }
         (
@@ -230,9 +230,9 @@ fn is_reply_to(reply: &SentMessage, request: &SentMessage, is_yes: bool) -> bool
             }
             match outcome {
                 AppendOutcome::Accepted { match_index } => {
-                    is_yes && match_index >= answered_prev.plus(count)
+                    success && match_index >= answered_prev.plus(count)
                 }
-                AppendOutcome::Refused { .. } => !is_yes,
+                AppendOutcome::Refused { .. } => !success,
             }
         }
         _ => false,

@@ -43,7 +43,7 @@ impl From<Accusation> for JudgingEnd {
 
 impl TraceFacts {
     /// An accusation that holds only if `event`, which the trace does not show, really did not happen.
-    pub(super) fn unless_missing(
+    pub(super) fn accuse_unless(
         &self,
         verdict: TraceVerdict,
         id: NameId,

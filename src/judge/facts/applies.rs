@@ -44,7 +44,7 @@ impl TraceFacts {
     ) -> CheckResult {
         self.add_server(id)?;
         if has_crashed {
-            self.watch_crashed_apply(id, index, content);
+            self.note_crashed_apply(id, index, content);
             return Ok(());
         }
         match content {
@@ -204,7 +204,7 @@ impl TraceFacts {
         if possible_logs.iter().any(differs) { Some(Rule::CommitWithinMatch) } else { None }
     }
 
-    /// The line with the same command at the nearest other index.
+    /// The `apply` line that has `wrong`'s command at a different index; the nearest one if there are several.
     fn applied_elsewhere(&self, wrong: ApplyLine) -> Option<ApplyLine> {
         let same_command =
             self.applies.first_lines.values().filter(|applied| applied.command == wrong.command);

@@ -8,7 +8,7 @@ use crate::judge::report::Note;
 
 /// How many more entries may be committed after a test harness has rejected an apply. Most harnesses stop at once, but
 /// that of MIT 6.5840 in 2026 continues for a few entries.
-const ENTRIES_AFTER_OBJECTION_MAX: Index = 20;
+const COMMITS_AFTER_TEST_FAILURE_MAX: Index = 20;
 
 /// An apply that a correct server may make too, but that may also be why a test has failed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -33,7 +33,7 @@ impl Oddity {
     fn was_tolerated(&self, kind: OddityKind, commit_index: Index) -> bool {
         let entries_max = match kind {
             OddityKind::FirstSkips | OddityKind::GoesBack(_) | OddityKind::SnapshotOffByOne => {
-                ENTRIES_AFTER_OBJECTION_MAX
+                COMMITS_AFTER_TEST_FAILURE_MAX
             }
             // Neither can occur with the 2026 harness, and the others stop at once.
             OddityKind::AfterCrash | OddityKind::Jumps => 0,

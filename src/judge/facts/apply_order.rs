@@ -43,7 +43,7 @@ struct Jump {
 #[derive(Clone, Copy, Debug, Default)]
 struct Progress {
     /// Whether its `start` line has `next_apply`, which promises an `apply` line for every index.
-    is_complete: bool,
+    has_next_apply: bool,
     highest: Option<Mark>,
     latest: Option<Mark>,
     /// The last index that the server applied before its restart. It can still rise, because a thread of the old
@@ -52,7 +52,7 @@ struct Progress {
     /// The highest index that could be committed when the server started, counted from 1. Its saved snapshot cannot go
     /// beyond that.
     committed_at_start: Index,
-    /// The last snapshot that has reached it: its last index, counted from 1, and the line.
+    /// The last index (counted from 1) of the latest snapshot to reach the server, and the line of its arrival.
     received_snapshot: Option<(Index, TraceLine)>,
     /// The last snapshot that it has applied with an index that is off by one.
     misnumbered_snapshot: Option<Mark>,
@@ -77,7 +77,7 @@ impl TraceFacts {
         let progress = self.apply_order.progress.entry(id).or_default();
         let last_applied = progress.latest.filter(|latest| !latest.is_start());
         *progress = Progress {
-            is_complete: next.is_some(),
+            has_next_apply: next.is_some(),
             highest: start,
             latest: start,
             before_restart: last_applied.map(|last| last.index).or(progress.before_restart),
@@ -99,15 +99,16 @@ impl TraceFacts {
         covers: Option<Index>,
     ) -> CheckResult {
         if let Some(covered) = covers.filter(|covered| *covered != index) {
-            let proved = format!("applies a snapshot as #{index}, but its data ends at #{covered}");
+            let offence =
+                format!("applies a snapshot as #{index}, but its data ends at #{covered}");
             let verdict = self
-                .verdict(id, &proved, &format!("applies a snapshot with the index #{index}"))
+                .verdict(id, &offence, &format!("applies a snapshot with the index #{index}"))
                 .blaming([Invariant::SnapshotExact]);
             return Err(Accusation::certain(self.cite_received_snapshot(verdict, id)).into());
         }
         let mark = Mark { index, line: self.line, kind: MarkKind::Snapshot };
         if covers.is_none() {
-            self.watch_snapshot_index(id, mark);
+            self.note_misnumbered_snapshot(id, mark);
         }
         self.apply_order.progress.entry(id).or_default().advance(mark);
         Ok(())
@@ -115,10 +116,10 @@ impl TraceFacts {
 
     /// Notes a snapshot that is applied with an index one away from that of the request which has just delivered it. This
     /// is not a verdict, because programs differ by one in how they number snapshots in requests.
-    fn watch_snapshot_index(&mut self, id: NameId, mark: Mark) {
+    fn note_misnumbered_snapshot(&mut self, id: NameId, mark: Mark) {
         let Some(progress) = self.apply_order.progress.get(&id) else { return };
         let Some((received, line)) = progress.received_snapshot else { return };
-        let received = self.as_applied(received);
+        let received = self.apply_index(received);
         if mark.index.abs_diff(received) == 1 && progress.latest.is_none_or(|it| it.line < line) {
             self.apply_order.progress.entry(id).or_default().misnumbered_snapshot = Some(mark);
             let text = format!(
@@ -141,7 +142,7 @@ impl TraceFacts {
     ) -> TraceVerdict {
         let mark =
             self.apply_order.progress.get(&id).and_then(|progress| progress.misnumbered_snapshot);
-        let Some(mark) = mark.filter(|mark| mark.index == self.as_applied(index)) else {
+        let Some(mark) = mark.filter(|mark| mark.index == self.apply_index(index)) else {
             return verdict;
         };
         self.cite_received_snapshot(verdict, id)
@@ -151,7 +152,7 @@ impl TraceFacts {
 
     /// Notes an `apply` line from a crashed instance of a restarted server. That is a bug only if the old and new
     /// instances share a state machine, which the trace cannot show.
-    pub(super) fn watch_crashed_apply(&mut self, id: NameId, index: Index, content: Applied) {
+    pub(super) fn note_crashed_apply(&mut self, id: NameId, index: Index, content: Applied) {
         let has_started =
             self.apply_order.progress.get(&id).is_some_and(|progress| progress.highest.is_some());
         if !has_started || self.servers[&id].is_down {
@@ -190,21 +191,21 @@ impl TraceFacts {
         let (Some(highest), Some(latest)) = (before.highest, before.latest) else { return Ok(()) };
         let jump = Jump { from: highest, to: applied };
         let is_jump = applied.index > highest.index + 1;
-        if before.is_complete && (is_jump || (latest.is_start() && latest.index > 0)) {
+        if before.has_next_apply && (is_jump || (latest.is_start() && latest.index > 0)) {
             return Err(self.accuse_of_wrong_next(jump).into());
         }
         if is_jump {
             return self.check_jump(jump, &before);
         }
-        if before.is_complete || latest.kind == MarkKind::Snapshot {
-            return self.check_step_back(Jump { from: latest, to: applied }, before.is_complete);
+        if before.has_next_apply || latest.kind == MarkKind::Snapshot {
+            return self.check_step_back(Jump { from: latest, to: applied }, before.has_next_apply);
         }
         Ok(())
     }
 
     /// Handles a server that has gone back to an earlier index. A state machine may ignore an index that it already
     /// has, so this is a verdict only if the command is wrong too.
-    fn check_step_back(&mut self, jump: Jump, is_complete: bool) -> CheckResult {
+    fn check_step_back(&mut self, jump: Jump, has_next_apply: bool) -> CheckResult {
         let Jump { from, to } = jump;
         let goes_back = to.index <= from.index;
         if goes_back && let Some(other) = self.line_with_other_command(to) {
@@ -226,10 +227,10 @@ impl TraceFacts {
             return Ok(());
         }
         // If this line moves forwards, the step back was made earlier, by applying an old snapshot.
-        let mistake = if goes_back { self.mistake_behind(jump) } else { Mistake::OldSnapshot };
+        let mistake = if goes_back { self.likely_mistake(jump) } else { Mistake::OldSnapshot };
         let text = format!(
             "{}, and then applies #{}. A tester that expects #{} calls that \"apply out of order\". In your code: {}",
-            self.mark_text(to.server, from, is_complete),
+            self.mark_text(to.server, from, has_next_apply),
             to.index,
             from.index + 1,
             mistake.advice().trim_end_matches('.')
@@ -247,8 +248,9 @@ impl TraceFacts {
             return Ok(());
         }
         // A persistent state machine continues from where it was before the restart.
-        let kept = before.before_restart.filter(|index| from.is_start() && *index < to.index);
-        let reached = kept.unwrap_or(from.index);
+        let persisted_index =
+            before.before_restart.filter(|index| from.is_start() && *index < to.index);
+        let reached = persisted_index.unwrap_or(from.index);
         let first_unexplained = reached.max(self.unlogged_snapshot_max(jump, before)) + 1;
         if first_unexplained < to.index {
             let mut applied = self.applies.first_lines.range(first_unexplained..to.index);
@@ -257,13 +259,13 @@ impl TraceFacts {
             }
             self.apply_order.jumps.entry(first_unexplained).or_insert(jump);
             if is_first {
-                self.watch_first_apply(to, first_unexplained);
+                self.note_first_apply(to, first_unexplained);
             } else {
                 self.apply_order.leaves_out_entries = true;
             }
             return Ok(());
         }
-        let received = before.received_snapshot.map_or(0, |(index, _)| self.as_applied(index));
+        let received = before.received_snapshot.map_or(0, |(index, _)| self.apply_index(index));
         let first_uncovered = (reached.max(received) + 1).min(to.index);
         let skips_command =
             self.applies.first_lines.range(first_uncovered..to.index).next().is_some();
@@ -285,14 +287,14 @@ impl TraceFacts {
         // Programs differ by one in which index they give a snapshot.
         let sent = self.servers[&jump.to.server].sent_snapshot_max.map_or(0, |index| index + 1);
         if !jump.from.is_start() {
-            return self.as_applied(sent);
+            return self.apply_index(sent);
         }
         let shows_whole_log = !self.commits.has_unseen_entries
             && !self.coverage.has_members
             && !self.winners.is_empty()
             && self.servers.values().all(|server| server.start.is_some());
         if shows_whole_log {
-            self.as_applied(sent.max(before.committed_at_start))
+            self.apply_index(sent.max(before.committed_at_start))
         } else {
             jump.to.index
         }
@@ -318,7 +320,7 @@ impl TraceFacts {
 
     /// Notes a server's first apply if it skips a command. No server has applied the skipped entries, so the evidence has
     /// to come from appends.
-    fn watch_first_apply(&mut self, to: ApplyLine, first_skipped: Index) {
+    fn note_first_apply(&mut self, to: ApplyLine, first_skipped: Index) {
         if !self.has_command(to.index - 1) {
             return;
         }
@@ -352,7 +354,7 @@ impl TraceFacts {
             .citing(skipped.line, format!("{} applies #{index}", self.names.of(skipped.server)));
         let event =
             format!("it applies #{index}, gets a snapshot or restarts before it applies #{next}");
-        self.unless_missing(verdict, id, &event).caused_by(self.mistake_behind(jump))
+        self.accuse_unless(verdict, id, &event).caused_by(self.likely_mistake(jump))
     }
 
     /// Accuses a server of applying a different index from the one that its state machine expects next.
@@ -374,17 +376,17 @@ impl TraceFacts {
             verdict = self.cite_received_snapshot(verdict, id);
         }
         if to.index < expected {
-            return Accusation::certain(verdict).caused_by(self.mistake_behind(jump));
+            return Accusation::certain(verdict).caused_by(self.likely_mistake(jump));
         }
         let event = format!("it applies #{expected}, or a snapshot, before #{}", to.index);
-        self.unless_missing(verdict, id, &event).caused_by(self.mistake_behind(jump))
+        self.accuse_unless(verdict, id, &event).caused_by(self.likely_mistake(jump))
     }
 
-    fn mistake_behind(&self, Jump { from, to }: Jump) -> Mistake {
+    fn likely_mistake(&self, Jump { from, to }: Jump) -> Mistake {
         let goes_back = to.index <= from.index;
         let received = self.apply_order.progress[&to.server].received_snapshot;
         let snapshot_fills_gap = received.is_some_and(|(index, line)| {
-            let index = self.as_applied(index);
+            let index = self.apply_index(index);
             line < to.line && index > from.index && index + 1 >= to.index
         });
         match from.kind {
@@ -401,11 +403,11 @@ impl TraceFacts {
         }
     }
 
-    fn jump_verdict(&self, jump: Jump, offence: &str, is_complete: bool) -> TraceVerdict {
+    fn jump_verdict(&self, jump: Jump, offence: &str, has_next_apply: bool) -> TraceVerdict {
         let Jump { from, to } = jump;
         let name = self.names.of(to.server);
         self.bare_verdict(to.server, offence)
-            .citing(from.line, self.mark_text(to.server, from, is_complete))
+            .citing(from.line, self.mark_text(to.server, from, has_next_apply))
             .suspecting(to.line, format!("{name} applies #{} next", to.index))
             .blaming([Invariant::StateMachineSafety])
     }
@@ -416,25 +418,25 @@ impl TraceFacts {
             return verdict;
         };
         let name = self.names.of(id);
-        verdict.citing(line, format!("a snapshot up to #{} reaches {name}", self.as_applied(index)))
+        verdict
+            .citing(line, format!("a snapshot up to #{} reaches {name}", self.apply_index(index)))
     }
 
-    /// Describes a mark's line. `is_complete` means that the server's `start` line gave `next_apply`.
-    fn mark_text(&self, id: NameId, mark: Mark, is_complete: bool) -> String {
+    fn mark_text(&self, id: NameId, mark: Mark, has_next_apply: bool) -> String {
         let name = self.names.of(id);
         let index = mark.index;
         let verb = if mark.kind == MarkKind::Restart { "restarts" } else { "starts" };
         match mark.kind {
             MarkKind::Command => format!("{name} applies #{index}"),
             MarkKind::Snapshot => format!("{name} applies a snapshot up to #{index}"),
-            _ if !is_complete => format!("{name} {verb}"),
+            _ if !has_next_apply => format!("{name} {verb}"),
             _ if index > 0 => format!("{name} {verb} from its saved snapshot, up to #{index}"),
             _ => format!("{name} {verb} with an empty state machine, and no saved snapshot"),
         }
     }
 
     /// Converts an index that counts from 1 to the numbering of `apply` lines.
-    fn as_applied(&self, index: Index) -> Index {
+    fn apply_index(&self, index: Index) -> Index {
         index - self.numbering.applied(0)
     }
 }
@@ -457,6 +459,6 @@ impl Progress {
     /// or the state machine may be persistent.
     fn is_from_old_process(&self, index: Index) -> bool {
         let is_next = self.highest.is_some_and(|highest| index <= highest.index + 1);
-        !self.is_complete && !is_next && self.before_restart == Some(index - 1)
+        !self.has_next_apply && !is_next && self.before_restart == Some(index - 1)
     }
 }

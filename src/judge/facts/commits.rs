@@ -139,9 +139,9 @@ impl TraceFacts {
     fn may_commit(&self, leader: NameId, term: Term, index: Index) -> bool {
         let holders = self.holders(term, index);
         let is_from_own_term = self.logs.base(term).is_none_or(|base| base.index < index);
-        let is_everyone = |in_group, voters| in_group == voters;
+        let is_unanimous = |in_group, voters| in_group == voters;
         (is_from_own_term && self.is_majority(leader, &holders))
-            || self.is_quorum(leader, &holders, is_everyone)
+            || self.is_quorum(leader, &holders, is_unanimous)
     }
 
     /// The leadership of a term, if it is this server's.
@@ -159,14 +159,14 @@ impl TraceFacts {
 
     /// Whether a server may have committed entries without any message in the trace: its election is not shown, or it may
     /// be the only voter.
-    fn may_commit_unseen(&self, id: NameId, term: Term) -> bool {
+    fn may_commit_untraced(&self, id: NameId, term: Term) -> bool {
         let is_leader = self.leadership_of(id, term).is_some();
-        (is_leader && self.logs.base(term).is_none()) || self.servers[&id].may_be_alone(id)
+        (is_leader && self.logs.base(term).is_none()) || self.servers[&id].may_be_sole_voter(id)
     }
 
     /// Checks and records the commit index in a leader's request.
     pub(super) fn announce_commit(&mut self, id: NameId, term: Term, index: Index) -> CheckResult {
-        if self.may_commit_unseen(id, term) {
+        if self.may_commit_untraced(id, term) {
             self.commits.allow_up_to(index, self.line);
         }
         if index > self.commits.committable {
@@ -204,7 +204,7 @@ impl TraceFacts {
         let entry = self.logs.entry(Position::of_leader(term), index).unwrap_or_default();
         // With a majority, the commit can only be too early because the entry is from a lower term.
         let is_from_lower_term = self.is_majority(id, &holders);
-        let proved = if is_from_lower_term {
+        let offence = if is_from_lower_term {
             format!(
                 "commits {} by counting its copies, before an entry from its own term {term} is on a majority",
                 self.numbering.entry(entry)
@@ -212,7 +212,7 @@ impl TraceFacts {
         } else {
             format!(
                 "commits #{written_index}, but knows it to be on only {}",
-                self.tally(id, &holders)
+                self.tally_text(id, &holders)
             )
         };
         let is_on_half = self.is_quorum(id, &holders, |in_group, voters| 2 * in_group == voters);
@@ -221,7 +221,7 @@ impl TraceFacts {
                 || server.late_confirmation.is_some_and(|late| late.line > leadership.first_line)
         });
         let mut verdict = self
-            .verdict(id, &proved, &action)
+            .verdict(id, &offence, &action)
             .violating(Invariant::CommitQuorum)
             .blaming_if(is_from_lower_term, [Rule::CommitOwnTermOnly])
             .blaming_if(is_on_half && !has_suspect_reply, [Rule::Majority])
@@ -257,7 +257,7 @@ impl TraceFacts {
         } else {
             format!("more replies reach it that confirm #{written_index}")
         };
-        self.unless_missing(verdict, id, &missing_event)
+        self.accuse_unless(verdict, id, &missing_event)
             .waiting_for(COMMIT_GAPS)
             .waiting_for(voters_gap)
             .into()
@@ -297,7 +297,7 @@ impl TraceFacts {
         let index = self.numbering.applied(written_index);
         let term = self.servers[&id].highest_sent.term;
         // Before the first election of the trace, nothing tells what was committed earlier.
-        if self.winners.is_empty() || self.may_commit_unseen(id, term) {
+        if self.winners.is_empty() || self.may_commit_untraced(id, term) {
             self.commits.allow_up_to(index, self.line);
         }
         if index > self.commits.committable {
@@ -345,7 +345,7 @@ impl TraceFacts {
         let missing_event = self.arrival_text(&lost_replies, "the leader").unwrap_or_else(|| {
             format!("more replies that confirm #{written_index} reach a leader")
         });
-        self.unless_missing(verdict, id, &missing_event).waiting_for(COMMIT_GAPS).into()
+        self.accuse_unless(verdict, id, &missing_event).waiting_for(COMMIT_GAPS).into()
     }
 
     /// The replies that were sent to the leader of a term and, had they arrived, would let it commit an index.
@@ -400,8 +400,8 @@ impl TraceFacts {
                 format!("the leader of term {} announces {entry} as committed", announcement.term),
             )
             .violating(Invariant::LeaderCompleteness);
-        let held = Position { term: announcement.term, ..self.commits.announced };
-        verdict = self.blame_wiped_holder(verdict, held, term);
+        let confirmed = Position { term: announcement.term, ..self.commits.announced };
+        verdict = self.blame_wiped_holder(verdict, confirmed, term);
         // Suspect the earlier leader if it restarted and then voted for this one. A follower that lost the entry would
         // have been accused when it voted, but a leader is not, because it may send entries before it saves them.
         if let Some(&ObservedLeader { leader: voter, .. }) =
@@ -433,21 +433,21 @@ impl TraceFacts {
         Err(accuse_about_logs(Accusation::certain(self.blame_lost_commit(verdict))))
     }
 
-    /// Looks for a server that confirmed `held.index` to the leader of `held.term`, lost its disk, and then voted for
-    /// the leader of `term`. If there is one, blames its restart.
+    /// Looks for a server that acknowledged `confirmed.index` to the leader of `confirmed.term`, lost its disk, and
+    /// then voted for the leader of `term`. If there is one, blames its restart.
     pub(super) fn blame_wiped_holder(
         &self,
         verdict: TraceVerdict,
-        held: Position,
+        confirmed: Position,
         term: Term,
     ) -> TraceVerdict {
         let (Some(earlier), Some(later)) =
-            (self.leaderships.get(&held.term), self.leaderships.get(&term))
+            (self.leaderships.get(&confirmed.term), self.leaderships.get(&term))
         else {
             return verdict;
         };
         let since = earlier.first_line;
-        for voter in self.holders(held.term, held.index) {
+        for voter in self.holders(confirmed.term, confirmed.index) {
             let server = &self.servers[&voter];
             if let Some(vote) = server.votes.get(&term).filter(|it| it.candidate == later.leader)
                 && server.wiped_at.is_some_and(|line| line > since)

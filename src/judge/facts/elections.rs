@@ -31,8 +31,8 @@ const ELECTION_RULES: [Rule; 4] =
     [Rule::Majority, Rule::VotesOfThisTerm, Rule::VotesCountedOnce, Rule::AliveOrNot];
 
 impl TraceFacts {
-    /// The last entry of a candidate's log. If vote requests and appends seem to number entries differently, the first
-    /// request that is plausible in only one of the two numberings decides which one vote requests use.
+    /// The last entry of a candidate's log. If vote requests and appends seem to number entries differently, this tries
+    /// both numberings, and settles on one as soon as a request fits only that one.
     pub(super) fn candidate_log(&mut self, id: NameId, index: Index, last_term: Term) -> Position {
         self.numbering.learn_from_vote(index, last_term);
         if last_term > 0
@@ -53,7 +53,6 @@ impl TraceFacts {
         self.numbering.candidate(index, last_term)
     }
 
-    /// Records and checks a vote request that a server sends.
     pub(super) fn on_vote_request(&mut self, request: TracedRequest) -> CheckResult {
         let TracedRequest { from: id, term, named_entry: last_entry, line, .. } = request;
         let server = self.server(id);
@@ -63,11 +62,11 @@ impl TraceFacts {
             last_entry,
             ..Campaign::default()
         });
-        let has_given_up = campaign.vote_for_rival.is_some();
+        let has_voted_for_rival = campaign.vote_for_rival.is_some();
         // After a higher term or a leader has reached the server, its log may have changed since it built the request.
         let is_current =
             server.leader_term < term && server.highest_sent.term <= term && last_entry.term < term;
-        if !server.is_down && !has_given_up {
+        if !server.is_down && !has_voted_for_rival {
             let candidate = id;
             self.cast_vote(id, term, candidate, line)?;
             if is_first && is_current {
@@ -96,17 +95,18 @@ impl TraceFacts {
         if server.cannot_hold(last_entry, &self.logs)
             || self.is_from_leaderless_term(id, last_entry)
         {
-            let proved =
+            let offence =
                 "has an entry that it never got from a leader, or that a leader has replaced";
-            let verdict = self.cite_repeat(self.verdict(id, proved, &action()), id, last_entry);
+            let verdict =
+                self.blame_repeated_append(self.verdict(id, offence, &action()), id, last_entry);
             let verdict = self.cite_ceiling(verdict, id);
-            let may_be_self_made = self.logs.base(last_entry.term).is_none()
+            let may_be_own_entry = self.logs.base(last_entry.term).is_none()
                 || server.last_narrowing.term <= last_entry.term;
             let has_lost =
                 server.campaigns.get(&last_entry.term).is_some_and(|campaign| !campaign.has_won);
             let verdict = verdict
                 .blaming_if(has_lost, ELECTION_RULES)
-                .blaming_if(may_be_self_made, [Rule::OnlyLeaderAppends])
+                .blaming_if(may_be_own_entry, [Rule::OnlyLeaderAppends])
                 .blaming(CORRUPT_LOG_RULES)
                 .blaming([Rule::LeaderKeepsItsLog]);
             return Err(self.accuse_of_unreceived_entry(verdict, id, last_entry));
@@ -143,7 +143,7 @@ impl TraceFacts {
         let vote = Vote { candidate, line: self.line, is_for_leader };
         let first = *server.votes.entry(term).or_insert(vote);
         // Some programs set votedFor to the term's leader. Such a vote is harmless, because it cannot elect a second
-        // one.
+        // leader.
         let may_precede_vote_for_leader = first.is_for_leader && request_line < first.line;
         if first.candidate == candidate || is_for_leader || may_precede_vote_for_leader {
             return Ok(());
@@ -171,7 +171,7 @@ impl TraceFacts {
         if leader == Some(candidate) || self.winners.get(&term) == Some(&candidate) {
             let event =
                 format!("an append from {} reaches it before that vote", self.names.of(candidate));
-            return Err(self.unless_missing(verdict, id, &event).into());
+            return Err(self.accuse_unless(verdict, id, &event).into());
         }
         Err(Accusation::certain(verdict).into())
     }
@@ -226,9 +226,9 @@ impl TraceFacts {
             return Ok(());
         }
         let candidate = self.names.of(candidate);
-        let proved = "votes for a candidate whose log is less up to date than its own should be";
+        let offence = "votes for a candidate whose log is less up to date than its own should be";
         let is_as_long = last_entry.index >= received.floor.log.index;
-        let verdict = self.verdict(id, proved, &format!("votes for {candidate} in term {term}"));
+        let verdict = self.verdict(id, offence, &format!("votes for {candidate} in term {term}"));
         let allows_vote = |cut_log: Position| !cut_log.is_more_up_to_date(last_entry);
         let verdict = self
             .blame_explaining_step(verdict, id, received.floor, allows_vote)
@@ -288,7 +288,6 @@ impl TraceFacts {
         server.raise_ceiling(Position::of_leader(term), logs);
     }
 
-    /// The verdict on a server that acts as leader without having won.
     pub(super) fn accuse_unelected_leader(&self, id: NameId, term: Term) -> JudgingEnd {
         let server = &self.servers[&id];
         let name = self.names.of(id);
@@ -296,7 +295,7 @@ impl TraceFacts {
         let Some(campaign) = server.campaigns.get(&term) else {
             let event = format!("it asks for votes in term {term} and gets a majority");
             return self
-                .unless_missing(self.never_asked_verdict(id, term, &action), id, &event)
+                .accuse_unless(self.never_asked_verdict(id, term, &action), id, &event)
                 .into();
         };
         let supporters = supporters(id, campaign);
@@ -306,12 +305,14 @@ impl TraceFacts {
             .unwrap_or_else(|| format!("more votes of term {term} reach it"));
         if let Some(vote) = campaign.vote_for_rival {
             let verdict = self.voted_for_rival_verdict(id, term, campaign, vote, &action);
-            return self.unless_missing(verdict, id, &more_votes).into();
+            return self.accuse_unless(verdict, id, &more_votes).into();
         }
-        let proved =
-            format!("leads term {term} with the votes of only {}", self.tally(id, &supporters));
+        let offence = format!(
+            "leads term {term} with the votes of only {}",
+            self.tally_text(id, &supporters)
+        );
         let mut verdict = self
-            .verdict(id, &proved, &action)
+            .verdict(id, &offence, &action)
             .citing(campaign.line, format!("{name} asks for votes in term {term}"))
             .violating(Invariant::ElectedByQuorum);
         let arrival_text = |voter| format!("the vote from {} arrives", self.names.of(voter));
@@ -342,7 +343,7 @@ impl TraceFacts {
             .blaming_if(had_votes, [Rule::VotesOfThisTerm])
             .blaming([Rule::AliveOrNot])
             .blaming(self.members_rules());
-        self.unless_missing(verdict, id, &more_votes)
+        self.accuse_unless(verdict, id, &more_votes)
             .waiting_for(self.voters_gap(id, term, supporters))
             .waiting_for([Gap::RepliesToCandidates])
             .into()
@@ -422,8 +423,8 @@ impl TraceFacts {
     fn never_asked_verdict(&self, id: NameId, term: Term, action: &str) -> TraceVerdict {
         let server = &self.servers[&id];
         let name = self.names.of(id);
-        let proved = format!("leads term {term}, in which it never asked for votes");
-        let mut verdict = self.verdict(id, &proved, action).violating(Invariant::ElectedByQuorum);
+        let offence = format!("leads term {term}, in which it never asked for votes");
+        let mut verdict = self.verdict(id, &offence, action).violating(Invariant::ElectedByQuorum);
         if let Some((won_term, campaign)) =
             server.campaigns.range(..term).rfind(|(_, campaign)| campaign.has_won)
         {

@@ -58,7 +58,7 @@ impl TraceFacts {
 
     /// Marks the trace as unclear if an entry's index field disagrees with its position in the append, because the
     /// judge cannot tell at which index the entry belongs.
-    pub(super) fn doubt_entry_indexes(&mut self, body: &RequestBody) {
+    pub(super) fn record_unclear_entry_indexes(&mut self, body: &RequestBody) {
         let prev = body.index.unwrap_or(0);
         for (entry, expected_index) in body.entries.iter().zip(prev + 1..) {
             if let Some(index) = entry.index

@@ -23,9 +23,9 @@ impl TraceFacts {
         let TracedRequest { kind, term, last_index, .. } = received.request;
         let line = self.line;
         // A snapshot may come in chunks, so a success reply does not prove that it was installed.
-        let obeys = reply.success && kind != RequestKind::Snapshot;
-        self.check_term(id, received, reply, obeys)?;
-        if kind == RequestKind::Snapshot || (kind == RequestKind::Append && obeys) {
+        let is_accepted = reply.success && kind != RequestKind::Snapshot;
+        self.check_term(id, received, reply, is_accepted)?;
+        if kind == RequestKind::Snapshot || (kind == RequestKind::Append && is_accepted) {
             self.resolve_rejection(id, received)?;
         }
         match kind {
@@ -36,9 +36,9 @@ impl TraceFacts {
                 let (server, logs) = self.server_and_logs(id);
                 server.raise_upper_bounds(&received.request, logs);
             }
-            RequestKind::Vote if obeys => self.check_granted_vote(id, received)?,
-            RequestKind::Vote => self.watch_refused_vote(id, received, reply),
-            _ if obeys => self.check_acceptance(id, received, body)?,
+            RequestKind::Vote if is_accepted => self.check_granted_vote(id, received)?,
+            RequestKind::Vote => self.record_refused_vote(id, received, reply),
+            _ if is_accepted => self.check_acceptance(id, received, body)?,
             RequestKind::Append => self.check_rejection(id, received, body)?,
             _ => {
                 let server = self.server(id);
@@ -46,7 +46,7 @@ impl TraceFacts {
             }
         }
         let reply_term = reply.reply_term.unwrap_or(0);
-        let proved_term = if obeys { reply_term.max(term) } else { reply_term };
+        let proved_term = if is_accepted { reply_term.max(term) } else { reply_term };
         let server = self.server(id);
         server.record_sent_term(proved_term, line);
         if kind.is_from_leader() && (1..term).contains(&reply_term) {
@@ -63,31 +63,31 @@ impl TraceFacts {
         id: NameId,
         received: &UnansweredRequest,
         reply: &TracedReply,
-        obeys: bool,
+        is_accepted: bool,
     ) -> CheckResult {
         let earlier = received.highest_sent;
         let term = received.request.term;
         let restart = self.servers[&id].restart_after(earlier.line);
-        let obeys_stale_request = obeys && term < earlier.term;
+        let accepts_stale_request = is_accepted && term < earlier.term;
         // Some replies only repeat the term of their request, and some have none.
         let has_fallen = |reply_term| (1..earlier.term).contains(&reply_term) && reply_term != term;
-        let mut verdict = if obeys_stale_request {
-            let proved =
+        let mut verdict = if accepts_stale_request {
+            let offence =
                 format!("obeys a request of term {term} after it was in term {}", earlier.term);
             let action = match received.request.kind {
                 RequestKind::Vote => format!("grants a vote in term {term}"),
                 _ => format!("accepts an append of term {term}"),
             };
-            self.verdict(id, &proved, &action)
+            self.verdict(id, &offence, &action)
         } else if let Some(reply_term) = reply.reply_term
             && has_fallen(reply_term)
             && restart.is_some()
         {
-            let proved = format!(
+            let offence = format!(
                 "is in a lower term after a restart than before it, when it was in term {}",
                 earlier.term
             );
-            self.verdict(id, &proved, &format!("replies with term {reply_term}"))
+            self.verdict(id, &offence, &format!("replies with term {reply_term}"))
                 .violating(Invariant::TermMonotonic)
         } else {
             return Ok(());
@@ -100,7 +100,7 @@ impl TraceFacts {
                 .suspecting(restart, format!("{name} restarts"))
                 .blaming([Rule::TermSurvivesCrash]);
         }
-        if obeys_stale_request {
+        if accepts_stale_request {
             verdict = verdict
                 .citing(received.line, format!("the request of term {term} reaches {name}"))
                 .blaming([Rule::StaleTermRefused]);
@@ -180,7 +180,7 @@ impl TraceFacts {
                     line,
                     proved_log: confirmed,
                     since: received.line,
-                    is_own: false,
+                    as_leader: false,
                     had_conflict: had_conflict || keeps_conflict,
                 };
                 server.tolerated_rejection_at = None;
@@ -207,9 +207,9 @@ impl TraceFacts {
         let noun = if request.has_entries() { "an append" } else { "a heartbeat" };
         let description =
             format!("{noun} that follows {}", self.numbering.entry(request.named_entry));
-        let proved = "accepts an append that follows an entry which it cannot have";
+        let offence = "accepts an append that follows an entry which it cannot have";
         let verdict = self
-            .verdict(id, proved, &format!("accepts {description}"))
+            .verdict(id, offence, &format!("accepts {description}"))
             .citing(request.line, format!("{} sends {description}", self.names.of(request.from)));
         let verdict = self
             .blame_misnumbered_snapshot(verdict, id, request.named_entry.index)
@@ -261,11 +261,11 @@ impl TraceFacts {
         // compacted.
         let may_be_in_snapshot = prev.index <= server.commit_max_with_unanswered();
         let is_about_log = body.term == Some(term) && server.highest_sent.term <= term;
-        let fits = is_about_log && self.logs.surely_holds(received.floor.log, prev);
+        let matches_log = is_about_log && self.logs.surely_holds(received.floor.log, prev);
         let has_restarted = server.restart_after(received.floor.line).is_some();
         let is_heartbeat = !received.request.has_entries();
         let always_rejects_heartbeats = is_heartbeat && self.coverage.rejects_all_heartbeats();
-        if fits && (always_rejects_heartbeats || self.may_conflict(id, received)) {
+        if matches_log && (always_rejects_heartbeats || self.may_conflict(id, received)) {
             // Despite the rejection, it may have truncated its log at the conflict, or adopted the commit index.
             let (server, logs) = self.server_and_logs(id);
             server.raise_upper_bounds(&received.request, logs);
@@ -276,14 +276,14 @@ impl TraceFacts {
         }
         // A heartbeat without a previous entry matches every log, so a lost entry cannot explain its rejection.
         self.coverage.has_rejected_matching_heartbeat |=
-            fits && is_heartbeat && prev == Position::EMPTY;
-        if fits && !may_be_in_snapshot {
+            matches_log && is_heartbeat && prev == Position::EMPTY;
+        if matches_log && !may_be_in_snapshot {
             return self.check_rejected_match(id, received, body);
         }
         let has_higher_term = body.term > Some(term);
         if !has_higher_term {
             self.server(id).add_suspect(line, Suspect::Rejection(prev.index));
-            if fits && has_restarted && prev.index > 0 {
+            if matches_log && has_restarted && prev.index > 0 {
                 self.add_note("rejects after a restart", |facts| {
                     let name = facts.names.of(id);
                     let entry = facts.numbering.entry(prev);
@@ -297,9 +297,9 @@ impl TraceFacts {
         Ok(())
     }
 
-    /// Checks the rejection of an append that matches the server's log. Figure 2 does not provide for that, but a single
-    /// one is harmless. It counts as a lost entry if the reply hints at an earlier index, if an earlier step may have
-    /// deleted the entry, or if it happens again.
+    /// Checks the rejection of an append that matches the server's log. Figure 2 does not allow such a rejection, but a
+    /// single one is harmless. The rejection counts as proof of a lost entry if the reply hints at an earlier index, if
+    /// an earlier step may have deleted the entry, or if it happens again.
     fn check_rejected_match(
         &mut self,
         id: NameId,
@@ -329,10 +329,10 @@ impl TraceFacts {
             });
             return Ok(());
         }
-        let proved = "rejects an append that follows an entry which it must still have";
+        let offence = "rejects an append that follows an entry which it must still have";
         let action =
             format!("rejects an append that follows {entry}, which no leader has replaced");
-        let mut verdict = self.verdict(id, proved, &action);
+        let mut verdict = self.verdict(id, offence, &action);
         if let Some(line) = first_rejection {
             let name = self.names.of(id);
             verdict = verdict

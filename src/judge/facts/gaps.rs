@@ -15,7 +15,6 @@ const ARRIVALS_WITHOUT_REPLY_MAX: u64 = 20;
 const REQUESTS_AFTER_CRASH_MAX: u64 = 10 * ARRIVALS_WITHOUT_REPLY_MAX;
 /// A trace cannot pass if it has fewer requests than this for each line that was not understood.
 const REQUESTS_PER_SKIPPED_LINE_MIN: u64 = 10;
-/// The most distinct reasons that [`Coverage::unclear`] keeps.
 const UNCLEAR_MAX: usize = 8;
 
 #[derive(Clone, Debug)]
@@ -152,11 +151,11 @@ impl TraceFacts {
     }
 
     /// Why a trace without a verdict has shown too little to pass. `skipped_lines` were not understood, and
-    /// `other_type` is the first unknown type of message that had no term.
+    /// `unknown_type` is the first unknown type of message that had no term.
     pub fn insufficient_evidence(
         &self,
         skipped_lines: u64,
-        other_type: Option<&str>,
+        unknown_type: Option<&str>,
     ) -> Option<Doubt> {
         let totals = self.totals();
         let coverage = &self.coverage;
@@ -166,9 +165,9 @@ impl TraceFacts {
             return Some(Doubt { line: Some(*line), why: why.clone() });
         }
         let may_have_unknown_appends =
-            self.leaderships.is_empty() && !self.winners.is_empty() && other_type.is_some();
+            self.leaderships.is_empty() && !self.winners.is_empty() && unknown_type.is_some();
         if totals.requests == 0 || may_have_unknown_appends {
-            return doubt_whole_trace(match other_type {
+            return doubt_whole_trace(match unknown_type {
                 Some(word) => format!(
                     "vote requests or appends are missing; if they have the type {word}, add \
                      --field type:{word}=vote or =append, and --field NAME=term"

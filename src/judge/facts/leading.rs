@@ -46,7 +46,7 @@ impl TraceFacts {
         let index_term = body.index_term.unwrap_or(0);
         let count = body.count.unwrap_or(0);
         if body.kind == RequestKind::Append {
-            if has_placeholder(body) {
+            if begins_with_dummy_entry(body) {
                 self.numbering.learn_from_append(written_index + 1, index_term, count - 1);
             } else {
                 self.numbering.learn_from_append(written_index, index_term, count);
@@ -73,7 +73,8 @@ impl TraceFacts {
                 let last_index = (index + count).max(0);
                 let last_entry = match body.entries.last().and_then(|entry| entry.term) {
                     Some(last_term) if last_term > 0 => Some(Position::new(last_index, last_term)),
-                    // The append ends in prevLogTerm if it has no entries, or if that is the leader's own term.
+                    // The last entry's term is prevLogTerm if the append has no entries, or if prevLogTerm is the
+                    // leader's term.
                     _ if count == 0 || index_term == request.term => {
                         Some(Position::new(last_index, index_term))
                     }
@@ -161,7 +162,7 @@ impl TraceFacts {
         let may_predate_trace =
             server.start.is_none() && server.first_term.is_none_or(|first| first == term);
         let has_won = server.campaigns.get(&term).is_some_and(|campaign| campaign.has_won);
-        has_won || (term > 0 && (may_predate_trace || server.may_be_alone(id)))
+        has_won || (term > 0 && (may_predate_trace || server.may_be_sole_voter(id)))
     }
 
     /// Records the log with which the leader of a term was elected.
@@ -203,7 +204,7 @@ impl TraceFacts {
         if request.kind == RequestKind::Append
             && let Err(end) = self.check_entries(&request, body)
         {
-            self.doubt_entry_indexes(body);
+            self.record_unclear_entry_indexes(body);
             return Err(end);
         }
         let server = self.server(id);
@@ -221,7 +222,7 @@ impl TraceFacts {
                 line,
                 proved_log: log,
                 since: line,
-                is_own: true,
+                as_leader: true,
                 had_conflict: false,
             };
         }
@@ -338,9 +339,9 @@ impl TraceFacts {
         first_line: TraceLine,
     ) -> TraceVerdict {
         let entry = self.numbering.entry(position);
-        let proved = format!("sends a different command as {entry} than was sent before");
+        let offence = format!("sends a different command as {entry} than was sent before");
         let verdict = self
-            .verdict(id, &proved, &format!("sends {entry} with a different command"))
+            .verdict(id, &offence, &format!("sends {entry} with a different command"))
             .violating(Invariant::LogMatching);
         self.blame_restart_as_leader(verdict, id, term)
             .blaming([Invariant::LogMatching])
@@ -360,9 +361,9 @@ impl TraceFacts {
         let server = &self.servers[&id];
         let name = self.names.of(id);
         if entry.term > term {
-            let proved =
+            let offence =
                 format!("acts as the leader of term {term} with an entry from term {}", entry.term);
-            let verdict = self.verdict(id, &proved, &format!("{action}, in term {term}"));
+            let verdict = self.verdict(id, &offence, &format!("{action}, in term {term}"));
             let verdict = self.cite_higher_term(verdict, id, term);
             let verdict =
                 self.blame_corrupt_log(verdict.blaming([Rule::NewerTermStepsDown]), id, term);
@@ -374,12 +375,13 @@ impl TraceFacts {
             }
             None => String::new(),
         };
-        let proved = format!(
+        let offence = format!(
             "names an entry that it did not have as leader: {}{contrast}",
             self.numbering.entry(entry)
         );
-        let mut verdict = self.blame_restart_as_leader(self.verdict(id, &proved, action), id, term);
-        if server.unadopted_term.is_some_and(|kept| kept.reply.term == term) {
+        let mut verdict =
+            self.blame_restart_as_leader(self.verdict(id, &offence, action), id, term);
+        if server.unadopted_term.is_some_and(|unadopted| unadopted.reply.term == term) {
             verdict = self.cite_higher_term(verdict, id, term).blaming([Rule::NewerTermStepsDown]);
         }
         verdict = verdict.blaming(likeliest_cause);
@@ -441,7 +443,7 @@ impl TraceFacts {
 }
 
 /// Whether an append begins with the dummy entry that some programs keep before the first one.
-fn has_placeholder(body: &RequestBody) -> bool {
+fn begins_with_dummy_entry(body: &RequestBody) -> bool {
     let is_dummy = |term: Option<Term>| term.is_some_and(|term| term <= 0);
     is_dummy(body.index_term) && body.entries.first().is_some_and(|entry| is_dummy(entry.term))
 }

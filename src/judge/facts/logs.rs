@@ -44,7 +44,7 @@ struct TermBase {
     base: Position,
     /// A jump pointer to the base of an ancestor term. The jumps are spaced as in a skew binary list, so a search takes
     /// logarithmic time.
-    skip: Position,
+    jump: Position,
     depth: u64,
 }
 
@@ -61,19 +61,19 @@ impl Logs {
     /// Does nothing unless the base is from a lower term.
     pub fn set_base(&mut self, term: Term, base: Position) {
         if base.term < term {
-            let skip = self.far_skip(base).unwrap_or(base);
-            self.bases.insert(term, TermBase { base, skip, depth: self.depth(base) + 1 });
+            let jump = self.double_jump(base).unwrap_or(base);
+            self.bases.insert(term, TermBase { base, jump, depth: self.depth(base) + 1 });
         }
     }
 
     /// If the parent's jump and the jump after it are equally long, returns the target of the second, so that a new
     /// term jumps over both.
-    fn far_skip(&self, base: Position) -> Option<Position> {
+    fn double_jump(&self, base: Position) -> Option<Position> {
         let parent = self.bases.get(&base.term)?;
-        let ancestor = self.bases.get(&parent.skip.term)?;
+        let ancestor = self.bases.get(&parent.jump.term)?;
         let first_length = parent.depth - ancestor.depth;
-        let second_length = ancestor.depth - self.depth(ancestor.skip);
-        if first_length == second_length { Some(ancestor.skip) } else { None }
+        let second_length = ancestor.depth - self.depth(ancestor.jump);
+        if first_length == second_length { Some(ancestor.jump) } else { None }
     }
 
     /// The depth of a log's last term in the tree; 0 if its base is not known.
@@ -85,19 +85,19 @@ impl Logs {
         self.bases.remove(&term);
     }
 
-    /// Drops whole terms from the end of a log, as long as their bases are known and `is_enough` holds for what is left.
-    fn shorten(&self, mut log: Position, is_enough: impl Fn(Position) -> bool) -> Position {
+    /// Drops the log's last term repeatedly, while its base is known and `accepts` returns true for that base.
+    fn shorten_while(&self, mut log: Position, accepts: impl Fn(Position) -> bool) -> Position {
         while let Some(term_base) = self.bases.get(&log.term)
-            && is_enough(term_base.base)
+            && accepts(term_base.base)
         {
-            log = if is_enough(term_base.skip) { term_base.skip } else { term_base.base };
+            log = if accepts(term_base.jump) { term_base.jump } else { term_base.base };
         }
         log
     }
 
     /// The part of a log that is from terms whose leaders the trace does not show.
     pub fn unseen_prefix(&self, log: Position) -> Position {
-        self.shorten(log, |_| true)
+        self.shorten_while(log, |_| true)
     }
 
     /// Returns the prefix of `log` up to `index`, or a longer one if the trace does not show the term of that entry.
@@ -105,7 +105,7 @@ impl Logs {
         if index <= 0 {
             return Position::EMPTY;
         }
-        let prefix = self.shorten(log, |shorter| shorter.index >= index);
+        let prefix = self.shorten_while(log, |shorter| shorter.index >= index);
         if self.bases.contains_key(&prefix.term) {
             Position { index: index.min(prefix.index), ..prefix }
         } else {
@@ -118,7 +118,7 @@ impl Logs {
         if index <= 0 {
             return Some(Position::EMPTY);
         }
-        let prefix = self.shorten(log, |shorter| shorter.index >= index);
+        let prefix = self.shorten_while(log, |shorter| shorter.index >= index);
         let is_known = prefix.index == index
             || (prefix.index > index && self.bases.contains_key(&prefix.term));
         if is_known { Some(Position { index, ..prefix }) } else { None }
@@ -129,7 +129,7 @@ impl Logs {
         if entry == Position::EMPTY {
             return Some(true);
         }
-        let prefix = self.shorten(log, |shorter| shorter.index >= entry.index);
+        let prefix = self.shorten_while(log, |shorter| shorter.index >= entry.index);
         if prefix.index < entry.index || prefix.term < entry.term {
             Some(false)
         } else if prefix.term == entry.term {
@@ -160,7 +160,7 @@ impl Logs {
             if newer.term < older.term {
                 std::mem::swap(&mut newer, &mut older);
             }
-            let last_above = self.shorten(newer, |shorter| shorter.term > older.term);
+            let last_above = self.shorten_while(newer, |shorter| shorter.term > older.term);
             let Some(base) = self.base(last_above.term) else { return Position::EMPTY };
             newer = base;
         }

@@ -70,7 +70,7 @@ impl TraceFacts {
     ) -> JudgingEnd {
         let server = &self.servers[&id];
         let name = self.names.of(id);
-        let verb = if floor.is_own { "leads and sends" } else { "confirms" };
+        let verb = if floor.as_leader { "leads and sends" } else { "confirms" };
         let mut verdict = verdict
             .citing(floor.line, format!("{name} {verb} {}", self.numbering.log(floor.proved_log)));
         // If the verdict already has a likelier cause, earlier steps are cited as evidence but not marked as the
@@ -89,14 +89,14 @@ impl TraceFacts {
             } else {
                 verdict.suspecting(line, text)
             };
-            verdict = verdict.blaming(rules_behind(suspect).iter().copied());
+            verdict = verdict.blaming(likely_rules(suspect).iter().copied());
         }
         let blames_no_step = had_cause_already || suspects.is_empty();
         let has_mixed_log = server.had_conflict || self.commits.has_unseen_entries;
         let may_have_corrupt_log = floor.had_conflict || (has_mixed_log && blames_no_step);
         let has_won_since =
             server.campaigns.range(floor.log.term..).any(|(_, campaign)| campaign.has_won);
-        let has_led = floor.is_own || (blames_no_step && has_won_since);
+        let has_led = floor.as_leader || (blames_no_step && has_won_since);
         let has_no_cause = verdict.causes.is_empty() && !floor.had_conflict;
         verdict = verdict
             .blaming_if(has_no_cause, [Rule::TruncateOnlyOnConflict])
@@ -112,11 +112,12 @@ impl TraceFacts {
         let entry = self.numbering.entry(lost_entry);
         let event =
             format!("an append or a snapshot reaches it from a later leader that lacks {entry}");
-        accuse_about_logs(self.unless_missing(verdict, id, &event))
+        accuse_about_logs(self.accuse_unless(verdict, id, &event))
     }
 
-    /// Blames the likeliest step, if any, that would leave a server with a log that explains its behaviour. `explains`
-    /// tests a log that a late request has truncated. A restart always qualifies, because it may lose any entries.
+    /// Blames the likeliest step, if any, that would leave a server with a log that explains its behaviour. A late
+    /// request qualifies if `explains` holds for the log truncated at that request's end. A restart always qualifies,
+    /// because it may lose any entries.
     pub(super) fn blame_explaining_step(
         &self,
         verdict: TraceVerdict,
@@ -135,7 +136,7 @@ impl TraceFacts {
         let Some((line, suspect)) = step else { return verdict };
         verdict
             .suspecting(line, format!("{} {}", self.names.of(id), self.suspect_text(suspect)))
-            .blaming(rules_behind(suspect).iter().copied().take(1))
+            .blaming(likely_rules(suspect).iter().copied().take(1))
     }
 
     /// Blames a server's restart, if it happened after the line `after`.
@@ -157,7 +158,6 @@ impl TraceFacts {
             .blaming(rules.iter().copied())
     }
 
-    /// Describes a step that may have deleted entries.
     fn suspect_text(&self, suspect: Suspect) -> String {
         let written = |index| self.numbering.written(index);
         match suspect {
@@ -201,7 +201,7 @@ impl TraceFacts {
 
     /// Checks whether storing repeated appends twice would make the server's log end exactly at `last.index`. If so,
     /// blames the first of those appends.
-    pub(super) fn cite_repeat(
+    pub(super) fn blame_repeated_append(
         &self,
         verdict: TraceVerdict,
         id: NameId,
@@ -253,13 +253,13 @@ impl TraceFacts {
             verdict = self.blame_stale_success(verdict, id, line);
         }
         let campaign = self.servers[&id].campaigns.get(&entry.term);
-        let may_be_self_made = !self.winners.contains_key(&entry.term) && campaign.is_some();
-        let event = if may_be_self_made {
+        let may_be_own_entry = !self.winners.contains_key(&entry.term) && campaign.is_some();
+        let event = if may_be_own_entry {
             format!("more votes of term {} reach it", entry.term)
         } else {
             format!("an append or a snapshot brings it {}", self.numbering.entry(entry))
         };
-        accuse_about_logs(self.unless_missing(verdict, id, &event))
+        accuse_about_logs(self.accuse_unless(verdict, id, &event))
     }
 }
 
@@ -269,7 +269,7 @@ pub(super) fn accuse_about_logs(accusation: Accusation) -> JudgingEnd {
 }
 
 /// The rules whose violation lets such a step delete entries.
-fn rules_behind(suspect: Suspect) -> &'static [Rule] {
+fn likely_rules(suspect: Suspect) -> &'static [Rule] {
     match suspect {
         Suspect::Restart => &[Rule::LogSurvivesCrash, Rule::AckAfterSync],
         Suspect::Append(_) | Suspect::Rejection(_) => &[Rule::TruncateOnlyOnConflict],

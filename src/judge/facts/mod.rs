@@ -91,7 +91,7 @@ impl TraceFacts {
     pub fn judge_event(&mut self, line: TraceLine, event: &TraceEvent) -> CheckResult {
         self.line = line;
         self.message = None;
-        let mut result = self.route(event).and_then(|()| self.check_overdue_rejection());
+        let mut result = self.dispatch_event(event).and_then(|()| self.check_overdue_rejection());
         if let Err(JudgingEnd::Broken(accusation)) = &mut result {
             if let Some(earlier) = self.open_rejection() {
                 **accusation = earlier.clone();
@@ -101,7 +101,7 @@ impl TraceFacts {
         result
     }
 
-    fn route(&mut self, event: &TraceEvent) -> CheckResult {
+    fn dispatch_event(&mut self, event: &TraceEvent) -> CheckResult {
         let line = self.line;
         match *event {
             TraceEvent::Start { server: id, wiped, next_apply } => {
@@ -141,7 +141,7 @@ impl TraceFacts {
         self.coverage.has_members = true;
         let server = self.server(id);
         let is_first_config = server.configs.is_empty();
-        server.has_joined |= is_first_config && !voters.contains(&id);
+        server.is_newcomer |= is_first_config && !voters.contains(&id);
         server.configure(voters);
         let term = server.highest_sent.term;
         self.count_votes(id, term);
@@ -159,7 +159,7 @@ impl TraceFacts {
             Body::Request(body) => {
                 self.add_server(message.from)?;
                 self.add_server(message.to)?;
-                let request = self.trace_request(message, body)?;
+                let request = self.build_request(message, body)?;
                 (SentContent::Request(request), self.judge_request(message.to, request, body))
             }
             Body::Reply(body) => self.on_reply_sent(message, body)?,
@@ -172,7 +172,7 @@ impl TraceFacts {
         result
     }
 
-    fn trace_request(
+    fn build_request(
         &mut self,
         message: &TracedMessage,
         body: &RequestBody,
@@ -270,9 +270,9 @@ impl TraceFacts {
             let (server, logs) = self.server_and_logs(message.to);
             server.receive(key, request, line, logs);
             if !server.is_down {
-                server.last_contact = all_requests;
+                server.requests_at_last_contact = all_requests;
                 let is_stale = request.term < server.highest_sent.term;
-                self.watch_arrival(message.to, &request, is_stale);
+                self.record_arrival(message.to, &request, is_stale);
                 if request.kind == RequestKind::Snapshot {
                     self.record_snapshot_arrival(message.to, request.first_index - 1);
                 }
@@ -294,7 +294,8 @@ impl TraceFacts {
         }
     }
 
-    /// Handles the replies that match a `recv` line. If several do, the server may have received the most favourable one.
+    /// Handles the replies that match a `recv` line. If several do, assumes that the one which confirms the most has
+    /// arrived.
     fn receive_replies(&mut self, message: &TracedMessage, matches: &[SentMessage]) {
         let mut best: Option<TracedReply> = None;
         for sent in matches.iter().rev() {
@@ -315,7 +316,7 @@ impl TraceFacts {
         let line = self.line;
         let all_requests = self.stalls.all_requests;
         let server = self.server(id);
-        server.last_contact = all_requests;
+        server.requests_at_last_contact = all_requests;
         server.record_received_term(reply.reply_term.unwrap_or(0), line);
         match reply.kind {
             RequestKind::PreVote => return,
@@ -329,7 +330,7 @@ impl TraceFacts {
             self.coverage.has_replies_to_candidates = true;
         }
         if is_newest {
-            self.watch_backing_off(id, from, reply);
+            self.track_rejections(id, from, reply);
         }
     }
 
@@ -382,7 +383,7 @@ impl TraceFacts {
 
     /// The servers that did not join later. They are the voters for a server that has no `members` line.
     fn initial_voters(&self) -> impl Iterator<Item = NameId> {
-        self.servers.iter().filter(|(_, server)| !server.has_joined).map(|(id, _)| *id)
+        self.servers.iter().filter(|(_, server)| !server.is_newcomer).map(|(id, _)| *id)
     }
 
     fn is_majority(&self, id: NameId, group: &[NameId]) -> bool {
@@ -390,7 +391,7 @@ impl TraceFacts {
     }
 
     /// Describes the members of `group` that are voters for server `id`: `2 of 5 servers (n1 and n2)`.
-    fn tally(&self, id: NameId, group: &[NameId]) -> String {
+    fn tally_text(&self, id: NameId, group: &[NameId]) -> String {
         let initial_voters: Vec<_> = self.initial_voters().collect();
         let voters = self.servers[&id].configs.last().unwrap_or(&initial_voters);
         let counted: Vec<_> =
@@ -398,18 +399,18 @@ impl TraceFacts {
         format!("{} of {} servers ({})", counted.len(), voters.len(), self.names.list(&counted))
     }
 
-    /// Creates a verdict on the current line, and cites that line. `proved` describes the violation, and `action`
+    /// Creates a verdict on the current line, and cites that line. `offence` describes the violation, and `action`
     /// describes what the server does in this line. The server's name is put before both.
-    fn verdict(&self, id: NameId, proved: &str, action: &str) -> TraceVerdict {
-        self.bare_verdict(id, proved).citing(self.line, format!("{} {action}", self.names.of(id)))
+    fn verdict(&self, id: NameId, offence: &str, action: &str) -> TraceVerdict {
+        self.bare_verdict(id, offence).citing(self.line, format!("{} {action}", self.names.of(id)))
     }
 
-    /// A verdict on the present line that cites nothing yet.
-    fn bare_verdict(&self, id: NameId, proved: &str) -> TraceVerdict {
+    /// A verdict on the current line that cites nothing yet.
+    fn bare_verdict(&self, id: NameId, offence: &str) -> TraceVerdict {
         TraceVerdict {
             line: self.line,
             server: self.names.bare(id).to_owned(),
-            proved: format!("{} {proved}", self.names.of(id)),
+            proved: format!("{} {offence}", self.names.of(id)),
             invariant: None,
             evidence: Vec::new(),
             causes: Vec::new(),

@@ -11,7 +11,7 @@ const ORIGINS: RangeInclusive<Index> = -1..=1;
 /// Learns the numbering from the first messages, and turns the trace's indexes into ones that begin at 1.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Numbering {
-    /// The index of an empty log in vote requests, and in appends.
+    /// The last index of an empty log in vote requests, and in appends.
     vote_origin: Option<Index>,
     append_origin: Option<Index>,
     /// The first commit index in the trace, capped at the highest value that can mean "nothing is committed".
@@ -38,7 +38,7 @@ impl Numbering {
         }
     }
 
-    /// This numbering with vote requests numbered like appends; `None` if they already are, or if that is settled.
+    /// Returns a copy in which vote requests use the origin of appends; `None` if they already do, or if `is_settled`.
     pub fn alternative(self) -> Option<Self> {
         let differs = !self.is_settled
             && self.append_origin.is_some()

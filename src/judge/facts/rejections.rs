@@ -8,7 +8,6 @@ use super::server::UnansweredRequest;
 use super::{CheckResult, TraceFacts};
 use crate::judge::record::{NameId, RequestKind};
 
-/// For how many lines the verdict waits.
 const WAIT_LINES_MAX: u64 = 2000;
 
 /// A server has rejected an append that follows an entry which it must still have.

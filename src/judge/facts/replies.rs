@@ -5,7 +5,8 @@ use super::server::{Confirmation, Refusal, Suspect, UnansweredRequest};
 use super::{CheckResult, JudgingEnd, TraceFacts};
 use crate::judge::record::{Index, NameId, ReplyBody, RequestKind, Term, TracedMessage, ValueHash};
 
-const USE_IDS: &str = "give each request a msg_id, and repeat it in the reply as in_reply_to";
+const USE_IDS_ADVICE: &str =
+    "give each request a msg_id, and repeat it in the reply as in_reply_to";
 
 impl TraceFacts {
     /// Handles the `send` line of a reply. Returns what to record, and the result of the checks on its sender. Fails only
@@ -35,9 +36,9 @@ impl TraceFacts {
             return Err(JudgingEnd::Unreadable(why.clone()));
         }
         let received = received.filter(|received| !received.is_uncertain);
-        let reply = self.interpret(id, &request, received.as_ref(), body);
+        let reply = self.interpret_reply(id, &request, received.as_ref(), body);
         let success = reply.success;
-        self.stalls.record_reply(&request, body.is_prompt);
+        self.stalls.record_reply(&request, body.is_synchronous);
         let (server, logs) = self.server_and_logs(id);
         if !success && request.kind != RequestKind::Snapshot && body.success.is_ok() {
             server.last_refusal = Some(Refusal { line, to: message.to, reply });
@@ -66,7 +67,8 @@ impl TraceFacts {
         Ok((SentContent::Reply(reply), result))
     }
 
-    /// Finds the request for a reply that matches no unanswered one. `None` if the reply is not a Raft message.
+    /// Finds the request for a reply that matches none of its sender's unanswered requests. `None` if the reply is not
+    /// a Raft message.
     fn find_sent_request(
         &self,
         key: Option<ValueHash>,
@@ -81,7 +83,7 @@ impl TraceFacts {
             }
             return Ok(Some(request));
         }
-        let needs_request = !body.is_prompt && body.term.is_some() && body.success.is_ok();
+        let needs_request = !body.is_synchronous && body.term.is_some() && body.success.is_ok();
         if !needs_request {
             return Ok(None);
         }
@@ -89,13 +91,13 @@ impl TraceFacts {
             let problem = "this reply answers a request that no line shows being sent";
             return Err(self.unmatched_error(problem, "send"));
         }
-        let why = format!("no known request is waiting for this reply; {USE_IDS}");
+        let why = format!("no known request is waiting for this reply; {USE_IDS_ADVICE}");
         Err(JudgingEnd::Unreadable(why))
     }
 
     /// Decides whether a reply is a success. A reply with a higher term makes the leader step down, so it counts as a
     /// rejection.
-    fn interpret(
+    fn interpret_reply(
         &mut self,
         id: NameId,
         request: &TracedRequest,
@@ -105,11 +107,11 @@ impl TraceFacts {
         let reports_success = body.success == Ok(true);
         let has_higher_term = request.kind.is_from_leader() && body.term > Some(request.term);
         if !(reports_success && has_higher_term) {
-            return self.summarize(id, request, body, reports_success);
+            return self.build_reply(id, request, body, reports_success);
         }
         let had_left_term =
             received.is_some_and(|received| received.highest_sent.term > request.term);
-        let may_have_taken_entries = if body.match_index == Some(0) {
+        let may_have_stored = if body.match_index == Some(0) {
             false
         } else if had_left_term {
             self.record_stale_success(id, request);
@@ -120,7 +122,7 @@ impl TraceFacts {
             server.raise_upper_bounds(request, logs);
             true
         };
-        TracedReply { success: false, ..self.summarize(id, request, body, may_have_taken_entries) }
+        TracedReply { success: false, ..self.build_reply(id, request, body, may_have_stored) }
     }
 
     /// Removes and returns the request that a reply without an id answers: an unanswered request of the matching kind
@@ -141,7 +143,7 @@ impl TraceFacts {
         let waiting = &server.unanswered;
         let mut positions: Vec<_> =
             (0..waiting.len()).filter(|position| fits(&waiting[*position].request)).collect();
-        if body.is_prompt {
+        if body.is_synchronous {
             let last = server.unanswered.remove(positions.pop()?);
             for position in positions.into_iter().rev() {
                 let ignored = server.unanswered.remove(position)?;
@@ -194,17 +196,17 @@ impl TraceFacts {
         let problem = "this reply could answer more than one request";
         if has_one_term || body.success == Ok(false) {
             self.add_note("which request", |_| {
-                format!("{problem}, so it is not checked; {USE_IDS}")
+                format!("{problem}, so it is not checked; {USE_IDS_ADVICE}")
             });
         } else {
             // A success reply cannot be credited to two terms at once.
-            self.coverage.record_unclear(self.line, format!("{problem}; {USE_IDS}"));
+            self.coverage.record_unclear(self.line, format!("{problem}; {USE_IDS_ADVICE}"));
         }
         taken
     }
 
     /// Combines a reply with its request, and works out how much of the leader's log it confirms.
-    fn summarize(
+    fn build_reply(
         &mut self,
         id: NameId,
         request: &TracedRequest,

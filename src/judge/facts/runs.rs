@@ -14,7 +14,7 @@ const SMALLEST_CLUSTER: usize = 3;
 pub struct Runs {
     /// The term and the log of the first vote request.
     first_campaign: Option<(Term, Position)>,
-    /// The first restart since both the first vote request and the latest request from a leader.
+    /// The first restart since a leader last sent a request. Restarts before `first_campaign` do not count.
     first_restart: Option<TraceLine>,
     /// The servers that have restarted since the last request of any kind.
     restarted_together: BTreeSet<NameId>,
@@ -54,9 +54,9 @@ impl TraceFacts {
         let Some(first_restart) = self.runs.first_restart else { return };
         // Until there is a leader, a server may simply be late for the first election.
         let sender = &self.servers[&request.from];
-        let has_forgotten = sender.highest_sent.term >= request.term
+        let has_forgotten_term = sender.highest_sent.term >= request.term
             && sender.restart_after(sender.highest_sent.line).is_some();
-        if repeats_first_campaign && (self.runs.has_had_leader || has_forgotten) {
+        if repeats_first_campaign && (self.runs.has_had_leader || has_forgotten_term) {
             self.runs.repeats_first_election |= sender.has_started_since(first_restart);
             let have_restarted_together =
                 restarts_in_a_row >= self.servers.len().min(SMALLEST_CLUSTER);

@@ -37,14 +37,12 @@ impl TracedRequest {
         self.kind == RequestKind::Append && self.first_index <= self.last_index
     }
 
-    /// Whether both requests have the same effect on their receiver.
     pub(super) fn has_same_effect(&self, other: &Self) -> bool {
         let effect = |it: &Self| (it.kind, it.term, it.named_entry, it.last_index, it.commit);
         effect(self) == effect(other)
     }
 
-    /// Whether its entries are not in the log of its term's leader: the sender was deposed, and took them from the log
-    /// that it had later.
+    /// Whether the sender built this request after it was deposed, from a log that a later leader had changed.
     pub(super) fn is_from_later_log(&self, logs: &Logs) -> bool {
         self.max_log.term != self.term && logs.lacks(Position::of_leader(self.term), self.max_log)
     }
@@ -139,8 +137,8 @@ impl SentMessages {
         self.in_flight.insert(key, same_id);
     }
 
-    /// Records an arrival. Returns the messages that match the `recv` line, in their previous state, with the likeliest
-    /// last.
+    /// Records an arrival. Returns the messages that match the `recv` line, as they were before this arrival, with the
+    /// likeliest last.
     pub fn receive(&mut self, key: ValueHash, digest: Option<ValueHash>) -> Vec<SentMessage> {
         let Some(mut same_id) = self.remove(key) else { return Vec::new() };
         let has_same_digest = digest.is_some() && same_id.iter().any(|sent| sent.digest == digest);

@@ -13,7 +13,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 const UNANSWERED_MAX: usize = 64;
 /// How many steps that may have deleted entries are remembered.
 const SUSPECTS_MAX: usize = 64;
-/// The most [`Repeat`]s that are remembered.
 const REPEATS_MAX: usize = 64;
 /// A ceiling with this many logs is no longer used as a bound.
 const CEILING_MAX: usize = 64;
@@ -40,7 +39,7 @@ pub struct Floor {
     /// The server had `proved_log` at some moment between `since` and `line`.
     pub since: TraceLine,
     /// Whether the server sent these entries as leader, rather than confirmed them as follower.
-    pub is_own: bool,
+    pub as_leader: bool,
     /// Whether these entries may have replaced conflicting ones.
     pub had_conflict: bool,
 }
@@ -51,7 +50,7 @@ pub struct UnansweredRequest {
     pub key: ValueHash,
     pub request: TracedRequest,
     pub line: TraceLine,
-    /// This term and `floor` are lower bounds on the server's state from the arrival until the reply.
+    /// Copies of the server's fields at the arrival. They are lower bounds on its term and its log until it replies.
     pub highest_sent: TermAtLine,
     pub floor: Floor,
     /// Whether a reply without an id may already have answered this request, so that a different one is still waiting.
@@ -206,16 +205,16 @@ pub struct TracedServer {
     /// Its latest sets of voters; none if the trace names none.
     pub configs: Vec<Vec<NameId>>,
     /// Whether the server joined later: its first `members` line did not list it as a voter.
-    pub has_joined: bool,
+    pub is_newcomer: bool,
     /// Whether an accepted append may have replaced conflicting entries.
     pub had_conflict: bool,
     pub last_refusal: Option<Refusal>,
-    /// When the last message reached it, measured by the number of requests that all servers had sent until then.
-    pub last_contact: u64,
+    /// How many requests all servers had sent when a message last reached this one.
+    pub requests_at_last_contact: u64,
 }
 
 impl TracedServer {
-    /// The line of its latest restart, if that is after this line.
+    /// The line of the server's latest restart, if that comes after `line`.
     pub fn restart_after(&self, line: TraceLine) -> Option<TraceLine> {
         let start = self.start?;
         if start.is_restart && start.line > line { Some(start.line) } else { None }
@@ -292,7 +291,7 @@ impl TracedServer {
     }
 
     /// Whether it may be the only voter, which needs no messages to lead and to commit.
-    pub fn may_be_alone(&self, own_id: NameId) -> bool {
+    pub fn may_be_sole_voter(&self, own_id: NameId) -> bool {
         self.configs.iter().any(|voters| *voters == [own_id])
     }
 

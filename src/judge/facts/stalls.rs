@@ -12,14 +12,11 @@ use std::collections::BTreeMap;
 
 /// A run has stalled if it ends with this many requests per server that lead to no commit.
 const STALLED_REQUESTS_PER_SERVER: u64 = 10;
-/// How many leaders are listed.
 const LEADERS_MAX: usize = 5;
-/// This many rejections in a row trigger a hint.
 const REJECTIONS_FOR_HINT: u64 = 20;
 /// This many unanswered requests at the end of a run trigger a note. Correct servers reach this too, so it proves
 /// nothing.
 const UNANSWERED_FOR_NOTE: u64 = 10;
-/// This many elections without a commit trigger a hint.
 const ELECTIONS_FOR_HINT: u64 = 10;
 /// This many elections without a commit count as a stall, even if no leader has anything to commit. Election tests
 /// cause up to about 20 on purpose.
@@ -32,9 +29,9 @@ pub struct Stalls {
     commit_line: Option<TraceLine>,
     /// How many requests were sent since then.
     requests: u64,
-    /// How many of them were vote or pre-vote requests sent since a leader last received a success reply.
+    /// How many of `requests` were vote or pre-vote requests sent since a leader last received a success reply.
     vote_requests: u64,
-    /// How many of them cover entries beyond `commit_index`.
+    /// How many of `requests` cover entries beyond `commit_index`.
     uncommitted_requests: u64,
     /// For each follower, the rejections in a row that its leader has seen.
     rejections: BTreeMap<NameId, RejectionStreak>,
@@ -44,12 +41,11 @@ pub struct Stalls {
     unanswered: BTreeMap<NameId, Unanswered>,
     /// How many requests were sent in the whole run.
     pub(super) all_requests: u64,
-    /// The line of the latest request of any leader.
     leader_request_line: TraceLine,
     /// Whether any server has replied to a heartbeat. Some programs never do.
     answers_heartbeats: bool,
     /// Whether the program is single-threaded and answers each request at once or never, so that it cannot deadlock.
-    is_prompt: bool,
+    is_synchronous: bool,
     elections: Elections,
 }
 
@@ -75,7 +71,6 @@ struct RefusedVote {
 struct Unanswered {
     first_line: TraceLine,
     count: u64,
-    /// How many of the unanswered requests are heartbeats.
     heartbeats: u64,
 }
 
@@ -103,9 +98,9 @@ impl Stalls {
         }
     }
 
-    pub(super) fn record_reply(&mut self, request: &TracedRequest, is_prompt: bool) {
+    pub(super) fn record_reply(&mut self, request: &TracedRequest, is_synchronous: bool) {
         self.answers_heartbeats |= is_heartbeat(request);
-        self.is_prompt |= is_prompt;
+        self.is_synchronous |= is_synchronous;
     }
 
     /// Resets a server's count of unanswered requests, after it has replied or started.
@@ -134,7 +129,7 @@ fn is_heartbeat(request: &TracedRequest) -> bool {
 
 impl TraceFacts {
     /// Records a request that reaches a running server. `is_stale` means that the server is already in a higher term.
-    pub(super) fn watch_arrival(&mut self, id: NameId, request: &TracedRequest, is_stale: bool) {
+    pub(super) fn record_arrival(&mut self, id: NameId, request: &TracedRequest, is_stale: bool) {
         // Many programs ignore stale requests and pre-votes.
         if !is_stale && request.kind != RequestKind::PreVote {
             let unanswered = self.stalls.unanswered.entry(id).or_default();
@@ -149,14 +144,14 @@ impl TraceFacts {
         }
     }
 
-    fn count_election(&mut self, term: Term, ends: [NameId; 2]) {
+    fn count_election(&mut self, term: Term, sender_and_receiver: [NameId; 2]) {
         let majority = self.initial_voters().count() / 2 + 1;
         let elections = &mut self.stalls.elections;
         if term > elections.term {
             elections.term = term;
             elections.participants.clear();
         }
-        for id in ends {
+        for id in sender_and_receiver {
             if elections.participants.contains(&id) {
                 continue;
             }
@@ -192,7 +187,7 @@ impl TraceFacts {
     }
 
     /// Counts a follower's rejections in a row, and adds a hint if its leader backs off too slowly or not at all.
-    pub(super) fn watch_backing_off(
+    pub(super) fn track_rejections(
         &mut self,
         leader: NameId,
         follower: NameId,
@@ -242,7 +237,7 @@ impl TraceFacts {
     }
 
     /// Remembers a vote that was refused for no visible reason, for [`Self::refused_vote_hint`].
-    pub(super) fn watch_refused_vote(
+    pub(super) fn record_refused_vote(
         &mut self,
         id: NameId,
         received: &UnansweredRequest,
@@ -285,8 +280,8 @@ impl TraceFacts {
         let ignores_heartbeats = !self.stalls.answers_heartbeats
             && waiting.filter(|unanswered| unanswered.heartbeats > 1).count() > 1;
         for (id, &Unanswered { first_line, count, heartbeats }) in &self.stalls.unanswered {
-            let excused = if ignores_heartbeats { heartbeats } else { 0 };
-            if count - excused < UNANSWERED_FOR_NOTE {
+            let ignored_heartbeats = if ignores_heartbeats { heartbeats } else { 0 };
+            if count - ignored_heartbeats < UNANSWERED_FOR_NOTE {
                 continue;
             }
             let mut text = format!(
@@ -297,7 +292,7 @@ impl TraceFacts {
             // If the server has since sent a higher term, or has no threads, it probably ignores the requests on
             // purpose.
             let may_hang =
-                !self.stalls.is_prompt && self.servers[id].highest_sent.line < first_line;
+                !self.stalls.is_synchronous && self.servers[id].highest_sent.line < first_line;
             if may_hang {
                 text.push_str("; if it has threads, look for a lock that is held");
             }
@@ -361,7 +356,7 @@ impl TraceFacts {
     /// run ends with the network cut, as some tests do, and no Raft could commit.
     fn is_majority_in_contact(&self) -> bool {
         let halfway = self.stalls.all_requests - self.stalls.requests / 2;
-        let is_in_contact = |id: &NameId| self.servers[id].last_contact >= halfway;
+        let is_in_contact = |id: &NameId| self.servers[id].requests_at_last_contact >= halfway;
         let in_contact: Vec<_> = self.servers.keys().copied().filter(is_in_contact).collect();
         in_contact.iter().any(|id| self.is_majority(*id, &in_contact))
     }

@@ -22,21 +22,21 @@ use std::hash::Hash;
 
 /// How many records are checked after each new choice.
 const CHECKED_RECORDS: u64 = 2000;
-/// A check that fails in more than this share of its cases refuses the reading.
+/// The reading is refused if a check fails in more than this percentage of its cases.
 const FAILED_PERCENT_MAX: usize = 30;
-/// How often a check must fail to refuse the reading, unless it is strict.
+/// The fewest failures for which the reading is refused, unless the check is strict: see [`Tally::refuses`].
 const FAILURES_MIN: usize = 2;
 /// How many entries of each append are checked.
 const ENTRIES_MAX: usize = 16;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Check {
-    LeaderHasAsked,
+    LeaderHasCampaigned,
     OneLeader,
     TermsAscend,
     OneTermPerIndex,
     OneEntryPerIndex,
-    OwnIndex,
+    EntryIndex,
     OwnTermAfterElection,
     LastEntryFits,
     LastTermAtMostTerm,
@@ -44,8 +44,8 @@ enum Check {
     CommitWasSent,
     MatchIsEnd,
     AnswerIsClear,
-    MovesOnAfterYes,
-    WinnerHadYes,
+    AdvancesAfterSuccess,
+    WinnerHadVote,
     VoteHasNoHigherTerm,
     ReplyTermIsCurrent,
 }
@@ -55,7 +55,7 @@ impl Check {
     fn property_and_fields(self) -> (&'static str, &'static [TraceField]) {
         const TERM: TraceField = TraceField::Term;
         match self {
-            Self::LeaderHasAsked => (
+            Self::LeaderHasCampaigned => (
                 "a server appends in a term in which it has asked for votes",
                 &[TERM, Type, PreVote, Src, Dest],
             ),
@@ -72,7 +72,7 @@ impl Check {
                 "a leader always sends the same entry for an index",
                 &[PrevIndex, Entries, TraceField::Command],
             ),
-            Self::OwnIndex => {
+            Self::EntryIndex => {
                 ("the index of an append's first entry follows prev_index", &[PrevIndex])
             }
             Self::OwnTermAfterElection => (
@@ -94,10 +94,12 @@ impl Check {
             }
             Self::MatchIsEnd => ("the match_index of a yes is where its append ends", &[Match]),
             Self::AnswerIsClear => ("every reply is a yes or a no", &[Success, Reject]),
-            Self::MovesOnAfterYes => {
+            Self::AdvancesAfterSuccess => {
                 ("prev_index moves to the end of an append after a yes", &[Success, Reject])
             }
-            Self::WinnerHadYes => ("a leader has received a vote", &[Success, Reject, Id, ReplyTo]),
+            Self::WinnerHadVote => {
+                ("a leader has received a vote", &[Success, Reject, Id, ReplyTo])
+            }
             Self::VoteHasNoHigherTerm => {
                 ("a vote has no higher term than its request", &[Success, Reject, TERM])
             }
@@ -108,7 +110,6 @@ impl Check {
         }
     }
 
-    /// Whether this check can show that a choice is wrong.
     fn can_refute(self, choice: &Choice) -> bool {
         // Requests, replies and entries each have a term. Vote requests and snapshots each have a last index and term.
         let is_about_reply_term =
@@ -129,13 +130,13 @@ impl Check {
     }
 
     /// Whether this check looks at requests of a kind, or at the replies to them.
-    fn looks_at(self, kind: RequestKind) -> bool {
+    fn applies_to(self, kind: RequestKind) -> bool {
         match self {
-            Self::LeaderHasAsked | Self::OneLeader | Self::CommitWasSent => true,
+            Self::LeaderHasCampaigned | Self::OneLeader | Self::CommitWasSent => true,
             Self::OwnTermAfterElection | Self::LastEntryFits | Self::AnswerIsClear => {
                 matches!(kind, RequestKind::Vote | RequestKind::Append)
             }
-            Self::LastTermAtMostTerm | Self::WinnerHadYes | Self::VoteHasNoHigherTerm => {
+            Self::LastTermAtMostTerm | Self::WinnerHadVote | Self::VoteHasNoHigherTerm => {
                 kind == RequestKind::Vote
             }
             Self::SnapshotHasEntries => kind == RequestKind::Snapshot,
@@ -143,16 +144,17 @@ impl Check {
         }
     }
 
-    /// Why this check's results refuse the reading; `None` if they do not.
+    /// Returns the reason to refuse the reading, if this check has failed too often.
     fn refusal(self, tally: &Tally, seen: &Observations, reading: &Reading) -> Option<Doubt> {
         let mut tested = Vec::new();
         for (position, choice) in reading.choices.iter().enumerate() {
             let is_in = |choices: ChoiceSet| choices & (1 << position) != 0;
             let is_used = match choice.part {
-                Part::Request(kind) => self.looks_at(kind),
+                Part::Request(kind) => self.applies_to(kind),
                 _ if choice.part == Part::Reply || choice.field == Success => {
-                    (is_in(seen.vote_reply_choices) && self.looks_at(RequestKind::Vote))
-                        || (is_in(seen.append_reply_choices) && self.looks_at(RequestKind::Append))
+                    (is_in(seen.vote_reply_choices) && self.applies_to(RequestKind::Vote))
+                        || (is_in(seen.append_reply_choices)
+                            && self.applies_to(RequestKind::Append))
                 }
                 _ => true,
             };
@@ -161,7 +163,7 @@ impl Check {
             }
         }
         let is_strict = self == Self::AnswerIsClear
-            || tested.iter().any(|choice| choice.source == Source::Overruled);
+            || tested.iter().any(|choice| choice.source == Source::CustomOverSpelling);
         if tested.is_empty() || !tally.refuses(is_strict) {
             return None;
         }
@@ -220,8 +222,8 @@ struct RequestSummary {
 
 #[derive(Clone, Copy, Debug)]
 struct AppendReply {
-    answered: RequestSummary,
-    is_yes: bool,
+    request: RequestSummary,
+    success: bool,
 }
 
 /// The state collected from the records checked so far.
@@ -265,7 +267,7 @@ pub struct ReadingChecks {
     /// How many choices there were at the last record.
     choice_count: usize,
     /// The lines that caused a new choice and have not been judged yet. Merged files are read far ahead.
-    awaited: Vec<TraceLine>,
+    pending_lines: Vec<TraceLine>,
     refusal: Option<Doubt>,
 }
 
@@ -276,7 +278,7 @@ impl Default for ReadingChecks {
             observations,
             records_left: CHECKED_RECORDS,
             choice_count: 0,
-            awaited: Vec::new(),
+            pending_lines: Vec::new(),
             refusal: None,
         }
     }
@@ -284,18 +286,19 @@ impl Default for ReadingChecks {
 
 impl ReadingChecks {
     /// Registers a line that caused a new choice. Checking stays open until that line has been judged.
-    pub fn await_line(&mut self, line: TraceLine) {
-        self.awaited.push(line);
+    pub fn add_pending_line(&mut self, line: TraceLine) {
+        self.pending_lines.push(line);
     }
 
     /// Checks a record. The count of checked records restarts when a choice is made, since another file may use that
     /// choice sooner, and again when the line that caused the choice is judged.
     pub fn check_record(&mut self, reading: &Reading, line: TraceLine, event: &TraceEvent) {
-        let awaited_before = self.awaited.len();
-        self.awaited.retain(|awaited| awaited.file != line.file || awaited.number > line.number);
+        let pending_before = self.pending_lines.len();
+        self.pending_lines
+            .retain(|pending| pending.file != line.file || pending.number > line.number);
         let has_new_choice = reading.choices.len() > self.choice_count;
-        let has_reached_awaited_line = self.awaited.len() < awaited_before;
-        if has_new_choice || has_reached_awaited_line {
+        let has_reached_pending_line = self.pending_lines.len() < pending_before;
+        if has_new_choice || has_reached_pending_line {
             self.choice_count = reading.choices.len();
             self.records_left = CHECKED_RECORDS;
             self.observations.get_or_insert_default();
@@ -309,9 +312,9 @@ impl ReadingChecks {
         }
     }
 
-    /// Whether further lines may still refuse the reading.
+    /// Whether further lines may still show that the reading is wrong.
     pub fn is_open(&self) -> bool {
-        (self.choice_count > 0 && self.observations.is_some()) || !self.awaited.is_empty()
+        (self.choice_count > 0 && self.observations.is_some()) || !self.pending_lines.is_empty()
     }
 
     pub fn has_refused(&self) -> bool {
@@ -374,7 +377,7 @@ impl Observations {
     /// Returns the request that a reply answers, and whether the match is certain. A reply without an id is matched
     /// with the last request to arrive, which is certain only if no other is unanswered or the program always answers
     /// at once.
-    fn answered(
+    fn answered_request(
         &mut self,
         message: &TracedMessage,
         reply: &ReplyBody,
@@ -384,9 +387,9 @@ impl Observations {
         }
         let link = (message.to, message.from, reply.kind?.is_from_leader());
         let (request, waiting) = self.last_arrivals.get_mut(&link)?;
-        let is_sure = reply.is_prompt || *waiting <= 1;
+        let is_certain = reply.is_synchronous || *waiting <= 1;
         *waiting = waiting.saturating_sub(1);
-        Some((*request, is_sure))
+        Some((*request, is_certain))
     }
 
     fn observe_request(&mut self, message: &TracedMessage, request: &RequestBody) {
@@ -437,9 +440,9 @@ impl Observations {
             return;
         }
         let campaign = self.campaigns.get(&(server, term)).copied();
-        self.record(Check::LeaderHasAsked, (server, term), term > 0 && campaign.is_some());
+        self.record(Check::LeaderHasCampaigned, (server, term), term > 0 && campaign.is_some());
         if let Some(campaign) = campaign {
-            self.record(Check::WinnerHadYes, term, campaign.has_vote);
+            self.record(Check::WinnerHadVote, term, campaign.has_vote);
         }
     }
 
@@ -476,14 +479,14 @@ impl Observations {
             entries.first().and_then(|entry| entry.index).filter(|own_index| *own_index > 0)
         {
             let offset = *self.own_index_offset.get_or_insert(own_index - prev_index);
-            self.record(Check::OwnIndex, (term, own_index), own_index - prev_index == offset);
+            self.record(Check::EntryIndex, (term, own_index), own_index - prev_index == offset);
         }
         let last_reply = self.last_replies.remove(&(message.from, message.to));
-        if let Some(AppendReply { answered, is_yes }) = last_reply
+        if let Some(AppendReply { request: answered, success }) = last_reply
             && answered.term == term
             && answered.end == prev_index
         {
-            self.record(Check::MovesOnAfterYes, (term, message.to, prev_index), is_yes);
+            self.record(Check::AdvancesAfterSuccess, (term, message.to, prev_index), success);
         }
     }
 
@@ -513,7 +516,7 @@ impl Observations {
     }
 
     fn observe_reply(&mut self, message: &TracedMessage, reply: &ReplyBody) {
-        let Some((request, is_sure)) = self.answered(message, reply) else { return };
+        let Some((request, is_certain)) = self.answered_request(message, reply) else { return };
         match request.kind {
             RequestKind::Vote => self.vote_reply_choices |= reply.choices,
             RequestKind::Append => self.append_reply_choices |= reply.choices,
@@ -522,16 +525,16 @@ impl Observations {
         if matches!(request.kind, RequestKind::Vote | RequestKind::Append) {
             self.record(Check::AnswerIsClear, message.key(), reply.success.is_ok());
         }
-        let Ok(is_yes) = reply.success else { return };
+        let Ok(success) = reply.success else { return };
         let case = (message.from, request.term, request.end);
         let has_higher_term = reply.term > Some(request.term);
-        if request.kind == RequestKind::Vote && is_yes {
+        if request.kind == RequestKind::Vote && success {
             self.record(Check::VoteHasNoHigherTerm, case, !has_higher_term);
             if let Some(campaign) = self.campaigns.get_mut(&(message.to, request.term)) {
                 campaign.has_vote = true;
             }
         }
-        if request.kind != RequestKind::Append || !is_sure {
+        if request.kind != RequestKind::Append || !is_certain {
             return;
         }
         if let Some(term) = reply.term.filter(|term| *term > 0) {
@@ -543,15 +546,15 @@ impl Observations {
             return;
         }
         if let Some(index) = reply.match_index
-            && is_yes
+            && success
             && request.has_entries
         {
             let is_known = !self.is_from_start || index <= self.highest_index + 1;
             self.record(Check::MatchIsEnd, case, index >= request.end && is_known);
         }
         // Replies without ids can share a key, so their `recv` lines may be impossible to tell apart.
-        if request.has_entries && (message.id.is_some() || reply.is_prompt) {
-            self.replies.insert(message.key(), AppendReply { answered: request, is_yes });
+        if request.has_entries && (message.id.is_some() || reply.is_synchronous) {
+            self.replies.insert(message.key(), AppendReply { request, success });
         }
     }
 }

@@ -18,7 +18,7 @@ impl TraceReader {
         }
         // Reuse the key that held entries before: a long list may be written as its length, which is harder to
         // recognise.
-        if let Some(raw) = fields.unknown.iter().find(|raw| Some(raw.key) == self.nested_entries) {
+        if let Some(raw) = fields.unknown.iter().find(|raw| Some(raw.key) == self.entries_key) {
             fields.assign(Entries, *raw, Source::Words);
             return;
         }
@@ -28,12 +28,12 @@ impl TraceReader {
         };
         let is_outside = |raw: &RawField<'_>| raw.parent == object.parent;
         let outside =
-            self.field_names.candidate(fields, Entries, words::ENTRIES).filter(is_outside);
+            self.field_names.best_match(fields, Entries, words::ENTRIES).filter(is_outside);
         let found = outside.or_else(|| self.entries_in(object, fields));
         if let Some(raw) = found {
             fields.assign(Entries, raw, Source::Words);
             if !raw.value().items().is_empty() {
-                self.nested_entries = Some(raw.key);
+                self.entries_key = Some(raw.key);
             }
         }
     }
@@ -73,7 +73,7 @@ impl TraceReader {
     }
 
     /// Whether a request without a field for entries has a list or an object that may hold some.
-    fn may_hide_entries(&mut self, fields: &Fields<'_>) -> bool {
+    fn may_have_unrecognised_entries(&mut self, fields: &Fields<'_>) -> bool {
         if fields.unknown.iter().any(|unknown| !unknown.value().items().is_empty()) {
             return true;
         }
@@ -90,7 +90,7 @@ impl TraceReader {
         fields: &Fields<'_>,
     ) -> Result<(Option<i64>, Vec<EntryBody>), String> {
         let items = match fields.get_nullable(Entries) {
-            None if self.may_hide_entries(fields) => {
+            None if self.may_have_unrecognised_entries(fields) => {
                 return Err(fields.advice("this append", &[Entries]));
             }
             None => return Ok((None, Vec::new())),
@@ -195,13 +195,13 @@ impl TraceReader {
         if !entries.is_empty() {
             self.has_dummy_before_entries = is_dummy;
         }
-        let has_begun = prev > 0 && number(PrevTerm) > Some(0);
+        let has_previous_entry = prev > 0 && number(PrevTerm) > Some(0);
         // A program that never sets its entries' indexes leaves them all at 0.
         self.entry_index_max = self.entry_index_max.max(entries.last().and_then(|last| last.index));
         let lowest_index = Index::from(self.entry_index_max > Some(0) && prev > 0);
         let is_misplaced = |entry: &EntryBody| {
             entry.index.is_some_and(|index| index < lowest_index && prev >= 0)
-                || (has_begun && entry.term.is_some_and(|term| term <= 0))
+                || (has_previous_entry && entry.term.is_some_and(|term| term <= 0))
         };
         if entries.iter().any(is_misplaced) {
             let why = "an entry of this append has an index or a term that cannot follow prev_index and prev_term; if \

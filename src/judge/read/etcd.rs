@@ -72,7 +72,7 @@ fn read_body(message: &Json<'_>) -> Result<Body, String> {
             success,
             match_index,
             hints: None,
-            is_prompt: true,
+            is_synchronous: true,
             choices: 0,
         })
     };

@@ -1,10 +1,10 @@
 //! Reads the outer object of a trace line: the kind of event, and the servers involved.
 
-use super::fields::{Fields, option_word};
+use super::fields::{Fields, sanitize_name};
 use super::json::Json;
 use super::message::Link;
 use super::reading::Part;
-use super::spellings::{EventWord, TraceField};
+use super::spellings::{EventMeaning, TraceField};
 use super::{TraceReader, has_src_and_dest};
 use crate::judge::record::{Applied, NameId, TraceEvent};
 
@@ -19,9 +19,9 @@ impl TraceReader {
             return self.handle_unknown_event(word, fields);
         };
         let event = match meaning {
-            EventWord::Ignore => return Ok(()),
-            EventWord::Send | EventWord::Receive => {
-                let is_sent = meaning == EventWord::Send;
+            EventMeaning::Ignore => return Ok(()),
+            EventMeaning::Send | EventMeaning::Receive => {
+                let is_sent = meaning == EventMeaning::Send;
                 fields.require("this message", &[TraceField::Src, TraceField::Dest])?;
                 self.reading.record_fields(
                     Part::Line,
@@ -34,23 +34,23 @@ impl TraceReader {
                 let message = self.read_message(Link { from, to }, body, is_sent)?;
                 if is_sent { TraceEvent::Send(message) } else { TraceEvent::Receive(message) }
             }
-            EventWord::Start => {
+            EventMeaning::Start => {
                 let wiped = fields.get(TraceField::Wiped).and_then(Json::flag) == Some(true);
                 let server = self.name_in(fields, TraceField::Node)?;
                 let next_apply = object.get("next_apply").and_then(Json::number);
                 TraceEvent::Start { server, wiped, next_apply }
             }
-            EventWord::Crash => {
+            EventMeaning::Crash => {
                 TraceEvent::Crash { server: self.name_in(fields, TraceField::Node)? }
             }
-            EventWord::Members => {
+            EventMeaning::Members => {
                 fields.require("this line", &[TraceField::Members])?;
                 let voters = fields.get(TraceField::Members).map(Json::items).unwrap_or_default();
                 let voters =
                     voters.iter().map(|voter| self.intern_name(voter)).collect::<Result<_, _>>()?;
                 TraceEvent::Members { server: self.name_in(fields, TraceField::Node)?, voters }
             }
-            EventWord::Apply => self.read_apply(object, fields)?,
+            EventMeaning::Apply => self.read_apply(object, fields)?,
         };
         self.events.push(event);
         Ok(())
@@ -76,7 +76,7 @@ impl TraceReader {
     /// Handles an unknown value of the key `raft`. Ordinary log output may use that key too, so the line is ignored
     /// unless it names a server.
     fn handle_unknown_event(&mut self, word: &str, fields: &Fields<'_>) -> Result<(), String> {
-        let word = option_word(word);
+        let word = sanitize_name(word);
         let advice = format!(
             "unknown event {word}; name it with --field raft:{word}=send (or recv, start, crash, apply, members), or \
              skip it with --field raft:{word}=ignore"
@@ -111,7 +111,7 @@ impl TraceReader {
             value.text().is_some_and(|word| self.field_names.event(word).is_some())
         };
         if let Some((key, _)) = object.members().iter().find(|(_, value)| is_event(value)) {
-            return Some(format!("if the key is {0}, add --field {0}=raft", option_word(key)));
+            return Some(format!("if the key is {0}, add --field {0}=raft", sanitize_name(key)));
         }
         if !has_src_and_dest(fields) {
             return None;

@@ -1,4 +1,4 @@
-//! Stores the fields of one JSON object by meaning, and words the error for a missing field.
+//! Stores the fields of one JSON object by meaning, and builds the error message for a missing field.
 
 use super::json::{Json, JsonMember};
 use super::spellings::{KeyHash, TraceField};
@@ -40,7 +40,7 @@ pub enum Source {
     /// By `--field`.
     Custom,
     /// By `--field`, although another field has a known spelling of that meaning.
-    Overruled,
+    CustomOverSpelling,
 }
 
 /// A field with a meaning.
@@ -102,7 +102,7 @@ impl<'j> Fields<'j> {
         let wins = offered.rank < current.rank || (offered.rank == current.rank && wins_tie);
         let (mut winner, loser) = if wins { (offered, current) } else { (current, offered) };
         if winner.source == Source::Custom && loser.source == Source::Spelling {
-            winner.source = Source::Overruled;
+            winner.source = Source::CustomOverSpelling;
         }
         self.known[field as usize] = Some(winner);
         if field != TraceField::Ignore {
@@ -112,7 +112,7 @@ impl<'j> Fields<'j> {
 
     /// Gives a meaning to an unknown field. A `null` can stand for both an index and a term, so it also stays unknown.
     pub fn assign(&mut self, field: TraceField, raw: RawField<'j>, source: Source) {
-        self.release(&[field]);
+        self.unassign(&[field]);
         if !matches!(raw.value(), Json::Null) {
             self.unknown.retain(|unknown| !std::ptr::eq(unknown.member, raw.member));
         }
@@ -120,7 +120,7 @@ impl<'j> Fields<'j> {
     }
 
     /// Makes fields unknown again, since their meanings do not apply to this type of message.
-    pub fn release(&mut self, unused: &[TraceField]) {
+    pub fn unassign(&mut self, unused: &[TraceField]) {
         for field in unused {
             self.unknown.extend(self.known[*field as usize].take().map(|known| known.raw));
         }
@@ -138,9 +138,9 @@ impl<'j> Fields<'j> {
     /// A field's whole path, as `--field` takes it.
     pub fn path(&self, raw: RawField<'j>) -> String {
         let ancestors = std::iter::successors(Some(raw), |inner| self.parent_of(*inner));
-        let mut names: Vec<String> = ancestors.map(|part| option_word(part.name())).collect();
+        let mut names: Vec<String> = ancestors.map(|part| sanitize_name(part.name())).collect();
         names.reverse();
-        option_word(&names.join("."))
+        sanitize_name(&names.join("."))
     }
 
     /// Returns the field's number, or `None` if it is missing or `null`. Fails if it is not a whole number.
@@ -153,7 +153,7 @@ impl<'j> Fields<'j> {
         Err(format!("expected a whole number up to 2^53 as {}, found {text}", field.word()))
     }
 
-    /// Fails with advice unless all of these have a value.
+    /// Fails with advice unless every field in `needed` has a value.
     pub fn require(&self, subject: &str, needed: &[TraceField]) -> Result<(), String> {
         let is_missing = |field: &TraceField| self.get(*field).is_none();
         if !needed.iter().any(is_missing) {
@@ -163,8 +163,8 @@ impl<'j> Fields<'j> {
         Err(self.advice(subject, &missing))
     }
 
-    /// Lists the missing and the unknown fields. It does not suggest which is which, because a wrong guess would lead
-    /// to a wrong verdict.
+    /// Lists the missing and the unknown fields. It does not try to pair them up, because a wrong guess would lead to a
+    /// wrong verdict.
     pub fn advice(&self, subject: &str, missing: &[TraceField]) -> String {
         let words: Vec<_> = missing.iter().map(|field| field.word()).collect();
         let problem = format!("{subject} has no field for {}", words.join(" or "));
@@ -204,7 +204,7 @@ fn sample(value: &Json<'_>) -> String {
 
 /// Sanitises a name for a suggested `--field` option. Since `--field` ignores punctuation, characters that would need
 /// shell quotes become `_`.
-pub fn option_word(name: &str) -> String {
+pub fn sanitize_name(name: &str) -> String {
     let is_safe = |character: char| {
         character.is_alphanumeric() || !character.is_ascii() || "._-".contains(character)
     };

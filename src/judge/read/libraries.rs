@@ -129,14 +129,14 @@ fn claim_key(term: Term, voter: Option<NameId>) -> u64 {
 }
 
 impl TraceReader {
-    pub(super) fn watch_openraft_leader(&mut self, link: Link, term: Term, fields: &Fields<'_>) {
+    pub(super) fn record_openraft_leader(&mut self, link: Link, term: Term, fields: &Fields<'_>) {
         if is_ranked_by_node(fields) {
             self.record_claim(claim_key(term, None), link.from);
         }
     }
 
     /// Records the vote in a success reply. In openraft, a success reply has a term only if it is a vote.
-    pub(super) fn watch_openraft_vote(
+    pub(super) fn record_openraft_vote(
         &mut self,
         link: Link,
         term: Option<Term>,

@@ -10,13 +10,13 @@ use std::io::{self, BufRead};
 
 /// How many records of each file are read ahead, to see whether a message is sent a second time.
 const READ_AHEAD: usize = 1024;
-/// For at least this many of the latest messages, the time of sending is kept.
+/// For at least this many of the latest messages, the logical time of sending is kept.
 const REMEMBERED_SENDS: usize = 100_000;
 
 struct File<R> {
     source: Option<Lines<R>>,
     cursor: FileCursor,
-    /// The file's Lamport clock, which exceeds the time of every record that its merged records depend on.
+    /// The file's Lamport clock: the earliest logical time that its next record can have.
     clock: u64,
 }
 
@@ -54,9 +54,8 @@ enum Readiness {
 
 /// The priority of a file's next record. The lowest is merged first.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Turn {
+struct Priority {
     readiness: Readiness,
-    /// The record's logical time.
     clock: u64,
 }
 
@@ -100,17 +99,18 @@ impl<R: BufRead> Merge<R> {
         names: &mut NameTable,
         on_line: &mut impl FnMut(TraceLine, &[u8]),
     ) -> Option<TraceRecord> {
-        let is_merged = self.files.len() > 1;
-        let min_records = if is_merged { READ_AHEAD } else { 1 };
+        let has_several_files = self.files.len() > 1;
+        let min_records = if has_several_files { READ_AHEAD } else { 1 };
         for file_index in 0..self.files.len() {
             self.fill(file_index, min_records, reader, names, on_line);
         }
-        if !is_merged {
+        if !has_several_files {
             return self.files.first_mut()?.cursor.records.pop_front();
         }
         let files = self.files.iter().enumerate();
-        let turns = files.filter_map(|(file_index, file)| Some((self.turn(file)?, file_index)));
-        let (Turn { clock, .. }, file_index) = turns.min()?;
+        let priorities =
+            files.filter_map(|(file_index, file)| Some((self.priority(file)?, file_index)));
+        let (Priority { clock, .. }, file_index) = priorities.min()?;
         let record = self.files[file_index].cursor.records.pop_front()?;
         self.files[file_index].clock = clock + 1;
         if let TraceEvent::Send(message) = &record.event {
@@ -123,10 +123,10 @@ impl<R: BufRead> Merge<R> {
         Some(record)
     }
 
-    /// The turn of a file's next record; `None` if it has none.
-    fn turn(&self, file: &File<R>) -> Option<Turn> {
+    /// The priority of a file's next record, if it has one.
+    fn priority(&self, file: &File<R>) -> Option<Priority> {
         let TraceEvent::Receive(message) = &file.cursor.records.front()?.event else {
-            return Some(Turn { readiness: Readiness::Ready, clock: file.clock });
+            return Some(Priority { readiness: Readiness::Ready, clock: file.clock });
         };
         let key = message.key();
         let sent_at = self.sent.get(key).copied();
@@ -139,7 +139,7 @@ impl<R: BufRead> Merge<R> {
             None if self.senders.contains(&message.from) => Readiness::NeverSent,
             None => Readiness::FromUnknownSender,
         };
-        Some(Turn { readiness, clock: file.clock.max(sent_at.unwrap_or(0)) })
+        Some(Priority { readiness, clock: file.clock.max(sent_at.unwrap_or(0)) })
     }
 
     /// Reads a file until it has `min_records` queued, or ends.
@@ -151,7 +151,7 @@ impl<R: BufRead> Merge<R> {
         names: &mut NameTable,
         on_line: &mut impl FnMut(TraceLine, &[u8]),
     ) {
-        let is_merged = self.files.len() > 1;
+        let has_several_files = self.files.len() > 1;
         let File { source, cursor, .. } = &mut self.files[file_index];
         while cursor.records.len() < min_records
             && let Some(lines) = source
@@ -170,7 +170,7 @@ impl<R: BufRead> Merge<R> {
             }
             for record in cursor.records.range(old_len..) {
                 match &record.event {
-                    TraceEvent::Send(message) if is_merged => {
+                    TraceEvent::Send(message) if has_several_files => {
                         *self.upcoming.entry(message.key()).or_default() += 1;
                         self.senders.insert(message.from);
                     }

@@ -2,11 +2,11 @@
 //! rest.
 
 use super::TraceReader;
-use super::fields::{Fields, option_word};
+use super::fields::{Fields, sanitize_name};
 use super::json::Json;
 use super::libraries;
 use super::reading::Part;
-use super::spellings::{KeyScope, TraceField, TypeWord};
+use super::spellings::{KeyScope, TraceField, TypeMeaning};
 use super::words::{self, COMMIT, split};
 use crate::judge::record::{Body, NameId, RequestKind, TracedMessage};
 use std::borrow::Cow;
@@ -21,13 +21,13 @@ const APPEND_NUMBERS_MIN: usize = 3;
 /// The facts that can be inferred from a message's type name.
 #[derive(Clone, Copy, Default, Debug)]
 pub struct MessageType {
-    pub meaning: Option<TypeWord>,
+    pub meaning: Option<TypeMeaning>,
     /// Whether the type is a reply's or a request's; `None` if the fields have to decide.
     pub is_reply: Option<bool>,
     /// Whether the name just means "vote reply". A name with further words, such as `vote_denied`, does not.
     pub is_plain_vote_reply: bool,
     /// Its sender answers each request at once, or never.
-    pub is_prompt: bool,
+    pub is_synchronous: bool,
 }
 
 /// The two ends of a message.
@@ -82,7 +82,7 @@ impl TraceReader {
             && let Some(other_word) = self.other_type_word(&fields)
         {
             message_type = self.classify_type(other_word);
-            self.watch_own_type(own_word, message_type, &fields);
+            self.check_vote_type(own_word, message_type, &fields);
             word = Some(other_word.into());
         }
         message_type.is_plain_vote_reply &= fields.has(TraceField::Type);
@@ -94,10 +94,10 @@ impl TraceReader {
             |wanted: &[TraceField]| wanted.iter().any(|field| fields.get(*field).is_some());
         // Some programs repeat the request's fields in the reply. The request then differs only by its `null` success
         // field.
-        self.has_null_answers |=
+        self.has_null_success |=
             fields.has(TraceField::Success) && !has_any(&[TraceField::Success]);
         let looks_like_reply = has_any(&[TraceField::Success, TraceField::Reject])
-            && (self.has_null_answers
+            && (self.has_null_success
                 || !has_any(&[TraceField::PrevIndex, TraceField::LastIndex, TraceField::Commit]));
         let is_reply = reply_to.is_some()
             || (message_type.meaning.is_some()
@@ -108,9 +108,9 @@ impl TraceReader {
             message_type.meaning = None;
         }
         let body = match message_type.meaning {
-            Some(TypeWord::Ignore) => Ok(Body::Ignored),
+            Some(TypeMeaning::Ignore) => Ok(Body::Ignored),
             _ if is_reply => self.read_reply(link, message_type, &mut fields, is_sent),
-            Some(TypeWord::Raft(kind)) => {
+            Some(TypeMeaning::Raft(kind)) => {
                 self.read_request(link, kind, &mut fields).map(Body::Request)
             }
             None if is_sent => {
@@ -171,17 +171,17 @@ impl TraceReader {
 
     /// Reports the trace as unclear if the program's own type field differs between vote requests: some may be
     /// pre-votes.
-    fn watch_own_type(&mut self, word: &str, message_type: MessageType, fields: &Fields<'_>) {
-        let is_vote_request = message_type.meaning == Some(TypeWord::Raft(RequestKind::Vote))
+    fn check_vote_type(&mut self, word: &str, message_type: MessageType, fields: &Fields<'_>) {
+        let is_vote_request = message_type.meaning == Some(TypeMeaning::Raft(RequestKind::Vote))
             && message_type.is_reply.is_none()
             && !fields.has(TraceField::Success);
         if !is_vote_request {
             return;
         }
-        let first = self.own_vote_type.get_or_insert_with(|| word.to_owned());
+        let first = self.first_program_vote_type.get_or_insert_with(|| word.to_owned());
         if first != word {
-            let first = option_word(first);
-            let word = option_word(word);
+            let first = sanitize_name(first);
+            let word = sanitize_name(word);
             self.report_unclear(format!(
                 "vote requests have the types {first} and {word}; if one is a pre-vote, add --field type:{first}=prevote \
                  or --field type:{word}=prevote, and otherwise --field type:{word}=vote"
@@ -197,17 +197,17 @@ impl TraceReader {
             return *cached;
         }
         let meaning = self.field_names.message_type(word);
-        let is_prompt = libraries::is_pysyncobj_reply(word);
-        let is_reply = is_prompt || is_reply_type(word);
+        let is_synchronous = libraries::is_pysyncobj_reply(word);
+        let is_reply = is_synchronous || is_reply_type(word);
         let plain_words = words::VOTE | words::FILLER | words::YES;
         let has_other_words = words::words_of(word) & !plain_words != 0;
         let message_type = MessageType {
             meaning,
             is_reply: if is_reply { Some(true) } else { None },
             is_plain_vote_reply: is_reply
-                && meaning == Some(TypeWord::Raft(RequestKind::Vote))
+                && meaning == Some(TypeMeaning::Raft(RequestKind::Vote))
                 && !has_other_words,
-            is_prompt,
+            is_synchronous,
         };
         if let Some(custom) = self.field_names.custom_type(word) {
             self.reading.record_type(word, custom);
@@ -236,7 +236,7 @@ impl TraceReader {
                 Ok(())
             };
         };
-        let word = option_word(word);
+        let word = sanitize_name(word);
         if has(TraceField::PrevIndex) || has(TraceField::LastIndex) {
             let option = |meaning| format!("--field type:{word}={meaning}");
             let options = ["vote", "prevote", "append", "heartbeat", "snapshot"].map(option);
@@ -252,14 +252,14 @@ impl TraceReader {
                  (or prevote, append, heartbeat, snapshot), or skip them with --field type:{word}=ignore"
             ));
         } else {
-            self.other_type.get_or_insert(word);
+            self.unknown_type.get_or_insert(word);
         }
         Ok(())
     }
 
     /// Reports the trace as unclear if an unknown boolean field has an unexpected value, because that may mark a
     /// pre-vote or a rejection. The expected value is `usual_value`, or else the first one seen.
-    pub(super) fn watch_flags(
+    pub(super) fn report_unexpected_flags(
         &mut self,
         fields: &Fields<'_>,
         subject: &'static str,
@@ -293,10 +293,10 @@ impl TraceReader {
 /// Whether an "append" is a client's command rather than `AppendEntries`. Such a command has hardly any numeric fields.
 fn is_client_append(message_type: MessageType, fields: &Fields<'_>) -> bool {
     let numbers = || fields.unknown.iter().filter(|unknown| unknown.value().number().is_some());
-    message_type.meaning == Some(TypeWord::Raft(RequestKind::Append))
+    message_type.meaning == Some(TypeMeaning::Raft(RequestKind::Append))
         && fields.get(TraceField::Term).is_none()
         && fields.get(TraceField::PrevIndex).is_none()
         && !(fields.has(TraceField::Entries) && fields.has(TraceField::Commit))
-        && !message_type.is_prompt
+        && !message_type.is_synchronous
         && numbers().count() < APPEND_NUMBERS_MIN
 }

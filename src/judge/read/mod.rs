@@ -30,7 +30,7 @@ use json::Json;
 use message::MessageType;
 use reading::Reading;
 use reply::VoteStyle;
-use request::EmptyLog;
+use request::EmptyLogIndex;
 use spellings::{FieldNames, KeyHash, KeyScope, TraceField};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -42,14 +42,12 @@ const TOO_LONG: &str = "this line is longer than 4 MiB; write the number of entr
                         out the data of snapshots";
 
 /// The most opening braces per line that may look like JSON but fail to parse. Each attempt can scan the whole line.
-const FALSE_STARTS_MAX: usize = 16;
+const FAILED_PARSES_MAX: usize = 16;
 /// The most distinct problems that are reported as unclear.
 const UNCLEAR_MAX: usize = 8;
 /// How deep a trace's object may be nested in a logger's own JSON.
 const NESTING_MAX: usize = 3;
-/// How many characters of a server's name are kept.
 const NAME_CHARS_MAX: usize = 60;
-/// How many characters of a command's label are kept.
 const LABEL_CHARS_MAX: usize = 16;
 
 /// The result of scanning a text: `Torn` if it contains a fragment of a trace line that is not complete JSON.
@@ -80,7 +78,7 @@ pub struct TraceReader {
     /// Lines that belong to the trace and were not understood.
     pub skipped_lines: u64,
     /// The first unknown message type without a term. Such messages are assumed to be clients'.
-    pub other_type: Option<String>,
+    pub unknown_type: Option<String>,
     /// The first words of each command, if the window will show them.
     pub labels: Option<BTreeMap<ValueHash, String>>,
     /// The current file's [`FileCursor::unfinished`], swapped in while a line is read.
@@ -95,18 +93,17 @@ pub struct TraceReader {
     watched_flags: BTreeMap<(&'static str, KeyHash), bool>,
     has_appends: bool,
     /// The key under which a nested list of entries was last found.
-    nested_entries: Option<KeyHash>,
+    entries_key: Option<KeyHash>,
     /// Whether the latest list with real entries began with a dummy entry.
     has_dummy_before_entries: bool,
     /// The highest value seen in the index field of an append's last entry.
     entry_index_max: Option<Index>,
-    /// Whether any message has had `null` in its success field.
-    has_null_answers: bool,
+    has_null_success: bool,
     /// If vote requests have a type field of the program's own beside the trace's, its first value.
-    own_vote_type: Option<String>,
+    first_program_vote_type: Option<String>,
     /// Advice on fixing the first JSON object that resembles a trace line but is not one.
-    near_miss: Option<String>,
-    empty_log: EmptyLog,
+    near_miss_advice: Option<String>,
+    empty_log: EmptyLogIndex,
     vote_style: Option<VoteStyle>,
     /// For each term its leader, and for each term and voter the candidate that got the vote.
     openraft_claims: Recent<NameId, 4096>,
@@ -175,7 +172,7 @@ impl TraceReader {
     /// Why a file in which no line belongs to a trace cannot be judged.
     pub fn no_trace_advice(&self) -> String {
         let advice = self
-            .near_miss
+            .near_miss_advice
             .as_deref()
             .unwrap_or("the judge reads no other logs, so your program must print such lines");
         format!(
@@ -205,7 +202,7 @@ impl TraceReader {
         std::mem::swap(&mut self.unfinished, &mut cursor.unfinished);
         std::mem::swap(&mut self.names, names);
         if self.reading.choices.len() > choices_before {
-            self.checks.await_line(line);
+            self.checks.add_pending_line(line);
         }
         let is_torn = result == Ok(Scanned::Torn);
         if is_torn && self.events.is_empty() {
@@ -231,8 +228,7 @@ impl TraceReader {
         }
     }
 
-    /// Reads every trace object in `text`. `depth` is the number of a logger's strings and objects that enclose the
-    /// text.
+    /// Reads every trace object in `text`. `depth` says how deeply a logger has nested the text in its own JSON.
     fn scan(&mut self, text: &str, depth: usize) -> Result<Scanned, String> {
         if depth == 0
             && let Some(value) = text.trim_start().strip_prefix("\"raft\": ")
@@ -244,7 +240,7 @@ impl TraceReader {
             );
         }
         let mut rest = text;
-        let mut false_starts = 0;
+        let mut failed_parses = 0;
         let mut scanned = Scanned::Intact;
         while let Some(start) = rest.find('{') {
             rest = &rest[start..];
@@ -255,9 +251,9 @@ impl TraceReader {
             }
             let looks_like_json = rest[1..].trim_start().starts_with(['"', '\\']);
             if looks_like_json {
-                false_starts += 1;
+                failed_parses += 1;
             }
-            if false_starts > FALSE_STARTS_MAX {
+            if failed_parses > FAILED_PARSES_MAX {
                 let why = "this line has too much broken JSON; write the trace's objects on lines of their own";
                 return if is_piece_of_trace(rest) { Err(why.to_owned()) } else { Ok(scanned) };
             }
@@ -327,8 +323,8 @@ impl TraceReader {
         {
             return self.read_go_test_output(object.get("Output").and_then(Json::text));
         }
-        if self.near_miss.is_none() && self.names.is_empty() {
-            self.near_miss = self.near_miss_advice(object, &fields);
+        if self.near_miss_advice.is_none() && self.names.is_empty() {
+            self.near_miss_advice = self.near_miss_advice(object, &fields);
         }
         let mut scanned = Scanned::Intact;
         if depth < NESTING_MAX {

@@ -1,9 +1,9 @@
 //! Records a trace's *reading*: the meanings chosen for names without a known spelling. The reading is checked for
 //! plausibility, and printed under a verdict.
 
-use super::fields::{Fields, RawField, Source, option_word};
+use super::fields::{Fields, RawField, Source, sanitize_name};
 use super::json::Json;
-use super::spellings::{KeyHash, TraceField, TypeWord};
+use super::spellings::{KeyHash, TraceField, TypeMeaning};
 use crate::judge::record::{ChoiceSet, RequestKind};
 use crate::raft::text::{join_with, short};
 
@@ -49,7 +49,7 @@ pub struct Choice {
 #[derive(PartialEq, Eq, Debug)]
 enum Subject {
     Key(KeyHash),
-    Answer { key: KeyHash, is_yes: bool },
+    Answer { key: KeyHash, success: bool },
     Quirk(&'static str),
     Type(String),
 }
@@ -75,16 +75,16 @@ impl Reading {
     }
 
     /// Records that a string in a reply is interpreted as success or failure.
-    pub fn record_answer<'j>(&mut self, fields: &Fields<'j>, raw: RawField<'j>, is_yes: bool) {
+    pub fn record_answer<'j>(&mut self, fields: &Fields<'j>, raw: RawField<'j>, success: bool) {
         let text = || {
             let value = short(raw.value().to_string().as_bytes());
-            format!("{value} as {} is a {}", fields.path(raw), if is_yes { "yes" } else { "no" })
+            format!("{value} as {} is a {}", fields.path(raw), if success { "yes" } else { "no" })
         };
         self.record(
             Part::Reply,
             TraceField::Success,
             Source::Words,
-            Subject::Answer { key: raw.key, is_yes },
+            Subject::Answer { key: raw.key, success },
             text,
         );
     }
@@ -94,16 +94,16 @@ impl Reading {
         self.record(Part::Line, field, Source::Words, Subject::Quirk(text), || text.to_owned());
     }
 
-    pub fn record_type(&mut self, word: &str, meaning: TypeWord) {
+    pub fn record_type(&mut self, word: &str, meaning: TypeMeaning) {
         let meaning = match meaning {
-            TypeWord::Raft(RequestKind::PreVote) => "a pre-vote",
-            TypeWord::Raft(RequestKind::Vote) => "a vote",
-            TypeWord::Raft(RequestKind::Append) => "an append",
-            TypeWord::Raft(RequestKind::Heartbeat) => "a heartbeat",
-            TypeWord::Raft(RequestKind::Snapshot) => "a snapshot",
-            TypeWord::Ignore => "ignored",
+            TypeMeaning::Raft(RequestKind::PreVote) => "a pre-vote",
+            TypeMeaning::Raft(RequestKind::Vote) => "a vote",
+            TypeMeaning::Raft(RequestKind::Append) => "an append",
+            TypeMeaning::Raft(RequestKind::Heartbeat) => "a heartbeat",
+            TypeMeaning::Raft(RequestKind::Snapshot) => "a snapshot",
+            TypeMeaning::Ignore => "ignored",
         };
-        let text = || format!("the type {} is {meaning}", option_word(word));
+        let text = || format!("the type {} is {meaning}", sanitize_name(word));
         self.record(
             Part::Line,
             TraceField::Type,

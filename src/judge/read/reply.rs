@@ -9,12 +9,13 @@ use super::reading::Part;
 use super::spellings::TraceField::{
     self, Commit, LastIndex, Match, PrevIndex, Reject, Success, Term,
 };
-use super::spellings::{TypeWord, normalize};
+use super::spellings::{TypeMeaning, normalize};
 use super::words::{self, NO, YES};
 use crate::judge::record::{Body, HintRange, ReplyBody, RequestKind};
 use crate::raft::text::short;
 
-/// The texts that mean yes, in any case and with any punctuation. `OK` may only mean that the call has arrived.
+/// The texts that mean yes, in any case and with any punctuation. `OK` is left out: it may mean no more than that the
+/// call has arrived.
 const YES_TEXTS: [&str; 3] = ["success", "granted", "votegranted"];
 
 /// A longer text is not read as a yes or a no.
@@ -38,14 +39,14 @@ impl TraceReader {
         is_sent: bool,
     ) -> Result<Body, String> {
         let kind = match message_type.meaning {
-            Some(TypeWord::Raft(kind)) => Some(kind),
+            Some(TypeMeaning::Raft(kind)) => Some(kind),
             _ => None,
         };
         self.reading.used = 0;
         self.field_names.fill_in(fields, Term, words::REPLY_TERM);
         let mut term = fields.number(Term)?;
         // If a reply repeats its request's fields, the reply's own term is in the same object as the success field.
-        if self.has_null_answers
+        if self.has_null_success
             && let Some(answer) = fields.known(Success).and_then(|it| fields.parent_of(it.raw))
         {
             term = answer.value().get("term").and_then(Json::number).or(term);
@@ -68,12 +69,12 @@ impl TraceReader {
             None => Err(String::new()),
         };
         if success == Ok(true) {
-            self.watch_flags(fields, "replies that say yes", None);
-            self.watch_openraft_vote(link, term, fields);
+            self.report_unexpected_flags(fields, "replies that say yes", None);
+            self.record_openraft_vote(link, term, fields);
             // Read a bare `index` as the match index only if the type is known. Otherwise it may be a conflict hint,
             // which is 0 on success.
             if kind == Some(RequestKind::Append) && !fields.has(Match) {
-                fields.release(&[LastIndex, PrevIndex]);
+                fields.unassign(&[LastIndex, PrevIndex]);
                 self.field_names.fill_in(fields, Match, words::BARE_INDEX);
             }
         }
@@ -95,14 +96,14 @@ impl TraceReader {
             term = None;
         }
         self.reading.record_fields(Part::Reply, fields, &[Term, Success, Reject, Match]);
-        let is_prompt = message_type.is_prompt && !fields.has(TraceField::ReplyTo);
+        let is_synchronous = message_type.is_synchronous && !fields.has(TraceField::ReplyTo);
         Ok(Body::Reply(ReplyBody {
             kind,
             term,
             success,
             match_index,
             hints: hints(fields),
-            is_prompt,
+            is_synchronous,
             choices: self.reading.used,
         }))
     }
@@ -140,14 +141,14 @@ impl TraceReader {
             return Some(Err(why.to_owned()));
         }
         if let Some(flag) = value.flag() {
-            let is_yes = if field == Success { flag } else { !flag };
-            return Some(Ok(is_yes));
+            let success = if field == Success { flag } else { !flag };
+            return Some(Ok(success));
         }
         if field == Success
-            && let Some(is_yes) = value.text().and_then(text_as_answer)
+            && let Some(success) = value.text().and_then(text_as_answer)
         {
-            self.reading.record_answer(fields, fields.known(field)?.raw, is_yes);
-            return Some(Ok(is_yes));
+            self.reading.record_answer(fields, fields.known(field)?.raw, success);
+            return Some(Ok(success));
         }
         Some(Err(format!(
             "expected true or false as {}, found {}; name the value that means yes with --field NAME:VALUE=success",
@@ -156,7 +157,7 @@ impl TraceReader {
         )))
     }
 
-    /// Returns the trace's style, which is that of its first reply to a vote request.
+    /// Records `style` if this is the first reply to a vote request. Returns the recorded style.
     fn settle_vote_style(&mut self, style: VoteStyle) -> VoteStyle {
         *self.vote_style.get_or_insert(style)
     }
@@ -187,12 +188,12 @@ impl TraceReader {
             .unknown
             .iter()
             .filter_map(|unknown| Some((*unknown, text_as_answer(unknown.value().text()?)?)));
-        let (raw, is_yes) = answers.next()?;
+        let (raw, success) = answers.next()?;
         if answers.next().is_some() {
             return None;
         }
-        self.reading.record_answer(fields, raw, is_yes);
-        Some(Ok(is_yes))
+        self.reading.record_answer(fields, raw, success);
+        Some(Ok(success))
     }
 }
 

@@ -13,19 +13,19 @@ use super::words::{self, SNAPSHOT};
 use crate::judge::record::{EntryBody, Index, RequestBody, RequestKind};
 use std::collections::BTreeSet;
 
-/// How many lengths of appends to an empty log are remembered.
+/// The most entry counts that [`EmptyLogIndex::Assumed`] keeps.
 const LENGTHS_MAX: usize = 64;
 
 /// The index that `null` stands for in a trace: -1 if the first entry is #0, or 0 if it is #1.
 #[derive(Debug)]
-pub enum EmptyLog {
+pub enum EmptyLogIndex {
     /// Not known yet, and assumed to be 0, as in the paper. Holds the entry counts of appends with a `null` previous
     /// index.
     Assumed(BTreeSet<i64>),
     Settled(Index),
 }
 
-impl Default for EmptyLog {
+impl Default for EmptyLogIndex {
     fn default() -> Self {
         Self::Assumed(BTreeSet::new())
     }
@@ -56,7 +56,7 @@ impl TraceReader {
         };
         self.reading.record_fields(Part::Request(body.kind), fields, used);
         if body.kind.is_from_leader() {
-            self.watch_openraft_leader(link, body.term, fields);
+            self.record_openraft_leader(link, body.term, fields);
         }
         Ok(body)
     }
@@ -67,16 +67,16 @@ impl TraceReader {
         fields: &mut Fields<'_>,
     ) -> Result<RequestBody, String> {
         if !fields.has(LastIndex) || !fields.has(LastTerm) {
-            fields.release(&[PrevIndex, PrevTerm, Match]);
+            fields.unassign(&[PrevIndex, PrevTerm, Match]);
             self.field_names.fill_in(fields, LastIndex, words::LAST_INDEX);
             self.field_names.fill_in(fields, LastTerm, words::LAST_TERM);
             self.field_names.fill_in_bare(fields, [LastIndex, LastTerm]);
         }
         if kind == RequestKind::Vote {
             require_term_and(fields, "this vote request", &[LastIndex, LastTerm])?;
-            self.watch_flags(fields, "vote requests", Some(false));
+            self.report_unexpected_flags(fields, "vote requests", Some(false));
         }
-        self.request_with_entry(kind, fields, [LastIndex, LastTerm])
+        self.request_with_position(kind, fields, [LastIndex, LastTerm])
     }
 
     /// Reads a request whose type name suggests `kind`. Its fields decide whether it is an append, a heartbeat or a
@@ -107,7 +107,7 @@ impl TraceReader {
         };
         if is_heartbeat {
             require_term_and(fields, "this heartbeat", &[])?;
-            return request_without_entry(RequestKind::Heartbeat, fields);
+            return basic_request(RequestKind::Heartbeat, fields);
         }
         if self.is_snapshot_in_append(fields) {
             require_term_and(fields, "this append", &[])?;
@@ -115,7 +115,7 @@ impl TraceReader {
                 TraceField::Type,
                 "an append without prev_index and entries is a snapshot",
             );
-            return request_without_entry(RequestKind::Snapshot, fields);
+            return basic_request(RequestKind::Snapshot, fields);
         }
         require_term_and(fields, "this append", &[PrevIndex, PrevTerm, Commit])?;
         self.has_appends = true;
@@ -124,14 +124,14 @@ impl TraceReader {
         let count = count.or_else(|| libraries::entries_in_piece(fields));
         self.learn_empty_log(fields, count, &entries);
         let mut body =
-            self.request_with_entry(RequestKind::Append, fields, [PrevIndex, PrevTerm])?;
+            self.request_with_position(RequestKind::Append, fields, [PrevIndex, PrevTerm])?;
         let commit = fields.number(Commit)?.unwrap_or_else(|| self.empty_index(fields, Commit));
         body.commit = Some(commit);
         Ok(RequestBody { count, entries, ..body })
     }
 
     fn fill_in_prev(&mut self, kind: RequestKind, fields: &mut Fields<'_>) {
-        fields.release(&[LastIndex, LastTerm, Match]);
+        fields.unassign(&[LastIndex, LastTerm, Match]);
         self.field_names.fill_in(fields, PrevIndex, words::PREV_INDEX);
         self.field_names.fill_in(fields, PrevTerm, words::PREV_TERM);
         // If all types share one struct, a heartbeat also has `index` and `log_term`, but they mean nothing there.
@@ -158,7 +158,7 @@ impl TraceReader {
 
     fn read_snapshot(&mut self, fields: &mut Fields<'_>) -> Result<RequestBody, String> {
         require_term_and(fields, "this snapshot", &[])?;
-        fields.release(&[PrevIndex, PrevTerm, Match]);
+        fields.unassign(&[PrevIndex, PrevTerm, Match]);
         for (field, patterns) in
             [(LastIndex, words::SNAPSHOT_INDEX), (LastTerm, words::SNAPSHOT_TERM)]
         {
@@ -169,13 +169,13 @@ impl TraceReader {
             });
             let snapshot_pattern = &patterns[..1];
             if is_log_end
-                && let Some(better) = self.field_names.candidate(fields, field, snapshot_pattern)
+                && let Some(better) = self.field_names.best_match(fields, field, snapshot_pattern)
             {
                 fields.assign(field, better, Source::Words);
             }
             self.field_names.fill_in(fields, field, patterns);
         }
-        let mut body = request_without_entry(RequestKind::Snapshot, fields)?;
+        let mut body = basic_request(RequestKind::Snapshot, fields)?;
         body.index = fields.number(LastIndex)?;
         if body.index.is_some() {
             body.index_term = fields.number(LastTerm)?;
@@ -188,13 +188,13 @@ impl TraceReader {
     }
 
     /// Reads a request's term, and the log position in `index_field` and `term_field`. `null` means the empty log.
-    fn request_with_entry(
+    fn request_with_position(
         &mut self,
         kind: RequestKind,
         fields: &Fields<'_>,
         [index_field, term_field]: [TraceField; 2],
     ) -> Result<RequestBody, String> {
-        let mut body = request_without_entry(kind, fields)?;
+        let mut body = basic_request(kind, fields)?;
         body.index = fields.number(index_field)?;
         body.index_term = fields.number(term_field)?;
         if body.index.is_none() && fields.has(index_field) {
@@ -216,8 +216,8 @@ impl TraceReader {
     fn empty_index(&mut self, fields: &Fields<'_>, field: TraceField) -> Index {
         self.detect_openraft_log_id(fields, field);
         match self.empty_log {
-            EmptyLog::Settled(index) => index,
-            EmptyLog::Assumed(_) => 0,
+            EmptyLogIndex::Settled(index) => index,
+            EmptyLogIndex::Assumed(_) => 0,
         }
     }
 
@@ -225,8 +225,8 @@ impl TraceReader {
     fn detect_openraft_log_id(&mut self, fields: &Fields<'_>, field: TraceField) {
         let is_log_id =
             fields.known(field).is_some_and(|known| known.raw.name().ends_with("log_id"));
-        if is_log_id && matches!(self.empty_log, EmptyLog::Assumed(_)) {
-            self.empty_log = EmptyLog::Settled(libraries::OPENRAFT_EMPTY_INDEX);
+        if is_log_id && matches!(self.empty_log, EmptyLogIndex::Assumed(_)) {
+            self.empty_log = EmptyLogIndex::Settled(libraries::OPENRAFT_EMPTY_INDEX);
         }
     }
 
@@ -236,17 +236,17 @@ impl TraceReader {
         if fields.get(PrevIndex).is_none() {
             self.detect_openraft_log_id(fields, PrevIndex);
         }
-        let EmptyLog::Assumed(lengths) = &mut self.empty_log else { return };
+        let EmptyLogIndex::Assumed(lengths) = &mut self.empty_log else { return };
         let first_index = entries.first().and_then(|entry| entry.index);
         match (fields.get(PrevIndex).and_then(Json::number), first_index) {
-            (None, Some(first @ (0 | 1))) => self.empty_log = EmptyLog::Settled(first - 1),
+            (None, Some(first @ (0 | 1))) => self.empty_log = EmptyLogIndex::Settled(first - 1),
             (None, _) if lengths.len() < LENGTHS_MAX => {
                 lengths.extend(count.filter(|count| *count > 0));
             }
             (Some(prev), _) if !lengths.is_empty() => {
                 // If the first entry is #1, an append of n entries is followed by one with prev_index n.
                 let begins_at_one = lengths.contains(&prev) && !lengths.contains(&(prev + 1));
-                self.empty_log = EmptyLog::Settled(0);
+                self.empty_log = EmptyLogIndex::Settled(0);
                 if !begins_at_one {
                     let why = "earlier appends have null as prev_index, and the first entry may be #0 or #1; write \
                                the index before it, -1 or 0, instead of null";
@@ -271,7 +271,7 @@ fn require_term_and(
     if missing.is_empty() { Ok(()) } else { Err(fields.advice(subject, &missing)) }
 }
 
-fn request_without_entry(kind: RequestKind, fields: &Fields<'_>) -> Result<RequestBody, String> {
+fn basic_request(kind: RequestKind, fields: &Fields<'_>) -> Result<RequestBody, String> {
     Ok(RequestBody {
         kind,
         term: fields.number(Term)?.unwrap_or(0),

@@ -1,7 +1,7 @@
 //! Maps the known spellings of a trace's keys to their meanings. Case and punctuation are ignored, and `--field` adds
 //! custom names.
 
-use super::fields::{Fields, KnownField, RawField, Source, option_word};
+use super::fields::{Fields, KnownField, RawField, Source, sanitize_name};
 use super::json::Json;
 use super::words::{NameWords, split};
 use crate::judge::recent::LookupMap;
@@ -105,7 +105,7 @@ impl TraceField {
 
 /// The kind of event, as given by the value of the key `raft`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum EventWord {
+pub enum EventMeaning {
     Start,
     Crash,
     Members,
@@ -115,32 +115,32 @@ pub enum EventWord {
     Ignore,
 }
 
-const EVENT_WORDS: [(EventWord, &str); 7] = [
-    (EventWord::Send, "send sent sending tx"),
-    (EventWord::Receive, "recv receive received rcv rx deliver delivered"),
-    (EventWord::Apply, "apply applied"),
-    (EventWord::Start, "start started restart restarted boot"),
-    (EventWord::Crash, "crash crashed kill killed stop stopped"),
-    (EventWord::Members, "members"),
-    (EventWord::Ignore, "ignore"),
+const EVENT_WORDS: [(EventMeaning, &str); 7] = [
+    (EventMeaning::Send, "send sent sending tx"),
+    (EventMeaning::Receive, "recv receive received rcv rx deliver delivered"),
+    (EventMeaning::Apply, "apply applied"),
+    (EventMeaning::Start, "start started restart restarted boot"),
+    (EventMeaning::Crash, "crash crashed kill killed stop stopped"),
+    (EventMeaning::Members, "members"),
+    (EventMeaning::Ignore, "ignore"),
 ];
 
 /// The meaning of a message's type name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TypeWord {
+pub enum TypeMeaning {
     Raft(RequestKind),
     /// It changes neither a vote nor a log.
     Ignore,
 }
 
 /// A type name gets the meaning of the first row with a word that the name contains.
-const TYPE_WORDS: [(TypeWord, &str); 6] = [
-    (TypeWord::Raft(RequestKind::PreVote), "prevote prerequestvote"),
-    (TypeWord::Raft(RequestKind::Vote), "vote"),
-    (TypeWord::Raft(RequestKind::Snapshot), "snapshot msgsnap"),
-    (TypeWord::Raft(RequestKind::Append), "append msgapp replicat nextnodeidx"),
-    (TypeWord::Raft(RequestKind::Heartbeat), "heartbeat"),
-    (TypeWord::Ignore, "ignore timeoutnow transfer readindex forward propos msgprop error"),
+const TYPE_WORDS: [(TypeMeaning, &str); 6] = [
+    (TypeMeaning::Raft(RequestKind::PreVote), "prevote prerequestvote"),
+    (TypeMeaning::Raft(RequestKind::Vote), "vote"),
+    (TypeMeaning::Raft(RequestKind::Snapshot), "snapshot msgsnap"),
+    (TypeMeaning::Raft(RequestKind::Append), "append msgapp replicat nextnodeidx"),
+    (TypeMeaning::Raft(RequestKind::Heartbeat), "heartbeat"),
+    (TypeMeaning::Ignore, "ignore timeoutnow transfer readindex forward propos msgprop error"),
 ];
 
 /// The letters and digits of a name, in lower case.
@@ -192,8 +192,8 @@ pub struct FieldSpelling(SpellingKind);
 enum SpellingKind {
     Field(KeyHash, TraceField),
     Value(CustomFlag),
-    Event(KeyHash, EventWord),
-    Type(KeyHash, TypeWord),
+    Event(KeyHash, EventMeaning),
+    Type(KeyHash, TypeMeaning),
 }
 
 /// An option `NAME:VALUE=MEANING`, which sets `flag` if the key has this value. Also tracks the values seen, to detect
@@ -264,7 +264,7 @@ impl FromStr for FieldSpelling {
         };
         Ok(Self(SpellingKind::Value(CustomFlag {
             key,
-            name: option_word(name),
+            name: sanitize_name(name),
             value: value.to_owned(),
             flag,
             has_occurred: false,
@@ -290,7 +290,7 @@ fn expected_meanings(rows: impl Iterator<Item = &'static str>) -> String {
 pub struct FieldNames {
     /// For each scope and key: its rank among the spellings, and its meaning.
     keys: [LookupMap<KeyHash, (u8, TraceField)>; 3],
-    events: Vec<(KeyHash, EventWord)>,
+    events: Vec<(KeyHash, EventMeaning)>,
     /// From `--field`.
     custom: Vec<SpellingKind>,
     /// A cache for [`Self::words`].
@@ -334,13 +334,13 @@ impl FieldNames {
         Self { keys, events, custom, words: LookupMap::default() }
     }
 
-    pub fn event(&self, word: &str) -> Option<EventWord> {
+    pub fn event(&self, word: &str) -> Option<EventMeaning> {
         let key = KeyHash::of(word);
         self.events.iter().find(|(event_key, _)| *event_key == key).map(|(_, event)| *event)
     }
 
     /// The meaning that `--field type:WORD` gives to a type name.
-    pub fn custom_type(&self, word: &str) -> Option<TypeWord> {
+    pub fn custom_type(&self, word: &str) -> Option<TypeMeaning> {
         let key = KeyHash::of(word);
         self.custom.iter().find_map(|spelling| match spelling {
             SpellingKind::Type(known, meaning) if *known == key => Some(*meaning),
@@ -348,7 +348,7 @@ impl FieldNames {
         })
     }
 
-    pub fn message_type(&self, word: &str) -> Option<TypeWord> {
+    pub fn message_type(&self, word: &str) -> Option<TypeMeaning> {
         if let Some(meaning) = self.custom_type(word) {
             return Some(meaning);
         }
@@ -359,8 +359,8 @@ impl FieldNames {
             }
         }
         split(word).iter().find_map(|initials| match initials.as_str() {
-            "ae" => Some(TypeWord::Raft(RequestKind::Append)),
-            "rv" => Some(TypeWord::Raft(RequestKind::Vote)),
+            "ae" => Some(TypeMeaning::Raft(RequestKind::Append)),
+            "rv" => Some(TypeMeaning::Raft(RequestKind::Vote)),
             _ => None,
         })
     }
@@ -396,11 +396,11 @@ impl FieldNames {
                 _ => None,
             })
         };
-        let has_yes =
+        let has_success =
             flags().any(|custom| custom.flag == TraceField::Success && custom.has_occurred);
         let unseen = flags()
             .filter(|custom| !custom.has_occurred && !custom.other_values.is_empty())
-            .find(|custom| has_verdict || (custom.flag == TraceField::Success && !has_yes))?;
+            .find(|custom| has_verdict || (custom.flag == TraceField::Success && !has_success))?;
         Some(format!(
             "--field says that the value {} of {} means {}, but it never occurs; the trace has {}",
             short(unseen.value.as_bytes()),
@@ -436,8 +436,8 @@ impl FieldNames {
     fn is_wrapper(&self, name: &str) -> bool {
         let normalized = normalize(name);
         match self.message_type(name) {
-            Some(TypeWord::Raft(RequestKind::Snapshot)) => normalized.starts_with("install"),
-            Some(TypeWord::Raft(_)) => true,
+            Some(TypeMeaning::Raft(RequestKind::Snapshot)) => normalized.starts_with("install"),
+            Some(TypeMeaning::Raft(_)) => true,
             _ => WRAPPERS.contains(&&*normalized),
         }
     }

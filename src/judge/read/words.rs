@@ -28,7 +28,7 @@ pub const VOTE: Words = 1 << 9;
 pub const YES: Words = 1 << 10;
 pub const NO: Words = 1 << 11;
 /// Words for things that Figure 2's messages do not have, such as `next` or `hint`.
-pub const FOREIGN: Words = 1 << 12;
+pub const UNRELATED: Words = 1 << 12;
 /// Words that only name the field's owner, such as `leader`, or add no meaning, such as `msg`.
 pub const FILLER: Words = 1 << 13;
 pub const UNKNOWN: Words = 1 << 14;
@@ -51,7 +51,7 @@ const KINDS: [(Words, &str); 14] = [
         "no not non un* fail* reject* den* refus* conflict* mismatch* inconsistent stale outdated expired already has",
     ),
     (
-        FOREIGN,
+        UNRELATED,
         "appl* next match* member* conf config* first min max hint len length count size time* read machine for old",
     ),
     (
@@ -62,7 +62,7 @@ const KINDS: [(Words, &str); 14] = [
     ),
 ];
 
-/// The words of a name in lower case: `lastLogIdx`, `LastLOGIdx` and `last_log_idx` have the same three.
+/// Splits a name into lower-case words. `lastLogIdx`, `LastLOGIdx` and `last_log_idx` give the same result.
 pub fn split(name: &str) -> Vec<String> {
     let characters: Vec<char> = name.chars().take(NAME_CHARS_MAX).collect();
     let mut words = vec![String::new()];
@@ -86,7 +86,7 @@ pub fn split(name: &str) -> Vec<String> {
 
 pub fn words_of(name: &str) -> Words {
     let mut words = split(name);
-    // `VoteOrNot` is no negation.
+    // `VoteOrNot` is not a negation.
     if words.ends_with(&["or".to_owned(), "not".to_owned()]) {
         words.truncate(words.len() - 2);
     }
@@ -153,9 +153,9 @@ pub struct Pattern {
     forbidden: Words,
 }
 
-/// Also forbids `FOREIGN`, `NO` and `YES`. A required word is never forbidden.
+/// Also forbids `UNRELATED`, `NO` and `YES`. A required word is never forbidden.
 const fn pattern(required: Words, forbidden: Words) -> Pattern {
-    Pattern { required, forbidden: (forbidden | FOREIGN | NO | YES) & !required }
+    Pattern { required, forbidden: (forbidden | UNRELATED | NO | YES) & !required }
 }
 
 const fn exactly(words: Words) -> Pattern {
@@ -172,12 +172,12 @@ pub const REQUEST_TERM: &[Pattern] = &[pattern(TERM, NOT_OWN_TERM)];
 pub const REPLY_TERM: &[Pattern] = &[pattern(TERM, NOT_OWN_TERM | UNKNOWN)];
 pub const PREV_INDEX: &[Pattern] = &[
     pattern(PREV | INDEX, OTHER_POSITIONS | TERM),
-    pattern(PREV | INDEX, OTHER_POSITIONS | TERM).allowing(LAST | FOREIGN),
+    pattern(PREV | INDEX, OTHER_POSITIONS | TERM).allowing(LAST | UNRELATED),
     pattern(PREV | LOG, OTHER_POSITIONS | TERM | UNKNOWN),
 ];
 pub const PREV_TERM: &[Pattern] = &[
     pattern(PREV | TERM, OTHER_POSITIONS | INDEX),
-    pattern(PREV | TERM, OTHER_POSITIONS).allowing(LAST | FOREIGN),
+    pattern(PREV | TERM, OTHER_POSITIONS).allowing(LAST | UNRELATED),
 ];
 pub const LAST_INDEX: &[Pattern] = &[
     pattern(LAST | INDEX, OTHER_POSITIONS | TERM),
@@ -202,7 +202,7 @@ pub const SNAPSHOT_TERM: &[Pattern] = &[
 pub const COMMIT_INDEX: &[Pattern] = &[
     pattern(COMMIT | INDEX, TERM | NODE | PREV),
     pattern(COMMIT, TERM | NODE | PREV | SNAPSHOT),
-    pattern(COMMIT, TERM | NODE | PREV | SNAPSHOT).allowing(FOREIGN),
+    pattern(COMMIT, TERM | NODE | PREV | SNAPSHOT).allowing(UNRELATED),
 ];
 pub const BARE_INDEX: &[Pattern] = &[exactly(INDEX)];
 const BARE_LOG_TERM: &[Pattern] = &[exactly(LOG | TERM)];
@@ -234,7 +234,7 @@ impl Pattern {
 
 impl FieldNames {
     /// The unknown field that fits the best pattern; `None` if none fits, or if several fit equally well.
-    pub fn candidate<'j>(
+    pub fn best_match<'j>(
         &mut self,
         fields: &Fields<'j>,
         field: TraceField,
@@ -276,8 +276,8 @@ impl FieldNames {
             fields.unknown.iter().copied().find(|unknown| self.has_custom_meaning(*unknown, field))
         {
             fields.assign(field, custom, Source::Custom);
-        } else if let Some(candidate) = self.candidate(fields, field, patterns) {
-            fields.assign(field, candidate, Source::Words);
+        } else if let Some(best_match) = self.best_match(fields, field, patterns) {
+            fields.assign(field, best_match, Source::Words);
         }
     }
 
@@ -311,7 +311,7 @@ impl FieldNames {
             match unknown.value() {
                 Json::Bool(_) => flags.push(*unknown),
                 // Exclude names such as `VotedFor` and `VoteCount`, which hold a server or a count.
-                Json::Integer(_) if words.last & (FOREIGN | ID | NODE) == 0 => {
+                Json::Integer(_) if words.last & (UNRELATED | ID | NODE) == 0 => {
                     numbers.push(*unknown);
                 }
                 _ => {}

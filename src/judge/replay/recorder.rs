@@ -24,7 +24,6 @@ pub(super) struct StepRecorder {
     pub(super) steps: VecDeque<TraceStep>,
     /// The state of each server before the first step that is kept.
     pub(super) initial_states: BTreeMap<NameId, ProvedState>,
-    /// The state of each server after the last step.
     latest_states: BTreeMap<NameId, ProvedState>,
     /// For each term, the furthest entry that its leader has sent.
     furthest_sent: BTreeMap<Term, Position>,
@@ -142,7 +141,6 @@ impl StepRecorder {
     }
 }
 
-/// Whether a step refuses a vote or rejects an append.
 fn is_refusal(step: &StepKind) -> bool {
     let StepKind::Send { content: SentContent::Reply(reply), .. } = step else { return false };
     !reply.success && matches!(reply.kind, RequestKind::Vote | RequestKind::Append)
