@@ -25,7 +25,7 @@ macro_rules! by_same_node {
 /// A test for an event's cause, and the range to search.
 #[derive(Clone, Copy)]
 enum CauseSearch {
-    /// Only the preceding events of the same input: those with the same tick and the same [`Cause`].
+    /// Only the preceding events that the same input caused: those with the same tick and the same [`Cause`].
     SameInput(CauseTest),
     /// All preceding events.
     Anywhere(CauseTest),
@@ -207,7 +207,6 @@ fn is_sync_of_same_node(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     earlier.node == event.node && matches!(earlier.fact, Fact::Durable { .. })
 }
 
-/// Whether `earlier` is a change that needs saving.
 fn needs_saving(earlier: &ClusterEvent, event: &ClusterEvent) -> bool {
     is_by_same_node(earlier, event, |decision| {
         matches!(

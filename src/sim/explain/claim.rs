@@ -1,8 +1,8 @@
 //! Defines claims: the statements that explanations make about the cluster, as values that tests can check.
 //!
-//! [`Facts`] makes a claim whenever it returns something for display, and [`Facts::observed_by`] collects them. The tests
-//! check each claim against a second Raft implementation, and each prediction by running on. After a variant is added,
-//! the tests do not compile until they handle it, and fail if no random run produces it.
+//! [`Facts`] makes a claim whenever it returns something for display, and [`Facts::observed_by`] collects them. The
+//! tests check each claim against a second Raft implementation, and each prediction by running the cluster further.
+//! After a variant is added, the tests do not compile until they handle it, and fail if no random run produces it.
 //!
 //! [`Facts`]: super::facts::Facts
 //! [`Facts::observed_by`]: super::facts::Facts::observed_by
@@ -23,7 +23,7 @@ pub enum Claim {
     Prospects(Tally),
     /// The disks that hold an entry.
     Copies(LogPosition, Tally),
-    /// The disks that hold a membership entry, among the voters before it.
+    /// The disks that hold a membership change, counted among the voters of the previous configuration.
     EarlierCopies(LogPosition, Tally),
     /// The copies of an index that a leader knows of.
     Acknowledged(Index, Tally),
@@ -67,7 +67,8 @@ pub enum Claim {
         index: Index,
     },
     Membership(NodeId, MemberStatus),
-    /// `server` believes it is a member, but is not one in the log of `by`: the leader, or the most up-to-date server.
+    /// `server` believes it is a member, but is not one according to the log of server `by`, which is the leader, or
+    /// the most up-to-date server.
     LeftOut {
         server: NodeId,
         by: NodeId,

@@ -61,11 +61,10 @@ impl<'a> Facts<'a> {
         let majority_shrinks =
             !self.view.rules().is_on(RuleName::AliveOrNot) && !best.counted().is_empty();
         let has_no_quorum =
-            !best.is_enough() && !majority_shrinks && !self.reach.awaits_majority(self.view);
+            !best.is_enough() && !majority_shrinks && !self.reach.will_gain_majority(self.view);
         self.claimed(has_no_quorum, Claim::NoQuorum)
     }
 
-    /// A server's voters that are in a higher term than it is.
     pub(crate) fn in_higher_term(&self, node: NodeView<'_>) -> Tally {
         let tally =
             self.tally_where(node, |other| other.hard_state().term > node.hard_state().term);
@@ -92,7 +91,6 @@ impl<'a> Facts<'a> {
         format!("{tally} {noun} ({})", tally.counted().listed())
     }
 
-    /// The servers that satisfy a predicate.
     pub(crate) fn servers_where(&self, predicate: impl Fn(NodeView<'a>) -> bool) -> NodeSet {
         self.view.nodes().filter(|node| predicate(*node)).map(NodeView::id).collect()
     }

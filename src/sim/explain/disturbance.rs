@@ -82,7 +82,7 @@ impl Facts<'_> {
             Some(disturbance)
         } else if !self.view.network().is_reliable() {
             Some(Disturbance::UnreliableNetwork)
-        } else if !self.are_splits_clean() {
+        } else if !self.are_partitions_clean() {
             Some(Disturbance::PartialCut)
         } else if self.view.setup().node.election_ticks_min() <= self.round_ticks() {
             Some(Disturbance::ShortTimeout)
@@ -91,7 +91,8 @@ impl Facts<'_> {
         }
     }
 
-    /// Returns `None` if a round trip always fits into the election timeout, or if some timers do not follow that setting.
+    /// Returns `None` if a round trip always fits into the election timeout, or if any server has a fixed timeout or a
+    /// changed clock rate.
     pub(super) fn slow_round_trip(&self) -> Option<SlowRoundTrip> {
         let view = self.view;
         let timeouts @ (shortest, _) = view.setup().node.election_ticks?;
@@ -104,8 +105,7 @@ impl Facts<'_> {
         if is_slow { Some(round_trip) } else { None }
     }
 
-    /// Whether no link is cut within a group of connected servers.
-    fn are_splits_clean(&self) -> bool {
+    fn are_partitions_clean(&self) -> bool {
         !self.view.network().has_cuts()
             || !self.reach.apart().into_iter().any(|group| self.has_cut_within(group))
     }
@@ -116,7 +116,6 @@ impl Facts<'_> {
         self.has_cut_within(NodeSet::first(self.view.node_count() as u64))
     }
 
-    /// Whether a link between two of these servers is cut.
     fn has_cut_within(&self, servers: NodeSet) -> bool {
         let network = self.view.network();
         servers.iter().any(|from| servers.iter().any(|to| from != to && network.is_cut(from, to)))

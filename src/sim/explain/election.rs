@@ -40,7 +40,6 @@ pub(crate) enum Choice {
     Prefer { rival: NodeId },
 }
 
-/// The action that delivers the oldest message on a link.
 pub(crate) fn deliver_oldest(from: NodeId, to: NodeId) -> Action {
     let filter = MessageFilter { link: Link { from: Some(from), to: Some(to) }, kind: None };
     Action::Message(MessageChoice::On(filter), Pick::First, MessageAction::Deliver)
@@ -107,7 +106,7 @@ pub(crate) fn voters_to_ask_again(candidate: NodeView<'_>) -> NodeSet {
 
 /// Whether the vote of `term` ends up split if the front runner's voters are given to its rivals, one after another.
 fn can_be_split(mut cluster: Cluster, term: Term) -> bool {
-    // Each round uses up one voter.
+    // The loop ends, because one more voter has voted after each iteration.
     loop {
         let view = cluster.view();
         let forecast = Forecast::run(view, term);
@@ -134,7 +133,6 @@ fn empty_tally(view: ClusterView<'_>, node: NodeView<'_>) -> Tally {
     Tally::for_members(node.id(), node.members(), view.rules())
 }
 
-/// The servers whose vote in `term` is for `candidate`.
 fn voters_for(view: ClusterView<'_>, candidate: NodeId, term: Term) -> NodeSet {
     let hard_state = HardState { term, vote: Some(candidate) };
     view.nodes().filter(|node| node.hard_state() == hard_state).map(NodeView::id).collect()
@@ -173,8 +171,8 @@ impl<'a> Election<'a> {
 
     /// The voters that could still decide a split vote, if they restarted or were reconnected in time to be asked again.
     pub(super) fn absent_voters(self) -> NodeSet {
-        let hopefuls = self.view.nodes().filter(|node| self.can_win(*node, NodeSet::EMPTY));
-        hopefuls.flat_map(|node| self.out_of_reach(node).iter()).collect()
+        let possible_winners = self.view.nodes().filter(|node| self.can_win(*node, NodeSet::EMPTY));
+        possible_winners.flat_map(|node| self.out_of_reach(node).iter()).collect()
     }
 
     /// The undecided voters that a candidate keeps asking in vain, because they are down or cut off.
@@ -206,7 +204,7 @@ impl<'a> Election<'a> {
         self.view.nodes().filter(has_voted).map(NodeView::id).collect()
     }
 
-    /// Whether a server has a majority, or may still get one without the votes of `absent`. In case of doubt, it may.
+    /// Whether a server has a majority, or may still get one without the votes of `absent`. Returns `true` if in doubt.
     fn can_win(self, node: NodeView<'_>, absent: NodeSet) -> bool {
         let id = node.id();
         let tally = empty_tally(self.view, node);
@@ -252,11 +250,11 @@ impl<'a> Election<'a> {
     fn must_refuse(self, voter: NodeId, candidate_last: LogPosition) -> bool {
         let Some(voter) = self.view.node(voter) else { return false };
         !is_up_to_date(self.view.rules(), candidate_last, voter.log().last())
-            && self.keeps_its_log(voter)
+            && self.keeps_last_entry(voter)
     }
 
-    /// Whether neither a crash nor the leader of an earlier term can take the last entry from a voter.
-    fn keeps_its_log(self, voter: NodeView<'_>) -> bool {
+    /// Whether neither a crash nor the leader of an earlier term can remove a voter's last entry.
+    fn keeps_last_entry(self, voter: NodeView<'_>) -> bool {
         let last = voter.log().last();
         if voter.saves_pending() > 0 || voter.durable_index() < last.index {
             return false;

@@ -196,7 +196,6 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// Whether the committed entry at an index survives only in snapshots.
     pub(super) fn is_only_in_snapshots(&self, index: Index) -> bool {
         index <= self.committed()
             && self.committed_entry(index).is_none()

@@ -116,7 +116,6 @@ impl<'a> Facts<'a> {
         Some(counted_entry)
     }
 
-    /// Describes what keeps an entry from being committed.
     fn describe_uncommitted(&self, node: NodeView<'a>, entry: Entry<'a>) -> Phrase {
         let Entry { index, term, .. } = entry;
         if let Some(conflict) = self.conflict_before(node, entry) {
@@ -213,7 +212,6 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Describes why a leader has not counted a majority for an entry yet.
     fn describe_missing_copies(&self, leader: NodeView<'a>, entry: Entry<'a>) -> Phrase {
         let leader_id = leader.id();
         let copies = self.copies(entry, Some(leader));

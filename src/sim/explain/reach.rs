@@ -47,7 +47,7 @@ pub enum Obstacle {
     Lost(NodeId, NodeId),
 }
 
-/// Whether a server has missed a committed membership change, so that it cannot commit anything with its voters.
+/// Whether a server has missed a committed membership change, so that it cannot commit anything with its old voters.
 fn is_outdated(view: ClusterView<'_>, node: NodeView<'_>) -> bool {
     if !view.has_changed_members() || !view.rules().all_hold() {
         return false;
@@ -109,10 +109,12 @@ fn configs_in_message(view: ClusterView<'_>, envelope: &Envelope) -> Vec<Members
 impl Reach {
     pub fn of(view: ClusterView<'_>) -> Self {
         let network = view.network();
-        let dead_links: Vec<_> = network.losses().filter(|filter| filter.kind.is_none()).collect();
+        let drop_filters: Vec<_> =
+            network.losses().filter(|filter| filter.kind.is_none()).collect();
         // These filters match every kind of message, so any kind will do.
-        let is_lost =
-            |from, to| dead_links.iter().any(|link| link.matches(from, to, MessageKind::Append));
+        let is_lost = |from, to| {
+            drop_filters.iter().any(|filter| filter.matches(from, to, MessageKind::Append))
+        };
         let ids = || (0..view.node_count()).map(NodeId::at_slot);
         let mut uncut_to = Vec::with_capacity(view.node_count());
         let mut delivers_to = Vec::with_capacity(view.node_count());
@@ -192,7 +194,7 @@ impl Reach {
     }
 
     /// Whether some node is about to learn a different configuration, in which it reaches a majority.
-    pub(super) fn awaits_majority(&self, view: ClusterView<'_>) -> bool {
+    pub(super) fn will_gain_majority(&self, view: ClusterView<'_>) -> bool {
         let would_reach_majority = |node: NodeView<'_>| {
             self.incoming_configs(view, node).any(|members| {
                 let tally = Tally::for_members(node.id(), members, view.rules());

@@ -103,14 +103,14 @@ impl Facts<'_> {
         is_removed
     }
 
-    /// Whether a server uses the configuration in one of its entries.
+    /// Whether the server's current configuration is the one in its log entry at index `change`.
     pub(crate) fn is_in_force(&self, node: NodeView<'_>, change: Index) -> bool {
         let is_in_force = node.members() == node.members_at(change);
         self.claim(|| Claim::InForce(node.id(), change, is_in_force));
         is_in_force
     }
 
-    /// If `node` is up and wrongly believes that it is a member, returns the server whose later configuration omits it.
+    /// Returns a server whose later configuration omits `node`, if `node` is up and still believes that it is a member.
     pub(crate) fn left_out_by(&self, node: NodeView<'_>) -> Option<NodeId> {
         let id = node.id();
         let believes_it_is_member = node.raft()?.members().all().contains(id);
@@ -176,7 +176,7 @@ impl Facts<'_> {
             return None;
         }
         let other_voters = raft.tally(NodeSet::from_iter([raft.id()])).of_others();
-        // For each of them: the ticks since its last reply, and its id.
+        // For each other voter: the ticks since its last reply, and its id.
         let mut silences = Vec::new();
         for voter in other_voters.voters().iter() {
             if let Some(progress) = raft.progress(voter) {
@@ -184,8 +184,8 @@ impl Facts<'_> {
             }
         }
         silences.sort_unstable();
-        // The leader steps down once the voter that completes its majority, counting from the most recently heard, has
-        // been silent for too long.
+        // The most recently heard voters come first, and the leader needs `needed()` of them. It steps down when the
+        // last of those has been silent for too long.
         let deciding_position = other_voters.needed().checked_sub(1)?;
         let (deciding_silence, _) = *silences.get(deciding_position)?;
         let ticks_left =
@@ -201,7 +201,7 @@ impl Facts<'_> {
         self.claimed(count, |count| Claim::Waiting(node.id(), count))
     }
 
-    /// Describes the disk of a server that is down: intact, empty or unreadable.
+    /// Describes the disk that a crashed server has left behind: intact, empty or unreadable.
     pub fn left_behind(&self, node: NodeView<'_>) -> &'static str {
         let has_no_hard_state = node.hard_state() == HardState::default();
         match node.damage() {

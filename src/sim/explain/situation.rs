@@ -21,8 +21,8 @@ const CONFLICTS_SEARCHED_MAX: usize = 64;
 /// What the cluster is doing. The *majority* is the group of connected servers that is large enough to elect a leader.
 #[derive(Clone, Copy)]
 pub(crate) enum Situation<'a> {
-    /// There is a fault other than a crash or a clean split. `reached` counts the servers that the leader reaches, if there
-    /// is a leader.
+    /// There is a fault other than a crash or a clean partition. `reached` counts the servers that the leader reaches,
+    /// if there is a leader.
     Disturbed { disturbance: Disturbance, reached: Option<Tally> },
     /// Even the largest group of connected servers is too small to elect a leader.
     NoMajority { largest: Tally },
@@ -134,8 +134,8 @@ impl<'a> Facts<'a> {
     /// such write.
     pub(crate) fn doomed_entry(&self, node: NodeView<'a>) -> Option<Entry<'a>> {
         let log = node.log();
-        let decided = (1..=log.last_index().min(self.committed()).0).rev();
-        let entries = decided.map_while(|index| log.entry(Index(index)));
+        let committed_indexes = (1..=log.last_index().min(self.committed()).0).rev();
+        let entries = committed_indexes.map_while(|index| log.entry(Index(index)));
         let conflicting = entries.take_while(|entry| self.conflicts(*entry));
         let first = conflicting.take(CONFLICTS_SEARCHED_MAX).last()?;
         let mut doomed = log.iter_from(first.index).take(CONFLICTS_SEARCHED_MAX);
@@ -190,7 +190,7 @@ impl<'a> Majority<'a, '_> {
             .or_else(|| self.single_write(leader))
             .or_else(|| self.restarted(leader))
             .or_else(|| self.minority_leader(Some(leader)))
-            .or_else(|| self.awaited_write(leader))
+            .or_else(|| self.waiting_for_first_write(leader))
             .or_else(|| self.routine(leader))
     }
 
@@ -208,7 +208,7 @@ impl<'a> Majority<'a, '_> {
     }
 
     /// The followers that this leader is repairing, judging by the messages in flight.
-    fn in_repair(&self, leader: NodeView<'a>) -> impl Iterator<Item = NodeView<'a>> {
+    fn followers_in_repair(&self, leader: NodeView<'a>) -> impl Iterator<Item = NodeView<'a>> {
         let view = self.facts.view;
         self.topics.iter().filter_map(move |(number, topic)| {
             let Topic::Repair { follower, .. } = topic else { return None };
@@ -234,12 +234,13 @@ impl<'a> Majority<'a, '_> {
     fn repair(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
         let last = leader.log().last();
         let lacks_last = |node: &NodeView<'_>| node.log().term_at(last.index) != Some(last.term);
-        let behind: NodeSet = self.in_repair(leader).filter(lacks_last).map(NodeView::id).collect();
+        let behind: NodeSet =
+            self.followers_in_repair(leader).filter(lacks_last).map(NodeView::id).collect();
         if !behind.is_empty() {
             return Some(Situation::CatchingUp(behind));
         }
         // Without the leader's no-op, a follower's log can extend beyond the leader's.
-        let repaired = self.in_repair(leader).find(|node| node.log().last() == last)?;
+        let repaired = self.followers_in_repair(leader).find(|node| node.log().last() == last)?;
         Some(Situation::Repaired(repaired.id()))
     }
 
@@ -259,9 +260,10 @@ impl<'a> Majority<'a, '_> {
 
     /// Describes the candidates that can still win. Returns `None` if there are none.
     fn election(&self, candidates: &[NodeView<'a>]) -> Option<Situation<'a>> {
-        let hopefuls = || candidates.iter().copied().filter(|node| self.may_win(*node));
-        let contenders: Vec<_> = hopefuls().filter(|node| !self.will_be_refused(*node)).collect();
-        let node = contenders.first().copied().or_else(|| hopefuls().next())?;
+        let possible_winners = || candidates.iter().copied().filter(|node| self.may_win(*node));
+        let contenders: Vec<_> =
+            possible_winners().filter(|node| !self.will_be_refused(*node)).collect();
+        let node = contenders.first().copied().or_else(|| possible_winners().next())?;
         let votes = self.facts.votes(node)?;
         if contenders.len() > 1 {
             let candidates = contenders.iter().map(|node| node.id()).collect();
@@ -374,9 +376,10 @@ impl<'a> Majority<'a, '_> {
     }
 
     fn defeat(&self, candidates: &[NodeView<'a>]) -> Option<Situation<'a>> {
-        let hopefuls = candidates.iter().filter(|node| self.possible_votes(**node).is_enough());
+        let possible_winners =
+            candidates.iter().filter(|node| self.possible_votes(**node).is_enough());
         Some(Situation::Defeat {
-            absent: hopefuls.flat_map(|node| self.absent_voters(*node).iter()).collect(),
+            absent: possible_winners.flat_map(|node| self.absent_voters(*node).iter()).collect(),
             term: candidates.first()?.hard_state().term,
             candidates: candidates.iter().map(|node| node.id()).collect(),
             needs_timeout: self.facts.needs_timeout(),
@@ -409,7 +412,7 @@ impl<'a> Majority<'a, '_> {
 
     /// Detects old entries that stay uncommitted or unreplaced until the first write, because the leader appended no
     /// no-op.
-    fn awaited_write(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
+    fn waiting_for_first_write(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
         let last = leader.log().last();
         if last.term == leader.hard_state().term || self.facts.view.load().is_some() {
             return None;
@@ -471,13 +474,16 @@ impl<'a> Majority<'a, '_> {
         } else if self.facts.view.load().is_some() {
             Situation::Write { reached, entry: None }
         } else {
-            Situation::Led { votes: self.facts.votes(leader)?, is_secure: self.is_secure(leader) }
+            Situation::Led {
+                votes: self.facts.votes(leader)?,
+                is_secure: self.will_keep_leading(leader),
+            }
         })
     }
 
-    /// Whether the leader will stay in office. Right after a heal it may not: a timer can run out before the next heartbeat
-    /// arrives, or check-quorum can depose it.
-    fn is_secure(&self, leader: NodeView<'a>) -> bool {
+    /// Right after a heal, a leader may still be replaced: a timer can run out before the next heartbeat arrives, or
+    /// check-quorum can depose it.
+    fn will_keep_leading(&self, leader: NodeView<'a>) -> bool {
         let facts = self.facts;
         let round_ticks = facts.round_ticks();
         let arrival_ticks =
@@ -502,10 +508,10 @@ fn unsent_replies<'a>(
 /// Whether a follower lacks the leader's entry just before its nextIndex.
 fn fails_next_check(leader: NodeView<'_>, follower: NodeView<'_>) -> bool {
     let Some(progress) = leader.progress(follower.id()) else { return false };
-    let tried = progress.next_index.prev();
-    tried > follower.log().base().index
+    let prev_index = progress.next_index.prev();
+    prev_index > follower.log().base().index
         && leader
             .log()
-            .term_at(tried)
-            .is_some_and(|term| follower.log().term_at(tried) != Some(term))
+            .term_at(prev_index)
+            .is_some_and(|term| follower.log().term_at(prev_index) != Some(term))
 }

@@ -176,7 +176,7 @@ impl<'a> Exchange<'a> {
                 Some(self.repair())
             }
             AppendOutcome::Accepted { match_index }
-                if self.has_caught_up(reply.prev_index, match_index) =>
+                if self.acknowledges_committed(reply.prev_index, match_index) =>
             {
                 Some(self.catch_up(match_index))
             }
@@ -209,8 +209,8 @@ impl<'a> Exchange<'a> {
             && self.requester.next_index(self.responder.id()) == prev.next()
     }
 
-    /// Whether a reply for the entries after `prev`, up to `last`, acknowledges entries that are already committed.
-    fn has_caught_up(&self, prev: Index, last: Index) -> bool {
+    /// The reply covers the entries after `prev`, up to `last`.
+    fn acknowledges_committed(&self, prev: Index, last: Index) -> bool {
         // Under a continuous write load, every slightly slow reply would qualify.
         self.view.load().is_none()
             && self.is_retried_from(prev)

@@ -1,14 +1,14 @@
-//! Computes and words the three answers about given logs: whether they can occur, who can win the next election, and
+//! Computes and formats the three answers about given logs: whether they can occur, who can win the next election, and
 //! which entries are safe. The command line and the window show the same rows.
 
-use super::given::{Logs, SERVERS_MAX, State};
-use super::occurrence::{Decision, Occurrence};
+use super::given::{ConsistentLogs, Logs, SERVERS_MAX};
+use super::occurrence::{Occurrence, OccurrenceCheck};
 use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::node::event::words::entries;
 use crate::raft::text::join_with;
 
-/// The work budget for each of the three phases of a [`Decision`].
+/// The work budget for each of the three phases of an [`OccurrenceCheck`].
 const SEARCH_WORK: u64 = 100_000_000;
 /// The work budget for each attempt with a larger cluster. It is small, because such an attempt only looks for an
 /// example run, and need not prove that none exists.
@@ -19,8 +19,8 @@ const LARGER_CLUSTER_WORK: u64 = 2_000_000;
 pub struct Analysis {
     answers: Answers,
     /// `None` once the answers are complete.
-    decision: Option<Decision>,
-    /// The size of the cluster that `decision` is about.
+    check: Option<OccurrenceCheck>,
+    /// The size of the cluster that `check` is about.
     servers: usize,
 }
 
@@ -29,23 +29,23 @@ impl Analysis {
     pub const SLICE: u64 = 100_000;
 
     pub fn new(logs: Logs) -> Self {
-        let (state, occurrence) = match logs.state() {
-            Ok(state) => (Some(state), Occurrence::Unknown),
+        let (consistent, occurrence) = match logs.to_consistent() {
+            Ok(consistent) => (Some(consistent), Occurrence::Unknown),
             Err(reason) => (None, Occurrence::Never(reason)),
         };
-        let decision = state.as_ref().map(|state| Decision::new(&state.tree, SEARCH_WORK));
+        let check = consistent.as_ref().map(|it| OccurrenceCheck::new(&it.tree, SEARCH_WORK));
         let servers = logs.servers.len();
-        let answers = Answers { logs, state, occurrence, larger_cluster: None };
-        Self { answers, decision, servers }
+        let answers = Answers { logs, consistent, occurrence, larger_cluster: None };
+        Self { answers, check, servers }
     }
 
-    /// Does about `work` units of work, and returns the answers if they are complete. They do not depend on the step
-    /// size.
+    /// Does about `work` units of work, and returns the answers if they are complete. The answers do not depend on
+    /// `work`.
     pub fn advance(&mut self, work: u64) -> Option<&Answers> {
         let mut done = 0;
-        while let Some(decision) = &mut self.decision {
-            if let Some(occurrence) = decision.step(&mut done) {
-                self.decision = self.record(occurrence);
+        while let Some(check) = &mut self.check {
+            if let Some(occurrence) = check.step(&mut done) {
+                self.check = self.record(occurrence);
             } else if done >= work {
                 return None;
             }
@@ -55,7 +55,7 @@ impl Analysis {
 
     /// Records a search's result. If the logs cannot occur at this cluster size, returns a search for the next larger
     /// size.
-    fn record(&mut self, occurrence: Occurrence) -> Option<Decision> {
+    fn record(&mut self, occurrence: Occurrence) -> Option<OccurrenceCheck> {
         let answers = &mut self.answers;
         if self.servers == answers.logs.servers.len() {
             answers.occurrence = occurrence;
@@ -68,8 +68,8 @@ impl Analysis {
         if answers.occurs() != Verdict::No || self.servers > SERVERS_MAX {
             return None;
         }
-        Some(Decision::new(
-            &answers.state.as_ref()?.tree.with_servers(self.servers),
+        Some(OccurrenceCheck::new(
+            &answers.consistent.as_ref()?.tree.with_servers(self.servers),
             LARGER_CLUSTER_WORK,
         ))
     }
@@ -107,7 +107,7 @@ pub enum Subject {
     Occurrence,
     /// Can this server win the next election?
     Election(NodeId),
-    /// Are the entries of a term from the first index to the last safe?
+    /// Are these entries safe? The fields are their term, their first index and their last index.
     Entries(Term, Index, Index),
 }
 
@@ -131,7 +131,7 @@ pub struct Row {
 pub struct Answers {
     pub(super) logs: Logs,
     /// `None` if the logs contradict each other.
-    pub(super) state: Option<State>,
+    pub(super) consistent: Option<ConsistentLogs>,
     pub(super) occurrence: Occurrence,
     larger_cluster: Option<usize>,
 }
@@ -177,10 +177,10 @@ impl Answers {
         }
     }
 
-    /// The state to ask further questions about; the error says why it cannot occur.
-    pub(super) fn possible_state(&self) -> Result<&State, String> {
-        let state = self.state.as_ref().filter(|_| self.occurs() != Verdict::No);
-        state.ok_or_else(|| self.occurrence_text())
+    /// Returns the logs to ask further questions about, or the reason why they cannot occur.
+    pub(super) fn possible_logs(&self) -> Result<&ConsistentLogs, String> {
+        let consistent = self.consistent.as_ref().filter(|_| self.occurs() != Verdict::No);
+        consistent.ok_or_else(|| self.occurrence_text())
     }
 
     /// Returns the rows to display. The first says whether the logs can occur. Unless the answer is no, one row per
@@ -200,7 +200,7 @@ impl Answers {
             verdict_words: "",
             text,
         }];
-        if let Ok(State { tree, .. }) = self.possible_state() {
+        if let Ok(ConsistentLogs { tree, .. }) = self.possible_logs() {
             rows.extend(tree.servers().map(|server| election_row(&self.logs, tree, server)));
             rows.extend(entry_rows(&self.logs, tree));
         }
@@ -210,7 +210,7 @@ impl Answers {
     pub(super) fn occurrence_text(&self) -> String {
         let term = self.term();
         let servers = self.logs.servers.len();
-        let last_term = self.state.as_ref().map_or(term, |state| state.tree.last_term());
+        let last_term = self.consistent.as_ref().map_or(term, |it| it.tree.last_term());
         match &self.occurrence {
             Occurrence::Yes { rounds, .. } if rounds.is_empty() => {
                 "These logs can occur: every cluster starts like this.".to_owned()
@@ -261,7 +261,7 @@ fn election_row(logs: &Logs, tree: &LogTree, server: NodeId) -> Row {
         ));
     }
     let verdict = if votes.is_enough() { Verdict::Yes } else { Verdict::No };
-    let voters = logs.listed(votes.counted());
+    let voters = logs.list_names(votes.counted());
     let reason = match votes.counted().len() {
         1 => "its own vote only".to_owned(),
         2 if total == 2 => "votes from both servers".to_owned(),
@@ -269,7 +269,7 @@ fn election_row(logs: &Logs, tree: &LogTree, server: NodeId) -> Row {
         _ if votes.is_enough() => format!("votes from {voters}"),
         _ => format!(
             "only {voters} vote for it: {}",
-            describe_refusals(tree, server, |servers| logs.joined(servers))
+            describe_refusals(tree, server, |servers| logs.join_names(servers))
         ),
     };
     let text = format!("{:<3}  {reason}", verdict.word());
@@ -331,12 +331,12 @@ fn entry_rows(logs: &Logs, tree: &LogTree) -> Vec<Row> {
             ("will be lost", format!("no future leader can have {them}"))
         } else {
             let winners = tree.winners_without(entry);
-            let reason = match tree.late_winner_without(entry) {
+            let reason = match tree.eventual_winner_without(entry) {
                 Some(winner) if winners.is_empty() => format!(
                     "{} can win without {them}, once other leaders have replaced its voters' newer entries",
                     logs.name(winner)
                 ),
-                _ => format!("{} can win without {them}", logs.joined(winners)),
+                _ => format!("{} can win without {them}", logs.join_names(winners)),
             };
             ("can be lost", reason)
         };

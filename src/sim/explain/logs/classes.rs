@@ -18,7 +18,7 @@
 //! | `1 1 1 1`, `1 1 1 1 1`, ... | ends at #3 | ends in term 1 |
 //! | `1 2`, `1 1 2 2`, ... | ends before #3 | ends in term 2 |
 //!
-//! A class is allowed every step that any of its logs could take. So the search misses no run, but may find an
+//! The search lets a class change in every way that any one of its logs could. So it misses no run, but may find an
 //! impossible one, and must check each result with real logs.
 
 use super::class_set::{ClassId, ClassSet};
@@ -109,7 +109,7 @@ impl Classes {
                 classes.push(surviving, true, stage, surviving)?;
             }
         }
-        classes.relate(&merged);
+        classes.fill_in_relations(&merged);
         Some(classes)
     }
 
@@ -140,7 +140,7 @@ impl Classes {
     }
 
     /// Fills in `repairable` and `voters`, which depend on all classes.
-    fn relate(&mut self, merged: &[LogEnd]) {
+    fn fill_in_relations(&mut self, merged: &[LogEnd]) {
         for id in 0..self.all.len() {
             let Class { surviving, has_lost_tail, stage, .. } = self.all[id];
             let is_merged = merged.contains(&surviving);
@@ -174,7 +174,6 @@ impl Classes {
         self.stages.partition_point(|stage| stage.first_term() <= term) - 1
     }
 
-    /// The classes that exist before a stage.
     pub(super) fn existing_before(&self, stage: usize) -> ClassSet {
         let count = self.all.partition_point(|class| class.stage < stage);
         count.checked_sub(1).map_or(ClassSet::EMPTY, ClassSet::up_to)

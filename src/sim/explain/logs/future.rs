@@ -3,17 +3,17 @@
 //! An entry is lost once a server without it wins. More servers can win later than can win now, because a leader can
 //! *lower* a follower's last term, by replacing its entries with older ones.
 //!
-//! Call the servers that can win now the *winners*. The *trunk* is the common prefix of their logs. The *step* is the
-//! entry with the lowest term that directly follows the trunk in a winner's log. A log is *below* or *above* the step
-//! if it is less or more up-to-date than a log that ends with the step.
+//! Call the servers that can win now the *winners*. The *trunk* is the common prefix of their logs. The *pivot* is the
+//! entry with the lowest term that directly follows the trunk in a winner's log. A log is *below* or *above* the pivot
+//! if it is less or more up-to-date than a log that ends with the pivot.
 //!
-//! A winner that leads never overwrites the trunk, so it cannot lower another winner below the step. Every majority
-//! includes a winner, so no further log below the step can ever win. Every log above the step can: see
-//! [`lower_voters`]. If such a log lacks the step, letting it win changes the trunk or the step, and the argument
+//! A winner that leads never overwrites the trunk, so it cannot lower another winner below the pivot. Every majority
+//! includes a winner, so no further log below the pivot can ever win. Every log above the pivot can: see
+//! [`lower_voters`]. If such a log lacks the pivot, letting it win changes the trunk or the pivot, and the argument
 //! repeats. Otherwise the safe entries are exactly the trunk.
 //!
-//! In `1 2 6 / 1 5 / 1 5 / 3 / -`, the first three servers can win. The trunk is `1`, and the step is #2 from term 2. If s1
-//! wins and gives s2 and s3 only `1 2`, they will vote for s4, so even #1 can be lost.
+//! In `1 2 6 / 1 5 / 1 5 / 3 / -`, the first three servers can win. The trunk is `1`, and the pivot is #2 from term 2.
+//! If s1 wins and gives s2 and s3 only `1 2`, they will vote for s4, so even #1 can be lost.
 
 use super::tree::{LogEnd, LogTree, Round};
 use crate::raft::ids::{NodeId, NodeSet, Term};
@@ -40,7 +40,7 @@ impl LogTree {
     }
 
     /// A server that lacks an entry and can win, after other elections if need be; `None` if the entry is safe.
-    pub(crate) fn late_winner_without(&self, entry: LogEnd) -> Option<NodeId> {
+    pub(crate) fn eventual_winner_without(&self, entry: LogEnd) -> Option<NodeId> {
         Some(self.loss(entry, self.last_term())?.last()?.leader)
     }
 
@@ -53,7 +53,7 @@ impl LogTree {
                 let index = future.tree.log(winner).index.next();
                 let new_entry = LogEnd { term: future.term.next(), index };
                 let others = self.servers().filter(|server| *server != winner).collect();
-                future.lead(winner, 1, others, new_entry);
+                future.add_round(winner, 1, others, new_entry);
                 return Some(future.rounds);
             }
             let lowering = future.next_lowering()?;
@@ -69,15 +69,15 @@ struct Future {
     rounds: Vec<Round>,
 }
 
-/// A plan to let one more server win, by lowering its voters' logs to the step.
+/// A plan to let one more server win, by lowering its voters' logs to the pivot.
 #[derive(Clone, Copy)]
 struct Lowering {
-    step: LogEnd,
-    /// A server that lacks the step, and whose log is above it, but that cannot win yet.
+    pivot: LogEnd,
+    /// A server that lacks the pivot, and whose log is above it, but that cannot win yet.
     outsider: NodeId,
-    /// A server that can win, and has the step.
+    /// A server that can win, and has the pivot.
     holder: NodeId,
-    /// A server that can win, and lacks the step.
+    /// A server that can win, and lacks the pivot.
     rival: NodeId,
 }
 
@@ -91,12 +91,12 @@ impl Future {
         let trunk = tree.trunk();
         let winners = tree.winners();
         let longer_logs = winners.iter().map(|server| tree.log(server)).filter(|log| *log != trunk);
-        let step = longer_logs.map(|log| tree.entry_at(log, trunk.index.next())).min()?;
-        let holders = tree.servers_where(|log| tree.has(log, step));
-        let outsiders = tree.servers_where(|log| log > step).difference(winners.union(holders));
+        let pivot = longer_logs.map(|log| tree.entry_at(log, trunk.index.next())).min()?;
+        let holders = tree.servers_where(|log| tree.has(log, pivot));
+        let outsiders = tree.servers_where(|log| log > pivot).difference(winners.union(holders));
         let log_of = |server: &NodeId| tree.log(*server);
         Some(Lowering {
-            step,
+            pivot,
             // Take the most up-to-date outsider first, because the logs above it are about to be replaced.
             outsider: outsiders.iter().max_by_key(log_of)?,
             holder: winners.intersection(holders).iter().max_by_key(log_of)?,
@@ -104,7 +104,7 @@ impl Future {
         })
     }
 
-    fn lead(&mut self, leader: NodeId, appended: u64, followers: NodeSet, prefix: LogEnd) {
+    fn add_round(&mut self, leader: NodeId, appended: u64, followers: NodeSet, prefix: LogEnd) {
         self.term = self.term.next();
         let copies = followers.iter().map(|follower| (follower, prefix)).collect();
         let round = Round { term: self.term, leader, appended, copies };
@@ -113,25 +113,25 @@ impl Future {
     }
 }
 
-/// Lowers the logs above the outsider's to the step, until the outsider can win.
+/// Lowers the logs above the outsider's to the pivot, until the outsider can win.
 ///
-/// The holder can only lower servers that lack the step. If those are too few, the rival first leads a term and
-/// overwrites the step on the others.
-fn lower_voters(future: &mut Future, Lowering { step, outsider, holder, rival }: Lowering) {
+/// The holder can only lower servers that lack the pivot. If those are too few, the rival first leads a term and
+/// overwrites the pivot on the others.
+fn lower_voters(future: &mut Future, Lowering { pivot, outsider, holder, rival }: Lowering) {
     let tree = &future.tree;
     let mut above = tree.servers_where(|log| log > tree.log(outsider));
     above.remove(holder);
-    let with_step = above.intersection(tree.servers_where(|log| tree.has(log, step)));
-    let without_step = above.difference(with_step);
-    if without_step.len() >= tree.votes(outsider).missing() {
-        future.lead(holder, 0, without_step, step);
+    let with_pivot = above.intersection(tree.servers_where(|log| tree.has(log, pivot)));
+    let without_pivot = above.difference(with_pivot);
+    if without_pivot.len() >= tree.votes(outsider).missing() {
+        future.add_round(holder, 0, without_pivot, pivot);
         return;
     }
-    let rival_step = tree.entry_at(tree.log(rival), step.index);
-    if rival_step > tree.log(holder) {
+    let rival_entry = tree.entry_at(tree.log(rival), pivot.index);
+    if rival_entry > tree.log(holder) {
         // The holder first appends an entry, so that servers with the rival's entry will still vote for it.
-        future.lead(holder, 1, NodeSet::EMPTY, step);
+        future.add_round(holder, 1, NodeSet::EMPTY, pivot);
     }
-    future.lead(rival, 0, with_step, rival_step);
-    future.lead(holder, 0, above, step);
+    future.add_round(rival, 0, with_pivot, rival_entry);
+    future.add_round(holder, 0, above, pivot);
 }

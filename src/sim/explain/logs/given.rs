@@ -151,7 +151,7 @@ impl Logs {
 
     /// Writes the logs, the leader and the servers' state on one line. Omits the labels if they cannot be parsed back.
     pub(crate) fn to_line(&self) -> String {
-        let is_same = |line: &String| {
+        let round_trips = |line: &String| {
             Self::parse(line)
                 .is_ok_and(|read| read.servers == self.servers && read.leader == self.leader)
         };
@@ -163,7 +163,7 @@ impl Logs {
                 self.line_with(&labels, leader, by_position),
             ]
         });
-        lines.find(is_same).unwrap_or_else(|| self.line_with(&[], self.leader, by_position))
+        lines.find(round_trips).unwrap_or_else(|| self.line_with(&[], self.leader, by_position))
     }
 
     /// Writes the logs on one line. `name` formats the server in a `votedFor` value.
@@ -209,7 +209,6 @@ impl Logs {
         self.leader.map(|leader| leader.server)
     }
 
-    /// The leader's term, if the text gives one.
     pub(crate) fn leader_term(&self) -> Option<Term> {
         self.leader?.term
     }
@@ -298,15 +297,15 @@ impl Logs {
 
     /// Builds the tree of the logs. If they contradict each other, the error gives a reason for each log that conflicts
     /// with the ones before it, starting from the stated leader's.
-    pub(super) fn state(&self) -> Result<State, String> {
+    pub(super) fn to_consistent(&self) -> Result<ConsistentLogs, String> {
         let mut servers: Vec<_> = self.servers().collect();
-        self.state_of(&servers).map_err(|_| {
+        self.consistent_subset(&servers).map_err(|_| {
             servers.sort_by_key(|server| Some(*server) != self.leader());
             let mut possible = Vec::new();
             let mut reasons = Vec::new();
             for server in servers {
                 possible.push(server);
-                if let Err(reason) = self.state_of(&possible) {
+                if let Err(reason) = self.consistent_subset(&possible) {
                     possible.pop();
                     reasons.push(reason);
                 }
@@ -315,7 +314,7 @@ impl Logs {
         })
     }
 
-    fn state_of(&self, servers: &[NodeId]) -> Result<State, String> {
+    fn consistent_subset(&self, servers: &[NodeId]) -> Result<ConsistentLogs, String> {
         let runs: Vec<_> = servers.iter().map(|server| self.log(*server).runs()).collect();
         let tree = LogTree::with_names(&runs, |position| self.name(servers[position.slot()]))?;
         let mut commands = BTreeMap::new();
@@ -336,13 +335,13 @@ impl Logs {
             }
         }
         let commands = commands.into_iter().map(|(end, (_, command))| (end, command.clone()));
-        Ok(State { tree, commands: commands.collect() })
+        Ok(ConsistentLogs { tree, commands: commands.collect() })
     }
 }
 
 /// Mutually consistent logs, and the command of each entry that has one.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct State {
+pub(super) struct ConsistentLogs {
     pub(super) tree: LogTree,
     pub(super) commands: BTreeMap<LogEnd, Assignment>,
 }

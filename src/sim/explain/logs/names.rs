@@ -34,12 +34,12 @@ impl Logs {
     }
 
     /// `A`, `A and B`, or `A, B and C`.
-    pub(super) fn joined(&self, servers: NodeSet) -> String {
+    pub(super) fn join_names(&self, servers: NodeSet) -> String {
         join_with("and", servers.iter().map(|server| self.name(server)))
     }
 
     /// `A B C`, with commas if any server's name is more than a short word.
-    pub(super) fn listed(&self, servers: NodeSet) -> String {
+    pub(super) fn list_names(&self, servers: NodeSet) -> String {
         let names: Vec<_> = servers.iter().map(|server| self.name(server)).collect();
         let has_long_name = self.servers().any(|server| self.name(server).len() > 3);
         names.join(if has_long_name { ", " } else { " " })

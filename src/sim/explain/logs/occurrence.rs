@@ -1,7 +1,7 @@
 //! Decides whether logs can occur, and by which term. It searches in three phases, each with its own budget.
 //!
 //! 1. Most logs need no entry that is later overwritten everywhere, so a small search without such entries comes first.
-//! 2. If it fails, each term is tried by itself, in order to name the election that cannot have happened.
+//! 2. If it fails, a search is run up to each term in turn, to name the election that cannot have happened.
 //! 3. The full search decides the rest, and proves that no run ends in an earlier term than the one that was found.
 
 use super::classes::Classes;
@@ -40,7 +40,7 @@ enum Phase {
 
 /// An incremental computation of an [`Occurrence`].
 #[derive(Clone, Debug)]
-pub(super) struct Decision {
+pub(super) struct OccurrenceCheck {
     tree: LogTree,
     /// The classes of the full search; `None` if there are too many.
     classes: Option<Arc<Classes>>,
@@ -57,7 +57,7 @@ pub(super) struct Decision {
     is_first_phase_exhausted: bool,
 }
 
-impl Decision {
+impl OccurrenceCheck {
     pub(super) fn new(tree: &LogTree, budget: u64) -> Self {
         Self {
             tree: tree.clone(),
@@ -82,7 +82,7 @@ impl Decision {
         }
         self.work += *work - work_before;
         let late_elections = search.late_elections();
-        let is_out_of_work = self.work > self.budget;
+        let is_over_budget = self.work > self.budget;
         match (self.phase, progress) {
             (Phase::Through(term), Progress::Found(_)) => self.try_term_after(term),
             (Phase::Through(term), Progress::Exhausted) => {
@@ -103,13 +103,13 @@ impl Decision {
             (Phase::Full, Progress::Continues) => {
                 let cannot_improve =
                     self.found.as_ref().is_some_and(|(_, best)| late_elections >= *best);
-                if cannot_improve || is_out_of_work {
+                if cannot_improve || is_over_budget {
                     Some(self.result(late_elections))
                 } else {
                     None
                 }
             }
-            (_, Progress::Continues) if !is_out_of_work => None,
+            (_, Progress::Continues) if !is_over_budget => None,
             (Phase::WithoutLostTails, progress) => {
                 self.is_first_phase_exhausted = matches!(progress, Progress::Exhausted);
                 self.work = 0;
@@ -136,18 +136,20 @@ impl Decision {
         None
     }
 
-    /// The result, if all runs with fewer than `tried` elections after the last entry's term have been tried.
-    fn result(&self, tried: u64) -> Occurrence {
-        let excluded = self.earliest_invalid_run.map_or(tried, |invalid| invalid.min(tried));
+    /// Returns the result, given that all runs with fewer than `searched_below` late elections have been searched.
+    fn result(&self, searched_below: u64) -> Occurrence {
+        let ruled_out_below =
+            self.earliest_invalid_run.map_or(searched_below, |invalid| invalid.min(searched_below));
         match &self.found {
-            Some((rounds, late_elections)) => {
-                Occurrence::Yes { rounds: rounds.clone(), is_earliest: *late_elections <= excluded }
-            }
-            None if excluded == u64::MAX => Occurrence::Never(
+            Some((rounds, late_elections)) => Occurrence::Yes {
+                rounds: rounds.clone(),
+                is_earliest: *late_elections <= ruled_out_below,
+            },
+            None if ruled_out_below == u64::MAX => Occurrence::Never(
                 "no sequence of elections produces them, in any number of terms".to_owned(),
             ),
-            None if excluded > LATE_TERMS_MIN && self.is_first_phase_exhausted => {
-                Occurrence::NotUpTo(Term(self.tree.last_term().0 + excluded - 1))
+            None if ruled_out_below > LATE_TERMS_MIN && self.is_first_phase_exhausted => {
+                Occurrence::NotUpTo(Term(self.tree.last_term().0 + ruled_out_below - 1))
             }
             None => Occurrence::Unknown,
         }

@@ -1,7 +1,7 @@
 //! Generates plays (scripts for the simulator) that start from the given logs, or demonstrate an answer about them.
 
 use super::answers::{Answers, joined};
-use super::given::{Assignment, Logs, State};
+use super::given::{Assignment, ConsistentLogs, Logs};
 use super::occurrence::Occurrence;
 use super::repair::FollowerRepair;
 use super::start::Start;
@@ -40,8 +40,8 @@ impl Answers {
 
     fn play_from(&self, start: &Start) -> String {
         let mut lines = header(Self::TITLE, self.logs.servers.len(), &PRESET_SETTINGS);
-        if let Some(state) = &self.state {
-            lines.extend(presets(state, start));
+        if let Some(given) = &self.consistent {
+            lines.extend(presets(given, start));
         } else {
             let term = self.preset_term();
             for (server, log) in self.logs.by_server() {
@@ -56,13 +56,13 @@ impl Answers {
     /// play.
     #[cfg(feature = "tui")]
     pub(crate) fn election_play(&self, candidate: NodeId) -> Result<String, String> {
-        let state = self.possible_state()?;
+        let given = self.possible_logs()?;
         let title = format!("Can {candidate} win?");
-        let mut script = Script::new(&self.logs, state, &title, &PRESET_SETTINGS);
+        let mut script = Script::new(&self.logs, given, &title, &PRESET_SETTINGS);
         script.begin_in(self.preset_term());
         let term = self.preset_term().next();
-        let votes = state.tree.votes(candidate);
-        let (count, needed, total) = (votes.counted().len(), votes.needed(), state.tree.logs.len());
+        let votes = given.tree.votes(candidate);
+        let (count, needed, total) = (votes.counted().len(), votes.needed(), given.tree.logs.len());
         script.line(format!("elect {candidate}"));
         if total == 1 {
             script.note(&format!("{candidate} wins term {term}: its own vote is a majority."));
@@ -75,7 +75,7 @@ impl Answers {
         script.note(&if count == total {
             format!("No log is more up to date than {candidate}'s, so every server votes for it.")
         } else {
-            let reasons = super::answers::describe_refusals(&state.tree, candidate, joined);
+            let reasons = super::answers::describe_refusals(&given.tree, candidate, joined);
             format!("A server refuses if its log is more up to date than {candidate}'s: {reasons}.")
         });
         script.line(format!("deliver *->{candidate} vote-reply all"));
@@ -92,16 +92,16 @@ impl Answers {
         let Occurrence::Yes { rounds, .. } = &self.occurrence else {
             return Err(self.occurrence_text());
         };
-        let state = self.possible_state()?;
+        let given = self.possible_logs()?;
         let mut script =
-            Script::new(&self.logs, state, "How these logs came about", &ROUND_SETTINGS);
-        script.tree = LogTree::empty(state.tree.logs.len());
+            Script::new(&self.logs, given, "How these logs came about", &ROUND_SETTINGS);
+        script.tree = LogTree::empty(given.tree.logs.len());
         for round in rounds {
             script.round(round);
         }
         script.note("These are the given logs.");
-        for server in state.tree.servers() {
-            let log = log_text(&state.tree, state.tree.log(server), |_| None);
+        for server in given.tree.servers() {
+            let log = log_text(&given.tree, given.tree.log(server), |_| None);
             script.line(format!("expect {server} log={log}"));
         }
         Ok(script.text())
@@ -110,18 +110,18 @@ impl Answers {
     /// Returns the text of a play that removes the entries `first..=last` of `term` from every server, or the reason
     /// why there is no such play.
     pub fn loss_play(&self, term: Term, first: Index, last: Index) -> Result<String, String> {
-        let state = self.possible_state()?;
+        let given = self.possible_logs()?;
         let first = LogEnd { term, index: first };
         let name = format!("{} from term {}", entries(first.index, last), first.term);
-        let end = state.tree.term_ends().get(&first.term).copied();
-        if !end.is_some_and(|end| state.tree.base(end.term).index < first.index && first <= end) {
+        let end = given.tree.term_ends().get(&first.term).copied();
+        if !end.is_some_and(|end| given.tree.base(end.term).index < first.index && first <= end) {
             return Err(format!("No log has {name}."));
         }
-        let rounds = state.tree.loss(first, self.term()).ok_or_else(|| {
+        let rounds = given.tree.loss(first, self.term()).ok_or_else(|| {
             format!("Every future leader will have {name}, so no run can cause this loss.")
         })?;
         let mut script =
-            Script::new(&self.logs, state, &format!("How to lose {name}"), &ROUND_SETTINGS);
+            Script::new(&self.logs, given, &format!("How to lose {name}"), &ROUND_SETTINGS);
         script.begin_in(self.term());
         for round in &rounds {
             script.round(round);
@@ -135,9 +135,9 @@ impl Answers {
     /// The text of a play that acts out [`Self::repair`], with a note on each of `follower`'s checks. It has additional
     /// servers with empty logs if their votes are needed. The error says why there is no play.
     pub fn repair_play(&self, leader: NodeId, follower: NodeId) -> Result<String, String> {
-        let given = self.state.as_ref().ok_or_else(|| self.occurrence_text())?;
+        let given = self.consistent.as_ref().ok_or_else(|| self.occurrence_text())?;
         let repair = self.repair(leader);
-        let Some(steps) = repair.followers.iter().find(|steps| steps.server == follower) else {
+        let Some(follower_repair) = repair.followers.iter().find(|it| it.server == follower) else {
             return Err(repair
                 .objection
                 .unwrap_or_else(|| "There is no such follower.".to_owned()));
@@ -145,17 +145,19 @@ impl Answers {
         let term = repair.term;
         let tree = given.tree.at_election(term);
         let servers = tree.servers_to_elect(leader).max(self.larger_cluster().unwrap_or_default());
-        let state =
-            State { tree: given.tree.with_servers(servers), commands: given.commands.clone() };
+        let enlarged = ConsistentLogs {
+            tree: given.tree.with_servers(servers),
+            commands: given.commands.clone(),
+        };
         let title = format!("How {leader} repairs {follower}'s log");
-        let mut script = Script::new(&self.logs, &state, &title, &REPAIR_SETTINGS);
+        let mut script = Script::new(&self.logs, &enlarged, &title, &REPAIR_SETTINGS);
         if servers > tree.logs.len() {
             script
                 .preface
                 .push(format!("Servers with empty logs make this a cluster of {servers}."));
         }
-        script.take_office(leader, term);
-        script.check_logs(leader, steps);
+        script.establish_leader(leader, term);
+        script.run_consistency_checks(leader, follower_repair);
         script.finish_repair(leader, term);
         Ok(script.text())
     }
@@ -171,7 +173,7 @@ fn deliver_votes(candidate: NodeId) -> String {
     format!("deliver {candidate}->* vote all; deliver *->{candidate} vote-reply all")
 }
 
-fn presets(State { tree, commands }: &State, start: &Start) -> Vec<String> {
+fn presets(ConsistentLogs { tree, commands }: &ConsistentLogs, start: &Start) -> Vec<String> {
     let mut lines = Vec::new();
     for (server, (HardState { term, vote }, commit_index)) in tree.servers().zip(&start.servers) {
         let log = log_text(tree, tree.log(server), |entry| commands.get(&entry));
@@ -205,7 +207,7 @@ fn log_text<'a>(
 
 /// A play that is being written, with the logs and the term that its servers have reached.
 struct Script<'a> {
-    given: &'a State,
+    given: &'a ConsistentLogs,
     tree: LogTree,
     term: Term,
     lines: Vec<String>,
@@ -214,7 +216,7 @@ struct Script<'a> {
 }
 
 impl<'a> Script<'a> {
-    fn new(logs: &Logs, given: &'a State, title: &str, settings: &[&str]) -> Self {
+    fn new(logs: &Logs, given: &'a ConsistentLogs, title: &str, settings: &[&str]) -> Self {
         let lines = header(title, given.tree.logs.len(), settings);
         let preface = logs.label_note().into_iter().collect();
         Self { given, tree: given.tree.clone(), term: Term::ZERO, lines, preface }
@@ -244,7 +246,7 @@ impl<'a> Script<'a> {
         });
     }
 
-    /// Lets the leader reach only these followers.
+    /// Cuts the leader off from all followers outside `group`.
     fn connect(&mut self, leader: NodeId, mut group: NodeSet) {
         group.insert(leader);
         let others = self.tree.servers().collect::<NodeSet>().difference(group);
@@ -324,7 +326,7 @@ impl<'a> Script<'a> {
             self.line(format!("until {follower} log={}", log_text(&self.tree, *log, |_| None)));
             is_connected = true;
         }
-        let mut reached = base.index;
+        let mut last_appended = base.index;
         prefixes.retain(|prefix| *prefix >= base && *prefix != last);
         for prefix in prefixes.into_iter().chain([last]) {
             let followers = followers_where(&|log| log >= prefix);
@@ -332,11 +334,11 @@ impl<'a> Script<'a> {
                 self.line("heal");
             }
             self.connect(leader, followers);
-            self.submit(leader, reached, prefix);
+            self.submit(leader, last_appended, prefix);
             if !followers.is_empty() {
                 self.line("settle");
             }
-            reached = prefix.index;
+            last_appended = prefix.index;
         }
         self.line(format!("crash {leader}; restart {leader}; heal"));
     }
@@ -348,7 +350,7 @@ impl<'a> Script<'a> {
     }
 
     /// Gives the servers their logs, and elects the leader unless it has entries from `term`. Ends with heartbeats in flight.
-    fn take_office(&mut self, leader: NodeId, term: Term) {
+    fn establish_leader(&mut self, leader: NodeId, term: Term) {
         if self.tree.log(leader).term == term {
             self.lines.extend(presets(self.given, &Start::led_by(&self.tree, leader, term)));
             self.line(format!("heartbeat {leader}"));
@@ -363,8 +365,8 @@ impl<'a> Script<'a> {
     }
 
     /// Delivers the leader's appends, one round at a time, until this follower has accepted one.
-    fn check_logs(&mut self, leader: NodeId, steps: &FollowerRepair) {
-        let follower = steps.server;
+    fn run_consistency_checks(&mut self, leader: NodeId, repair: &FollowerRepair) {
+        let follower = repair.server;
         let last = self.tree.log(leader);
         let own = self.tree.log(follower);
         self.note(&format!(
@@ -372,7 +374,7 @@ impl<'a> Script<'a> {
             last.index.next(),
             last.index
         ));
-        for &index in &steps.rejected {
+        for &index in &repair.rejected {
             self.line(format!("deliver {leader}->* all"));
             let reason = if index > own.index {
                 format!("[{follower} has no #{index}]")
@@ -386,11 +388,11 @@ impl<'a> Script<'a> {
             self.line(format!("deliver *->{leader} all"));
         }
         self.line(format!("deliver {leader}->* all"));
-        self.line(format!("expect rejected {leader}->{follower} = {}", steps.rejected.len()));
+        self.line(format!("expect rejected {leader}->{follower} = {}", repair.rejected.len()));
         self.note(&format!(
             "[{follower}] accepts prevLogIndex {}. It {}.",
-            steps.agrees_to,
-            steps.describe_changes(&leader.to_string(), " and ")
+            repair.agrees_to,
+            repair.describe_changes(&leader.to_string(), " and ")
         ));
     }
 
@@ -411,13 +413,14 @@ impl<'a> Script<'a> {
         self.line(format!("expect all log={log} commit={}", last.index));
     }
 
-    /// Has the leader append the entries after `reached`, up to `last`.
-    fn submit(&mut self, leader: NodeId, reached: Index, last: LogEnd) {
+    /// Has the leader append the entries after `last_appended`, up to `last`.
+    fn submit(&mut self, leader: NodeId, last_appended: Index, last: LogEnd) {
         let command_at = |index| match self.given.commands.get(&LogEnd { index, ..last }) {
             Some(command) => command.to_string(),
             None => Assignment::made_up(LogPosition { index, term: last.term }).to_string(),
         };
-        let commands: Vec<_> = (reached.0 + 1..=last.index.0).map(Index).map(command_at).collect();
+        let commands: Vec<_> =
+            (last_appended.0 + 1..=last.index.0).map(Index).map(command_at).collect();
         if !commands.is_empty() {
             self.line(format!("submit {leader} {}", commands.join(" ")));
         }

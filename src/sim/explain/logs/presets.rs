@@ -1,7 +1,7 @@
 //! Warns if a play's `preset` lines give the servers logs or votes that no run of Raft can produce.
 
 use super::given::SERVERS_MAX;
-use super::occurrence::{Decision, Occurrence};
+use super::occurrence::{Occurrence, OccurrenceCheck};
 use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::HardState;
@@ -42,9 +42,9 @@ fn impossible_logs(tree: &LogTree, states: &[HardState]) -> Option<String> {
         return None;
     }
     let term = states.iter().map(|state| state.term).max()?;
-    let mut decision = Decision::new(tree, SEARCH_WORK);
+    let mut check = OccurrenceCheck::new(tree, SEARCH_WORK);
     let occurrence = loop {
-        if let Some(occurrence) = decision.step(&mut 0) {
+        if let Some(occurrence) = check.step(&mut 0) {
             break occurrence;
         }
     };
@@ -66,7 +66,6 @@ fn impossible_logs(tree: &LogTree, states: &[HardState]) -> Option<String> {
     }
 }
 
-/// Why some votes are impossible.
 pub(super) struct VoteObjection {
     /// Completes the sentence "the preset votes ...", for example with `cannot occur`.
     summary: &'static str,

@@ -147,12 +147,12 @@ impl Answers {
     /// Returns a reason why `leader` cannot lead `term` unless the cluster has more servers.
     fn vote_objection(&self, leader: NodeId, term: Term) -> Option<String> {
         let name = self.logs.name(leader);
-        let tree = self.state.as_ref()?.tree.at_election(term);
+        let tree = self.consistent.as_ref()?.tree.at_election(term);
         let servers = tree.logs.len();
         if !tree.votes(leader).is_enough() {
             return Some(format!(
                 "{name} cannot be the current leader in term {term}: with these logs, {} would have refused to vote for it. It needs a cluster of at least {}.",
-                self.logs.joined(tree.votes(leader).uncounted()),
+                self.logs.join_names(tree.votes(leader).uncounted()),
                 tree.servers_to_elect(leader)
             ));
         }
@@ -224,8 +224,8 @@ impl Answers {
         }
         // If the logs are only part of a cluster, the size of a majority is unknown.
         let is_whole_cluster = self.occurs() != Verdict::No && self.objection_to(leader).is_none();
-        let state = self.state.as_ref().filter(|_| is_whole_cluster);
-        Some(match state.and_then(|state| state.tree.last_committable(leader)) {
+        let consistent = self.consistent.as_ref().filter(|_| is_whole_cluster);
+        Some(match consistent.and_then(|consistent| consistent.tree.last_committable(leader)) {
             Some(index) => format!(
                 "{name} can already commit {}: #{index} is from its own term, and a majority has it.",
                 entries(Index::FIRST, index)

@@ -70,14 +70,14 @@ struct Depth {
 struct State {
     sets: Sets,
     depth: Depth,
-    /// The next state in time, and the election that leads there, if any.
+    /// The index of the next state in time, and the election that leads there, if any.
     next: Option<(usize, Option<Election>)>,
     is_covered: bool,
 }
 
 /// A state in a form that does not depend on the order of the servers: its sets, by ascending size.
 #[derive(Clone, Debug)]
-struct Summary {
+struct SortedState {
     /// Padded with zeros to the width of a vector register.
     sizes: [u8; 16],
     sets: Sets,
@@ -108,16 +108,15 @@ pub(super) enum Progress {
 pub(super) struct Search {
     classes: Arc<Classes>,
     states: Vec<State>,
-    /// For each stage, the states that no other one covers.
-    summaries: Vec<Vec<Summary>>,
-    /// New states that have not been compared with `summaries` yet.
+    /// For each stage, the states that no other state covers.
+    uncovered: Vec<Vec<SortedState>>,
+    /// New states that have not been compared with `uncovered` yet.
     new_states: Vec<State>,
     tasks: BinaryHeap<Reverse<Task>>,
     late_elections: u64,
 }
 
 impl Search {
-    /// A search for the given logs.
     pub(super) fn new(classes: Arc<Classes>) -> Self {
         let sets = classes.tree.logs.iter().map(|log| ClassSet::only(classes.of(*log))).collect();
         let stage = classes.stages.len() - 1;
@@ -151,7 +150,7 @@ impl Search {
         let sets = sets.try_into().expect("the length was just set");
         let depth = Depth { late_elections: 0, stage, elections: 0 };
         Self {
-            summaries: vec![Vec::new(); classes.stages.len()],
+            uncovered: vec![Vec::new(); classes.stages.len()],
             classes,
             states: Vec::new(),
             new_states: vec![State { sets, depth, next: None, is_covered: false }],
@@ -165,7 +164,7 @@ impl Search {
         self.late_elections
     }
 
-    /// Takes a small step, and adds its cost to `work`.
+    /// Does a small amount of work, and adds its cost to `work`.
     pub(super) fn step(&mut self, work: &mut u64) -> Progress {
         *work += STATE_WORK;
         if let Some(state) = self.new_states.pop() {
@@ -192,10 +191,10 @@ impl Search {
     /// Keeps a new state and queues its elections, unless it is covered by a known state that took no more elections.
     fn admit(&mut self, state: State, work: &mut u64) {
         let id = self.states.len();
-        let summary = Summary::of(&state.sets, id);
-        let size = summary.sizes.iter().map(|size| u32::from(*size)).sum();
+        let sorted = SortedState::of(&state.sets, id);
+        let size = sorted.sizes.iter().map(|size| u32::from(*size)).sum();
         let mut depth = state.depth;
-        let known = &mut self.summaries[depth.stage];
+        let known = &mut self.uncovered[depth.stage];
         let states = &mut self.states;
         let is_no_deeper = |left: Depth, right: Depth| {
             left.late_elections <= right.late_elections && left.elections <= right.elections
@@ -203,19 +202,19 @@ impl Search {
         let is_covered = known
             .iter()
             .rev()
-            .any(|old| old.covers(&summary, work) && is_no_deeper(states[old.state].depth, depth));
+            .any(|old| old.covers(&sorted, work) && is_no_deeper(states[old.state].depth, depth));
         if is_covered {
             return;
         }
         known.retain(|old| {
             let is_covered =
-                summary.covers(old, work) && is_no_deeper(depth, states[old.state].depth);
+                sorted.covers(old, work) && is_no_deeper(depth, states[old.state].depth);
             if is_covered {
                 states[old.state].is_covered = true;
             }
             !is_covered
         });
-        known.push(summary);
+        known.push(sorted);
         let sets = state.sets;
         states.push(state);
         if let Stage::Gap { terms, .. } = self.classes.stages[depth.stage] {
@@ -231,7 +230,7 @@ impl Search {
         self.tasks.push(Reverse(task));
     }
 
-    /// Goes on to the stage before, if every server can have a log that exists by then.
+    /// Moves back to the previous stage, if every server can have a log that exists by then.
     fn leave_stage(&mut self, sets: Sets, depth: Depth, next: (usize, Option<Election>)) {
         let existing = self.classes.existing_before(depth.stage);
         let sets = sets.map(|set| set.intersection(existing));
@@ -297,8 +296,9 @@ impl Search {
         // Step 3: some servers would vote for the leader whichever of their logs they have. Choose the rest of the
         // majority.
         let voters = classes.all[election.before].voters;
-        let certain = sets[..self.servers()].iter().filter(|set| set.is_subset(voters)).count();
-        let missing = classes.tree.votes(NodeId(1)).needed().saturating_sub(certain);
+        let certain_votes =
+            sets[..self.servers()].iter().filter(|set| set.is_subset(voters)).count();
+        let missing = classes.tree.votes(NodeId(1)).needed().saturating_sub(certain_votes);
         let is_undecided = |server: &usize| {
             !sets[*server].intersection(voters).is_empty() && !sets[*server].is_subset(voters)
         };
@@ -408,7 +408,7 @@ fn combinations(
     })
 }
 
-impl Summary {
+impl SortedState {
     fn of(sets: &Sets, state: usize) -> Self {
         let mut sets = *sets;
         sets.sort_unstable_by_key(|set| set.len());
@@ -419,8 +419,8 @@ impl Summary {
         Self { sizes, sets, state }
     }
 
-    /// Whether each set of `other` can be paired with its own superset here. The pairing is greedy, so it can miss a
-    /// match, which only makes the search slower.
+    /// Whether each set of `other` can be paired with a distinct superset in `self`. The pairing is greedy, so it can
+    /// miss a match, which only makes the search slower.
     fn covers(&self, other: &Self, work: &mut u64) -> bool {
         *work += 1;
         // Without an early exit, this compiles to a few vector instructions.

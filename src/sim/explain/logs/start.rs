@@ -53,16 +53,17 @@ impl Answers {
 
     /// Returns the initial state, and notes on the values that were ignored or assumed.
     pub(super) fn start(&self) -> (Start, Vec<String>) {
-        let Some(state) = &self.state else {
+        let Some(consistent) = &self.consistent else {
             let note = "The given state was ignored, because servers cannot hold these logs.";
             let notes = self.logs.has_state().then(|| note.to_owned()).into_iter().collect();
             return (Start::in_term(self.logs.servers.len(), self.preset_term()), notes);
         };
-        let first = self.draft(&state.tree, self.preset_term());
+        let first = self.draft(&consistent.tree, self.preset_term());
         let objection = first.objection();
         // If the state is impossible, try one term later: votes given without a term may be from an election that left
         // no entries.
-        let later = objection.is_some().then(|| self.draft(&state.tree, self.preset_term().next()));
+        let later =
+            objection.is_some().then(|| self.draft(&consistent.tree, self.preset_term().next()));
         if let Some(later) = later.filter(|later| later.objection().is_none()) {
             return later.finish();
         }
@@ -102,13 +103,13 @@ impl Answers {
         let server = self.logs.leader()?;
         let term = self.term_led_by(server);
         if self.objection_to(server).is_none() {
-            return Some(Leader { server, term, others_term: term });
+            return Some(Leader { server, term, followers_term: term });
         }
         let is_stale = self.occurs() == Verdict::Yes
             && self.term() > term
             && tree.term_ends().get(&term) == Some(&tree.log(server))
             && tree.votes(server).needed() < tree.logs.len();
-        is_stale.then(|| Leader { server, term, others_term: self.term() })
+        is_stale.then(|| Leader { server, term, followers_term: self.term() })
     }
 }
 
@@ -116,8 +117,8 @@ impl Answers {
 struct Leader {
     server: NodeId,
     term: Term,
-    /// The term of the other servers, unless theirs is given.
-    others_term: Term,
+    /// The term of each other server for which none is given.
+    followers_term: Term,
 }
 
 /// A [`Start`] under construction: the user's values while they are checked and completed.
@@ -141,7 +142,7 @@ impl Draft<'_> {
                 // A server has reached every term in which it got a vote.
                 let voters =
                     self.states.iter().filter(|it| it.vote == Some(GivenVote::For(server)));
-                voters.filter_map(|voter| voter.term).fold(leader.others_term, Term::max)
+                voters.filter_map(|voter| voter.term).fold(leader.followers_term, Term::max)
             }
             (None, None) => {
                 let has_vote = self.servers_where(|server| self.vote(server).is_some());
@@ -226,7 +227,7 @@ impl Draft<'_> {
 
     /// Gives the leader the votes of a majority. Drops a given value only if it prevents that win.
     fn elect_leader(&mut self) {
-        let Some(Leader { server: leader, term, others_term }) = self.leader else { return };
+        let Some(Leader { server: leader, term, followers_term }) = self.leader else { return };
         let name = self.logs.name(leader);
         if self.states[leader.slot()].vote.is_some_and(|vote| vote != GivenVote::For(leader)) {
             self.ignore_vote(leader, "a leader has voted for itself");
@@ -242,10 +243,10 @@ impl Draft<'_> {
             if self.is_majority(supporters) {
                 return;
             }
-            if supporters.contains(server) || !(voters.contains(server) || others_term > term) {
+            if supporters.contains(server) || !(voters.contains(server) || followers_term > term) {
                 continue;
             }
-            if self.term(server) == term && others_term == term {
+            if self.term(server) == term && followers_term == term {
                 self.ignore_vote(server, &reason);
             } else {
                 self.ignore_term(server, &reason);
@@ -256,9 +257,9 @@ impl Draft<'_> {
 
     /// Fills in the missing votes of `term` with `candidate`, where the logs allow that. Returns those voters.
     fn assume_votes(&mut self, candidate: NodeId, term: Term) -> NodeSet {
-        let open =
+        let without_vote =
             self.servers_where(|it| self.term(it) == term && self.states[it.slot()].vote.is_none());
-        let voters = open.intersection(self.tree.possible_voters(candidate, term));
+        let voters = without_vote.intersection(self.tree.possible_voters(candidate, term));
         for voter in voters.iter() {
             self.states[voter.slot()].vote = Some(GivenVote::For(candidate));
         }
@@ -289,7 +290,7 @@ impl Draft<'_> {
             self.notes.push(format!(
                 "The logs show that term {term} had a leader. The cluster assumes that it was {}, with votes from {}.",
                 self.logs.name(leader),
-                self.logs.joined(voters)
+                self.logs.join_names(voters)
             ));
         }
     }
@@ -355,7 +356,7 @@ impl Draft<'_> {
     /// Adds a note if a follower has a higher term than the leader, because the answer about log repair assumes that
     /// none has.
     fn warn_if_leader_is_stale(&mut self) {
-        let Some(leader) = self.leader.filter(|leader| leader.others_term == leader.term) else {
+        let Some(leader) = self.leader.filter(|leader| leader.followers_term == leader.term) else {
             return;
         };
         let later = self.servers_where(|server| self.term(server) > leader.term);
@@ -363,7 +364,7 @@ impl Draft<'_> {
             self.notes.push(format!(
                 "In the given state, {} is a stale leader: it steps down when it hears of a later term from {}. The repair below ignores that.",
                 self.logs.name(leader.server),
-                self.logs.joined(later)
+                self.logs.join_names(later)
             ));
         }
     }

@@ -49,7 +49,6 @@ pub(super) struct Round {
 pub(crate) struct LogTree {
     /// For each term that has entries, the log with which its leader was elected.
     bases: BTreeMap<Term, LogEnd>,
-    /// The log of each server, in the order of the servers.
     pub(super) logs: Vec<LogEnd>,
 }
 

@@ -16,7 +16,7 @@ const TERMS_WIDTH_MAX: usize = 24;
 pub(super) fn received_rows(delivery: &Delivery<'_>) -> [RpcRow; 2] {
     let Envelope { from, to, term, message } = delivery.envelope;
     let summary = MessageSummary::of(delivery.envelope);
-    let remark = repetition(delivery).map(|word| format!(" ({word})")).unwrap_or_default();
+    let remark = repetition_label(delivery).map(|word| format!(" ({word})")).unwrap_or_default();
     let title = format!("{from} → {to}  {}{remark}", name(summary.kind()));
     let entries = match message {
         Message::AppendEntries(append) => &append.entries,
@@ -30,7 +30,7 @@ pub(super) fn received_rows(delivery: &Delivery<'_>) -> [RpcRow; 2] {
 }
 
 /// Says whether the network has duplicated the message, or its sender has repeated an unanswered request.
-fn repetition(delivery: &Delivery<'_>) -> Option<&'static str> {
+fn repetition_label(delivery: &Delivery<'_>) -> Option<&'static str> {
     let has = |is_match: &dyn Fn(&Fact) -> bool| {
         delivery.step.sending.iter().any(|event| is_match(&event.fact))
     };
@@ -193,15 +193,15 @@ fn outgoing(step: ObservedStep<'_>, sender: NodeId, is_delivery: bool) -> Vec<(O
                 .push((Outgoing { to, term, summary }, loss.map_or(Fate::InFlight, Fate::Lost)));
         }
     }
-    let waited = outbox(step.before, sender);
+    let already_waiting = outbox(step.before, sender);
     let has_synced = step.events.iter().any(|event| matches!(event.fact, Fact::Durable { .. }));
     if !has_synced {
-        let newly_waiting = outbox(step.after, sender).skip(waited.count());
+        let newly_waiting = outbox(step.after, sender).skip(already_waiting.count());
         messages.extend(newly_waiting.map(|message| (message, Fate::WaitsForDisk)));
     } else if is_delivery {
         // If the sync delay has just been removed, this sync also releases replies to earlier requests. Leave those
         // out.
-        for earlier in waited {
+        for earlier in already_waiting {
             if let Some(position) = messages.iter().position(|(message, _)| *message == earlier) {
                 messages.remove(position);
             }

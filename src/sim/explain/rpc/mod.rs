@@ -74,8 +74,8 @@ impl<'a> ObservedStep<'a> {
         };
         for rule in self.events.iter().filter_map(|event| event.off) {
             // Say "was" if the rule is on again: votes that were counted twice while it was off still count.
-            let is = if self.before.rules().is_on(rule) { "was" } else { "is" };
-            let text = format!("the rule {} {is} off", rule.row().word);
+            let verb = if self.before.rules().is_on(rule) { "was" } else { "is" };
+            let text = format!("the rule {} {verb} off", rule.row().word);
             let row = RpcRow::new(Importance::Decisive, text).warning();
             if !rows.contains(&row) {
                 rows.push(row);
@@ -86,7 +86,7 @@ impl<'a> ObservedStep<'a> {
         }
         // A crash that begins the step is its outcome, and has a row already.
         if let Some(crash) = self.events[1..].iter().find(|event| event.fact.is_crash()) {
-            rows.push(self.sentence(crash, Importance::Decisive).warning());
+            rows.push(self.sentence_row(crash, Importance::Decisive).warning());
         }
         let servers = delivery.iter().flat_map(|it| [it.envelope.from, it.envelope.to]).collect();
         let delivered = delivery.map(|delivery| delivery.envelope.message.kind());
@@ -103,7 +103,7 @@ impl<'a> ObservedStep<'a> {
         Some(Delivery { step: self, number, envelope, before, after })
     }
 
-    /// Describes the step's events with the sentences of the Why pane. Used where Figure 2 has no numbered steps.
+    /// Describes the events with the sentences of the Why pane. Used where Figure 2 has no numbered list to follow.
     fn outcome_rows(self) -> Vec<RpcRow> {
         let mut rows = Vec::new();
         for (position, event) in self.events.iter().enumerate() {
@@ -124,19 +124,22 @@ impl<'a> ObservedStep<'a> {
                 _ => position == 0,
             };
             if is_outcome && rows.is_empty() {
-                rows.extend([self.sentence(event, Importance::Decisive), self.reason(event)]);
+                rows.extend([
+                    self.sentence_row(event, Importance::Decisive),
+                    self.reason_row(event),
+                ]);
             } else if is_outcome {
-                rows.push(self.sentence(event, Importance::Change));
+                rows.push(self.sentence_row(event, Importance::Change));
             }
         }
         rows
     }
 
-    fn sentence(self, event: &ClusterEvent, importance: Importance) -> RpcRow {
+    fn sentence_row(self, event: &ClusterEvent, importance: Importance) -> RpcRow {
         RpcRow::new(importance, (self.explain)(event).sentence())
     }
 
-    fn reason(self, event: &ClusterEvent) -> RpcRow {
+    fn reason_row(self, event: &ClusterEvent) -> RpcRow {
         RpcRow::new(Importance::Detail, (self.explain)(event).reason())
     }
 }
@@ -157,7 +160,7 @@ impl Delivery<'_> {
         // A reply from a higher term has no other effect.
         if let Some((_, event)) = adoption.filter(|_| self.envelope.message.kind().is_reply()) {
             rows.extend(self.term_row(Importance::Decisive));
-            rows.push(self.step.reason(event));
+            rows.push(self.step.reason_row(event));
             rows.extend(self.timer_row());
             return rows;
         }

@@ -24,28 +24,30 @@ pub(super) fn vote(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
                 }
             }
             Event::VoteWithheld { .. } => {
-                rows.push(delivery.step.sentence(event, Decisive).warning());
+                rows.push(delivery.step.sentence_row(event, Decisive).warning());
                 let text = format!("votes: {} (as before)", nodes(delivery.before.votes()));
                 rows.push(RpcRow::new(Routine, text));
             }
             Event::Leader { last, .. } => {
-                rows.push(delivery.step.sentence(event, Decisive));
-                if let Some((raised, matched)) = indexes(delivery.after, delivery.envelope.from) {
+                rows.push(delivery.step.sentence_row(event, Decisive));
+                if let Some((new_next, matched)) =
+                    next_and_match(delivery.after, delivery.envelope.from)
+                {
                     let next = last.index.next();
                     let text = format!("nextIndex starts at {next}, and matchIndex at {matched}");
                     rows.push(RpcRow::new(Change, text));
-                    if raised != next {
+                    if new_next != next {
                         rows.push(RpcRow::new(
                             Change,
-                            format!("nextIndex {next} → {raised} on sending"),
+                            format!("nextIndex {next} → {new_next} on sending"),
                         ));
                     }
                 }
             }
             Event::Appended { .. } | Event::Truncated { .. } => {
-                rows.push(delivery.step.sentence(event, Change));
+                rows.push(delivery.step.sentence_row(event, Change));
             }
-            Event::Commit { from, to, .. } => rows.push(change("commitIndex", from, to)),
+            Event::Commit { from, to, .. } => rows.push(change_row("commitIndex", from, to)),
             _ => {}
         }
     }
@@ -58,7 +60,7 @@ pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
     use AckIgnoreReason::{Installing, Known, Overtaken};
     let step = delivery.step;
     let follower = delivery.envelope.from;
-    let (old_next, old_match) = indexes(delivery.before, follower)?;
+    let (old_next, old_match) = next_and_match(delivery.before, follower)?;
     let mut new_match = old_match;
     let mut backed_off_to = None;
     let mut rows = Vec::new();
@@ -72,25 +74,25 @@ pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
         Event::AckIgnored { why: Known | Overtaken | Installing, .. } => {
             rows.push(RpcRow::new(Decisive, (step.explain)(verdict_event).because));
         }
-        Event::SnapshotSent { .. } => rows.push(step.sentence(verdict_event, Decisive)),
+        Event::SnapshotSent { .. } => rows.push(step.sentence_row(verdict_event, Decisive)),
         _ => return None,
     }
     rows.extend(next_index_row(delivery, old_next, backed_off_to));
-    rows.push(change(&format!("matchIndex[{follower}]"), old_match, new_match));
+    rows.push(change_row(&format!("matchIndex[{follower}]"), old_match, new_match));
     if !delivery.has(|event| matches!(event, Event::Commit { .. })) {
         let commit = delivery.before.commit_index();
-        rows.push(change("commitIndex", commit, commit));
+        rows.push(change_row("commitIndex", commit, commit));
     }
     for (decision, event) in delivery.decisions() {
         match decision {
             Event::Commit { from, to, .. } => {
-                rows.push(change("commitIndex", from, to));
-                rows.push(explained(delivery, event));
+                rows.push(change_row("commitIndex", from, to));
+                rows.push(explanation_row(delivery, event));
             }
             Event::CommitHeld { .. }
             | Event::ReadProved { .. }
             | Event::SteppedDown { why: StepDown::Removed, .. } => {
-                rows.push(explained(delivery, event));
+                rows.push(explanation_row(delivery, event));
             }
             _ => {}
         }
@@ -98,17 +100,16 @@ pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
     Some(rows)
 }
 
-/// A leader's `nextIndex` and `matchIndex` for a member.
-fn indexes(leader: NodeView<'_>, member: NodeId) -> Option<(Index, Index)> {
+fn next_and_match(leader: NodeView<'_>, member: NodeId) -> Option<(Index, Index)> {
     leader.progress(member).map(|_| (leader.next_index(member), leader.match_index(member)))
 }
 
-fn explained(delivery: &Delivery<'_>, event: &ClusterEvent) -> RpcRow {
+fn explanation_row(delivery: &Delivery<'_>, event: &ClusterEvent) -> RpcRow {
     let explanation = (delivery.step.explain)(event);
     RpcRow::new(Detail, format!("{} {}", explanation.sentence(), explanation.reason()))
 }
 
-fn change(name: &str, old: Index, new: Index) -> RpcRow {
+fn change_row(name: &str, old: Index, new: Index) -> RpcRow {
     if old == new {
         RpcRow::new(Routine, format!("{name} stays {old}"))
     } else {
@@ -138,16 +139,16 @@ fn next_index_row(
 ) -> Option<RpcRow> {
     let follower = delivery.envelope.from;
     let name = format!("nextIndex[{follower}]");
-    let (new, matched) = indexes(delivery.after, follower)?;
+    let (new, matched) = next_and_match(delivery.after, follower)?;
     let row = match backed_off_to {
         Some(lowered) if lowered != new => {
-            let text = format!("{}, then {new} on sending", change(&name, old, lowered).text);
+            let text = format!("{}, then {new} on sending", change_row(&name, old, lowered).text);
             RpcRow::new(Decisive, text)
         }
         None if new > old && new > matched.next() => {
             RpcRow::new(Decisive, format!("{name} {old} → {new} on sending"))
         }
-        _ => change(&name, old, new),
+        _ => change_row(&name, old, new),
     };
     Some(row)
 }

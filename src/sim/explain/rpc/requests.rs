@@ -70,10 +70,10 @@ fn accepted_append(delivery: &Delivery<'_>, append: &AppendEntries) -> Vec<RpcRo
     if append.entries.is_empty() {
         rows.push(RpcRow::step("3-4", Routine, "a heartbeat has no entries to add".to_owned()));
     } else {
-        rows.extend([deletion(delivery, append), addition(delivery)]);
+        rows.extend([deletion_row(delivery, append), append_row(delivery)]);
     }
-    rows.push(commit(delivery, append));
-    // No step failed, so the first of the most important ones counts as the deciding step.
+    rows.push(commit_row(delivery, append));
+    // No step failed, so mark the most important row as decisive. On a tie, take the first.
     if let Some(row) = rows.iter_mut().rev().max_by_key(|row| row.importance) {
         row.importance = Decisive;
     }
@@ -95,7 +95,7 @@ fn passed_log_check(delivery: &Delivery<'_>, prev: LogPosition) -> RpcRow {
     RpcRow::step("2", Detail, text)
 }
 
-fn deletion(delivery: &Delivery<'_>, append: &AppendEntries) -> RpcRow {
+fn deletion_row(delivery: &Delivery<'_>, append: &AppendEntries) -> RpcRow {
     let receiver = delivery.envelope.to;
     let deleted = delivery.find(|event| match event {
         Event::Truncated { from, last, mine, theirs } if mine == theirs => {
@@ -120,7 +120,7 @@ fn deletion(delivery: &Delivery<'_>, append: &AppendEntries) -> RpcRow {
     }
 }
 
-fn addition(delivery: &Delivery<'_>) -> RpcRow {
+fn append_row(delivery: &Delivery<'_>) -> RpcRow {
     let action = delivery.find(|event| match event {
         Event::Taken { first, last, .. } => Some(format!("appends {}", entries(first, last))),
         Event::AlreadyHeld { first, last, .. } => {
@@ -137,7 +137,7 @@ fn last_new_index(append: &AppendEntries) -> Index {
 }
 
 /// Step 5. The formula is shown only where it explains what the node did.
-fn commit(delivery: &Delivery<'_>, append: &AppendEntries) -> RpcRow {
+fn commit_row(delivery: &Delivery<'_>, append: &AppendEntries) -> RpcRow {
     let old = delivery.before.commit_index();
     let new = delivery.find(|event| match event {
         Event::Commit { to, .. } => Some(to),

@@ -31,7 +31,7 @@ const WAITING_WORK_MAX: u64 = 4_000;
 /// The maximum number of alternative statements recommended for one goal.
 const ADVICE_MAX: usize = 3;
 
-/// Recognises the awaited event, given the cluster at the end of the tick or statements that produced it.
+/// Recognises the awaited event. The view is the cluster after the tick, or the statements, that produced the event.
 pub(crate) type EventFilter<'a> = &'a dyn Fn(&ClusterEvent, ClusterView<'_>) -> bool;
 
 /// A statement that the user could run, and its action.
@@ -44,12 +44,10 @@ pub(crate) struct Suggestion {
 /// An awaited event that the lookahead found.
 #[derive(Clone, Debug)]
 pub(crate) struct Prediction {
-    /// Ticks from now.
     pub(crate) ticks_ahead: u64,
     pub(crate) event: ClusterEvent,
 }
 
-/// A lookahead from one moment.
 pub(crate) struct Lookahead<'a> {
     view: ClusterView<'a>,
     /// The remainder of [`WORK_MAX`].
@@ -309,14 +307,12 @@ pub(crate) fn is_event(
     }
 }
 
-/// Matches the delivery of a message.
 pub(crate) fn is_delivery(
     message: MessageNumber,
 ) -> impl Fn(&ClusterEvent, ClusterView<'_>) -> bool {
     move |event, _| matches!(event.fact, Fact::Delivered { number, .. } if number == message)
 }
 
-/// Matches the answer to a request.
 pub(crate) fn is_answer(id: RequestId) -> impl Fn(&ClusterEvent, ClusterView<'_>) -> bool {
     move |event, _| matches!(event.fact, Fact::Answered { request, .. } if request == id)
 }

@@ -187,7 +187,6 @@ fn find_entry<'a>(
     view.nodes().filter_map(node_and_entry).max_by_key(|(node, _)| node.log().last().term)
 }
 
-/// Whether a server's snapshot covers an index.
 fn has_compacted(node: NodeView<'_>, index: Index) -> bool {
     node.log().base().index >= index
 }
@@ -263,7 +262,6 @@ fn explain_committed(cx: &AnswerContext<'_>, entry: Entry<'_>, answer: &mut Answ
     }
 }
 
-/// Adds a reason if no server reaches a majority.
 pub(super) fn add_no_majority(cx: &AnswerContext<'_>, answer: &mut Answer) {
     if !cx.facts.has_no_quorum() {
         return;

@@ -295,7 +295,6 @@ fn add_refusals(refusals: &[(NodeId, Event)], prefix: &str, verb: &str, answer: 
     }
 }
 
-/// The reason that a voter grants or refuses its vote.
 pub(super) fn vote_reason(voter: NodeId, event: &Event, wording: Wording) -> String {
     let reason = event.sentence_as(voter, wording).because;
     // An equal log is refused only if a rule is off, so name that rule.
@@ -357,14 +356,12 @@ fn its_disk(node: NodeView<'_>) -> &'static str {
     if node.syncs() { "its disk" } else { "its disk, which does not sync" }
 }
 
-/// One of the two messages of a vote.
 struct VoteMessage {
     from: NodeId,
     to: NodeId,
     kind: MessageKind,
 }
 
-/// The request for a vote or a pre-vote, and its reply.
 fn vote_messages(candidate: NodeId, voter: NodeId, is_prevote: bool) -> [VoteMessage; 2] {
     let (request_kind, reply_kind) = if is_prevote {
         (MessageKind::PreVote, MessageKind::PreVoteReply)

@@ -66,7 +66,7 @@ pub(super) fn outlook(facts: &Facts<'_>, entry: Entry<'_>) -> Option<Outlook> {
     }
     // Whatever comes before a safe entry is safe too.
     let is_safe =
-        [entry, tree.safe_prefix()].into_iter().any(|entry| is_settled(view, &tree, entry));
+        [entry, tree.safe_prefix()].into_iter().any(|entry| is_safe_in_cluster(view, &tree, entry));
     if is_safe { Some(Outlook::Safe) } else { None }
 }
 
@@ -134,7 +134,7 @@ fn describe_loss(view: ClusterView<'_>, tree: &LogTree, entry: LogEnd) -> Option
             }
         }
     }
-    let winner = tree.late_winner_without(entry)?;
+    let winner = tree.eventual_winner_without(entry)?;
     Some(format!(
         "{winner} could win without it, once other leaders have replaced its voters' newer entries"
     ))
@@ -142,7 +142,7 @@ fn describe_loss(view: ClusterView<'_>, tree: &LogTree, entry: LogEnd) -> Option
 
 /// Whether an entry that is safe by the logs alone is also safe in the running cluster. That requires that no server
 /// without the entry can get a more up-to-date last entry, or make another server delete the entry.
-fn is_settled(view: ClusterView<'_>, tree: &LogTree, entry: LogEnd) -> bool {
+fn is_safe_in_cluster(view: ClusterView<'_>, tree: &LogTree, entry: LogEnd) -> bool {
     let is_harmless = |node: NodeView<'_>| {
         let log = tree.log(node.id());
         let may_lead = matches!(node.role(), Some(Role::Leader | Role::Candidate))

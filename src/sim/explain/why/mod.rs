@@ -120,7 +120,6 @@ impl AnswerContext<'_> {
         rule_off.unwrap_or(RuleName::Majority)
     }
 
-    /// The newest matching event at a server.
     fn last_event_at(
         &self,
         node: NodeId,

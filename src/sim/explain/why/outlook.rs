@@ -131,12 +131,13 @@ pub(super) fn describe_timer(cx: &AnswerContext<'_>, node: NodeView<'_>, suffix:
     let TimerStatus::RunsOut { after, .. } = timer else { return timer.to_string() };
     let time_left = format!("its election timer has {} left", ticks(after));
     let ends_countdown = |event: &ClusterEvent, _: ClusterView<'_>| {
-        event.node == Some(node.id()) && (is_timeout(event) || restarting_message(event).is_some())
+        event.node == Some(node.id())
+            && (is_timeout(event) || timer_resetting_message(event).is_some())
     };
     let Ok(end) = wait_for(view, ends_countdown) else { return time_left };
     // In the middle of a tick, the server's clock may not have advanced yet, so allow one tick less.
     let is_on_time = (after - u64::from(view.is_mid_tick())..=after).contains(&end.ticks_ahead);
-    match restarting_message(&end.event) {
+    match timer_resetting_message(&end.event) {
         None if is_on_time => format!("{timer}{suffix}"),
         Some(message) if end.ticks_ahead <= after => {
             format!("{time_left}, but {message} restarts it {}", end.when())
@@ -156,7 +157,7 @@ fn is_timeout(event: &ClusterEvent) -> bool {
 }
 
 /// Names the message that an event answers, if that message restarts the election timer.
-fn restarting_message(event: &ClusterEvent) -> Option<String> {
+fn timer_resetting_message(event: &ClusterEvent) -> Option<String> {
     match event.fact {
         Fact::Node(Event::VoteGranted { to, .. }) if Some(to) != event.node => {
             Some(format!("{to}'s vote request"))

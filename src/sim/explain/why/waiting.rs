@@ -15,10 +15,8 @@ use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome, Refusal, RequestId
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::explain;
 
-/// The maximum number of held messages to list.
 const HELD_MESSAGES_MAX: usize = 4;
 
-/// Explains what a server is waiting for.
 pub(super) fn answer(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Answer) {
     let id = node.id();
     answer.reasons.extend(cx.left_out_reason(node));

@@ -1,14 +1,14 @@
 //! Strips decoration from pasted logs: typographic characters, comment and quotation marks, horizontal rules, bullets
 //! and full stops. Line numbers are preserved.
 
-use super::labels::identifies;
+use super::labels::is_server_id;
 use super::tokens::{Token, is_blank, starts_with_digit, tokens};
 use crate::raft::text::is_unseen;
 
 pub(super) const LINE_ENDS: [char; 5] = ['\n', '\r', '\u{b}', '\u{c}', '\u{2028}'];
 
 pub(super) fn strip(text: &str) -> String {
-    let text = without_margin(&normalized(text));
+    let text = without_line_prefix(&normalized(text));
     let mut lines: Vec<_> =
         text.split('\n').map(|line| if is_decoration(line) { "" } else { line }).collect();
     clear_outer_brackets(&mut lines);
@@ -61,7 +61,7 @@ pub(super) fn normalized(text: &str) -> String {
 }
 
 /// Removes a comment or quotation prefix such as `//` or `>`, if every line has it.
-fn without_margin(text: &str) -> String {
+fn without_line_prefix(text: &str) -> String {
     for mark in ["///", "//!", "//", "# ", ">", "%"] {
         let lines = text.split('\n').map(|line| {
             let is_empty = ["", mark.trim()].contains(&line.trim());
@@ -92,7 +92,7 @@ fn clear_outer_brackets(lines: &mut [&str]) {
         lines.iter().map(|line| line.trim()).filter(|line| !line.is_empty()).collect();
     let ["[", inner @ .., "]"] = &content[..] else { return };
     let Some((_, before_last)) = inner.split_last() else { return };
-    let is_whole = |line: &&str| {
+    let closes_its_brackets = |line: &&str| {
         line.matches(['[', '{', '(']).count() <= line.matches([']', '}', ')']).count()
     };
     let has_label = match &tokens(inner[0])[..] {
@@ -100,10 +100,10 @@ fn clear_outer_brackets(lines: &mut [&str]) {
         [Token::Word(first), Token::Word(_) | Token::Remark(_) | Token::Cell(_), ..] => {
             !starts_with_digit(first.trim_start_matches(['t', 'T']))
         }
-        [Token::Word(first), Token::Open, ..] => identifies(first),
+        [Token::Word(first), Token::Open, ..] => is_server_id(first),
         _ => false,
     };
-    if inner.iter().all(is_whole)
+    if inner.iter().all(closes_its_brackets)
         && (has_label || before_last.iter().any(|line| !line.ends_with(',')))
     {
         lines

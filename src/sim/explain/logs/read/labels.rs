@@ -6,8 +6,8 @@ use super::tokens::is_number;
 use crate::raft::ids::{NodeId, Term};
 use crate::sim::explain::logs::given::{GivenLog, SERVERS_MAX, StatedLeader, TERM_MAX};
 
-/// Words that take the number after them into the label, as in `server 1`.
-pub(super) const NOUNS: [&str; 5] = ["server", "node", "peer", "replica", "s"];
+/// Words after which a number is part of the label, as in `server 1`.
+pub(super) const SERVER_NOUNS: [&str; 5] = ["server", "node", "peer", "replica", "s"];
 /// Words that describe a role, as in `old leader for term 2`.
 const ROLES: [&str; 6] = ["leader", "follower", "candidate", "for", "old", "new"];
 /// Words used as row or column headings. On their own, they do not name a server.
@@ -66,7 +66,7 @@ impl Style {
             Self::Role
         } else if label.contains(char::is_numeric) {
             Self::Series(lower_case.replace(char::is_numeric, ""))
-        } else if label.split(' ').any(identifies) {
+        } else if label.split(' ').any(is_server_id) {
             Self::Series(lower_case.replace(char::is_alphabetic, ""))
         } else {
             Self::Other
@@ -89,19 +89,19 @@ pub(super) fn is_caption(label: &str) -> bool {
 }
 
 /// Whether a label consists only of familiar words, such as `S1` or `old leader`, and so is recognised without a colon.
-pub(super) fn is_usual(label: &str) -> bool {
-    label
-        .split(' ')
-        .all(|word| identifies(word) || is_number(&bare(word)) || is_role(word) || is_caption(word))
+pub(super) fn is_familiar(label: &str) -> bool {
+    label.split(' ').all(|word| {
+        is_server_id(word) || is_number(&bare(word)) || is_role(word) || is_caption(word)
+    })
 }
 
 /// Whether a word tells one server from another: `s1`, `A`, `(a)` or `node2`.
-pub(super) fn identifies(word: &str) -> bool {
+pub(super) fn is_server_id(word: &str) -> bool {
     let word = bare(word);
     let name =
         word.trim_end_matches(|last: char| last.is_ascii_digit() || last == '_' || last == '-');
     let is_letter = name.len() == 1 && name.starts_with(char::is_alphabetic);
-    is_letter || (name != word && (NOUNS.contains(&name) || ROLES.contains(&name)))
+    is_letter || (name != word && (SERVER_NOUNS.contains(&name) || ROLES.contains(&name)))
 }
 
 /// The label at the start of a text, if it names several servers.
@@ -109,7 +109,7 @@ pub(super) fn shared_label(text: &str) -> Option<&str> {
     let label = &text[..text.find([':', '=', '|', '\t', '[', '('])?];
     // A bare number counts as a server only if the label clearly ends in `: `. In `S1, 2`, `S1, 2: x=3` and
     // `S1, 2 -> 3`, the 2 could instead be the term of S1's first entry.
-    let has_arrow = label.ends_with(' ') && label.split(',').next().is_some_and(identifies);
+    let has_arrow = label.ends_with(' ') && label.split(',').next().is_some_and(is_server_id);
     let after_colon =
         text[label.len()..].strip_prefix(": ").and_then(|rest| rest.split(' ').next());
     let is_clear = after_colon
@@ -124,7 +124,7 @@ pub(super) fn shared_names(label: &str) -> Option<Vec<String>> {
     let label =
         label.replace(" and ", ",").replace(" to ", "-").replace("..", "-").replace('~', "-");
     let is_spaced_list =
-        label.split_whitespace().all(|word| identifies(word) && !word.contains(','));
+        label.split_whitespace().all(|word| is_server_id(word) && !word.contains(','));
     let label = if is_spaced_list { label.trim().replace(' ', ",") } else { label };
     let mut first_stem = None;
     let mut ids: Vec<char> = Vec::new();
@@ -160,7 +160,7 @@ pub(super) fn is_plural(label: &str) -> bool {
 /// Whether a label could be meant as a range or a list, such as `S2-S12` or `Ann&Bob`.
 pub(super) fn may_be_plural(label: &str) -> bool {
     label.trim_end_matches('+').contains(['&', '+'])
-        || label.split(['-', '.']).filter(|name| identifies(name)).count() > 1
+        || label.split(['-', '.']).filter(|name| is_server_id(name)).count() > 1
         || words_of(label).iter().any(|word| is_plural(word))
 }
 
@@ -188,7 +188,7 @@ pub(super) fn stated_leaders(
     logs: &[GivenLog],
     ignored: &mut Vec<String>,
 ) -> Result<Vec<StatedLeader>, LogsError> {
-    let is_statement = |remark: &&str| {
+    let has_only_leader_words = |remark: &&str| {
         words_of(remark).iter().all(|word| is_number(word) || LEADER_WORDS.contains(&word.as_str()))
     };
     let mut leaders = Vec::new();
@@ -198,7 +198,7 @@ pub(super) fn stated_leaders(
             .label
             .as_deref()
             .into_iter()
-            .chain(clauses().filter(is_statement))
+            .chain(clauses().filter(has_only_leader_words))
             .flat_map(words_of)
             .collect();
         let is_negated = words
@@ -208,7 +208,8 @@ pub(super) fn stated_leaders(
             .any(|word| NEGATIONS.contains(&bare(word).as_str()));
         let is_leader = words.iter().any(|word| word == "leader") && !is_negated;
         let is_understood = |clause: &str| {
-            bare(clause).trim_end_matches('s') == "follower" || (is_leader && is_statement(&clause))
+            bare(clause).trim_end_matches('s') == "follower"
+                || (is_leader && has_only_leader_words(&clause))
         };
         ignored.extend(
             row.remarks

@@ -2,8 +2,8 @@
 
 use super::LogsError;
 use super::labels::{
-    NOUNS, Style, bare, identifies, is_caption, is_plural, is_role, is_usual, may_be_plural,
-    shared_names,
+    SERVER_NOUNS, Style, bare, is_caption, is_familiar, is_plural, is_role, is_server_id,
+    may_be_plural, shared_names,
 };
 use super::quotes::{excerpt, quote};
 use super::rows::{Cell, Row};
@@ -18,7 +18,7 @@ pub(super) struct Header {
     indent: usize,
 }
 
-/// Leaves only the rows that are logs, and returns their header. A title is added to `ignored`.
+/// Removes the rows that are not logs, and returns the header if there is one. A title is added to `ignored`.
 /// `followers_line` is the line with the caption `followers`, if there is one.
 pub(super) fn find_logs(
     rows: &mut Vec<Row>,
@@ -37,9 +37,9 @@ pub(super) fn find_logs(
     join_blocks(rows, followers_line);
     expand_shared_rows(rows, notes);
     let header = take_header(rows, ignored)?;
-    if let Some(Gap { line, longest_line, is_evident }) = gap {
-        // Only a row of indexes gives the columns a meaning, and such rows have been removed by now.
-        if is_evident && longest_line < line && rows.iter().all(|row| row.line != longest_line) {
+    if let Some(Gap { line, longest_line, is_deliberate }) = gap {
+        // A gap is an error only if the longest row was a header of indexes, and so is no longer in `rows`.
+        if is_deliberate && longest_line < line && rows.iter().all(|row| row.line != longest_line) {
             let message = format!(
                 "a column of line {longest_line} is empty here, but a log cannot have gaps"
             );
@@ -111,7 +111,7 @@ pub(super) fn notes(rows: &[Row], followers_line: Option<usize>) -> Vec<String> 
     }
     let is_bare_table = rows.iter().all(|row| row.label.is_none() && !row.has_brackets)
         && rows.is_sorted_by(|above, below| above.line < below.line);
-    if is_bare_table && first_column_counts(&rows.iter().collect::<Vec<_>>()) {
+    if is_bare_table && first_column_counts_up(&rows.iter().collect::<Vec<_>>()) {
         notes.push("The first column was read as terms. If it numbers the servers, write labels such as `s1:`.".to_owned());
     }
     if followers_line.is_some() && rows.iter().filter(|row| row.label.is_none()).count() == 1 {
@@ -133,8 +133,10 @@ fn needs_labels(rows: &[Row]) -> bool {
 /// Whether a label such as `S1:` or `A:` names a server even without entries. `Q1:` and `(a):` may number a question.
 fn is_server_name(row: &Row) -> bool {
     row.label.as_deref().is_some_and(|label| {
-        let name = label.split_once(' ').filter(|(noun, _)| NOUNS.contains(&bare(noun).as_str()));
-        (identifies(label) || (name.is_some() && is_usual(label))) && !label.contains(['Q', ')'])
+        let name =
+            label.split_once(' ').filter(|(noun, _)| SERVER_NOUNS.contains(&bare(noun).as_str()));
+        (is_server_id(label) || (name.is_some() && is_familiar(label)))
+            && !label.contains(['Q', ')'])
     })
 }
 
@@ -143,7 +145,7 @@ struct Gap {
     line: usize,
     longest_line: usize,
     /// Whether the logs are aligned well enough for the empty column to look deliberate.
-    is_evident: bool,
+    is_deliberate: bool,
 }
 
 fn find_gap(rows: &[Row]) -> Option<Gap> {
@@ -184,8 +186,8 @@ fn find_gap(rows: &[Row]) -> Option<Gap> {
                             .is_some_and(|left| position_of(&cells[1]) == Some(left + 1))
                     })
             };
-            let is_evident = has_first_gap || rows.iter().any(fills_neighbours);
-            return Some(Gap { line: row.line, longest_line: longest.line, is_evident });
+            let is_deliberate = has_first_gap || rows.iter().any(fills_neighbours);
+            return Some(Gap { line: row.line, longest_line: longest.line, is_deliberate });
         }
     }
     None
@@ -225,12 +227,12 @@ fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>) {
         // Join a lone label to the log below it only if that log needs a label, or comes before the caption
         // `followers`. Otherwise `leader:` is an empty log.
         let lacks_label = row.label.is_none() && (needs_labels || followers_line > Some(row.line));
-        if above.is_blank() && !above.has_cells && lacks_label {
+        if above.is_blank() && !above.has_separators && lacks_label {
             row.remarks.append(&mut above.remarks);
             row.variables.append(&mut above.variables);
             *above = Row {
                 label: above.label.take(),
-                is_delimited: above.is_delimited,
+                has_delimiter: above.has_delimiter,
                 indent: 0,
                 ..row
             };
@@ -242,7 +244,7 @@ fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>) {
 
 /// The first number of a row whose numbers are consecutive.
 pub(super) fn first_index(row: &Row) -> Option<u64> {
-    start_of_count(row.cells.iter().map(|cell| cell.digits.as_str()))
+    first_if_consecutive(row.cells.iter().map(|cell| cell.digits.as_str()))
 }
 
 /// Turns a first row such as `host 1 2 3` into a header, by removing the word in the table's corner. Returns that word.
@@ -253,7 +255,7 @@ fn clear_corner(rows: &mut [Row]) -> Option<String> {
     // In `node 1 2 3`, the first index was taken for part of the label.
     let corner = match label
         .split_once(' ')
-        .filter(|(noun, _)| is_caption(noun) && !first.has_cells && !first.has_colon)
+        .filter(|(noun, _)| is_caption(noun) && !first.has_separators && !first.has_colon)
     {
         Some((noun, number)) => {
             header.cells.insert(0, Cell { digits: number.to_owned(), ..Cell::default() });
@@ -271,7 +273,7 @@ fn clear_corner(rows: &mut [Row]) -> Option<String> {
             .is_some_and(|label| !label.starts_with(corner) && Style::of(label) != Style::Other)
     };
     // `main: 1 2` above `copy1:` and `copy2:` is a log, not a header: all three labels are custom names.
-    let is_custom_name = first.has_colon && !others.iter().all(Row::has_usual_label);
+    let is_custom_name = first.has_colon && !others.iter().all(Row::has_familiar_label);
     let stands_out = !is_custom_name
         && others.len() > 1
         && others.iter().all(is_unlike)
@@ -304,8 +306,7 @@ fn remove_blank_rows(rows: &mut Vec<Row>) -> Result<(), LogsError> {
     Ok(())
 }
 
-/// Returns the first number if the numbers are consecutive.
-fn start_of_count<'a>(mut numbers: impl Iterator<Item = &'a str>) -> Option<u64> {
+fn first_if_consecutive<'a>(mut numbers: impl Iterator<Item = &'a str>) -> Option<u64> {
     let first: u64 = numbers.next()?.parse().ok()?;
     let is_counting =
         numbers.zip(1..).all(|(digits, step)| digits.parse().ok() == first.checked_add(step));
@@ -313,9 +314,9 @@ fn start_of_count<'a>(mut numbers: impl Iterator<Item = &'a str>) -> Option<u64>
 }
 
 /// Whether the first numbers of several rows count from 0 or 1, as the numbers of servers would.
-fn first_column_counts(rows: &[&Row]) -> bool {
+fn first_column_counts_up(rows: &[&Row]) -> bool {
     let column = rows.iter().map(|row| row.cells.first().map_or("", |cell| cell.digits.as_str()));
-    rows.len() > 1 && start_of_count(column).is_some_and(|first| first <= 1)
+    rows.len() > 1 && first_if_consecutive(column).is_some_and(|first| first <= 1)
 }
 
 /// Whether the first line has no label or an unusual one, counts from 1, and is at least as long as every other line.
@@ -358,9 +359,9 @@ fn take_header(
             .error("this row is neither a header of consecutive indexes nor a log with a label"));
     };
     // If the header has a corner cell, the column below that cell holds labels, even if they are plain numbers.
-    let has_corner = header.has_cells && (header.label.is_some() || header.indent > 0);
+    let has_corner = header.has_separators && (header.label.is_some() || header.indent > 0);
     let has_no_labels = rows.iter().all(|row| row.label.is_none() && row.indent == 0);
-    if has_corner && has_no_labels && first_column_counts(&rows.iter().collect::<Vec<_>>()) {
+    if has_corner && has_no_labels && first_column_counts_up(&rows.iter().collect::<Vec<_>>()) {
         for row in rows {
             row.label = Some(row.cells.remove(0).digits);
         }
@@ -394,7 +395,7 @@ fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
     let is_follower =
         |row: &&Row| row.label.as_ref().is_some_and(|label| label.eq_ignore_ascii_case("follower"));
     let followers: Vec<_> = rows.iter().filter(is_follower).collect();
-    if first_column_counts(&followers) {
+    if first_column_counts_up(&followers) {
         return Err(followers[0].error("the number after `follower` could be its name or a term; write a label such as `follower 1:`"));
     }
     if rows.iter().all(Row::is_blank) {
@@ -407,13 +408,13 @@ fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
 fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
     let label = excerpt(row.label.as_deref().unwrap_or_default());
     let is_other_kind = |other: &Row| {
-        other.has_usual_label() && row.style() != Some(Style::Role) && !row.has_usual_label()
+        other.has_familiar_label() && row.style() != Some(Style::Role) && !row.has_familiar_label()
     };
     let is_alike =
         |other: &&Row| other.style() == row.style() || other.style() == Some(Style::Role);
     let is_outlier = rows.iter().filter(|other| other.label.is_some()).count() > 2
         && !is_server_name(row)
-        && !((row.has_colon || row.has_usual_label()) && row.style() == Some(Style::Role))
+        && !((row.has_colon || row.has_familiar_label()) && row.style() == Some(Style::Role))
         && rows.iter().filter(is_alike).count() == 1;
     if row.label.as_deref().is_some_and(is_plural) {
         return Err(row.error(format!(
@@ -432,7 +433,7 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
             "{label} is unlike the other labels; remove this line, or label it like them"
         )));
     }
-    if row.is_blank() && !row.remarks.iter().all(|remark| is_role(remark) || identifies(remark)) {
+    if row.is_blank() && !row.remarks.iter().all(|remark| is_role(remark) || is_server_id(remark)) {
         return Err(row.error(format!(
             "{label} has only a remark; write its terms, or `-` for an empty log"
         )));

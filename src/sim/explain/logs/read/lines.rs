@@ -247,23 +247,23 @@ fn split_remark(line: &str) -> (&str, Option<String>) {
     (line, None)
 }
 
-/// Rewrites `1,1 1,2` as `1:1 1:2`, where `sign` is the comma. Does so in all lines if any log consists only of such
+/// Rewrites `1,1 1,2` as `1:1 1:2` if `separator` is a comma. Does so in all lines if any log consists only of such
 /// pairs.
-fn join_pairs(lines: &mut [Line], sign: char) {
+fn join_pairs(lines: &mut [Line], separator: char) {
     let is_pair = |word: &&str| {
-        word.split_once(sign).is_some_and(|(left, right)| is_number(left) && is_number(right))
+        word.split_once(separator).is_some_and(|(left, right)| is_number(left) && is_number(right))
     };
     let has_only_pairs = |log: &str| {
         let numbers = log.split_whitespace().filter(|word| starts_with_digit(word));
         let numbers: Vec<_> = numbers.collect();
         numbers.len() > 1 && numbers.iter().all(is_pair)
     };
-    let ends_log = |character| character != sign && "/|;:[]{}()".contains(character);
+    let ends_log = |character| character != separator && "/|;:[]{}()".contains(character);
     if !lines.iter().any(|line| line.text.split(ends_log).any(has_only_pairs)) {
         return;
     }
     for line in lines {
-        line.text = line.text.replace(sign, ":");
+        line.text = line.text.replace(separator, ":");
     }
 }
 

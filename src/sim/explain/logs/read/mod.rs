@@ -169,11 +169,12 @@ impl Reading {
         notes.extend(layout::notes(&rows, followers_line));
         let first_own_index = records::resolve(&mut rows, &mut notes)?;
         let first_index = first_own_index.or(header.as_ref().map(|header| header.first));
-        let is_compact = is_compact(&rows);
+        let splits_digits = splits_digits(&rows);
         let ordered = in_server_order(&rows)?;
         let mut logs = Vec::new();
         for row in &ordered {
-            let entries = read_entries(row, is_compact, header.as_ref(), first_index.unwrap_or(1))?;
+            let entries =
+                read_entries(row, splits_digits, header.as_ref(), first_index.unwrap_or(1))?;
             let label = row.label.clone().map(|label| label + &row.label_suffix);
             logs.push(GivenLog { label, entries, state: GivenState::default() });
         }
@@ -190,7 +191,7 @@ impl Reading {
         if let Some(first) = first_index {
             notes.extend(start_at_one(&mut logs, first, header.is_some()));
         } else {
-            notes.extend(ambiguity_note(&rows, is_compact).map(str::to_owned));
+            notes.extend(ambiguity_note(&rows, splits_digits).map(str::to_owned));
         }
         let assumed_entries = first_index.unwrap_or(1).saturating_sub(1);
         let mut logs = Logs { servers: logs, leader, reading_notes: notes, assumed_entries };
@@ -214,7 +215,7 @@ fn current_leader(leaders: &[StatedLeader]) -> Option<StatedLeader> {
 }
 
 /// Says how logs without indexes were read, if they could also mean something else.
-fn ambiguity_note(rows: &[Row], is_compact: bool) -> Option<&'static str> {
+fn ambiguity_note(rows: &[Row], splits_digits: bool) -> Option<&'static str> {
     let cells = || rows.iter().flat_map(|row| &row.cells);
     let widths = || cells().map(|cell| cell.digits.len());
     let mut commands = cells().filter_map(|cell| cell.command.as_ref());
@@ -225,7 +226,10 @@ fn ambiguity_note(rows: &[Row], is_compact: bool) -> Option<&'static str> {
     let may_be_pair = |row: &Row| {
         row.has_brackets && row.label.is_none() && row.cells.len() == 2 && row.line == rows[0].line
     };
-    if is_compact && widths().max() == Some(2) && widths().filter(|width| *width == 2).count() > 1 {
+    if splits_digits
+        && widths().max() == Some(2)
+        && widths().filter(|width| *width == 2).count() > 1
+    {
         Some("Each digit was read as a term. Write `[12]` for one entry from term 12.")
     } else if layout::may_be_header(rows) && rows[0].label.is_none() {
         Some(
@@ -247,13 +251,13 @@ fn ambiguity_note(rows: &[Row], is_compact: bool) -> Option<&'static str> {
 }
 
 /// Whether each digit is a term, as in `1122/112`. That does not apply to `10` or `[12]`.
-fn is_compact(rows: &[Row]) -> bool {
-    let mut has_digits_reading = false;
+fn splits_digits(rows: &[Row]) -> bool {
+    let mut has_single_number_log = false;
     for row in rows {
         match &row.cells[..] {
             [] => {}
             [cell] if cell.record.is_some() => return false,
-            [cell] if cell.command.is_none() && (!row.has_cells || cell.digits.len() > 2) => {
+            [cell] if cell.command.is_none() && (!row.has_separators || cell.digits.len() > 2) => {
                 let is_one_term = row.has_brackets || cell.digits.ends_with('0');
                 if is_one_term
                     && cell.digits.len() == 2
@@ -261,13 +265,13 @@ fn is_compact(rows: &[Row]) -> bool {
                 {
                     return false;
                 }
-                has_digits_reading = true;
+                has_single_number_log = true;
             }
             [cell] if cell.command.is_none() && row.label.is_some() => {}
             _ => return false,
         }
     }
-    has_digits_reading
+    has_single_number_log
 }
 
 /// Orders the rows so that a label such as `S3` becomes server 3. If the labels count from 0, `S0` becomes server 1.
@@ -312,13 +316,13 @@ fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, LogsError> {
 
 fn read_entries(
     row: &Row,
-    is_compact: bool,
+    splits_digits: bool,
     header: Option<&Header>,
     first_index: u64,
 ) -> Result<Vec<GivenEntry>, LogsError> {
     let mut entries = Vec::new();
     for cell in &row.cells {
-        let width = if is_compact { 1 } else { cell.digits.len() };
+        let width = if splits_digits { 1 } else { cell.digits.len() };
         for start in (0..cell.digits.len()).step_by(width) {
             let term = cell.digits[start..start + width].parse().map_or(TERM_MAX.next(), Term);
             if term == Term::ZERO {

@@ -49,16 +49,16 @@ fn find<'a>(text: &'a str, words: &str) -> Option<&'a str> {
     }
     let wanted: Vec<_> = words.chars().filter(|it| it.is_alphanumeric()).collect();
     let letters = letters_in(text);
-    let signs_before = words.chars().take_while(|it| !it.is_alphanumeric()).filter(|it| *it != ' ');
-    let signs_after = words.chars().rev().take_while(|it| !it.is_alphanumeric());
-    let (signs_before, signs_after) = (signs_before.count(), signs_after.count());
+    let marks_before = words.chars().take_while(|it| !it.is_alphanumeric()).filter(|it| *it != ' ');
+    let marks_after = words.chars().rev().take_while(|it| !it.is_alphanumeric());
+    let (marks_before, marks_after) = (marks_before.count(), marks_after.count());
     letters.windows(wanted.len().max(1)).find_map(|run| {
         if !run.iter().map(|(letter, _)| letter).eq(&wanted) {
             return None;
         }
         let (start, end) = (run[0].1.start, run[run.len() - 1].1.end);
-        let start = start - signs_length(text[..start].chars().rev(), signs_before)?;
-        let end = end + signs_length(text[end..].chars(), signs_after)?;
+        let start = start - punctuation_length(text[..start].chars().rev(), marks_before)?;
+        let end = end + punctuation_length(text[end..].chars(), marks_after)?;
         Some(&text[start..end])
     })
 }
@@ -74,7 +74,7 @@ fn letters_in(text: &str) -> Vec<(char, Range<usize>)> {
 
 /// Returns the length in bytes of the next `count` punctuation marks, including spaces before them. An arrow counts as
 /// one mark. Returns `None` if a letter or digit comes first, or if there are too few marks.
-fn signs_length(characters: impl Iterator<Item = char>, count: usize) -> Option<usize> {
+fn punctuation_length(characters: impl Iterator<Item = char>, count: usize) -> Option<usize> {
     let mut characters = characters.peekable();
     if characters.peek().is_some_and(|next| next.is_alphanumeric()) {
         return None;
@@ -84,10 +84,10 @@ fn signs_length(characters: impl Iterator<Item = char>, count: usize) -> Option<
         while let Some(space) = characters.next_if(|next| next.is_whitespace()) {
             length += space.len_utf8();
         }
-        let sign = characters.next().filter(|sign| !sign.is_alphanumeric())?;
+        let mark = characters.next().filter(|mark| !mark.is_alphanumeric())?;
         let rest_of_arrow =
-            characters.next_if(|next| matches!((sign, next), ('-', '>') | ('<', '-')));
-        length += sign.len_utf8() + usize::from(rest_of_arrow.is_some());
+            characters.next_if(|next| matches!((mark, next), ('-', '>') | ('<', '-')));
+        length += mark.len_utf8() + usize::from(rest_of_arrow.is_some());
     }
     Some(length)
 }

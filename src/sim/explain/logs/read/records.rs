@@ -13,8 +13,8 @@ use crate::sim::explain::logs::given::{Assignment, TERM_MAX};
 
 /// The most tokens between the brackets of one record.
 const RECORD_TOKENS_MAX: usize = 100;
-/// The signs that join two numbers in one word.
-const PAIR_SIGNS: [char; 4] = [':', '.', '@', '-'];
+/// The characters that join two numbers in one word.
+const PAIR_SEPARATORS: [char; 4] = [':', '.', '@', '-'];
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Name {
@@ -63,7 +63,7 @@ impl Record {
             .any(|word| ["log", "entries"].contains(&word.to_lowercase().as_str()));
         let terms = record.fields.iter().filter(|(name, _)| *name == Some(Name::Term)).count();
         let whole_entries = words.iter().filter(|word| {
-            word.split_once(PAIR_SIGNS).is_some_and(|(left, _)| term_digits(left).is_some())
+            word.split_once(PAIR_SEPARATORS).is_some_and(|(left, _)| term_digits(left).is_some())
         });
         // Other named fields, such as `committed`, may differ between copies of one entry, so they are not its command.
         if has_keys {
@@ -92,9 +92,10 @@ impl Record {
     }
 
     /// The command, which begins with the numbers that are neither the term nor the index.
-    fn assignment(&self, is_command: impl Fn(&usize) -> bool) -> Option<Assignment> {
-        let numbers =
-            (0..self.fields.len()).filter(is_command).filter_map(|column| self.fields[column].1);
+    fn assignment(&self, is_command_column: impl Fn(&usize) -> bool) -> Option<Assignment> {
+        let numbers = (0..self.fields.len())
+            .filter(is_command_column)
+            .filter_map(|column| self.fields[column].1);
         let mut words: Vec<_> = numbers.map(|number| number.to_string()).collect();
         words.extend(
             self.command
@@ -126,8 +127,8 @@ fn after_command_key(word: &str) -> Option<&str> {
 /// The words of the command field, up to the next comma or field name.
 fn named_command<'a>(words: &[&'a str]) -> Option<Vec<&'a str>> {
     let start = words.iter().position(|word| after_command_key(word).is_some())?;
-    let is_delimited = words.contains(&",") || words[start].contains(':');
-    let endings: &[char] = if is_delimited { &[',', ':'] } else { &['=', ':'] };
+    let has_delimiter = words.contains(&",") || words[start].contains(':');
+    let endings: &[char] = if has_delimiter { &[',', ':'] } else { &['=', ':'] };
     let mut command = vec![after_command_key(words[start])?];
     command.extend(words[start + 1..].iter().take_while(|word| !word.contains(endings)));
     // Drop memory addresses, which may differ between copies of one entry.
@@ -154,13 +155,14 @@ fn numbered_field(part: &str) -> Option<(Option<Name>, &str)> {
 fn parts_of(word: &str) -> Vec<&str> {
     match word.split_once('=') {
         Some((key, value)) if name_for(key).is_some() => vec![key, value],
-        _ if is_pair(word) => word.split(PAIR_SIGNS).collect(),
+        _ if is_pair(word) => word.split(PAIR_SEPARATORS).collect(),
         _ => word.split(':').filter(|part| !part.is_empty()).collect(),
     }
 }
 
 fn is_pair(word: &str) -> bool {
-    word.contains(PAIR_SIGNS) && word.split(PAIR_SIGNS).all(|part| numbered_field(part).is_some())
+    word.contains(PAIR_SEPARATORS)
+        && word.split(PAIR_SEPARATORS).all(|part| numbered_field(part).is_some())
 }
 
 /// The record at the start of the tokens, and its number of tokens. Nested brackets require a field named `term`.
@@ -252,7 +254,7 @@ fn has_clear_records(piece: &Piece, grouped: &[Token], is_only_piece: bool) -> b
         let is_square = piece.tokens.iter().find(|token| matches!(token, Token::Close(_)))
             == Some(&Token::Close(']'));
         let are_pairs = records.len() > 1 && records.iter().all(|record| record.fields.len() == 2);
-        return !is_square && are_pairs && (0..2).any(|column| counts_from(&records, column, 1));
+        return !is_square && are_pairs && (0..2).any(|column| counts_up_from(&records, column, 1));
     }
     records.iter().any(|record| record.fields.len() + record.command.len() > 1)
         && tokens.windows(2).any(|pair| match pair {
@@ -262,7 +264,7 @@ fn has_clear_records(piece: &Piece, grouped: &[Token], is_only_piece: bool) -> b
         })
 }
 
-fn counts_from(log: &[&Record], column: usize, first: u64) -> bool {
+fn counts_up_from(log: &[&Record], column: usize, first: u64) -> bool {
     log.iter().zip(0..).all(|(record, step)| record.value(column).checked_sub(step) == Some(first))
 }
 
@@ -336,7 +338,7 @@ fn find_columns(
 ) -> Result<(usize, Option<usize>), LogsError> {
     let logs: Vec<_> = rows.iter().map(Row::records).filter(|log| !log.is_empty()).collect();
     let first_in = |column| logs[0][0].value(column);
-    let term_beside = |index: Option<usize>| {
+    let term_column_given = |index: Option<usize>| {
         let may_be_term = |column: &usize| {
             Some(*column) != index
                 && logs
@@ -347,7 +349,7 @@ fn find_columns(
         sample.column_of(Name::Term).or_else(|| unnamed.iter().copied().find(may_be_term))
     };
     let row_with_gap =
-        |column| rows.iter().find(|row| !counts_from(&row.records(), column, first_in(column)));
+        |column| rows.iter().find(|row| !counts_up_from(&row.records(), column, first_in(column)));
     let increases = |column| {
         logs.iter()
             .all(|log| log.is_sorted_by(|left, right| left.value(column) < right.value(column)))
@@ -356,7 +358,7 @@ fn find_columns(
     let may_be_index = |column: &usize| {
         increases(*column)
             && (*column == 0 || first_in(*column) <= 1)
-            && term_beside(Some(*column)).is_some()
+            && term_column_given(Some(*column)).is_some()
     };
     let likeliest = unnamed
         .iter()
@@ -367,7 +369,7 @@ fn find_columns(
     if let Some(row) = index.and_then(row_with_gap) {
         return Err(row.error("if these entries have indexes, a log cannot have gaps; otherwise write only the terms, as in `1 1 2`"));
     }
-    let term = term_beside(index).ok_or_else(|| {
+    let term = term_column_given(index).ok_or_else(|| {
         rows[0].error(format!(
             "in entries such as {}, no number is always a term from 1 to {TERM_MAX}",
             excerpt(&sample.text)

@@ -2,7 +2,8 @@
 
 use super::LogsError;
 use super::labels::{
-    LOG_CAPTIONS, NOUNS, Style, bare, identifies, is_caption, is_plural, is_role, is_usual,
+    LOG_CAPTIONS, SERVER_NOUNS, Style, bare, is_caption, is_familiar, is_plural, is_role,
+    is_server_id,
 };
 use super::lines::Piece;
 use super::quotes::excerpt;
@@ -29,19 +30,18 @@ pub(super) struct Row {
     /// The character positions of each cell. This is only set if the cells are plain numbers, separated by spaces.
     pub(super) columns: Vec<Range<usize>>,
     /// Whether it has `-` or brackets. Such a row without cells is an intentionally empty log.
-    pub(super) is_explicit: bool,
+    pub(super) has_dash_or_brackets: bool,
     /// Whether its label ends with a colon.
     pub(super) has_colon: bool,
     /// Whether a colon or the end of a cell follows its label.
-    pub(super) is_delimited: bool,
+    pub(super) has_delimiter: bool,
     /// The character position just after the label.
     pub(super) label_end: usize,
     /// Whether an earlier row has numbers, so that this one cannot be the header.
     pub(super) is_in_body: bool,
     pub(super) has_tabs: bool,
     pub(super) has_brackets: bool,
-    /// Whether it has cell separators, such as commas or tabs.
-    pub(super) has_cells: bool,
+    pub(super) has_separators: bool,
     /// The number of empty cells before the first number.
     pub(super) indent: usize,
     /// Whether its numbers are written like `#1`, or a Markdown ruler follows it.
@@ -60,14 +60,14 @@ impl Row {
     pub(super) fn has_caption(&self) -> bool {
         // `node` and `replica` are usually headings, but `node (east):` and `replica:` name servers.
         let has_name = |label: &str| match bare(label).as_str() {
-            "replica" => self.has_colon || self.is_explicit || self.is_in_body,
-            noun => NOUNS.contains(&noun) && self.has_colon && !self.label_suffix.is_empty(),
+            "replica" => self.has_colon || self.has_dash_or_brackets || self.is_in_body,
+            noun => SERVER_NOUNS.contains(&noun) && self.has_colon && !self.label_suffix.is_empty(),
         };
         self.label.as_deref().is_some_and(|label| is_caption(label) && !has_name(label))
     }
 
-    pub(super) fn has_usual_label(&self) -> bool {
-        self.label.as_deref().is_some_and(is_usual)
+    pub(super) fn has_familiar_label(&self) -> bool {
+        self.label.as_deref().is_some_and(is_familiar)
     }
 
     pub(super) fn has_commands(&self) -> bool {
@@ -80,14 +80,14 @@ impl Row {
 
     /// Whether it has neither entries nor a sign for an empty log.
     pub(super) fn is_blank(&self) -> bool {
-        self.cells.is_empty() && !self.is_explicit
+        self.cells.is_empty() && !self.has_dash_or_brackets
     }
 
     /// Fails if the label is too long, or is unfamiliar and not followed by a colon or cell separator. It may then be a
     /// title.
     pub(super) fn check_label(&self) -> Result<(), LogsError> {
         let Some(label) = &self.label else { return Ok(()) };
-        if (self.is_delimited || is_usual(label)) && label.chars().count() <= TEXT_CHARS_MAX {
+        if (self.has_delimiter || is_familiar(label)) && label.chars().count() <= TEXT_CHARS_MAX {
             return Ok(());
         }
         Err(self.unreadable(label))
@@ -117,11 +117,11 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
     let mut rows: Vec<Row> = Vec::new();
     let mut captions = BTreeSet::new();
     // The variables before a log that has no label, as in `currentTerm=2, log=[1]`.
-    let mut leading = Vec::new();
+    let mut leading_variables = Vec::new();
     while let [Token::Remark(remark), rest @ ..] = tokens
         && remark.chars().all(is_marker)
     {
-        leading.push(remark.clone());
+        leading_variables.push(remark.clone());
         tokens = rest;
     }
     while !tokens.is_empty() {
@@ -141,10 +141,10 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
         if result.is_err() || !tokens.is_empty() {
             row.check_label().and(result)?;
         }
-        let is_open = row.label.is_some()
+        let has_unclosed_bracket = row.label.is_some()
             && own_tokens.contains(&Token::Open)
             && !own_tokens.iter().any(|token| matches!(token, Token::Close(_)));
-        if is_open && let Some(word) = tokens.first().and_then(Token::word) {
+        if has_unclosed_bracket && let Some(word) = tokens.first().and_then(Token::word) {
             return Err(row.unreadable(word));
         }
         if row.is_blank() && row.has_caption() {
@@ -163,12 +163,12 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
             let has_suffix =
                 tokens.first().and_then(Token::word).is_some_and(|it| it.starts_with('('));
             let is_empty_log =
-                is_only_piece && (row.has_colon || (row.has_usual_label() && !has_suffix));
+                is_only_piece && (row.has_colon || (row.has_familiar_label() && !has_suffix));
             if row.is_blank() && !(tokens.is_empty() || is_empty_log) {
                 return Err(row.unreadable(tokens[0].word().unwrap_or("[")));
             }
             row.label.take_if(|label| LOG_CAPTIONS.contains(&bare(label).as_str()));
-            row.remarks.append(&mut leading);
+            row.remarks.append(&mut leading_variables);
             rows.push(row);
         } else if let Some(last) = rows.last_mut() {
             last.remarks.append(&mut row.remarks);
@@ -188,8 +188,8 @@ fn check_begins_log(row: &Row, previous: &Row) -> Result<(), LogsError> {
     let Some(label) = &row.label else { return Ok(()) };
     let is_stray = row.is_blank() && !row.has_colon && previous.style() != row.style();
     let has_role =
-        |row: &Row| row.has_colon && row.has_usual_label() && row.style() == Some(Style::Role);
-    let is_name = label.split(' ').any(|word| identifies(word) || is_number(word));
+        |row: &Row| row.has_colon && row.has_familiar_label() && row.style() == Some(Style::Role);
+    let is_name = label.split(' ').any(|word| is_server_id(word) || is_number(word));
     if (is_name && !is_stray) || (has_role(row) && has_role(previous)) {
         return Ok(());
     }
@@ -211,7 +211,7 @@ fn columns(text: &str, row: &Row) -> Option<Vec<Range<usize>>> {
         let start = numbers.pop_if(|last| last.end == column).map_or(column, |last| last.start);
         numbers.push(start..column + 1);
     }
-    let is_plain = !row.has_cells
+    let is_plain = !row.has_separators
         && row.cells.iter().all(|cell| cell.command.is_none() && cell.record.is_none());
     let first = numbers.len().checked_sub(row.cells.len()).filter(|_| is_plain)?;
     Some(numbers.split_off(first))
@@ -251,10 +251,10 @@ fn read_label(tokens: &mut &[Token], row: &mut Row) {
         let follows_noun = match words[..] {
             // In `leader for term 8`, but not in `term 1 1 2`, the number belongs to the label.
             [_, .., last] if bare(last) == "term" => true,
-            [.., last] => NOUNS.contains(&bare(last).as_str()),
+            [.., last] => SERVER_NOUNS.contains(&bare(last).as_str()),
             [] => false,
         };
-        let is_second_name = identifies(word) && words.iter().any(|word| identifies(word));
+        let is_second_name = is_server_id(word) && words.iter().any(|word| is_server_id(word));
         if !(is_numbered
             || (follows_noun && is_number(word))
             || (begins_label(word) && !is_second_name))
@@ -277,10 +277,10 @@ fn read_label(tokens: &mut &[Token], row: &mut Row) {
     let label = words.join(" ");
     let label = label.trim_end_matches(':');
     row.has_colon = last.ends_with(':');
-    row.is_delimited = row.has_colon || matches!(tokens.first(), Some(Token::Cell(_)));
+    row.has_delimiter = row.has_colon || matches!(tokens.first(), Some(Token::Cell(_)));
     row.label = Some(visible(label).into_owned());
     if let [Token::Cell(_), rest @ ..] = *tokens {
-        row.has_cells = true;
+        row.has_separators = true;
         *tokens = rest;
     }
 }
@@ -319,12 +319,12 @@ fn check_arrows(tokens: &[Token], row: &Row, piece: &Piece) -> Result<(), LogsEr
     let is_linked = |pair: &[&str]| pair[0].ends_with(':') && !is_lone_command(pair[1]);
     // In `1 -> 1 -> 2`, the first number could be a label or a term.
     let label: Vec<_> = row.label.iter().flat_map(|label| label.split(' ')).collect();
-    let may_begin_earlier = match label[..] {
+    let label_may_be_term = match label[..] {
         [.., noun, _] if is_caption(noun) => false,
         [.., last] => is_number(last) && !piece.text.contains(&format!("{last}:")),
         [] => false,
     };
-    if words.windows(2).any(is_linked) && (may_begin_earlier || !words.windows(2).all(is_linked)) {
+    if words.windows(2).any(is_linked) && (label_may_be_term || !words.windows(2).all(is_linked)) {
         return Err(row.error(
             "cannot read a colon or an arrow here; write logs like `A: 1 1 2 / B: 1 / C: -`",
         ));
@@ -350,11 +350,11 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
                 continue;
             }
             Token::Word(word) if is_blank(word) => {
-                row.is_explicit = true;
+                row.has_dash_or_brackets = true;
                 blanks += 1;
             }
             Token::Word(text) | Token::Record(Record { text, .. }) if blanks > 0 => {
-                if row.cells.is_empty() && !row.has_cells {
+                if row.cells.is_empty() && !row.has_separators {
                     return Err(row.unreadable(&format!("- {text}")));
                 }
                 return Err(row.error(format!(
@@ -363,7 +363,7 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
                 )));
             }
             Token::Record(record) => {
-                row.is_explicit = true;
+                row.has_dash_or_brackets = true;
                 row.has_brackets = true;
                 row.cells.push(Cell {
                     digits: record.text.clone(),
@@ -372,7 +372,7 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
                 });
             }
             Token::Cell(separator) => {
-                row.has_cells = true;
+                row.has_separators = true;
                 row.has_tabs |= *separator == '\t';
                 // Tabs also serve to align the first number.
                 let is_padding = *separator == '\t' && row.cells.is_empty();
@@ -383,7 +383,7 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
             }
             Token::Open => {
                 row.has_brackets = true;
-                row.is_explicit = true;
+                row.has_dash_or_brackets = true;
             }
             Token::Close(_) => {}
             Token::Word(word) => read_entry(word, row)?,

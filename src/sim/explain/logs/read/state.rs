@@ -139,7 +139,7 @@ impl ValueReader<'_> {
         let number_in = |name: &str| -> Option<u64> {
             name.trim_start_matches(|first: char| !first.is_ascii_digit()).parse().ok()
         };
-        let only = |is_called: &dyn Fn(&str) -> bool| {
+        let unique_server = |is_called: &dyn Fn(&str) -> bool| {
             let mut servers = logs.servers().filter(|server| is_called(&logs.name(*server)));
             servers.next().filter(|_| servers.next().is_none())
         };
@@ -147,9 +147,11 @@ impl ValueReader<'_> {
         match name.as_str() {
             "self" | "itself" | "me" => Some(server),
             "leader" if logs.leader().is_some() => logs.leader(),
-            _ => only(&|other| bare(other) == name)
+            _ => unique_server(&|other| bare(other) == name)
                 .or_else(|| {
-                    only(&|other| number_in(other).is_some_and(|it| number_in(&name) == Some(it)))
+                    unique_server(&|other| {
+                        number_in(other).is_some_and(|it| number_in(&name) == Some(it))
+                    })
                 })
                 .or_else(|| logs.server_named(value))
                 .or_else(|| {

@@ -103,7 +103,7 @@ pub(super) fn tokens(text: &str) -> Vec<Token> {
         }
         rest = rest[length..].trim_start_matches(' ');
     }
-    with_short_cells(tokens)
+    abbreviate_cells(tokens)
 }
 
 /// Skips `log=` or `log:` between a label and its log, and returns the rest. In `1: log=2`, `log=2` is a command
@@ -149,7 +149,7 @@ fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
 }
 
 /// Writes `Index 2` as `#2` and `Term 2` as `t2`, if all entries or indexes of a row are spelled out in the same way.
-fn with_short_cells(tokens: Vec<Token>) -> Vec<Token> {
+fn abbreviate_cells(tokens: Vec<Token>) -> Vec<Token> {
     let prefix_for = |word: &str| match word.to_lowercase().trim_end_matches(':') {
         "index" | "idx" | "entry" | "slot" | "log" => Some('#'),
         "term" => Some('t'),

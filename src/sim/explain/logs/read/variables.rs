@@ -3,7 +3,7 @@
 //! Their values look like terms, labels and commands. So each variable is replaced by one marker character before the
 //! line is split, and the later steps treat the marker as a remark. [`super::state`] gives the values their meaning.
 
-use super::labels::{NOUNS, bare, identifies, is_role};
+use super::labels::{SERVER_NOUNS, bare, is_role, is_server_id};
 use super::lines::{CLOSING, OPENING};
 use super::tokens::{is_blank, is_number, starts_with_digit, term_digits};
 
@@ -16,7 +16,7 @@ const SPAN_BYTES_MAX: usize = 400;
 const VARIABLES_MAX: usize = 200;
 /// These words can stand beside a variable without making it part of a sentence.
 const CONNECTIVES: [&str; 5] = ["and", "with", "has", "already", "log"];
-const SIGNS: [&str; 6] = ["==", ":=", "=", ":", "<-", "->"];
+const OPERATORS: [&str; 6] = ["==", ":=", "=", ":", "<-", "->"];
 const SEPARATORS: [char; 5] = [' ', '\t', ',', ';', '|'];
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -166,7 +166,6 @@ impl Variables {
         restored
     }
 
-    /// The texts of the variables that are not among `used`.
     pub(super) fn unused<'a>(&self, used: impl Iterator<Item = &'a Variable>) -> Vec<String> {
         let used: std::collections::BTreeSet<_> = used.map(|variable| variable.marker).collect();
         let unused = self.found.iter().filter(|variable| !used.contains(&variable.marker));
@@ -235,8 +234,8 @@ fn variable_at<'a>(
     if name == Name::Progress {
         rest = without_subscript(rest);
     }
-    let after_sign = after_sign(rest);
-    let rest = after_sign.unwrap_or(rest).trim_start_matches(' ');
+    let after_operator = after_operator(rest);
+    let rest = after_operator.unwrap_or(rest).trim_start_matches(' ');
     let length = match name {
         _ if name_at(rest).is_some() => 0,
         Name::VotedFor => server_length(rest, is_in_brackets),
@@ -254,7 +253,7 @@ fn variable_at<'a>(
         {
             after_word(after.trim_start_matches(SEPARATORS), "log").is_some()
         }
-        _ if after_sign.is_some() => true,
+        _ if after_operator.is_some() => true,
         _ if is_in_sentence(before, after) => false,
         Name::VotedFor => !value.is_empty(),
         _ => term_digits(value).is_some() || value.starts_with(OPENING),
@@ -264,20 +263,21 @@ fn variable_at<'a>(
 
 /// Whether the words around a variable may change its meaning, as in `not voted for S2` or `voted for S2 in term 1`.
 fn is_in_sentence(before: &str, after: &str) -> bool {
-    let is_foreign = |word: &str| {
+    let may_change_meaning = |word: &str| {
         is_prose(word) && !is_role(word) && !CONNECTIVES.contains(&bare(word).as_str())
     };
     let after = after.trim_start_matches(' ');
     let next = first_word(after);
     let begins_field = name_at(after).is_some() || after[next.len()..].starts_with(':');
-    is_foreign(last_word(before.trim_end_matches(' '))) || (is_foreign(next) && !begins_field)
+    may_change_meaning(last_word(before.trim_end_matches(' ')))
+        || (may_change_meaning(next) && !begins_field)
 }
 
 fn is_prose(word: &str) -> bool {
     word.len() > 1 && word.chars().all(char::is_alphabetic) && !is_blank(word)
 }
 
-/// The name at the start of a text, and the text after it.
+/// The variable name at the start of a text, and the text after it.
 fn name_at(text: &str) -> Option<(Name, &str)> {
     NAMES.iter().find_map(|(words, name)| {
         let mut rest = after_word(text, words[0])?;
@@ -289,24 +289,23 @@ fn name_at(text: &str) -> Option<(Name, &str)> {
     })
 }
 
-/// The text after a word that is written in any letter case.
+/// Like [`str::strip_prefix`], but ignores ASCII case.
 pub(super) fn after_word<'a>(text: &'a str, word: &str) -> Option<&'a str> {
     let (start, rest) = text.split_at_checked(word.len())?;
     start.eq_ignore_ascii_case(word).then_some(rest)
 }
 
-fn after_sign(text: &str) -> Option<&str> {
-    SIGNS.iter().find_map(|sign| text.trim_start_matches(' ').strip_prefix(sign))
+fn after_operator(text: &str) -> Option<&str> {
+    OPERATORS.iter().find_map(|operator| text.trim_start_matches(' ').strip_prefix(operator))
 }
 
 /// Skips the brackets of `nextIndex[]` and `nextIndex[S2]=4`, but not those of `nextIndex[4, 4]`.
 fn without_subscript(text: &str) -> &str {
     let Some(inner) = text.strip_prefix('[').and_then(up_to_closing) else { return text };
     let rest = &text[inner.len() + 2..];
-    if inner.is_empty() || after_sign(rest).is_some() { rest } else { text }
+    if inner.is_empty() || after_operator(rest).is_some() { rest } else { text }
 }
 
-/// The text before the next closing bracket.
 fn up_to_closing(text: &str) -> Option<&str> {
     let mut bytes = text.bytes().take(SPAN_BYTES_MAX);
     Some(&text[..bytes.position(|byte| CLOSING.contains(&char::from(byte)))?])
@@ -343,9 +342,9 @@ fn server_length(text: &str, is_in_brackets: bool) -> usize {
     }
     let Some(rest) = rest.strip_prefix(' ') else { return first.len() };
     let second = first_word(rest);
-    let takes_name = NOUNS.contains(&bare(first).as_str()) || bare(first) == "follower";
+    let takes_name = SERVER_NOUNS.contains(&bare(first).as_str()) || bare(first) == "follower";
     let is_name =
-        (is_number(second) || identifies(second)) && !rest[second.len()..].starts_with(':');
+        (is_number(second) || is_server_id(second)) && !rest[second.len()..].starts_with(':');
     if takes_name && is_name { first.len() + 1 + second.len() } else { first.len() }
 }
 
@@ -359,7 +358,7 @@ fn list_length(text: &str) -> usize {
         let rest = text[length..].trim_start_matches([' ', ',']);
         let item = first_word(rest);
         let number =
-            item.split_once('=').filter(|(key, _)| identifies(key)).map_or(item, |it| it.1);
+            item.split_once('=').filter(|(key, _)| is_server_id(key)).map_or(item, |it| it.1);
         if !(is_number(number) || is_blank(number)) || rest[item.len()..].starts_with(':') {
             return length;
         }
