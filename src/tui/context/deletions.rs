@@ -18,15 +18,15 @@ use crate::tui::context::{ServerStatus, View};
 use crate::tui::feed::rows::leaves_client;
 use std::cmp::Reverse;
 
-/// Deleted entries stay on the screen until the next action, or until their log changes again. Under load both happen at
-/// once, so they stay for at least this many ticks, which is four seconds at `x1`.
+/// Deleted entries stay on the screen until the next action, or until their log changes again. Under load that is
+/// almost immediate, so the entries stay for at least this many ticks, which is four seconds at `x1`.
 const FRESH_TICKS: u64 = 16;
 /// The most events that [`Deletion::is_latest_news`] searches. An older deletion is not news.
 const LATER_EVENTS_MAX: usize = 200;
 /// The most entries that are searched for commands to name.
 const ENTRIES_SEARCHED_MAX: usize = 64;
 /// The most commands that a short sentence names, and the most columns that they take with their indexes.
-const NAMES_IN_BRIEF: usize = 4;
+const BRIEF_NAMES_MAX: usize = 4;
 const BRIEF_WIDTH_MAX: u16 = 40;
 
 /// Entries that one server deleted or lost at one moment.
@@ -141,12 +141,12 @@ impl<'a> Deletion<'a> {
 
     /// Whether there has been no action and no election since the deletion.
     fn is_latest_news(&self) -> bool {
-        // Skip abandoned client requests: a leader that steps down and deletes may abandon more than the search limit.
+        // Skip unanswered requests: a leader that steps down can leave enough of them to use up the search limit.
         let events = self.simulation.feed().newest_first().filter(|event| !leaves_client(event));
         let newest_first = events.take(LATER_EVENTS_MAX);
-        let mut stops = newest_first
+        let mut deciding_events = newest_first
             .filter(|event| event.id <= self.removal.event || is_action_or_election(event));
-        stops.next().is_some_and(|event| event.id <= self.removal.event)
+        deciding_events.next().is_some_and(|event| event.id <= self.removal.event)
     }
 }
 
@@ -154,7 +154,7 @@ impl<'a> Deletion<'a> {
 pub(crate) fn describe_suffix(simulation: &Simulation, log: &RaftLog, first: Index) -> String {
     let range = entries(first, log.last_index());
     let names =
-        (1..=NAMES_IN_BRIEF).rev().filter_map(|max| name_commands(simulation, log, first, max));
+        (1..=BRIEF_NAMES_MAX).rev().filter_map(|max| name_commands(simulation, log, first, max));
     let wordings = names.map(|names| format!("{names} ({range})")).chain([range.clone()]);
     first_that_fits(wordings, BRIEF_WIDTH_MAX)
 }
@@ -219,9 +219,9 @@ fn is_action(event: &ClusterEvent) -> bool {
 /// those, so returns the first event after the gap.
 pub(super) fn last_action(simulation: &Simulation) -> EventId {
     let feed = simulation.feed();
-    let mut unbroken = feed.newest_first().take(feed.len() - feed.unbroken_from());
+    let mut since_gap = feed.newest_first().take(feed.len() - feed.unbroken_from());
     let oldest_known = feed.get(feed.unbroken_from()).filter(|_| feed.dropped_count() > 0);
-    let event = unbroken.find(|event| is_action(event)).or(oldest_known);
+    let event = since_gap.find(|event| is_action(event)).or(oldest_known);
     event.map(|event| event.id).unwrap_or_default()
 }
 
@@ -236,17 +236,17 @@ impl<'a> View<'a> {
             return None;
         }
         let deletion = Deletion::new(self.simulation, node.id(), removal)?;
-        let is_back = if deletion.first.index < node.log().base().index {
+        let is_restored = if deletion.first.index < node.log().base().index {
             // A snapshot holds exactly the committed entries.
             let checker = self.simulation.history().current_run().checker();
             checker.is_committed(deletion.first.position()) != Some(false)
         } else {
             node.log().term_at(deletion.first.index) == Some(deletion.first.term)
         };
-        // In many plays the clock never advances, so a new term ends the display too.
+        // In many plays the clock never advances, so a new term also hides the deletion.
         let is_recent =
             node.hard_state().term == removal.term || is_undisturbed() || deletion.is_latest_news();
-        if is_recent && !is_back { Some(deletion) } else { None }
+        if is_recent && !is_restored { Some(deletion) } else { None }
     }
 
     fn is_fresh(&self, tick: Tick) -> bool {

@@ -36,7 +36,6 @@ struct LogCheck {
     match_index: Index,
     /// The reply that carries the verdict; `None` until the append has arrived.
     reply: Option<MessageNumber>,
-    /// The append is a heartbeat.
     is_heartbeat: bool,
     /// Whether the append is part of a log repair. Other checks are shown only for comparison.
     is_repair: bool,
@@ -86,20 +85,20 @@ impl PrevEntry {
 impl LogCheck {
     fn wordings(&self) -> [String; 3] {
         let Self { follower, prev: LogPosition { index, term }, match_index, .. } = *self;
-        let has = format!("{follower}'s #{index} has term");
+        let prefix = format!("{follower}'s #{index} has term");
         let (sentence, short, word) = match self.prev_entry {
             _ if self.reply.is_none() => {
-                let known = format!("matchIndex {match_index}");
-                (format!("{known} for {follower}"), known, "?")
+                let match_text = format!("matchIndex {match_index}");
+                (format!("{match_text} for {follower}"), match_text, "?")
             }
             PrevEntry::Missing => {
                 (format!("{follower} has no #{index}"), format!("has no #{index}"), "no")
             }
             PrevEntry::OtherTerm(other) => {
-                (format!("{has} {other}, not {term}"), format!("no: {other}, not {term}"), "no")
+                (format!("{prefix} {other}, not {term}"), format!("no: {other}, not {term}"), "no")
             }
             PrevEntry::SameTerm => {
-                (format!("{has} {term} too"), format!("ok: {term} = {term}"), "ok")
+                (format!("{prefix} {term} too"), format!("ok: {term} = {term}"), "ok")
             }
             PrevEntry::LogStart => (
                 format!("any log matches at #0, so {follower}'s does"),
@@ -212,8 +211,8 @@ impl LogChecks {
         self.of_follower(node).is_some()
     }
 
-    /// Whether the append under check repairs a follower's log from this index on. With pipelining, `nextIndex` can be
-    /// beyond that index.
+    /// Whether the append being checked repairs a follower's log from this index on. With pipelining, `nextIndex` can
+    /// be beyond that index.
     pub(crate) fn tries(&self, follower: NodeId, index: Index) -> bool {
         self.of_follower(follower)
             .is_some_and(|check| check.is_repair && check.prev.index.next() == index)
@@ -251,7 +250,7 @@ impl LogChecks {
         let check = self.of_follower(follower).filter(|check| check.prev == prev)?;
         let events = view.simulation.if_delivered(check.reply?);
         let leader = self.leader;
-        // A snapshot is sent after going back, if the entries there are compacted.
+        // The leader sends a snapshot if it lowers `nextIndex` to an entry that it has compacted.
         if events.iter().any(|event| matches!(event.fact, Fact::Node(Event::SnapshotSent { .. }))) {
             return Some(format!("{leader} will send its snapshot when it hears this"));
         }
@@ -291,7 +290,7 @@ fn describe_attempt(next_index: Index) -> String {
     }
 }
 
-/// One check per follower: the one whose reply the leader waits for, or else that of the next append to arrive.
+/// Returns one check per follower, read from its reply in flight, or else from the next append that it will receive.
 fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
     let term = leader.hard_state().term;
     let mut checks: BTreeMap<NodeId, LogCheck> = BTreeMap::new();

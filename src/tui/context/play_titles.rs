@@ -34,7 +34,6 @@ fn plays() -> impl Iterator<Item = &'static ListedPlay> {
     GROUPS.iter().flat_map(|(_, plays)| plays)
 }
 
-/// Every play with its title and summary.
 pub(crate) fn plays_with_titles()
 -> impl Iterator<Item = (&'static ShippedPlay, &'static str, &'static str)> {
     plays().map(|listed| (listed.play, &*listed.title, &*listed.about))

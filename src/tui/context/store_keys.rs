@@ -10,8 +10,8 @@ use crate::sim::cluster::NodeView;
 use std::cmp::Reverse;
 use std::ops::Range;
 
-/// The most characters of a key or a value.
-const CHARS_MAX: usize = 60;
+/// The most characters that are shown of a value.
+const VALUE_CHARS_MAX: usize = 60;
 /// The most keys that are listed as differing.
 const DIFFERING_KEYS_MAX: usize = 200;
 /// The most keys of a store that are searched for recent ones.
@@ -87,13 +87,13 @@ impl<'a> Keys<'a> {
     /// The key at a position in the list, with the owner's value.
     pub fn get(&self, index: usize) -> Option<(&'a [u8], Option<&'a StoreEntry>)> {
         let store = self.owner.store();
-        let own_key = |skipped| Some(store.iter().nth(index.checked_sub(skipped)?)?.0);
+        let owner_key = |skipped| Some(store.iter().nth(index.checked_sub(skipped)?)?.0);
         // The list merges the owner's keys with the missing ones. Count the missing ones up to this position.
         let missing = self.missing.iter().enumerate().take(index.saturating_add(1));
         let missing_count = missing
-            .take_while(|(before, key)| own_key(*before).is_none_or(|own| **key < own))
+            .take_while(|(before, key)| owner_key(*before).is_none_or(|own| **key < own))
             .count();
-        let key = own_key(missing_count).max(self.missing[..missing_count].last().copied())?;
+        let key = owner_key(missing_count).max(self.missing[..missing_count].last().copied())?;
         (index < self.count()).then(|| (key, store.get(key)))
     }
 
@@ -105,29 +105,28 @@ impl<'a> Keys<'a> {
     /// The key in a row of the Store pane, which lists the keys that differ, and then the others.
     pub(crate) fn in_row(&self, row: usize) -> Option<&'a [u8]> {
         let leading = self.leading();
-        let Some(wanted) = row.checked_sub(leading.len()) else { return Some(leading[row]) };
-        let own_key = |index| Some(self.owner.store().iter().nth(index)?.0);
-        // Find the `wanted`-th key of the owner's store that does not differ. Each differing key before it adds 1 to
-        // its index.
-        let index = first_index(wanted..row, |index| {
-            own_key(index).is_some_and(|key| {
+        let Some(rank) = row.checked_sub(leading.len()) else { return Some(leading[row]) };
+        let owner_key = |index| Some(self.owner.store().iter().nth(index)?.0);
+        // The key's index in the owner's store is `rank` plus the number of differing keys before it there.
+        let index = partition_index(rank..row, |index| {
+            owner_key(index).is_some_and(|key| {
                 let up_to_key = |keys: &[&[u8]]| keys.partition_point(|other| *other <= key);
-                index < wanted + up_to_key(leading) - up_to_key(&self.missing)
+                index < rank + up_to_key(leading) - up_to_key(&self.missing)
             })
         });
-        own_key(index)
+        owner_key(index)
     }
 
     /// The inverse of [`Self::in_row`].
     pub(crate) fn row_of(&self, key: &[u8]) -> usize {
         self.leading().binary_search(&key).unwrap_or_else(|_| {
-            first_index(self.leading().len()..self.count(), |row| self.in_row(row) < Some(key))
+            partition_index(self.leading().len()..self.count(), |row| self.in_row(row) < Some(key))
         })
     }
 }
 
 /// [`partition_point`] for positions in a list.
-fn first_index(range: Range<usize>, is_before: impl Fn(usize) -> bool) -> usize {
+fn partition_index(range: Range<usize>, is_before: impl Fn(usize) -> bool) -> usize {
     let as_index = |position| usize::try_from(position).unwrap_or(usize::MAX);
     as_index(partition_point(range.start as u64..range.end as u64, |it| is_before(as_index(it))))
 }
@@ -176,7 +175,7 @@ pub fn holding(node: NodeView<'_>, key: &[u8], owner_entry: Option<&StoreEntry>)
     if owner_entry.is_some_and(|owner_entry| entry.value == owner_entry.value) {
         StoreValue::Same
     } else {
-        StoreValue::Other(words::value(&entry.value, CHARS_MAX))
+        StoreValue::Other(words::value(&entry.value, VALUE_CHARS_MAX))
     }
 }
 

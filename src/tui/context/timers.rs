@@ -48,7 +48,7 @@ impl TimerRace {
         for node in view.seen_nodes() {
             let Some(own_timer) = node.election_timer() else { continue };
             let (ticks_left, state, length) = match view.facts.runs_out_in(node) {
-                Some(ticks) => (ticks, TimerState::Running, longest_wait(node, own_timer.drawn)),
+                Some(ticks) => (ticks, TimerState::Running, longest_timeout(node, own_timer.drawn)),
                 None => (own_timer.left, TimerState::Stopped, own_timer.drawn),
             };
             scale = scale.max(length).max(ticks_left);
@@ -75,13 +75,12 @@ impl TimerRace {
         self.timers.is_empty()
     }
 
-    /// Whether any timer is running.
     pub(crate) fn is_running(&self) -> bool {
         self.timers.iter().any(|timer| timer.state != TimerState::Stopped)
     }
 
-    /// How many of a bar's `steps` a timer still fills, when the part `elapsed` of the next tick has passed. A timer that
-    /// has not run out keeps at least one.
+    /// How many of a bar's `steps` a timer still fills, when the fraction `elapsed` of the next tick has passed. A
+    /// timer that has not run out fills at least one step.
     #[expect(clippy::cast_precision_loss, reason = "it is a length on the screen")]
     #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "at most `steps`")]
     pub(crate) fn filled_steps(&self, timer: Timer, elapsed: f64, steps: u16) -> u16 {
@@ -92,7 +91,7 @@ impl TimerRace {
 }
 
 impl Timer {
-    /// The style of its number.
+    /// The style for the number of ticks left.
     pub(crate) fn number_style(self, theme: &Theme) -> Style {
         match self.state {
             TimerState::Running => theme.label(),
@@ -104,7 +103,7 @@ impl Timer {
 
 /// Returns the longest election timeout of a server, in cluster ticks. Its clock must be running. The current `timeout`
 /// matters only if it exceeds the configured range, so the scale does not change with each random draw.
-fn longest_wait(node: NodeView<'_>, timeout: u64) -> u64 {
+fn longest_timeout(node: NodeView<'_>, timeout: u64) -> u64 {
     let range = node.raft().and_then(|raft| raft.settings().election_ticks);
     let longest = range.map_or(timeout, |(_, longest)| longest.max(timeout));
     longest.saturating_mul(NORMAL_CLOCK_RATE).div_ceil(node.clock_rate())
@@ -123,9 +122,9 @@ fn waits_for_election(view: &View<'_>) -> bool {
             && role(flight.envelope.to).is_some_and(|role| role != Role::Leader)
     };
     // In the middle of a tick, only some clocks have advanced, so the timers cannot be compared.
-    let can_tell = !cluster.is_advancing_clocks();
-    let may_tell = !view.hides_answers && view.simulation.text_around_question().is_none();
-    can_tell && may_tell && !has_leader && !cluster.messages_in_flight().any(may_restart_timer)
+    let in_sync = !cluster.is_advancing_clocks();
+    let may_show = !view.hides_answers && view.simulation.text_around_question().is_none();
+    in_sync && may_show && !has_leader && !cluster.messages_in_flight().any(may_restart_timer)
 }
 
 /// Returns the servers whose timers run out next, leaving out any whose timer would be restarted first.

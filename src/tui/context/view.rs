@@ -50,7 +50,7 @@ pub struct View<'a> {
     pub(crate) clock: ClockReading,
     /// The animation that moves messages while the clock is paused, and the time of this frame.
     pub(crate) glide: Option<(&'a Glide, u64)>,
-    /// While servers glide to new places on the ring: their previous order, and the fraction of the way that they have come.
+    /// While servers glide to new places on the ring: their previous order, and the progress from 0 to 1.
     pub(crate) reseating: Option<(&'a [NodeId], f64)>,
     pub(crate) keymap: &'static Keymap,
     /// In the order of [`Pane`].
@@ -151,7 +151,7 @@ impl<'a> View<'a> {
         self.diagram().is_some()
     }
 
-    /// Whether the window shows only the logs: that mode is on, and nothing but a text is open.
+    /// Whether the window shows only the logs: `logs_only` is set, and no overlay is open except a play's text.
     pub(crate) fn shows_only_logs(&self) -> bool {
         self.ui.logs_only && matches!(self.ui.top_pane(), None | Some(Pane::Text))
     }
@@ -244,8 +244,8 @@ impl<'a> View<'a> {
     }
 
     /// Whether to hide the upcoming consistency check of an append in flight. Only checks during a repair are marked,
-    /// so the mark could give an answer away. It stays if the text before the question showed it, because the question
-    /// may refer to it.
+    /// so the mark could give an answer away. A mark that was visible during the preceding text stays, because the
+    /// question may refer to it.
     pub(crate) fn hides_next_check(&self) -> bool {
         self.playing_as.is_some()
             || (self.hides_answers && self.simulation.text_before_question().is_none())
@@ -384,7 +384,6 @@ impl<'a> View<'a> {
         *self.last_action.get_or_init(|| deletions::last_action(self.simulation))
     }
 
-    /// The election timers.
     pub(crate) fn timers(&self) -> &TimerRace {
         self.timers.get_or_init(|| TimerRace::of(self))
     }
@@ -482,7 +481,7 @@ impl<'a> View<'a> {
         self.simulation.attempt().is_none_or(|attempt| attempt.times_left(verb) > 0)
     }
 
-    /// Whether the user has gone back in time. Reading a saved run from its start does not count.
+    /// Whether the user has gone back in time. Stepping through a saved run from its start does not count.
     pub(crate) fn has_gone_back(&self) -> bool {
         let simulation = self.simulation;
         simulation.is_in_past() && !simulation.saved_run().is_some_and(|run| run.is_on_path())

@@ -141,7 +141,7 @@ pub fn read(line: &str) -> Option<Result<WindowCommand, String>> {
     parse(line, None)
 }
 
-/// Like [`read`], but the word `leader` stands for this server.
+/// Like [`read`], but also resolves the word "leader" to the given server.
 pub(crate) fn parse(line: &str, leader: Option<NodeId>) -> Option<Result<WindowCommand, String>> {
     let (word, rest) = first_word(line);
     let is_numbered = is_number(rest);

@@ -43,12 +43,12 @@ pub fn help(search: &str, beneath: &View<'_>) -> Vec<HelpRow> {
         }
         push_group(&mut rows, title, ON_HEADING, group_rows);
     }
-    let on_legend_heading = "this is a heading: the lines below it explain signs";
-    push_group(&mut rows, LEGEND_TITLE, on_legend_heading, legend_rows(&search));
+    let legend_refusal = "this is a heading: the lines below it explain signs";
+    push_group(&mut rows, LEGEND_TITLE, legend_refusal, legend_rows(&search));
     rows
 }
 
-/// Adds a group below its heading, unless it is empty. `refusal` is the answer to Enter on the heading.
+/// Adds a group below its heading, unless it is empty. `refusal` is shown if Enter is pressed on the heading.
 fn push_group(
     rows: &mut Vec<HelpRow>,
     title: &str,

@@ -30,7 +30,7 @@ pub enum KeyKind {
     Usual,
     /// Like `Usual`, but keeps the walk.
     KeepsWalk,
-    /// During the animation, jumps to the text and does nothing else. Keeps the walk.
+    /// If the animation is running, finishes it and does nothing else. Keeps the walk.
     OnlyFinishesWay,
     /// Advances the play, but never past a question or a task that has only just appeared.
     GoesOn,
@@ -38,7 +38,7 @@ pub enum KeyKind {
     Answers,
     /// Closes or quits without finishing the animation.
     Leaves,
-    /// Affects neither.
+    /// Affects neither the walk nor the animation.
     ChangesNothing,
 }
 
@@ -68,7 +68,7 @@ pub struct KeyBinding {
     pub refusal: fn(&View<'_>) -> Option<&'static str>,
     /// Whether the row gets its keys now, even if a higher mode binds them too.
     pub(crate) has_priority: fn(&View<'_>) -> bool,
-    /// Priority in the footer, from 1. 0 hides the row.
+    /// Priority in the footer: 1 is the highest, and 0 hides the row.
     pub rank: u8,
     /// Whether the key is so useful now that the footer should make room for it, whatever its rank.
     pub(crate) is_urgent: fn(&View<'_>) -> bool,
@@ -218,7 +218,7 @@ pub type ResolvedKey = (&'static KeyBinding, KeyHandler);
 pub(crate) struct Keymap {
     /// In the order of the help.
     pub(crate) bindings: &'static [KeyBinding],
-    /// Each key's meanings, in that order. Every frame looks up dozens of keys.
+    /// The bindings indexed by key, in the same order, because every frame looks up dozens of keys.
     meanings: BTreeMap<Key, Vec<ResolvedKey>>,
     /// The named bindings, in the order of [`BindingId`].
     named: Vec<&'static KeyBinding>,
@@ -296,7 +296,7 @@ pub fn meaning(key: Key, view: &View<'_>) -> Option<Result<ResolvedKey, &'static
     }
 }
 
-/// Fills in the reason why a binding is unavailable, in which `NODE` stands for the selected server.
+/// Replaces `NODE` with the selected server in the reason why a binding is unavailable.
 pub(crate) fn refusal_text(reason: &str, selected: NodeId) -> String {
     reason.replace("NODE", &selected.to_string())
 }
@@ -306,7 +306,7 @@ pub fn needs_message(key: Key, view: &View<'_>) -> bool {
     topmost_binding(key, view).is_some_and(|(row, _)| row.group == KeyGroup::Messages)
 }
 
-/// The key's binding in the topmost mode that has one, unless another has priority.
+/// The key's binding in the topmost mode that has one, unless another binding claims it through `has_priority`.
 pub(crate) fn topmost_binding(key: Key, view: &View<'_>) -> Option<ResolvedKey> {
     // While the help has a search, editing keys edit it. Ctrl-U goes through its binding instead, so that the footer
     // lists it.
@@ -338,7 +338,7 @@ pub fn footer(view: &View<'_>) -> Vec<&'static KeyBinding> {
         .filter(|row| row.rank > 0 && row.is_available(view) && is_on_top(row, view))
         .collect();
     if !view.has_something_to_leave() {
-        // Esc could at most close an RPC, which disappears by itself. Other keys need the space more.
+        // Esc could at most close an RPC's report, which disappears by itself. Other keys need the space more.
         rows.retain(|row| !row.is(BindingId::Close));
     }
     rows.sort_by_key(|row| row.rank);

@@ -37,7 +37,7 @@ pub(crate) fn solution_keys(simulation: &Simulation) -> Option<String> {
         }
     }
     let start = simulation.history().run_at(attempt.start()).ok()?;
-    let all_typed = || solution.iter().map(typed).collect();
+    let all_typed = || solution.iter().map(prompt_keys).collect();
     let mut steps = try_keys(task, &solution, start).unwrap_or_else(all_typed);
     // A student may switch a rule off only after claiming that the task is impossible.
     if task.needs_break {
@@ -46,11 +46,11 @@ pub(crate) fn solution_keys(simulation: &Simulation) -> Option<String> {
     Some(steps.join(", "))
 }
 
-fn typed(statement: &Statement) -> String {
+fn prompt_keys(statement: &Statement) -> String {
     format!(":{} then Enter", statement_text(statement))
 }
 
-/// The keys for each statement, if they reach the goal.
+/// Tries each statement's keys on `run`, and returns them if they reach the goal.
 fn try_keys(task: &Task<'_>, solution: &[Statement], mut run: Run) -> Option<Vec<String>> {
     let is_at_goal = |run: &Run| run.evaluate(task.condition).is_ok();
     let violation_count = run.checker().violations().len();
@@ -69,10 +69,10 @@ fn try_keys(task: &Task<'_>, solution: &[Statement], mut run: Run) -> Option<Vec
             (_, Some(Action::Flush | Action::Settle)) => wait(&mut run, is_quiet)?,
             (instruction, action) => {
                 let (keys, effect) = match keys_for(action?, run.view()) {
-                    Some((keys, effect)) if !demands_wording(task, action?) => {
+                    Some((keys, effect)) if !restricts_arguments(task, action?) => {
                         (keys, Instruction::act(effect))
                     }
-                    _ => (typed(statement), instruction.clone()),
+                    _ => (prompt_keys(statement), instruction.clone()),
                 };
                 run.execute(&effect, &mut EventBuffer::default()).ok()?;
                 steps.extend(wait_keys(last_action_at, now));
@@ -93,7 +93,7 @@ fn try_keys(task: &Task<'_>, solution: &[Statement], mut run: Run) -> Option<Vec
 }
 
 /// Whether the task also restricts this action's arguments. A key might then produce a form that the task refuses.
-fn demands_wording(task: &Task<'_>, action: &Action) -> bool {
+fn restricts_arguments(task: &Task<'_>, action: &Action) -> bool {
     let text = action_text(action);
     let mut prefixes = task.allowed.iter().map(|allowed| &*allowed.beginning);
     prefixes.any(|prefix| prefix.contains(' ') && text.starts_with(prefix))
@@ -139,7 +139,7 @@ fn wait_keys(from: u64, to: u64) -> Option<String> {
 
 /// The keys for an action, with the action that they really perform. `None` if it has to be typed.
 fn keys_for(action: &Action, view: ClusterView<'_>) -> Option<(String, Action)> {
-    let on_each = |selector: &NodeSelector, key: &str| {
+    let press_on = |selector: &NodeSelector, key: &str| {
         let servers = match selector {
             NodeSelector::These(servers) => servers.clone(),
             NodeSelector::Leader => vec![view.leader()?],
@@ -150,15 +150,15 @@ fn keys_for(action: &Action, view: ClusterView<'_>) -> Option<(String, Action)> 
         Some(format!("{} ({})", keys.join(", "), action_text(action)))
     };
     let keys = match action {
-        Action::Node(servers, NodeAction::Elect) => on_each(servers, "t")?,
-        Action::Node(servers, NodeAction::Crash) => on_each(servers, "x")?,
-        Action::Node(servers, NodeAction::Restart) => on_each(servers, "r")?,
-        Action::Node(servers, NodeAction::Pause | NodeAction::Resume) => on_each(servers, "P")?,
+        Action::Node(servers, NodeAction::Elect) => press_on(servers, "t")?,
+        Action::Node(servers, NodeAction::Crash) => press_on(servers, "x")?,
+        Action::Node(servers, NodeAction::Restart) => press_on(servers, "r")?,
+        Action::Node(servers, NodeAction::Pause | NodeAction::Resume) => press_on(servers, "P")?,
         Action::Node(NodeSelector::These(servers), NodeAction::Snapshot(None)) => {
             let [server] = servers[..] else { return None };
             format!("{} then A and choose \"take a snapshot\"", server.0)
         }
-        Action::Isolate(servers) => on_each(servers, "i")?,
+        Action::Isolate(servers) => press_on(servers, "i")?,
         Action::Network(NetworkAction::Heal(Heal::Everything)) => "H (heal)".to_owned(),
         Action::Network(NetworkAction::Partition(groups)) => {
             let digits = |group: &Vec<NodeId>| group.iter().map(|id| id.0.to_string()).collect();
@@ -202,7 +202,7 @@ fn request_keys(target: RequestTarget, request: &Request, view: ClusterView<'_>)
     let entry = format!("{}={}", plain_word(key)?, plain_word(value)?);
     let serial = request.serial().map(|serial| format!(" c{}:{}", serial.client, serial.number));
     let write = format!("c then {entry}{} then Enter (write)", serial.unwrap_or_default());
-    // The key writes to a leader, and the selection matters only if there are several.
+    // `c` writes to a leader, so the selection matters only if there are several leaders.
     let leaders = || view.nodes().filter(|node| node.role() == Some(Role::Leader));
     match leaders().count() {
         _ if leaders().all(|leader| leader.id() != server) => None,

@@ -42,8 +42,8 @@ impl ColumnPage {
         })
     }
 
-    /// The name of an item that is too long for its column.
-    pub(super) fn cut_name<'a>(&self, row: &'a SheetRow) -> Option<&'a str> {
+    /// Returns an item's full name if it is too long for its column.
+    pub(super) fn name_if_truncated<'a>(&self, row: &'a SheetRow) -> Option<&'a str> {
         let SheetRow::Item { name, remark, .. } = row else { return None };
         (columns(name) > self.name_width(remark)).then_some(name)
     }

@@ -23,8 +23,8 @@ pub fn draw(sheet: &Sheet, view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let extent = sheet.extent(theme, inner);
     let scroll = sheet.scroll(view, inner);
     if let Some(page) = ColumnPage::of(sheet, inner, scroll.cursor) {
-        let cut_name = sheet.rows.get(scroll.cursor).and_then(|row| page.cut_name(row));
-        let caption = cut_name.or(hidden_group_name(sheet, page.rows.start));
+        let full_name = sheet.rows.get(scroll.cursor).and_then(|row| page.name_if_truncated(row));
+        let caption = full_name.or(hidden_group_name(sheet, page.rows.start));
         draw_heading(sheet, caption, view, area, buffer);
         page.draw(sheet, scroll.cursor, theme, buffer);
         draw_list_footer(sheet, page.rows.end, inner, theme, buffer);
@@ -85,12 +85,12 @@ pub(crate) fn footer_text_width(footer: Rect) -> u16 {
     footer.width.saturating_sub(2)
 }
 
-/// Draws the selected row's description, with a rule above it.
+/// Draws the selected row's description, with a horizontal rule above it.
 pub(crate) fn draw_description(text: &str, footer: Rect, theme: &Theme, buffer: &mut Buffer) {
     draw_footer(wrap(text, footer_text_width(footer)), footer, theme, buffer);
 }
 
-/// Draws a rule, and these lines below it.
+/// Draws a horizontal rule, and these lines below it.
 pub(crate) fn draw_footer(
     mut lines: Vec<String>,
     footer: Rect,

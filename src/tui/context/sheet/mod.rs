@@ -40,7 +40,7 @@ pub struct Sheet {
     pub(crate) name: String,
     /// Follows the name in the heading.
     pub(crate) caption: String,
-    /// Stands at the right end of the heading.
+    /// Shown at the right end of the heading.
     pub(crate) counter: String,
     /// Progress through a play as `(position, length)`, for the heading's progress bar.
     pub(crate) progress: Option<(usize, usize)>,
@@ -77,7 +77,7 @@ pub(crate) enum SheetRow {
     Pointing { letter: Option<char>, text: PointingText },
     /// The main point.
     Bold(String),
-    /// The news that a task is done, which stands out from all other text.
+    /// The message that a task is done, in the most prominent style.
     Success(String),
     /// An answer that can be chosen by its letter.
     Choice { letter: char, text: String, is_selected: bool },
@@ -203,7 +203,7 @@ impl Sheet {
         if self.is_list() {
             return Extent { count, page };
         }
-        // Without a visible cursor, moving is scrolling, so the cursor is the first visible line.
+        // A text has no visible cursor, so its cursor is the top line, and moving the cursor scrolls.
         let top_line_max = count.saturating_sub(page.max(1));
         Extent { count: top_line_max + 1, page: 1 }
     }
@@ -251,7 +251,7 @@ impl Sheet {
         // If the text continues below, the bottom row shows the `Down more` hint.
         let has_more_hint = top + height < lines.len() && height > 1;
         let first_line = lines.iter().position(|(row, _)| {
-            matches!(self.rows[*row], SheetRow::Choice { letter: own, .. } if own == letter)
+            matches!(self.rows[*row], SheetRow::Choice { letter: row_letter, .. } if row_letter == letter)
         });
         first_line
             .is_some_and(|line| (top..top + height - usize::from(has_more_hint)).contains(&line))

@@ -1,6 +1,6 @@
 //! Wording of a row in the Why pane: one sentence for a server's step, and the reason for its most important part.
 //!
-//! Only the obvious is left out, and a refusal has its reason in the sentence itself. If the line is too short, the
+//! Only the obvious is left out, and a refusal has its reason in the sentence itself. If the sentence does not fit, the
 //! clauses use their brief forms, and the pane wraps the result.
 
 use super::words::clipped_for_line;
@@ -73,7 +73,7 @@ struct Clause<'a> {
     /// The event's index within the step.
     index: usize,
     text: String,
-    /// The form of `text` for a line that is too short.
+    /// The form of `text` for a sentence that does not fit on its line.
     brief: String,
     importance: Importance,
     /// Set if the event is a refusal.
@@ -83,7 +83,7 @@ struct Clause<'a> {
 /// The importance of an event within its step, lowest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Importance {
-    /// It only leads up to the rest.
+    /// The event only leads up to the rest of the step.
     Preliminary,
     Ordinary,
     TurningPoint,
@@ -99,7 +99,7 @@ impl<'a> StepWords<'a> {
         if let Some(invariant) = row.alarm {
             return without_clauses(format!("{} {}", view.theme.signs.no, invariant.row().word));
         }
-        let repeat_note = if row.count == 1 || is_series(view, row, first) {
+        let repeat_note = if row.count == 1 || is_rejection_series(view, row, first) {
             String::new()
         } else if hides_retries(view, first) {
             " (repeatedly)".to_owned()
@@ -134,7 +134,7 @@ impl<'a> StepWords<'a> {
             return Some(self.deletion_reason(event, deletion));
         }
         if let Fact::Written { .. } = event.fact
-            && let Some(server) = self.stopped_writer()
+            && let Some(server) = self.server_with_stalled_disk()
         {
             return Some(CitedReason::plain(format!("but {server}'s disk does not sync")));
         }
@@ -186,7 +186,7 @@ impl<'a> StepWords<'a> {
     }
 
     /// One of the row's servers whose writes wait for a disk that does not sync.
-    fn stopped_writer(&self) -> Option<NodeId> {
+    fn server_with_stalled_disk(&self) -> Option<NodeId> {
         let others = self.row.others.iter().filter_map(|it| self.view.simulation.feed().get(*it));
         std::iter::once(self.first).chain(others).find_map(|event| {
             let Fact::Written { save, .. } = event.fact else { return None };
@@ -261,7 +261,7 @@ impl<'a> StepWords<'a> {
         if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
             return CitedReason { text: explanation.reason(), section };
         }
-        // Name the clause, or the reader would attach the reason to the last one. A deletion's reason names its entry.
+        // Repeat the main clause, or the reason would seem to explain the last one. A deletion's reason is unambiguous.
         let text = match main.event.fact {
             Fact::Node(Event::Truncated { .. }) if !explanation.has_although => explanation.because,
             _ => format!("{} {} {}", row.wording().it, main.brief, explanation.reason()),
@@ -309,7 +309,7 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
     let deletes = step_has(|event| matches!(event, Event::Truncated { .. }));
     let mut clauses = Vec::with_capacity(step.len());
     for (index, &event) in step.iter().enumerate() {
-        let (mut text, mut brief) = predicates(view, row, event);
+        let (mut text, mut brief) = verb_phrases(view, row, event);
         // Another clause names the term already.
         if adopts_term && matches!(event.fact, Fact::Node(Event::VoteGranted { .. })) {
             text.clone_from(&brief);
@@ -354,7 +354,7 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
 
 /// Returns an event's sentence without its subject, in full and in brief. `row` supplies the context: how often the
 /// event was repeated, and what came before it.
-fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, String) {
+fn verb_phrases(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, String) {
     let wording = row.wording();
     let verb_ending = wording.s;
     let Explanation { what: text, brief, .. } =
@@ -370,7 +370,7 @@ fn predicates(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, 
     }
     match event.fact {
         // Say "the last", because the reason that is appended applies only to the newest rejection.
-        Fact::Node(Event::AppendRefused { from, .. }) if is_series(view, row, event) => {
+        Fact::Node(Event::AppendRefused { from, .. }) if is_rejection_series(view, row, event) => {
             let rejects = format!("reject{verb_ending} {}", rejected_appends(view, row));
             (format!("{rejects} from {from}; the last"), format!("{rejects}; last"))
         }
@@ -417,8 +417,8 @@ fn deleted_entries(deletion: Deletion<'_>) -> String {
     }
 }
 
-/// Whether a row stands for a series of rejections. It has the count in its own clause: `rejects 2 appends`.
-fn is_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> bool {
+/// Whether a row stands for a series of rejections. Its count is then part of the clause: `rejects 2 appends`.
+fn is_rejection_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> bool {
     row.count > 1 && is_rejection(first) && view.ui.filter == FeedFilter::Off
 }
 
@@ -444,7 +444,7 @@ fn hides_retries(view: &View<'_>, event: &ClusterEvent) -> bool {
     !view.cluster.rules().is_pipelining() && (is_retry || is_lasting_loss(event))
 }
 
-/// The words that follow an event's predicate because it is the first of its kind, or because a retry has repeated it.
+/// The words that follow an event's verb phrase if the event is the first of its kind, or repeats after a retry.
 fn recurrence_note(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> Option<&'static str> {
     let feed = view.simulation.feed();
     let before = |end: usize| (0..end).filter_map(|position| feed.get(position));
@@ -479,7 +479,7 @@ fn disk_write(view: &View<'_>, row: &FeedRow) -> Option<DiskWrite> {
     DiskWrite::at(view.simulation.feed(), row.place?, row.wording())
 }
 
-/// The clauses as one predicate, each refusal with its reason.
+/// Joins the clauses into one phrase, each refusal with its reason.
 fn join_clauses(clauses: &[Clause<'_>]) -> String {
     // Only the last clause can have its reason after a colon; the others need parentheses.
     let with_reason = |(index, clause): (usize, &Clause<'_>)| match &clause.refusal {

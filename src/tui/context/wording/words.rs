@@ -206,7 +206,7 @@ pub(crate) fn selected_entry_text(view: &View<'_>, width: u16) -> String {
     )
 }
 
-/// The most keys that are searched for the one that an entry set.
+/// How many of a snapshot's keys are searched to find the key that a compacted entry wrote.
 const KEYS_SEARCHED_MAX: usize = 10_000;
 
 /// Describes a compacted entry: `#3 is in s1's snapshot up to #8, which has its x=5`.
@@ -301,32 +301,35 @@ fn pending_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
     Span::styled(text, waiting_style)
 }
 
-/// Says why `owner`, the server that took a request, cannot answer it. Returns `None` if replication is merely in
-/// progress.
-fn stuck_entry_text(view: &View<'_>, owner: NodeView<'_>, position: LogPosition) -> Option<String> {
+/// Says why the server that took a request cannot answer it. Returns `None` if replication is merely in progress.
+fn stuck_entry_text(
+    view: &View<'_>,
+    server: NodeView<'_>,
+    position: LogPosition,
+) -> Option<String> {
     let facts = &view.facts;
-    let is_leader = owner.role() == Some(Role::Leader);
-    if is_leader && owner.is_paused() {
+    let is_leader = server.role() == Some(Role::Leader);
+    if is_leader && server.is_paused() {
         return Some(format!("stuck: {}", view.cluster.paused_word()));
     }
-    let entry = owner.log().entry(position.index).filter(|entry| entry.term == position.term)?;
-    if entry.index <= owner.commit_index() {
+    let entry = server.log().entry(position.index).filter(|entry| entry.term == position.term)?;
+    if entry.index <= server.commit_index() {
         None
     } else if facts.is_committed(entry) {
-        Some(format!("committed, but {} does not know", owner.id()))
-    } else if is_leader && facts.can_count(owner, entry.index) {
+        Some(format!("committed, but {} does not know", server.id()))
+    } else if is_leader && facts.can_count(server, entry.index) {
         None
-    } else if is_leader && !facts.reached(owner).is_enough() {
-        if facts.copies(entry, Some(owner)).is_enough() {
+    } else if is_leader && !facts.reached(server).is_enough() {
+        if facts.copies(entry, Some(server)).is_enough() {
             Some("stuck: on a majority, but unconfirmed".to_owned())
         } else {
             Some("stuck: no majority".to_owned())
         }
-    } else if facts.conflicts_up_to(owner, entry) {
+    } else if facts.conflicts_up_to(server, entry) {
         Some("stuck: log conflict".to_owned())
     } else if is_leader {
         // It reaches a majority, but too many of those servers are in a higher term.
-        Some(format!("stuck: {} is stale", owner.id()))
+        Some(format!("stuck: {} is stale", server.id()))
     } else {
         None
     }
@@ -346,21 +349,21 @@ fn pending_read_text(view: &View<'_>, node: NodeView<'_>, position: usize) -> St
     format!("waits: has {received}{}", needs_text(view, replies))
 }
 
-/// `waits: on 1 disk, needs 3`: counts the disks that hold the entry. `owner` is the server that took the request.
-fn pending_entry_text(view: &View<'_>, owner: NodeView<'_>, position: LogPosition) -> String {
+/// `waits: on 1 disk, needs 3`: counts the disks that hold the entry. `server` took the request.
+fn pending_entry_text(view: &View<'_>, server: NodeView<'_>, position: LogPosition) -> String {
     let has_same_term = |entry: &Entry<'_>| entry.term == position.term;
-    let mut nodes = std::iter::once(owner).chain(view.cluster.nodes());
+    let mut nodes = std::iter::once(server).chain(view.cluster.nodes());
     let entry = nodes.find_map(|node| node.log().entry(position.index).filter(has_same_term));
     let Some(entry) = entry else { return "waits".to_owned() };
     if view.facts.is_committed(entry) {
         return "committed, not applied yet".to_owned();
     }
-    let leader = if owner.role() == Some(Role::Leader) { Some(owner) } else { None };
+    let leader = if server.role() == Some(Role::Leader) { Some(server) } else { None };
     let copies = view.facts.copies(entry, leader);
     if copies.is_enough() {
         return "waits for replies".to_owned();
     }
-    // Only voters count, which must be said if another server has a copy too.
+    // Only voters' copies count. Say so if a non-voter has one too.
     let has_uncounted_copy = view.facts.held(entry) != copies.counted();
     let disks = match copies.counted().len() {
         0 if has_uncounted_copy => "no voter's disk yet".to_owned(),
@@ -402,13 +405,13 @@ pub(crate) fn key_sequence<T: ToString>(keys: impl IntoIterator<Item = T>) -> St
 }
 
 /// The digit that selects a server, or `None` if it is already selected.
-pub(crate) fn selecting_digit(view: &View<'_>, server: NodeId) -> Option<String> {
+pub(crate) fn digit_to_select(view: &View<'_>, server: NodeId) -> Option<String> {
     (!view.is_selected(server)).then(|| server.0.to_string())
 }
 
 /// Returns what to press to apply `key` to a server: `2 then c`, or only `c` if that server is already selected.
 pub(crate) fn keys_on(view: &View<'_>, server: NodeId, key: &str) -> String {
-    key_sequence(selecting_digit(view, server).as_deref().into_iter().chain([key]))
+    key_sequence(digit_to_select(view, server).as_deref().into_iter().chain([key]))
 }
 
 /// Groups the servers that have equal values, so that they can share a text. Keeps the order of first appearance.

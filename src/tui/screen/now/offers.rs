@@ -36,7 +36,7 @@ impl Offer {
 
     /// The server's digit, unless that server is already selected, and then the binding's key.
     fn keys(&self, view: &View<'_>) -> Vec<Key> {
-        let digit = self.server.and_then(|server| words::selecting_digit(view, server));
+        let digit = self.server.and_then(|server| words::digit_to_select(view, server));
         let mut keys: Vec<_> = digit.unwrap_or_default().chars().map(Key::char).collect();
         keys.push(view.keymap.key(self.binding));
         keys
@@ -82,7 +82,7 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
         },
         Situation::NoMajority { .. } => restart(view).into_iter().chain(heal(view)).collect(),
         Situation::MinorityLeader { reached, successor } => {
-            Vec::from_iter(towards_conflict(view, reached, successor))
+            Vec::from_iter(next_step_to_conflict(view, reached, successor))
         }
         Situation::NoLeader { favourite: Some(favourite), .. } => {
             vec![Offer::on(favourite, BindingId::Elect, "start election")]
@@ -96,7 +96,7 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
                 .chain(heal(view))
                 .collect()
         }
-        Situation::Led { votes, .. } => experiments(view, votes.server()),
+        Situation::Led { votes, .. } => idle_offers(view, votes.server()),
         _ => Vec::new(),
     };
     if view.ui.is_running {
@@ -125,8 +125,8 @@ fn heal(view: &View<'_>) -> Option<Offer> {
     if has_cut { Some(Offer::new(BindingId::Heal, "heal the network")) } else { None }
 }
 
-/// The offers for a cluster at rest. Those that the user has not tried yet come first.
-fn experiments(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
+/// The offers for an idle cluster. Those that the user has not tried yet come first.
+fn idle_offers(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
     let mut offers = Vec::from_iter(restart(view));
     if offers.is_empty() {
         offers.push(Offer::on(leader, BindingId::Crash, &format!("crash {leader}")));
@@ -147,7 +147,7 @@ fn experiments(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
 
 /// The next of the three steps that lead to a log repair: write to the minority, let the majority commit a different entry
 /// at the same index, and heal the network.
-fn towards_conflict<'a>(
+fn next_step_to_conflict<'a>(
     view: &View<'a>,
     minority: Tally,
     successor: Option<NodeView<'a>>,

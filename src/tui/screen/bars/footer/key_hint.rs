@@ -45,7 +45,7 @@ impl KeyHint {
             }
             Some(BindingId::FollowServer) => {
                 let server = server_to_follow(view).unwrap_or(view.selected().id());
-                let digit = words::selecting_digit(view, server);
+                let digit = words::digit_to_select(view, server);
                 selecting_key = digit.and_then(|digit| digit.chars().next()).map(Key::char);
                 keys = words::keys_on(view, server, &keys);
                 label = format!("{label} {server}");
@@ -57,7 +57,7 @@ impl KeyHint {
 
     /// The hint's width in columns, including its padding.
     pub(super) fn width(&self) -> u16 {
-        // A highlighted key has a space of its own after it.
+        // A highlighted key is followed by an extra space.
         let gap = if self.is_next { 2 } else { 1 };
         self.width_min.max(columns(&self.keys) + gap + columns(&self.label))
     }
