@@ -61,15 +61,15 @@ pub(super) fn condense(
 /// Moves a server's rejection of an append below the rows of the client requests that it abandons in the same tick. The
 /// rejection happens first, but matters more to a user who is watching a log repair.
 fn put_rejection_last(rows: &mut [FeedRow], events: &FeedEvents<'_>, pinned: Option<EventId>) {
-    for line in 1..rows.len() {
-        if let Some(unanswered) = movable_event(&rows[line], events, pinned)
+    for row_index in 1..rows.len() {
+        if let Some(unanswered) = movable_event(&rows[row_index], events, pinned)
             && leaves_client(unanswered)
-            && let Some(rejection) = movable_event(&rows[line - 1], events, pinned)
+            && let Some(rejection) = movable_event(&rows[row_index - 1], events, pinned)
             && is_rejection(rejection)
             && rejection.tick == unanswered.tick
             && rejection.node == unanswered.node
         {
-            rows.swap(line - 1, line);
+            rows.swap(row_index - 1, row_index);
         }
     }
 }
@@ -118,7 +118,7 @@ pub(crate) fn is_routine(event: &ClusterEvent) -> bool {
 }
 
 /// Whether an event only sets up a play's next scene, for example by holding messages or fixing a timeout.
-pub(super) fn is_staging(event: &ClusterEvent) -> bool {
+pub(super) fn is_scene_setup(event: &ClusterEvent) -> bool {
     matches!(
         event.fact,
         Fact::Losing(_)

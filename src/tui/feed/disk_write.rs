@@ -53,7 +53,7 @@ impl DiskWrite {
         let mut positions = Vec::new();
         for earlier_position in (0..position).rev().take(SAME_WRITE_EVENTS_MAX) {
             let Some(earlier) = feed.get(earlier_position) else { break };
-            // A crash or a sync by hand may have ended an earlier write.
+            // A crash or a manual sync may have ended an earlier write.
             let leaves_writes_pending =
                 matches!(earlier.fact, Fact::Node(_) | Fact::Written { .. });
             if earlier.tick != event.tick || !leaves_writes_pending {

@@ -1,8 +1,8 @@
 //! The window's short wordings of refusals: [`short_reason`] for the Why pane, [`log_behind_notes`] for the Logs pane,
 //! and [`refused_request_status`] for the lists of client requests.
 //!
-//! Keep them consistent with the full wordings in [`crate::raft::node::event`] and [`crate::sim::cluster::event`].
-//! The Logs pane words a failed consistency check beside the successful ones, in `context/log_check.rs`.
+//! Keep them consistent with the full wordings in [`crate::raft::node::event`] and [`crate::sim::cluster::event`]. The
+//! Logs pane's wording of a failed consistency check is in `context/log_check.rs`.
 
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;
@@ -108,7 +108,7 @@ fn stale_term(term: Term) -> ShortReason {
     partial(format!("term {term} is stale"))
 }
 
-/// Words a vote that was refused because of the candidate's log. The full wording is
+/// Describes a vote that was refused because of the candidate's log. The full wording is
 /// [`compared_as`](crate::raft::node::event::words::compared_as).
 fn log_behind(
     candidate: NodeId,
@@ -121,7 +121,7 @@ fn log_behind(
     ShortReason { evidence, ..partial(format!("{candidate}'s log is {comparison}")) }
 }
 
-/// Words the same refusal as [`log_behind`] as a note beside each voter's log, while the election is undecided.
+/// Returns a note for each voter that has refused a candidate whose log is behind, while the election is undecided.
 /// Each note has several wordings, longest first.
 pub(crate) fn log_behind_notes(simulation: &Simulation) -> Vec<(NodeId, Vec<String>)> {
     let Some(election) = simulation.undecided_election() else { return Vec::new() };
@@ -148,7 +148,7 @@ pub(crate) fn log_behind_notes(simulation: &Simulation) -> Vec<(NodeId, Vec<Stri
     simulation.view().nodes().filter_map(note).collect()
 }
 
-/// Words a refused client request in the past tense, because its status stays on screen while the cluster moves on.
+/// Describes a refused client request in the past tense, because its status stays on screen while the cluster moves on.
 pub(crate) fn refused_request_status(why: Refusal, server: &str) -> String {
     match why {
         Refusal::NotLeader(Some(leader)) => format!("refused: {server} was following {leader}"),

@@ -1,9 +1,9 @@
 //! Rows of the Why pane, grouped from the event feed.
 //!
 //! A row is a step: everything one server did because of one message, timeout or request. Identical steps within a tick
-//! share a row, and so do repetitions. Without a filter, [`super::digest`] then leaves out the routine.
+//! share a row, and so do repetitions. Without a filter, [`super::digest`] then removes routine rows.
 
-use super::digest::{condense, has_event, is_rejection, is_staging};
+use super::digest::{condense, has_event, is_rejection, is_scene_setup};
 use super::filter::FeedFilter;
 use super::recurrence::{Extension, is_repeat};
 use super::rejections::RejectionSeries;
@@ -72,7 +72,7 @@ pub(crate) fn feed_rows_with_pinned(
 }
 
 /// At least `count` rows from the end of a long, unfiltered feed, without the work of grouping all of it. `None` if the
-/// recent events do not make that many.
+/// recent events yield too few rows.
 pub(crate) fn newest_rows(simulation: &Simulation, count: usize) -> Option<Vec<FeedRow>> {
     let feed = simulation.feed();
     let mut has_folds = false;
@@ -108,12 +108,12 @@ fn rows_from(
         folds: Vec::new(),
         series: Vec::new(),
     };
-    let last_staged = simulation.narrator().last_scripted_event();
+    let last_scripted = simulation.narrator().last_scripted_event();
     let is_violation =
         |event: &ClusterEvent| simulation.violations().iter().any(|it| it.event == event.id);
     let is_shown = |event: &&ClusterEvent| {
         if is_unfiltered {
-            !is_staging(event) || event.id > last_staged || pinned == Some(event.id)
+            !is_scene_setup(event) || event.id > last_scripted || pinned == Some(event.id)
         } else {
             filter.shows(event, simulation)
         }
@@ -222,9 +222,9 @@ struct RowBuilder<'a> {
     feed: &'a FeedEvents<'a>,
     is_unfiltered: bool,
     rows: Vec<FeedRow>,
-    /// The rows that the next similar event can still be folded into, each with its line: its index in `rows`.
+    /// The rows that the next similar event can still be folded into, each with its index in `rows`.
     folds: Vec<(FoldKey, usize)>,
-    /// The series of rejections that have not ended, each with the line of its row.
+    /// The series of rejections that have not ended, each with the index of its row.
     series: Vec<(RejectionSeries, usize)>,
 }
 
@@ -241,7 +241,7 @@ impl RowBuilder<'_> {
         self.series.retain(|(series, _)| !series.is_ended_by(event));
     }
 
-    /// Starts a row, and returns its line.
+    /// Starts a row, and returns its index.
     fn start_row(&mut self, position: usize) -> usize {
         if self.is_unfiltered {
             merge_last(&mut self.rows, self.feed);
@@ -250,9 +250,9 @@ impl RowBuilder<'_> {
         self.rows.len() - 1
     }
 
-    fn fold_into(&mut self, line: usize, position: usize) {
-        self.rows[line].newest = position;
-        self.rows[line].count += 1;
+    fn fold_into(&mut self, row_index: usize, position: usize) {
+        self.rows[row_index].newest = position;
+        self.rows[row_index].count += 1;
     }
 
     /// Adds the event's own row, and below it one for each invariant that it violated.
@@ -278,24 +278,24 @@ impl RowBuilder<'_> {
 
     fn add_rejection(&mut self, position: usize, event: &ClusterEvent) {
         let Some(series) = RejectionSeries::of(event) else { return };
-        if let Some(&(_, line)) = self.series.iter().find(|(open, _)| *open == series) {
-            self.fold_into(line, position);
+        if let Some(&(_, row_index)) = self.series.iter().find(|(open, _)| *open == series) {
+            self.fold_into(row_index, position);
         } else {
-            let line = self.start_row(position);
-            self.series.push((series, line));
+            let row_index = self.start_row(position);
+            self.series.push((series, row_index));
         }
     }
 
     /// `others` become the row's [`FeedRow::others`], unless the event folds into an earlier row.
     fn add_repeat(&mut self, position: usize, others: Vec<usize>, key: FoldKey) {
         let row_count = self.rows.len();
-        self.folds.retain(|(_, line)| row_count - line <= FOLD_LINES_MAX);
-        if let Some(&(_, line)) = self.folds.iter().find(|(open, _)| *open == key) {
-            self.fold_into(line, position);
+        self.folds.retain(|(_, row_index)| row_count - row_index <= FOLD_LINES_MAX);
+        if let Some(&(_, row_index)) = self.folds.iter().find(|(open, _)| *open == key) {
+            self.fold_into(row_index, position);
         } else {
-            let line = self.start_row(position);
-            self.rows[line].others = others;
-            self.folds.push((key, line));
+            let row_index = self.start_row(position);
+            self.rows[row_index].others = others;
+            self.folds.push((key, row_index));
         }
     }
 }
@@ -313,17 +313,18 @@ fn receiver_of_same_loss(first: &ClusterEvent, next: &ClusterEvent) -> Option<No
     }
 }
 
-/// The row of an event, or else the last row before it.
+/// Returns the index of an event's row, or else of the last row before the event.
 pub fn line_of(id: EventId, rows: &[FeedRow], feed: &Feed, walked: Option<&ClusterEvent>) -> usize {
     let is_before = |row: &FeedRow| row.event(feed, walked).is_some_and(|event| event.id <= id);
     let last_before = rows.iter().rposition(is_before).unwrap_or(0);
     if walked.is_some() {
         return last_before;
     }
-    // The event may have joined the same step of another server, further up.
+    // The event may have been merged into an earlier row, in which another server did the same.
     let mut nearby = (0..=last_before).rev().take(FOLD_LINES_MAX + 1);
-    let has_the_event = |line: &usize| rows.get(*line).is_some_and(|row| has_event(row, feed, id));
-    nearby.find(has_the_event).unwrap_or(last_before)
+    let contains_event =
+        |index: &usize| rows.get(*index).is_some_and(|row| has_event(row, feed, id));
+    nearby.find(contains_event).unwrap_or(last_before)
 }
 
 /// Inserts a row for the event of a cause walk, unless a row starts with it already.
@@ -333,9 +334,9 @@ fn insert_walked(rows: &mut Vec<FeedRow>, feed: &Feed, walked: &ClusterEvent) {
         return;
     }
     let before = rows.iter().rposition(|row| first_id(row).is_some_and(|id| id < walked.id));
-    let line = before.map_or(0, |line_before| line_before + 1);
+    let row_index = before.map_or(0, |index_before| index_before + 1);
     let event_count = 1;
-    rows.insert(line, FeedRow::of_step(event_count));
+    rows.insert(row_index, FeedRow::of_step(event_count));
 }
 
 impl FeedRow {
@@ -390,7 +391,7 @@ impl FeedRow {
     }
 
     /// Whether the row is neither an alarm nor a count of repeats.
-    fn is_single(&self) -> bool {
+    fn is_plain_step(&self) -> bool {
         self.alarm.is_none() && self.count == 1
     }
 
@@ -412,7 +413,7 @@ impl FeedRow {
 
     /// Whether the next event of the feed belongs to the row's step.
     fn can_absorb(&self, position: usize, feed: &FeedEvents<'_>) -> bool {
-        if !self.is_single() || self.newest + 1 != position {
+        if !self.is_plain_step() || self.newest + 1 != position {
             return false;
         }
         let (Some(last), Some(next)) = (feed.get(self.newest), feed.get(position)) else {
@@ -432,7 +433,7 @@ pub(super) fn are_in_same_step(a: &ClusterEvent, b: &ClusterEvent) -> bool {
     a.tick == b.tick && a.node == b.node && a.cause == b.cause
 }
 
-/// Whether nothing may come before the event in its row.
+/// Whether the event must be the first in its row.
 fn starts_row(event: &ClusterEvent) -> bool {
     matches!(event.fact, Fact::Node(Event::Campaign { .. })) || leaves_client(event)
 }
@@ -444,7 +445,7 @@ fn ends_row(event: &ClusterEvent) -> bool {
         || leaves_client(event)
 }
 
-/// Whether an event can share a step with others. Something that was done to a server gets its own row.
+/// Whether an event can share a row with others. An outside action on a server, such as a crash, gets its own row.
 fn can_share_row(event: &ClusterEvent) -> bool {
     match event.fact {
         Fact::Node(_) => true,
@@ -465,7 +466,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &FeedEvents<'_>) {
     let Some(position) = last.place else { return };
     let Some(first_event) = last.step_events(feed).next() else { return };
     // A row that can count repeats is never merged: `RowBuilder` holds its index, and its count is for one server.
-    if !last.is_single() || !can_share_row(first_event) || fold_key(first_event).is_some() {
+    if !last.is_plain_step() || !can_share_row(first_event) || fold_key(first_event).is_some() {
         return;
     }
     for row in earlier_rows.iter_mut().rev().take(FOLD_LINES_MAX) {
@@ -473,7 +474,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &FeedEvents<'_>) {
         if row_tick != Some(first_event.tick) {
             return;
         }
-        let is_same = row.is_single()
+        let is_same = row.is_plain_step()
             && row.place.is_some()
             && row.events == last.events
             && row.step_events(feed).zip(last.step_events(feed)).all(|(a, b)| {

@@ -33,7 +33,7 @@ pub(crate) struct Transition {
 
 /// The newest transition. `None` if the feed no longer has it.
 pub(crate) fn last(feed: &Feed) -> Option<Transition> {
-    // The timeline reaches further back than the feed, and also covers what a long replay has left out of it.
+    // The timeline reaches further back than the feed, and also covers what a long replay has left out of the feed.
     let mut role_changes = feed.timeline().role_changes();
     let last_election =
         role_changes.find(|change| matches!(change.lane, LaneState::Candidate | LaneState::Leads));
@@ -108,7 +108,7 @@ fn is_in_figure(event: &ClusterEvent) -> bool {
     }
 }
 
-/// Whether the event's server was a candidate right before it.
+/// Whether the event's server was a candidate right before the event.
 fn was_candidate(feed: &Feed, age: usize, event: &ClusterEvent) -> bool {
     let mut role_changes =
         feed.timeline().role_changes().filter(|change| Some(change.server) == event.node);
