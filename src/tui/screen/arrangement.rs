@@ -16,9 +16,9 @@ const ANSWERS_HEIGHT_AMPLE: u16 = 23;
 
 impl View<'_> {
     pub(crate) fn arrange(&self, (width, height): (u16, u16)) -> Layout {
-        // A text's height depends on its width, which only a first layout gives.
+        // A text's height depends on its width, so the layout is computed twice.
         const UNMEASURED_TEXT: ReadingSpace = ReadingSpace::Text(0);
-        let reading = match self.ui.top_pane() {
+        let overlay_space = match self.ui.top_pane() {
             None if self.playing_as.is_some() => ReadingSpace::Column,
             None if self.shows_welcome() => ReadingSpace::Welcome,
             None if members::sheet(self).is_some() => UNMEASURED_TEXT,
@@ -28,12 +28,12 @@ impl View<'_> {
             Some(Pane::Text | Pane::Alarm) => UNMEASURED_TEXT,
             Some(_) => ReadingSpace::Column,
         };
-        let has_text = reading == UNMEASURED_TEXT;
+        let has_text = overlay_space == UNMEASURED_TEXT;
         // An overlay must be visible, so it suspends the zoom.
         let is_zoomed = self.ui.zoom && self.ui.pane_in_use().has_place();
         let mut needs = layout::LayoutNeeds {
             servers: self.server_rows(),
-            reading,
+            reading: overlay_space,
             zoom: if is_zoomed { Some(self.ui.focused_pane()) } else { None },
             stores: self.ui.stores,
             diagram: self.diagram(),
@@ -51,7 +51,7 @@ impl View<'_> {
         }
         if self.stepped_rpc().is_some() && !is_zoomed {
             self.place_rpc(&mut layout, &needs);
-        } else if reading == ReadingSpace::Nothing && !is_zoomed && now::is_wanted(self) {
+        } else if overlay_space == ReadingSpace::Nothing && !is_zoomed && now::is_wanted(self) {
             layout.make_room_for_now(now::height(layout.offers.width));
         }
         layout
@@ -67,17 +67,17 @@ impl View<'_> {
         }
     }
 
-    /// The rows of the server table. It includes rows for the servers that an open play will add, so that no pane moves then.
+    /// The server table's row count. It includes the servers that an open play will add, so that panes do not move.
     pub(super) fn server_rows(&self) -> usize {
         self.cluster.node_count().max(self.ui.room.server_count)
     }
 
-    /// Finds room for an RPC. A text keeps all its lines, and a diagram stays if the user has asked for it.
+    /// Makes room for an RPC's report. A text keeps all its lines, and a diagram stays if the user asked for it.
     fn place_rpc(&self, layout: &mut Layout, needs: &layout::LayoutNeeds) {
         let mut with_rpc = layout.clone();
-        let is_time_optional =
+        let is_diagram_optional =
             self.ui.diagram == DiagramChoice::Automatic && layout.class == SizeClass::Wide;
-        if is_time_optional && layout.is_tight_for_rpc() {
+        if is_diagram_optional && layout.is_tight_for_rpc() {
             let size = (layout.area.width, layout.area.height);
             with_rpc = Layout::of(size, &layout::LayoutNeeds { diagram: None, ..*needs });
         }

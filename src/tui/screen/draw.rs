@@ -35,10 +35,10 @@ pub(crate) fn redraw_motion(view: &View<'_>, layout: &Layout, frame: &mut Buffer
 /// Whether a frame shows anything that moves between ticks.
 pub(crate) fn has_motion(view: &View<'_>, layout: &Layout) -> bool {
     let shows_network = layout.place(Pane::Network).is_some() || presenter::is_shown(view, layout);
-    let has_movers = view.cluster.flight_count() > 0 || view.timers().is_running();
+    let has_moving_parts = view.cluster.flight_count() > 0 || view.timers().is_running();
     let is_gliding = view.reseating.is_some()
         || view.glide.is_some_and(|(glide, now)| glide.is_moving(now, view.cluster));
-    shows_network && (is_gliding || (view.clock.elapsed.is_some() && has_movers))
+    shows_network && (is_gliding || (view.clock.elapsed.is_some() && has_moving_parts))
 }
 
 /// Fills in the theme's default colours, if it has its own, wherever a cell has none.

@@ -1,7 +1,7 @@
 //! The fixed panes, the lines around them, and the whole frame. Drawing changes nothing but the buffer.
 //!
 //! Begin with [`draw`]. It draws the [`bars`] and the [`panes`], or the [`presenter`] view for lectures, where
-//! [`arrangement`] has put them. These panes have a place of their own: [`logs`], [`network`], [`time`], [`states`],
+//! [`arrangement`] has put them. These panes have a fixed position: [`logs`], [`network`], [`time`], [`states`],
 //! [`now`], [`why`], [`server`] and [`store`]. The others are [overlays](crate::tui::overlays).
 //!
 //! The manual's `inside.md` has the steps for adding a pane.
@@ -12,8 +12,8 @@
 //! A pane gets everything from the [`View`](crate::tui::context::View): the cluster, the selection and the theme.
 //! `view.ui.visible_scroll(pane, rows)` gives its cursor. Text from clients and files must go through
 //! [`Pen`](crate::tui::toolkit::pen::Pen), which escapes it, or through [`crate::raft::text::visible`] before a ratatui
-//! widget draws it. [`crate::sim::explain`] words events and their reasons. Many other sentences, such as those of
-//! [`now`], are worded by their pane.
+//! widget draws it. [`crate::sim::explain`] has the sentences for events and their reasons. Panes such as [`now`] also
+//! have their own.
 
 mod arrangement;
 pub(crate) mod bars;

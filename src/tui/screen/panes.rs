@@ -1,7 +1,7 @@
 //! The table of all panes. This module uses it to draw them, and to find the target of a click.
 //!
-//! A session file names the focused pane by the last word of its name, so among the fixed panes that word must be unique,
-//! and must not change.
+//! A session file names the focused pane by the last word of the pane's name, so among the fixed panes that word must
+//! be unique, and must not change.
 
 use super::bars::footer;
 use super::network::{self, messages};
@@ -70,7 +70,7 @@ impl Pane {
         }
     }
 
-    /// The target of a click in that area.
+    /// The target of a click, given the area below its heading.
     fn hit(self, view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
         match self.row().sheet {
             Some(sheet) => sheet(view).target_at(view, self, area, position),

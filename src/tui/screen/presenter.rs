@@ -28,7 +28,7 @@ use std::fmt::Write;
 const WIDTH_MIN: u16 = 60;
 /// The network's width if the normal layout has no network.
 const NETWORK_WIDTH: u16 = 22;
-/// The cells and the columns that the network leaves to the text, so that a question fits with its choices.
+/// The least area and width that the network leaves for the text, so that a question fits with its choices.
 const TEXT_CELLS_MIN: u16 = 520;
 const TEXT_WIDTH_MIN: u16 = 44;
 /// From this width on, the headline includes the lecture clock.
@@ -45,10 +45,10 @@ const HEADLINE_PADDING: usize = 3;
 
 /// Whether the presenter view is showing: it is on, it fits, and nothing but a text or the Answers pane is open.
 pub(crate) fn is_shown(view: &View<'_>, layout: &Layout) -> bool {
-    let is_uncovered = matches!(view.ui.top_pane(), None | Some(Pane::Text));
+    let has_no_overlay_but_text = matches!(view.ui.top_pane(), None | Some(Pane::Text));
     view.shows_only_logs()
         || (view.ui.presents && view.ui.shown_answers().is_some())
-        || (view.ui.presents && is_uncovered && fits(view, layout))
+        || (view.ui.presents && has_no_overlay_but_text && fits(view, layout))
 }
 
 /// Whether the screen is large enough for the presenter view.
@@ -101,7 +101,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         return;
     }
 
-    // This view has no hints for keys, so a long text may use their line.
+    // This view has no hints for keys, so a long text may use the footer's line.
     let spare_lines = u16::from(!footer::has_message(view, area.width));
     let inside_margins = |column: Rect| {
         // One column on the right, and two on the left if there is room.
@@ -159,7 +159,7 @@ fn draw_chapter(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     Pen::on(buffer, area, 0, view.theme).text(&text, view.theme.label());
 }
 
-/// Draws the headline: current and stale leaders or the state of the election, and the position in the story.
+/// Draws the headline: current and stale leaders or the state of the election, and the position in the play.
 fn draw_headline(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let mut status = String::new();
@@ -185,9 +185,9 @@ fn draw_headline(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         status_with_clock.push_str(&clock);
     }
     // Shorten the wording first, then drop the clock.
-    let mut parts = headlines(view, Length::Full);
+    let mut parts = headlines(view, WordingLength::Full);
     if !headlines_fit(&parts, &status_with_clock, area.width) {
-        parts = headlines(view, Length::Short);
+        parts = headlines(view, WordingLength::Short);
     }
     if headlines_fit(&parts, &status_with_clock, area.width) {
         status = status_with_clock;
@@ -215,14 +215,13 @@ fn lecture_clock(view: &View<'_>) -> Option<String> {
     Some(format!(" {minute} min, plan {}-{until} ", chapter.minute))
 }
 
-/// The length of a headline's wording.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Length {
+enum WordingLength {
     Full,
     Short,
 }
 
-fn headlines(view: &View<'_>, length: Length) -> Vec<(String, Style)> {
+fn headlines(view: &View<'_>, length: WordingLength) -> Vec<(String, Style)> {
     let theme = view.theme;
     let signs = theme.signs;
     let term = |node: NodeView<'_>| node.hard_state().term;
@@ -242,7 +241,7 @@ fn headlines(view: &View<'_>, length: Length) -> Vec<(String, Style)> {
         let id = node.id();
         let text = match view.server_status(node) {
             ServerStatus::Stale => format!("{} {id} is stale", signs.stale),
-            ServerStatus::Alone(_) if length == Length::Short => {
+            ServerStatus::Alone(_) if length == WordingLength::Short => {
                 format!("{} {id} reaches {}", signs.stale, view.facts.reached(node))
             }
             ServerStatus::Alone(_) => {

@@ -12,14 +12,12 @@ use ratatui::style::Style;
 
 /// The width of the role column, after the symbol and the spaces around it.
 const LABEL_WIDTH: u16 = 12;
-/// The width of the timer column.
 const TIMER_WIDTH: u16 = 5;
 /// The usual width of what follows a role: `▸s3`, `▮▮▯` or `2/7`.
 const VOTES_WIDTH: u16 = 3;
-/// With more voters, votes are counted in numbers.
+/// With more voters, votes are shown as a number instead of a meter.
 const METER_VOTERS_MAX: usize = 5;
 
-/// The symbol and label of a server's status.
 pub(super) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, String) {
     let signs = view.theme.signs;
     let (symbol, label) = match view.server_status(node) {
@@ -88,7 +86,7 @@ pub(super) fn draw_role(
         shown_vote(view, node).map(|vote| format!("{}{vote}", view.theme.signs.next))
     };
     let width = end_column.saturating_sub(pen.column());
-    // The votes stand in one column, so that they can be counted at a glance.
+    // The votes are aligned in one column, so that they can be counted at a glance.
     if let Some(votes) = votes
         && let Some(label_width) = width.checked_sub(columns(&votes).max(VOTES_WIDTH))
         && label_width > columns(&label)
@@ -114,7 +112,6 @@ pub(super) fn shown_vote(view: &View<'_>, node: NodeView<'_>) -> Option<NodeId> 
     if is_election_open { vote } else { None }
 }
 
-/// The heading of the timer column.
 pub(super) fn timer_column_heading(view: &View<'_>) -> &'static str {
     if shows_next_indexes(view) {
         "next"
@@ -142,14 +139,14 @@ pub(super) fn draw_timer_or_next_index(view: &View<'_>, node: NodeView<'_>, pen:
         } else {
             pen.cut(&format!(" #{index}"), TIMER_WIDTH, theme.text());
         }
-    } else if view.log_checks().is_none() || is_removed_unaware(view, node) {
+    } else if view.log_checks().is_none() || is_unaware_of_removal(view, node) {
         draw_timer(view, node, pen);
     }
 }
 
 pub(super) fn draw_timer(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     let theme = view.theme;
-    if is_removed_unaware(view, node) {
+    if is_unaware_of_removal(view, node) {
         pen.text(&format!("{} out", theme.signs.outside), theme.loud());
     } else if let Some(timer) = view.timers().timer(node.id()) {
         pen.number(timer.ticks_left, TIMER_WIDTH - 1, timer.number_style(theme));
@@ -157,7 +154,7 @@ pub(super) fn draw_timer(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>)
 }
 
 /// A removed server often never learns of its removal, and carries on as if it were a member.
-fn is_removed_unaware(view: &View<'_>, node: NodeView<'_>) -> bool {
+fn is_unaware_of_removal(view: &View<'_>, node: NodeView<'_>) -> bool {
     view.playing_as.is_none()
         && view.facts.is_removed(node.id())
         && view.server_status(node) != ServerStatus::Removed

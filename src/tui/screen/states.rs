@@ -1,4 +1,4 @@
-//! State diagram, as in Figure 4 of the Raft paper: each server stands under its state, and the last transition is
+//! State diagram, as in Figure 4 of the Raft paper: each server is listed under its state, and the last transition is
 //! highlighted.
 //!
 //! [`Diagram`] computes the positions.
@@ -43,7 +43,7 @@ enum State {
 impl State {
     const ALL: [Self; 3] = [Self::Follower, Self::Candidate, Self::Leader];
 
-    /// The figure knows no learners and pre-candidates. Both are followers: they accept any leader, and begin no term.
+    /// Learners and pre-candidates, which Figure 4 lacks, count as followers: they accept any leader and start no term.
     fn of(node: NodeView<'_>) -> Option<Self> {
         Some(match node.role()? {
             Role::Leader => Self::Leader,
@@ -110,7 +110,7 @@ struct Diagram {
     starts: [u16; 3],
     /// The columns between two states.
     gap: u16,
-    /// The row of the states. The servers stand below it.
+    /// The row of the states. The servers are listed below it.
     state_row: u16,
     /// How many rows the servers under a state may take.
     server_rows: u16,
@@ -168,7 +168,7 @@ impl Diagram {
         self.start(state).midpoint(self.end(state))
     }
 
-    /// The width of a row of a state's servers. The followers share theirs with an arrow and its label.
+    /// The width of a row of a state's servers. The followers' rows also hold an arrow and its label.
     fn server_width(&self, state: State, row: u16) -> u16 {
         let end = match state {
             State::Follower if row == 0 || self.has_arrow_labels => self.end(state) + 1,
@@ -301,7 +301,7 @@ impl Canvas<'_> {
         self.draw_label(Arrow::LeaderToFollower, " sees a higher term ", candidate, 0);
     }
 
-    /// Labels the highlighted arrow alone, in the longest wording for which there is free room beside it.
+    /// Labels only the highlighted arrow, in the longest wording that fits beside it.
     fn draw_highlighted_arrow_label(&mut self) {
         let diagram = self.diagram;
         let Some(transition) = self.transition.filter(|transition| transition.is_in_figure) else {
@@ -337,7 +337,7 @@ impl Canvas<'_> {
         }
     }
 
-    /// Whether the cells are blank that a label would take. The last row is kept for the sentence.
+    /// Whether a label would cover only blank cells. The last row is kept for the sentence.
     fn has_room(&self, text: &str, middle: u16, row: u16) -> bool {
         let area = self.diagram.area;
         let start = middle - columns(text) / 2;
@@ -349,11 +349,11 @@ impl Canvas<'_> {
     /// Draws an arrow's label, centred on the column `middle`.
     fn draw_label(&mut self, arrow: Arrow, text: &str, middle: u16, row: u16) {
         let theme = self.view.theme;
-        let is_cause = self
+        let is_highlighted = self
             .transition
             .is_some_and(|transition| transition.arrow == arrow && transition.is_in_figure);
-        let style = if is_cause { theme.loud().bold() } else { theme.label() };
-        // The label replaces the style of the line below it.
+        let style = if is_highlighted { theme.loud().bold() } else { theme.label() };
+        // The label replaces the style of any arrow that it covers.
         self.pen(middle - columns(text) / 2, row).text(text, Style::reset().patch(style));
     }
 

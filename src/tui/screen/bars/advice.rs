@@ -1,4 +1,4 @@
-//! The footer's advice in a contested election: whom a voter will hear first, and the keys that change it.
+//! The footer's advice in a contested election: which candidate reaches a voter first, and the keys to change that.
 
 use crate::raft::ids::NodeId;
 use crate::sim::explain::election::{self, Advice, Choice, Election};
@@ -32,7 +32,7 @@ fn can_follow_advice(view: &View<'_>) -> bool {
     !has_script && !is_busy && !needs_other_keys && !view.hides_answers && !view.is_replay()
 }
 
-/// In a contested election, explains why the header counts fewer votes for its candidate than the rows show.
+/// In a contested election, explains why the header counts fewer votes for a candidate than the server table shows.
 fn votes_in_flight(view: &View<'_>, election: Election<'_>) -> Option<String> {
     let candidate = view.first_candidate()?;
     let count = election::votes_in_flight(election, candidate).len();
@@ -44,7 +44,7 @@ fn votes_in_flight(view: &View<'_>, election: Election<'_>) -> Option<String> {
     Some(format!("{votes} still in flight. Press `s`."))
 }
 
-/// The wordings of the advice, longest first. Keys stand between backticks.
+/// The wordings of the advice, longest first. Keys are enclosed in backticks.
 fn wordings(view: &View<'_>, advice: Advice) -> Vec<String> {
     let Advice { voter, first_candidate: first, choice } = advice;
     let prediction = format!("{voter} will hear {first} first");

@@ -12,10 +12,9 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 /// From this width on, the header starts with the program's name, and a stale leader gets its own field.
-const WIDE: u16 = 100;
+const WIDTH_WITH_NAME: u16 = 100;
 /// Width of the name, including the gap after it.
 const NAME_WIDTH: u16 = 8;
-/// Width of the leader field.
 const LEADER_WIDTH: u16 = 23;
 /// From this width on, the header names a violated invariant, or says that the checks pass.
 const WIDTH_WITH_SAFETY_TEXT: u16 = 78;
@@ -23,11 +22,11 @@ const WIDTH_WITH_SAFETY_TEXT: u16 = 78;
 /// From this width on, the header names the mode.
 const WIDTH_WITH_MODE: u16 = 80;
 
-/// The columns of the fields, counted from the end of the name.
+/// Where the fields start, counted from the end of the program's name.
 const RUN_STATE_COLUMN: u16 = 1;
 const TICK_LABEL_COLUMN: u16 = 10;
 const LEADER_COLUMN: u16 = 21;
-/// The columns of the tick with its label. A longer one pushes the next field aside.
+/// The width of the tick with its label. A longer number pushes the next field aside.
 const CLOCK_WIDTH_MIN: u16 = 9;
 /// A tick with more digits is rounded.
 const TICK_WIDTH_MAX: u16 = 7;
@@ -47,7 +46,7 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let left_width = area.width.saturating_sub(cells(safety.width()) + 1);
     let mut pen = Pen::on(buffer, Rect { width: left_width, ..area }, 0, theme);
     let mut name_width = 0;
-    if area.width - mode_width >= WIDE {
+    if area.width - mode_width >= WIDTH_WITH_NAME {
         pen.skip(1).text("granary", theme.loud().bold());
         name_width = NAME_WIDTH;
     }
@@ -211,8 +210,8 @@ fn stale_leader_field(view: &View<'_>) -> Option<Line<'static>> {
     Some(stale_badge(view.theme, term, text))
 }
 
-/// Status fields for real server processes. If the window is not showing their present, the fields say so. Otherwise
-/// they list the servers that are missing or silent.
+/// Status fields for real server processes. If the window is not showing their current state, the fields say so.
+/// Otherwise they list the servers that are missing or silent.
 fn process_status(view: &View<'_>) -> Vec<String> {
     let simulation = view.simulation;
     let mut fields = Vec::new();

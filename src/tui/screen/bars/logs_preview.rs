@@ -14,9 +14,9 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-const FORMAT: &str = "Type the term of each entry, with / between servers and - for an empty log.\n\
+const FORMAT_HELP: &str = "Type the term of each entry, with / between servers and - for an empty log.\n\
                       For example: 1 1 2 / 1 1 / -\nYou can also paste lines or a table.";
-const SUGGESTION: &str = "These are the current logs. Type to replace them, or press Left to edit.";
+const EDIT_HELP: &str = "These are the current logs. Type to replace them, or press Left to edit.";
 
 pub(super) fn draw(
     view: &View<'_>,
@@ -69,9 +69,9 @@ fn rows(
     }
     rows.push(SheetRow::blank());
     if prompt.has_suggestion() {
-        rows.push(SheetRow::Bright(SUGGESTION.to_owned()));
+        rows.push(SheetRow::Bright(EDIT_HELP.to_owned()));
     }
-    rows.extend([SheetRow::Text(FORMAT.to_owned()), SheetRow::blank()]);
+    rows.extend([SheetRow::Text(FORMAT_HELP.to_owned()), SheetRow::blank()]);
     let labels = if view.ui.preferences.hides_log_answers {
         ["start from these logs, with the answers hidden", "show the answers at once"]
     } else {

@@ -120,7 +120,7 @@ pub(crate) fn caret(view: &View<'_>, prompt: &Prompt, layout: &Layout) -> Positi
     Position::new(layout.keys.x + column, layout.keys.y)
 }
 
-/// Returns the column of the cursor.
+/// Draws the label and the typed text. Returns the column of the cursor.
 fn draw_text(view: &View<'_>, prompt: &Prompt, pen: &mut Pen<'_>) -> u16 {
     let theme = view.theme;
     let (before_cursor, rest) = prompt.text().split_at(prompt.cursor());
@@ -151,9 +151,9 @@ fn draw_completions(prompt: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buf
 
     let inner = below_heading(area);
     let description = completions.get(selected).map_or("", |completion| &completion.about);
-    let message_lines = wrap(description, inner.width.saturating_sub(3));
-    let message_height = cells(message_lines.len()).min(inner.height.saturating_sub(1));
-    let list_height = usize::from(inner.height - message_height);
+    let description_lines = wrap(description, inner.width.saturating_sub(3));
+    let description_height = cells(description_lines.len()).min(inner.height.saturating_sub(1));
+    let list_height = usize::from(inner.height - description_height);
     let first_visible = (selected + 1).saturating_sub(list_height);
     let widest = completions.iter().map(|completion| columns(&completion.text)).max();
     let text_width = widest.unwrap_or(0).min(COMPLETION_WIDTH_MAX);
@@ -170,7 +170,7 @@ fn draw_completions(prompt: &Prompt, theme: &Theme, area: Rect, buffer: &mut Buf
         pen.skip(2).text(&completion.about, theme.label());
         row += 1;
     }
-    for (row, line) in (row..inner.height).zip(message_lines) {
+    for (row, line) in (row..inner.height).zip(description_lines) {
         Pen::on(buffer, inner, row, theme).skip(2).text(&line, theme.loud());
     }
 }

@@ -1,4 +1,4 @@
-//! Deleted entries: in their own columns below a server's log or, if the server has only one line, as a note after it.
+//! Draws deleted entries below a server's log, or as a note after the log if each server has only one line.
 
 use super::entry_text::cell_text;
 use super::grid::Form;
@@ -71,7 +71,7 @@ fn old_range(view: &View<'_>, deletion: Deletion<'_>) -> String {
 
 /// Returns the wordings of the note on a server's deleted entries, longest first: `✗ x=1 (#2) deleted`. With more than
 /// one line per server, [`draw_below`] shows the entries instead, and only a lost snapshot gets a note.
-pub(super) fn note_wordings(view: &View<'_>, node: NodeView<'_>, lines: u16) -> Vec<String> {
+pub(super) fn note_wordings(view: &View<'_>, node: NodeView<'_>, height: u16) -> Vec<String> {
     let deletion = view.deletion(node);
     let mut wordings = Vec::new();
     if let Some(covered) = view.lost_snapshot(node) {
@@ -82,7 +82,7 @@ pub(super) fn note_wordings(view: &View<'_>, node: NodeView<'_>, lines: u16) -> 
             format!("lost {range}"),
             range,
         ]);
-    } else if let Some(deletion) = deletion.filter(|_| lines == 1) {
+    } else if let Some(deletion) = deletion.filter(|_| height == 1) {
         let verb = deletion.verb();
         let range = old_range(view, deletion);
         if let Some(command) = deletion.commands(1) {
@@ -113,8 +113,8 @@ pub(super) fn caption(view: &View<'_>, width: u16) -> String {
         let rest = if count < parts.len() { format!(" {}", signs.more) } else { String::new() };
         format!("{} {}{rest}", signs.no, parts[..count].join(", "))
     });
-    let only = view.deletions().next().filter(|it| parts.len() == 1 && it.is_single());
-    let with_command = only
+    let sole_deletion = view.deletions().next().filter(|it| parts.len() == 1 && it.is_single());
+    let with_command = sole_deletion
         .filter(|it| it.commands(1).is_some())
         .map(|it| format!("{} {} {} {}", signs.no, it.server, it.verb(), it.described()));
     words::first_that_fits(with_command.into_iter().chain(wordings), width)

@@ -16,12 +16,11 @@ use ratatui::style::Style;
 /// If the index labels are too wide for their columns, only multiples of this number are labelled.
 const INDEX_LABEL_INTERVAL: u64 = 5;
 
-/// Draws the indexes on the first line of `area`. Committed indexes are highlighted if `is_cluster` is set, that is,
-/// unless the logs were typed by the user.
+/// Draws the indexes on the first line of `area`.
 pub(super) fn draw_indexes(
     view: &View<'_>,
     grid: &Grid,
-    is_cluster: bool,
+    marks_commits: bool,
     area: Rect,
     buffer: &mut Buffer,
 ) {
@@ -43,7 +42,7 @@ pub(super) fn draw_indexes(
     let mut labelled: Vec<_> =
         grid.columns.iter().filter_map(|column| Some((rank(column)?, column))).collect();
     labelled.sort_by_key(|(rank, _)| *rank);
-    let mut taken = Vec::new();
+    let mut occupied = Vec::new();
     for (_, column) in labelled {
         // Where the `#` alone would make two labels touch, it is left out.
         let sign = if digits(column.index.0) + 1 == column.width { "" } else { "#" };
@@ -51,15 +50,15 @@ pub(super) fn draw_indexes(
         let width = columns(&label);
         // A label begins above the term, not above the edge of the cell.
         let x = (column.x + u16::from(width < column.width)).min(area.width.saturating_sub(width));
-        if taken.iter().all(|(start, end)| x > *end || x + width < *start) {
-            taken.push((x, x + width));
-            let style = if is_cluster { index_style(view, column.index) } else { theme.label() };
+        if occupied.iter().all(|(start, end)| x > *end || x + width < *start) {
+            occupied.push((x, x + width));
+            let style = if marks_commits { index_style(view, column.index) } else { theme.label() };
             Pen::on(buffer, area, 0, theme).go_to(x).text(&label, style);
         }
     }
 }
 
-/// An index is bright up to the highest one that any server has known to be committed.
+/// An index is bright if any server has known it to be committed.
 pub(super) fn index_style(view: &View<'_>, index: Index) -> Style {
     if view.chosen_index() == Some(index) {
         view.theme.ask()
@@ -95,7 +94,7 @@ pub(super) fn draw_snapshot_and_check(
     }
     if let Some(column) = marked {
         let mut pen = Pen::on(buffer, area, 0, theme);
-        draw_compared(view, node, column.index, shape, pen.go_to(column.x));
+        draw_compared_term(view, node, column.index, shape, pen.go_to(column.x));
         // A command in the second row stays readable.
         let has_command =
             column.width > shape.compact_width() && node.log().entry(column.index).is_some();
@@ -147,7 +146,7 @@ pub(super) fn is_conflict(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>)
 }
 
 /// Highlights the term that the consistency check compares, or shows that there is none. Without colours, it is `»4«`.
-fn draw_compared(
+fn draw_compared_term(
     view: &View<'_>,
     node: NodeView<'_>,
     index: Index,
@@ -179,7 +178,7 @@ fn draw_compared(
 }
 
 /// The different entries that the servers have at an index.
-pub(super) fn distinct_at<'a>(view: &View<'a>, index: Index) -> Vec<Entry<'a>> {
+pub(super) fn distinct_entries_at<'a>(view: &View<'a>, index: Index) -> Vec<Entry<'a>> {
     let mut entries = Vec::new();
     for entry in view.seen_nodes().filter_map(|node| node.log().entry(index)) {
         if !entries.contains(&entry) {

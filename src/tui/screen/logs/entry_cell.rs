@@ -23,7 +23,6 @@ pub(crate) struct CellShape {
     pub(super) height: u16,
 }
 
-/// What a cell shows.
 pub(crate) struct EntryCell {
     pub(crate) term: Term,
     pub(crate) command: String,
@@ -46,7 +45,7 @@ impl CellShape {
         Self { height: lines.saturating_sub(1).max(1), ..self }
     }
 
-    /// The same shape with a space on each side of a command, and the columns that this adds to an expanded cell.
+    /// Returns the shape with spaces around each command, and the width that they add to an expanded cell.
     pub(super) fn padded(self) -> (Self, u16) {
         (Self { padding: 1, ..self }, 2 * (1 - self.padding))
     }
@@ -82,7 +81,7 @@ impl CellShape {
         }
     }
 
-    /// Draws the second row of a cell that has two.
+    /// Draws the second row of a two-row cell.
     pub(super) fn draw_lower(self, cell: &EntryCell, width: u16, theme: &Theme, pen: &mut Pen<'_>) {
         draw_edge(cell.command_fill, theme, pen);
         self.draw_command(cell, width.saturating_sub(1), pen);

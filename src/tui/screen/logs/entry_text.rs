@@ -10,8 +10,8 @@ use crate::tui::toolkit::pen::columns;
 /// A command of up to this many columns is never shortened.
 pub(super) const COMMAND_WIDTH_MAX: u16 = 22;
 
-/// An entry's command: `x=5`, `del x`, `no-op`, `y=1 c1:2`, or `+s4` for a membership change. An entry from a `preset` has
-/// none, as in the paper. A long command is shortened towards `width`, but keeps its key and its serial number.
+/// An entry's command: `x=5`, `del x`, `no-op`, `y=1 c1:2`, or `+s4` for a membership change. An entry from a `preset`
+/// shows none, as in the paper. A long command is shortened, but keeps its key and serial number even beyond `width`.
 pub(in crate::tui::screen) fn cell_text(view: &View<'_>, entry: Entry<'_>, width: u16) -> String {
     let theme = view.theme;
     let Payload::Command(bytes) = entry.payload else { return "no-op".to_owned() };

@@ -27,7 +27,7 @@ pub(super) fn hit(view: &View<'_>, logs: &Logs, area: Rect, position: Position) 
     Some(Target::Server(server))
 }
 
-/// The visible logs with their lines. They scroll just far enough to show the selected server.
+/// The visible servers, each with its row's area. The table scrolls just far enough to show the selected server.
 fn placed_rows(view: &View<'_>, logs: &Logs, area: Rect) -> impl Iterator<Item = (NodeId, Rect)> {
     let count = logs.by_server().count();
     let body_height = area.height.saturating_sub(1);

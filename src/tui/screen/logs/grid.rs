@@ -6,7 +6,7 @@ use crate::raft::ids::Index;
 use crate::tui::toolkit::pen::cells;
 use std::collections::BTreeMap;
 
-/// The columns of the ellipsis between two visible indexes. At either end of the logs it takes one.
+/// The width of the ellipsis between two visible indexes. At either end of the logs, its width is 1.
 const GAP_WIDTH: u16 = 2;
 
 /// How an entry is drawn.
@@ -18,7 +18,7 @@ pub(super) enum Form {
     Expanded,
 }
 
-/// The place of one index in all rows.
+/// The horizontal position of one log index, which all rows share.
 #[derive(Clone, Copy)]
 pub(super) struct Column {
     pub(super) index: Index,
@@ -48,7 +48,7 @@ impl Grid {
         self.gaps.push((first_hidden, x + u16::from(follows_command)));
     }
 
-    /// The same indexes, with `added_width` more columns for each expanded one. The ellipses are left out.
+    /// Returns a copy in which each expanded column is wider by `added_width`. The ellipses are left out.
     pub(super) fn widened(&self, added_width: u16) -> Self {
         let mut columns = self.columns.clone();
         let mut shift = 0;
@@ -85,11 +85,11 @@ pub(super) struct GridBuilder<'a> {
     width: u16,
     last: Index,
     compact_width: u16,
-    /// The columns that expanding an index adds.
+    /// The width that expanding an index adds.
     command_width: &'a dyn Fn(Index) -> u16,
-    /// The indexes that need an empty column between them and a compact predecessor.
-    pub(super) set_apart: Vec<Index>,
-    /// The visible indexes, each with the columns that its commands get.
+    /// The indexes that need a space before them if the previous entry is compact.
+    pub(super) needs_space_before: Vec<Index>,
+    /// The visible indexes, each with the width for its commands, which is 0 if it is compact.
     shown: BTreeMap<Index, u16>,
 }
 
@@ -105,7 +105,7 @@ impl<'a> GridBuilder<'a> {
             last,
             compact_width,
             command_width,
-            set_apart: Vec::new(),
+            needs_space_before: Vec::new(),
             shown: BTreeMap::new(),
         }
     }
@@ -156,11 +156,11 @@ impl<'a> GridBuilder<'a> {
     pub(super) fn fill(mut self, anchor: Index, reserved: u16) -> Grid {
         /// Logs of up to this many entries, like those in the paper's figures, are meant to be seen whole.
         const SHORT_LOG_MAX: Index = Index(16);
-        let mut whole = self.clone();
-        let shows_all = whole.show_all(Form::Compact)
-            && (self.last <= SHORT_LOG_MAX || whole.used_width() + reserved <= self.width);
+        let mut with_all = self.clone();
+        let shows_all = with_all.show_all(Form::Compact)
+            && (self.last <= SHORT_LOG_MAX || with_all.used_width() + reserved <= self.width);
         if shows_all {
-            self = whole;
+            self = with_all;
         }
         let can_reserve = self.used_width() + reserved <= self.width;
         let width = if can_reserve { self.width - reserved } else { self.width };
@@ -196,7 +196,7 @@ impl<'a> GridBuilder<'a> {
             if index > next {
                 grid.add_gap(next, x);
                 x += if x == 0 { 1 } else { GAP_WIDTH };
-            } else if follows_compact && self.set_apart.contains(&index) {
+            } else if follows_compact && self.needs_space_before.contains(&index) {
                 x += 1;
             }
             let form = if command_width > 0 { Form::Expanded } else { Form::Compact };

@@ -90,12 +90,12 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         return padded(words::selected_entry_text(view, width), theme.loud());
     }
     let checks = view.log_checks();
-    let has_check_deleted = checks.is_some_and(|checks| {
+    let checked_log_has_deletion = checks.is_some_and(|checks| {
         view.deletions().any(|deletion| checks.has_follower(deletion.server))
     });
-    // The logs-only view has no other pane for explanations. Describe the deletion, or the successful check would look
-    // like its cause.
-    if has_check_deleted && table.style.kind == TableKind::LogsOnly {
+    // The logs-only view has no other pane for explanations. Describe the deletion, or the successful check would seem
+    // to have caused it.
+    if checked_log_has_deletion && table.style.kind == TableKind::LogsOnly {
         let sentences = view.deletion_sentences();
         if !sentences.is_empty() {
             let wordings = (1..=sentences.len()).rev().map(|count| sentences[..count].join(" "));
@@ -103,19 +103,19 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         }
     }
     // If the check is about a different follower, a deletion takes the caption only if its row has no note at all.
-    let is_about_other = checks
+    let is_check_elsewhere = checks
         .is_some_and(|checks| view.deletions().all(|it| it.server != checks.described_follower()));
-    let needs_label = if is_about_other {
-        has_check_deleted && table.notes.has_unmarked_deletion()
+    let needs_label = if is_check_elsewhere {
+        checked_log_has_deletion && table.notes.has_deletion_without_note()
     } else {
-        table.notes.has_unlabelled_deletion()
+        table.notes.has_unexplained_deletion()
     };
     if needs_label {
         return padded(deleted::caption(view, width), theme.lost().bold());
     }
     match checks {
         Some(checks) => padded(checks.caption(theme, width), theme.loud()),
-        None => padded(displaced_newest_entry(view, table, width)?, theme.loud()),
+        None => padded(newest_entry_caption(view, table, width)?, theme.loud()),
     }
 }
 
@@ -124,7 +124,7 @@ fn has_conflict(view: &View<'_>) -> bool {
 }
 
 /// Describes the newest entry, if a conflict has left no room for its command in the table.
-fn displaced_newest_entry(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<String> {
+fn newest_entry_caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<String> {
     if !has_conflict(view) {
         return None;
     }

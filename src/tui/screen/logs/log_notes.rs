@@ -36,7 +36,7 @@ pub(super) struct LogNotes {
     wanted: Vec<Note>,
     placed: BTreeMap<NodeId, PlacedNote>,
     braces: Vec<Brace>,
-    /// The servers that a text points at, without a tag to show it.
+    /// The servers that the play's text refers to, but that have no tag.
     marked_names: NodeSet,
 }
 
@@ -54,7 +54,7 @@ struct Note {
     /// Longest first.
     wordings: Vec<String>,
     style: Style,
-    /// The first entry that it is about. `None` if it is about the whole row.
+    /// The first entry that the note refers to. `None` if the note is about the whole row.
     entry: Option<Index>,
 }
 
@@ -71,14 +71,13 @@ fn last_drawn(view: &View<'_>, node: NodeView<'_>) -> Index {
     node.log().last_index().max(marked.unwrap_or_default())
 }
 
-/// The pointers that have words to show.
 fn tagged_pointers<'v>(view: &'v View<'_>) -> impl Iterator<Item = &'v Pointer> {
     view.pointers().iter().filter(|pointer| !pointer.tag.is_empty())
 }
 
 /// Whether a pointer refers to entries before the end of a log. An arrow after the log would then point at the wrong
 /// entry.
-fn is_inside_log(view: &View<'_>, pointer: &Pointer) -> bool {
+fn is_mid_log(view: &View<'_>, pointer: &Pointer) -> bool {
     let Some(indexes) = &pointer.indexes else { return false };
     let mut nodes = pointer.servers.iter().filter_map(|server| view.cluster.node(server));
     nodes.any(|node| *indexes.end() < node.log().last_index())
@@ -89,7 +88,7 @@ impl Note {
     /// in the log.
     fn tag(view: &View<'_>, pointer: &Pointer, server: NodeId) -> Self {
         let entry =
-            pointer.indexes.as_ref().filter(|_| is_inside_log(view, pointer)).map(|it| *it.start());
+            pointer.indexes.as_ref().filter(|_| is_mid_log(view, pointer)).map(|it| *it.start());
         let mut wordings = vec![pointer.label.clone(), pointer.after_names.clone()];
         if entry.is_none() {
             wordings.push(pointer.tag.clone());
@@ -211,7 +210,7 @@ impl LogNotes {
 
     /// Returns the columns needed after the longest log for every note's longest wording. A play with texts always
     /// reserves [`TAG_WIDTH`], so that entries do not shift when a tag appears or disappears.
-    pub(super) fn ample_width(&self, view: &View<'_>) -> u16 {
+    pub(super) fn preferred_width(&self, view: &View<'_>) -> u16 {
         let tags = tagged_pointers(view).map(|pointer| columns(&pointer.label) + 1 + SIGN_WIDTH);
         let usual = if view.simulation.narrator().has_texts() { TAG_WIDTH } else { 0 };
         self.wanted.iter().map(Note::full_width).chain(tags).fold(usual, u16::max)
@@ -221,7 +220,7 @@ impl LogNotes {
         let width = style.logs_width();
         let logs_end = grid.end_of(view.last_index());
         let mut tagged = self.place_braces(view, grid, width);
-        let fit_beside =
+        let all_fit =
             self.wanted.iter().all(|note| note.full_width() <= width.saturating_sub(logs_end));
         for note in &self.wanted {
             // A reply beside a brace would be read together with the brace's tag.
@@ -229,7 +228,7 @@ impl LogNotes {
             if is_in_group || self.placed.contains_key(&note.server) {
                 continue;
             }
-            let prefers_below = !fit_beside || (note.kind == NoteKind::Tag && note.entry.is_some());
+            let prefers_below = !all_fit || (note.kind == NoteKind::Tag && note.entry.is_some());
             let is_line_free = style.lines > 1
                 && !has_deletion(view, note.server)
                 && self.end_of_braces(note.server).is_none();
@@ -278,7 +277,7 @@ impl LogNotes {
             .max()
     }
 
-    /// Lines a note up after the longest log. Without room there, it moves towards its own log.
+    /// Aligns a note with the end of the longest log. If it does not fit there, moves it left towards its server's log.
     fn place_beside(
         &self,
         view: &View<'_>,
@@ -309,13 +308,12 @@ impl LogNotes {
         notes.map(|note| (note, self.placed.get(&note.server).map(|placed| &placed.text)))
     }
 
-    /// Whether a deletion has no room for any note.
-    pub(super) fn has_unmarked_deletion(&self) -> bool {
+    pub(super) fn has_deletion_without_note(&self) -> bool {
         self.deletions().any(|(_, text)| text.is_none())
     }
 
     /// Whether some deletion got no note, or only the shortest one (`✗ #2`), which does not explain the `✗`.
-    pub(super) fn has_unlabelled_deletion(&self) -> bool {
+    pub(super) fn has_unexplained_deletion(&self) -> bool {
         self.deletions().any(|(note, text)| text.is_none() || text == note.wordings.last())
     }
 
@@ -344,7 +342,7 @@ impl LogNotes {
     }
 }
 
-/// Whether a server's row tells of deleted entries, or of a lost snapshot.
+/// Whether a server's row reports deleted entries or a lost snapshot.
 fn has_deletion(view: &View<'_>, server: NodeId) -> bool {
     view.cluster
         .node(server)

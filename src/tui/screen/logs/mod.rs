@@ -48,7 +48,7 @@ pub(super) use style::TableKind;
 
 pub(crate) const PANE: PaneRow = PaneRow {
     name: "Servers and logs",
-    // The window calls `draw_panes` instead of `title` and `draw`, because it has three titles.
+    // The window calls `draw_panes` instead of `title` and `draw`, because the table has three titles.
     title: |view, width| {
         let table = Table::new(view, TableKind::Panes, Rect { width, ..Rect::ZERO });
         let says =
@@ -58,7 +58,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     rows: extent,
     draw: |view, area, buffer| Table::new(view, TableKind::Panes, area).draw(view, buffer),
     hit,
-    go,
+    go: apply_motion,
     details: |view| if view.ui.on_entry { details::entry(view) } else { None },
     why: |view| match view.chosen_index() {
         Some(index) => {
@@ -78,7 +78,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
 
 /// Up and Down select a server. Right enters its log at the newest visible entry; Left and Right then move along it, and
 /// Left at the first entry leaves it. Zoomed in, the logs run downwards, so the directions are swapped.
-fn go(ui: &mut Ui, motion: Motion, node_count: usize, extent: Extent) -> bool {
+fn apply_motion(ui: &mut Ui, motion: Motion, node_count: usize, extent: Extent) -> bool {
     if is_zoomed(ui) {
         if motion.is_sideways() {
             return move_selection(ui, motion, node_count);
@@ -124,7 +124,7 @@ fn appends_entry(fact: &Fact, index: Index) -> bool {
     }
 }
 
-/// The narrowest area in which the start screen draws the logo. Below it, the name is plain text.
+/// The narrowest area in which the start screen draws the logo. In a narrower one, the name is plain text.
 const LOGO_WIDTH_MIN: u16 = 28;
 
 fn is_zoomed(ui: &Ui) -> bool {
@@ -149,18 +149,17 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
     }
 }
 
-/// Whether the caption replaces the client line below the table. It does if the cursor is on an entry. It also does at
-/// widths where the Logs title is too short for it, if the client line is empty or, during a consistency check, has
-/// only finished writes.
-fn takes_client_line(view: &View<'_>, width: u16) -> bool {
-    let is_asked_for = view.ui.on_entry && view.playing_as.is_none();
-    let gives_way = |record: &&RequestRecord| {
+/// True if the cursor is on an entry. Also true if the Logs title is too narrow for the caption and the client line is
+/// not needed: it is empty, or has only finished writes during a consistency check.
+fn caption_replaces_client_line(view: &View<'_>, width: u16) -> bool {
+    let is_entry_selected = view.ui.on_entry && view.playing_as.is_none();
+    let can_be_hidden = |record: &&RequestRecord| {
         view.log_checks().is_some()
             && matches!(record.outcome, Some((Outcome::Ok | Outcome::Unknown(_), _)))
     };
-    is_asked_for
+    is_entry_selected
         || ((WIDTH_FOR_TITLES..WIDTH_FOR_STORE_TABLE).contains(&width)
-            && clients::visible_requests(view).iter().all(gives_way))
+            && clients::visible_requests(view).iter().all(can_be_hidden))
 }
 
 /// Draws the panes with their titles into `area`, and the line below them if there is one.
@@ -190,7 +189,7 @@ pub(super) fn draw_panes(
     }
     let table = Table::new(view, TableKind::Panes, inner);
     table.draw(view, buffer);
-    let caption_line = line_below.filter(|_| takes_client_line(view, area.width));
+    let caption_line = line_below.filter(|_| caption_replaces_client_line(view, area.width));
     log_heading::draw_titles(view, &table, is_focused, title_line, caption_line, buffer);
     draw_edges(view, &table, area, buffer);
     if let Some(line) = line_below.filter(|_| caption_line.is_none()) {

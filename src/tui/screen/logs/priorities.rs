@@ -1,6 +1,6 @@
 //! Decides which entries of the cluster's logs matter most, and builds the [`Grid`] from that.
 
-use super::entries::{distinct_at, is_conflict};
+use super::entries::{distinct_entries_at, is_conflict};
 use super::entry_cell::CellShape;
 use super::entry_text::{COMMAND_WIDTH_MAX, cell_text};
 use super::grid::{Form, Grid, GridBuilder};
@@ -35,9 +35,9 @@ pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid
         (style.logs_width().saturating_sub(TWO_ENTRIES_FRAME_WIDTH) / 2).min(COMMAND_WIDTH_MAX)
     };
     let command_width = |index| {
-        let mut entries = distinct_at(view, index);
+        let mut entries = distinct_entries_at(view, index);
         if entries.is_empty() && view.seen_nodes().any(|node| node.log().base().index == index) {
-            return snapshot_box::WORDS_WIDTH;
+            return snapshot_box::SNAPSHOT_LABEL_WIDTH;
         }
         entries.extend(deletions.iter().filter_map(|deletion| deletion.entry(index)));
         entries.retain(|entry| style.expands_no_ops || entry.payload != Payload::Noop);
@@ -47,12 +47,12 @@ pub(super) fn grid(view: &View<'_>, style: &TableStyle, note_width: u16) -> Grid
     let last = deletions.iter().map(|deletion| deletion.last).fold(view.last_index(), Index::max);
     let mut builder =
         GridBuilder::new(style.logs_width(), last, style.shape.compact_width(), &command_width);
-    let after_check_mark =
+    let after_commit_mark =
         conflicts.iter().filter(|(node, index)| node.commit_index() >= index.prev());
-    builder.set_apart = after_check_mark.map(|(_, index)| *index).collect();
+    builder.needs_space_before = after_commit_mark.map(|(_, index)| *index).collect();
 
     let anchor = show_cursor(view, style, &mut builder);
-    // A play's texts mention its commands, so those matter more than notes.
+    // A play's texts mention the entries' commands, so commands matter more than notes.
     if view.simulation.narrator().has_texts() && builder.clone().show_all(Form::Expanded) {
         let entries = view.seen_nodes().flat_map(|node| node.log().iter());
         for entry in entries.filter(|entry| entry.payload != Payload::Noop) {

@@ -12,14 +12,13 @@ const TERM_X: u16 = 20;
 const TERM_WIDTH_MAX: u16 = 3;
 const TIMER_X: u16 = 24;
 const VOTE_X: u16 = 30;
-/// The column at which the leader's variables begin.
-const LEADER_X: u16 = 43;
+const NEXT_INDEX_X: u16 = 43;
 
 /// The columns of the Servers pane. Each variant includes those of the variants before it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ServerColumns {
     Term,
-    /// The timer, which gives way to nextIndex during a repair.
+    /// The timer, which is replaced by nextIndex during a repair.
     Timer,
     /// The timer, the vote, commitIndex, nextIndex and matchIndex.
     Variables,
@@ -68,7 +67,7 @@ impl ServerColumns {
             Self::Term => {}
             Self::Timer => _ = pen.text(role::timer_column_heading(view), theme.label()),
             Self::Variables => {
-                pen.text("timer vote commit", theme.label()).go_to(LEADER_X);
+                pen.text("timer vote commit", theme.label()).go_to(NEXT_INDEX_X);
                 pen.text("next match", theme.label());
             }
         }
@@ -84,7 +83,7 @@ impl ServerColumns {
             pen.skip(1).text("?", theme.label());
         }
         if self == Self::Variables {
-            draw_progress(view, node, pen.go_to(LEADER_X));
+            draw_progress(view, node, pen.go_to(NEXT_INDEX_X));
         }
     }
 
@@ -113,7 +112,7 @@ impl ServerColumns {
     }
 }
 
-/// The leader whose nextIndex and matchIndex are shown. They could give away the answer to a question.
+/// The leader whose nextIndex and matchIndex are shown. `None` if they could give away a question's answer.
 fn shown_leader<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
     view.shown_leader().filter(|_| !view.hides_answers || view.playing_as.is_some())
 }

@@ -52,7 +52,7 @@ fn of_servers(view: &View<'_>) -> Slide {
     // One column remains for a snapshot that all servers have.
     let skipped = compacted.saturating_sub(1).max(view.last_index().0.saturating_sub(INDEXES_MAX));
     let mut sentences = view.deletion_sentences();
-    // After a deletion, the successful check would look like its cause.
+    // After a deletion, the successful check would seem to have caused it.
     if sentences.is_empty() {
         sentences.extend(view.log_checks().map(|checks| checks.caption(view.theme, u16::MAX)));
     }
@@ -109,7 +109,7 @@ fn note(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
     if let Some(deletion) = view.deletion(node) {
         return Some(format!("{} {}", deletion.verb(), deletion.described()));
     }
-    // Without this note, the bracket below the logs would seem to call such an entry committed.
+    // Without this note, the bracket below the logs would seem to mark a conflicting entry as committed.
     if view.playing_as.is_none()
         && let Some(entry) = node.log().iter().find(|entry| view.facts.conflicts(*entry))
     {

@@ -10,7 +10,7 @@ use crate::tui::toolkit::theme::Theme;
 use ratatui::style::Style;
 
 /// The extra width for a snapshot's label, given to the column of its last index if no log still has that entry.
-pub(super) const WORDS_WIDTH: u16 = 18;
+pub(super) const SNAPSHOT_LABEL_WIDTH: u16 = 18;
 /// The most keys that are listed. A larger snapshot shows only their count.
 const KEYS_MAX: usize = 8;
 /// The most characters of a key or a value.
@@ -27,13 +27,13 @@ pub(super) struct SnapshotBox {
 }
 
 impl SnapshotBox {
-    /// The box before a server's log. A narrow one drops the state, and then the words.
+    /// The box before a server's log. A narrow box omits the store's contents, and then the word "snapshot".
     pub(super) fn of(node: NodeView<'_>, width: u16, theme: &Theme) -> Self {
         let LogPosition { index, term } = node.log().base();
         let name = "snapshot";
         let position = format!(" #{index} term {term} ");
         let mut wordings = Vec::new();
-        for state in node.snapshot().into_iter().flat_map(|snapshot| states(&snapshot.store)) {
+        for state in node.snapshot().into_iter().flat_map(|snapshot| summaries(&snapshot.store)) {
             wordings.push((format!("{name}  {state} "), position.clone()));
         }
         let sign = theme.signs.snapshot.to_string();
@@ -77,7 +77,7 @@ impl SnapshotBox {
 }
 
 /// The ways to write a snapshot's state, longest first: `x=0 y=9`, then `2 keys`.
-fn states(store: &Store) -> Vec<String> {
+fn summaries(store: &Store) -> Vec<String> {
     let key_count = store.iter().len();
     let count = words::count(key_count as u64, "key", "keys");
     if key_count == 0 || key_count > KEYS_MAX {

@@ -28,18 +28,18 @@ impl<'a> KeyColumn<'a> {
     }
 
     /// The only column of a strip that is too narrow for the whole pair.
-    fn squeezed(view: &View<'a>, key: &'a [u8], counter: &str, width: u16) -> Self {
+    fn squeezed(view: &View<'a>, key: &'a [u8], hidden_keys_text: &str, width: u16) -> Self {
         // A plain word is recognised by its start, and a key such as `user:17:city` by its end.
         let cut =
             if key.iter().all(u8::is_ascii_alphabetic) { shorten::start } else { shorten::end };
         let values = KeyValues::new(view, key, width);
-        let counter_width = columns(counter) + u16::from(!counter.is_empty());
-        let in_heading = width.saturating_sub(counter_width);
-        let in_pair = width.saturating_sub(1 + values.width());
-        if in_pair >= in_heading {
-            return Self::pair(cut(key, in_pair, view.theme), values);
+        let counter_width = columns(hidden_keys_text) + u16::from(!hidden_keys_text.is_empty());
+        let heading_max = width.saturating_sub(counter_width);
+        let inline_max = width.saturating_sub(1 + values.width());
+        if inline_max >= heading_max {
+            return Self::pair(cut(key, inline_max, view.theme), values);
         }
-        Self { name: cut(key, in_heading, view.theme), is_name_in_heading: true, values, width }
+        Self { name: cut(key, heading_max, view.theme), is_name_in_heading: true, values, width }
     }
 }
 
@@ -82,20 +82,20 @@ impl<'a> StoreStrip<'a> {
             let column = KeyColumn::pair(name, KeyValues::new(view, key, width));
             if column.width > free {
                 if strip.columns.is_empty() && free >= VALUE_WIDTH_MIN {
-                    let counter = strip.counter(view, &[column], 0);
-                    strip.columns.push(KeyColumn::squeezed(view, key, &counter, free));
+                    let hidden_keys_text = strip.hidden_keys_text(view, &[column], 0);
+                    strip.columns.push(KeyColumn::squeezed(view, key, &hidden_keys_text, free));
                 }
                 break;
             }
             free = free.saturating_sub(column.width + 1);
             strip.columns.push(column);
         }
-        // If the count of hidden keys does not fit in the heading, show no keys at all. Each row then shows how many it
-        // has.
-        let counter = strip.counter(view, &strip.columns, 0);
+        // If the count of hidden keys does not fit in the heading, show no keys at all. Each row then shows its
+        // server's key count.
+        let hidden_keys_text = strip.hidden_keys_text(view, &strip.columns, 0);
         let name_width =
             if strip.columns.iter().any(|it| it.is_name_in_heading) { columns("k ") } else { 0 };
-        if STRIP_WIDTH_MIN + name_width + columns(&counter) > width {
+        if STRIP_WIDTH_MIN + name_width + columns(&hidden_keys_text) > width {
             strip.columns.clear();
         }
         // Sort the keys, so that a column stays in place while other keys are written.
@@ -104,7 +104,7 @@ impl<'a> StoreStrip<'a> {
     }
 
     /// Counts the keys that are not shown, and those of them that differ.
-    fn counter(&self, view: &View<'_>, shown: &[KeyColumn<'_>], width: u16) -> String {
+    fn hidden_keys_text(&self, view: &View<'_>, shown: &[KeyColumn<'_>], width: u16) -> String {
         let count = self.key_count - shown.len();
         let is_hidden = |key: &&&[u8]| shown.iter().all(|column| column.values.key != **key);
         let differing = self.differing_keys.as_ref().map(|it| it.iter().filter(is_hidden).count());
@@ -145,7 +145,7 @@ impl<'a> StoreStrip<'a> {
             pen.text(&column.name, theme.loud().bold()).skip(1);
         }
         let text = if (1..self.key_count).contains(&self.columns.len()) {
-            self.counter(view, &self.columns, pen.room())
+            self.hidden_keys_text(view, &self.columns, pen.room())
         } else if named.is_some() {
             // After a key, any other word would read as part of it.
             return;
@@ -209,13 +209,13 @@ impl<'a> StoreStrip<'a> {
         }
         for (position, column) in (1..).zip(&self.columns) {
             let KeyColumn { name, values, width, .. } = column;
-            let room = if position == self.columns.len() { pen.room() } else { *width };
+            let width_max = if position == self.columns.len() { pen.room() } else { *width };
             let text = match values.text_of(node.id()) {
                 Some(value) if column.is_name_in_heading => value.to_owned(),
                 Some(value) => format!("{name}={value}"),
                 None => words::first_that_fits(
                     [format!("no {name}"), view.theme.signs.free.to_string()],
-                    room,
+                    width_max,
                 ),
             };
             let next_x = pen.column() + width + 1;

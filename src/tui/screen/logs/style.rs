@@ -45,10 +45,10 @@ pub(super) struct TableStyle {
 }
 
 impl TableStyle {
-    /// The style for an area that has the column headings and the rows.
+    /// `area` includes the column headings, but not the titles.
     pub(super) fn new(view: &View<'_>, kind: TableKind, area: Rect) -> Self {
         let width = area.width;
-        let play = &view.ui.room;
+        let play_space = &view.ui.room;
         let has_variables = kind == TableKind::Panes && width >= WIDTH_FOR_STORE_TABLE;
         let usual_strip_width = match width {
             _ if has_variables || kind == TableKind::LogsOnly => 0,
@@ -58,18 +58,18 @@ impl TableStyle {
             _ => 24,
         };
         let strip_width_min =
-            play.store_width().saturating_add(STRIP_WIDTH_MIN).min(usual_strip_width);
-        let entry_count = cells(play.last_index.0).min(width);
-        let has_writes = play.store_width() > 0;
-        let play_width = if has_writes {
+            play_space.store_width().saturating_add(STRIP_WIDTH_MIN).min(usual_strip_width);
+        let entry_count = cells(play_space.last_index.0).min(width);
+        let has_writes = play_space.store_width() > 0;
+        let play_log_width = if has_writes {
             entry_count * WRITE_ENTRY_WIDTH
         } else {
             entry_count * TERM_ENTRY_WIDTH + NOTE_WIDTH
         };
 
         let play_fits =
-            |servers: ServerColumns| servers.width() + play_width + strip_width_min <= width;
-        // The timer column gives way to a play's commands if the timers are off, and in the presenter view.
+            |servers: ServerColumns| servers.width() + play_log_width + strip_width_min <= width;
+        // If timers are off, or in the presenter view, drop the timer column to make a play's commands fit.
         let drops_timers = has_writes
             && (!view.has_timers() || kind == TableKind::Presenter)
             && !play_fits(ServerColumns::Timer)
@@ -81,9 +81,9 @@ impl TableStyle {
         } else {
             ServerColumns::Timer
         };
-        let mut spare_width = width.saturating_sub(servers.width() + play_width);
+        let mut spare_width = width.saturating_sub(servers.width() + play_log_width);
         // Spare room goes to the tags of a play's texts, unless the store may have to show the keys of preset entries.
-        let may_show_presets = play.breaks_rule && !view.cluster.setup().presets.is_empty();
+        let may_show_presets = play_space.breaks_rule && !view.cluster.setup().presets.is_empty();
         if view.simulation.narrator().has_texts() && !may_show_presets {
             spare_width = spare_width.min(STRIP_WIDTH_FOR_TITLE);
         }

@@ -15,7 +15,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
 pub(super) struct Table<'a> {
-    /// The column headings and the rows.
+    /// Includes the column headings, but not the titles.
     pub(super) area: Rect,
     pub(super) style: TableStyle,
     pub(super) grid: Grid,
@@ -53,7 +53,7 @@ impl<'a> Table<'a> {
         // Pad the commands with spaces only if all entries and notes still fit.
         let (padded, added_width) = style.shape.padded();
         let widened = grid.widened(added_width);
-        let needed_width = widened.end_of(Index(u64::MAX)) + notes.ample_width(view);
+        let needed_width = widened.end_of(Index(u64::MAX)) + notes.preferred_width(view);
         if grid.gaps.is_empty() && needed_width <= style.logs_width() {
             (grid, style.shape) = (widened, padded);
         }
@@ -73,7 +73,7 @@ impl<'a> Table<'a> {
         [servers, logs, store]
     }
 
-    /// Each row with its lines.
+    /// Each row with its area.
     fn placed_rows(&self) -> impl Iterator<Item = (&Row<'a>, Rect)> {
         let height = self.style.lines;
         let tops = (self.area.y + 1..self.area.bottom()).step_by(height.into());
@@ -81,7 +81,7 @@ impl<'a> Table<'a> {
     }
 
     pub(super) fn hit(&self, position: Position) -> Option<Target> {
-        let (row, _) = self.placed_rows().find(|(_, lines)| lines.contains(position))?;
+        let (row, _) = self.placed_rows().find(|(_, row_area)| row_area.contains(position))?;
         let server = row.server?.id();
         let x = position.x.checked_sub(self.area.x + self.style.logs_x);
         let is_hit = |it: &&Column| x.is_some_and(|x| (it.x..it.right()).contains(&x));
@@ -106,8 +106,8 @@ impl<'a> Table<'a> {
             strip.draw_frame(view, self.style.kind, store, buffer);
         }
 
-        for (row, lines) in self.placed_rows() {
-            let [servers, logs, store] = self.split(lines);
+        for (row, row_area) in self.placed_rows() {
+            let [servers, logs, store] = self.split(row_area);
             let id = row.server.map(NodeView::id);
             let is_selected =
                 self.style.kind != TableKind::LogsOnly && id == Some(view.selected().id());
@@ -134,7 +134,7 @@ impl<'a> Table<'a> {
             }
 
             let Some(node) = row.server else { continue };
-            self.draw_server(view, node, lines, buffer);
+            self.draw_server(view, node, row_area, buffer);
             if let Some(strip) = strip.as_ref().filter(|_| view.sees(node.id())) {
                 strip.draw_row(view, node, &mut Pen::on(buffer, store, 0, theme));
             }
@@ -142,9 +142,9 @@ impl<'a> Table<'a> {
     }
 
     /// Draws a server's state, and its snapshot, consistency check, notes and deleted entries.
-    fn draw_server(&self, view: &View<'a>, node: NodeView<'a>, lines: Rect, buffer: &mut Buffer) {
+    fn draw_server(&self, view: &View<'a>, node: NodeView<'a>, area: Rect, buffer: &mut Buffer) {
         let theme = view.theme;
-        let [servers, logs, _] = self.split(lines);
+        let [servers, logs, _] = self.split(area);
         let name_end = 1 + columns(&node.id().to_string());
         self.style.servers.draw(view, node, Pen::on(buffer, servers, 0, theme).go_to(name_end));
         if let Some(role_play) = view.playing_as.filter(|_| !view.sees(node.id())) {
@@ -156,10 +156,11 @@ impl<'a> Table<'a> {
         self.notes.draw(view, node.id(), self.style.shape.height, logs, buffer);
         if !node.is_up() && node.damage().is_none() && self.style.kind == TableKind::Panes {
             let mut pen = Pen::on(buffer, servers, 1, theme);
-            pen.go_to(servers::ROLE_TEXT_X).text(view.facts.left_behind(node), theme.label());
+            let disk_status = view.facts.left_behind(node);
+            pen.go_to(servers::ROLE_TEXT_X).text(disk_status, theme.label());
         }
         if let Some(deletion) = view.deletion(node) {
-            let (_, below_entries) = split_top(lines, self.style.shape.height);
+            let (_, below_entries) = split_top(area, self.style.shape.height);
             deleted::draw_below(view, deletion, self, below_entries, buffer);
         }
     }

@@ -47,7 +47,7 @@ impl<'a> ZoomedLogs<'a> {
         let lines: Vec<_> = indexes
             .map(|index| ListLine {
                 index,
-                entries: entries::distinct_at(view, index),
+                entries: entries::distinct_entries_at(view, index),
                 text: String::new(),
             })
             .collect();
@@ -59,7 +59,7 @@ impl<'a> ZoomedLogs<'a> {
         let mut logs = Self { area, shape, first_x, cell_width, lines };
         if logs.x_of(view.cluster.node_count()) > area.width {
             logs.cell_width = shape.compact_width();
-            logs.move_commands_out(view, Index(scroll.cursor as u64 + 1), extent.page);
+            logs.move_commands_to_own_column(view, Index(scroll.cursor as u64 + 1), extent.page);
         }
         logs
     }
@@ -68,8 +68,8 @@ impl<'a> ZoomedLogs<'a> {
         cells(usize::from(self.first_x) + slot * usize::from(self.cell_width + 1))
     }
 
-    /// Moves the commands into their own column, and scrolls on until all lines of the cursor's index are on the page.
-    fn move_commands_out(&mut self, view: &View<'a>, cursor: Index, page: usize) {
+    /// Moves the commands into their own column, and scrolls down until all lines of the cursor's index show.
+    fn move_commands_to_own_column(&mut self, view: &View<'a>, cursor: Index, page: usize) {
         let width = self.area.width.saturating_sub(self.x_of(view.cluster.node_count())).max(1);
         for line in std::mem::take(&mut self.lines) {
             for entry in &line.entries {
@@ -118,9 +118,9 @@ impl<'a> ZoomedLogs<'a> {
         let mut previous = Index::ZERO;
         for (row, line) in (1..self.area.height).zip(&self.lines) {
             let mut pen = Pen::on(buffer, self.area, row, theme);
-            let is_first = line.index > previous;
+            let starts_index = line.index > previous;
             previous = line.index;
-            if is_first || !line.entries.is_empty() {
+            if starts_index || !line.entries.is_empty() {
                 pen.skip(1)
                     .text(&format!("#{}", line.index), entries::index_style(view, line.index));
             }
@@ -132,7 +132,7 @@ impl<'a> ZoomedLogs<'a> {
                     let cell =
                         entries::cell(view, node, entry, self.shape.command_width(self.cell_width));
                     self.shape.draw(&cell, self.cell_width, theme, &mut pen);
-                } else if is_first && line.index <= node.log().base().index {
+                } else if starts_index && line.index <= node.log().base().index {
                     let names = [" snapshot".to_owned(), format!(" {}", theme.signs.snapshot)];
                     pen.left(
                         &words::first_that_fits(names, self.cell_width),

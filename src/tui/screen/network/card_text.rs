@@ -39,8 +39,8 @@ pub(super) fn followed_leader(view: &View<'_>, node: NodeView<'_>) -> Option<Str
     Some(format!("follows {leader}"))
 }
 
-/// Whether the cards show votes from more than one term. They must then show the terms too, or the votes would look
-/// like one election.
+/// Whether the cards show votes from more than one term. The cards must then show the terms too, or the votes would
+/// look like one election.
 pub(super) fn mixes_terms(view: &View<'_>) -> bool {
     // A pre-vote belongs to no term yet.
     let takes_part = |node: &NodeView<'_>| {
@@ -59,9 +59,9 @@ fn current_vote(view: &View<'_>, voter: NodeView<'_>) -> Option<NodeId> {
         return Some(vote);
     }
     let is_in_term = |node: NodeView<'_>| node.hard_state().term == voter.hard_state().term;
-    let chosen = view.cluster.node(vote)?;
-    let is_current = match chosen.role() {
-        Some(Role::Candidate | Role::Leader) => is_in_term(chosen),
+    let voted_for = view.cluster.node(vote)?;
+    let is_current = match voted_for.role() {
+        Some(Role::Candidate | Role::Leader) => is_in_term(voted_for),
         Some(Role::PreCandidate) => false,
         _ => view
             .cluster

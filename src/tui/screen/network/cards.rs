@@ -42,16 +42,16 @@ const SIZE_WITHOUT_BAR: Size = Size::new(7, 1);
 const SIZE_MIN: Size = Size::new(4, 1);
 /// Below this width, a card needs an extra column for its closing bracket.
 const WIDTH_WITH_MARGINS: u16 = 12;
-/// From this width on, the term stands beside the name.
+/// From this width on, the term is shown beside the name.
 const WIDTH_FOR_TERM: u16 = 14;
-/// The columns of `voted s1`. With fewer, the symbol and the name have no space between them.
+/// The width of `voted s1`. On a narrower card, the symbol and the name have no space between them.
 const TEXT_WIDTH_USUAL: u16 = 8;
 /// The columns of `▸s1`, `2/9` and a timer's number with the space before it.
 const FIELD_WIDTH: u16 = 3;
 /// The most digits of a timer's number.
 const TICKS_WIDTH_MAX: u16 = 4;
 
-/// Places the cards, each group together.
+/// Places the cards on the ring, keeping each group of a partition together.
 pub(super) fn arrange(view: &View<'_>, regions: &Regions, area: Rect) -> Ring {
     let count = view.cluster.node_count();
     let mut size = card_size(count, area);
@@ -82,9 +82,9 @@ fn card_size(count: usize, area: Rect) -> Size {
     };
     let keeps_cards_apart =
         |size: &Size| Ring::new(count, widened_for_names(*size), area).has_gaps(Margin::new(1, 0));
-    let roomy = SIZES.into_iter().find(fits).map(|(size, ..)| size);
+    let regular_size = SIZES.into_iter().find(fits).map(|(size, ..)| size);
     widened_for_names(
-        roomy.or(Some(SIZE_WITHOUT_BAR).filter(keeps_cards_apart)).unwrap_or(SIZE_MIN),
+        regular_size.or(Some(SIZE_WITHOUT_BAR).filter(keeps_cards_apart)).unwrap_or(SIZE_MIN),
     )
 }
 
@@ -106,8 +106,8 @@ struct Card<'v, 'a> {
     status: ServerStatus,
     title_style: Style,
     body_style: Style,
-    /// The wordings of its tally or its vote.
-    election: Vec<String>,
+    /// The server's tally or vote, longest wording first.
+    votes: Vec<String>,
     mixes_terms: bool,
 }
 
@@ -128,9 +128,8 @@ impl<'v, 'a> Card<'v, 'a> {
             }
             _ => (plain.patch(theme.track()), plain),
         };
-        let election =
-            if view.sees(node.id()) { election_wordings(view, node) } else { Vec::new() };
-        Self { view, node, area, theme, status, title_style, body_style, election, mixes_terms }
+        let votes = if view.sees(node.id()) { election_wordings(view, node) } else { Vec::new() };
+        Self { view, node, area, theme, status, title_style, body_style, votes, mixes_terms }
     }
 
     fn draw(&self, buffer: &mut Buffer) {
@@ -189,9 +188,9 @@ impl<'v, 'a> Card<'v, 'a> {
     fn draw_title(&self, pen: &mut Pen<'_>) {
         self.draw_name(pen.room() >= TEXT_WIDTH_USUAL, pen);
         let term = self.node.hard_state().term;
-        let is_in_mixed_election = self.mixes_terms && !self.election.is_empty();
+        let is_in_mixed_election = self.mixes_terms && !self.votes.is_empty();
         let wordings = if self.area.height == 2 {
-            self.election.clone()
+            self.votes.clone()
         } else if is_in_mixed_election && !self.has_term_row() {
             vec![format!("term {term}"), format!("t{term}")]
         } else if self.area.width >= WIDTH_FOR_TERM && !self.has_term_row() {
@@ -211,16 +210,16 @@ impl<'v, 'a> Card<'v, 'a> {
         self.area.height > 4 || self.view.timers().timer(self.node.id()).is_none()
     }
 
-    /// The texts below the name. Those that find no row above the timer are left out.
+    /// The texts below the name. Those that do not fit above the timer are left out.
     fn lines(&self) -> Vec<(Vec<String>, Style)> {
         let role = (role_wordings(self.view, self.node), self.role_style());
         let term = self.node.hard_state().term;
         let term = (vec![format!("term {term}"), format!("t{term}")], self.body_style);
-        let election = (self.election.clone(), self.emphasis());
+        let votes = (self.votes.clone(), self.emphasis());
         let leader = Vec::from_iter(followed_leader(self.view, self.node));
         match self.area.height {
-            3 if self.shows_election() => vec![election, term],
-            4.. if !self.election.is_empty() => vec![role, election, term],
+            3 if self.shows_election() => vec![votes, term],
+            4.. if !self.votes.is_empty() => vec![role, votes, term],
             4.. if !leader.is_empty() => vec![role, (leader, self.body_style), term],
             _ if self.has_term_row() => vec![role, term],
             _ => vec![role],
@@ -229,7 +228,7 @@ impl<'v, 'a> Card<'v, 'a> {
 
     /// Whether the vote or the tally takes the place of the role, if only one of them fits.
     fn shows_election(&self) -> bool {
-        !self.election.is_empty() && self.node.is_up() && !self.node.is_paused()
+        !self.votes.is_empty() && self.node.is_up() && !self.node.is_paused()
     }
 
     fn emphasis(&self) -> Style {
@@ -252,8 +251,8 @@ impl<'v, 'a> Card<'v, 'a> {
         }
         pen.clear_style_ahead(pen.room()).symbol(' ', self.body_style);
         let (wordings, style) = match self.view.timers().timer(self.node.id()) {
-            Some(timer) => return self.draw_timer(timer, &self.election, pen),
-            None if self.shows_election() => (self.election.clone(), self.emphasis()),
+            Some(timer) => return self.draw_timer(timer, &self.votes, pen),
+            None if self.shows_election() => (self.votes.clone(), self.emphasis()),
             None => (role_wordings(self.view, self.node), self.role_style()),
         };
         let width = pen.room();

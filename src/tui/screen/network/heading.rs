@@ -16,14 +16,14 @@ use std::collections::BTreeMap;
 /// The columns of `─ Network ─`, and those of ` 3 in flight ─` besides the counter itself.
 const NAME_WIDTH: u16 = 11;
 const COUNTER_PADDING: u16 = 3;
-/// The columns of the heading that the full names of a partition's groups must leave to the name and the counter.
+/// The width kept for the pane's name and the counter when a partition's groups are listed in full.
 const RESERVED_BESIDE_GROUPS: u16 = 30;
-/// With more messages in flight, they are only counted.
-const NAMED_MAX: usize = 1000;
+/// With more messages in flight, only their total is shown.
+const CLASSIFIED_MAX: usize = 1000;
 
-/// The name of a kind of message. The order is that of the heading.
+/// The kinds of message that the heading counts separately, in display order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Name {
+enum Kind {
     TimeoutNow,
     PreVoteRequest,
     PreVote,
@@ -38,7 +38,7 @@ enum Name {
     HeartbeatReply,
 }
 
-impl Name {
+impl Kind {
     fn of(view: &View<'_>, flight: &InFlight) -> Self {
         let is_no = MessageSummary::of(&flight.envelope).is_yes() == Some(false);
         match flight.envelope.message.kind() {
@@ -90,8 +90,8 @@ pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
         let says = Line::styled(words::first_that_fits(wordings, free_width), theme.loud());
         return Heading { says, ..Heading::default() };
     }
-    let counts = count_by_name(view);
-    let is_routine = counts.keys().all(|name| *name >= Name::Heartbeat);
+    let counts = count_by_kind(view);
+    let is_routine = counts.keys().all(|kind| *kind >= Kind::Heartbeat);
     let total = view.cluster.flight_count();
     let counter_width = free_width.saturating_sub(COUNTER_PADDING);
     let cuts = describe_cuts(view, width).map(|text| format!(" {text} "));
@@ -113,31 +113,31 @@ pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
     }
 }
 
-fn count_by_name(view: &View<'_>) -> BTreeMap<Name, u64> {
+fn count_by_kind(view: &View<'_>) -> BTreeMap<Kind, u64> {
     let mut counts = BTreeMap::new();
-    if view.cluster.flight_count() <= NAMED_MAX {
+    if view.cluster.flight_count() <= CLASSIFIED_MAX {
         for flight in view.cluster.messages_in_flight() {
-            *counts.entry(Name::of(view, flight)).or_default() += 1;
+            *counts.entry(Kind::of(view, flight)).or_default() += 1;
         }
     }
     // Unless only heartbeats and their replies are in flight, count all replies together.
-    if counts.keys().any(|name| *name < Name::Heartbeat)
-        && let Some(count) = counts.remove(&Name::HeartbeatReply)
+    if counts.keys().any(|kind| *kind < Kind::Heartbeat)
+        && let Some(count) = counts.remove(&Kind::HeartbeatReply)
     {
-        *counts.entry(Name::Reply).or_default() += count;
+        *counts.entry(Kind::Reply).or_default() += count;
     }
     counts
 }
 
-/// The ways to say what is in flight, longest first. Each names all the messages, or none.
-fn counter_wordings(counts: &BTreeMap<Name, u64>, total: usize) -> Vec<String> {
+/// The ways to say what is in flight, longest first. Each lists every kind, or gives only the total.
+fn counter_wordings(counts: &BTreeMap<Kind, u64>, total: usize) -> Vec<String> {
     let mut wordings = Vec::new();
     if !counts.is_empty() {
-        let names: Vec<_> = counts.iter().map(|(name, count)| name.counted(*count)).collect();
+        let names: Vec<_> = counts.iter().map(|(kind, count)| kind.counted(*count)).collect();
         let list = names.join(", ");
         wordings.push(format!("{list} in flight"));
         // A bare "3 votes" would seem to contradict the votes that the candidate has received.
-        if ![Name::Vote, Name::PreVote, Name::Refusal].iter().any(|it| counts.contains_key(it)) {
+        if ![Kind::Vote, Kind::PreVote, Kind::Refusal].iter().any(|it| counts.contains_key(it)) {
             wordings.push(list);
         }
     }

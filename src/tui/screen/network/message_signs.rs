@@ -27,7 +27,7 @@ enum Content {
     Entries { first: Index, last: Index, command: Option<String> },
     /// The match indexes that one or more acceptances report.
     Stored { first: Index, last: Index },
-    /// A word, its short form, and a letter.
+    /// A text in three lengths: full, short, and a single character.
     Fixed([String; 3]),
 }
 
@@ -59,7 +59,7 @@ pub(super) fn is_routine(view: &View<'_>, flight: &InFlight) -> bool {
                 reply.outcome == AppendOutcome::Accepted { match_index: reply.prev_index };
             is_plain && topic.is_none()
         }
-        // At a question, a heartbeat that stands out would give away that it will be rejected.
+        // At a question, a heartbeat that stands out would reveal its coming rejection.
         message => {
             message.kind() == MessageKind::Heartbeat && (topic.is_none() || view.hides_next_check())
         }
@@ -141,14 +141,14 @@ impl MessageSign {
         // A pre-vote belongs to no term yet.
         let is_pre_vote = matches!(kind, MessageKind::PreVote | MessageKind::PreVoteReply);
         let term = if is_pre_vote { Term::ZERO } else { flight.envelope.term };
-        // In a replay, every message is held until the records show that it arrived, so that is not marked.
+        // In a replay, every message is held until the records show that it arrived, so the `held` mark is omitted.
         let is_held = !flight.is_deliverable() && !view.is_replay();
         // Show heartbeats as chips when they are the subject: in role play, or if the play's text mentions them.
-        let is_taught = || {
+        let is_about_heartbeats = || {
             view.playing_as.is_some()
                 || view.pointing_text().is_some_and(|it| it.to_lowercase().contains("heartbeat"))
         };
-        if !is_held && is_routine(view, flight) && !is_taught() {
+        if !is_held && is_routine(view, flight) && !is_about_heartbeats() {
             let symbol = if kind == MessageKind::Heartbeat { signs.heartbeat } else { signs.free };
             let look = if view.ui.is_running { SignLook::MovingDot } else { SignLook::Dot };
             return Self::with(Content::symbol(symbol), look);
@@ -161,7 +161,7 @@ impl MessageSign {
         if is_held { Self { look: SignLook::Symbol(term), is_held, ..sign } } else { sign }
     }
 
-    /// A request from this term. Where `word` has no room, it becomes `letter`.
+    /// A request from this term. Its label is `word`, or `letter` if that does not fit.
     pub(crate) fn request(word: &str, letter: char, term: Term) -> Self {
         Self::with(Content::fixed(word, &letter.to_string(), letter), SignLook::Chip(term))
     }

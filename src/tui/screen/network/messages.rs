@@ -19,10 +19,10 @@ use ratatui::layout::{Position, Rect};
 
 /// With fewer rows the ring is unreadable, so the list takes them all.
 const RING_HEIGHT_MIN: u16 = 7;
-/// A ring with fewer rows gives way to a list that needs them.
+/// A ring with fewer rows is hidden if the list overflows.
 const RING_HEIGHT_LARGE: u16 = 11;
 /// From this width on, a message shows its number and its time to arrival.
-const WIDE: u16 = 44;
+const WIDTH_WITH_DETAILS: u16 = 44;
 const NUMBER_WIDTH: u16 = 6;
 
 /// The two parts of the Network pane. Either may be empty.
@@ -31,7 +31,6 @@ pub(super) struct Areas {
     pub(super) list: Rect,
 }
 
-/// A row of the list.
 struct Row<'a> {
     number: MessageNumber,
     from: NodeId,
@@ -129,7 +128,7 @@ pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
             Pen::on(buffer, list, line, theme).paint(list.width, theme.row());
         }
         let mut pen = Pen::on(buffer, list, line, theme);
-        draw_row(view, &row, is_selected, list.width >= WIDE, &mut pen);
+        draw_row(view, &row, is_selected, list.width >= WIDTH_WITH_DETAILS, &mut pen);
     }
     if extent.count > extent.page && list.height > 1 {
         let below = extent.count.saturating_sub(scroll.top + extent.page);

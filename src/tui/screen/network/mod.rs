@@ -51,7 +51,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
 const RING_AREA_MIN: Size = Size::new(12, 4);
 /// The most lost messages that each get their own cross.
 const CROSSES_MAX: usize = 6;
-/// The fraction of a cut link that is drawn from the blocked sender.
+/// The fraction of a cut link that is drawn, starting at the blocked sender.
 const CUT_FRACTION: f64 = 0.22;
 /// The fraction that is drawn from the other end, if that direction is not cut.
 const OPEN_FRACTION: f64 = 0.66;
@@ -172,7 +172,7 @@ fn add_cuts(
     dots: &mut Dots<Stroke>,
 ) -> Vec<Point> {
     let theme = view.theme;
-    let cut = (theme.lost(), '#');
+    let cut_stroke = (theme.lost(), '#');
     let mut cut_marks: Vec<_> = ring.walls.crossings().filter(|_| !regions.is_preview).collect();
     // In role play, the server does not know which links are cut.
     if view.playing_as.is_none() && view.cluster.network().has_cuts() {
@@ -183,15 +183,15 @@ fn add_cuts(
             }
             let stub = ring.link(sender, receiver).up_to(CUT_FRACTION);
             cut_marks.push(stub.end);
-            stub.legs().for_each(|(from, to)| dots.line(from, to, cut));
+            stub.legs().for_each(|(from, to)| dots.line(from, to, cut_stroke));
             if !view.cluster.network().is_cut(receiver, sender) {
-                let way_back = ring.link(receiver, sender).up_to(OPEN_FRACTION);
-                way_back.legs().for_each(|(from, to)| dots.line(from, to, (theme.link(), '.')));
+                let reverse_link = ring.link(receiver, sender).up_to(OPEN_FRACTION);
+                reverse_link.legs().for_each(|(from, to)| dots.line(from, to, (theme.link(), '.')));
             }
         }
     }
     for (from, to) in ring.walls.lines() {
-        dots.line(from, to, if regions.is_preview { (theme.text(), ':') } else { cut });
+        dots.line(from, to, if regions.is_preview { (theme.text(), ':') } else { cut_stroke });
     }
     cut_marks
 }

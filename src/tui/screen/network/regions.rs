@@ -6,7 +6,7 @@ use crate::tui::context::View;
 use crate::tui::toolkit::ring::seats::{are_apart, seating_order};
 
 pub(crate) struct Regions {
-    /// Empty if the network is in one piece.
+    /// Empty if the network is not split.
     pub(super) groups: Vec<NodeSet>,
     pub(super) is_preview: bool,
     /// The servers around the ring, clockwise from the top.
@@ -26,7 +26,7 @@ impl Regions {
 /// The groups between which no message can pass. Empty unless there are several.
 pub(super) fn current_groups(view: &View<'_>) -> Vec<NodeSet> {
     let groups = view.facts.reach.apart();
-    // Draw no walls while a message would cross them. That can happen because `lose` spares messages already in flight.
+    // Draw no walls while a message would cross them: `lose` does not affect messages already in flight.
     let is_crossed = || {
         let mut envelopes = view.cluster.messages_in_flight().map(|flight| &flight.envelope);
         envelopes.any(|envelope| are_apart(&groups, envelope.from, envelope.to))

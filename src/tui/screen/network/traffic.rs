@@ -1,5 +1,5 @@
-//! The messages on a ring, as labels with arrows and trails. Messages of one kind share a label while they are close together
-//! on their link, and in a crowd the labels become shorter and plainer.
+//! The messages on a ring, as labels with arrows and trails. Messages of one kind share a label while they are close
+//! together on their link, and with many messages the labels become shorter and plainer.
 
 use super::message_signs::{MessageSign, SignLook};
 use crate::tui::context::words;
@@ -28,7 +28,7 @@ pub(crate) type Stroke = (Style, char);
 
 pub(crate) struct Traffic {
     labels: Vec<Label>,
-    /// The labels that have found a place, most important first.
+    /// The placements of the labels that fit, most important first.
     trails: Vec<Trail>,
 }
 
@@ -75,7 +75,7 @@ impl Traffic {
     }
 
     pub(crate) fn add_trails(&self, theme: &Theme, dots: &mut Dots<Stroke>) {
-        // Where trails share a cell, the most important one is drawn last and gives it its colour.
+        // Where trails share a cell, the most important one is drawn last and sets the colour.
         for trail in self.trails.iter().rev() {
             if let Some(stroke) = self.labels[trail.path].stroke(theme) {
                 trail.route.legs().for_each(|(from, to)| dots.line(from, to, stroke));
@@ -196,7 +196,7 @@ impl Label {
             _ if self.is_selected => theme.ask(),
             SignLook::Chip(term) => theme.solid(term).bold(),
             SignLook::Symbol(term) => theme.line(term).bold(),
-            // Without colours, a yes is reversed and a no is not.
+            // Without colours, only `yes` is in reverse video.
             SignLook::Refusal if !theme.has_fills() => theme.loud(),
             SignLook::Refusal => theme.alarm(),
             SignLook::MinorRefusal | SignLook::Lost => theme.lost().bold(),

@@ -91,9 +91,8 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 fn all_sentences<'a>(view: &View<'a>, situation: Option<Situation<'a>>, area: Rect) -> Vec<String> {
     let mut deletion = view.deletion_sentences();
     let current = situation.map(|it| sentences::of(view, it)).unwrap_or_default();
-    let is_at_rest =
-        matches!(situation, None | Some(Situation::Led { .. } | Situation::Repaired(_)));
-    if !deletion.is_empty() && (is_at_rest || view.has_fresh_deletion()) {
+    let is_idle = matches!(situation, None | Some(Situation::Led { .. } | Situation::Repaired(_)));
+    if !deletion.is_empty() && (is_idle || view.has_fresh_deletion()) {
         return deletion;
     }
     deletion.truncate(1);
@@ -101,7 +100,7 @@ fn all_sentences<'a>(view: &View<'a>, situation: Option<Situation<'a>>, area: Re
     if fitting_count(&both, area) > deletion.len() { both } else { current }
 }
 
-/// The last action of chaos. While chaos runs, this replaces the suggested keys.
+/// Describes the last random action of chaos mode. While the clock runs, this replaces the suggested keys.
 fn chaos_report<'a>(view: &View<'a>) -> Option<&'a str> {
     let (report, moment) = view.simulation.chaos.as_ref()?.report.as_ref()?;
     let is_current = view.simulation.history().has_passed(*moment) && !view.simulation.is_in_past();

@@ -1,4 +1,4 @@
-//! The sentences of the Now pane. Later sentences are left out if there is no room, so each must be true without them.
+//! The sentences of the Now pane. Later sentences are left out if there is no room, so none may depend on a later one.
 
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::Entry;
@@ -31,7 +31,7 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             } else {
                 format!("The leader, {leader}, has a different log.")
             };
-            describe_doomed(view, follower, entry.index).into_iter().chain([repair]).collect()
+            describe_conflict(view, follower, entry.index).into_iter().chain([repair]).collect()
         }
         Situation::CatchingUp(followers) => {
             let verb = if followers.len() == 1 { "is" } else { "are" };
@@ -41,26 +41,26 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             vec![format!("{follower}'s log now matches the leader's.")]
         }
         Situation::Restarted(node) => describe_restarted(node),
-        Situation::SplitVote { term, absent, needs_timeout } => with_second_if(
+        Situation::SplitVote { term, absent, needs_timeout } => one_or_two_sentences(
             needs_timeout,
-            format!("The vote is split: no server can win term {term}{}.", without(absent)),
+            format!("The vote is split: no server can win term {term}{}.", without_clause(absent)),
             NEEDS_TIMEOUT,
         ),
-        Situation::Defeat { candidates, term, absent, needs_timeout } => with_second_if(
+        Situation::Defeat { candidates, term, absent, needs_timeout } => one_or_two_sentences(
             needs_timeout,
             format!(
                 "{} cannot get enough votes to win term {term}{}.",
                 joined(candidates),
-                without(absent)
+                without_clause(absent)
             ),
             NEEDS_TIMEOUT,
         ),
         Situation::Candidate { node, votes, phase } => describe_candidate(node, votes, phase),
         Situation::Rivals { candidates, voters } => vec![
             format!("{} compete for votes.", joined(candidates)),
-            format!("The winner needs {}: a majority.", needed(voters)),
+            format!("The winner needs {}: a majority.", majority_text(voters)),
         ],
-        Situation::Outdated { leader, higher_term, yields_to_any_message } => with_second_if(
+        Situation::Outdated { leader, higher_term, yields_to_any_message } => one_or_two_sentences(
             yields_to_any_message,
             format!("{leader} still acts as leader, but term {higher_term} has begun."),
             "It steps down as soon as it hears of that term.",
@@ -78,7 +78,7 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
             format!("{} still acts as leader, but reaches only {reached}.", reached.server()),
             "It takes new writes, but cannot commit them.".to_owned(),
         ],
-        Situation::NoLeader { are_timers_undisturbed, .. } => with_second_if(
+        Situation::NoLeader { are_timers_undisturbed, .. } => one_or_two_sentences(
             are_timers_undisturbed,
             "There is no leader to send heartbeats.".to_owned(),
             "So the election timers run down.",
@@ -89,7 +89,7 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
         ],
         Situation::OldEntries { leader } => describe_old_entries(view, leader),
         Situation::Surplus { leader, follower } => describe_surplus(leader, follower),
-        Situation::Led { votes, is_secure } => with_second_if(
+        Situation::Led { votes, is_secure } => one_or_two_sentences(
             is_secure,
             format!("{} won with a majority, {votes} votes.", votes.server()),
             "Heartbeats restart the timers, so no election starts.",
@@ -97,12 +97,12 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
     }
 }
 
-fn with_second_if(is_certain: bool, first: String, second: &str) -> Vec<String> {
-    if is_certain { vec![first, second.to_owned()] } else { vec![first] }
+fn one_or_two_sentences(includes_second: bool, first: String, second: &str) -> Vec<String> {
+    if includes_second { vec![first, second.to_owned()] } else { vec![first] }
 }
 
 /// The sentence about a follower's entries from `first` on, which conflict with the committed ones.
-fn describe_doomed(view: &View<'_>, follower: NodeId, first: Index) -> Option<String> {
+fn describe_conflict(view: &View<'_>, follower: NodeId, first: Index) -> Option<String> {
     let log = view.cluster.node(follower)?.log();
     let entries = describe_suffix(view.simulation, log, first);
     let verb = if first == log.last_index() { "was" } else { "were" };
@@ -116,7 +116,7 @@ fn describe_copied(reached: Tally, entry: Entry<'_>, holders: NodeSet) -> Vec<St
 }
 
 /// ` without s4 and s5`, or nothing.
-fn without(absent: NodeSet) -> String {
+fn without_clause(absent: NodeSet) -> String {
     if absent.is_empty() { String::new() } else { format!(" without {}", joined(absent)) }
 }
 
@@ -152,7 +152,7 @@ fn describe_restarted(node: NodeView<'_>) -> Vec<String> {
     ]
 }
 
-/// Describes a stalled election by one of its voters.
+/// Describes a stalled election with its first voter as the example.
 fn describe_stall(view: &View<'_>, Stall { candidate, voters }: Stall) -> Option<Vec<String>> {
     let voter = voters.iter().next()?;
     let obstacle = if view.cluster.node(voter)?.syncs() {
@@ -202,12 +202,12 @@ fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<Str
     let received = count(votes.counted().len() as u64, singular, plural);
     vec![
         format!("{} {activity}.", node.id()),
-        format!("It has {received} and needs {}: a majority.", needed(votes)),
+        format!("It has {received} and needs {}: a majority.", majority_text(votes)),
     ]
 }
 
 fn commit_rule(voters: Tally) -> String {
-    format!("It commits the entry once it knows that {} have it.", needed(voters))
+    format!("It commits the entry once it knows that {} have it.", majority_text(voters))
 }
 
 fn describe_largest_group(view: &View<'_>, largest: Tally) -> String {
@@ -222,6 +222,6 @@ fn describe_largest_group(view: &View<'_>, largest: Tally) -> String {
 }
 
 /// The size of a majority: `3 of 5`.
-fn needed(tally: Tally) -> String {
+fn majority_text(tally: Tally) -> String {
     format!("{} of {}", tally.needed(), tally.voters().len())
 }

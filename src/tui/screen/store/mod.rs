@@ -74,13 +74,13 @@ fn is_asked_for(view: &View<'_>) -> bool {
     view.ui.stores || view.simulation.shows_stores()
 }
 
-/// The height in which the table shows its first few keys.
+/// The height that the table needs to show its first few keys.
 fn table_height_min(view: &View<'_>) -> u16 {
     let key_count = view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0);
     HEADER_ROWS + cells(key_count).clamp(1, KEY_ROWS_MIN)
 }
 
-/// Splits the pane into the table and the requests. A play's request to show the stores does not affect the split.
+/// Splits the pane into the table and the requests. Only the user can ask for the requests; a play cannot.
 fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
     if !view.ui.stores && area.height < HEIGHT_FOR_REQUESTS {
         return split_top(area, area.height);

@@ -23,15 +23,14 @@ struct RequestRow<'a> {
     status_x: u16,
     status_lines: Vec<String>,
     status_style: Style,
-    /// Neither the request nor its status is cut.
-    is_whole: bool,
+    is_shown_in_full: bool,
 }
 
 /// The requests that a Store pane shows in full, given the area below its heading. The client line leaves them out.
 pub(in crate::tui::screen) fn listed(view: &View<'_>, store: Rect) -> Vec<RequestId> {
     let (_, area) = super::split(view, store);
     let rows = rows(view, below_heading(area));
-    rows.iter().filter(|row| row.is_whole).map(|row| row.record.id).collect()
+    rows.iter().filter(|row| row.is_shown_in_full).map(|row| row.record.id).collect()
 }
 
 /// The rows that fit into an area, newest first.
@@ -67,7 +66,7 @@ fn rows<'a>(view: &View<'a>, area: Rect) -> Vec<RequestRow<'a>> {
             status_x,
             status_lines,
             status_style: status.style,
-            is_whole: !is_status_cut && width_of(record) <= request_width,
+            is_shown_in_full: !is_status_cut && width_of(record) <= request_width,
         });
     }
     rows

@@ -1,5 +1,5 @@
-//! The table of the Store pane, in the first of three forms that fits: a column per server, a column per group of servers
-//! with equal stores, or a row per value. In each form, a value stands under or beside the names of its servers.
+//! The table of the Store pane, in the first of three forms that fits: a column per server, a column per group of
+//! servers with equal stores, or a row per value. Each value appears under or beside the names of its servers.
 
 use super::values::{KeyValues, NOT_SET, hidden_keys, value_style};
 use crate::raft::ids::{NodeId, NodeSet};
@@ -17,10 +17,9 @@ const APPLIED: &str = "applied";
 const SPREAD_WIDTH_MAX: u16 = 23;
 /// The space between values, which must be wider than a space within one.
 const GAP: u16 = 2;
-/// Values get rows of their own rather than being cut to fewer columns than this.
-const CUT_WIDTH_MIN: u16 = 12;
+/// Values get rows of their own rather than being truncated to less than this width.
+const TRUNCATED_WIDTH_MIN: u16 = 12;
 
-/// The keys to show.
 #[derive(Default)]
 pub(super) struct Page<'a> {
     /// Each key with its position in the whole list.
@@ -77,18 +76,18 @@ impl<'a> Table<'_, 'a> {
 
         let grid = self.server_columns(longest, columns_width);
         if let Some(grid) = grid.or_else(|| self.group_columns(&stores, &values, columns_width)) {
-            return self.under_headings(&names, &values, &grid, left);
+            return self.layout_in_columns(&names, &values, &grid, left);
         }
         // Prefer truncated columns, which take less height, unless they are too narrow or rows would show whole values.
         let cut_width = ((columns_width + GAP) / store_count).saturating_sub(GAP);
         let label_width = self.label_width();
-        if cut_width >= CUT_WIDTH_MIN && GAP + label_width + longest > width {
+        if cut_width >= TRUNCATED_WIDTH_MIN && GAP + label_width + longest > width {
             let values = self.values(cut_width);
             if let Some(grid) = self.group_columns(&stores, &values, columns_width) {
-                return self.under_headings(&names, &values, &grid, left);
+                return self.layout_in_columns(&names, &values, &grid, left);
             }
         }
-        self.beside_labels(label_width, longest)
+        self.layout_in_rows(label_width, longest)
     }
 
     fn values(&self, width: u16) -> Vec<KeyValues<'a>> {
@@ -129,7 +128,7 @@ impl<'a> Table<'_, 'a> {
         columns(&self.names(servers)).max(cells(self.applied(servers).width()))
     }
 
-    /// One column per store, if they fit. Servers that are down get one if there is room left.
+    /// One column per group of servers with equal stores, if they fit. Servers that are down get one if there is room.
     fn group_columns(
         &self,
         stores: &[NodeSet],
@@ -138,17 +137,17 @@ impl<'a> Table<'_, 'a> {
     ) -> Option<Vec<Column>> {
         let down: NodeSet =
             self.view.seen_nodes().filter(|it| !it.is_up()).map(NodeView::id).collect();
-        let column = |servers: NodeSet, missing_width| {
+        let column = |servers: NodeSet, not_set_width| {
             let first = self.live_nodes(servers).next();
             let widths = values
                 .iter()
-                .filter_map(|it| Some(it.text_of(first?.id()).map_or(missing_width, columns)));
+                .filter_map(|it| Some(it.text_of(first?.id()).map_or(not_set_width, columns)));
             Column { servers, width: widths.fold(self.header_width(servers), u16::max) }
         };
         let attempts = [down, NodeSet::EMPTY].map(|down| [(down, columns(NOT_SET)), (down, 1)]);
-        attempts.into_iter().flatten().find_map(|(down, missing_width)| {
+        attempts.into_iter().flatten().find_map(|(down, not_set_width)| {
             let groups = stores.iter().copied().chain([down]).filter(|it| !it.is_empty());
-            let mut groups: Vec<_> = groups.map(|servers| column(servers, missing_width)).collect();
+            let mut groups: Vec<_> = groups.map(|servers| column(servers, not_set_width)).collect();
             groups.sort_by_key(|column| column.servers.iter().next());
             let needed =
                 groups.iter().map(|column| column.width + GAP).fold(0, u16::saturating_add);
@@ -157,7 +156,7 @@ impl<'a> Table<'_, 'a> {
     }
 
     /// The rows of a table with these columns, the first of which starts at `left`.
-    fn under_headings(
+    fn layout_in_columns(
         &self,
         names: &[String],
         values: &[KeyValues<'_>],
@@ -185,9 +184,9 @@ impl<'a> Table<'_, 'a> {
         let lacks_key =
             |node: NodeView<'_>| values.iter().any(|it| it.text_of(node.id()).is_none());
         let lacking = groups.iter().filter(|column| self.live_nodes(column.servers).any(lacks_key));
-        let missing_width = lacking.map(|column| column.width).min().unwrap_or(0);
+        let not_set_width = lacking.map(|column| column.width).min().unwrap_or(0);
         for (((position, _), name), values) in self.page.keys.iter().zip(names).zip(values) {
-            let value = |column: &Column| self.value(values, column.servers, missing_width);
+            let value = |column: &Column| self.value(values, column.servers, not_set_width);
             rows.push(row(
                 Some(*position),
                 Span::styled(name.clone(), theme.loud().bold()),
@@ -210,7 +209,7 @@ impl<'a> Table<'_, 'a> {
     }
 
     /// A row for each value of each key. If the values do not fit beside their key, they go below it.
-    fn beside_labels(&self, label_width: u16, longest: u16) -> Vec<Row> {
+    fn layout_in_rows(&self, label_width: u16, longest: u16) -> Vec<Row> {
         let (theme, width) = (self.view.theme, self.area.width);
         let names = self.key_names(width.saturating_sub(1));
         let short_names = names.iter().map(|name| columns(name)).filter(|it| *it <= width / 3);
@@ -315,11 +314,11 @@ impl<'a> Table<'_, 'a> {
     }
 
     /// The value that these servers share. Servers that are down have none.
-    fn value(&self, values: &KeyValues<'_>, servers: NodeSet, missing_width: u16) -> Span<'static> {
+    fn value(&self, values: &KeyValues<'_>, servers: NodeSet, not_set_width: u16) -> Span<'static> {
         let Some(node) = self.live_nodes(servers).next() else { return Span::default() };
         let text = match values.text_of(node.id()) {
             Some(text) => text.to_owned(),
-            None if columns(NOT_SET) <= missing_width => NOT_SET.to_owned(),
+            None if columns(NOT_SET) <= not_set_width => NOT_SET.to_owned(),
             None => self.view.theme.signs.free.to_string(),
         };
         Span::styled(text, value_style(self.view, node, values.key))

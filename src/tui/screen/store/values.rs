@@ -26,7 +26,7 @@ pub(in crate::tui::screen) struct KeyValues<'a> {
 }
 
 impl<'a> KeyValues<'a> {
-    /// Shortens the values to `width` columns, as far as they can still be told apart.
+    /// Shortens the values to `width` columns, keeping the parts that tell them apart.
     pub(in crate::tui::screen) fn new(view: &View<'a>, key: &'a [u8], width: u16) -> Self {
         let held = view.seen_nodes().filter_map(|node| Some((value_of(node, key)?, node.id())));
         let (values, servers): (Vec<_>, Vec<_>) = words::group_servers(held).into_iter().unzip();
@@ -69,7 +69,7 @@ pub(in crate::tui::screen) fn value_style(
     let differs = value_of(node, key) != reference_server(view).and_then(|it| value_of(it, key));
     let style = if differs { view.theme.loud().bold().underlined() } else { view.theme.text() };
     if let Some(entry) = node.store().get(key)
-        && just_applied_after(view, node).is_some_and(|index| entry.set_by > index)
+        && previous_applied_index(view, node).is_some_and(|index| entry.set_by > index)
         && let Some(term) = node.log().term_at(entry.set_by)
     {
         return style.patch(view.theme.solid(term));
@@ -78,7 +78,7 @@ pub(in crate::tui::screen) fn value_style(
 }
 
 /// If a server has just applied entries, the index before the first of them.
-fn just_applied_after(view: &View<'_>, node: NodeView<'_>) -> Option<Index> {
+fn previous_applied_index(view: &View<'_>, node: NodeView<'_>) -> Option<Index> {
     let now = view.cluster.now().0;
     for event in view.simulation.feed().newest_first().take(HIGHLIGHT_EVENTS) {
         if event.tick.0 + HIGHLIGHT_TICKS <= now {

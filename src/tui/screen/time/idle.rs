@@ -20,8 +20,8 @@ pub(super) fn last_election(view: &View<'_>) -> Tick {
     campaigns.take_while(|rival| rival.term == newest.term).last().unwrap_or(newest).tick
 }
 
-/// The stretches after `since` that can be compressed, newest first. It looks no further back than a diagram of
-/// `visible_ticks` can reach.
+/// The stretches after `since` that can be compressed, newest first. The search stops once a diagram `visible_ticks`
+/// wide is full.
 pub(super) fn stretches(view: &View<'_>, since: Tick, visible_ticks: u64) -> Vec<Range<u64>> {
     let timeline = view.simulation.feed().timeline();
     let now = view.cluster.now();

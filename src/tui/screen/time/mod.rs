@@ -29,7 +29,7 @@ use time_layout::{CompressedStretch, Diagram, NAMES_WIDTH, NAMES_WIDTH_WITH_CLIE
 pub(crate) const PANE: PaneRow =
     PaneRow { pane: Pane::Time, name: "Time", title, draw, hit, ..PLAIN };
 
-/// The columns of the heading that the legend must leave to the name and the rules around it.
+/// The width that the heading needs besides the legend.
 const HEADING_RESERVED: usize = 9;
 /// In a smaller area, no diagram is drawn.
 const WIDTH_MIN: u16 = NAMES_WIDTH + 8;
@@ -91,14 +91,13 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 
 struct Canvas<'a> {
     view: &'a View<'a>,
-    /// Its columns count from the left edge of the lanes, and are negative for what has scrolled out. `now` is a column too.
+    /// Its columns count from the left edge of the lanes, and are negative for what has scrolled out.
     diagram: &'a Diagram,
     /// The whole pane: the lanes, with the names, the client row and the axis around them.
     area: Rect,
     buffer: &'a mut Buffer,
 }
 
-/// How a message's flight ends.
 #[derive(Clone, Copy)]
 enum MessageEnd {
     Arrives { column: i32 },
@@ -192,7 +191,7 @@ impl Canvas<'_> {
         if let Some(&run_start) = diagram.tick_columns.get(&Tick::default()) {
             start = start.max(run_start);
         }
-        self.draw_segment(start..diagram.now, row, state, term);
+        self.draw_segment(start..diagram.now_x, row, state, term);
     }
 
     fn draw_segment(&mut self, columns: Range<i32>, row: u16, state: LaneState, term: Term) {
@@ -215,7 +214,7 @@ impl Canvas<'_> {
         let row = diagram.row(node.id());
         let timeout_column = diagram.column_ahead(ticks_left);
         self.draw_horizontal(
-            diagram.now + 1..timeout_column,
+            diagram.now_x + 1..timeout_column,
             row,
             theme.signs.ahead,
             theme.faint(),
@@ -325,15 +324,15 @@ impl Canvas<'_> {
         }
     }
 
-    /// Draws the axis: a vertical line for each intervention (a crash, or a change to the links), the line for now, and the
-    /// tick labels.
+    /// Draws the axis: a vertical line for each intervention (a crash, or a change to the links), another at the
+    /// current tick, and the tick labels.
     fn draw_axis(&mut self) {
         let Self { view, diagram, area, .. } = *self;
         let theme = view.theme;
         let now = view.cluster.now();
         let mut axis =
             LabelRow::new(Rect { y: area.bottom() - 1, height: 1, ..diagram.lanes }, theme);
-        axis.write_centred(diagram.now, &now.0.to_string(), theme.ask(), self.buffer);
+        axis.write_centred(diagram.now_x, &now.0.to_string(), theme.ask(), self.buffer);
         for &(column, mark) in diagram.marks.iter().rev() {
             let MarkKind::Done(intervention) = mark.what else { continue };
             let (name, style) = match intervention {
@@ -344,11 +343,11 @@ impl Canvas<'_> {
                 Intervention::Crash(server) => (format!("crash {server}"), theme.lost()),
             };
             self.draw_vertical(column, '┊', ':', style);
-            // The name ends below its line.
+            // Right-align the name under the vertical line.
             let start = column - i32::from(columns(&name)) + 1;
             axis.write(start, &name, style.bold(), self.buffer);
         }
-        self.draw_vertical(diagram.now, theme.signs.upright, '|', theme.loud());
+        self.draw_vertical(diagram.now_x, theme.signs.upright, '|', theme.loud());
 
         for stretch @ CompressedStretch { ticks, columns: span } in diagram.compressed.iter().rev()
         {
@@ -371,7 +370,7 @@ impl Canvas<'_> {
         for (tick, column) in past.chain(future) {
             // The current tick may span many columns, and is labelled already.
             if tick.0.is_multiple_of(TICK_LABEL_INTERVAL) && column >= 0 && tick != now {
-                let style = if column > diagram.now { theme.faint() } else { theme.label() };
+                let style = if column > diagram.now_x { theme.faint() } else { theme.label() };
                 axis.write_centred(column, &tick.0.to_string(), style, self.buffer);
             }
         }
@@ -409,7 +408,7 @@ impl RequestLine {
             |tick: Tick| diagram.tick_columns.get(&tick).copied().filter(|column| *column >= 0);
         let start = visible_column(record.asked).unwrap_or(0);
         let Some((outcome, answer_tick)) = &record.outcome else {
-            return Some(Self { start, end: diagram.now, symbol: dashed, style: theme.label() });
+            return Some(Self { start, end: diagram.now_x, symbol: dashed, style: theme.label() });
         };
         let end = visible_column(*answer_tick)?;
         let style = theme.text();
@@ -424,7 +423,6 @@ impl RequestLine {
 struct LabelRow<'a> {
     area: Rect,
     theme: &'a Theme,
-    /// The columns that are in use.
     occupied: Vec<Range<i32>>,
 }
 

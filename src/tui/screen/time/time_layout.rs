@@ -24,7 +24,7 @@ const SPACING_WITH_MESSAGES: u16 = 3;
 const WIDTH_FOR_DOUBLE_TICKS: u16 = 60;
 /// From this width on, a diagram with messages gives each tick three columns instead of two.
 const WIDTH_FOR_WIDE_TICKS: u16 = 110;
-/// Later ticks count as this far ahead, so that their column does not overflow.
+/// Tick counts are clamped to this, so that converting them to columns cannot overflow.
 const TICKS_AHEAD_MAX: i32 = i32::MAX / 4;
 
 /// The layout of the diagram. Columns count from the left end of the lanes, and are negative before it.
@@ -34,8 +34,7 @@ pub(super) struct Diagram {
     lane_spacing: u16,
     /// Columns per tick.
     tick_width: i32,
-    /// The column of the present. The future is to its right.
-    pub(super) now: i32,
+    pub(super) now_x: i32,
     /// The first column of each tick up to now, except for the compressed ones.
     pub(super) tick_columns: BTreeMap<Tick, i32>,
     pub(super) compressed: Vec<CompressedStretch>,
@@ -45,14 +44,14 @@ pub(super) struct Diagram {
     pub(super) marks: Vec<(i32, Mark)>,
 }
 
-/// Idle ticks that share too few columns to have one each.
+/// A run of idle ticks that is drawn narrower than the usual scale.
 pub(super) struct CompressedStretch {
     pub(super) ticks: Range<u64>,
     pub(super) columns: Range<i32>,
 }
 
 impl CompressedStretch {
-    /// The middle of its visible part, so that its sign stays in view for as long as the stretch does.
+    /// The middle of its visible part, so that the `//` stays in view for as long as the stretch does.
     pub(super) fn middle(&self) -> i32 {
         self.columns.start.max(0).midpoint(self.columns.end)
     }
@@ -64,7 +63,7 @@ struct Cursor {
     column: i32,
     /// The stretches that are still to be compressed, newest first.
     stretches: Vec<Range<u64>>,
-    /// The columns that each of them gets.
+    /// The width of each compressed stretch.
     stretch_width: i32,
 }
 
@@ -96,7 +95,7 @@ impl Diagram {
             },
             lane_spacing,
             tick_width,
-            now: 0,
+            now_x: 0,
             tick_columns: BTreeMap::new(),
             compressed: Vec::new(),
             role_changes: Vec::new(),
@@ -127,9 +126,9 @@ impl Diagram {
         self.role_changes.clear();
         self.marks.clear();
         stretches.retain(|stretch| stretch.end - stretch.start > length_max);
-        let saved_ticks: u64 = stretches.iter().map(|it| it.end - it.start - length_max).sum();
+        let elided_ticks: u64 = stretches.iter().map(|it| it.end - it.start - length_max).sum();
         let mut first_tick =
-            Tick(view.cluster.now().0.saturating_sub(self.visible_ticks() + saved_ticks));
+            Tick(view.cluster.now().0.saturating_sub(self.visible_ticks() + elided_ticks));
         if let Some(oldest) = stretches.last() {
             first_tick = first_tick.min(Tick(oldest.start - 1));
         }
@@ -167,7 +166,7 @@ impl Diagram {
             self.role_changes.push((cursor.column, *change));
         }
         self.advance(&mut cursor, view.cluster.now());
-        self.now = cursor.column;
+        self.now_x = cursor.column;
     }
 
     /// Moves the cursor to a tick, and records the column of each tick on the way.
@@ -185,7 +184,7 @@ impl Diagram {
         }
     }
 
-    /// The line for now moves right until it reaches this column. After that, the diagram scrolls left.
+    /// The width available for past ticks. Once they fill it, the diagram scrolls left.
     fn past_width(&self) -> i32 {
         i32::from(self.lanes.width) * 3 / 4
     }
@@ -193,13 +192,13 @@ impl Diagram {
     /// How many more ticks fit while `tick` and the one before it stay in view.
     fn spare_ticks(&self, tick: Tick) -> u64 {
         let Some(column) = self.tick_columns.get(&tick) else { return 0 };
-        let spare_width = self.past_width() - (self.now - column) - self.tick_width;
+        let spare_width = self.past_width() - (self.now_x - column) - self.tick_width;
         u64::try_from(spare_width / self.tick_width).unwrap_or(0)
     }
 
     fn scroll_to_now(&mut self) {
-        let shift = (self.now - self.past_width()).max(0);
-        self.now -= shift;
+        let shift = (self.now_x - self.past_width()).max(0);
+        self.now_x -= shift;
         for CompressedStretch { columns, .. } in &mut self.compressed {
             *columns = columns.start - shift..columns.end - shift;
         }
@@ -225,7 +224,7 @@ impl Diagram {
 
     /// The column where the tick `ticks` from now begins.
     pub(super) fn column_ahead(&self, ticks: u64) -> i32 {
-        self.now.saturating_add(self.width_of(ticks))
+        self.now_x.saturating_add(self.width_of(ticks))
     }
 
     fn width_of(&self, ticks: u64) -> i32 {
@@ -242,6 +241,6 @@ impl Diagram {
             return Some(Tick(ticks.start + (ticks.end - ticks.start) * offset / width));
         }
         let (tick, _) = self.tick_columns.iter().rfind(|(_, start)| **start <= column)?;
-        (column <= self.now).then_some(*tick)
+        (column <= self.now_x).then_some(*tick)
     }
 }

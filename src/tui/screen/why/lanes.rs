@@ -103,7 +103,6 @@ pub(super) fn draw(
     }
 }
 
-/// The servers that take part in a row.
 struct Participants {
     /// `None` if the row is not about a message.
     sender: Option<NodeId>,

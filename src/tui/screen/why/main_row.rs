@@ -45,11 +45,11 @@ fn rank(view: &View<'_>, event: &ClusterEvent) -> Rank {
     }
 }
 
-/// How the user last advanced the run, which decides how many rows belong to that step. Only rows of the newest tick
-/// ever do.
+/// How the user last advanced the run, which decides how many rows belong to that step. A step never includes rows from
+/// an earlier tick.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Step {
-    /// The user advanced to a play's next text. The step has all events after this one.
+enum UserStep {
+    /// The user advanced to a play's next text. The step covers the events after the given id.
     ToText(EventId),
     /// The user stepped by one event or one delivery. Earlier events of the tick belong to earlier steps.
     Single,
@@ -57,7 +57,7 @@ enum Step {
     Action,
 }
 
-impl Step {
+impl UserStep {
     fn of(view: &View<'_>) -> Self {
         let simulation = view.simulation;
         let narrator = simulation.narrator();
@@ -92,7 +92,7 @@ pub(super) fn main_row(view: &View<'_>, first_row: usize) -> Option<usize> {
     if !view.ui.follows_newest || view.ui.focused_pane() == Pane::Why {
         return None;
     }
-    let step = Step::of(view);
+    let step = UserStep::of(view);
     let mut main = None;
     let mut next = None;
     let mut row_count = 0;
@@ -109,9 +109,9 @@ pub(super) fn main_row(view: &View<'_>, first_row: usize) -> Option<usize> {
             None => events.into_iter().map(|event| rank(view, event)).max()?,
         };
         // Several rounds of messages can pass in one tick. A later commit or deletion then outranks the election win.
-        let is_old_news =
+        let is_superseded =
             rank == Rank::NewLeader && matches!(main, Some((Rank::Commit | Rank::Deletion, _)));
-        if !is_old_news {
+        if !is_superseded {
             main = main.max(Some((rank, index)));
         }
     }

@@ -237,7 +237,7 @@ fn has_rule_off(step: &[&ClusterEvent]) -> bool {
     step.iter().any(|event| event.off.is_some())
 }
 
-/// The column where a reason starts. It also uses the width of the lanes.
+/// The column where a reason starts. A reason extends across the lanes.
 fn reason_column(view: &View<'_>, pane_width: u16) -> u16 {
     let is_indented = pane_width >= WIDTH_FOR_INDENT && lanes::width(view, pane_width).is_none();
     let indent = if is_indented { INDENT } else { 0 };
@@ -283,20 +283,20 @@ impl<'a> Page<'a> {
             explains_next_deletion: view.ui.follows_newest,
         };
         if main_row.is_some() {
-            // Routine, such as a late vote, would only distract from the main row.
+            // A routine event, such as a late vote, would only distract from the main row.
             let is_notable = |index: &usize| {
                 let step = events_of(view, &view.rows()[*index]);
                 view.ui.filter != FeedFilter::Off || !step.into_iter().all(is_routine)
             };
             let later = (cursor + 1..extent.count).rev().filter(is_notable);
             let order = std::iter::once(cursor).chain(later).chain((first..cursor).rev());
-            rows.extend(order.map_while(|index| fitter.take(index)));
+            rows.extend(order.map_while(|index| fitter.try_fit(index)));
         } else {
             let page_end = (scroll.top + extent.page).min(extent.count);
-            rows.extend((cursor..page_end).map_while(|index| fitter.take(index)));
+            rows.extend((cursor..page_end).map_while(|index| fitter.try_fit(index)));
             let next_index = cursor + rows.len();
-            rows.extend((first..cursor).rev().map_while(|index| fitter.take(index)));
-            rows.extend((next_index..extent.count).map_while(|index| fitter.take(index)));
+            rows.extend((first..cursor).rev().map_while(|index| fitter.try_fit(index)));
+            rows.extend((next_index..extent.count).map_while(|index| fitter.try_fit(index)));
         }
         rows.sort_by_key(|row| row.index);
         Self { rows, cursor }
@@ -315,8 +315,8 @@ struct RowFitter<'a> {
 }
 
 impl<'a> RowFitter<'a> {
-    /// Wraps a row and takes its lines from the free ones. `None` if it does not fit.
-    fn take(&mut self, index: usize) -> Option<WrappedRow<'a>> {
+    /// Wraps a row and subtracts its height from `free_lines`. `None` if it does not fit.
+    fn try_fit(&mut self, index: usize) -> Option<WrappedRow<'a>> {
         if self.free_lines == 0 {
             return None;
         }
@@ -352,7 +352,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
                 Pen::on(buffer, area, line, theme).paint(area.width, theme.row());
             }
             let mut pen = Pen::on(buffer, area, line, theme);
-            // A tick is written only on its first line.
+            // Show the tick number only when it changes.
             if tick_column_width > 0 && previous_tick != Some(tick) {
                 pen.number(tick.0, tick_column_width, theme.label());
                 previous_tick = Some(tick);

@@ -1,7 +1,7 @@
 //! Draws the footer. It shows the first of these that applies: the status line, the choice of a message to deliver,
 //! advice in an election, or hints for the available keys. Clicking a hint presses its key.
 //!
-//! In free play, when no overlay, task or message has the user's attention, the hints have a fixed order. Otherwise
+//! While the user is just exploring, with no overlay, task or selected message, the hints have a fixed order. Otherwise
 //! [`ranking`] orders them.
 
 mod key_hint;
@@ -23,12 +23,12 @@ use ratatui::layout::Position;
 
 /// The most characters of a statement in a hint.
 const STATEMENT_CHARS_MAX: usize = 28;
-/// The rank of the keys that advance the clock. In free play, keys of this rank or a better one are always urgent.
+/// The rank of the keys that advance the clock. [`fixed_hints`] treats every rank up to this one as urgent.
 const CLOCK_RANK: u8 = 2;
 /// The blank columns between two hints.
 const HINT_GAP: u16 = 2;
 
-/// The hints in free play, from left to right.
+/// The order of [`fixed_hints`], from left to right.
 const FOOTER_KEY_ORDER: &[BindingId] = &[
     BindingId::RunOrPause,
     BindingId::Tick,
@@ -139,13 +139,13 @@ fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
     }
     let repeat_label = repeat_label(view);
     let is_repeating = repeat_label.is_some();
-    let is_free_play = view.top_pane().is_none()
+    let is_exploring = view.top_pane().is_none()
         && view.focused_message().is_none()
         && view.playing_as.is_none()
         && view.simulation.attempt().is_none()
         && view.open_choices().is_none()
         && !view.ui.has_answered;
-    let mut hints = if is_free_play && !is_repeating {
+    let mut hints = if is_exploring && !is_repeating {
         fixed_hints(view, layout.keys.width)
     } else {
         ranked_hints(view, repeat_label.as_deref(), layout.keys.width)
@@ -155,13 +155,13 @@ fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
     let waits_for_user =
         view.ui.top_pane().is_some() || view.simulation.history().is_at_start() || is_repeating;
     if let Some(first) = hints.first_mut() {
-        first.is_next = waits_for_user && !(is_free_play && view.ui.is_running);
+        first.is_next = waits_for_user && !(is_exploring && view.ui.is_running);
     }
     hints
 }
 
-/// The hints in free play, in [`FOOTER_KEY_ORDER`]. If an urgent key does not fit, it replaces the last hint that is not
-/// urgent.
+/// The hints while the user is exploring, in [`FOOTER_KEY_ORDER`]. If an urgent key does not fit, it replaces the last
+/// hint that is not urgent.
 fn fixed_hints(view: &View<'_>, width: u16) -> Vec<KeyHint> {
     // If another binding shadows the key, the hint describes that binding.
     let hint_of = |id: BindingId| {
@@ -191,16 +191,16 @@ fn fixed_hints(view: &View<'_>, width: u16) -> Vec<KeyHint> {
         }
     }
     let help = hint_of(BindingId::Help);
-    let room =
+    let available_width =
         (width + HINT_GAP - gap_before(0)).saturating_sub(help.as_ref().map_or(0, padded_width));
     let total_width = |hints: &[KeyHint]| hints.iter().map(padded_width).sum::<u16>();
-    while total_width(&hints) > room {
+    while total_width(&hints) > available_width {
         let is_optional =
             |hint: &KeyHint| !urgent.iter().any(|it| it.first_key() == hint.binding.first_key());
         hints.remove(hints.iter().rposition(is_optional).unwrap_or(hints.len() - 1));
     }
     // The help is at the right edge.
-    let spare_width = room - total_width(&hints);
+    let spare_width = available_width - total_width(&hints);
     if let Some(last) = hints.last_mut() {
         last.width_min = last.width() + spare_width;
     }
@@ -216,9 +216,9 @@ fn ranked_hints(view: &View<'_>, repeat_label: Option<&str>, width_max: u16) -> 
     }
     // The hint for the help comes last, and is shown however narrow the footer is.
     hints.sort_by_key(|hint| hint.binding.is(BindingId::Help));
-    let mut kept = ranking::urgent_stepping_keys(view);
-    kept.push(BindingId::Help);
-    let is_optional = |hint: &KeyHint| !kept.iter().any(|id| hint.binding.is(*id));
+    let mut required = ranking::urgent_stepping_keys(view);
+    required.push(BindingId::Help);
+    let is_optional = |hint: &KeyHint| !required.iter().any(|id| hint.binding.is(*id));
     let mut width: u16 = hints.iter().map(padded_width).sum();
     while width > width_max
         && let Some(index) = hints.iter().rposition(is_optional)

@@ -37,8 +37,8 @@ pub(super) fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'stat
     for id in urgent_stepping_keys(view) {
         put_after_tick(&mut bindings, id);
     }
-    let has_message = view.focused_message().is_some();
-    if (has_message && !view.ui.is_on_text()) || view.open_choices().is_some() {
+    let is_message_selected = view.focused_message().is_some();
+    if (is_message_selected && !view.ui.is_on_text()) || view.open_choices().is_some() {
         // Enter acts on the selected message or answer, through a different binding in each mode.
         put_first(&mut bindings, |binding| binding.first_key().code == KeyCode::Enter);
     }
@@ -47,7 +47,7 @@ pub(super) fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'stat
             binding.rank == TOP_RANK || binding.is(BindingId::EnterLogs)
         });
     }
-    if view.top_pane() == Some(Pane::Details) && !has_message {
+    if view.top_pane() == Some(Pane::Details) && !is_message_selected {
         put_first(&mut bindings, |binding| binding.is(BindingId::Close));
     }
     if is_repeating {
@@ -94,7 +94,7 @@ fn acts_on_cluster(binding: &KeyBinding, task: &Task<'_>) -> bool {
 
 /// Moves the keys that start an election and deliver a message forward, at the moments when they matter.
 fn rank_election_keys(view: &View<'_>, bindings: &mut Vec<&'static KeyBinding>) {
-    // Without a leader, a write would be refused, so starting an election goes before it.
+    // Without a leader, a write would be refused, so the election key goes before the write key.
     if urgency::needs_leader(view)
         && let Some(write_index) = index_of(bindings, BindingId::Write)
     {
