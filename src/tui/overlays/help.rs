@@ -75,7 +75,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     ..PLAIN
 };
 
-/// The search up to its cursor, as much of it as a heading of this width has room for beside the caret.
+/// The search text before the cursor, cut at its start to fit a heading of this width.
 fn visible_search<'a>(view: &View<'a>, width: u16) -> &'a str {
     tail(&view.ui.opened.typed[..view.ui.search_cursor()], width.saturating_sub(SEARCH_COLUMN + 3))
 }
@@ -147,9 +147,9 @@ impl HelpColumns {
         let mut row = 0;
         for (index, item) in items.iter().enumerate() {
             // At the top of a column, truncate a long answer instead of moving it away from its heading.
-            let room =
+            let limit =
                 if row <= 1 { column_height.saturating_sub(row).max(1) } else { column_height };
-            let height = (title_height(item) + cells(answer_lines(item, width).len())).min(room);
+            let height = (title_height(item) + cells(answer_lines(item, width).len())).min(limit);
             if row + height > column_height {
                 column += 1;
                 row = 0;
@@ -179,7 +179,7 @@ impl HelpColumns {
         self.items.iter().filter(|(own_column, _)| *own_column == column).count()
     }
 
-    /// The index and the area of each visible item. The cursor's column is the last visible one, if there are enough.
+    /// The index and the area of each visible item. Scrolls just far enough to show the cursor's column.
     fn visible(&self, cursor: usize) -> impl Iterator<Item = (usize, Rect)> {
         let first_column = (self.column_of(cursor) + 1).saturating_sub(self.count);
         self.items.iter().enumerate().filter_map(move |(index, &(column, area))| {
@@ -228,7 +228,7 @@ fn draw(view: &View<'_>, inner: Rect, buffer: &mut Buffer) {
 
 /// The text at the bottom of the help while this item is selected.
 fn describe(view: &View<'_>, item: &HelpItem) -> String {
-    let escape = match view.ui.help_page {
+    let esc_hint = match view.ui.help_page {
         HelpPage::Choice(_) => "Esc goes back to the choices.",
         _ => "Esc closes the help.",
     };
@@ -237,10 +237,10 @@ fn describe(view: &View<'_>, item: &HelpItem) -> String {
             "* lists all keys. Or type a question, such as: what is a term?".to_owned()
         }
         (_, HelpAction::OpenAtStart(play)) => {
-            format!("Enter opens {}. {escape}", help_search::play_name(play))
+            format!("Enter opens {}. {esc_hint}", help_search::play_name(play))
         }
-        (_, HelpAction::Read(_)) => format!("Enter or a click shows all of it. {escape}"),
-        _ if item.answer.is_some() => escape.to_owned(),
+        (_, HelpAction::Read(_)) => format!("Enter or a click shows all of it. {esc_hint}"),
+        _ if item.answer.is_some() => esc_hint.to_owned(),
         (HelpLine::Key { keys, about, .. }, _) => view.theme.drawn(&format!("{keys}  {about}")),
         (HelpLine::Group(name), _) => name.clone(),
     }

@@ -27,10 +27,10 @@ use texts::{alarm, members, role_play, text};
 /// Returns the current page for the presenter view, wrapped to the area. After an audience vote, it includes the
 /// replies to all wrong answers, in the longest form that fits.
 pub fn page_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
-    // The presenter view has no margins, so make up for those of a sheet.
+    // The presenter view has no margins, so add the width that a sheet subtracts for them.
     let width = area.width.saturating_add(MARGINS);
     let to_lines = |rows| all_lines(&Sheet { rows, ..Sheet::default() }, view.theme, width);
-    for rows in text::vote_rows(view).into_iter().flatten() {
+    for rows in text::audience_vote_rows(view).into_iter().flatten() {
         let lines = to_lines(rows);
         let nonblank_lines = lines.iter().filter(|line| line.width() > 0).count();
         if nonblank_lines <= usize::from(area.height) {

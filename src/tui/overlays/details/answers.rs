@@ -31,7 +31,7 @@ impl Subject {
 fn answers_about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
     let mut answers = vec![simulation.why(WhyQuestion::Waits(node))];
     match simulation.view().node(node).and_then(NodeView::role) {
-        // A candidate wants to lead, so why it does not comes first.
+        // For a candidate, the main question is why it is not leader yet.
         Some(Role::Candidate) => answers.insert(0, simulation.why(WhyQuestion::NotLeader(node))),
         Some(_) => answers.push(simulation.why(WhyQuestion::NotLeader(node))),
         None => {}
@@ -65,14 +65,14 @@ pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
     if let Some(Subject::About(node)) = view.ui.opened.asked
         && view.cluster.node(node).and_then(NodeView::role) == Some(Role::Leader)
     {
-        let movement = if view.cluster.rules().is_pipelining() {
+        let next_index_rule = if view.cluster.rules().is_pipelining() {
             "Unlike in Figure 2, this leader pipelines: it advances nextIndex when it sends, except between a rejection \
              and the next success."
         } else {
             "As in Figure 2, only a reply changes it."
         };
         sheet.group("what are next and match?").text(format!(
-            "nextIndex is the next entry to send to a follower. {movement} matchIndex advances only with a reply, so 0 \
+            "nextIndex is the next entry to send to a follower. {next_index_rule} matchIndex advances only with a reply, so 0 \
              means that nothing is confirmed."
         ));
     }
@@ -118,7 +118,7 @@ fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     }
 }
 
-/// Whether a key of the panes runs a statement of this form: the same verb, as many words, and a server in both or neither.
+/// Whether a pane key's statement matches `words` in its verb, its word count, and whether it names a server.
 fn is_binding_for(binding: &KeyBinding, words: &[&str]) -> bool {
     let has_same_form = |pattern: &str| {
         let pattern: Vec<_> = pattern.split(' ').collect();

@@ -56,9 +56,9 @@ pub fn entry(view: &View<'_>) -> Option<Sheet> {
         .fact_with("command", words::payload(entry.payload), remark);
     sheet.group("its copies");
     // Copies commit an entry only while the leader of its own term counts them (§5.4.2).
-    let do_copies_decide = view.facts.is_open(entry)
+    let is_counting_copies = view.facts.is_open(entry)
         && matches!(view.facts.open(entry), UncommittedReason::Counting { with, .. } if with == entry);
-    if do_copies_decide {
+    if is_counting_copies {
         sheet.tally(view.theme, "on", copies);
     } else {
         let unit = if view.facts.are_all_servers_voters(copies) { "disks" } else { "voters" };

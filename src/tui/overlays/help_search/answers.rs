@@ -20,8 +20,7 @@ pub(crate) struct Answer {
     /// The built-in play that shows it. Empty if there is none.
     pub(super) play: &'static str,
     pub(super) term: Option<&'static PaperTerm>,
-    /// The kind of search that this answer suits.
-    pub(super) serves: Intent,
+    pub(super) suited_intent: Intent,
 }
 
 pub(super) static ANSWERS: LazyLock<Vec<Answer>> = LazyLock::new(|| {
@@ -32,7 +31,7 @@ pub(super) static ANSWERS: LazyLock<Vec<Answer>> = LazyLock::new(|| {
         text_in_browser: format!("{}.", term.meaning),
         play: term.play,
         term: Some(term),
-        serves: Intent::UnderstandRaft,
+        suited_intent: Intent::UnderstandRaft,
     }));
     answers
 });
@@ -74,12 +73,12 @@ fn parse_answers() -> Vec<Answer> {
                 text_lines.push(line);
             }
         }
-        let speaks_of_user = |phrasing: &&str| {
+        let is_first_person = |phrasing: &&str| {
             ["Can I ", "how do I "].iter().any(|start| phrasing.starts_with(start))
         };
-        let serves = if block.starts_with("How do I ") {
+        let suited_intent = if block.starts_with("How do I ") {
             Intent::UseProgram
-        } else if is_about_program || phrasings.iter().any(speaks_of_user) {
+        } else if is_about_program || phrasings.iter().any(is_first_person) {
             Intent::Unclear
         } else {
             Intent::UnderstandRaft
@@ -90,7 +89,7 @@ fn parse_answers() -> Vec<Answer> {
             text: [text_lines, terminal_lines].concat().join(" "),
             play,
             term: None,
-            serves,
+            suited_intent,
         });
     }
     answers

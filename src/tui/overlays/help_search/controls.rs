@@ -99,7 +99,7 @@ pub(super) fn all_keys(beneath: &View<'_>) -> Vec<HelpItem> {
     help::help("", beneath).into_iter().map(HelpItem::from).collect()
 }
 
-/// The lines that have every keyword, which must be in lower case, each below its heading.
+/// The lines that contain every keyword, grouped under their headings. The keywords must be in lower case.
 pub(super) fn matching(keywords: &[&str], beneath: &View<'_>) -> Vec<HelpItem> {
     let (subject, action_lines) = menu_lines(beneath);
     let mut lines = titled(&format!("Actions: {subject}"), action_lines);

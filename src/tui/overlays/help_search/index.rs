@@ -1,33 +1,33 @@
 //! Ranks texts by how well they answer a question. It knows nothing of the window.
 //!
-//! A text has *phrasings*, which are ways to ask for it, and a body. Its score adds up how close its nearest phrasing is to the
-//! question, how much of the question it has anywhere and in its title, and how many neighbouring words they share. Rare
-//! words have more weight. No word is required, so an extra word in the question never hides an answer. But a text
-//! that lacks the rare words of a question has a low [coverage](Match::coverage).
+//! A text has *phrasings*, which are ways to ask for it, and a body. Its score sums the closeness of its nearest
+//! phrasing to the question, and the question's words and word pairs that occur in it, with a bonus for the title. Rare
+//! words have more weight. No word is required, so an extra word in the question never hides an answer. But a text that
+//! lacks the rare words of a question has a low [coverage](Match::coverage).
 
 use super::words::{canonical, is_vague, is_weak, stems, synonym_stems};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
 /// The weight of a word such as `why`, relative to other words that are equally rare.
-const WEAK_WORD_SHARE: f32 = 0.4;
+const WEAK_WORD_FACTOR: f32 = 0.4;
 /// The relative weight of an everyday word such as `make`.
-const VAGUE_WORD_SHARE: f32 = 0.65;
+const VAGUE_WORD_FACTOR: f32 = 0.65;
 /// Boosts words that name a topic. If one text repeats a word (`heartbeat`), the word is likely a topic, unlike an
-/// equally rare word that is never repeated (`contain`). The weight is multiplied by `min(repetitions, TOPIC_MENTIONS)`
-/// raised to this power.
+/// equally rare word that is never repeated (`contain`). The weight is multiplied by
+/// `min(repetitions, TOPIC_MENTIONS_MAX)` raised to this power.
 const TOPIC_EXPONENT: f32 = 0.25;
-const TOPIC_MENTIONS: f32 = 6.0;
+const TOPIC_MENTIONS_MAX: f32 = 6.0;
 /// The extra weight of a word in a text's first phrasing, which is its title.
-const TITLE_SHARE: f32 = 0.25;
+const TITLE_FACTOR: f32 = 0.25;
 /// The penalty for a word of the question that occurs in no text.
 const UNKNOWN_WORD_WEIGHT: f32 = 1.5;
 /// The weight of a mention in the body, relative to one in a phrasing.
-const BODY_SHARE: f32 = 0.35;
+const BODY_FACTOR: f32 = 0.35;
 /// The weight of neighbouring words, relative to the main parts of a score.
-const PAIRS_SHARE: f32 = 0.3;
+const PAIRS_FACTOR: f32 = 0.3;
 /// The weight of a phrasing that contains `not`, if the question does not contain it.
-const OPPOSITE_SHARE: f32 = 0.7;
+const OPPOSITE_FACTOR: f32 = 0.7;
 /// The number of mentions at which a word gets half of its full score.
 const MENTIONS_FOR_HALF: f32 = 0.6;
 /// The minimum length of a word that is completed, and of one whose spelling is corrected.
@@ -72,7 +72,7 @@ pub(super) struct Match {
     pub(super) closeness: f32,
     /// Whether the text's phrasings contain every subject word of the question, and `not` if the question has it. The
     /// body does not count, because it may mention a word by chance.
-    pub(super) is_phrased: bool,
+    pub(super) names_subject: bool,
 }
 
 /// The words of a question that the index knows.
@@ -94,7 +94,7 @@ impl Index {
         for (phrasings, body) in texts {
             let phrasings = phrasings.iter().map(|words| index.add_words(words, 1.0)).collect();
             for part in body {
-                index.add_words(part, BODY_SHARE);
+                index.add_words(part, BODY_FACTOR);
             }
             index.texts.push(Text { phrasings });
         }
@@ -103,15 +103,15 @@ impl Index {
         for (spelling, &word) in &index.words {
             let mentions = &index.mentions[word];
             let share = if is_weak(spelling) {
-                WEAK_WORD_SHARE
+                WEAK_WORD_FACTOR
             } else if is_vague(spelling) {
-                VAGUE_WORD_SHARE
+                VAGUE_WORD_FACTOR
             } else {
                 mentions
                     .values()
                     .copied()
                     .fold(1.0, f32::max)
-                    .min(TOPIC_MENTIONS)
+                    .min(TOPIC_MENTIONS_MAX)
                     .powf(TOPIC_EXPONENT)
             };
             index.weights[word] = share * index.rarity(mentions.len());
@@ -141,11 +141,11 @@ impl Index {
 
     /// How well each text answers a question, in the order of the texts.
     pub(super) fn matches(&self, question: &str) -> Vec<Match> {
-        let question = self.read(question);
+        let question = self.parse_question(question);
         let mut matches = vec![Match::default(); self.texts.len()];
         let known: f32 = question.subjects.iter().map(|&word| self.weights[word].powi(2)).sum();
         // An unknown word may well be the topic.
-        let unknown_weight = self.rarity(1) * TOPIC_MENTIONS.powf(TOPIC_EXPONENT);
+        let unknown_weight = self.rarity(1) * TOPIC_MENTIONS_MAX.powf(TOPIC_EXPONENT);
         let whole_subject = known + float(question.unknown_count) * unknown_weight.powi(2);
         for &word in &question.distinct {
             let weight = self.weights[word];
@@ -166,7 +166,7 @@ impl Index {
                 let phrasings = text.phrasings.iter();
                 found.closeness =
                     phrasings.map(|it| self.closeness(it, &question)).fold(0.0, f32::max);
-                found.is_phrased = self.is_phrased(text, &question);
+                found.names_subject = self.names_subject(text, &question);
                 found.score += found.closeness + self.score_title_and_pairs(text, &question);
             }
             found.score *= found.coverage.sqrt();
@@ -184,7 +184,7 @@ impl Index {
         })
     }
 
-    fn read(&self, question: &str) -> Question {
+    fn parse_question(&self, question: &str) -> Question {
         let typed = stems(question);
         let mut stems = Vec::new();
         for (position, stem) in typed.iter().enumerate() {
@@ -256,7 +256,7 @@ impl Index {
         words.into_iter().map(|&word| self.weights[word]).sum()
     }
 
-    fn is_phrased(&self, text: &Text, question: &Question) -> bool {
+    fn names_subject(&self, text: &Text, question: &Question) -> bool {
         let negation = self.negation.iter().filter(|word| question.distinct.contains(word));
         let mut words = question.subjects.iter().chain(negation);
         words.all(|word| text.phrasings.iter().any(|phrasing| phrasing.contains(word)))
@@ -271,7 +271,7 @@ impl Index {
         }
         let in_title =
             self.weight(question.subjects.iter().filter(|word| text.phrasings[0].contains(word)));
-        (TITLE_SHARE * in_title + PAIRS_SHARE * in_pairs) / question.weight
+        (TITLE_FACTOR * in_title + PAIRS_FACTOR * in_pairs) / question.weight
     }
 
     /// From 0 if a phrasing shares no word with the question, to 1 if they have the same words.
@@ -284,7 +284,7 @@ impl Index {
         let is_negation = |word: &Word| Some(*word) == self.negation;
         let is_opposite =
             phrasing.iter().any(is_negation) && !question.distinct.iter().any(is_negation);
-        if is_opposite { closeness * OPPOSITE_SHARE } else { closeness }
+        if is_opposite { closeness * OPPOSITE_FACTOR } else { closeness }
     }
 }
 

@@ -1,5 +1,5 @@
-//! Classifies a help search by its grammar: does it ask how to use the program, or how Raft works? The nouns cannot
-//! tell, as `delay a message` and `what if a message is delayed` show.
+//! Classifies a help search by its grammar: does it ask how to use the program, or how Raft works? Keywords alone
+//! cannot decide: compare `delay a message` with `what if a message is delayed`.
 
 use crate::tui::parsers::is_one_of;
 

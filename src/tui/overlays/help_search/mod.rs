@@ -50,7 +50,7 @@ pub(crate) const LEGEND_SEARCH: &str = "signs";
 #[derive(Clone)]
 pub(crate) struct HelpItem {
     pub(crate) line: HelpLine,
-    /// The text below the line, if the line is a question or a term. A passage of the manual has an empty line.
+    /// The text below the line, if the line is a question or a term. For a passage of the manual, `line` is empty.
     pub(crate) answer: Option<String>,
     pub(crate) has_gap_below: bool,
     pub(crate) action: HelpAction,
@@ -68,7 +68,7 @@ pub(crate) enum HelpAction {
     Open(&'static ShippedPlay),
     /// Opens a play at its start: the text where the user left it may be unrelated to the search.
     OpenAtStart(&'static ShippedPlay),
-    /// Shows the choice with this position, from 0.
+    /// Shows the full text of the choice at this index.
     Read(usize),
 }
 
@@ -142,13 +142,13 @@ fn guess_lines(search: &str, choices: &[Topic], view: &View<'_>) -> Vec<HelpItem
         title = format!("{title}. No answer mentions \"{}\".", visible(word));
     }
     let mut others = choice_lines(choices);
-    let start = start_of(best, view.ui.preferences.in_browser);
+    let start = excerpt(best, view.ui.preferences.in_browser);
     let guess = HelpItem { answer: Some(start), has_gap_below: true, ..others.remove(0) };
     [titled(&title, vec![guess]), titled("Or is it one of these?", others)].concat()
 }
 
 /// The start of an answer, or of the passage of a section that matches best. Dots mark what is left out.
-fn start_of(topic: Topic, in_browser: bool) -> String {
+fn excerpt(topic: Topic, in_browser: bool) -> String {
     let (text, has_more) = match topic {
         Topic::Answer { answer, .. } => (answer.text(in_browser).to_owned(), false),
         Topic::Section { section, passage } => {
@@ -221,8 +221,9 @@ pub(crate) fn is_question(search: &str) -> bool {
         [] => false,
         [word] => word.len() > 1 && word.ends_with('?'),
         [first, ..] => {
-            let asks = ["what", "why", "how", "when", "who", "where", "which", "can", "is", "does"];
-            asks.contains(&first) || search.contains('?') || words.len() >= QUESTION_WORDS_MIN
+            let openers =
+                ["what", "why", "how", "when", "who", "where", "which", "can", "is", "does"];
+            openers.contains(&first) || search.contains('?') || words.len() >= QUESTION_WORDS_MIN
         }
     }
 }
@@ -242,9 +243,9 @@ pub(crate) fn best_line(search: &str, beneath: &View<'_>) -> usize {
         HelpLine::Group(_) => false,
     };
     let has_phrase = |item: &HelpItem| matches!(&item.line, HelpLine::Key { about, .. } if about.to_lowercase().contains(&search));
-    let is_unsure = lines.get(FIRST_LINE).is_some_and(|first| first.choice().is_some());
+    let is_guess = lines.get(FIRST_LINE).is_some_and(|first| first.choice().is_some());
     let with_phrase =
-        lines.iter().position(has_phrase).filter(|_| is_unsure && search.contains(' '));
+        lines.iter().position(has_phrase).filter(|_| is_guess && search.contains(' '));
     lines.iter().position(is_named).or(with_phrase).unwrap_or(FIRST_LINE)
 }
 

@@ -14,25 +14,25 @@ const RESULTS_MAX: usize = 5;
 /// If the best answer is certain, other results are listed only if they reach this fraction of its score.
 const SHARE_OF_CERTAIN_MIN: f32 = 0.3;
 /// The weight of a term's one-line definition, relative to a full answer.
-const TERM_SHARE: f32 = 0.7;
+const TERM_FACTOR: f32 = 0.7;
 /// The weight of a passage, relative to a heading. The manual has so many that some match by chance.
-const PASSAGE_SHARE: f32 = 0.8;
+const PASSAGE_FACTOR: f32 = 0.8;
 const PASSAGE_COVERAGE_MIN: f32 = 0.6;
 /// The weight of a reference section of the manual, relative to one that explains a task.
-const REFERENCE_SHARE: f32 = 0.85;
+const REFERENCE_FACTOR: f32 = 0.85;
 /// The weight of a text that does not match the intent of the search.
-const OTHER_INTENT_SHARE: f32 = 0.65;
+const OTHER_INTENT_FACTOR: f32 = 0.65;
 /// The score of a term whose exact name was typed.
-const NAMED_SCORE: f32 = 1.45;
+const EXACT_TERM_SCORE: f32 = 1.45;
 /// The thresholds that an answer must reach to count as certain.
-const CERTAIN: Match = Match { score: 1.45, coverage: 0.9, closeness: 0.7, is_phrased: true };
+const CERTAIN: Match = Match { score: 1.45, coverage: 0.9, closeness: 0.7, names_subject: true };
 /// A certain answer must also score this many times as much as the next answer.
 const CERTAIN_LEAD: f32 = 1.15;
 /// The closeness of a phrasing that has exactly the words of the search. If only one answer has such a phrasing,
 /// `CERTAIN_LEAD` does not apply to it.
 const SAME_WORDS: f32 = 0.999;
 /// The number of answers from the top of the file that are offered if nothing matches.
-const BASICS: usize = 3;
+const BASIC_ANSWER_COUNT: usize = 3;
 
 /// A search result: an answer, or a section of the manual.
 #[derive(Clone, Copy)]
@@ -54,9 +54,9 @@ pub(super) struct Results {
 
 struct Candidate {
     topic: Topic,
-    found: Match,
+    relevance: Match,
     /// The search is the name of this term.
-    is_named: bool,
+    is_exact_term: bool,
     /// The number of search words that match literally, or 0 unless the search equals the title or names an `--option`.
     /// Candidates are sorted by this first, and then by score.
     literal_words: usize,
@@ -111,14 +111,14 @@ fn rank(search: &str, in_browser: bool) -> Vec<Candidate> {
         Intent::UseProgram => INDEX.matches(&without_examples(search)),
         _ => INDEX.matches(search),
     };
-    let (of_answers, of_sections) = matches.split_at(ANSWERS.len());
-    let mut candidates = rate_answers(search, intent, of_answers, in_browser);
+    let (answer_matches, section_matches) = matches.split_at(ANSWERS.len());
+    let mut candidates = rate_answers(search, intent, answer_matches, in_browser);
     if !in_browser {
-        candidates.extend(rate_sections(search, intent, of_sections));
+        candidates.extend(rate_sections(search, intent, section_matches));
     }
-    candidates.retain(|candidate| candidate.found.score > 0.0);
+    candidates.retain(|candidate| candidate.relevance.score > 0.0);
     candidates.sort_by(|a, b| {
-        b.literal_words.cmp(&a.literal_words).then(b.found.score.total_cmp(&a.found.score))
+        b.literal_words.cmp(&a.literal_words).then(b.relevance.score.total_cmp(&a.relevance.score))
     });
     candidates
 }
@@ -128,12 +128,12 @@ fn split_by_certainty(ranked: &[Candidate]) -> Results {
     let mut results = Results::default();
     let is_best_certain = is_first_certain(ranked);
     for (position, candidate) in ranked.iter().enumerate() {
-        if candidate.is_named || (position == 0 && is_best_certain) {
+        if candidate.is_exact_term || (position == 0 && is_best_certain) {
             results.certain.push(candidate.topic);
         } else if results.choices.len() < RESULTS_MAX
             && (!is_best_certain
-                || candidate.found.score >= ranked[0].found.score * SHARE_OF_CERTAIN_MIN)
-            && !results.choices.iter().any(|better| candidate.topic.repeats(*better))
+                || candidate.relevance.score >= ranked[0].relevance.score * SHARE_OF_CERTAIN_MIN)
+            && !results.choices.iter().any(|better| candidate.topic.duplicates(*better))
         {
             results.choices.push(candidate.topic);
         }
@@ -146,15 +146,15 @@ fn is_first_certain(ranked: &[Candidate]) -> bool {
     let Some((best, others)) = ranked.split_first() else { return false };
     // Only another full answer counts as a rival. A section or a term with a close score usually says the same thing.
     let rival = others.iter().find(|other| other.is_full_answer());
-    let has_same_words = |candidate: &Candidate| candidate.found.closeness >= SAME_WORDS;
+    let has_same_words = |candidate: &Candidate| candidate.relevance.closeness >= SAME_WORDS;
     let has_lead = rival.is_none_or(|rival| {
-        best.found.score >= rival.found.score * CERTAIN_LEAD
+        best.relevance.score >= rival.relevance.score * CERTAIN_LEAD
             || (has_same_words(best) && !has_same_words(rival))
     });
-    let is_good = best.found.score >= CERTAIN.score
-        && best.found.coverage >= CERTAIN.coverage
-        && best.found.closeness >= CERTAIN.closeness
-        && best.found.is_phrased;
+    let is_good = best.relevance.score >= CERTAIN.score
+        && best.relevance.coverage >= CERTAIN.coverage
+        && best.relevance.closeness >= CERTAIN.closeness
+        && best.relevance.names_subject;
     best.literal_words > 0 || (best.is_full_answer() && is_good && has_lead)
 }
 
@@ -166,36 +166,36 @@ fn rate_answers(
 ) -> Vec<Candidate> {
     let term_search = TermSearch::new(search);
     let mut candidates = Vec::new();
-    for (answer, &found) in ANSWERS.iter().zip(matches) {
+    for (answer, &relevance) in ANSWERS.iter().zip(matches) {
         let text = answer.text(in_browser);
         if text.is_empty() {
             continue;
         }
         let mut title = answer.phrasings[0];
-        let mut score = found.score * intent_share(intent, answer.serves);
+        let mut score = relevance.score * intent_factor(intent, answer.suited_intent);
         let mut literal_words = count_option_words(search, text);
-        let mut is_named = false;
+        let mut is_exact_term = false;
         if literal_words > 0 {
             // Give all such matches the same score, so that file order decides: the window's options come before those
             // of subcommands.
-            score = NAMED_SCORE;
+            score = EXACT_TERM_SCORE;
         } else if let Some(term) = answer.term {
-            score *= TERM_SHARE;
+            score *= TERM_FACTOR;
             if let Some(term_match) = term_search.best_match(term) {
                 title = term_match.name;
-                is_named = term_match.fit == Fit::Exact;
+                is_exact_term = term_match.fit == Fit::Exact;
             }
         } else {
             literal_words = count_title_words(search, title);
         }
-        if is_named {
-            score = score.max(NAMED_SCORE);
+        if is_exact_term {
+            score = score.max(EXACT_TERM_SCORE);
         }
         let topic = Topic::Answer { answer, title };
         candidates.push(Candidate {
             topic,
-            found: Match { score, ..found },
-            is_named,
+            relevance: Match { score, ..relevance },
+            is_exact_term,
             literal_words,
         });
     }
@@ -206,31 +206,31 @@ fn rate_sections(search: &str, intent: Intent, matches: &[Match]) -> Vec<Candida
     let mut matches = matches.iter().copied();
     let mut candidates = Vec::new();
     for section in SECTIONS.iter() {
-        let mut found = matches.next().unwrap_or_default();
+        let mut relevance = matches.next().unwrap_or_default();
         let mut passage = 0;
-        for (position, of_passage) in matches.by_ref().take(section.passages.len()).enumerate() {
-            let score = of_passage.score * PASSAGE_SHARE;
-            if score > found.score && of_passage.coverage >= PASSAGE_COVERAGE_MIN {
-                found = Match { score, ..of_passage };
+        for (position, passage_match) in matches.by_ref().take(section.passages.len()).enumerate() {
+            let score = passage_match.score * PASSAGE_FACTOR;
+            if score > relevance.score && passage_match.coverage >= PASSAGE_COVERAGE_MIN {
+                relevance = Match { score, ..passage_match };
                 passage = position;
             }
         }
-        found.score *= intent_share(intent, Intent::UseProgram);
+        relevance.score *= intent_factor(intent, Intent::UseProgram);
         let mut literal_words = 0;
         if section_phrasings(section).is_empty() {
-            found.score *= REFERENCE_SHARE;
+            relevance.score *= REFERENCE_FACTOR;
         } else {
             literal_words = count_title_words(search, section.heading);
         }
         let topic = Topic::Section { section, passage };
-        candidates.push(Candidate { topic, found, is_named: false, literal_words });
+        candidates.push(Candidate { topic, relevance, is_exact_term: false, literal_words });
     }
     candidates
 }
 
-fn intent_share(asked: Intent, served: Intent) -> f32 {
+fn intent_factor(asked: Intent, served: Intent) -> f32 {
     let may_fit = asked == served || asked == Intent::Unclear || served == Intent::Unclear;
-    if may_fit { 1.0 } else { OTHER_INTENT_SHARE }
+    if may_fit { 1.0 } else { OTHER_INTENT_FACTOR }
 }
 
 /// Returns the number of words in `search` if it equals `title`, or else 0.
@@ -262,7 +262,7 @@ pub(super) fn unknown_word(search: &str) -> Option<&str> {
 
 /// What to offer if nothing matches.
 pub(super) fn basics() -> Vec<Topic> {
-    let answers = ANSWERS.iter().take(BASICS);
+    let answers = ANSWERS.iter().take(BASIC_ANSWER_COUNT);
     answers.map(|answer| Topic::Answer { answer, title: answer.phrasings[0] }).collect()
 }
 
@@ -274,7 +274,7 @@ impl Candidate {
 
 impl Topic {
     /// Whether these are an answer and a section with nearly the same title.
-    fn repeats(self, other: Self) -> bool {
+    fn duplicates(self, other: Self) -> bool {
         match (self, other) {
             (Self::Answer { title, .. }, Self::Section { section, .. })
             | (Self::Section { section, .. }, Self::Answer { title, .. }) => {

@@ -77,22 +77,22 @@ pub(super) fn usual_spelling(word: &str) -> Cow<'_, str> {
 
 /// Removes the regular endings of English, so that `vote`, `votes`, `voted` and `voting` are all `vot`.
 fn stem(word: &str) -> String {
-    // The operating system must not match the word `window`.
+    // `windows`, the operating system, must not match the word `window`.
     if word == "windows" {
         return word.to_owned();
     }
     let word = &*usual_spelling(word);
-    let without = |word: &'_ str, ending: &str| {
+    let strip = |word: &'_ str, ending: &str| {
         word.strip_suffix(ending).filter(|rest| rest.len() >= STEM_LEN_MIN).map(str::to_owned)
     };
-    if let Some(rest) = without(word, "ies").or_else(|| without(word, "ied")) {
+    if let Some(rest) = strip(word, "ies").or_else(|| strip(word, "ied")) {
         return rest + "y";
     }
-    let singular = match without(word, "s") {
+    let singular = match strip(word, "s") {
         Some(rest) if !rest.ends_with(['s', 'u']) => rest,
         _ => word.to_owned(),
     };
-    if let Some(mut rest) = without(&singular, "ing").or_else(|| without(&singular, "ed")) {
+    if let Some(mut rest) = strip(&singular, "ing").or_else(|| strip(&singular, "ed")) {
         // `committed` doubles a letter, but `added`, `called` and `missed` do not.
         let is_doubled = ["gg", "nn", "pp", "rr", "tt"].iter().any(|pair| rest.ends_with(pair));
         // `cancelled` and `labelled` do so only in British spelling.
@@ -105,7 +105,7 @@ fn stem(word: &str) -> String {
     if ["note", "paste", "quite", "theme"].contains(&singular.as_str()) {
         return singular;
     }
-    without(&singular, "e").unwrap_or(singular)
+    strip(&singular, "e").unwrap_or(singular)
 }
 
 /// Replaces synonyms by the help's own words, and removes filler words.

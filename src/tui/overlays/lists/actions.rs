@@ -209,7 +209,7 @@ impl MenuBuilder<'_> {
         self.add_transfer_row(id);
         self.add_membership_rows(id);
 
-        // These have keys, so they come late. A small screen then shows the actions that only the menu offers.
+        // The next two have keys. List them late, so that a small screen shows the actions that only the menu offers.
         self.add_key(BindingId::Write, "set, get or delete a key", None);
         let name = if node.is_paused() { "resume it" } else { "pause it" };
         self.add_key(BindingId::PauseServer, name, obstacle_if_down(node));
@@ -260,7 +260,7 @@ impl MenuBuilder<'_> {
         }
     }
 
-    /// The best successor is the reachable voter with the highest match index; of several, the first.
+    /// The best successor is the reachable voter with the highest match index. Ties go to the lowest id.
     fn add_transfer_to_successor(&mut self, leader: NodeView<'_>) {
         let id = leader.id();
         let about = "For another successor, select that server (its digit).";

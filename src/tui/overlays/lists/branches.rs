@@ -185,7 +185,7 @@ impl BranchLayout {
                 connectors.push(self.column_of_tick(branch.first_tick));
             }
         }
-        // A name also keeps clear of a connector in the column right before it.
+        // The column before the name must be free of connectors too.
         let is_free = |start: &u16| {
             !connectors.iter().any(|connector| (start - 1..start + width).contains(connector))
         };

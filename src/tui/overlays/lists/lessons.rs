@@ -21,7 +21,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
 
 /// The welcome text promises a log repair, so this play is also at the top of the list.
 const REPAIR_PLAY: &str = "log-conflict-repair";
-const REPAIR: &str = "See a log repaired";
+const REPAIR_TITLE: &str = "See a log repaired";
 
 /// The entry for a cluster without a play.
 const NEW_CLUSTER: &str = "A cluster of your own";
@@ -61,7 +61,7 @@ fn sheet(view: &View<'_>) -> Sheet {
     let lines = lines(view.ui);
     let rows = lines.iter().map(|line| match line {
         ListLine::NewCluster => item_row(NEW_CLUSTER, String::new()),
-        ListLine::Repair(_) => item_row(REPAIR, String::new()),
+        ListLine::Repair(_) => item_row(REPAIR_TITLE, String::new()),
         ListLine::Heading(name) => SheetRow::Group((*name).to_owned()),
         ListLine::Review(_, text) => item_row(text, String::new()),
         ListLine::Play(listed) => item_row(&listed.title, progress_text(view, listed)),
@@ -87,11 +87,10 @@ fn item_row(name: &str, remark: String) -> SheetRow {
     SheetRow::Item { sign: String::new(), name: name.to_owned(), remark, is_wrong: false }
 }
 
-/// The searchable text of every line.
 fn searchable_texts(ui: &Ui) -> Vec<String> {
     let searchable_text = |line: ListLine<'_>| match line {
         ListLine::NewCluster => format!("{NEW_CLUSTER} {ABOUT_NEW_CLUSTER} free play"),
-        ListLine::Repair(_) => REPAIR.to_owned(),
+        ListLine::Repair(_) => REPAIR_TITLE.to_owned(),
         // A heading has no action, so it never matches.
         ListLine::Heading(_) => String::new(),
         ListLine::Review(_, text) => text.to_owned(),

@@ -28,7 +28,7 @@ pub(in crate::tui::overlays) fn sheet(view: &View<'_>) -> Sheet {
     if view.ui.has_alarm_ended_command {
         sheet.text("Your command has ended early.");
     }
-    // One fault often causes several violations in a row, but we do not know that the first one caused this one.
+    // One fault often causes several violations in a row, so mention the first, without claiming that it is the cause.
     if let Some(earliest) = view.simulation.violations().first()
         && !violations.contains(earliest)
     {

@@ -1,4 +1,4 @@
-//! Membership change sheet: whose copies count towards committing the change. It fills the text area while one is pending.
+//! Membership change sheet: shows whose copies count towards committing a pending change.
 
 use crate::raft::ids::NodeSet;
 use crate::raft::log::Entry;

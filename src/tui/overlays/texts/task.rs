@@ -1,4 +1,4 @@
-//! The rows below the text of a task: how far the student is, which keys are allowed, and the latest hint.
+//! The rows below the text of a task: the student's progress, which keys are allowed, and the latest hint.
 
 use crate::session::course::lesson::Attempt;
 use crate::session::{ClaimVerdict, TaskState};
@@ -11,7 +11,7 @@ const WAITING_VERBS: [&str; 5] = ["flush", "settle", "tick", "step", "until"];
 /// The count of remaining uses that stands for no limit.
 const UNLIMITED: u64 = u64::MAX;
 /// How many ticks are simulated to see whether waiting alone would solve the task: three typical election timeouts.
-const PATIENCE_TICKS: u64 = 60;
+const LOOK_AHEAD_TICKS: u64 = 60;
 
 pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
     let simulation = view.simulation;
@@ -44,7 +44,7 @@ fn status_text(view: &View<'_>, attempt: &Attempt<'_>, state: Option<TaskState>)
         (Some(TaskState::Done { actions, model }), _) => done_text(attempt, actions, model),
         (_, Some(verdict)) => verdict_text(verdict),
         (Some(TaskState::NotYet(missing)), None) => not_yet_text(view, attempt, &missing),
-        (Some(TaskState::OnlyTime(missing)), None) => only_time_text(attempt, &missing),
+        (Some(TaskState::OnlyTime(missing)), None) => only_waiting_text(attempt, &missing),
         (Some(TaskState::Missed(reason)), None) => format!(
             "It can no longer be done: {}. Press u to undo, or R to begin again.",
             words::escaped(&reason)
@@ -91,9 +91,9 @@ fn verdict_text(verdict: &ClaimVerdict) -> String {
     }
 }
 
-fn only_time_text(attempt: &Attempt<'_>, missing: &str) -> String {
-    let warning = match attempt.is_reached_by_waiting(PATIENCE_TICKS) {
-        Some(false) => format!(" Waiting {PATIENCE_TICKS} ticks would not help."),
+fn only_waiting_text(attempt: &Attempt<'_>, missing: &str) -> String {
+    let warning = match attempt.is_reached_by_waiting(LOOK_AHEAD_TICKS) {
+        Some(false) => format!(" Waiting {LOOK_AHEAD_TICKS} ticks would not help."),
         _ => String::new(),
     };
     let missing = words::escaped(missing);

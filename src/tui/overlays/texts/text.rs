@@ -122,7 +122,7 @@ pub(in crate::tui::overlays) fn page_rows(view: &View<'_>) -> Vec<SheetRow> {
 
 /// The rows after an audience vote: the question, the right answer, and why each of the others is wrong. The second form
 /// is shorter, because it repeats neither the question nor the wrong answers.
-pub(in crate::tui::overlays) fn vote_rows(view: &View<'_>) -> Option<[Vec<SheetRow>; 2]> {
+pub(in crate::tui::overlays) fn audience_vote_rows(view: &View<'_>) -> Option<[Vec<SheetRow>; 2]> {
     let simulation = view.simulation;
     let Some(Page::Text(position)) = simulation.page() else { return None };
     let question = simulation.quiz().question_answered_by(position)?;
@@ -176,20 +176,20 @@ fn rows_of_page(view: &View<'_>, page: Page) -> Vec<SheetRow> {
     let simulation = view.simulation;
     match page {
         Page::Way(_) => vec![SheetRow::Bright(animation_text(view))],
-        Page::LeftStory => left_story_rows(view),
+        Page::LeftStory => left_play_rows(view),
         Page::Introduction => match simulation.play() {
-            Some((open, _)) if open.play.about.is_none() => paragraphs(invitation(open)),
+            Some((open, _)) if open.play.about.is_none() => paragraphs(default_introduction(open)),
             Some((open, _)) => paragraphs(&introduction(open)),
             None => Vec::new(),
         },
         Page::Saved(0) => paragraphs(&saved_run_introduction(simulation)),
         Page::Saved(stop_count) => {
             let stops = simulation.saved_run().map(|run| run.stops_on_page(stop_count));
-            story_rows(view, stops.unwrap_or_default())
+            saved_run_rows(view, stops.unwrap_or_default())
         }
         Page::SavedEnd => {
             let stops = simulation.saved_run().map(|run| run.stops_at_end());
-            let mut rows = story_rows(view, stops.unwrap_or_default());
+            let mut rows = saved_run_rows(view, stops.unwrap_or_default());
             let end = "This is where the run ended. Carry on from here, or press n to read it again from the start.";
             rows.extend(paragraphs(end));
             rows
@@ -208,7 +208,7 @@ fn rows_of_page(view: &View<'_>, page: Page) -> Vec<SheetRow> {
 }
 
 /// The first page of a play that has no summary.
-fn invitation(open: &OpenPlay) -> &'static str {
+fn default_introduction(open: &OpenPlay) -> &'static str {
     let first_text = open.play.statements.iter().find(|statement| statement.what.words().is_some());
     if first_text.is_some_and(|statement| statement.what.is_goal()) {
         "Press n to see your task."
@@ -295,7 +295,7 @@ fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
     rows.extend(question_reminder(simulation, position));
     rows.extend(pointing_paragraphs(view, &format!("{right_mark}{letter}{text}")));
     if !view.ui.presents
-        && let Some(reminder) = open_guess_reminder(simulation, position)
+        && let Some(reminder) = pending_guess_reminder(simulation, position)
     {
         rows.push(SheetRow::blank());
         rows.push(reminder);
@@ -320,14 +320,14 @@ fn animation_text(view: &View<'_>) -> String {
     words::sentence(&words::event_sentence(view.simulation, event, Wording::IN_FULL))
 }
 
-/// Repeats the question if its answer, at this position, comes long after it.
+/// Repeats the question that the text at `position` answers, if it was asked much earlier.
 fn question_reminder(simulation: &Simulation, position: usize) -> Option<SheetRow> {
     let question = simulation.quiz().question_reminder(position)?;
     Some(SheetRow::Text(words::escaped(&without_pointing(question))))
 }
 
-/// Repeats the user's guess if its answer is still to come.
-fn open_guess_reminder(simulation: &Simulation, position: usize) -> Option<SheetRow> {
+/// Repeats the user's guess if the right answer is still to come.
+fn pending_guess_reminder(simulation: &Simulation, position: usize) -> Option<SheetRow> {
     let letter = ANSWER_LETTERS[simulation.quiz().pending_guess(position)?];
     let when = match simulation.quiz().texts_until_answer(position) {
         Some(1) => "next".to_owned(),
@@ -383,7 +383,7 @@ enum StopText {
 }
 
 /// The events of a saved run with their reasons, and any notes in it.
-fn story_rows(view: &View<'_>, stops: &[StoryStop]) -> Vec<SheetRow> {
+fn saved_run_rows(view: &View<'_>, stops: &[StoryStop]) -> Vec<SheetRow> {
     let mut texts: Vec<_> = stops.iter().filter_map(|stop| stop_text(view, stop)).collect();
     // One sentence can cover several events.
     texts.dedup();
@@ -413,7 +413,7 @@ fn stop_text(view: &View<'_>, stop: &StoryStop) -> Option<StopText> {
 }
 
 /// The text after leaving a play: how to return, and anything surprising about the new path.
-fn left_story_rows(view: &View<'_>) -> Vec<SheetRow> {
+fn left_play_rows(view: &View<'_>) -> Vec<SheetRow> {
     let simulation = view.simulation;
     let settings = view.cluster.setup().node;
     let narrator = simulation.narrator();
