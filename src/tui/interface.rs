@@ -1,6 +1,7 @@
 //! The window's public paths, for the command line, the page and the tests. Code in the window must not use these.
 //!
-//! Names are listed one by one, because a glob would publish whatever is added to a module. Only `old_names` is taken whole.
+//! Names are listed one by one, because a glob would publish whatever is added to a module. Only `old_names` is
+//! re-exported by globs.
 
 /// Exports a pane's definition, converted to the public `PaneRow` type.
 macro_rules! released_row {

@@ -1,5 +1,5 @@
 //! Names that earlier releases gave to public items of the window. Each module below is re-exported by the module of
-//! `interface.rs` that it is named after. New code must not use them.
+//! `interface.rs` that it is named after. New code must not use these names.
 
 use crate::raft::ids::NodeId;
 use crate::raft::log::Entry;

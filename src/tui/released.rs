@@ -1,7 +1,7 @@
 //! The public types for panes and layouts, which are frozen for API compatibility.
 //!
-//! Programs can match or construct those types exhaustively, so they cannot describe a newer pane. The window therefore has
-//! private types of the same names, and this file converts between the two. Code in the window must not use it.
+//! Programs can match or construct those types exhaustively, so they cannot describe a newer pane. The window therefore
+//! has private types of the same names, and this file converts between the two. The window must not use this file.
 
 use super::context::sheet::Sheet;
 use super::context::{self, Target, View};
@@ -89,7 +89,7 @@ pub static PANES: [PaneRow; Pane::COUNT] = {
 };
 
 impl Pane {
-    /// Whether it has a fixed place, and so can have the focus.
+    /// Whether this is a fixed pane rather than an overlay, and so can have the focus.
     pub fn has_place(self) -> bool {
         self.current().has_place()
     }
@@ -183,7 +183,7 @@ impl Layout {
             has_request: false,
             reading_kind: layout::ReadingKind::Other,
         };
-        Self::from_current(layout::Layout::of((width, height), &needs))
+        Self::from_internal(layout::Layout::of((width, height), &needs))
     }
 
     /// Where a pane is. `None` if it is not visible.
@@ -201,7 +201,7 @@ impl Layout {
         self.places.iter().find(|placed| placed.area.contains(position))
     }
 
-    fn from_current(layout: layout::Layout) -> Self {
+    fn from_internal(layout: layout::Layout) -> Self {
         let layout::Layout { area, class, header, places, reading, offers, keys } = layout;
         let places = places.into_iter().filter(|placed| placed.pane.can_have_focus());
         let places =
@@ -291,7 +291,7 @@ impl View<'_> {
     }
 
     pub fn layout(&self, size: (u16, u16)) -> Layout {
-        Layout::from_current(self.arrange(size))
+        Layout::from_internal(self.arrange(size))
     }
 
     /// The extent of a pane's list. Empty if the pane is not visible.
@@ -303,7 +303,7 @@ impl View<'_> {
 impl App {
     /// Lays out a screen of this size in cells, and clamps the cursors.
     pub fn prepare_frame(&mut self, width: u16, height: u16) -> Layout {
-        Layout::from_current(self.lay_out_frame(width, height))
+        Layout::from_internal(self.lay_out_frame(width, height))
     }
 
     /// Moves a pane's cursor to a row.

@@ -16,7 +16,7 @@ pub(crate) enum Command {
     Previous,
     /// Hides all answers or, if any are hidden, shows them all.
     ToggleHidden,
-    /// Selects the answer on whether this server can win an election, and makes it the leader in the log-repair
+    /// Selects the answer on whether this server can win an election, and makes the server the leader in the log-repair
     /// question.
     Select(NodeId),
     NextLeader,

@@ -23,14 +23,14 @@ pub(crate) struct Canvas<'a> {
 
 /// The item that a drawn line belongs to.
 #[derive(Clone, Copy, PartialEq, Eq)]
-struct Owner {
+struct LineOwner {
     /// The index of the item.
     item: usize,
     /// The line scrolls into view with the item, but is not highlighted with it.
     is_remark: bool,
 }
 
-type Lines = Vec<(Owner, Line<'static>)>;
+type Lines = Vec<(LineOwner, Line<'static>)>;
 
 impl AnswersPane {
     /// The text of each item, for searches and screen readers.
@@ -44,7 +44,7 @@ impl AnswersPane {
 
     pub(crate) fn draw(&self, canvas: Canvas<'_>, buffer: &mut Buffer) {
         let Canvas { theme, area } = canvas;
-        let cursor = Owner { item: self.cursor(), is_remark: false };
+        let cursor = LineOwner { item: self.cursor(), is_remark: false };
         for (row, (owner, line)) in (0..area.height).zip(self.scrolled_lines(canvas)) {
             if owner == cursor {
                 Pen::on(buffer, area, row, theme).paint(area.width, theme.row());
@@ -72,8 +72,8 @@ impl AnswersPane {
             .unwrap_or(items.len())
     }
 
-    /// The lines from the top of the pane on. The pane scrolls to show all answers to the selected question and the hidden
-    /// question after them, but never so far that the cursor leaves the screen.
+    /// The lines from the first visible one onwards. The pane scrolls to show all answers to the selected question and
+    /// the hidden question after them, but never so far that the cursor leaves the screen.
     fn scrolled_lines(&self, canvas: Canvas<'_>) -> Lines {
         let height = usize::from(canvas.area.height);
         let mut lines = self.all_lines(canvas);
@@ -94,7 +94,7 @@ impl AnswersPane {
 
     fn all_lines(&self, Canvas { theme, area }: Canvas<'_>) -> Lines {
         let width = area.width.saturating_sub(MARGINS);
-        let paragraph = |owner: Owner, text: &str, style: Style| {
+        let paragraph = |owner: LineOwner, text: &str, style: Style| {
             wrap(text, width).into_iter().map(move |line| (owner, Line::styled(line, style)))
         };
         let items = self.items();
@@ -105,8 +105,8 @@ impl AnswersPane {
             .filter(|start| *start > 0);
         let mut lines = Vec::new();
         for (index, &item) in items.iter().enumerate() {
-            let own = Owner { item: index, is_remark: false };
-            let remark = Owner { item: index, is_remark: true };
+            let body = LineOwner { item: index, is_remark: false };
+            let remark = LineOwner { item: index, is_remark: true };
             if index == 0 || items[index - 1].question() != item.question() {
                 lines.push((remark, Line::default()));
             }
@@ -115,13 +115,13 @@ impl AnswersPane {
                     if let Some(heading) = &row.heading {
                         lines.extend(paragraph(remark, heading, theme.loud().bold()));
                     }
-                    lines.extend(self.row_lines(item, theme, width).map(|line| (own, line)));
+                    lines.extend(self.row_lines(item, theme, width).map(|line| (body, line)));
                 }
                 Item::Follower(_) => {
-                    lines.extend(self.row_lines(item, theme, width).map(|line| (own, line)));
+                    lines.extend(self.row_lines(item, theme, width).map(|line| (body, line)));
                 }
                 Item::Leader(repair) => {
-                    lines.extend(paragraph(own, &repair.question, theme.loud().bold()));
+                    lines.extend(paragraph(body, &repair.question, theme.loud().bold()));
                     if let Some(objection) = repair.objection.as_ref().filter(|_| index > 0) {
                         lines.extend(paragraph(remark, objection, theme.lost()));
                     }
@@ -129,8 +129,8 @@ impl AnswersPane {
                         lines.extend(paragraph(remark, &repair.assumption, theme.text()));
                     }
                 }
-                Item::Conclusion(text) => lines.extend(paragraph(own, text, theme.text())),
-                _ => lines.extend(paragraph(own, &self.text(item), theme.loud().bold())),
+                Item::Conclusion(text) => lines.extend(paragraph(body, text, theme.text())),
+                _ => lines.extend(paragraph(body, &self.text(item), theme.loud().bold())),
             }
             // If the repair is listed first, its objection is shown after its last item instead of below its question.
             let is_before_occurrence =

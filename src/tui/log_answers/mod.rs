@@ -64,7 +64,7 @@ pub(crate) struct AnswersPane {
     rows: Vec<Row>,
     /// The repair by the chosen leader, if there is one.
     repair: Option<Repair>,
-    /// Whether the servers have these logs. If the logs are not valid presets, the servers' logs are empty.
+    /// Whether the run starts with these logs. If not, the servers start with empty logs.
     are_logs_loaded: bool,
     /// Notes on how the run starts. Notes on how the input was parsed are in [`Logs::notes`].
     start_notes: Vec<String>,
@@ -102,7 +102,7 @@ impl AnswersPane {
             repair: answers.logs().leader().or(first_winner).map(|leader| answers.repair(leader)),
             rows,
             quiz: hides_answers.then(|| Question::ALL.to_vec()),
-            // Servers can hold all logs that can occur, and some others.
+            // Logs that can occur are always loaded. Impossible ones are loaded only if they are valid presets.
             are_logs_loaded: answers.occurs() == Verdict::Yes || !setup.presets.is_empty(),
             answers,
             scroll: Scroll::default(),

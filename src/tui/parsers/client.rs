@@ -19,8 +19,8 @@ pub(crate) const FORMS: &str = "set KEY VALUE, get KEY or delete KEY";
 const SET_VERBS: &str = "set put write";
 const DELETE_VERBS: &str = "delete del rm remove unset";
 const READ_VERBS: &str = "get read";
-/// Words that may stand before a command.
-const PROGRAMS: &str = "submit redis-cli etcdctl";
+/// Words that are ignored before a command.
+const COMMAND_PREFIXES: &str = "submit redis-cli etcdctl";
 /// Common commands of Redis, etcd, SQL and shells, which must not be mistaken for keys.
 const UNSUPPORTED_VERBS: &str = "append auth cas cat clear config copy dbsize dec decr decrby decrement dump echo erase \
     exec exists expire fetch flushall flushdb getdel getset hdel help hget hgetall hkeys hset inc incr incrby increment \
@@ -45,9 +45,9 @@ pub(crate) struct ClientCommand {
 
 /// Parses a line of the client prompt.
 pub(crate) fn parse(line: &str) -> Result<ClientCommand, String> {
-    let line = strip_verb(line, PROGRAMS).unwrap_or(line.trim());
+    let line = strip_verb(line, COMMAND_PREFIXES).unwrap_or(line.trim());
     if let Some((server, key)) = strip_verb(line, "read").and_then(split_server) {
-        let request = Request::Read { key: only_key("read", key)? };
+        let request = Request::Read { key: parse_single_key("read", key)? };
         return Ok(ClientCommand { target: Some(server), requests: vec![request] });
     }
     let (target, line) = match split_server(line) {
@@ -55,7 +55,7 @@ pub(crate) fn parse(line: &str) -> Result<ClientCommand, String> {
         _ => (None, line),
     };
     let mut requests =
-        split_commands(line).into_iter().map(parse_in_session).collect::<Result<Vec<_>, _>>()?;
+        split_commands(line).into_iter().map(parse_with_serial).collect::<Result<Vec<_>, _>>()?;
     if requests.len() > 1 && requests.iter().all(|request| matches!(request, Request::Set { .. })) {
         requests = vec![Request::Together(requests.into())];
     }
@@ -64,7 +64,7 @@ pub(crate) fn parse(line: &str) -> Result<ClientCommand, String> {
 
 /// Whether a line starts with `KEY=`, or with a verb of the store.
 pub(crate) fn is_explicit(line: &str) -> bool {
-    let verbs = [SET_VERBS, DELETE_VERBS, READ_VERBS, PROGRAMS];
+    let verbs = [SET_VERBS, DELETE_VERBS, READ_VERBS, COMMAND_PREFIXES];
     is_pair(line) || verbs.iter().any(|verbs| strip_verb(line, verbs).is_some())
 }
 
@@ -106,28 +106,28 @@ fn split_commands(line: &str) -> Vec<&str> {
         return vec![line];
     }
     let pairs = strip_verb(line, SET_VERBS).unwrap_or(line);
-    let several = |parts: &[&str], is_command: fn(&str) -> bool| {
+    let are_several_commands = |parts: &[&str], is_command: fn(&str) -> bool| {
         parts.len() > 1 && parts.iter().all(|part| is_command(part))
     };
     let statements = split_unquoted(line, ";");
-    if several(&statements, is_explicit) {
+    if are_several_commands(&statements, is_explicit) {
         return statements.into_iter().flat_map(split_commands).collect();
     }
-    // If the line has a comma with a space after it, the comma in `1,000` separates nothing.
+    // If the line has a comma with a space after it, split only there, so that `1,000` stays whole.
     let comma = if pairs.contains(", ") { ", " } else { "," };
     let items = split_unquoted(pairs, comma);
-    if several(&items, is_pair) {
+    if are_several_commands(&items, is_pair) {
         return items.into_iter().flat_map(split_commands).collect();
     }
     let words = split_unquoted(pairs, " ");
-    if several(&words, is_pair) {
+    if are_several_commands(&words, is_pair) {
         return words;
     }
     vec![line]
 }
 
-/// Parses one command, which may end with a client session.
-fn parse_in_session(text: &str) -> Result<Request, String> {
+/// Parses one command, which may end with a client's serial number, such as `c1:2`.
+fn parse_with_serial(text: &str) -> Result<Request, String> {
     if let Some((command, serial)) = split_serial(text)
         && let Ok(request) = parse_request(command)
         && request.as_command().is_some()
@@ -158,11 +158,11 @@ fn parse_request(text: &str) -> Result<Request, String> {
         ));
     }
     if let Some(key) = strip_verb(text, "get") {
-        Ok(Request::Get { key: only_key("get", key)? })
+        Ok(Request::Get { key: parse_single_key("get", key)? })
     } else if let Some(key) = strip_verb(text, "read") {
-        Ok(Request::Read { key: only_key("read", key)? })
+        Ok(Request::Read { key: parse_single_key("read", key)? })
     } else if let Some(key) = strip_verb(text, DELETE_VERBS) {
-        Ok(Request::Delete { key: only_key("delete", key)? })
+        Ok(Request::Delete { key: parse_single_key("delete", key)? })
     } else if let Some(arguments) = strip_verb(text, SET_VERBS) {
         parse_write(arguments)
     } else {
@@ -183,7 +183,7 @@ fn split_key(text: &str) -> Option<(String, &str)> {
     (!key.is_empty()).then_some((key, rest.trim_start()))
 }
 
-fn only_key(verb: &str, text: &str) -> Result<Arc<[u8]>, String> {
+fn parse_single_key(verb: &str, text: &str) -> Result<Arc<[u8]>, String> {
     let Some((key, rest)) = split_key(text) else {
         return Err(format!("a key is missing: type {verb} KEY"));
     };
@@ -266,12 +266,11 @@ fn parse_write(text: &str) -> Result<Request, String> {
 fn has_later_command(value: &str) -> bool {
     let mut statements = value.split(';').skip(1).chain(value.split("&&").skip(1)).map(str::trim);
     let is_command =
-        |part: &str| is_other_verb(part) || (part.contains(' ') && is_addressed_or_explicit(part));
+        |part: &str| is_unsupported(part) || (part.contains(' ') && is_addressed_or_explicit(part));
     statements.any(is_command) || value.split(", ").skip(1).any(is_explicit)
 }
 
-/// Whether a line starts with a command that the store does not have.
-fn is_other_verb(line: &str) -> bool {
+fn is_unsupported(line: &str) -> bool {
     is_one_of(first_word(line).0, UNSUPPORTED_VERBS) || cluster_verb(line).is_some()
 }
 
@@ -306,7 +305,7 @@ fn without_options(key: &str, value: &str) -> Option<String> {
     (kept.len() < all_words.len()).then(|| format!("{server}{key}={}", kept.join(" ")))
 }
 
-/// Accepts `KEY=VALUE` and `x 5`, but no line whose first word is more likely a command than a key.
+/// Accepts `KEY=VALUE` and `x 5`, but rejects a line whose first word is more likely a command than a key.
 fn check_write_without_verb(text: &str) -> Result<(), String> {
     if is_pair(text) || starts_with_quote(text) {
         return Ok(());
@@ -315,7 +314,7 @@ fn check_write_without_verb(text: &str) -> Result<(), String> {
     if let Some((_, instead)) = ALTERNATIVES.iter().find(|(verbs, _)| is_one_of(word, verbs)) {
         return Err(unsupported(instead));
     }
-    if is_other_verb(text) || rest.is_empty() || word.contains(['(', '{', '=']) {
+    if is_unsupported(text) || rest.is_empty() || word.contains(['(', '{', '=']) {
         return Err(unsupported(FORMS));
     }
     let words = split_unquoted(rest, " ");

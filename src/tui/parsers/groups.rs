@@ -8,7 +8,7 @@ use super::{first_word, is_one_of};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::sim::play::typed_server;
 
-/// What stands between two servers, from the narrowest to the widest.
+/// The separator between two servers in the text. A later variant is "wider": it separates more strongly.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Gap {
     /// As in `12`, or within the range `1-3`.
@@ -57,11 +57,11 @@ pub(crate) fn parse(
         .collect();
     let names_all = servers.len() as u64 == cluster_size;
     // Any other separator is ambiguous: `1, 2 and 3` could be one group.
-    let is_clear = matches!(separator, None | Some(Gap::Space | Gap::Bar));
+    let is_unambiguous = matches!(separator, None | Some(Gap::Space | Gap::Bar));
     match groups.len() {
         0 => Err(format!("name the servers of each group, such as {example}")),
         1 if names_all => Err(format!("a split needs at least two groups, such as {example}")),
-        count if is_clear || (count == 2 && names_all) => Ok(groups),
+        count if is_unambiguous || (count == 2 && names_all) => Ok(groups),
         _ => Err(format!("put | between the groups, as in {example}")),
     }
 }
@@ -122,7 +122,7 @@ fn read_servers(
     Ok(servers)
 }
 
-/// Splits off one server, or a run of digits that each stand for one.
+/// Splits off one server, or a run of digits in which each digit is a server.
 fn split_numbers(text: &str, leader: Option<NodeId>) -> Result<(Vec<u64>, &str), String> {
     let digits: Vec<_> =
         text.chars().map_while(|digit| digit.to_digit(10)).map(u64::from).collect();

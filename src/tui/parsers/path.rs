@@ -2,7 +2,7 @@
 
 use std::path::is_separator;
 
-/// Removes the quotes and escapes that a shell would remove. Spaces need neither.
+/// Removes the quotes and escapes that a shell would remove. Unquoted spaces are kept.
 ///
 /// A quote that follows an ordinary character is part of the name, as in `Ada's run`.
 pub(crate) fn unquote(typed: &str) -> String {

@@ -27,8 +27,8 @@ pub(crate) fn parse(line: &str) -> Option<Result<(&'static str, String), String>
     let text = if verb == "set" { arguments } else { &line };
     let (typed_name, value) = text.split_once([' ', '=']).unwrap_or((text, ""));
     let value = value.trim_start_matches([' ', '=']).trim_start_matches("to ");
-    let joined = typed_name.replace(['-', '_', '.'], "");
-    if let Some(name) = named(&joined) {
+    let bare_name = typed_name.replace(['-', '_', '.'], "");
+    if let Some(name) = setting_named(&bare_name) {
         return Some(Ok((name, normalize_value(name, value))));
     }
     if verb != "set" && !text.contains('=') {
@@ -36,9 +36,9 @@ pub(crate) fn parse(line: &str) -> Option<Result<(&'static str, String), String>
     }
     let mut words =
         typed_name.split(['-', '_', '.']).chain(value.split_once(' ').map(|(word, _)| word));
-    let similar = nearest(&joined, names())
-        .or_else(|| names().find(|name| joined.starts_with(name) || joined.ends_with(name)))
-        .or_else(|| words.find_map(named))?;
+    let similar = nearest(&bare_name, names())
+        .or_else(|| names().find(|name| bare_name.starts_with(name) || bare_name.ends_with(name)))
+        .or_else(|| words.find_map(setting_named))?;
     let value = value.rsplit(' ').next().unwrap_or(value);
     Some(Err(format!(
         "did you mean `set {similar} {value}`? To write a key, put `submit` before the line"
@@ -49,7 +49,7 @@ fn names() -> impl Iterator<Item = &'static str> {
     SETTINGS.iter().map(|row| row.word).chain(OTHER_SETTINGS)
 }
 
-fn named(word: &str) -> Option<&'static str> {
+fn setting_named(word: &str) -> Option<&'static str> {
     let synonym = SYNONYMS.iter().find(|(_, synonyms)| is_one_of(word, synonyms));
     synonym.map(|(name, _)| *name).or_else(|| names().find(|name| *name == word))
 }
