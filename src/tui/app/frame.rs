@@ -88,7 +88,7 @@ impl App {
         let view = self.view();
         let top = self.ui.top_pane();
         let needs_clamping = |pane: &Pane| match pane {
-            // Counting their rows is expensive, and their cursors are clamped when they are drawn or moved.
+            // Counting these two panes' rows is expensive. Their cursors are clamped when drawn or moved.
             Pane::Why if self.ui.follows_newest => false,
             Pane::Store if self.ui.focused_pane() != Pane::Store => false,
             // The help always has at least two rows, so this cursor is in range.
@@ -120,7 +120,8 @@ impl App {
         }
     }
 
-    /// Whether a write is being typed for the selected leader. It must go there, even if another one is elected meanwhile.
+    /// Whether a write is being typed for the selected leader. The write must go to that server, even if another leader
+    /// is elected meanwhile.
     fn is_writing_to_selected(&self) -> bool {
         let selected = self.simulation.view().node(self.ui.selected);
         self.ui.prompt.as_ref().is_some_and(|prompt| prompt.line_kind() == LineKind::Client)

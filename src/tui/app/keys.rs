@@ -1,6 +1,6 @@
 //! Dispatches a key press. [`App::handle_key`] lists the stages that a key passes through, in order.
 
-use super::bindings::conditions::{ONLY_OWN, shows_answers};
+use super::bindings::conditions::{ONLY_OWN, shows_choices};
 use super::handlers::delivery::SenderAnswer;
 use super::refusal::KeyResult;
 use crate::raft::ids::NodeId;
@@ -48,7 +48,7 @@ impl App {
         self.run_handler(|app| app.handle_key(key));
     }
 
-    /// Passes a key through these stages, until one of them uses it up.
+    /// Passes a key through these stages, until one of them consumes it.
     fn handle_key(&mut self, key: Key) -> KeyResult {
         // 1. An open prompt takes every character.
         if key.types() && self.ui.prompt.is_some() {
@@ -74,7 +74,7 @@ impl App {
         let timing = self.record_press(key);
         self.protect_unread_alarm(key, timing.previous_at)?;
 
-        // 4. People often press Enter after typing a question into the help. That must not open a result unread.
+        // 4. People often press Enter after typing a question into the help. Do not open a result yet.
         if key == ENTER && self.is_enter_after_help_query(previous_key) {
             return Err("these are the answers: arrows choose, Enter opens one".into());
         }
@@ -107,11 +107,11 @@ impl App {
     /// Converts a full-width character to its ASCII key. In the help, the character stays as search text unless that
     /// key is bound.
     fn normalize_key(&self, key: Key) -> Key {
-        let twin = script::key_twin(key);
-        let is_text = twin != key
+        let ascii_key = script::to_ascii_key(key);
+        let is_text = ascii_key != key
             && self.ui.opened_pane() == Some(Pane::Help)
-            && keymap::meaning(twin, &self.view()).is_none();
-        if is_text { key } else { twin }
+            && keymap::meaning(ascii_key, &self.view()).is_none();
+        if is_text { key } else { ascii_key }
     }
 
     /// In a play, translates Right and Left to the keys for the next and the previous page, unless the arrow has
@@ -125,7 +125,7 @@ impl App {
         if !view.key_modes().contains(&Mode::Play) || ui.opened_pane().is_some() || ui.zoom {
             return None;
         }
-        let is_free = if shows_answers(&view) {
+        let turns_page = if shows_choices(&view) {
             // The arrows select an answer. In the presenter view, Right on the last answer turns the page, because a
             // clicker has no other keys.
             let is_on_last = ui.selected_answer.map(|answer| answer + 1) == view.open_choices();
@@ -145,7 +145,7 @@ impl App {
                 }
         };
         let binding = if is_forward { BindingId::NextPage } else { BindingId::PreviousPage };
-        is_free.then(|| view.keymap.key(binding))
+        turns_page.then(|| view.keymap.key(binding))
     }
 
     fn meaning_of(&self, key: Key) -> KeyMeaning {
@@ -192,8 +192,8 @@ impl App {
         if !keeps_walk {
             self.end_walk();
         }
-        let is_used_up = self.skip_animation_for_key(binding.kind);
-        if is_used_up {
+        let is_consumed = self.skip_animation_for_key(binding.kind);
+        if is_consumed {
             return;
         }
         let state_before = self.run_state();
@@ -223,7 +223,7 @@ impl App {
             prompt.fail(format!("{} does nothing while you type", input::name(key)));
         } else if self.view().holds_search() {
             return Err(format!("{} does nothing while you type", input::name(key)).into());
-        } else if script::writes_foreign_letter(key) {
+        } else if script::is_non_latin_key(key) {
             return Err(script::NEEDS_LATIN.into());
         } else if key.alt
             && matches!(
@@ -231,8 +231,8 @@ impl App {
                 KeyCode::Char(_) | KeyCode::Backspace | KeyCode::Left | KeyCode::Right
             )
         {
-            // Outside a text field no Alt key is bound. So this must be Esc and another key, pressed so quickly that the
-            // terminal sent them together.
+            // Outside a text field, no Alt key is bound. So this must be Esc and another key, pressed so quickly that
+            // the terminal sent them together.
             self.press(ESC);
             self.press(Key { alt: false, ..key });
         } else if let KeyCode::Char(capital @ 'A'..='Z') = key.code

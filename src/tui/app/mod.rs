@@ -34,13 +34,13 @@ use crate::tui::toolkit::input::Input;
 use handlers::{diagrams, role_play};
 use ratatui::layout::Position;
 
-/// The number of actions of server processes that are replayed between two clock checks.
+/// How many actions of server processes are replayed before the event loop checks the time again.
 const REPLAY_BATCH: usize = 200;
 
 impl App {
     pub fn new(simulation: Simulation) -> Self {
         let mut ui = Ui::default();
-        ui.be_read_up_to = role_play::scan_start(&simulation);
+        ui.be_read_up_to = role_play::be_scan_start(&simulation);
         diagrams::show_diagram_of_figure(&simulation, &mut ui);
         ui.restore_focus(&simulation.saved_focus, 0);
         Self::say_how_to_advance_play(&simulation, &mut ui);
@@ -48,7 +48,7 @@ impl App {
             ui.warn("a hand-in has no task: to work on it, open the exercise or use --last");
         }
         let pending_logs = PendingLogs::of_saved_run(&simulation);
-        // For the user's own logs, the Answers pane reports this. A warning would also give away hidden answers.
+        // If the user's own logs are impossible, the Answers pane says so. A warning could give away hidden answers.
         if pending_logs.is_none()
             && let Some(warning) = preset_warning(simulation.setup())
         {
@@ -94,7 +94,7 @@ impl App {
         }
     }
 
-    /// Handles an input, relative to the most recent layout.
+    /// Handles an input. Mouse positions refer to the most recent layout.
     pub fn update(&mut self, input: &Input) -> LoopRequest {
         // Several keys can arrive between two frames.
         self.refresh_stepping();
@@ -155,7 +155,7 @@ impl App {
         let Some(result) = self.simulation.continue_opening(steps) else { return };
         match result {
             Ok(()) => {
-                // The saved focus has only whole minutes, so a reloaded lecture keeps its more precise clock.
+                // The saved focus has only whole minutes, so a reloaded lecture keeps its exact start time.
                 let lecture = self.ui.lecture;
                 self.ui.restore_focus(&self.simulation.saved_focus, self.now);
                 self.ui.lecture = lecture.or(self.ui.lecture);
@@ -283,7 +283,6 @@ impl App {
         }
     }
 
-    /// Sends a request to the event loop.
     pub(crate) fn send_loop_request(&mut self, request: LoopRequest) {
         self.request = request;
     }
@@ -311,7 +310,7 @@ impl App {
         self.ui.alarm.is_some() || self.ui.text.holds_up
     }
 
-    /// Toggles the clients and the store. Showing them closes any overlay other than a text.
+    /// Toggles the Store pane in the reading column, and closes any open list or answers.
     pub(crate) fn toggle_stores(&mut self) {
         let had_overlay = self.ui.opened_pane().is_some();
         self.ui.close_overlay();

@@ -20,8 +20,8 @@ const RUN_FRAME_TENTHS: u32 = 3;
 const STATEMENT_FRAME_TENTHS: u32 = 6;
 const TEXT_FRAME_TENTHS: u32 = 45;
 
-/// Renders the current frame. It lasts longer if it has a text to read. If only the logs are shown, it is cropped to
-/// them.
+/// Renders the current frame, with a longer duration if it has a text to read. If only the logs are shown, crops the
+/// frame to them.
 pub fn picture(app: &mut App, size: (u16, u16)) -> Picture {
     let tenths =
         if app.simulation.is_at_text() { TEXT_FRAME_TENTHS } else { STATEMENT_FRAME_TENTHS };
@@ -29,7 +29,7 @@ pub fn picture(app: &mut App, size: (u16, u16)) -> Picture {
     Picture { frame: if app.view().shows_only_logs() { cropped(&frame) } else { frame }, tenths }
 }
 
-/// A frame without its last line, which is for keys, and without the blank rows and columns at its bottom and right.
+/// Removes a frame's footer, and the blank rows and columns at its bottom and right.
 fn cropped(frame: &Buffer) -> Buffer {
     let body = Rect { height: frame.area.height.saturating_sub(1), ..frame.area };
     let blank = &frame[(body.right().saturating_sub(1), body.bottom())];
@@ -108,8 +108,7 @@ fn write_event(tenths: u32, output: &str, cast: &mut String) {
     let _ = writeln!(cast, "[{}.{},\"o\",{output}]", tenths / 10, tenths % 10);
 }
 
-/// A point of the run at which a frame may be taken.
-enum Stop {
+enum CapturePoint {
     Moment(Moment),
     /// A tick within an action that takes several.
     Tick(Tick),
@@ -120,13 +119,13 @@ pub fn frames_so_far(app: &App, size: (u16, u16)) -> Vec<Picture> {
     let mut app = app.clone();
     let history = app.simulation.history();
     let here = history.here();
-    let mut stops = vec![Stop::Moment(Moment { steps: 0, ..here })];
+    let mut points = vec![CapturePoint::Moment(Moment { steps: 0, ..here })];
     for action in history.tree().path(here.branch, 0, here.steps) {
         let inner_ticks = action.from.tick.0 + 1..action.to.tick.0;
-        stops.extend(inner_ticks.map(|tick| Stop::Tick(Tick(tick))));
-        stops.push(Stop::Moment(Moment { steps: action.end.min(here.steps), ..here }));
+        points.extend(inner_ticks.map(|tick| CapturePoint::Tick(Tick(tick))));
+        points.push(CapturePoint::Moment(Moment { steps: action.end.min(here.steps), ..here }));
     }
-    stops.push(Stop::Moment(here));
+    points.push(CapturePoint::Moment(here));
     // Show the run itself, without what is open or being typed now.
     app.ui.close_overlay();
     app.ui.alarm = None;
@@ -134,16 +133,16 @@ pub fn frames_so_far(app: &App, size: (u16, u16)) -> Vec<Picture> {
     app.ui.clear_status();
     app.ui.follow();
     app.ui.start_clock();
-    let stride = stops.len().div_ceil(FRAMES_MAX);
-    let last_number = stops.len() - 1;
+    let stride = points.len().div_ceil(FRAMES_MAX);
+    let last_number = points.len() - 1;
     let mut pictures: Vec<Picture> = Vec::new();
-    for (number, stop) in stops.into_iter().enumerate() {
+    for (number, point) in points.into_iter().enumerate() {
         if number % stride != 0 && number != last_number {
             continue;
         }
-        let travel_result = match stop {
-            Stop::Moment(moment) => app.simulation.go_to(moment),
-            Stop::Tick(tick) => app.simulation.go_to_tick(tick),
+        let travel_result = match point {
+            CapturePoint::Moment(moment) => app.simulation.go_to(moment),
+            CapturePoint::Tick(tick) => app.simulation.go_to_tick(tick),
         };
         let frame = frame(&mut app, size);
         if travel_result.is_ok() && pictures.last().is_none_or(|last| last.frame != frame) {

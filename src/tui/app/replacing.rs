@@ -10,8 +10,8 @@ use crate::session::course::grading::compare_hand_ins;
 /// A different saved run does not count, because it may be the only record of what the user did.
 pub(crate) fn is_superseded(old: &[u8], new: &str) -> bool {
     let Ok(old) = str::from_utf8(old) else { return false };
-    let are_both = |kind| checksum::matches(old, kind) && checksum::matches(new, kind);
-    old == new || are_both(PICTURE) || are_both(RECORDING)
+    let are_both_unedited = |kind| checksum::matches(old, kind) && checksum::matches(new, kind);
+    old == new || are_both_unedited(PICTURE) || are_both_unedited(RECORDING)
 }
 
 /// What the user would lose if a file were replaced.

@@ -5,19 +5,14 @@ use crate::tui::screen::panes::PANES;
 use crate::tui::state::{DiagramChoice, Pane, Ui};
 use std::fmt::Write;
 
-/// Saved-focus words for following the leader and the newest events.
-const LEADER: &str = "leader";
-const NEWEST: &str = "newest";
-/// Saved-focus word for the presenter view.
-const LARGE: &str = "large";
-/// Saved-focus words for the Time pane being switched on or off.
-const MORE: &str = "more";
-const LESS: &str = "less";
-/// Saved-focus word for the state diagram.
-const STATES: &str = "states";
-/// Saved-focus word for keeping the answers about the user's logs hidden.
-const GUESS: &str = "guess";
-/// Saved-focus prefix of a lecture's minute.
+const FOLLOWS_LEADER: &str = "leader";
+const FOLLOWS_NEWEST: &str = "newest";
+const PRESENTER_VIEW: &str = "large";
+const DIAGRAM_SHOWN: &str = "more";
+const DIAGRAM_HIDDEN: &str = "less";
+const STATES_DIAGRAM: &str = "states";
+const ANSWERS_HIDDEN: &str = "guess";
+/// The prefix of a lecture's minute.
 const MINUTE: &str = "minute=";
 
 impl Ui {
@@ -28,13 +23,13 @@ impl Ui {
             let _ = write!(words, " {MINUTE}{minute}");
         }
         let flags = [
-            (self.follows_leader, LEADER),
-            (self.follows_newest, NEWEST),
-            (self.presents, LARGE),
-            (self.answers.as_ref().is_some_and(|pane| pane.has_hidden_answers()), GUESS),
-            (self.diagram == DiagramChoice::Shown(Pane::States), STATES),
-            (matches!(self.diagram, DiagramChoice::Shown(_)), MORE),
-            (self.diagram == DiagramChoice::Hidden, LESS),
+            (self.follows_leader, FOLLOWS_LEADER),
+            (self.follows_newest, FOLLOWS_NEWEST),
+            (self.presents, PRESENTER_VIEW),
+            (self.answers.as_ref().is_some_and(|pane| pane.has_hidden_answers()), ANSWERS_HIDDEN),
+            (self.diagram == DiagramChoice::Shown(Pane::States), STATES_DIAGRAM),
+            (matches!(self.diagram, DiagramChoice::Shown(_)), DIAGRAM_SHOWN),
+            (self.diagram == DiagramChoice::Hidden, DIAGRAM_HIDDEN),
         ];
         for (is_set, word) in flags {
             if is_set {
@@ -52,10 +47,10 @@ impl Ui {
             return;
         }
         let words: Vec<_> = words.split(' ').collect();
-        self.follows_leader = words.contains(&LEADER);
-        self.follows_newest = words.contains(&NEWEST);
-        self.presents = words.contains(&LARGE);
-        self.preferences.hides_log_answers |= words.contains(&GUESS);
+        self.follows_leader = words.contains(&FOLLOWS_LEADER);
+        self.follows_newest = words.contains(&FOLLOWS_NEWEST);
+        self.presents = words.contains(&PRESENTER_VIEW);
+        self.preferences.hides_log_answers |= words.contains(&ANSWERS_HIDDEN);
         let minute = words.iter().find_map(|word| word.strip_prefix(MINUTE)?.parse().ok());
         if let Some(minute) = minute {
             self.lecture = Some((now, minute));
@@ -71,15 +66,15 @@ impl Ui {
             self.focus_pane(row.pane);
         }
         self.stores |= self.focused_pane() == Pane::Store;
-        let diagram = if words.contains(&STATES) { Pane::States } else { Pane::Time };
+        let diagram = if words.contains(&STATES_DIAGRAM) { Pane::States } else { Pane::Time };
         // Session files of earlier releases say `Time` for the focus on either diagram.
         if self.focused_pane() == Pane::Time {
             self.focus_pane(diagram);
         }
         let focus_needs_diagram = [diagram, Pane::Server].contains(&self.focused_pane());
-        self.diagram = if focus_needs_diagram || words.contains(&MORE) {
+        self.diagram = if focus_needs_diagram || words.contains(&DIAGRAM_SHOWN) {
             DiagramChoice::Shown(diagram)
-        } else if words.contains(&LESS) {
+        } else if words.contains(&DIAGRAM_HIDDEN) {
             DiagramChoice::Hidden
         } else {
             DiagramChoice::Automatic

@@ -1,8 +1,8 @@
 //! Event loops and devices, which connect the window to a terminal or a web page.
 //!
-//! Begin with [`window`], which is one turn of the loop on any device. The loop itself is in `terminal::run`, or in the web
-//! page around [`browser`]. [`trace`] is a second, simpler window, on a trace of somebody else's Raft. [`printed_help`]
-//! answers a search on the command line.
+//! Begin with [`window`], which is one turn of the loop on any device. The loop itself is in `terminal::run`, or in the
+//! web page around [`browser`]. [`trace`] is a second, simpler window, on a trace of somebody else's Raft.
+//! [`printed_help`] searches the help from the command line.
 
 pub(crate) mod browser;
 mod pasted_keys;

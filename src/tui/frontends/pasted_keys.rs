@@ -10,8 +10,8 @@ const PAUSE_MAX: u64 = 100_000;
 pub(super) struct PastedKeys {
     /// Until this time, more keys continue the last paste.
     continues_until: u64,
-    /// Whether the last paste ended with a line break. The prompt drops it, so a continuation must put it back.
-    ends_line: bool,
+    /// The prompt drops a paste's trailing newline, so a continuation must put it back.
+    ended_with_newline: bool,
 }
 
 impl PastedKeys {
@@ -24,10 +24,10 @@ impl PastedKeys {
             return None;
         }
         *inputs = &inputs[text.chars().count()..];
-        if continues && self.ends_line {
+        if continues && self.ended_with_newline {
             text.insert(0, '\n');
         }
-        *self = Self { continues_until: now + PAUSE_MAX, ends_line: text.ends_with('\n') };
+        *self = Self { continues_until: now + PAUSE_MAX, ended_with_newline: text.ends_with('\n') };
         // CR LF arrives as two presses of Enter.
         Some(Input::Paste(text.replace("\n\n", "\n")))
     }

@@ -12,7 +12,7 @@ use crate::tui::toolkit::wrap::wrap_beside;
 const INDENT: &str = "  ";
 /// Width of the key column, which is right-aligned.
 const KEYS_WIDTH: u16 = 7;
-/// The most keys, statements and plays that are printed, besides those whose name was typed.
+/// The most controls (keys, statements and plays) that are printed. An exact match is always printed.
 const CONTROLS_MAX: usize = 6;
 const HOW_TO_CHOOSE: &str =
     "To read one, repeat the command with its number, such as -1, at the end.";

@@ -1,10 +1,10 @@
 //! One turn of the event loop: handle input, do a slice of work, and draw the changes. [`Window::wait`] says how long to
 //! sleep; the loop itself is in `terminal::run`, or in the web page.
 //!
-//! A key's effect is drawn as soon as all pending keys are handled; frames that only the run causes are rate-limited. Ticks
-//! follow elapsed time, not the frame count. Long work is split into time slices, so a key never waits for more than one. A
-//! paused, idle window sleeps indefinitely. Time and I/O come from a [`Device`], and key bindings from
-//! [`crate::tui::context::keymap`].
+//! A key's effect is drawn as soon as all pending keys are handled; frames that only the run causes are rate-limited.
+//! Ticks follow elapsed time, not the frame count. Long work is split into time slices, so a key never waits for more
+//! than one slice. A paused, idle window sleeps indefinitely. Time and I/O come from a [`Device`], and key bindings
+//! from [`crate::tui::context::keymap`].
 
 use super::pasted_keys::PastedKeys;
 use crate::session::{LessonProgress, Simulation};
@@ -25,7 +25,7 @@ use crate::tui::toolkit::pace::{
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-/// The most steps between two clock checks. However fast the last steps were, the next ones may be slow.
+/// The most steps before the elapsed time is checked again. However fast the last steps were, the next may be slow.
 const SLICE_STEPS_MAX: u64 = 1000;
 
 /// Time spent replaying server processes between two checks for input, in microseconds.
@@ -81,7 +81,7 @@ pub struct Window<D> {
     frame_limiter: FrameLimiter,
     /// Ticks per batch.
     tick_batch: BatchSizer,
-    /// Cluster steps between two clock checks.
+    /// Cluster steps per slice of work.
     step_batch: BatchSizer,
     /// Pacing of the animation to a play's next text, while one is running.
     animation: Option<ScenePacer>,
@@ -97,7 +97,7 @@ pub struct Window<D> {
 /// Why the screen needs a redraw, if it does.
 enum Redraw {
     NotNeeded,
-    /// Only time has passed since this frame, in which something moves between ticks. Such frames are rate-limited.
+    /// This frame is still valid, except for the parts that move between ticks. Such redraws are rate-limited.
     Motion(Buffer),
     /// The run has changed something. Such frames are rate-limited.
     AfterRun,
@@ -265,9 +265,9 @@ impl<D: Device> Window<D> {
         }
         self.animation = None;
         self.glide = None;
-        let goes_on =
+        let advances_run =
             simulation.has_requested_work() || simulation.history().here().steps > steps_before;
-        if goes_on && !is_held && !was_animating {
+        if advances_run && !is_held && !was_animating {
             self.glide = Some(Glide::to_rest(now, last_shown));
         }
         request
@@ -307,9 +307,9 @@ impl<D: Device> Window<D> {
         // A lecture shows the current minute.
         let next_minute =
             self.app.minute_at(now).map(|(_, next_minute_at)| next_minute_at.saturating_sub(now));
-        let end_of_reading =
+        let role_play_wait =
             self.app.role_play_continues_at().map(|until| until.saturating_sub(now));
-        [next_frame, next_work, next_minute, end_of_reading].into_iter().flatten().min()
+        [next_frame, next_work, next_minute, role_play_wait].into_iter().flatten().min()
     }
 
     fn handle_request(&mut self, request: &LoopRequest) {

@@ -8,7 +8,7 @@ use crate::sim::cluster::event::EventId;
 use crate::sim::explain::logs::Analysis;
 use crate::tui::toolkit::input::Key;
 
-/// The whole state of a window, except for its device.
+/// The whole state of a window, except for the terminal or web page that shows it.
 #[derive(Clone, Debug)]
 pub struct App {
     pub simulation: Simulation,
@@ -20,7 +20,7 @@ pub struct App {
     pub(crate) pending_logs: Option<PendingLogs>,
     /// Runs that were set aside to open another, oldest first.
     pub(crate) earlier_runs: Vec<Run>,
-    /// The line has changed since its completions were computed. They are recomputed once per frame, not per key.
+    /// The prompt's text has changed since its completions were computed. They are recomputed once per frame.
     pub(crate) completions_are_stale: bool,
     /// A lesson's name and progress, until they are saved.
     pub unsaved_progress: Option<(&'static str, LessonProgress)>,

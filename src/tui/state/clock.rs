@@ -49,7 +49,7 @@ impl Ui {
         self.pause_clock();
     }
 
-    /// Closes the alarm, and restores the clock. Closing an alarm in any other way leaves the clock paused.
+    /// Closes the alarm, and resumes the clock if it was running. Closing an alarm in any other way leaves it paused.
     pub(crate) fn close_alarm_and_resume(&mut self) {
         if let Some(alarm) = self.alarm.take() {
             self.is_running = alarm.was_running;

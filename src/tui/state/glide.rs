@@ -51,7 +51,7 @@ impl Glide {
         self.wave.contains(&message)
     }
 
-    /// How far along its link a message is, from 0 to 1, if a still frame has it at `resting`.
+    /// How far along its link a message is, from 0 to 1. `resting` is its position without animation.
     #[expect(clippy::cast_precision_loss, reason = "a glide lasts about a second at most")]
     pub(crate) fn progress(&self, now: u64, message: MessageNumber, resting: f64) -> f64 {
         let from = if Some(message) > self.last_shown { 0.0 } else { resting };
@@ -70,8 +70,8 @@ pub(crate) struct Seating {
 }
 
 impl Seating {
-    /// Notes the order of the next frame. While the servers are on their way to it, returns the previous order, and the
-    /// fraction of the way that they have come.
+    /// Records the order for the next frame. While the servers are moving to their new seats, returns the previous
+    /// order and the animation's progress, from 0 to 1.
     #[expect(clippy::cast_precision_loss, reason = "a glide lasts less than a second")]
     pub(crate) fn update(&mut self, now: u64, order: Vec<NodeId>) -> Option<(&[NodeId], f64)> {
         if order != self.current {
@@ -88,8 +88,7 @@ impl Seating {
 pub(crate) struct ScenePacer {
     /// The scenes to come, each with the time at which it ends.
     scenes: VecDeque<(Scene, u64)>,
-    /// The end of the current scene.
-    waits_until: u64,
+    scene_end: u64,
     last_shown: Option<MessageNumber>,
 }
 
@@ -102,30 +101,31 @@ impl ScenePacer {
             SceneKind::Fault => FAULT_TIME,
             SceneKind::Tick => TICK_TIME.min(TICKS_TIME_MAX / tick_count),
         };
-        let wanted: u64 = scenes.iter().map(duration).sum();
-        let granted = wanted.min(TOTAL_TIME_MAX) * if is_lecture { LECTURE_SLOWDOWN } else { 1 };
+        let nominal_total: u64 = scenes.iter().map(duration).sum();
+        let actual_total =
+            nominal_total.min(TOTAL_TIME_MAX) * if is_lecture { LECTURE_SLOWDOWN } else { 1 };
         let mut end = now;
         let timed = scenes.into_iter().map(|scene| {
-            end += duration(&scene) * granted / wanted;
+            end += duration(&scene) * actual_total / nominal_total;
             (scene, end)
         });
         let last_shown = newest_message(simulation.view());
-        Self { scenes: timed.collect(), waits_until: now, last_shown }
+        Self { scenes: timed.collect(), scene_end: now, last_shown }
     }
 
     /// The time until the play may go on.
     pub(crate) fn wait(&self, now: u64) -> u64 {
-        self.waits_until.saturating_sub(now)
+        self.scene_end.saturating_sub(now)
     }
 
-    /// Begins the next scene if the play has reached it, and returns its motion.
+    /// Begins the next scene if the play has reached it, and returns its animation.
     pub(crate) fn begin_scene(&mut self, now: u64, simulation: &Simulation) -> Option<Glide> {
         let (next, _) = self.scenes.front()?;
         if PlayPoint::of(simulation) < next.at {
             return None;
         }
         let (scene, end) = self.scenes.pop_front()?;
-        self.waits_until = end;
+        self.scene_end = end;
         let last_shown = std::mem::replace(&mut self.last_shown, newest_message(simulation.view()));
         let wave = match scene.kind {
             SceneKind::Wave(wave) => wave,

@@ -3,7 +3,7 @@
 /// What the help shows. Esc returns from any other page to the main one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum HelpPage {
-    /// The results of the search, or the essential keys while it is empty.
+    /// The results of the search, or the essential keys while nothing is typed.
     #[default]
     Main,
     AllKeys,

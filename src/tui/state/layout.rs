@@ -64,7 +64,7 @@ pub(crate) const STATES_HEIGHT_PLAIN: u16 = 7;
 /// The rows that a text gets even if that leaves the Why pane fewer than [`WHY_HEIGHT_RESERVED`].
 const TEXT_HEIGHT_MIN: u16 = 3;
 
-/// The rows that a diagram above a play's pages must leave to them. Every page of a lesson fits into these.
+/// The rows reserved for a play's page below a diagram. Every page of a lesson fits in this height.
 const PAGE_HEIGHT_MAX: u16 = 14;
 
 /// Size class of a screen, by both width and height.
@@ -141,9 +141,9 @@ pub(crate) struct LayoutNeeds {
     pub(crate) reading: ReadingSpace,
     /// The pane that fills the window.
     pub(crate) zoom: Option<Pane>,
-    /// Clients and store replace the Time and Why panes.
+    /// The Store pane replaces the Time and Why panes.
     pub(crate) stores: bool,
-    /// The Time or States pane. On the largest screens, either brings the third column with it.
+    /// The diagram to show: the Time or States pane. On the largest screens, a diagram also adds the third column.
     pub(crate) diagram: Option<Pane>,
     /// A request is pending or has just been answered, or the open play has requests.
     pub(crate) has_request: bool,
@@ -173,7 +173,7 @@ pub(crate) struct Layout {
     pub(crate) header: Rect,
     /// The visible panes. Empty if the class is [`SizeClass::TooSmall`].
     pub(crate) places: Vec<PanePlace>,
-    /// The area for a text or an overlay, including its heading.
+    /// The reading area, where a text or an overlay is drawn. Includes its heading.
     pub(crate) reading: Option<Rect>,
     /// The area for completions, including their heading. They replace the Now and Why panes.
     pub(crate) offers: Rect,
@@ -243,7 +243,7 @@ impl Layout {
         self.split_why(height, WHY_HEIGHT_USEFUL);
     }
 
-    /// Shortens the panes above a status of several rows, so that their lists keep the cursor in view. The Network and
+    /// Shortens the panes when the status line needs several rows, so that their cursors stay in view. The Network and
     /// Logs panes are covered instead, because their contents would jump.
     pub(crate) fn make_room_for_status(&mut self, extra_height: u16) {
         let bottom = self.keys.y.saturating_sub(extra_height);
@@ -425,10 +425,11 @@ impl Layout {
                     Some(_) => servers + TIME_EXTRA_HEIGHT,
                 };
                 // The text keeps more than half of the column.
-                let time_fits = wanted_height * 2 < column.height;
-                let (time, text) = split_top(column, if time_fits { wanted_height } else { 0 });
+                let diagram_fits = wanted_height * 2 < column.height;
+                let (diagram, text) =
+                    split_top(column, if diagram_fits { wanted_height } else { 0 });
                 self.reading = Some(text);
-                self.add_diagram(needs, time);
+                self.add_diagram(needs, diagram);
                 return;
             }
             ReadingSpace::Text(needed) => {
@@ -455,16 +456,16 @@ impl Layout {
         // pane.
         let is_requested = wanted_height > 0
             && (needs.diagram == Some(Pane::States) || self.class < SizeClass::Wide);
-        let left_for_why = if is_requested { WHY_HEIGHT_USEFUL } else { why_height_min };
-        let height = if rest.height >= wanted_height + left_for_why {
+        let reserved_for_why = if is_requested { WHY_HEIGHT_USEFUL } else { why_height_min };
+        let height = if rest.height >= wanted_height + reserved_for_why {
             wanted_height
         } else if is_requested {
             rest.height
         } else {
             0
         };
-        let (time, why) = split_top(rest, height);
-        self.add_diagram(needs, time);
+        let (diagram, why) = split_top(rest, height);
+        self.add_diagram(needs, diagram);
         self.add_pane(Pane::Why, why);
     }
 }

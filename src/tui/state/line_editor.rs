@@ -125,7 +125,7 @@ impl CursorMove {
     }
 }
 
-/// The bytes up to the far end of the first word. Spaces and signs such as `=` and `|` separate words.
+/// The bytes up to the far end of the first word. Spaces and symbols such as `=` and `|` separate words.
 fn len_through_word<'a>(graphemes: impl Iterator<Item = &'a str>) -> usize {
     let mut len = 0;
     let mut was_in_word = false;

@@ -17,7 +17,7 @@ const WORK_MAX: u64 = 20_000;
 /// More keys than this never fit beside the logs.
 const KEYS_MAX: usize = 8;
 
-/// The space that a play's logs will need, reserved from its first text on.
+/// The space that a play's logs will need, reserved from its first page on.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LogSpace {
     pub(crate) last_index: Index,
@@ -26,7 +26,7 @@ pub struct LogSpace {
     pub(crate) has_requests: bool,
     /// The first keys that clients write, each with the length of its longest value.
     keys: BTreeMap<Vec<u8>, usize>,
-    /// A rule that is switched off takes effect, so the stores may come to disagree about any key.
+    /// Some event depends on a rule being off, so the stores may come to disagree about any key.
     pub(crate) breaks_rule: bool,
     /// The play is a lecture: it has chapters.
     pub is_lecture: bool,
@@ -42,7 +42,7 @@ impl LogSpace {
         space
     }
 
-    /// The columns of `x=5 y=7`, or 0 if no client writes.
+    /// The width of the store when written as `x=5 y=7`, or 0 if no client writes.
     pub(crate) fn store_width(&self) -> u16 {
         let widths =
             self.keys.iter().map(|(key, value_width)| key.len() + value_width + "= ".len());

@@ -1,4 +1,4 @@
-//! The window's state, as plain values. Nothing here draws, or looks up a key.
+//! The window's state, as plain values. Nothing here draws, or handles key bindings.
 //!
 //! Begin with [`App`], which is a simulation and a [`Ui`]. The type is here so that a key binding can name it; its methods
 //! are in [`crate::tui::app`]. [`layout`] computes the rectangle of each [`Pane`], and [`prompt`] is the line being typed.

@@ -42,7 +42,7 @@ pub(crate) enum Pane {
 }
 
 impl Pane {
-    /// Whether it has a place of its own. The others are overlays, which share the reading column.
+    /// Whether this is a fixed pane, with its own area. The others are overlays, which share the reading column.
     pub(crate) fn has_place(self) -> bool {
         self < Self::Text
     }

@@ -23,7 +23,7 @@ pub struct Preferences {
     speed: usize,
     /// Messages and timers move between ticks.
     has_motion: bool,
-    /// The answers about logs that are entered stay hidden until the user reveals them.
+    /// The Answers pane hides each answer until the user reveals it.
     pub(crate) hides_log_answers: bool,
     pub theme: Theme,
     /// The user has not chosen a palette, so it follows the terminal's background once that is reported.
@@ -32,7 +32,7 @@ pub struct Preferences {
     pub in_browser: bool,
     /// The mouse is left to the terminal, for selecting text.
     pub gives_mouse: bool,
-    /// The presenter has already been told to enlarge the text.
+    /// The hint to enlarge the font for presenting has already been shown.
     pub has_presented: bool,
     /// The presenter view shows the elapsed and the planned time of a lecture.
     pub(crate) shows_lecture_time: bool,
@@ -109,7 +109,7 @@ impl Preferences {
         self.has_motion = has_motion;
     }
 
-    /// Keeps the answers about any logs that are opened from now on hidden, until the user reveals them.
+    /// From now on, the Answers pane opens with its answers hidden.
     #[doc(hidden)]
     pub fn hide_log_answers(&mut self) {
         self.hides_log_answers = true;

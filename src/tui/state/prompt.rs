@@ -146,7 +146,7 @@ impl Prompt {
         &self.text
     }
 
-    /// The text that Enter submits. Logs get back the line breaks and tabs that were pasted.
+    /// The text that Enter submits. In the prompt for logs, escaped line breaks and tabs are restored.
     pub(crate) fn input(&self) -> String {
         let mut text = self.text.clone();
         if self.kind == LineKind::Logs {
@@ -197,7 +197,7 @@ impl Prompt {
         true
     }
 
-    /// Inserts the first line of a paste, and warns if there were more. Logs keep all their lines.
+    /// Inserts the first line of a paste, and warns if there were more. The prompt for logs accepts all lines.
     pub fn paste(&mut self, text: &str) {
         if self.kind == LineKind::Logs {
             self.paste_logs(text);
@@ -219,14 +219,14 @@ impl Prompt {
         for (character, escape) in LOGS_ESCAPES {
             text = text.replace(character, escape);
         }
-        let kept = self.suggested_from.unwrap_or(self.text.len());
+        let kept_len = self.suggested_from.unwrap_or(self.text.len());
         // Refuse rather than truncate, because truncated text could parse as different logs.
-        if kept + text.len() > LINE_MAX {
+        if kept_len + text.len() > LINE_MAX {
             self.fail("this text is too long to paste; open it with `granary-tui --logs FILE`");
             return;
         }
         if self.has_suggestion() {
-            self.text.truncate(kept);
+            self.text.truncate(kept_len);
             self.cursor = LineCursor::default();
         }
         self.insert(&text);

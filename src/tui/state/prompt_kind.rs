@@ -2,7 +2,7 @@
 
 use crate::tui::parsers::groups;
 
-/// The kind of line that a prompt asks for. Its meaning is in `app/prompts`.
+/// The kind of line that a prompt asks for. `app/prompts` interprets each kind.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum LineKind {
     /// Statements of the play language, or a command of the window.
@@ -80,6 +80,7 @@ impl PromptKind {
         self.current().label()
     }
 
+    /// Converts to the type that the window uses internally.
     pub(crate) fn current(self) -> LineKind {
         match self {
             Self::Verb => LineKind::Command,

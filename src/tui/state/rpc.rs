@@ -11,7 +11,7 @@ pub(crate) struct Stepping {
     pub(crate) moment: Moment,
     /// A key has asked for a step that may not be done yet.
     pub(crate) is_pending: bool,
-    /// The last step. `None` until a step delivers a message.
+    /// The report on the last step. `None` until a step delivers a message.
     pub(crate) report: Option<RpcReport>,
 }
 

@@ -44,8 +44,8 @@ pub(super) struct StatusDetails {
 /// When a status line is out of date.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct StatusExpiry {
-    /// The time by which it has been read, on the window's clock.
-    read_at: u64,
+    /// When the user will have had time to read the line, on the window's clock.
+    deadline: u64,
     /// The leader when the message was set. Most messages about the cluster become false if the leader changes.
     leader: Option<NodeId>,
 }
@@ -104,17 +104,17 @@ impl Ui {
         (self.status.as_ref() == Some(line)).then_some(*topic)
     }
 
-    /// Limits the life of the status line, because the run is about to continue without a key.
+    /// Makes the status line expire. Call it when the run is about to advance without a key press.
     pub(crate) fn schedule_status_expiry(&mut self, now: u64, leader: Option<NodeId>) {
         let Some(status) = &self.status else { return };
         let reading_time = READING_TIME_PER_COLUMN * u64::from(columns(&status.text));
-        let read_at = now + NOTICING_TIME + reading_time;
-        self.status_details.expiry.get_or_insert(StatusExpiry { read_at, leader });
+        let deadline = now + NOTICING_TIME + reading_time;
+        self.status_details.expiry.get_or_insert(StatusExpiry { deadline, leader });
     }
 
     pub(crate) fn clear_status_if_expired(&mut self, now: u64, leader: Option<NodeId>) {
         let Some(expiry) = self.status_details.expiry else { return };
-        if (now >= expiry.read_at || leader != expiry.leader) && !self.has_warning() {
+        if (now >= expiry.deadline || leader != expiry.leader) && !self.has_warning() {
             self.clear_status();
         }
     }

@@ -10,10 +10,10 @@ use crate::tui::toolkit::pace::{SPEED_DEFAULT, SPEEDS, Speed, TickPacer};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// At `x1`, ticks that move an important message run at one per second.
-const SLOWED: Speed = SPEEDS[0];
+const SLOW_MOTION: Speed = SPEEDS[0];
 /// Maximum number of slow ticks for one election, repair or write. An election lasts until there is a new leader.
 const SLOW_TICKS_MAX: u64 = 10;
-/// The fastest speed at which things move between ticks: `x2`.
+/// The fastest speed at which a person can follow single ticks: `x2`. Above it, nothing is animated.
 const FASTEST_READABLE: Speed = SPEEDS[SPEED_DEFAULT + 1];
 
 /// The state of the running clock, for drawing a frame. By default, nothing moves.
@@ -99,13 +99,13 @@ impl TickClock {
         let speed = preferences.speed();
         let mut reading = ClockReading { elapsed: None, is_slowed: !self.slowed_for.is_empty() };
         if preferences.has_motion() && is_readable(speed) {
-            reading.elapsed = Some(self.pacer.elapsed_part(now, self.actual_speed(speed)));
+            reading.elapsed = Some(self.pacer.tick_fraction(now, self.actual_speed(speed)));
         }
         reading
     }
 
     fn actual_speed(&self, speed: Speed) -> Speed {
-        if self.slowed_for.is_empty() { speed } else { SLOWED }
+        if self.slowed_for.is_empty() { speed } else { SLOW_MOTION }
     }
 }
 

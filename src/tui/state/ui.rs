@@ -67,7 +67,7 @@ pub struct TextState {
     pub is_closed: bool,
     /// Statements that follow a `note` on the same line wait until the note is read.
     pub holds_up: bool,
-    /// The event that decided the answer being shown. Why's cursor is on it, and follows the newest event again afterwards.
+    /// The event that decided the answer being shown. The Why pane's cursor stays on it until the page changes.
     pub reason: Option<EventId>,
     /// When the end of the play was reached, or when a held key last repeated there.
     pub ended: Option<u64>,
@@ -77,10 +77,10 @@ pub struct TextState {
     pub warned_of: Option<WarnedKey>,
 }
 
-/// A key that leaves a question or a task.
+/// What a key will do if the user presses it again, after a warning that it leaves a question or a task.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WarnedKey {
-    /// Shows the solution and continues.
+    /// Skips the task: shows its solution and continues.
     PastTask,
     /// Goes back to the previous question or task.
     Back,
@@ -134,7 +134,7 @@ pub struct Ui {
     pub preferences: Preferences,
     pub selected: NodeId,
     focus: Pane,
-    /// Each pane's scroll state, in the order of [`Pane`]. That of the logs is horizontal.
+    /// Each pane's scroll state, in the order of [`Pane`]. The Logs pane scrolls horizontally.
     scrolls: [Scroll; Pane::COUNT],
     /// The text has the focus, if there is one.
     pub is_text_focused: bool,
@@ -142,10 +142,10 @@ pub struct Ui {
     pub on_entry: bool,
     /// The focused pane fills the window.
     pub zoom: bool,
-    /// Clients and store replace the Time and Why panes.
+    /// The Store pane replaces the Time and Why panes.
     pub stores: bool,
     pub(crate) diagram: DiagramChoice,
-    /// The server to which the key `<` delivers a message, while it waits for the sender's digit.
+    /// The receiver of a manual delivery, while the key `<` waits for the sender's digit.
     pub(crate) receiver: Option<NodeId>,
     pub(crate) stepping: Option<Stepping>,
     pub(crate) past_delivery: Option<PastDelivery>,
@@ -165,9 +165,9 @@ pub struct Ui {
     pub presents: bool,
     /// The presenter view is reduced to the logs.
     pub(crate) logs_only: bool,
-    /// When the lecturer first advanced, on the window's clock, and the minute for which that was planned.
+    /// When the lecturer first turned a page, on the window's clock, and that page's minute in the lecture's plan.
     pub lecture: Option<(u64, u64)>,
-    /// The lecture's current minute. `None` until the lecturer first advances.
+    /// The lecture's current minute. `None` until the lecturer first turns a page.
     pub minute: Option<u64>,
     /// The space reserved for the logs of the open play.
     pub room: LogSpace,
@@ -177,7 +177,7 @@ pub struct Ui {
     pub text: TextState,
     pub(crate) answers: Option<Box<AnswersPane>>,
     /// This run demonstrates an answer from the Answers pane of an earlier run.
-    pub(crate) plays_answer: bool,
+    pub(crate) demonstrates_answer: bool,
     /// The server that the user plays, if any.
     pub played: Option<PlayedServer>,
     /// The position of a page in the play, and a description of the task's model solution to show above that page.
@@ -207,7 +207,7 @@ pub struct Ui {
     pub(super) menu_pause: MenuPause,
     /// The file that the run was last saved to.
     pub saved_as: Option<String>,
-    /// The moment that this file restores.
+    /// The moment that the file `saved_as` restores.
     pub saved_at: Option<Moment>,
     pub(crate) hand_in: Option<PendingHandIn>,
     /// The number of runs that were set aside to open another, and that the user can return to.
@@ -230,8 +230,8 @@ pub(crate) struct PendingHandIn {
 }
 
 impl PendingHandIn {
-    pub(crate) fn name_after(&self, taken: &str) -> Option<String> {
-        self.names.iter().skip_while(|name| *name != taken).nth(1).cloned()
+    pub(crate) fn name_after(&self, existing_name: &str) -> Option<String> {
+        self.names.iter().skip_while(|name| *name != existing_name).nth(1).cloned()
     }
 }
 
@@ -264,7 +264,7 @@ impl Default for Ui {
             room_of: None,
             text: TextState::default(),
             answers: None,
-            plays_answer: false,
+            demonstrates_answer: false,
             played: None,
             model: None,
             has_answered: false,
@@ -516,7 +516,7 @@ impl Ui {
         }
     }
 
-    /// Shows clients and store instead of the Time and Why panes, or switches back.
+    /// Shows the Store pane instead of the Time and Why panes, or switches back.
     pub fn show_stores(&mut self, show: bool) {
         self.stores = show;
         if show {

@@ -59,13 +59,13 @@ impl Bounds {
     /// Returns where a line segment enters and leaves the rectangle, as fractions of its length, or `None` if it
     /// misses.
     pub(crate) fn clip(self, (from, to): (Point, Point)) -> Option<(f64, f64)> {
-        // A line that is parallel to an axis gives infinite fractions for it, which have the right signs.
-        let between = |min: f64, max: f64, from: f64, to: f64| {
+        // A line that is parallel to an axis divides by zero here, but the resulting infinities have the right signs.
+        let axis_interval = |min: f64, max: f64, from: f64, to: f64| {
             let (one, other) = ((min - from) / (to - from), (max - from) / (to - from));
             (one.min(other), one.max(other))
         };
-        let horizontal = between(self.min.0, self.max.0, from.0, to.0);
-        let vertical = between(self.min.1, self.max.1, from.1, to.1);
+        let horizontal = axis_interval(self.min.0, self.max.0, from.0, to.0);
+        let vertical = axis_interval(self.min.1, self.max.1, from.1, to.1);
         let entry = horizontal.0.max(vertical.0).max(0.0);
         let exit = horizontal.1.min(vertical.1).min(1.0);
         (entry < exit).then_some((entry, exit))
@@ -145,7 +145,7 @@ impl<K: Copy> Dots<K> {
     }
 }
 
-/// The whole coordinates from one end of a line to the other, in ascending order, clipped to `0..limit`.
+/// The integer coordinates from one end of a line to the other, in ascending order, clipped to `0..limit`.
 fn coordinates_between(from: f64, to: f64, limit: f64) -> impl Iterator<Item = f64> {
     let low = from.min(to).round().max(0.0);
     let high = from.max(to).round().min(limit - 1.0);

@@ -92,9 +92,9 @@ impl TickPacer {
         Some(missing.div_ceil(speed.ticks_per_1000_s))
     }
 
-    /// The part of the next tick that has passed, from 0 to 1.
+    /// Progress towards the next tick, from 0 to 1.
     #[expect(clippy::cast_precision_loss, reason = "both numbers are at most a billion")]
-    pub(crate) fn elapsed_part(&self, now: u64, speed: Speed) -> f64 {
+    pub(crate) fn tick_fraction(&self, now: u64, speed: Speed) -> f64 {
         self.credit_at(now, speed).min(ONE_TICK) as f64 / ONE_TICK as f64
     }
 

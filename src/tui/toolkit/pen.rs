@@ -260,12 +260,8 @@ pub(crate) fn cut_outside_numbers(text: &str, len: usize) -> &str {
     let (kept, dropped) = text.split_at(len);
     let before_number =
         kept.trim_end_matches(|character| is_digit(character) || JOINERS.contains(&character));
-    let number_goes_on = dropped.strip_prefix(JOINERS).unwrap_or(dropped).starts_with(is_digit);
-    if number_goes_on && len - before_number.len() < NUMBER_BYTES_MAX {
-        before_number
-    } else {
-        kept
-    }
+    let splits_number = dropped.strip_prefix(JOINERS).unwrap_or(dropped).starts_with(is_digit);
+    if splits_number && len - before_number.len() < NUMBER_BYTES_MAX { before_number } else { kept }
 }
 
 /// The number of decimal digits.

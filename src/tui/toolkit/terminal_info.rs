@@ -96,7 +96,7 @@ impl TerminalInfo {
     /// Whether to query the terminal's background colour: it has 256 colours, and the palette depends on the
     /// background.
     ///
-    /// GNU screen is never queried. We detect the end of the replies by asking for the device attributes last, but
+    /// GNU screen is never queried. We detect the end of the replies by asking for the device attributes last, but GNU
     /// screen answers that query before the outer terminal reports its colour. The late report could reach the shell as
     /// typed keys.
     pub fn asks_for_background(&self, choice: ColorChoice, theme: Option<Palette>) -> bool {

@@ -264,7 +264,7 @@ impl Theme {
         self.background(235, 254)
     }
 
-    /// For the name on a follower's card. Sixteen colours have no weaker shades.
+    /// For the name on a follower's card. The 16-colour palette has no tints.
     pub(crate) fn follower(&self, term: Term) -> Style {
         if self.palette == Palette::Sixteen { self.solid(term) } else { self.tint(term) }
     }
@@ -313,12 +313,12 @@ impl Theme {
         match self.palette {
             Palette::Never => REVERSED,
             Palette::Sixteen => {
-                let background = of_term(&SOLID_SIXTEEN, term);
+                let background = for_term(&SOLID_SIXTEEN, term);
                 let is_dark = matches!(background, Blue | DarkGray);
                 Style::new().fg(if is_dark { Color::White } else { Color::Black }).bg(background)
             }
-            Palette::Light => filled(of_term(&SOLID_LIGHT, term), 16),
-            _ => filled(of_term(&SOLID, term), 16),
+            Palette::Light => filled(for_term(&SOLID_LIGHT, term), 16),
+            _ => filled(for_term(&SOLID, term), 16),
         }
     }
 
@@ -341,7 +341,7 @@ impl Theme {
         match self.palette {
             Palette::Never => self.on_disk(),
             // These colours have no weaker shades, so the text takes the colour instead of the fill.
-            Palette::Sixteen => PLAIN.fg(of_term(&SOLID_SIXTEEN, term)),
+            Palette::Sixteen => PLAIN.fg(for_term(&SOLID_SIXTEEN, term)),
             _ => self.tint(term),
         }
     }
@@ -361,7 +361,7 @@ impl Theme {
             Palette::Light => &TINT_LIGHT,
             Palette::Dark | Palette::Any => &TINT_DARK,
         };
-        let (background, foreground) = of_term(tints, term);
+        let (background, foreground) = for_term(tints, term);
         filled(background, foreground)
     }
 
@@ -373,7 +373,7 @@ impl Theme {
             Palette::Light => &LINE_LIGHT,
             Palette::Any => &LINE_ANY,
         };
-        Style::new().fg(Color::Indexed(of_term(colors, term)))
+        Style::new().fg(Color::Indexed(for_term(colors, term)))
     }
 
     /// For a running election timer. In term 0 it is grey: dimmer than the timer that runs out first, and brighter than
@@ -414,8 +414,8 @@ impl Theme {
     }
 }
 
-/// A term's item in a table of colours. The first is for term 0, and the others repeat.
-fn of_term<T: Copy>(table: &[T], term: Term) -> T {
+/// A term's item in a table of colours. The first item is for term 0, and later terms cycle through the rest.
+fn for_term<T: Copy>(table: &[T], term: Term) -> T {
     let Some(terms_before) = term.0.checked_sub(1) else { return table[0] };
     let cycle = &table[1..];
     cycle[usize::try_from(terms_before % cycle.len() as u64).unwrap_or(0)]

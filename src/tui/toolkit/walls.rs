@@ -7,7 +7,7 @@ use super::dots::{Bounds, Point, along, distance};
 
 /// The positions that are tried for the hub, from the edge of the largest group (0) to the centre of the ring (1).
 const HUB_POSITIONS: [f64; 6] = [0.0, 0.2, 0.4, 0.6, 0.8, 1.0];
-/// The dots by which a wall must miss a card. A closer one would share the card's cells, and be hidden.
+/// The minimum distance from a wall to a card, in dots. A closer wall would share the card's cells, and be hidden.
 const CLEARANCE: f64 = 0.6;
 /// The penalty for bending a wall. A wall's other cost is the length, in dots, over which it overlaps cards.
 const BEND_COST: f64 = 0.5;
@@ -59,7 +59,7 @@ impl Walls {
             let previous = &groups[(group + count - 1) % count];
             (previous[previous.len() - 1], groups[group % count][0])
         };
-        let edge = match groups.iter().position(|group| 2 * group.len() >= cards.len()) {
+        let group_edge = match groups.iter().position(|group| 2 * group.len() >= cards.len()) {
             Some(largest) => {
                 let [before, after] =
                     [largest, largest + 1].map(|it| crossings(gap_before(it), centre));
@@ -72,7 +72,8 @@ impl Walls {
             let (costs, walls): (Vec<_>, _) = walls.unzip();
             (costs.iter().sum(), walls)
         };
-        let candidates = HUB_POSITIONS.map(|position| walls_from(along(edge, centre, position)));
+        let candidates =
+            HUB_POSITIONS.map(|position| walls_from(along(group_edge, centre, position)));
         Self(cheapest(candidates).1)
     }
 

@@ -3,7 +3,7 @@
 use super::glyphs::glyphs;
 use super::pen::columns;
 
-/// Wraps `text` beside `margin`, and indents the following lines by the margin's width. `width` includes the margin.
+/// Wraps `text` after the prefix `margin`, and indents later lines to match. `width` includes the prefix.
 pub fn wrap_beside(margin: &str, text: &str, width: u16) -> Vec<String> {
     let indent = " ".repeat(columns(margin).into());
     let margins = std::iter::once(margin).chain(std::iter::repeat(&*indent));

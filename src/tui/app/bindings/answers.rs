@@ -30,7 +30,7 @@ pub(super) const RETURN: KeyBinding =
 
 pub(super) const ACTIVATE: KeyBinding = pane_row(
     &[named_key(KeyCode::Enter, |app| app.send_to_answers(Command::Activate))],
-    Unless("play it", |view| holds(view, AnswersPane::is_selection_hidden), "reveal"),
+    Unless("play it", |view| is_shown_and(view, AnswersPane::is_selection_hidden), "reveal"),
 )
 .help("on an answer about your logs: reveal it, or play it")
 .refusal(|view| view.ui.shown_answers()?.nothing_to_play())
@@ -42,7 +42,7 @@ pub(super) const SELECT: KeyBinding = pane_row(digits!(select_in_answers), Alway
 
 pub(super) const TOGGLE_HIDDEN: KeyBinding = pane_row(
     &[named_key(KeyCode::Tab, |app| app.send_to_answers(Command::ToggleHidden))],
-    Unless("hide", |view| holds(view, AnswersPane::has_hidden_answers), "show all"),
+    Unless("hide", |view| is_shown_and(view, AnswersPane::has_hidden_answers), "show all"),
 )
 .help("hide the answers about your logs, or show them all")
 .footer(1);
@@ -65,7 +65,7 @@ pub(super) const CHOOSE_LEADER: KeyBinding = pane_row(
         named_key(KeyCode::Right, |app| app.send_to_answers(Command::NextLeader)),
         named_key(KeyCode::Left, |app| app.send_to_answers(Command::PreviousLeader)),
     ],
-    Unless("repair", |view| holds(view, AnswersPane::is_on_repair), "new leader"),
+    Unless("repair", |view| is_shown_and(view, AnswersPane::is_on_repair), "new leader"),
 )
 .help("show the repair, then change its leader")
 .footer(1);
@@ -75,13 +75,13 @@ pub(super) const ADD_SERVERS: KeyBinding =
         .help("add the missing servers")
         .refusal(|view| {
             refuse_if(
-                !holds(view, |pane| pane.offered_cluster().is_some()),
+                !is_shown_and(view, |pane| pane.offered_cluster().is_some()),
                 "no answer asks for more servers: I edits the logs",
             )
         })
         .footer(1);
 
-/// Whether the answers are being presented. Space then goes on, as in a lecture, instead of starting the clock.
+/// Whether the answers are being presented. Space then shows the next one instead of starting the clock.
 pub(super) fn are_presented(view: &View<'_>) -> bool {
     view.ui.shown_answers().is_some_and(|pane| pane.is_quiz() || view.ui.presents)
 }
@@ -98,8 +98,7 @@ const fn pane_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBindin
     row(KeyGroup::Lists, keys, label).within(modes![Mode::Of(Pane::Answers)])
 }
 
-/// Whether the pane is shown and meets the condition.
-fn holds(view: &View<'_>, condition: fn(&AnswersPane) -> bool) -> bool {
+fn is_shown_and(view: &View<'_>, condition: fn(&AnswersPane) -> bool) -> bool {
     view.ui.shown_answers().is_some_and(condition)
 }
 
@@ -107,7 +106,7 @@ fn no_answers_to_show(view: &View<'_>) -> Option<&'static str> {
     if view.top_pane() == Some(Pane::Answers) {
         return Some("these are the answers: Enter plays the selected one");
     }
-    let has_answers = view.ui.answers.is_some() || view.ui.plays_answer;
+    let has_answers = view.ui.answers.is_some() || view.ui.demonstrates_answer;
     refuse_if(
         !has_answers,
         "there are no answers yet: press I to enter logs, or to use the current ones",

@@ -32,9 +32,9 @@ pub(super) fn ends_role_play(view: &View<'_>) -> bool {
     view.playing_as.is_some() && !is_answer_shown && !has_other_thing_to_close
 }
 
-/// Whether a page of the play is shown that starting the clock would close. Pages of tasks and saved runs do not count,
-/// because the clock is meant to run there.
-pub(super) fn shows_text_of_play(view: &View<'_>) -> bool {
+/// Whether starting the clock would close a page of the play. Pages of tasks and saved runs do not count, because the
+/// clock is meant to run there.
+pub(super) fn shows_story_page(view: &View<'_>) -> bool {
     let is_part_of_story = matches!(
         view.simulation.page(),
         Some(
@@ -44,8 +44,7 @@ pub(super) fn shows_text_of_play(view: &View<'_>) -> bool {
     is_part_of_story && !view.ui.text.is_closed
 }
 
-/// Whether the answers to a question are on the screen.
-pub(in crate::tui::app) fn shows_answers(view: &View<'_>) -> bool {
+pub(in crate::tui::app) fn shows_choices(view: &View<'_>) -> bool {
     view.open_choices().is_some()
         && matches!(view.top_pane(), Some(Pane::Text | Pane::Be))
         && !view.ui.zoom

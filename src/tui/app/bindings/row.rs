@@ -70,6 +70,7 @@ impl KeyBinding {
         Self { id: Some(id), ..self }
     }
 
+    /// Sets how the keys are written in the help and the footer, such as `1-9`.
     pub(super) const fn spelled(self, spelled: &'static str) -> Self {
         Self { spelled, ..self }
     }

@@ -21,7 +21,7 @@ use super::answers;
 use super::conditions::{
     AT_START, DOWN, ends_role_play, hidden_in_role_play, is_task_done, no_details_to_open,
     no_election_timer, no_message, no_next_statement, no_question_open, nothing_to_close,
-    nothing_to_deliver, refuse_if, shows_answers, shows_text_of_play,
+    nothing_to_deliver, refuse_if, shows_choices, shows_story_page,
 };
 use super::row::{PANES_AND_LISTS, char_key, ctrl_key, digits, named_key, row};
 use crate::sim::cluster::Action;
@@ -78,7 +78,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .id(BindingId::RunOrPause)
     .help("run or pause the clock; if a play's page is open, press s first")
     .has_priority(|view| {
-        view.ui.is_running || !(shows_text_of_play(view) || answers::are_presented(view))
+        view.ui.is_running || !(shows_story_page(view) || answers::are_presented(view))
     })
     .footer(2),
     row(
@@ -519,7 +519,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     )
     .spelled("arrows")
     .help("move in the pane with the focus, in a list or on a page")
-    .has_priority(|view| !shows_answers(view) && view.top_pane() != Some(Pane::Answers))
+    .has_priority(|view| !shows_choices(view) && view.top_pane() != Some(Pane::Answers))
     .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
     row(
         KeyGroup::Moving,

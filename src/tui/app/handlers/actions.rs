@@ -125,7 +125,7 @@ impl App {
 
     /// Starts an action, unless a command is still running or the task does not allow it.
     pub(crate) fn start_action(&mut self, action: Action) -> KeyResult {
-        // Check this first, because a refused action must not close the alarm or drop the work that it has paused.
+        // Check this first: a refused action must not close the alarm or cancel the paused work.
         self.admit_action(&action)?;
         self.close_alarm_to_act();
         self.check_idle()?;

@@ -1,4 +1,4 @@
-//! Starts and stops [`Chaos`], and gives it its turn before each tick.
+//! Starts and stops [`Chaos`], and lets it act before each tick.
 
 use crate::session::chaos::Chaos;
 use crate::sim::history::Moment;
@@ -30,7 +30,7 @@ impl App {
         self.ui.say("chaos is off");
     }
 
-    /// Gives chaos its turn if a tick is about to begin, whether for the clock, a key or a command.
+    /// Lets chaos act if a tick is about to begin, whether for the clock, a key or a command.
     pub(super) fn run_chaos_before_tick(&mut self) {
         if self.simulation.chaos.is_none() || !self.simulation.is_before_own_tick() {
             return;
@@ -42,7 +42,7 @@ impl App {
         self.simulation.let_chaos_act();
     }
 
-    /// Says what chaos has done since this moment, if anything.
+    /// Says what chaos has done since the given moment, if anything.
     pub(in crate::tui::app) fn report_chaos_since(&mut self, since: Moment) {
         let Some(Chaos { report: Some((report, moment)), .. }) = &self.simulation.chaos else {
             return;
@@ -50,9 +50,9 @@ impl App {
         let is_new = moment.steps > since.steps && self.simulation.history().has_passed(*moment);
         // While the clock runs, the Now pane shows the report. Repeating it in the status line would hide the key
         // hints.
-        let is_in_now = self.layout.place(Pane::Now).is_some() && !self.ui.presents;
+        let shows_now_pane = self.layout.place(Pane::Now).is_some() && !self.ui.presents;
         let needs_status =
-            !self.ui.is_running || (!is_in_now && is_readable(self.ui.preferences.speed()));
+            !self.ui.is_running || (!shows_now_pane && is_readable(self.ui.preferences.speed()));
         if is_new && needs_status && !self.ui.has_warning() {
             self.ui.say(format!("chaos {report}"));
         }

@@ -1,4 +1,4 @@
-//! Delivery by hand: `<` asks which server the selected one hears next, and the sender's digit answers.
+//! Manual delivery: the user presses `<` and a sender's digit, and the selected server receives that sender's message.
 
 use crate::raft::ids::NodeId;
 use crate::sim::explain::election::deliver_oldest;
@@ -9,7 +9,7 @@ use crate::tui::screen::network::inbox;
 use crate::tui::state::App;
 use crate::tui::toolkit::input::{Key, KeyCode};
 
-/// An answer to the question which sender's message is delivered.
+/// The user's reply when asked whose message to deliver.
 #[derive(Clone, Copy)]
 pub(in crate::tui::app) enum SenderAnswer {
     Sender(NodeId),

@@ -64,7 +64,7 @@ impl App {
                 }
             }
             match self.ui.text.page {
-                // In a task, Esc first deselects a message, which a key may have proposed.
+                // In a task, Esc first deselects the message, which a key may have selected automatically.
                 Some(Page::Task(_)) if self.ui.focused_pane() == Pane::Network => {
                     self.ui.focus_pane(Pane::Logs);
                     self.ui.is_text_focused = true;

@@ -21,8 +21,8 @@ impl App {
             Subject::Past(about_violation(&view, violation))
         } else {
             let pane = self.ui.top_pane().filter(|pane| *pane == Pane::Answers);
-            let selected_subject = pane.unwrap_or(self.ui.focused_pane()).row().why;
-            selected_subject(&view)
+            let subject_of_selection = pane.unwrap_or(self.ui.focused_pane()).row().why;
+            subject_of_selection(&view)
         };
         self.open_explanation(subject);
     }

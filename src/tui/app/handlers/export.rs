@@ -30,10 +30,10 @@ const FILE_TYPES: [(&str, &str); 4] = [
     (LOGS_PICTURE_EXTENSION, "only the logs, for a slide"),
     (RECORDING_EXTENSION, "the run up to here as a recording, for asciinema"),
 ];
-/// Extensions that people try for a picture or a recording, and that are not supported.
-const OTHER_PICTURE_EXTENSIONS: [&str; 11] =
+/// Extensions that people try for a picture or a recording.
+const UNSUPPORTED_PICTURE_EXTENSIONS: [&str; 11] =
     [".png", ".jpg", ".jpeg", ".gif", ".pdf", ".webp", ".bmp", ".tif", ".tiff", ".eps", ".heic"];
-const OTHER_RECORDING_EXTENSIONS: [&str; 5] = [".mp4", ".mov", ".webm", ".mkv", ".avi"];
+const UNSUPPORTED_RECORDING_EXTENSIONS: [&str; 5] = [".mp4", ".mov", ".webm", ".mkv", ".avi"];
 
 /// Why a file was not written.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -44,7 +44,7 @@ pub enum ExportError {
 }
 
 impl App {
-    /// Requests a copy of the command line, or in a web page the link, that opens this moment again.
+    /// Asks the event loop to copy the command line that reopens this moment. In a web page, a link is copied instead.
     pub(crate) fn copy_replay_command(&mut self) -> KeyResult {
         let replay_text =
             if self.ui.preferences.in_browser { replay_statements } else { replay_line };
@@ -140,7 +140,7 @@ impl App {
         }
     }
 
-    pub(super) fn export_file(&self, input: &str) -> Result<String, String> {
+    pub(super) fn export_path(&self, input: &str) -> Result<String, String> {
         let input = &self.expand_home(&path::unquote(input));
         let (stem, extension) = split_extension(input);
         if stem.is_empty() || stem.ends_with(is_separator) {
@@ -149,10 +149,10 @@ impl App {
         if cfg!(windows) && path::is_windows_device(stem) {
             return Err("Windows reserves this name for a device: choose another".to_owned());
         }
-        if OTHER_PICTURE_EXTENSIONS.contains(&extension) {
+        if UNSUPPORTED_PICTURE_EXTENSIONS.contains(&extension) {
             return Err(format!("pictures are saved only as SVG: type {stem}{PICTURE_EXTENSION}"));
         }
-        if OTHER_RECORDING_EXTENSIONS.contains(&extension) {
+        if UNSUPPORTED_RECORDING_EXTENSIONS.contains(&extension) {
             return Err(format!(
                 "recordings are saved only for asciinema: type {stem}{RECORDING_EXTENSION}"
             ));
@@ -160,9 +160,10 @@ impl App {
         Ok(format!("{stem}{extension}"))
     }
 
-    /// Requests that this file be written. Entering its name a second time allows overwriting whatever it holds.
+    /// Asks the event loop to write the file named by `input`. An existing file is overwritten only if the user enters
+    /// its name a second time.
     pub fn save_as(&mut self, input: &str) -> Result<(), String> {
-        let name = self.export_file(input)?;
+        let name = self.export_path(input)?;
         let (stem, _) = split_extension(&name);
         let text = if let Some(text) = self.render_for_extension(&name) {
             text
@@ -243,16 +244,17 @@ fn is_hand_out(play: &Play) -> bool {
     first_task.is_some_and(|task| task.solution.is_empty())
 }
 
-/// The longest extension of a play, a picture or a recording that the name has, in lower case.
+/// The name's extension in lower case, if it is a known format of a play, picture or recording. The longest match wins.
 pub(super) fn known_extension(name: &str) -> Option<&'static str> {
     let supported = FILE_TYPES.into_iter().map(|(extension, _)| extension);
-    let known = supported.chain(OTHER_PICTURE_EXTENSIONS).chain(OTHER_RECORDING_EXTENSIONS);
+    let known =
+        supported.chain(UNSUPPORTED_PICTURE_EXTENSIONS).chain(UNSUPPORTED_RECORDING_EXTENSIONS);
     let lower_case = name.to_ascii_lowercase();
     let matching = known.filter(|extension| lower_case.ends_with(extension));
     matching.max_by_key(|extension| extension.len())
 }
 
-/// Splits a file name into its stem and its known extension. A name without one is that of a play.
+/// Splits a file name into its stem and its known extension. The default extension is `.play`.
 fn split_extension(name: &str) -> (&str, &'static str) {
     match known_extension(name) {
         Some(extension) => (&name[..name.len() - extension.len()], extension),

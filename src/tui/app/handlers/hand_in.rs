@@ -13,7 +13,7 @@ use std::path::is_separator;
 
 /// The most numbered names that are tried for a hand-in.
 const NAMES_MAX: usize = 100;
-/// The most characters of an exercise's title that a file's name has.
+/// An exercise's title is truncated to this length in a file name.
 const TITLE_CHARS_MAX: usize = 40;
 /// Extensions that students try for their homework, and that would otherwise be taken for part of their name.
 const DOCUMENT_EXTENSIONS: [&str; 6] = [".txt", ".md", ".doc", ".docx", ".pdf", ".zip"];
@@ -24,12 +24,12 @@ impl App {
         self.simulation.attempt().is_some_and(|attempt| attempt.is_graded())
     }
 
-    /// Says what Enter does with this input at a prompt that saves, or why it refuses it.
+    /// The preview for a save prompt: which file Enter would write, or why the input is refused.
     pub(in crate::tui::app) fn describe_saving(&self, input: &str) -> Result<String, String> {
         if !self.saves_hand_in() {
-            return Ok(format!("saves {}", self.export_file(input)?));
+            return Ok(format!("saves {}", self.export_path(input)?));
         }
-        let names = self.file_names_in_task(input)?;
+        let names = self.hand_in_file_names(input)?;
         Ok(match self.file_to_overwrite(&names) {
             Some(name) => format!("saves {name}"),
             None if names.len() == 1 => format!("saves {}", names[0]),
@@ -38,13 +38,13 @@ impl App {
     }
 
     /// The files to try for this input, in order: `ada.play`, `ada-part-2.play`, `ada-part-2-2.play` and so on.
-    fn file_names_in_task(&self, input: &str) -> Result<Vec<String>, String> {
+    fn hand_in_file_names(&self, input: &str) -> Result<Vec<String>, String> {
         let lower_case = path::unquote(input).to_ascii_lowercase();
         if DOCUMENT_EXTENSIONS.iter().any(|extension| lower_case.ends_with(extension)) {
             return Err(format!("type your name, or a file name that ends in {PLAY_EXTENSION}"));
         }
         if is_file_name(input) {
-            return Ok(vec![self.export_file(input)?]);
+            return Ok(vec![self.export_path(input)?]);
         }
         let student = slug(input);
         if student.is_empty() {
@@ -68,11 +68,11 @@ impl App {
         names.iter().find(|name| self.is_overwrite_confirmed(name))
     }
 
-    /// Requests that the student's own steps in the task be written. The input is the student's name, or a file's. The
-    /// name of a picture or a recording saves that instead.
+    /// Asks the event loop to save the student's steps in the task. `input` is the student's name or a file name. If it
+    /// has the extension of a picture or a recording, that is saved instead.
     pub fn save_hand_in(&mut self, input: &str) -> Result<(), String> {
         let input = input.trim();
-        let names = self.file_names_in_task(input)?;
+        let names = self.hand_in_file_names(input)?;
         if !names[0].ends_with(PLAY_EXTENSION) {
             return self.save_as(input);
         }

@@ -1,4 +1,4 @@
-//! Lectures: switching to the presenter view, and the lecture clock.
+//! Lectures: switching to the presenter view, and timing the lecture.
 
 use crate::session::course::lecture::chapters;
 use crate::tui::app::refusal::{KeyRefusal, KeyResult};
@@ -8,7 +8,6 @@ use crate::tui::state::{App, LogSpace};
 const MICROS_PER_MINUTE: u64 = 60_000_000;
 
 impl App {
-    /// Toggles the presenter view.
     pub(crate) fn toggle_presenter_view(&mut self) -> KeyResult {
         self.ui.zoom = false;
         self.ui.logs_only = false;
@@ -33,21 +32,21 @@ impl App {
         }
     }
 
-    /// Tells the lecturer to enlarge the font. When this line fills the window, the font is large enough for the back row.
+    /// Tells the lecturer to enlarge the font. When the message fills the window, the back row can read it.
     fn say_how_to_enlarge(&mut self) {
         let font = if self.ui.preferences.in_browser { "text" } else { "terminal's font" };
         self.ui.say(format!("Enlarge the {font} until this line fills the window. V: all keys."));
     }
 
-    /// In a lecture, starts the clock after an action, because the audience is waiting to see the effect.
+    /// In a lecture, lets the cluster run after an action, because the audience is waiting to see the effect.
     pub(crate) fn start_clock_in_lecture(&mut self) {
         if self.ui.room.is_lecture {
             self.ui.start_clock();
         }
     }
 
-    /// Starts the lecture clock the first time that the lecturer advances.
-    pub(super) fn start_lecture_clock(&mut self) {
+    /// Starts timing the lecture when the lecturer first turns a page.
+    pub(super) fn start_lecture_timer(&mut self) {
         if self.ui.lecture.is_none()
             && let Some(chapter) = self.simulation.narrator().chapter()
         {

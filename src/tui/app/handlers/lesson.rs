@@ -18,7 +18,7 @@ use crate::tui::state::{App, Pane, WarnedKey};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Motion;
 
-/// The most allowed keys that are listed with their labels. More would not fit.
+/// If a task allows more keys than this, they are listed without labels, so that they fit.
 const LABELLED_KEYS_MAX: usize = 4;
 
 const TASK_WARNING: &str = "your turn: press n again to see how it is done";
@@ -150,19 +150,19 @@ impl App {
             Some(current) => Some(current + 1),
         };
         let wanted = wanted.filter(|answer| Some(*answer) < self.view().open_choices());
-        if !wanted.is_some_and(|answer| self.shows_answer(pane, answer)) {
+        if !wanted.is_some_and(|answer| self.is_choice_visible(pane, answer)) {
             let extent = self.view().pane_extent(pane, &self.layout);
             let has_scrolled = self.ui.pane_scroll_mut(pane).go(motion, extent);
             if !has_scrolled {
                 self.ui.say("there are no more choices: Enter submits the selected answer");
             }
         }
-        if wanted.is_some_and(|answer| self.shows_answer(pane, answer)) {
+        if wanted.is_some_and(|answer| self.is_choice_visible(pane, answer)) {
             self.ui.selected_answer = wanted;
         }
     }
 
-    fn shows_answer(&self, pane: Pane, answer: usize) -> bool {
+    fn is_choice_visible(&self, pane: Pane, answer: usize) -> bool {
         let view = self.view();
         match (pane.row().sheet, self.layout.reading) {
             (Some(sheet), Some(area)) if !presenter::is_shown(&view, &self.layout) => {
@@ -252,7 +252,7 @@ impl App {
         let outcome = self.simulation.claim_impossible();
         let verdict = self.simulation.attempt().and_then(|attempt| attempt.claim_verdict());
         match outcome {
-            // During an attempt, the text keeps showing what is missing.
+            // During an attempt, the task's page shows what the goal still needs, so use the status line.
             Ok(Some(actions)) if verdict.is_none() => {
                 let actions = words::actions(actions);
                 self.ui.say(format!("it can be done, in {actions}"));

@@ -77,7 +77,7 @@ impl App {
 fn describe_effect(feed: &Feed, number: MessageNumber, after: Option<EventId>) -> String {
     let new_events = feed.newest_first().take_while(|event| Some(event.id) > after);
     let effects = new_events.filter(|event| event.cause == Cause::Message(number));
-    // A reply that is not used may still have changed a term.
+    // Rank the event that ignores a reply last, because the reply may still have changed a term.
     match effects.min_by_key(|event| dismisses_reply(event)) {
         Some(event) => explain(event).sentence(),
         None => "nothing notable followed".to_owned(),

@@ -1,4 +1,4 @@
-//! Handlers for the keys of the panes and for the prompt, one file per topic. [`actions`] has the simplest.
+//! Handlers for the keys of the panes and for the prompt, one file per topic. [`actions`] is the easiest to start with.
 
 pub(super) mod actions;
 mod chaos;

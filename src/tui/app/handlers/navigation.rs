@@ -218,7 +218,6 @@ impl App {
         }
     }
 
-    /// Moves a pane's cursor to a row.
     pub(crate) fn move_cursor_to_row(&mut self, pane: Pane, row: usize) {
         let extent = self.view().pane_extent(pane, &self.layout);
         if pane == Pane::Why {

@@ -42,7 +42,7 @@ impl App {
         self.ui.text.holds_up = previous.holds_up;
         // A user who steps through their own logs needs the Now pane, so close the page that says how to return to the
         // play.
-        self.ui.text.is_closed = self.ui.plays_answer && page == Some(Page::LeftStory);
+        self.ui.text.is_closed = self.ui.demonstrates_answer && page == Some(Page::LeftStory);
         self.ui.selected_answer = None;
         for pane in [Pane::Text, Pane::Alarm] {
             *self.ui.pane_scroll_mut(pane) = Scroll::default();
@@ -98,18 +98,18 @@ impl App {
             self.warn_at_task();
             return Ok(());
         }
-        self.start_lecture_clock();
+        self.start_lecture_timer();
         if matches!(self.simulation.page(), Some(Page::Task(_))) {
             let shows_text_over_own_solution = self.simulation.show_text_over_own_solution();
             if shows_text_over_own_solution {
                 return Ok(());
             }
         }
-        self.start_playback();
+        self.start_playing_to_next_text();
         Ok(())
     }
 
-    fn start_playback(&mut self) {
+    fn start_playing_to_next_text(&mut self) {
         let attempt = self.simulation.attempt();
         let is_solved = attempt.as_ref().is_some_and(Attempt::is_done);
         let is_solved_differently = attempt.as_ref().is_some_and(Attempt::differs_from_solution);
@@ -134,7 +134,7 @@ impl App {
         }
     }
 
-    /// A sentence on the play's own solution to the task. `None` if there is none, or if the user did just the same.
+    /// Describes the play's own solution to the task. `None` if there is none, or if the user's solution is the same.
     fn describe_solution(&self, attempt: &Attempt<'_>) -> Option<String> {
         attempt.solution_to_show()?;
         let keys = solution_keys(&self.simulation)?;
@@ -148,7 +148,7 @@ impl App {
         Some(format!("Your way works too. The lesson continues from its own solution: {keys}."))
     }
 
-    /// Shows the play's own solution to the task, because the play continues from there.
+    /// Shows the play's own solution to the task, because the play continues from that solution.
     fn show_solution(&mut self, solution: String, is_solved_differently: bool) {
         if is_solved_differently {
             self.ui.say("B lists the branches: your own path is there");
@@ -175,23 +175,23 @@ impl App {
         } else if has_seen_end && let Some(next) = self.next_lesson() {
             self.open_play(next.name);
         } else {
-            self.ui.say(self.end_text());
+            self.ui.say(self.end_of_play_message());
         }
     }
 
     /// Reports that the play's last statement has run. Its last text may have come earlier.
     pub(crate) fn report_end_of_play(&mut self) {
-        let is_announced = self.ui.say_as_fallback(self.end_text());
+        let is_announced = self.ui.say_as_fallback(self.end_of_play_message());
         // The next key may open the next lesson only if the user has been told that this one is over.
         if is_announced {
             self.ui.text.ended = Some(self.now);
         }
     }
 
-    fn end_text(&self) -> String {
+    fn end_of_play_message(&self) -> String {
         match self.next_lesson().and_then(ShippedPlay::open) {
             Some(next) => format!("the end of this lesson: n opens the next one, {}", next.name),
-            None if self.ui.plays_answer => {
+            None if self.ui.demonstrates_answer => {
                 "this is the end of the play: X returns to the answers".to_owned()
             }
             None if self.has_finished_play() => {

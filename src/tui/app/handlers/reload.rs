@@ -21,7 +21,7 @@ impl App {
         }
     }
 
-    /// The path of the open play's file, split after its folder. The status line has room only for the name.
+    /// The path of the open play's file, split into folder and name. The status line has room only for the name.
     fn folder_and_file_name(&self) -> (String, String) {
         let path = visible(self.file_to_reload().unwrap_or_default());
         let (folder, name) = path.split_at(path.rfind(is_separator).map_or(0, |index| index + 1));
@@ -51,7 +51,7 @@ impl App {
     pub(crate) fn on_file_changed(&mut self, version: Version, result: Result<Simulation, String>) {
         reloading::notice(&mut self.simulation, Some(version));
         if result.is_ok() && self.has_user_work() {
-            // If an edit was undone, there is nothing to offer, and the last message about the file is out of date.
+            // The file may have been changed back. Then no reload is offered, and the earlier offer must go.
             self.ui.clear_status();
             self.offer_reload();
         } else {
@@ -75,7 +75,7 @@ impl App {
         has_played_server || reloading::has_user_work(&self.simulation)
     }
 
-    /// Opens the play's new version at the same place. A run with work of the user's is set aside.
+    /// Opens the play's new version at the same place. If the current run has the user's work, it is set aside.
     pub(super) fn reload(&mut self, result: Result<Simulation, String>) {
         let (folder, name) = self.folder_and_file_name();
         let mut simulation = match result {

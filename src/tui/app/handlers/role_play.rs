@@ -24,7 +24,7 @@ enum Reveal {
 }
 
 /// Where to start scanning the open play for `be`, the statement that starts or ends a role play. `None` if it has none.
-pub(in crate::tui::app) fn scan_start(simulation: &Simulation) -> Option<usize> {
+pub(in crate::tui::app) fn be_scan_start(simulation: &Simulation) -> Option<usize> {
     let (open, _) = simulation.play()?;
     if has_be_statement(&open.play.statements) { Some(0) } else { None }
 }
@@ -103,8 +103,8 @@ impl App {
         }
     }
 
-    /// Runs at most `steps` steps, with the actions of chaos, and stops before one in which the played server has a
-    /// choice.
+    /// Runs at most `steps` steps, letting chaos act before each tick. Stops before a step in which the played server
+    /// has a choice.
     pub(in crate::tui::app) fn work_until_question(
         &mut self,
         steps: usize,

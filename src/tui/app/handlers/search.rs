@@ -12,14 +12,14 @@ use crate::tui::toolkit::scroll::Extent;
 struct SearchHit {
     pane: Pane,
     row: usize,
-    /// The number of all rows of the pane.
+    /// The total number of rows in the pane.
     row_count: usize,
 }
 
 impl App {
-    /// Moves the cursor to the lesson or play whose title has these words, or else to the next match. If a list has none,
-    /// a figure, section or term of the paper is looked up in the help.
-    pub(in crate::tui::app) fn search_first(&mut self, query: &str) -> Result<(), String> {
+    /// Moves the cursor to the next match. In the lesson list, a matching title is preferred. If nothing matches and
+    /// the query names a part of the Raft paper, opens the help (from a list) or suggests it (from a fixed pane).
+    pub(in crate::tui::app) fn start_text_search(&mut self, query: &str) -> Result<(), String> {
         if self.ui.pane_in_use() == Pane::Lessons
             && let Some(row) = lessons::line_called(query, &self.ui)
         {

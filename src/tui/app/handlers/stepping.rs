@@ -115,7 +115,7 @@ impl App {
 
     /// Describes the delivery that caused the event whose details are open, if there is one.
     pub(in crate::tui::app) fn refresh_past_delivery(&mut self) {
-        let known = self.ui.past_delivery.take();
+        let cached = self.ui.past_delivery.take();
         if self.ui.opened_pane() != Some(Pane::Details) || self.ui.focused_pane() != Pane::Why {
             return;
         }
@@ -125,7 +125,7 @@ impl App {
         }
         let history = self.simulation.history();
         let event = (history.here().branch, selected.id);
-        self.ui.past_delivery = known.filter(|known| known.event == event).or_else(|| {
+        self.ui.past_delivery = cached.filter(|cached| cached.event == event).or_else(|| {
             let report = self.describe_step(&history.step_of(selected.id).ok()?)?;
             Some(PastDelivery { event, report })
         });
@@ -133,7 +133,7 @@ impl App {
 
     fn describe_step(&self, step: &StepRecord) -> Option<RpcReport> {
         let sending = match step.events.first()?.cause {
-            // The window on server processes may have dropped that part of the run.
+            // When following server processes, the step that sent the message may no longer be in the history.
             Cause::Message(number) => {
                 self.simulation.history().events_of_sending(number).unwrap_or_default()
             }

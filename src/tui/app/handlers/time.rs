@@ -54,7 +54,7 @@ impl App {
         let simulation = &self.simulation;
         let has_stopped = !simulation.is_busy() && !simulation.is_in_past();
         if self.ui.alarm.is_some() && has_stopped && simulation.view().is_mid_tick() {
-            // Only the tick that the alarm has interrupted is finished.
+            // Finish the tick that the alarm interrupted, without starting another.
             self.ui.alarm = None;
             self.simulation.queue_action(Action::Tick(0));
             return Ok(());
@@ -123,7 +123,7 @@ impl App {
         self.move_in_time(|simulation| simulation.redo().map(drop))
     }
 
-    /// Returns to the present of the server processes that the window follows.
+    /// Returns to the live state of the server processes that the window follows.
     pub(in crate::tui::app) fn return_to_servers(&mut self) -> KeyResult {
         self.move_in_time(Simulation::return_to_servers)
     }
@@ -165,7 +165,7 @@ impl App {
     /// Gives the current moment a name.
     pub fn mark(&mut self, name: &str) -> Result<(), String> {
         let name = name.trim();
-        check_mark(name)?;
+        check_mark_name(name)?;
         self.simulation.mark(name);
         self.ui.say(format!("this moment is now called {name}: ' returns to it"));
         Ok(())
@@ -255,7 +255,7 @@ impl App {
     }
 }
 
-pub(in crate::tui::app) fn check_mark(name: &str) -> Result<(), String> {
+pub(in crate::tui::app) fn check_mark_name(name: &str) -> Result<(), String> {
     if !is_mark(name) || is_number(name) {
         return Err(
             "use letters, digits, _ and - for the name; it cannot be a number, `start` or `end`"

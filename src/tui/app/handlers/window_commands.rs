@@ -14,7 +14,6 @@ pub(in crate::tui::app) const ANSWER_FIRST: &str =
     "answer the question first: Esc closes this line";
 
 impl App {
-    /// Executes a window command.
     pub(crate) fn run_window_command(&mut self, command: WindowCommand) -> Result<(), String> {
         self.check_command_allowed(&command)?;
         match command {
@@ -65,7 +64,7 @@ impl App {
         Ok(())
     }
 
-    /// Explains what became of a write, which may be part of a sentence: `why did s1 lose x=5?`
+    /// Explains what became of a write. `text` may be a whole sentence: `why did s1 lose x=5?`
     fn ask_about_write(&mut self, text: &str) -> Result<(), String> {
         let words = text.split_whitespace().map(|word| word.trim_end_matches('?'));
         let mut candidates = std::iter::once(text).chain(words);
@@ -93,7 +92,7 @@ impl App {
         }
     }
 
-    /// Starts a search for a condition. Pauses the clock, so that the state it finds stays on the screen.
+    /// Starts a search for a condition. Pauses the clock, so that the state found stays on the screen.
     fn find(&mut self, condition: &str) -> Result<(), String> {
         self.check_ready_for_line()?;
         self.simulation.find(condition, DEFAULT_STATE_BUDGET)?;

@@ -113,7 +113,7 @@ impl App {
             return "done".to_owned();
         };
         let is_answer = is_answer(request.id);
-        // If waiting brings no answer, the request's status says what it lacks.
+        // If the request would not be answered by letting time pass, its status explains why.
         if request.outcome.is_some() || wait_for(self.simulation.view(), is_answer).is_err() {
             return words::request_status(&self.view(), request).content.into_owned();
         }

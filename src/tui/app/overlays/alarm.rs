@@ -16,14 +16,14 @@ const STEP_KEYS: [BindingId; 2] = [BindingId::Tick, BindingId::Step];
 impl App {
     /// Opens the alarm, and cancels the command that caused it. A play, or a path from `:find`, is only paused.
     pub(in crate::tui::app) fn raise_alarm(&mut self, violations: Vec<Violation>) {
-        let only_waits = self.simulation.outlasts_alarm() || self.found.is_some();
+        let keeps_work = self.simulation.outlasts_alarm() || self.found.is_some();
         self.show_alarm(violations);
-        if !only_waits {
+        if !keeps_work {
             self.ui.has_alarm_ended_command = self.simulation.stop_at_alarm();
         }
     }
 
-    /// Closes the alarm, and drops the work that waits for it, so that an action applies to what the user sees.
+    /// Closes the alarm, and cancels the work that it paused, so that an action applies to what the user sees.
     pub(in crate::tui::app) fn close_alarm_to_act(&mut self) {
         if self.ui.alarm.take().is_some() {
             self.found = None;
@@ -35,7 +35,7 @@ impl App {
     pub fn show_alarm(&mut self, violations: Vec<Violation>) {
         self.ui.open_alarm_and_pause(violations);
         self.ui.has_alarm_ended_command = false;
-        // The alarm has the details, so leave the footer to its keys.
+        // The alarm has the details, so keep the footer free for key hints.
         self.ui.clear_status();
         self.ui.close_overlay();
         *self.ui.pane_scroll_mut(Pane::Alarm) = Scroll::default();

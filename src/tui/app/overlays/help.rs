@@ -15,7 +15,6 @@ use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::toolkit::theme::{Palette, Theme};
 use ratatui::buffer::Buffer;
 
-/// The longest search.
 const SEARCH_CHARS_MAX: usize = 300;
 
 impl App {
@@ -27,7 +26,7 @@ impl App {
         self.go_to_help_line(FIRST_LINE);
     }
 
-    /// Draws the current frame without colours, in which every sign is text, and finds the legend's signs in it.
+    /// Finds the legend's signs in the current frame, drawn without colours so that every sign is a character.
     fn signs_on_screen(&self) -> Vec<&'static str> {
         let is_ascii = false;
         let theme = Theme::new(Palette::Never, is_ascii);
@@ -153,7 +152,6 @@ impl App {
             && help_search::is_question(&self.ui.opened.typed)
     }
 
-    /// Clears the search.
     pub(crate) fn clear_help_search(&mut self) -> KeyResult {
         if self.ui.opened.typed.is_empty() {
             return Err("type to search".into());
@@ -185,7 +183,7 @@ impl App {
         Ok(())
     }
 
-    /// Runs a verb that needs no argument, or only a server. Any other verb opens the prompt.
+    /// Chooses to run the verb if it needs at most a server as its argument, or else to open the prompt.
     fn action_for_verb(&self, verb: &Verb) -> MenuAction {
         let word = verb.word;
         if verb.acts()

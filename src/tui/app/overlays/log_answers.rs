@@ -24,8 +24,8 @@ impl PendingLogs {
 impl App {
     /// Opens the prompt for logs, with the current ones as a suggestion.
     pub(in crate::tui::app) fn prompt_for_logs(&mut self) {
-        let given = self.ui.answers.as_deref().and_then(AnswersPane::current_logs);
-        let logs = given.cloned().or_else(|| Logs::of(self.simulation.view()));
+        let entered_logs = self.ui.answers.as_deref().and_then(AnswersPane::current_logs);
+        let logs = entered_logs.cloned().or_else(|| Logs::of(self.simulation.view()));
         let text = logs.as_ref().map(Logs::to_line);
         self.ui.pause_clock();
         let prompt = self.open_prompt(LineKind::Logs, "");
@@ -137,7 +137,7 @@ impl App {
                 let own_logs = self.simulation.own_logs.clone().filter(|_| has_same_start);
                 self.switch_to(simulation);
                 self.simulation.own_logs = own_logs;
-                self.ui.plays_answer = true;
+                self.ui.demonstrates_answer = true;
                 self.clear_preset_warning();
                 self.run_handler(Self::go_to_next_text);
                 if let Some(server) = selected {
@@ -151,7 +151,7 @@ impl App {
     /// Returns to the start of the run with the user's logs, and shows their answers. What the user did in that run stays
     /// as a branch.
     pub(in crate::tui::app) fn return_to_log_answers(&mut self) {
-        if self.ui.plays_answer {
+        if self.ui.demonstrates_answer {
             let Some(index) = self.earlier_runs.iter().rposition(|run| run.ui.answers.is_some())
             else {
                 self.ui.say(

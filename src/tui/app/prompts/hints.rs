@@ -127,7 +127,7 @@ impl App {
         }
     }
 
-    /// The statement that is left if a filler is taken out of a short line, as in `crash the leader`.
+    /// The statement that is left if one word is removed from a short line, as in `crash the leader`.
     fn without_filler_word(&self, text: &str) -> Option<String> {
         const WORDS_MAX: usize = 6;
         let words: Vec<_> = text.split_whitespace().collect();
@@ -164,10 +164,11 @@ impl App {
         let resembles_no_verb =
             !word.eq_ignore_ascii_case("cluster") && window_verbs::nearest_verb(word).is_none();
         // A word such as `show` occurs in the help of many keys, so the rest of the line must occur there too.
-        let fits = |sentence: &str| rest.split_whitespace().all(|it| is_one_of(it, sentence));
+        let mentions_rest =
+            |sentence: &str| rest.split_whitespace().all(|it| is_one_of(it, sentence));
         let key = help::key_named(word, &view).or_else(|| {
             help::key_described_by(word, &view)
-                .filter(|key| resembles_no_verb && fits(key.sentence))
+                .filter(|key| resembles_no_verb && mentions_rest(key.sentence))
         });
         let server = text
             .split(' ')

@@ -8,7 +8,7 @@ mod reading;
 mod statements;
 mod wishes;
 
-use super::handlers::time::check_mark;
+use super::handlers::time::check_mark_name;
 use super::handlers::window_commands::ANSWER_FIRST;
 use crate::sim::play::{Instruction, Statement};
 use crate::tui::context::window_verbs::WindowCommand;
@@ -62,7 +62,7 @@ impl App {
             Plan::Help(search) => self.open_help_on(&search),
             Plan::AskForLogs => self.prompt_for_logs(),
             Plan::Logs(text) => self.enter_logs(&text)?,
-            Plan::Search(query) => self.search_first(&query)?,
+            Plan::Search(query) => self.start_text_search(&query)?,
             Plan::Mark(name) => self.mark(&name)?,
             Plan::StartChaos => self.start_chaos()?,
             Plan::StopChaos => self.stop_chaos(),
@@ -74,8 +74,8 @@ impl App {
     }
 
     fn queue_statements(&mut self, statements: Vec<Statement>) {
-        // Queued statements wait for the answer to a question of the role play, so `be` must not be queued.
-        if self.is_at_role_question()
+        // Run `be` at once, because the queue is blocked until the role play's question is answered.
+        if self.is_paused_for_role_play()
             && let [Statement { what: Instruction::Be(server), .. }] = statements[..]
         {
             self.play_as_server(server);
@@ -87,13 +87,13 @@ impl App {
         self.start_clock_in_lecture();
     }
 
-    fn is_at_role_question(&self) -> bool {
+    fn is_paused_for_role_play(&self) -> bool {
         self.ui.played.as_ref().is_some_and(PlayedServer::pauses_run)
     }
 
     /// Refuses a plan that is not possible at this moment.
     pub(super) fn check_plan(&self, plan: &Plan) -> Result<(), String> {
-        if self.is_at_role_question() {
+        if self.is_paused_for_role_play() {
             let is_be = matches!(plan.statements(), [Statement { what: Instruction::Be(_), .. }]);
             return if is_be || matches!(plan, Plan::Quit | Plan::Reload) {
                 Ok(())
@@ -117,7 +117,7 @@ impl App {
                 Err("only a lecture in the presenter view has a plan; try `open lecture`"
                     .to_owned())
             }
-            Plan::Mark(name) => check_mark(name),
+            Plan::Mark(name) => check_mark_name(name),
             _ => Ok(()),
         }
     }

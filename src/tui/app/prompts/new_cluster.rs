@@ -16,13 +16,13 @@ impl App {
         self.ui.is_textbook_mode = true;
     }
 
-    /// Whether the user has asked for the mode, or has a run of their own with its settings, such as a restored session.
+    /// Whether textbook mode is on, or the user's own run has textbook settings, as a restored session may.
     fn is_textbook_mode(&self) -> bool {
         let is_built_in = self.simulation.play().is_some_and(|(open, _)| open.shipped.is_some());
         self.ui.is_textbook_mode || (self.simulation.setup().is_textbook() && !is_built_in)
     }
 
-    /// Opens a cluster without any settings of its own.
+    /// Opens a cluster with the default settings.
     pub(crate) fn open_new_cluster(&mut self) {
         let is_textbook_mode = self.is_textbook_mode();
         self.switch_to(Simulation::new(defaults(is_textbook_mode)));
@@ -45,8 +45,8 @@ impl App {
         Ok(Plan::NewCluster(Box::new(cluster)))
     }
 
-    /// Reads the settings after `:textbook`. Unless they say otherwise, the size, the seed and the given logs stay.
-    pub(super) fn read_change_of_mode(
+    /// Reads the settings after `:textbook`. By default, the size, the seed and the initial logs are kept.
+    pub(super) fn read_textbook_command(
         &self,
         text: &str,
         is_textbook_mode: bool,

@@ -18,7 +18,7 @@ use crate::tui::parsers::{client, first_word, groups};
 use crate::tui::state::App;
 use crate::tui::state::prompt::{LineKind, Preview, Prompt};
 
-/// A line with `repeat` is read for the preview only if it has at most about this many statements.
+/// A line that repeats a statement more often than this is not parsed for the preview.
 const REPETITIONS_MAX: u64 = 200;
 
 impl App {
@@ -45,7 +45,7 @@ impl App {
                         preview.groups = groups::with_remainder(named, cluster_size);
                     }
                     (Plan::BareVerb(_), Some(Action::Node(_, action))) => {
-                        other_meaning(action).clone_into(&mut preview.advice);
+                        advice_for_ambiguous_verb(action).clone_into(&mut preview.advice);
                     }
                     (_, Some(Action::Node(_, NodeAction::Pause))) => {
                         "to crash a server instead, type `crash`".clone_into(&mut preview.advice);
@@ -215,7 +215,7 @@ fn describe_request(request: &Request) -> String {
 }
 
 /// Advice for a user who expects a verb to work as in other programs, for example `pause` to stop the clock.
-fn other_meaning(action: &NodeAction) -> &'static str {
+fn advice_for_ambiguous_verb(action: &NodeAction) -> &'static str {
     match action {
         NodeAction::Pause | NodeAction::Resume => {
             "to pause or run the clock instead, press Esc, then space; q quits"

@@ -1,4 +1,4 @@
-//! Chooses the parser for a typed line, and fills in what the line leaves to the window, such as the selected server.
+//! Chooses the parser for a typed line, and fills in defaults, such as the selected server.
 
 use super::Plan;
 use super::new_cluster::advise_new_cluster;
@@ -26,7 +26,7 @@ impl App {
         let plan = match kind {
             LineKind::Command => self.read_command(line)?,
             LineKind::Client => self
-                .read_client(line, self.client_target())
+                .read_client_command(line, self.client_target())
                 .map_err(|error| self.suggest_key(line).unwrap_or(error))?,
             LineKind::Groups => {
                 self.read_groups(line).map_err(|error| self.suggest_key(line).unwrap_or(error))?
@@ -56,7 +56,7 @@ impl App {
         }
     }
 
-    pub(super) fn read_client(
+    pub(super) fn read_client_command(
         &self,
         line: &str,
         default_target: RequestTarget,
@@ -114,15 +114,15 @@ impl App {
             ("logs", _) => Plan::Logs(rest.to_owned()),
             ("help" | "h" | "?" | "man", _) => Plan::Help(rest.to_owned()),
             ("textbook", "" | "on") | ("new", "textbook") => {
-                return Some(self.read_change_of_mode("", true));
+                return Some(self.read_textbook_command("", true));
             }
-            ("textbook", "off") => return Some(self.read_change_of_mode("", false)),
+            ("textbook", "off") => return Some(self.read_textbook_command("", false)),
             ("textbook", _) if rest.starts_with("off;") => {
                 return Some(
-                    self.read_change_of_mode(rest.trim_start_matches("off;").trim(), false),
+                    self.read_textbook_command(rest.trim_start_matches("off;").trim(), false),
                 );
             }
-            ("textbook", _) => return Some(self.read_change_of_mode(rest, true)),
+            ("textbook", _) => return Some(self.read_textbook_command(rest, true)),
             ("new", _) if !rest.is_empty() => return Some(self.read_new_cluster(rest)),
             ("goto" | "go" | "jump", _) if !rest.is_empty() => {
                 go_to(rest.trim_start_matches("to "), None)

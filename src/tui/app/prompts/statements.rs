@@ -113,7 +113,7 @@ impl App {
             ));
         }
         if !has_word(text, "as from") {
-            return self.read_client(text, RequestTarget::Leader);
+            return self.read_client_command(text, RequestTarget::Leader);
         }
         let statement =
             if is_one_of(word, "submit read") { text } else { &format!("submit {text}") };
@@ -135,7 +135,7 @@ impl App {
         }
     }
 
-    /// Completes a verb with the next server to be added if it accepts that, or else with the selected server.
+    /// Gives a verb its argument: the next unused server if the verb accepts it, or else the selected one.
     pub(in crate::tui::app) fn complete_with_server(&self, verb: &str) -> Option<Statement> {
         if !verb_named(verb).is_some_and(Verb::acts) {
             return None;
@@ -148,7 +148,7 @@ impl App {
     }
 }
 
-/// Whether one of these words, which are separated by spaces, stands outside quotes in a text.
+/// Whether `text` contains any of the space-separated `words` outside quotes.
 fn has_word(text: &str, words: &str) -> bool {
     split_unquoted(text, " ").into_iter().any(|word| is_one_of(word, words))
 }

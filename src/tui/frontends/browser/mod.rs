@@ -57,7 +57,8 @@ pub trait WebPage {
     fn course(&self) -> (String, Duration);
     /// Stores the user's course progress.
     fn keep_course(&mut self, text: &str);
-    /// Whether the user has asked for less motion. It is read at every turn, and a change switches motion off or on.
+    /// Whether the user has asked for less motion. The window checks this on each turn of its loop, and a change
+    /// switches motion off or on.
     fn prefers_reduced_motion(&self) -> bool {
         false
     }

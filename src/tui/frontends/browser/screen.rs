@@ -20,8 +20,7 @@ pub(super) struct PageScreen {
     previous_frame: Buffer,
     /// The buffer that the next frame is painted into.
     next_frame: Buffer,
-    /// Output that the page has not been given yet.
-    changes: String,
+    pending_output: String,
     /// The text that screen readers got last.
     last_announcement: String,
 }
@@ -35,7 +34,7 @@ impl PageScreen {
             default_colors: DefaultColors::of(Palette::Dark),
             previous_frame: blank.clone(),
             next_frame: blank,
-            changes: CLEAR_SCREEN.to_owned(),
+            pending_output: CLEAR_SCREEN.to_owned(),
             last_announcement: String::new(),
         }
     }
@@ -68,29 +67,29 @@ impl PageScreen {
     /// Makes the next frame start from an empty screen.
     pub(super) fn invalidate(&mut self) {
         self.previous_frame = Buffer::empty(self.next_frame.area);
-        self.changes.clear();
-        self.changes.push_str(CLEAR_SCREEN);
+        self.pending_output.clear();
+        self.pending_output.push_str(CLEAR_SCREEN);
     }
 
     /// Paints a frame, and adds how it differs from the previous one to the pending output.
     pub(super) fn paint(&mut self, paint: impl FnOnce(&mut Buffer)) {
         self.next_frame.reset();
         paint(&mut self.next_frame);
-        write_changes(&self.previous_frame, &self.next_frame, &mut self.changes);
+        write_changes(&self.previous_frame, &self.next_frame, &mut self.pending_output);
         std::mem::swap(&mut self.previous_frame, &mut self.next_frame);
     }
 
     /// Appends a cursor move to a text field's caret, so that the page can position an input method's pop-up there.
     pub(super) fn put_cursor(&mut self, caret: Option<Position>) {
         if let Some(Position { x, y }) = caret {
-            let _ = write!(self.changes, "\x1b[{};{}H", y + 1, x + 1);
+            let _ = write!(self.pending_output, "\x1b[{};{}H", y + 1, x + 1);
         }
     }
 
     /// Sends the pending output to the page.
     pub(super) fn show(&mut self, page: &mut impl WebPage) {
-        page.draw(self.default_colors, &self.changes);
-        self.changes.clear();
+        page.draw(self.default_colors, &self.pending_output);
+        self.pending_output.clear();
     }
 
     /// Gives a text to screen readers, unless they have it already.

@@ -33,7 +33,7 @@ pub fn install_panic_hook() {
 pub fn print_pending_panic() {
     let message = MESSAGE.lock().unwrap_or_else(PoisonError::into_inner).take();
     if let Some(message) = message {
-        // If standard error is the terminal that has gone, there is nowhere to report to.
+        // If this fails because the terminal is gone, there is nowhere to report to.
         let _ = io::stderr().write_all(message.as_bytes());
     }
 }

@@ -100,11 +100,11 @@ fn event_loop(
     let is_remote = environment::is_remote();
     loop {
         window.draw_if_due()?;
-        let written = window.device.screen.take_written_bytes();
+        let written = window.device.screen.take_written_byte_count();
         if is_remote || !window.app.ui.preferences.has_motion() {
             window.delay_next_frame(written * 1_000_000 / SLOW_LINK_RATE);
         }
-        // A failure to save is reported only once, so wait until no pending key would clear the warning.
+        // A failure to save is reported only once, so wait until no key is pending: it would clear the warning.
         if !window.device.has_input()
             && let Some(reason) = window.device.files.run_files.first_failure()
         {
@@ -239,6 +239,6 @@ impl Device for Terminal<'_> {
 /// Indexes the help in the background, so that the first letter of a search is answered as quickly as any other key.
 fn prepare_help_search() {
     static STARTED: Once = Once::new();
-    // If there is no thread to be had, the first search builds the index.
+    // If the thread cannot be spawned, the first search builds the index.
     STARTED.call_once(|| drop(std::thread::Builder::new().spawn(help_search::prepare)));
 }

@@ -9,9 +9,9 @@ use std::path::Path;
 
 /// The time between two polls, in microseconds.
 const INTERVAL: u64 = 500_000;
-/// How long new contents must stay the same, since an editor may still be writing.
+/// How long new contents must stay unchanged before they are reported, since an editor may still be writing.
 const SETTLING_TIME: u64 = 100_000;
-/// How long a file must stay missing or empty. Many editors leave it so for a moment while they save.
+/// How long a file must be missing or empty before that is reported. Editors may remove or empty it while saving.
 const ABSENCE_TIME: u64 = 2_000_000;
 
 #[derive(Default)]

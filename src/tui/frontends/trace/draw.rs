@@ -19,14 +19,13 @@ use std::ops::Range;
 const COLUMNS_MIN: u16 = 50;
 const ROWS_MIN: u16 = 13;
 /// From this height on, the pane with the current trace line gets one more row.
-const TALL_ROWS: u16 = 32;
+const TALL_SCREEN_HEIGHT: u16 = 32;
 /// From this width on, the Network and Time panes and the logs get more columns.
-pub(super) const WIDE_COLUMNS: u16 = 100;
+pub(super) const WIDE_SCREEN_WIDTH: u16 = 100;
 /// The minimum heights of the Network pane and of the Steps pane, with their headings.
-const RING_ROWS_MIN: u16 = 10;
+const NETWORK_ROWS_MIN: u16 = 10;
 const STEP_ROWS_MIN: u16 = 4;
 
-/// What stands before a line number that is being typed.
 pub(super) const LINE_PROMPT: &str = "go to line ";
 
 /// The values of `is_focused` for a heading.
@@ -51,10 +50,10 @@ impl Panes {
         use Constraint::{Fill, Length, Percentage};
         // The Servers and Time panes have a heading, a row of labels, and a row per server.
         let server_rows = cells(window.replay.servers.len()) + 2;
-        let line_rows = if area.height >= TALL_ROWS { 4 } else { 3 };
+        let line_rows = if area.height >= TALL_SCREEN_HEIGHT { 4 } else { 3 };
         let rows = [Length(1), Length(server_rows), Fill(1), Length(line_rows), Length(1)];
         let [_header, servers, middle, mut line, _footer] = Layout::vertical(rows).areas(area);
-        let left_percent = if area.width < WIDE_COLUMNS { 33 } else { 40 };
+        let left_percent = if area.width < WIDE_SCREEN_WIDTH { 33 } else { 40 };
         let [mut left, mut right] =
             Layout::horizontal([Percentage(left_percent), Fill(1)]).spacing(1).areas(middle);
         let report_rows = |area: Rect| cells(short_report(window, area.width).len() + 1);
@@ -69,7 +68,7 @@ impl Panes {
                 line = Rect::ZERO;
             }
         }
-        let time_rows = if left.height >= server_rows + RING_ROWS_MIN {
+        let time_rows = if left.height >= server_rows + NETWORK_ROWS_MIN {
             server_rows
         } else if window.priority == Priority::Time {
             left.height
@@ -163,7 +162,7 @@ pub(super) fn frame(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     time::draw(window, below_heading(panes.time), buffer);
     draw_report(window, panes.report, buffer);
     draw_steps(window, below_heading(panes.steps), buffer);
-    draw_line(window, panes.line, buffer);
+    draw_trace_line(window, panes.line, buffer);
     edges::draw(&[panes.network, panes.time, panes.report, panes.steps], theme, buffer);
 }
 
@@ -217,7 +216,7 @@ fn draw_header(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
         let text =
             format!(" {} {} in term {} ", theme.signs.leader, replay.full_name(server), state.term);
         let free_columns = pen.room().saturating_sub(columns(&outcome) + 2);
-        pen.cut(&text, free_columns, theme.solid(logs::colour_term(state.term)));
+        pen.cut(&text, free_columns, theme.solid(logs::term_for_colour(state.term)));
     }
     pen.go_to_last(columns(&outcome) + 1).text(&outcome, style);
 }
@@ -301,7 +300,7 @@ fn draw_steps(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
 }
 
 /// Draws the current step's line as the file has it.
-fn draw_line(window: &TraceWindow, pane: Rect, buffer: &mut Buffer) {
+fn draw_trace_line(window: &TraceWindow, pane: Rect, buffer: &mut Buffer) {
     let theme = &window.preferences.theme;
     let Some(step) = window.last_step() else {
         Heading::default().draw("Before the first step", UNFOCUSED, theme, pane, buffer);

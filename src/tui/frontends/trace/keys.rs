@@ -23,7 +23,7 @@ pub(super) enum Command {
     Slower,
     ScrollLogsLeft,
     ScrollLogsRight,
-    /// Switches the pane that is shown where not all of them fit.
+    /// Chooses which pane is shown when not all fit.
     NextPriority,
     NextTheme,
     OpenOverlay(OverlayKind),
@@ -135,7 +135,7 @@ static BINDINGS: &[Binding] = &[
     ])
     .within(Mode::Overlay),
     row(&[(&[Esc], Command::CloseOverlay)]).within(Mode::Overlay).footer(1, "Esc", "close"),
-    // The main window's keys that explain, and those that act on a server, the network, a message or the run.
+    // Users may try these keys of the main window here, so say why they do nothing.
     row(&[(&[Char('w')], Command::Refuse(CANNOT_EXPLAIN))]),
     row(&[
         (&[Char('x'), Char('r'), Char('P'), Char('t'), Char('A')], Command::Refuse(CANNOT_ACT)),
@@ -147,7 +147,7 @@ static BINDINGS: &[Binding] = &[
 
 /// A key's command in this mode, or `None` if it has none.
 pub(super) fn command(key: Key, mode: Mode) -> Option<Command> {
-    // Alt is ignored together with Ctrl, and is not bound on its own.
+    // Ctrl-Alt counts as Ctrl. No binding uses Alt alone.
     if key.alt && !key.ctrl {
         return None;
     }
@@ -210,7 +210,7 @@ impl Binding {
         Self { browser_text: Some(text), ..self }
     }
 
-    /// Gives a hint its text for a web page, if the window is in one.
+    /// Replaces the hint's text with `browser_text` in a web page.
     fn adapt(&self, hint: Hint, in_browser: bool) -> Hint {
         match self.browser_text {
             Some(text) if in_browser => Hint { text, ..hint },

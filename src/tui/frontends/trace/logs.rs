@@ -2,7 +2,7 @@
 //! that its log must or may have.
 
 use super::TraceWindow;
-use super::draw::WIDE_COLUMNS;
+use super::draw::WIDE_SCREEN_WIDTH;
 use super::ruler;
 use crate::judge::replay::{
     Certainty, LogCell, ProvedState, RequestKind, SeenRole, SentContent, StepKind, TraceStep,
@@ -25,11 +25,10 @@ const TERM_COLUMNS: u16 = 5;
 const NARROW_CELL_WIDTH: u16 = 8;
 
 /// Converts a term of the trace, which may be negative, to one that the theme has a colour for.
-pub(super) fn colour_term(term: i64) -> Term {
+pub(super) fn term_for_colour(term: i64) -> Term {
     Term(term.try_into().unwrap_or(0))
 }
 
-/// How a role is drawn.
 pub(super) struct RoleAppearance {
     pub(super) sign: char,
     name: &'static str,
@@ -38,7 +37,7 @@ pub(super) struct RoleAppearance {
 
 pub(super) fn role_appearance(state: &ProvedState, theme: &Theme) -> RoleAppearance {
     let signs = theme.signs;
-    let term = colour_term(state.term);
+    let term = term_for_colour(state.term);
     let (sign, name, style) = match state.role {
         SeenRole::Leader => (signs.leader, "LEADER", theme.solid(term).bold()),
         SeenRole::Candidate => (signs.candidate, "candidate", theme.ask()),
@@ -54,7 +53,7 @@ pub(super) fn name_columns(window: &TraceWindow) -> u16 {
     names.max().unwrap_or(0).min(NAME_COLUMNS_MAX)
 }
 
-/// The heading: the ruler of the visible entries that a leader has announced as committed, and what `?` means.
+/// Builds the heading: a ruler over the entries that a leader has announced as committed, and a legend for `?`.
 pub(super) fn heading(window: &TraceWindow, width: u16) -> Heading {
     let theme = &window.preferences.theme;
     let grid = Grid::of(window, width);
@@ -74,8 +73,8 @@ pub(super) fn heading(window: &TraceWindow, width: u16) -> Heading {
     let mut heading = Heading::default();
     if let Some(last) = indexes.clone().rfind(|index| has_cell(*index, Certainty::Committed)) {
         let column = grid.first_column + cells(last + 1 - indexes.start) * grid.cell_width;
-        let goes_on = has_cell(indexes.end, Certainty::Committed);
-        heading.says = ruler::line(grid.first_column, column, goes_on, theme);
+        let has_more = has_cell(indexes.end, Certainty::Committed);
+        heading.says = ruler::line(grid.first_column, column, has_more, theme);
     }
     if indexes.into_iter().any(|index| has_cell(index, Certainty::MayHave)) {
         heading.counts = Line::styled("? may have", theme.label());
@@ -103,7 +102,7 @@ impl Grid {
         let replay = &window.replay;
         let name_width = name_columns(window);
         let vote_width = name_width.max(columns("vote")) + 1;
-        let is_wide = width >= WIDE_COLUMNS;
+        let is_wide = width >= WIDE_SCREEN_WIDTH;
         let applied_width = if is_wide { 8 } else { 0 };
         let cell_width = if is_wide { 11 } else { NARROW_CELL_WIDTH };
         let log_start =
@@ -141,7 +140,7 @@ impl Grid {
     }
 }
 
-/// The window's `log_scroll` after a move by some indexes, which stops at both ends of the logs.
+/// The new `log_scroll` after scrolling by `distance` indexes, clamped to the ends of the logs.
 pub(super) fn scroll_after(window: &TraceWindow, distance: i64, width: u16) -> i64 {
     let grid = Grid::of(window, width);
     let first_index =
@@ -199,7 +198,7 @@ fn draw_cell(cell: LogCell<'_>, has_applied: bool, width: u16, theme: &Theme, pe
         LogCell::Nothing => {}
         LogCell::Unclear => _ = pen.skip(1).text("?", theme.label()),
         LogCell::Entry { term, command, certainty } => {
-            let term = colour_term(term);
+            let term = term_for_colour(term);
             let (fill, mark) = match certainty {
                 Certainty::MayHave => (theme.label(), '?'),
                 Certainty::Committed if has_applied => (theme.entry(term), theme.committed_sign()),

@@ -83,7 +83,8 @@ pub struct TraceWindow {
 }
 
 impl TraceWindow {
-    /// Opens just before the line of the verdict; else where commits stopped, or at the end.
+    /// Opens just before the line that proves a broken rule. A stalled run opens where commits stopped, and any other
+    /// at its end.
     pub fn new(replay: TraceReplay, files: Vec<String>) -> Self {
         let progress = &replay.judgement.progress;
         let moment = match &replay.judgement.outcome {
@@ -124,7 +125,7 @@ impl TraceWindow {
         self.go_to(moment);
     }
 
-    /// Steps per second while it runs.
+    /// The playback speed, or `None` while paused.
     pub fn speed(&self) -> Option<Speed> {
         if self.is_running { Some(SPEEDS[self.speed_index]) } else { None }
     }
@@ -136,7 +137,7 @@ impl TraceWindow {
         }
     }
 
-    /// Takes the steps that have fallen due.
+    /// Advances by this many steps, and pauses at the end of the trace.
     pub fn run(&mut self, steps: u64) {
         self.go_to(self.steps_done.saturating_add(usize::try_from(steps).unwrap_or(usize::MAX)));
         if self.steps_done == self.replay.steps.len() {
@@ -149,7 +150,7 @@ impl TraceWindow {
         self.status = Some(text.to_owned());
     }
 
-    /// Handles an input. `area` is the screen, which a click and scrolling refer to.
+    /// Handles an input. `area` is the whole screen.
     pub fn update(&mut self, input: &Input, area: Rect) -> TraceLoopRequest {
         match *input {
             Input::Key(key) => {
@@ -173,7 +174,7 @@ impl TraceWindow {
     }
 
     fn press(&mut self, key: Key, area: Rect) -> TraceLoopRequest {
-        let key = script::key_twin(key);
+        let key = script::to_ascii_key(key);
         let has_modifier = key.ctrl || key.alt;
         match keys::command(key, self.mode()) {
             // With Ctrl, these work even while a line number is being typed.
@@ -183,7 +184,7 @@ impl TraceWindow {
             Some(command) => return self.execute(command, area),
             // Any key without a meaning in an overlay closes it.
             None if self.overlay.is_some() => self.overlay = None,
-            None if script::writes_foreign_letter(key) => self.say(script::NEEDS_LATIN),
+            None if script::is_non_latin_key(key) => self.say(script::NEEDS_LATIN),
             None if key.types() => self.say("this key does nothing in a trace; ? lists the keys"),
             None => {}
         }
@@ -351,7 +352,7 @@ impl TraceWindow {
         (0..height).map(|row| print::line(&buffer, row, styled)).collect()
     }
 
-    /// The answer to the last key, or else the last step and the start of the report.
+    /// The status message, or else the last step and the start of the report.
     pub(super) fn screen_reader_text(&self) -> String {
         if let Some(status) = &self.status {
             return status.clone();

@@ -75,7 +75,7 @@ fn messages_in_flight(window: &TraceWindow) -> Vec<(FlightPath, MessageSign)> {
         #[expect(clippy::cast_precision_loss, reason = "it is a position on the screen")]
         let progress = PATH_START + PATH_LENGTH * (age + 1) as f64 / travel_steps as f64;
         let path = FlightPath::new(from, to, progress);
-        let sign = message_sign(window, &content, logs::colour_term(step.known.term));
+        let sign = message_sign(window, &content, logs::term_for_colour(step.known.term));
         messages.push((arrives.map_or(usize::MAX, |steps| steps - age), path, sign));
         if messages.len() == MESSAGES_MAX {
             break;

@@ -7,11 +7,11 @@ use ratatui::text::{Line, Span};
 /// The column after `─ Servers ─`, at which the ruler's line is drawn.
 const LINE_COLUMN: u16 = 11;
 
-/// Builds the ruler from `logs_column` up to `end_column`. If `goes_on`, more committed entries are out of view.
+/// Builds the ruler from `logs_column` up to `end_column`. If `has_more`, more committed entries are out of view.
 pub(super) fn line(
     logs_column: u16,
     end_column: u16,
-    goes_on: bool,
+    has_more: bool,
     theme: &Theme,
 ) -> Line<'static> {
     let [thin, heavy] = theme.signs.rules;
@@ -24,7 +24,7 @@ pub(super) fn line(
     ]);
     let bar_column = LINE_COLUMN + cells(line.width());
     let length = end_column.saturating_sub(bar_column + 1);
-    let last = if goes_on { theme.signs.more } else { theme.ruler_end_sign() };
+    let last = if has_more { theme.signs.more } else { theme.ruler_end_sign() };
     let text = format!("{}{last}", heavy.to_string().repeat(length.into()));
     line.push_span(Span::styled(text, theme.loud()));
     line

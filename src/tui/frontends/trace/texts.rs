@@ -99,8 +99,8 @@ pub(super) fn report(window: &TraceWindow, width: u16, with_details: bool) -> Ve
     rows.lines
 }
 
-/// Adds the cause, the advice and the proof. A small window cuts the end off, so the proof comes last: the Steps pane
-/// marks its lines too.
+/// Adds the cause, the advice and the proof. The proof comes last, where a small window may cut it off, because the
+/// Steps pane also marks its lines.
 fn add_proof(window: &TraceWindow, verdict: &TraceVerdict, rows: &mut Rows) {
     let theme = &window.preferences.theme;
     let cause = verdict.causes[0];

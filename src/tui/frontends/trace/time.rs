@@ -58,16 +58,16 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// A sign where the role has changed, else a line.
+/// The symbol for one column of a lane: the role's sign where the role or term changes, and otherwise a line.
 fn lane_symbol(previous: &ProvedState, state: &ProvedState, theme: &Theme) -> (char, Style) {
     let signs = theme.signs;
-    let colour = theme.line(logs::colour_term(state.term));
-    let is_new = previous.role != state.role || previous.term != state.term;
+    let colour = theme.line(logs::term_for_colour(state.term));
+    let has_changed = previous.role != state.role || previous.term != state.term;
     let [leader_line, candidate_line, follower_line] = signs.lanes;
     match state.role {
-        SeenRole::Down => (if is_new { signs.down } else { ' ' }, theme.lost()),
-        SeenRole::Leader => (if is_new { signs.leader } else { leader_line }, colour),
-        SeenRole::Candidate => (if is_new { signs.candidate } else { candidate_line }, colour),
+        SeenRole::Down => (if has_changed { signs.down } else { ' ' }, theme.lost()),
+        SeenRole::Leader => (if has_changed { signs.leader } else { leader_line }, colour),
+        SeenRole::Candidate => (if has_changed { signs.candidate } else { candidate_line }, colour),
         _ if previous.role == SeenRole::Down => (signs.restart, theme.text()),
         SeenRole::Follower => (follower_line, colour),
         SeenRole::Unknown => (signs.free, theme.faint()),

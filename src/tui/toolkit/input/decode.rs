@@ -53,7 +53,7 @@ enum State {
     /// After ESC.
     Escape,
     /// After an ESC that timed out and was reported as the Esc key.
-    EscKey,
+    EscapeTimedOut,
     /// After ESC O (single shift 3), which starts some arrow and function keys.
     Ss3,
     /// After ESC [; the parameters so far, and whether there were too many.
@@ -84,7 +84,7 @@ impl Decoder {
     pub fn feed(&mut self, bytes: &[u8], out: &mut Vec<Input>) {
         // Typed keys do not continue the pending sequence.
         let is_typed = match self.state {
-            State::EscKey => !is_sequence_tail(bytes),
+            State::EscapeTimedOut => !is_sequence_tail(bytes),
             _ => self.awaits_end_mark() && bytes == [CTRL_C],
         };
         if is_typed {
@@ -132,7 +132,7 @@ impl Decoder {
         }
         let key = match std::mem::take(&mut self.state) {
             State::Escape => {
-                self.state = State::EscKey;
+                self.state = State::EscapeTimedOut;
                 Some(Key::plain(KeyCode::Esc))
             }
             State::Ss3 => Some(Key::char('O').with_alt()),
@@ -155,13 +155,13 @@ impl Decoder {
 
     fn feed_byte(&mut self, byte: u8, out: &mut Vec<Input>) {
         if self.has_leading_esc {
-            let has_opener = match &self.state {
+            let is_right_after_opener = match &self.state {
                 State::Csi { parameters, .. } => parameters.is_empty(),
                 state => *state == State::Ss3,
             };
             match byte {
                 b'[' | b'O' if self.state == State::Escape => {}
-                b'C' | b'D' if has_opener => {
+                b'C' | b'D' if is_right_after_opener => {
                     let code = if byte == b'D' { KeyCode::Left } else { KeyCode::Right };
                     out.push(Input::Key(Key::plain(code).with_alt()));
                     self.has_leading_esc = false;
@@ -181,7 +181,7 @@ impl Decoder {
                 self.has_leading_esc = true;
                 State::Escape
             }
-            State::Escape | State::EscKey => on_escape(byte, out),
+            State::Escape | State::EscapeTimedOut => on_escape(byte, out),
             // Konsole and older terminals put the modifiers here, as in `ESC O 2 P`.
             State::Ss3 if byte.is_ascii_digit() => {
                 State::Csi { parameters: vec![byte], too_long: false }
@@ -314,7 +314,8 @@ fn on_csi(mut parameters: Vec<u8>, too_long: bool, byte: u8, out: &mut Vec<Input
     match byte {
         b'[' if parameters.is_empty() => State::ConsoleFunction,
         b'M' if parameters.is_empty() => State::X10Mouse { remaining: 3 },
-        // rxvt ends a key with Shift like this. Replies to queries use `$` as an intermediate byte, after two numbers.
+        // In rxvt, `$` ends the sequence of a shifted key. Replies to queries use `$` as an intermediate byte, after
+        // two numbers.
         b'$' if !parameters.is_empty() && parameters.iter().all(u8::is_ascii_digit) => {
             out.extend(sequence::csi(&parameters, byte));
             State::Ground

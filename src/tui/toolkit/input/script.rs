@@ -3,14 +3,14 @@
 use super::{Key, KeyCode};
 
 /// Replaces the key's character with its [`ascii_twin`].
-pub(crate) fn key_twin(key: Key) -> Key {
+pub(crate) fn to_ascii_key(key: Key) -> Key {
     match key.code {
         KeyCode::Char(character) => Key { code: KeyCode::Char(ascii_twin(character)), ..key },
         _ => key,
     }
 }
 
-pub(crate) fn writes_foreign_letter(key: Key) -> bool {
+pub(crate) fn is_non_latin_key(key: Key) -> bool {
     matches!(key.code, KeyCode::Char(character) if is_foreign_letter(character))
 }
 
@@ -18,7 +18,7 @@ pub(crate) fn writes_foreign_letter(key: Key) -> bool {
 /// character unchanged.
 pub(crate) fn ascii_twin(character: char) -> char {
     // Each of these ranges is in the order of ASCII.
-    let (first, first_twin) = match character {
+    let (first, first_ascii) = match character {
         '！'..='～' => ('！', '!'),
         '\u{660}'..='\u{669}' => ('\u{660}', '0'),
         '\u{6f0}'..='\u{6f9}' => ('\u{6f0}', '0'),
@@ -28,10 +28,9 @@ pub(crate) fn ascii_twin(character: char) -> char {
         _ => return character,
     };
     let offset = u32::from(character) - u32::from(first);
-    char::from_u32(u32::from(first_twin) + offset).unwrap_or(character)
+    char::from_u32(u32::from(first_ascii) + offset).unwrap_or(character)
 }
 
-/// Whether a character is a letter of a script other than Latin.
 pub(crate) fn is_foreign_letter(character: char) -> bool {
     // Greek, at U+0370, is the first non-Latin script. The excluded ranges hold accented Latin letters and full-width
     // forms.

@@ -72,13 +72,13 @@ impl Arrow {
             return false;
         }
         let alignment = |card: Bounds| self.alignment(cell, card.centre());
-        let is_no_rival = |other: Bounds| match (own, self.aim(cell, other)) {
+        let prefers_receiver_to = |other: Bounds| match (own, self.aim(cell, other)) {
             (Aim::Hit(own), Aim::Hit(behind)) => own < behind,
             (Aim::Miss(_), Aim::Hit(_)) => false,
             (Aim::Miss(own), Aim::Miss(angle)) if angle < own + ANGLE_MARGIN_MIN => false,
             (_, Aim::Miss(_)) => alignment(other) < alignment(cards[receiver]),
         };
-        cards.iter().enumerate().all(|(slot, card)| slot == receiver || is_no_rival(*card))
+        cards.iter().enumerate().all(|(slot, card)| slot == receiver || prefers_receiver_to(*card))
     }
 
     fn aim(self, cell: Point, card: Bounds) -> Aim {

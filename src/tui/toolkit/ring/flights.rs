@@ -18,7 +18,7 @@ const PROGRESS_LOST: f64 = 0.35;
 const PROGRESS_DUE: f64 = 0.9;
 /// When the picture is not animated, a message that is not yet due stays this many ticks of travel away from both ends
 /// of its link. Its trail then shows the sender, and replies to one server do not pile up.
-const STILL_TICKS: f64 = 0.5;
+const STILL_MARGIN_TICKS: f64 = 0.5;
 /// The distance between a link and the lane of one direction, in dots.
 const LANE_OFFSET: f64 = 2.5;
 /// How much nearer to the receiver a message is drawn than the next one on its link, in dots.
@@ -29,7 +29,7 @@ const ALIGNMENT_MIN: f64 = 0.75;
 /// The cost per dot of moving a label from its ideal position, along its link and across it.
 const ALONG_COST: f64 = 0.5;
 const ACROSS_COST: f64 = 1.0;
-/// The cost of each step to a shorter wording.
+/// The cost of each step to a shorter form of the label.
 const SHORTENING_COST: f64 = 24.0;
 /// The cost of a trail that passes behind a card, whose server would then seem to be the sender.
 const HIDDEN_TRAIL_COST: f64 = 30.0;
@@ -39,7 +39,8 @@ const CARD_CORNER_COST: u8 = 6;
 const ABOVE_OR_BELOW_CARD_COST: u8 = 18;
 const BESIDE_CARD_COST: u8 = 60;
 const TAKEN: u8 = u8::MAX;
-/// How many columns and rows a label may move from its ideal position. A third of the pane applies if that is more.
+/// How many columns and rows a label may move from its ideal position. In a large pane, it may move by a third of the
+/// pane's size.
 const REACH_MIN: (u16, u16) = (12, 5);
 
 /// A placed message: its label, and the line from the sender's card to the label.
@@ -87,7 +88,7 @@ impl FlightPath {
             Some(elapsed) => (age + elapsed).min(travel_time),
             // It arrives within the current tick, so it is drawn ahead of those that were sent in that tick.
             None if flight.due <= now => travel_time * PROGRESS_DUE,
-            None => (age + STILL_TICKS).min(travel_time - STILL_TICKS),
+            None => (age + STILL_MARGIN_TICKS).min(travel_time - STILL_MARGIN_TICKS),
         };
         Self::new(flight.envelope.from, flight.envelope.to, travelled / travel_time)
     }
@@ -109,7 +110,7 @@ struct Lane {
     /// The route from inside the sender's card to inside the receiver's.
     route: Route,
     /// The part of the route on which a label keeps its distance from the cards.
-    course: Route,
+    label_route: Route,
     /// The index of each placed path, and its distance from the receiver.
     placed: Vec<(usize, f64)>,
     /// Set once a message did not fit. The lane's remaining messages are skipped, which bounds the work under load.
@@ -131,13 +132,13 @@ impl Lane {
             }
         }
         let margin = (f64::from(width + 2) * CELL_WIDTH / 2.0, 1.5 * CELL_HEIGHT);
-        let course = ring.outside_cards(route, from, to, margin);
-        Self { from, to, route, course, placed: Vec::new(), is_full: false }
+        let label_route = ring.trim_to_cards(route, from, to, margin);
+        Self { from, to, route, label_route, placed: Vec::new(), is_full: false }
     }
 
     /// Moves the lane's messages apart, so that each leaves room behind it for those that arrive later.
     fn spread(&self, indexes: &[usize], width: u16, paths: &mut [FlightPath]) {
-        let Route { start, end, .. } = self.course;
+        let Route { start, end, .. } = self.label_route;
         let side_by_side = f64::from(width + 1) * CELL_WIDTH / (end.0 - start.0).abs().max(1.0);
         // A blank row keeps two labels from looking like one.
         let stacked = 2.0 * CELL_HEIGHT / (end.1 - start.1).abs().max(1.0);
@@ -260,7 +261,7 @@ impl<'a> CostGrid<'a> {
 
     /// Finds the cheapest position for a message's label. If no label with an arrow fits, tries a single cell.
     fn cheapest_trail(&self, index: usize, path: &FlightPath, lane: &Lane) -> Option<Trail> {
-        let travelled = lane.course.up_to(path.progress.clamp(0.0, 1.0));
+        let travelled = lane.label_route.up_to(path.progress.clamp(0.0, 1.0));
         let mut search =
             PlacementSearch { index, lane, travelled, cost: f64::INFINITY, best: None };
         for (step, width) in (0..).zip(&path.widths) {
@@ -325,7 +326,7 @@ impl<'a> CostGrid<'a> {
         {
             return;
         }
-        let arrow = if needs_arrow { self.aim(label, lane.to) } else { None };
+        let arrow = if needs_arrow { self.best_arrow(label, lane.to) } else { None };
         if needs_arrow && arrow.is_none() {
             return;
         }
@@ -341,7 +342,7 @@ impl<'a> CostGrid<'a> {
     }
 
     /// Returns the arrow that points best at `receiver` when drawn in the label's first or last cell, if any does.
-    fn aim(&self, label: Rect, receiver: NodeId) -> Option<Arrow> {
+    fn best_arrow(&self, label: Rect, receiver: NodeId) -> Option<Arrow> {
         let target = self.cards.get(receiver.slot())?.centre();
         let [first, last] = [label.x, label.right() - 1]
             .map(|x| self.ring.bounds(Rect { x, width: 1, ..label }).centre());
@@ -363,7 +364,7 @@ impl<'a> CostGrid<'a> {
 struct PlacementSearch<'a> {
     index: usize,
     lane: &'a Lane,
-    /// The part of the lane's course that ends at the label's ideal place.
+    /// The part of the lane's `label_route` that ends at the label's ideal place.
     travelled: Route,
     /// The cheapest place so far, and its cost.
     best: Option<Trail>,

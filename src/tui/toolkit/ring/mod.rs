@@ -1,5 +1,5 @@
-//! Ring geometry of the network pane: the servers' cards, a partition's walls, and the links between the cards. [`seats`]
-//! places the cards, [`flights`] the messages, and [`arrows`] aims them.
+//! Ring geometry of the network pane: the servers' cards, a partition's walls, and the links between the cards.
+//! [`seats`] places the cards, [`flights`] places the messages, and [`arrows`] chooses their arrows.
 //!
 //! It works in dots and cells, without colours. [`crate::tui::screen::network`] uses it for drawing and for clicks.
 
@@ -91,7 +91,7 @@ impl Ring {
 
     /// The link from the edge of one server's card to that of another's, or to the wall between them.
     pub(crate) fn link(&self, from: NodeId, to: NodeId) -> Route {
-        self.outside_cards(self.route(from, to), from, to, (0.0, 0.0))
+        self.trim_to_cards(self.route(from, to), from, to, (0.0, 0.0))
     }
 
     /// The cell of the screen for a point.
@@ -164,20 +164,20 @@ impl Ring {
 
     /// Trims both ends of a route to keep `margin` away from the two cards. If the cards are too close for that, the
     /// route shrinks to its midpoint or bend.
-    fn outside_cards(&self, route: Route, from: NodeId, to: NodeId, margin: Point) -> Route {
+    fn trim_to_cards(&self, route: Route, from: NodeId, to: NodeId, margin: Point) -> Route {
         let fraction_max = if route.bend.is_some() { 1.0 } else { 0.5 };
-        let leave = |node: NodeId, inside: Point, target: Point| {
+        let exit_point = |node: NodeId, inside: Point, target: Point| {
             let exit = self.card(node).grown(margin).clip((inside, target)).map_or(0.0, |it| it.1);
             along(inside, target, exit.min(fraction_max))
         };
-        let start = leave(from, route.start, route.bend.unwrap_or(route.end));
+        let start = exit_point(from, route.start, route.bend.unwrap_or(route.end));
         if are_apart(&self.groups, from, to) {
             return Route { start, ..route };
         }
         Route {
             start,
             bend: route.bend,
-            end: leave(to, route.end, route.bend.unwrap_or(route.start)),
+            end: exit_point(to, route.end, route.bend.unwrap_or(route.start)),
         }
     }
 }

@@ -63,8 +63,8 @@ pub(crate) fn are_apart(groups: &[NodeSet], one: NodeId, other: NodeId) -> bool 
     matches!((group_of(groups, one), group_of(groups, other)), (Some(one), Some(other)) if one != other)
 }
 
-/// The servers around the ring, clockwise from the top, such that each group sits together. If the groups already do so in
-/// numerical order, that order is kept. A server without a group sits with the first one.
+/// The servers around the ring, clockwise from the top, such that each group sits together. If the groups already do so
+/// in numerical order, that order is kept. A server without a group sits with the first group.
 pub(crate) fn seating_order(node_count: usize, groups: &[NodeSet]) -> Vec<NodeId> {
     let nodes = || (0..node_count).map(NodeId::at_slot);
     let group = |node| group_of(groups, node).unwrap_or(0);

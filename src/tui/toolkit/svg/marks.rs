@@ -24,7 +24,8 @@ const DOT_X: u32 = 11;
 const DOT_Y: u32 = 12;
 const DOT_SIZE: u32 = 20;
 
-/// The lines that are drawn, with the weight of each arm from the middle of the cell: left, right, up and down.
+/// The box-drawing characters that become rectangles, with the weight of each arm from the middle of the cell: left,
+/// right, up and down.
 #[rustfmt::skip]
 const ARMS: [(char, [u32; 4]); 15] = [
     ('─', [1, 1, 0, 0]), ('━', [2, 2, 0, 0]), ('│', [0, 0, 1, 1]), ('┃', [0, 0, 2, 2]),
@@ -212,7 +213,8 @@ fn cell_colors(cell: &Cell, defaults: DefaultColors) -> (String, String) {
     }
 }
 
-/// The SVG elements of sorted marks. The rectangles of one colour share a path. `class_of` numbers a colour's CSS class.
+/// The SVG elements of sorted marks. The rectangles of one colour share a path. `class_of` returns the number of a
+/// colour's CSS class.
 pub(super) fn elements(marks: &[Mark], mut class_of: impl FnMut(&String) -> usize) -> String {
     let mut out = String::new();
     for marks in marks.chunk_by(|first, second| first.color == second.color) {

@@ -48,7 +48,7 @@ impl DefaultColors {
     }
 }
 
-/// The frames in which something is visible, as runs: the index of the first frame, and of the one after the last.
+/// The frames in which something is visible, as half-open ranges of frame indexes.
 type Visibility = Vec<(usize, usize)>;
 
 /// Renders one SVG. Several frames make a looping animation.

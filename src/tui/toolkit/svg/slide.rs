@@ -26,7 +26,7 @@ const CAPTION_COLUMNS: u16 = 64;
 pub(crate) struct Slide {
     /// The number of indexes that are left out at the start.
     pub(crate) skipped: u64,
-    /// The number of columns of boxes that are committed.
+    /// How many of the drawn indexes are committed.
     pub(crate) committed: usize,
     pub(crate) rows: Vec<SlideRow>,
     pub(crate) caption: String,
@@ -152,7 +152,7 @@ impl Drawing {
         self.two_lines([&entry.term, &entry.command], x + box_width / 2, font, "middle", &color);
     }
 
-    /// Draws a text with a smaller one below it. Without the second, the first is in the middle of the row.
+    /// Draws a text with a smaller one below it. If `second` is empty, `first` is centred vertically.
     fn two_lines(
         &mut self,
         [first, second]: [&str; 2],

@@ -6,9 +6,9 @@ mod system;
 
 // The terminal.
 pub(super) use system::{
-    Input, Output, check_terminal, complete_info, disable_raw_mode, discard_output,
-    enable_raw_mode, input, interrupt_main_thread, make_sane_if_raw, output, reopen_input,
-    set_selection, size,
+    Input, Output, allow_text_selection, check_terminal, complete_info, disable_raw_mode,
+    discard_output, enable_raw_mode, input, interrupt_main_thread, make_sane_if_raw, output,
+    reopen_input, size,
 };
 
 // Signals and other programs.

@@ -30,7 +30,7 @@ pub(crate) use signal_hook::low_level::exit as exit_now;
 pub(crate) type Input = File;
 pub(crate) type Output = File;
 
-/// The variable that names the user's own folder.
+/// The variable that names the home folder.
 pub(crate) const HOME: &str = "HOME";
 
 /// The characters that a file name cannot have, besides separators.
@@ -40,7 +40,7 @@ pub(crate) const CANNOT_SUSPEND: &str =
     "cannot suspend: there is no shell that could resume this program";
 
 /// The programs that put their input on a desktop's clipboard. Each fails at once where its desktop does not run.
-const DESKTOP_PROGRAMS: [(&str, &[&str]); 4] = [
+const CLIPBOARD_PROGRAMS: [(&str, &[&str]); 4] = [
     ("pbcopy", &[]),
     ("wl-copy", &[]),
     ("xclip", &["-selection", "clipboard"]),
@@ -62,7 +62,7 @@ pub(crate) fn check_terminal() -> Result<(), &'static str> {
 }
 
 /// Does nothing: a Unix terminal allows selecting text whenever mouse reporting is off.
-pub(crate) fn set_selection(_is_allowed: bool) {}
+pub(crate) fn allow_text_selection(_is_allowed: bool) {}
 
 /// Does `stty sane` if a killed program left the tty in raw mode. Returns whether it did.
 ///
@@ -87,7 +87,7 @@ pub(crate) fn make_sane_if_raw() -> bool {
 /// Discards unread output, and lets blocked writes go on. If nothing reads the terminal, this is the only way to free its
 /// buffer.
 pub(crate) fn discard_output() {
-    // A tty that refuses any of this is gone.
+    // These calls fail only if the tty is gone.
     let stdout = io::stdout();
     let _ = tcflush(&stdout, QueueSelector::OFlush);
     // Linux does not wake blocked writers after a flush, but it does when output is resumed.
@@ -152,12 +152,12 @@ pub(crate) fn is_in_use(path: &Path) -> bool {
 
 /// Returns whether the desktop's clipboard has taken the text.
 pub(crate) fn copy_to_desktop(text: &str) -> bool {
-    DESKTOP_PROGRAMS.iter().any(|(program, arguments)| {
+    CLIPBOARD_PROGRAMS.iter().any(|(program, arguments)| {
         pipe_into(program, arguments, text).is_ok_and(|status| status.success())
     })
 }
 
-/// A command that is not stopped together with this program.
+/// A command that is not suspended together with this program.
 pub(crate) fn background_command(program: &str) -> Command {
     let mut command = Command::new(program);
     command.process_group(0);
@@ -173,8 +173,8 @@ pub(crate) fn reraise(signal: i32) {
 pub(crate) fn notices(
     is_continued: &Arc<AtomicBool>,
 ) -> io::Result<impl Iterator<Item = Notice> + use<>> {
-    // Set the flag in the signal handler itself. The main loop resumes at the same instant, and could otherwise run first
-    // and count the stopped time.
+    // Set `is_continued` in the signal handler, not on the signal thread. SIGCONT resumes all threads at once, so the
+    // main loop could otherwise miss the flag, and run ticks for the time that the process was stopped.
     signal_hook::flag::register(SIGCONT, Arc::clone(is_continued))?;
     let mut signals = Signals::new([SIGTERM, SIGINT, SIGHUP, SIGQUIT, SIGTSTP, SIGCONT, SIGWINCH])?;
     Ok(std::iter::repeat_with(move || signals.wait()).flatten().map(|signal| match signal {

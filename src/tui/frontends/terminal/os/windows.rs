@@ -20,7 +20,7 @@ pub(crate) use crossterm::terminal::size;
 pub(crate) use input as reopen_input;
 pub(crate) use std::process::exit as exit_now;
 
-/// Windows has no signals. Their numbers give the same exit codes as on Unix.
+/// Windows has no signals. These constants give the same exit codes as on Unix.
 pub const SIGHUP: i32 = 1;
 const SIGINT: i32 = 2;
 
@@ -100,9 +100,9 @@ pub(crate) fn disable_raw_mode() -> io::Result<()> {
 
 /// Switches Quick Edit mode. The classic console either selects text with the mouse or reports mouse events, never
 /// both.
-pub(crate) fn set_selection(is_allowed: bool) {
+pub(crate) fn allow_text_selection(is_allowed: bool) {
     let mode = if is_allowed { RAW_INPUT | ENABLE_QUICK_EDIT_MODE } else { RAW_INPUT };
-    // A console that refuses this is gone.
+    // This fails only if the console is gone.
     let _ = input_mode().and_then(|input| input.set_mode(mode));
 }
 
@@ -121,7 +121,7 @@ pub(crate) fn interrupt_main_thread() {}
 /// only ASCII there.
 pub(crate) fn complete_info(info: &mut TerminalInfo) {
     info.term.get_or_insert_with(|| "xterm-256color".to_owned());
-    if !is_old_console() {
+    if !is_classic_console() {
         info.lang.get_or_insert_with(|| "C.UTF-8".to_owned());
     }
 }
@@ -130,7 +130,7 @@ pub(crate) fn complete_info(info: &mut TerminalInfo) {
 ///
 /// Windows Terminal sets `WT_SESSION` only in shells that it has started itself, so the buffer is checked too. Modern
 /// terminals keep their own scrollback, so only the classic console has a buffer that is taller than its window.
-fn is_old_console() -> bool {
+fn is_classic_console() -> bool {
     if env::var_os("WT_SESSION").is_some() || !io::stdout().is_terminal() {
         return false;
     }
@@ -194,7 +194,7 @@ impl Read for Input {
     }
 }
 
-/// Catches Ctrl-Break from now on. Closing the console ends the program at once, but each frame has saved the run.
+/// Catches Ctrl-Break from now on. Closing the console ends the program at once, but the run is saved with every frame.
 pub(crate) fn notices(_is_continued: &Arc<AtomicBool>) -> io::Result<mpsc::IntoIter<Notice>> {
     let (sender, receiver) = mpsc::channel();
     let _ = NOTICES.set(sender);
