@@ -27,7 +27,7 @@ impl Simulation {
 
     /// Whether the pending work should continue after an alarm. A running play continues. So does a `flush` or `settle`
     /// in a task, because an interrupted one would be saved as many single actions.
-    pub(crate) fn outlasts_alarm(&self) -> bool {
+    pub(crate) fn continues_after_alarm(&self) -> bool {
         let is_flush =
             matches!(self.player.only_pending_action(), Some(Action::Flush | Action::Settle));
         self.player.is_running_play() || (is_flush && self.attempt().is_some())

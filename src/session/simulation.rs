@@ -177,11 +177,11 @@ impl Simulation {
     }
 
     /// Whether the next step begins a tick in which chaos may act. Chaos never acts in a play's ticks.
-    pub(crate) fn is_before_own_tick(&self) -> bool {
+    pub(crate) fn is_chaos_turn(&self) -> bool {
         self.history.is_busy()
             && !self.player.is_running_play()
             && !self.player.statements().any(|queued| queued.suspends_chaos)
-            && self.history.current_run().rest_from_next_tick().is_some()
+            && self.history.current_run().remaining_time_action().is_some()
     }
 
     /// Gives chaos its turn before a tick. Its action interrupts the current statement; undo treats the two as one.
@@ -193,7 +193,7 @@ impl Simulation {
         let Some(current) = self.player.statements().next() else { return };
         let has_begun = self.history.here().steps > self.player.statement_start;
         let undo_with_previous = !current.is_auto_tick && (current.undo_with_previous || has_begun);
-        let rest = match self.history.current_run().rest_from_next_tick() {
+        let rest = match self.history.current_run().remaining_time_action() {
             // Automatic ticks end here, so that the action gets a frame of its own.
             _ if current.is_auto_tick => None,
             // The chaos action uses up one of the requested steps.

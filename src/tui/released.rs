@@ -72,7 +72,7 @@ impl PaneRow {
 }
 
 /// The defaults for a pane's definition.
-pub const PLAIN: PaneRow = PaneRow::of(&context::PLAIN);
+pub const PLAIN: PaneRow = PaneRow::of(&context::PANE_DEFAULTS);
 
 /// Every pane, in the order of [`Pane`].
 pub static PANES: [PaneRow; Pane::COUNT] = {
@@ -91,7 +91,7 @@ pub static PANES: [PaneRow; Pane::COUNT] = {
 impl Pane {
     /// Whether this is a fixed pane rather than an overlay, and so can have the focus.
     pub fn has_place(self) -> bool {
-        self.current().has_place()
+        self.current().is_fixed()
     }
 
     pub fn row(self) -> &'static PaneRow {
@@ -202,7 +202,15 @@ impl Layout {
     }
 
     fn from_internal(layout: layout::Layout) -> Self {
-        let layout::Layout { area, class, header, places, reading, offers, keys } = layout;
+        let layout::Layout {
+            area,
+            class,
+            header,
+            places,
+            reading_area: reading,
+            completions: offers,
+            footer: keys,
+        } = layout;
         let places = places.into_iter().filter(|placed| placed.pane.can_have_focus());
         let places =
             places.map(|it| PanePlace { pane: it.pane.released(), area: it.area }).collect();
@@ -212,7 +220,15 @@ impl Layout {
     fn current(&self, ui: &Ui) -> layout::Layout {
         let Self { area, class, header, reading, offers, keys, .. } = *self;
         let places = Vec::new();
-        let mut layout = layout::Layout { area, class, header, places, reading, offers, keys };
+        let mut layout = layout::Layout {
+            area,
+            class,
+            header,
+            places,
+            reading_area: reading,
+            completions: offers,
+            footer: keys,
+        };
         for placed in &self.places {
             layout.add_pane(placed.pane.shown_in(ui), placed.area);
         }

@@ -1,7 +1,7 @@
 //! Replaces files without destroying the user's work.
 //!
 //! An empty file may be overwritten, and so may outdated output of Granary itself. Before overwriting any other file,
-//! or a write-protected one, the window asks the user, and a command makes a backup with [`keep_unless`].
+//! or a write-protected one, the window asks the user, and a command makes a backup with [`back_up_unless`].
 //!
 //! Relative paths stay relative, because a user may be able to write to the current folder but not to enter its parent.
 //! The `tempfile` crate makes every path absolute, so it is not used here.
@@ -95,7 +95,7 @@ pub(crate) fn inspect(path: &Path) -> Option<Vec<u8>> {
 
 /// Backs up a file that is about to be replaced, unless it is empty or `is_superseded` accepts its contents. Returns a
 /// message that tells the user where the backup is. `path` must not be a symbolic link.
-pub(crate) fn keep_unless(
+pub(crate) fn back_up_unless(
     path: &Path,
     is_superseded: impl Fn(&[u8]) -> bool,
 ) -> io::Result<Option<String>> {
@@ -124,14 +124,14 @@ fn move_to_backup(path: &Path, base_path: &Path) -> io::Result<PathBuf> {
         copied.and_then(|_| copy.sync_all()).inspect_err(|_| {
             let _ = fs::remove_file(&backup);
         })?;
-        sync_name(&backup);
+        sync_parent_folder(&backup);
     }
     Ok(backup)
 }
 
 /// Copies the owner and group of `replaced` to `file`, as far as permissions allow.
 #[cfg(unix)]
-pub(crate) fn keep_owner(file: &File, replaced: &Metadata) {
+pub(crate) fn copy_owner(file: &File, replaced: &Metadata) {
     use std::os::unix::fs::{MetadataExt, fchown};
     // A user may be allowed to set the group, but not the owner.
     let _ = fchown(file, None, Some(replaced.gid()));
@@ -139,10 +139,10 @@ pub(crate) fn keep_owner(file: &File, replaced: &Metadata) {
 }
 
 #[cfg(not(unix))]
-pub(crate) fn keep_owner(_: &File, _: &Metadata) {}
+pub(crate) fn copy_owner(_: &File, _: &Metadata) {}
 
 /// Makes a file's new name survive a power cut, where the system lets the user open and sync its folder.
-pub(crate) fn sync_name(path: &Path) {
+pub(crate) fn sync_parent_folder(path: &Path) {
     let _ = File::open(folder_of(path)).and_then(|folder| folder.sync_all());
 }
 

@@ -81,7 +81,7 @@ impl RaftNode {
     /// Makes the node leader with these votes, without appending or sending anything. For runs that start from a preset
     /// state.
     #[cfg(feature = "sim")]
-    pub(crate) fn presume_leading(&mut self, votes: crate::raft::ids::NodeSet) {
+    pub(crate) fn become_preset_leader(&mut self, votes: crate::raft::ids::NodeSet) {
         self.votes = votes;
         self.grant_count = votes.len();
         self.init_leadership(Index::ZERO);

@@ -162,7 +162,7 @@ impl Sink<'_> {
         match self {
             Self::File(mut file, path) => {
                 file.sync()?;
-                moved_message = user_files::keep_unless(path, |old| {
+                moved_message = user_files::back_up_unless(path, |old| {
                     Decoder::open(old).is_ok_and(|(_, earlier)| head.supersedes(&earlier))
                 })?;
                 // Copy the owner of the replaced file only if it is a real backup. Otherwise another user could get the
@@ -171,7 +171,7 @@ impl Sink<'_> {
                     && let Ok(earlier) = path.metadata()
                     && earlier.len() > 0
                 {
-                    user_files::keep_owner(&file.file, &earlier);
+                    user_files::copy_owner(&file.file, &earlier);
                 }
                 file.rename_to(path).map_err(|error| match &moved_message {
                     Some(message) => anyhow!("{}; {message}", error.root_cause()),

@@ -123,7 +123,7 @@ impl<T: Dated> Branches<T> {
 
     /// The position just after the path's last gap. Each branch drops its own oldest items, so gaps can be in the
     /// middle.
-    pub(super) fn unbroken_from(&self) -> usize {
+    pub(super) fn contiguous_from(&self) -> usize {
         let last_gap =
             (0..self.path.len()).rfind(|&part| self.dropped_on(&self.path[part..=part]) > 0);
         self.path[..last_gap.unwrap_or(0)].iter().map(|prefix| prefix.count).sum()

@@ -214,8 +214,8 @@ impl Feed {
     }
 
     /// The position just after the last gap that dropped events have left in the path.
-    pub(crate) fn unbroken_from(&self) -> usize {
-        self.events.unbroken_from()
+    pub(crate) fn contiguous_from(&self) -> usize {
+        self.events.contiguous_from()
     }
 
     /// How many events were dropped on the path to the end of a branch.
@@ -245,7 +245,7 @@ impl Feed {
                 undecided.end = middle;
             }
         }
-        (self.unbroken_from()..undecided.start).rev().filter_map(|position| self.get(position))
+        (self.contiguous_from()..undecided.start).rev().filter_map(|position| self.get(position))
     }
 
     pub fn newest(&self) -> Option<&ClusterEvent> {

@@ -28,7 +28,7 @@ pub(in crate::session) fn add_context(
             if was_on(RuleName::CommitOwnTermOnly, event, feed, view)
                 && let Some(term) = term_at(event, feed, view)
             {
-                explanation.allow_for_leader_term(event, term);
+                explanation.correct_for_leader_term(event, term);
             }
         }
         Fact::Node(Event::Heartbeat { .. }) if !view.rules().is_pipelining() => {

@@ -295,7 +295,7 @@ fn new_member(id: NodeId, setup: &Setup, rules: Rules, config: Config) -> SimMem
         running.server.node.presume_committed(preset.commit_index);
         running.server.store = preset_store(preset, running.server.node.applied_index());
         if let Some(leader) = setup.preset_leader().filter(|leader| leader.node == id) {
-            running.server.node.presume_leading(leader.votes);
+            running.server.node.become_preset_leader(leader.votes);
         }
     }
     if !rules.all_hold() {

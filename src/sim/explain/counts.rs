@@ -25,7 +25,7 @@ impl<'a> Facts<'a> {
     }
 
     /// The disks that hold a membership change, among the voters that the leader had before it.
-    pub(crate) fn earlier_copies(&self, change: Entry<'_>, leader: NodeView<'_>) -> Tally {
+    pub(crate) fn copies_among_old_voters(&self, change: Entry<'_>, leader: NodeView<'_>) -> Tally {
         let old_members = leader.members_at(change.index.prev());
         let tally =
             Tally::for_members(leader.id(), old_members, self.view.rules()).of(self.held(change));
@@ -104,7 +104,7 @@ impl<'a> Facts<'a> {
 impl Explanation {
     /// Corrects the reason "too few copies" for an entry from before `leader_term`: more copies would not commit it
     /// (Figure 8). The event does not carry the leader's term. Call this only if `commit-own-term-only` was on.
-    pub(crate) fn allow_for_leader_term(&mut self, event: &ClusterEvent, leader_term: Term) {
+    pub(crate) fn correct_for_leader_term(&mut self, event: &ClusterEvent, leader_term: Term) {
         if let Fact::Node(Event::CommitHeld { index, term, why, .. }) = event.fact
             && matches!(why, CommitHold::Minority { .. })
             && term < leader_term

@@ -116,7 +116,7 @@ impl Explanation {
 
 /// Whether an event says that a reply was ignored. If the reply raised its receiver's term, it did have an effect, so
 /// descriptions of that step omit this event.
-pub(crate) fn dismisses_reply(event: &ClusterEvent) -> bool {
+pub(crate) fn is_ignored_reply(event: &ClusterEvent) -> bool {
     matches!(
         event.fact,
         Fact::Node(

@@ -127,12 +127,12 @@ impl<'a> Facts<'a> {
             && node.hard_state().term <= leader.hard_state().term
             && fails_next_check(leader, node);
         self.reach.obstacle(leader.id(), node.id()).is_none()
-            && (has_repair_message || will_reject || self.doomed_entry(node).is_some())
+            && (has_repair_message || will_reject || self.entry_to_delete(node).is_some())
     }
 
     /// Returns an entry that a server must delete: its first conflicting write, or its first conflicting no-op if it has no
     /// such write.
-    pub(crate) fn doomed_entry(&self, node: NodeView<'a>) -> Option<Entry<'a>> {
+    pub(crate) fn entry_to_delete(&self, node: NodeView<'a>) -> Option<Entry<'a>> {
         let log = node.log();
         let committed_indexes = (1..=log.last_index().min(self.committed()).0).rev();
         let entries = committed_indexes.map_while(|index| log.entry(Index(index)));
@@ -220,7 +220,7 @@ impl<'a> Majority<'a, '_> {
 
     fn conflict(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
         let (follower, entry) =
-            self.nodes().find_map(|node| Some((node, self.facts.doomed_entry(node)?)))?;
+            self.nodes().find_map(|node| Some((node, self.facts.entry_to_delete(node)?)))?;
         let progress = leader.progress(follower.id())?;
         let is_searching = progress.is_probing() && fails_next_check(leader, follower);
         Some(Situation::Conflict {

@@ -41,7 +41,7 @@ impl History {
     }
 
     /// The events of the step in which a message of the current path was sent or copied.
-    pub(crate) fn events_of_sending(
+    pub(crate) fn events_of_send_step(
         &self,
         message: MessageNumber,
     ) -> Result<Vec<ClusterEvent>, TravelError> {

@@ -404,7 +404,7 @@ fn build_log(literal: &LogLiteral, nodes: u64, commands: &Commands<'_>) -> RaftL
                     let index = log.last_index().next();
                     let Assignment { key, value } = match commands.get(&(index, run.term)) {
                         Some(command) => (*command).clone(),
-                        None => Assignment::made_up(LogPosition { index, term: run.term }),
+                        None => Assignment::default_at(LogPosition { index, term: run.term }),
                     };
                     let command = Command::Set { key: key.as_bytes(), value: value.as_bytes() };
                     log.append(run.term, &encode_command(&command))

@@ -157,7 +157,7 @@ impl Run {
 
     /// Returns the unfinished part of the current `tick` or `step` as a new action. Returns `None` in the middle of a
     /// tick.
-    pub(crate) fn rest_from_next_tick(&self) -> Option<Action> {
+    pub(crate) fn remaining_time_action(&self) -> Option<Action> {
         self.active.as_ref()?.plan.time_left().filter(|_| !self.cluster.is_mid_tick())
     }
 

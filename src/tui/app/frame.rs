@@ -79,7 +79,7 @@ impl App {
         }
         match (&self.ui.prompt, self.ui.opened_pane()) {
             (Some(prompt), _) => Some(prompt::caret(&self.view(), prompt, &self.layout)),
-            (None, Some(Pane::Help)) => Some(help::caret(&self.view(), self.layout.reading?)),
+            (None, Some(Pane::Help)) => Some(help::caret(&self.view(), self.layout.reading_area?)),
             (None, _) => None,
         }
     }

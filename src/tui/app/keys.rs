@@ -221,7 +221,7 @@ impl App {
         }
         if let Some(prompt) = &mut self.ui.prompt {
             prompt.fail(format!("{} does nothing while you type", input::name(key)));
-        } else if self.view().holds_search() {
+        } else if self.view().has_help_search() {
             return Err(format!("{} does nothing while you type", input::name(key)).into());
         } else if script::is_non_latin_key(key) {
             return Err(script::NEEDS_LATIN.into());
@@ -291,7 +291,7 @@ impl App {
         // The layout is still that of the frame before the key.
         let has_just_opened_stores = self.ui.stores && self.layout.place(Pane::Store).is_none();
         let is_hard_to_see =
-            self.layout.reading.is_some() || self.layout.place(focused_before).is_none();
+            self.layout.reading_area.is_some() || self.layout.place(focused_before).is_none();
         if self.ui.focused_pane() != focused_before && is_hard_to_see && !has_just_opened_stores {
             self.ui.say_as_fallback(format!("the focus is on {}", self.ui.focused_pane().name()));
         }

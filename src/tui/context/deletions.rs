@@ -219,8 +219,8 @@ fn is_action(event: &ClusterEvent) -> bool {
 /// those, so returns the first event after the gap.
 pub(super) fn last_action(simulation: &Simulation) -> EventId {
     let feed = simulation.feed();
-    let mut since_gap = feed.newest_first().take(feed.len() - feed.unbroken_from());
-    let oldest_known = feed.get(feed.unbroken_from()).filter(|_| feed.dropped_count() > 0);
+    let mut since_gap = feed.newest_first().take(feed.len() - feed.contiguous_from());
+    let oldest_known = feed.get(feed.contiguous_from()).filter(|_| feed.dropped_count() > 0);
     let event = since_gap.find(|event| is_action(event)).or(oldest_known);
     event.map(|event| event.id).unwrap_or_default()
 }

@@ -20,7 +20,7 @@ mod view;
 pub(crate) mod window_verbs;
 mod wording;
 
-pub(crate) use pane_row::{PLAIN, PaneRow};
+pub(crate) use pane_row::{PANE_DEFAULTS, PaneRow};
 pub use pane_row::{Target, newest_or};
 pub use view::{ServerStatus, View};
 pub(crate) use wording::{rpc_lines, shorten, step_words, words};

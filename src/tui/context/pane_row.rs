@@ -42,7 +42,7 @@ pub(crate) struct PaneRow {
 }
 
 /// The defaults for a pane's definition.
-pub(crate) const PLAIN: PaneRow = PaneRow {
+pub(crate) const PANE_DEFAULTS: PaneRow = PaneRow {
     pane: Pane::Logs,
     name: "",
     modes: modes![

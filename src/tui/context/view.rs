@@ -176,7 +176,7 @@ impl<'a> View<'a> {
 
     /// Whether the help's search field holds text. Typed characters then extend the search instead of triggering
     /// bindings.
-    pub(crate) fn holds_search(&self) -> bool {
+    pub(crate) fn has_help_search(&self) -> bool {
         self.top_pane() == Some(Pane::Help) && !self.ui.opened.typed.is_empty() && !self.is_typing()
     }
 

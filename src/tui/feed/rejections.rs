@@ -52,7 +52,7 @@ pub(crate) fn count_rejections(feed: &Feed, position: usize) -> Option<Rejection
     let series = RejectionSeries::of(feed.get(position)?)?;
     let mut count = RejectionCount { total: 0, repeats: 0 };
     let mut checked = BTreeSet::new();
-    for event in (feed.unbroken_from()..=position).rev().filter_map(|earlier| feed.get(earlier)) {
+    for event in (feed.contiguous_from()..=position).rev().filter_map(|earlier| feed.get(earlier)) {
         if series.is_ended_by(event) {
             return Some(count);
         }

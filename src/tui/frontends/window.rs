@@ -445,7 +445,7 @@ impl<D: Device> Window<D> {
         let has_motion = draw::has_motion(&view, layout);
         self.device.paint(|buffer| {
             if let Some(frame) = &mut moving_frame {
-                draw::redraw_motion(&view, layout, frame);
+                draw::redraw_animation(&view, layout, frame);
                 buffer.content.clone_from(&frame.content);
             } else {
                 view.keep_only_newest_rows(area.height);

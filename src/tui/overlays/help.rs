@@ -5,7 +5,7 @@ use super::help_search::{self, HelpAction, HelpItem};
 use crate::tui::context::keymap::help::HelpLine;
 use crate::tui::context::sheet::draw_description;
 use crate::tui::context::words::{first_that_fits, tail};
-use crate::tui::context::{PLAIN, PaneRow, Target, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View};
 use crate::tui::state::{HelpPage, Mode, Pane, modes};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
@@ -72,7 +72,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     draw,
     go: |ui, motion, _, extent| ui.scroll(motion.in_columns(), extent),
     hit,
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 /// The search text before the cursor, cut at its start to fit a heading of this width.

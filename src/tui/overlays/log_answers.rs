@@ -3,7 +3,7 @@
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::logs::Subject;
 use crate::sim::explain::why::WhyQuestion;
-use crate::tui::context::{PLAIN, PaneRow, Target, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View};
 use crate::tui::log_answers::{AnswersPane, Canvas};
 use crate::tui::state::{self, Mode, Pane, modes};
 use crate::tui::toolkit::scroll::Extent;
@@ -29,7 +29,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     },
     texts: Some(texts),
     why,
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 fn texts(view: &View<'_>) -> Vec<String> {
@@ -45,6 +45,6 @@ fn why(view: &View<'_>) -> state::Subject {
             let owner = view.cluster.nodes().find(|node| node.log().term_at(first) == Some(term));
             WhyQuestion::NotCommitted(first, owner.map(NodeView::id))
         }
-        _ => return (PLAIN.why)(view),
+        _ => return (PANE_DEFAULTS.why)(view),
     })
 }

@@ -30,7 +30,7 @@ impl View<'_> {
         };
         let has_text = overlay_space == UNMEASURED_TEXT;
         // An overlay must be visible, so it suspends the zoom.
-        let is_zoomed = self.ui.zoom && self.ui.pane_in_use().has_place();
+        let is_zoomed = self.ui.zoom && self.ui.pane_in_use().is_fixed();
         let mut needs = layout::LayoutNeeds {
             servers: self.server_rows(),
             reading: overlay_space,
@@ -45,14 +45,14 @@ impl View<'_> {
         if self.ui.shown_answers().is_some() {
             self.place_logs_above_answers(&mut layout);
         }
-        if has_text && let Some(area) = layout.reading {
+        if has_text && let Some(area) = layout.reading_area {
             needs.reading = ReadingSpace::Text(overlays::height(self, area.width));
             layout = Layout::of((width, height), &needs);
         }
         if self.stepped_rpc().is_some() && !is_zoomed {
             self.place_rpc(&mut layout, &needs);
         } else if overlay_space == ReadingSpace::Nothing && !is_zoomed && now::is_wanted(self) {
-            layout.make_room_for_now(now::height(layout.offers.width));
+            layout.make_room_for_now(now::height(layout.completions.width));
         }
         layout
     }
@@ -94,7 +94,7 @@ impl View<'_> {
     }
 
     fn place_logs_above_answers(&self, layout: &mut Layout) {
-        let Some(body) = layout.reading else { return };
+        let Some(body) = layout.reading_area else { return };
         let area = if self.ui.presents { body.union(layout.header) } else { body };
         // The heading and the indexes come above the logs.
         let height = |lines_per_log: u16| 2 + cells(self.cluster.node_count()) * lines_per_log;
@@ -103,16 +103,16 @@ impl View<'_> {
         let wanted = ample.unwrap_or(height(1));
         let (logs, answers) = layout::split_top(area, wanted.min(area.height - ANSWERS_HEIGHT_MIN));
         layout.add_pane(Pane::Logs, logs);
-        layout.reading = Some(answers);
-        layout.offers = answers;
+        layout.reading_area = Some(answers);
+        layout.completions = answers;
     }
 
     /// The extent of a pane's list. Empty if the pane is not visible.
     pub(crate) fn pane_extent(&self, pane: Pane, layout: &Layout) -> Extent {
-        if pane.has_place() {
+        if pane.is_fixed() {
             return pane.extent(self, layout.inner(pane));
         }
-        match layout.reading {
+        match layout.reading_area {
             Some(area) => pane.extent(self, layout::below_heading(area)),
             None => Extent::default(),
         }

@@ -18,9 +18,9 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 
 /// Updates a frame between two ticks. Only the Network pane is animated, so the rest is kept. This avoids reading the
 /// whole feed thirty times a second.
-pub(crate) fn redraw_motion(view: &View<'_>, layout: &Layout, frame: &mut Buffer) {
+pub(crate) fn redraw_animation(view: &View<'_>, layout: &Layout, frame: &mut Buffer) {
     // The presenter view has its own layout, and completions or a long status may cover the Network pane.
-    let has_long_status = status_line::extra_height(view.ui, layout.keys.width) > 0;
+    let has_long_status = status_line::extra_height(view.ui, layout.footer.width) > 0;
     if presenter::is_shown(view, layout) || view.ui.prompt.is_some() || has_long_status {
         frame.reset();
         draw(view, layout, frame);

@@ -106,7 +106,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
             draw_fixed_pane(view, pane_place, buffer);
         }
     }
-    if let Some(area) = layout.reading {
+    if let Some(area) = layout.reading_area {
         draw_reading_column(view, area, buffer);
     }
     draw_edges(view, layout, buffer);
@@ -114,12 +114,12 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 
 fn draw_edges(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let mut areas: Vec<_> =
-        layout.places.iter().map(|placed| placed.area).chain(layout.reading).collect();
+        layout.places.iter().map(|placed| placed.area).chain(layout.reading_area).collect();
     // Completions cover the Now and Why panes, with the heading between them.
     if view.ui.prompt.as_ref().is_some_and(|prompt| !prompt.candidates().is_empty()) {
-        areas.retain(|area| !area.intersects(layout.offers));
-        areas.push(layout.offers);
-        wipe(layout.offers, buffer);
+        areas.retain(|area| !area.intersects(layout.completions));
+        areas.push(layout.completions);
+        wipe(layout.completions, buffer);
     }
     edges::draw(&areas, view.theme, buffer);
 }
@@ -181,7 +181,7 @@ pub(crate) fn key_at(view: &View<'_>, layout: &Layout, position: Position) -> Op
 }
 
 fn key_in_reading_column(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
-    let area = below_heading(layout.reading?);
+    let area = below_heading(layout.reading_area?);
     if !area.contains(position) || presenter::is_shown(view, layout) {
         return None;
     }
@@ -202,7 +202,7 @@ pub(crate) fn hit(
     if presenter::is_shown(view, layout) {
         return None;
     }
-    let (pane, area) = match layout.reading {
+    let (pane, area) = match layout.reading_area {
         Some(area) if area.contains(position) => (view.ui.top_pane()?, area),
         _ => {
             let pane_place = layout.pane_at(position).filter(|it| it.pane.can_have_focus())?;

@@ -69,7 +69,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         super::panes::draw(view, layout, buffer);
         return;
     }
-    let area = Rect { height: layout.area.height - layout.keys.height, ..layout.area };
+    let area = Rect { height: layout.area.height - layout.footer.height, ..layout.area };
     // The caption and the row of indexes come above the servers.
     let logs_height = |lines_per_server: u16| 2 + server_count(view) * lines_per_server;
     if view.shows_only_logs() {
@@ -119,7 +119,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     // Leave a blank line below the client line, if there is room.
     let top = u16::from(cells(lines.len()) < text.height);
     if spare_lines > 0 && top + cells(lines.len()) < text.height {
-        draw_chapter(view, layout.keys, buffer);
+        draw_chapter(view, layout.footer, buffer);
     }
     for (row, line) in (top..text.height).zip(lines) {
         Pen::on(buffer, text, row, view.theme).line(&line);

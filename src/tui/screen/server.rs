@@ -1,7 +1,7 @@
 //! Server pane: the selected server in the terms of Figure 2, shown next to the logs on large screens.
 
 use crate::tui::context::sheet::{self, SheetRow};
-use crate::tui::context::{PLAIN, PaneRow, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, View};
 use crate::tui::overlays::details::server;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::heading::Heading;
@@ -13,7 +13,7 @@ use ratatui::style::Styled;
 use ratatui::text::Line;
 
 pub(crate) const PANE: PaneRow =
-    PaneRow { pane: Pane::Server, name: "Server", title, draw, ..PLAIN };
+    PaneRow { pane: Pane::Server, name: "Server", title, draw, ..PANE_DEFAULTS };
 
 fn title(view: &View<'_>, _width: u16) -> Heading {
     let node = view.selected();

@@ -6,7 +6,7 @@
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
-use crate::tui::context::{PLAIN, PaneRow, ServerStatus, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, ServerStatus, View};
 use crate::tui::feed::transition::{self, Arrow, Transition};
 use crate::tui::state::Pane;
 use crate::tui::state::layout::{STATES_HEIGHT_LABELLED, STATES_HEIGHT_PLAIN};
@@ -19,7 +19,7 @@ use ratatui::style::Style;
 use ratatui::text::Line;
 
 pub(crate) const PANE: PaneRow =
-    PaneRow { pane: Pane::States, name: "States", title, draw, ..PLAIN };
+    PaneRow { pane: Pane::States, name: "States", title, draw, ..PANE_DEFAULTS };
 
 /// With fewer rows below the heading, the two arrows above the states are left out.
 const ROWS_WITH_ARCS: u16 = 5;

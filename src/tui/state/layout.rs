@@ -174,11 +174,11 @@ pub(crate) struct Layout {
     /// The visible panes. Empty if the class is [`SizeClass::TooSmall`].
     pub(crate) places: Vec<PanePlace>,
     /// The reading area, where a text or an overlay is drawn. Includes its heading.
-    pub(crate) reading: Option<Rect>,
+    pub(crate) reading_area: Option<Rect>,
     /// The area for completions, including their heading. They replace the Now and Why panes.
-    pub(crate) offers: Rect,
+    pub(crate) completions: Rect,
     /// The footer: key hints, or the prompt.
-    pub(crate) keys: Rect,
+    pub(crate) footer: Rect,
 }
 
 impl Layout {
@@ -191,14 +191,14 @@ impl Layout {
         }
         let (header, rest) = split_top(area, 1);
         let (body, footer) = split_bottom(rest, 1);
-        let mut layout = Self { area, class, header, keys: footer, ..Self::default() };
+        let mut layout = Self { area, class, header, footer, ..Self::default() };
         match (needs.reading, needs.zoom) {
-            (ReadingSpace::Screen, _) => layout.reading = Some(body),
+            (ReadingSpace::Screen, _) => layout.reading_area = Some(body),
             (_, Some(pane)) => layout.add_pane(pane, body),
             _ => layout.arrange(body, needs),
         }
         let why = layout.place(Pane::Why).map(|placed| placed.area);
-        layout.offers = why.or(layout.reading).unwrap_or(body);
+        layout.completions = why.or(layout.reading_area).unwrap_or(body);
         layout
     }
 
@@ -221,8 +221,8 @@ impl Layout {
     pub(crate) fn client_line(&self) -> Option<Rect> {
         let logs = self.place(Pane::Logs)?.area;
         let line = Rect { y: logs.bottom(), height: 1, ..logs };
-        let mut others = self.places.iter().map(|placed| placed.area).chain(self.reading);
-        let is_free = line.y < self.keys.y && !others.any(|area| area.intersects(line));
+        let mut others = self.places.iter().map(|placed| placed.area).chain(self.reading_area);
+        let is_free = line.y < self.footer.y && !others.any(|area| area.intersects(line));
         if is_free { Some(line) } else { None }
     }
 
@@ -234,7 +234,7 @@ impl Layout {
     /// Like [`Self::make_room_for_now`], but for showing an RPC. The height is the same for all RPCs, so that the Why
     /// pane does not move between steps.
     pub(crate) fn make_room_for_rpc(&mut self) {
-        let spare = |why_height| self.offers.height.saturating_sub(why_height);
+        let spare = |why_height| self.completions.height.saturating_sub(why_height);
         // On the largest screens, the Time pane leaves the Why pane fewer rows.
         let why_height =
             if self.class == SizeClass::Full { WHY_HEIGHT_USEFUL } else { WHY_HEIGHT_RESERVED };
@@ -246,27 +246,27 @@ impl Layout {
     /// Shortens the panes when the status line needs several rows, so that their cursors stay in view. The Network and
     /// Logs panes are covered instead, because their contents would jump.
     pub(crate) fn make_room_for_status(&mut self, extra_height: u16) {
-        let bottom = self.keys.y.saturating_sub(extra_height);
+        let bottom = self.footer.y.saturating_sub(extra_height);
         let lists =
             self.places.iter_mut().filter(|it| !matches!(it.pane, Pane::Network | Pane::Logs));
-        for area in lists.map(|placed| &mut placed.area).chain(&mut self.reading) {
+        for area in lists.map(|placed| &mut placed.area).chain(&mut self.reading_area) {
             area.height = area.height.min(bottom.saturating_sub(area.y).max(TEXT_HEIGHT_MIN));
         }
     }
 
     /// Whether an RPC would leave the Why pane with fewer rows than usual.
     pub(crate) fn is_tight_for_rpc(&self) -> bool {
-        self.offers.height < RPC_HEIGHT_BRIEF + WHY_HEIGHT_MIN
+        self.completions.height < RPC_HEIGHT_BRIEF + WHY_HEIGHT_MIN
     }
 
     /// Shrinks the text to `height` rows, and gives the rest to the Why pane below it.
     pub(crate) fn shrink_text(&mut self, height: u16) {
-        if let Some(text) = &mut self.reading
+        if let Some(text) = &mut self.reading_area
             && let Some(why) = self.places.iter_mut().find(|placed| placed.pane == Pane::Why)
             && text.bottom() == why.area.y
         {
             (*text, why.area) = split_top(text.union(why.area), height.min(text.height));
-            self.offers = why.area;
+            self.completions = why.area;
         }
     }
 
@@ -415,7 +415,7 @@ impl Layout {
         match needs.reading {
             ReadingSpace::Nothing | ReadingSpace::Screen => {}
             ReadingSpace::Column => {
-                self.reading = Some(column);
+                self.reading_area = Some(column);
                 return;
             }
             ReadingSpace::Welcome => {
@@ -428,14 +428,14 @@ impl Layout {
                 let diagram_fits = wanted_height * 2 < column.height;
                 let (diagram, text) =
                     split_top(column, if diagram_fits { wanted_height } else { 0 });
-                self.reading = Some(text);
+                self.reading_area = Some(text);
                 self.add_diagram(needs, diagram);
                 return;
             }
             ReadingSpace::Text(needed) => {
                 let (text, below) =
                     split_top(column, text_height(self.class, needed, column.height));
-                self.reading = Some(text);
+                self.reading_area = Some(text);
                 rest = below;
                 why_height_min = WHY_HEIGHT_MIN_BELOW_TEXT;
             }

@@ -43,7 +43,7 @@ pub(crate) enum Pane {
 
 impl Pane {
     /// Whether this is a fixed pane, with its own area. The others are overlays, which share the reading column.
-    pub(crate) fn has_place(self) -> bool {
+    pub(crate) fn is_fixed(self) -> bool {
         self < Self::Text
     }
 

@@ -158,7 +158,7 @@ pub struct Ui {
     /// The key that has just raised an alarm, and whether a repeat of it has been ignored since.
     pub(crate) alarm_key: Option<(Key, bool)>,
     /// The last alarm cancelled the rest of a typed command.
-    pub(crate) has_alarm_ended_command: bool,
+    pub(crate) alarm_cancelled_command: bool,
     /// The user has asked that new clusters do only what Figure 2 says.
     pub(crate) is_textbook_mode: bool,
     /// The presenter view is on.
@@ -254,7 +254,7 @@ impl Default for Ui {
             size_class: SizeClass::default(),
             has_store_pane: false,
             alarm_key: None,
-            has_alarm_ended_command: false,
+            alarm_cancelled_command: false,
             is_textbook_mode: false,
             presents: false,
             logs_only: false,

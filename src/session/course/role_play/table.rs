@@ -256,7 +256,7 @@ impl QuestionRow {
         let Some(deciding_event) = (self.decided_by)(step) else { return String::new() };
         let mut explanation = explain(deciding_event);
         if step.cluster.rules().is_on(RuleName::CommitOwnTermOnly) {
-            explanation.allow_for_leader_term(deciding_event, step.me.hard_state().term);
+            explanation.correct_for_leader_term(deciding_event, step.me.hard_state().term);
         }
         explanation.mention_earlier_vote(deciding_event, step.me.hard_state(), Wording::ONE);
         let mut sentences = vec![format!("{explanation}.")];

@@ -34,11 +34,11 @@ impl Assignment {
     }
 
     /// The command of an entry for which none is given: `k7=t3` for #7 from term 3.
-    pub(crate) fn made_up(LogPosition { index, term }: LogPosition) -> Self {
+    pub(crate) fn default_at(LogPosition { index, term }: LogPosition) -> Self {
         Self { key: format!("k{index}"), value: format!("t{term}") }
     }
 
-    /// Returns an entry's command, unless it is the default from [`Self::made_up`] or cannot be written as `key=value`.
+    /// Returns an entry's command, unless it is the default from [`Self::default_at`] or cannot be written as `key=value`.
     pub(crate) fn of(entry: Entry<'_>) -> Option<Self> {
         let Ok(Command::Set { key, value }) = decode_command(entry.payload.as_bytes()) else {
             return None;
@@ -47,7 +47,7 @@ impl Assignment {
         if key.first().is_some_and(u8::is_ascii_digit) {
             return None;
         }
-        Self::new(key, value).filter(|command| *command != Self::made_up(entry.position()))
+        Self::new(key, value).filter(|command| *command != Self::default_at(entry.position()))
     }
 }
 

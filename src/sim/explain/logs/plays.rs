@@ -417,7 +417,7 @@ impl<'a> Script<'a> {
     fn submit(&mut self, leader: NodeId, last_appended: Index, last: LogEnd) {
         let command_at = |index| match self.given.commands.get(&LogEnd { index, ..last }) {
             Some(command) => command.to_string(),
-            None => Assignment::made_up(LogPosition { index, term: last.term }).to_string(),
+            None => Assignment::default_at(LogPosition { index, term: last.term }).to_string(),
         };
         let commands: Vec<_> =
             (last_appended.0 + 1..=last.index.0).map(Index).map(command_at).collect();

@@ -775,7 +775,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     )
     .help("clear the search")
     .within(modes![Mode::Of(Pane::Help)])
-    .refusal(|view| refuse_if(!view.holds_search(), "type to search"))
+    .refusal(|view| refuse_if(!view.has_help_search(), "type to search"))
     .footer(2),
     row(
         KeyGroup::Help,

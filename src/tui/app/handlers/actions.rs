@@ -10,7 +10,7 @@ use crate::sim::cluster::event::{Fact, Outcome, Refusal};
 use crate::sim::play::print::action_text;
 use crate::sim::play::statement::Instruction;
 use crate::tui::app::refusal::KeyResult;
-use crate::tui::overlays::lists::actions::holds_on;
+use crate::tui::overlays::lists::actions::matching_holds;
 use crate::tui::state::App;
 
 /// Ticks between the writes of the client that the load key starts.
@@ -88,7 +88,7 @@ impl App {
         let envelope = &flight.envelope;
         let link = Link { from: Some(envelope.from), to: Some(envelope.to) };
         let filter = MessageFilter { link, kind: Some(envelope.message.kind()) };
-        let holds = holds_on(view.cluster, flight);
+        let holds = matching_holds(view.cluster, flight);
         let Some(hold) = holds.first().copied() else {
             return self.start_with_report(Action::Network(NetworkAction::Hold(filter)), message);
         };

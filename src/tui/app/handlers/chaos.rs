@@ -32,7 +32,7 @@ impl App {
 
     /// Lets chaos act if a tick is about to begin, whether for the clock, a key or a command.
     pub(super) fn run_chaos_before_tick(&mut self) {
-        if self.simulation.chaos.is_none() || !self.simulation.is_before_own_tick() {
+        if self.simulation.chaos.is_none() || !self.simulation.is_chaos_turn() {
             return;
         }
         if let Some(reason) = chaos_obstacle(&self.view()) {

@@ -164,7 +164,7 @@ impl App {
 
     fn is_choice_visible(&self, pane: Pane, answer: usize) -> bool {
         let view = self.view();
-        match (pane.row().sheet, self.layout.reading) {
+        match (pane.row().sheet, self.layout.reading_area) {
             (Some(sheet), Some(area)) if !presenter::is_shown(&view, &self.layout) => {
                 sheet(&view).shows_choice(&view, below_heading(area), ANSWER_LETTERS[answer])
             }

@@ -6,7 +6,7 @@ use crate::raft::transport::MessageNumber;
 use crate::session::feed::Feed;
 use crate::sim::cluster::action::{Action, MessageAction, NetworkAction};
 use crate::sim::cluster::event::{Cause, EventId};
-use crate::sim::explain::{dismisses_reply, explain};
+use crate::sim::explain::{explain, is_ignored_reply};
 use crate::tui::screen::bars::advice::advice;
 use crate::tui::state::{App, MessageReport};
 
@@ -78,7 +78,7 @@ fn describe_effect(feed: &Feed, number: MessageNumber, after: Option<EventId>) -
     let new_events = feed.newest_first().take_while(|event| Some(event.id) > after);
     let effects = new_events.filter(|event| event.cause == Cause::Message(number));
     // Rank the event that ignores a reply last, because the reply may still have changed a term.
-    match effects.min_by_key(|event| dismisses_reply(event)) {
+    match effects.min_by_key(|event| is_ignored_reply(event)) {
         Some(event) => explain(event).sentence(),
         None => "nothing notable followed".to_owned(),
     }

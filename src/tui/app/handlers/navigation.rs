@@ -93,8 +93,8 @@ impl App {
         };
         let has_moved = self.ui.go(motion, self.simulation.view().node_count(), extent);
         if !has_moved {
-            let can_move_sideways = matches!(pane, Pane::Help | Pane::Lessons)
-                || (pane.has_place() && self.ui.on_entry);
+            let can_move_sideways =
+                matches!(pane, Pane::Help | Pane::Lessons) || (pane.is_fixed() && self.ui.on_entry);
             let reason = if extent.count == 0 {
                 "there is nothing to scroll here"
             } else if motion.is_sideways() && !can_move_sideways {
@@ -192,7 +192,7 @@ impl App {
             return;
         }
         let Some((pane, target)) = panes::hit(&self.view(), &self.layout, position) else { return };
-        if pane.has_place() {
+        if pane.is_fixed() {
             self.ui.focus_pane(pane);
             self.ui.is_text_focused = false;
         }
@@ -240,7 +240,7 @@ impl App {
 
     /// Scrolls the open overlay, or else the pane under the mouse.
     pub(crate) fn scroll_with_wheel(&mut self, up: bool, position: Position) {
-        if self.ui.pane_in_use().has_place() {
+        if self.ui.pane_in_use().is_fixed() {
             let hovered = self.layout.pane_at(position).map(|placed| placed.pane);
             let Some(pane) = hovered.filter(|pane| pane.can_have_focus()) else { return };
             self.ui.focus_pane(pane);

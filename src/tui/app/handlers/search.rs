@@ -30,7 +30,7 @@ impl App {
         let back = false;
         let result = self.search(query, back);
         if result.is_err() && help_search::names_part_of_paper(query) {
-            if self.ui.pane_in_use().has_place() {
+            if self.ui.pane_in_use().is_fixed() {
                 return Err(format!("no match for {query}; `:help {query}` explains it"));
             }
             self.open_help_on(query);
@@ -53,7 +53,7 @@ impl App {
         let Some(SearchHit { pane, row, row_count }) = self.next_hit(query, back) else {
             return Err(format!("no match for {query}"));
         };
-        if pane.has_place() {
+        if pane.is_fixed() {
             self.ui.focus_pane(pane);
             self.ui.pane_scroll_mut(pane).put(row, Extent { count: row_count, page: 1 });
             if pane == Pane::Why {

@@ -135,7 +135,7 @@ impl App {
         let sending = match step.events.first()?.cause {
             // When following server processes, the step that sent the message may no longer be in the history.
             Cause::Message(number) => {
-                self.simulation.history().events_of_sending(number).unwrap_or_default()
+                self.simulation.history().events_of_send_step(number).unwrap_or_default()
             }
             _ => Vec::new(),
         };

@@ -16,10 +16,10 @@ const STEP_KEYS: [BindingId; 2] = [BindingId::Tick, BindingId::Step];
 impl App {
     /// Opens the alarm, and cancels the command that caused it. A play, or a path from `:find`, is only paused.
     pub(in crate::tui::app) fn raise_alarm(&mut self, violations: Vec<Violation>) {
-        let keeps_work = self.simulation.outlasts_alarm() || self.found.is_some();
+        let keeps_work = self.simulation.continues_after_alarm() || self.found.is_some();
         self.show_alarm(violations);
         if !keeps_work {
-            self.ui.has_alarm_ended_command = self.simulation.stop_at_alarm();
+            self.ui.alarm_cancelled_command = self.simulation.stop_at_alarm();
         }
     }
 
@@ -34,7 +34,7 @@ impl App {
     /// Opens the alarm, and pauses until the user has read it.
     pub fn show_alarm(&mut self, violations: Vec<Violation>) {
         self.ui.open_alarm_and_pause(violations);
-        self.ui.has_alarm_ended_command = false;
+        self.ui.alarm_cancelled_command = false;
         // The alarm has the details, so keep the footer free for key hints.
         self.ui.clear_status();
         self.ui.close_overlay();

@@ -50,7 +50,7 @@ impl App {
     /// current one.
     pub(crate) fn compare_selected_branch(&mut self) -> KeyResult {
         let branch = selected_branch(&self.view()).ok_or("choose a branch first")?;
-        let footer = match self.layout.reading {
+        let footer = match self.layout.reading_area {
             Some(area) => BranchLayout::new(&self.view(), below_heading(area)).footer,
             None => Rect::ZERO,
         };

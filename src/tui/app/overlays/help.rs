@@ -148,7 +148,7 @@ impl App {
             previous_key.is_some_and(|key| key.types() || key.code == KeyCode::Backspace);
         has_just_typed
             && self.ui.help_page == HelpPage::Main
-            && self.view().holds_search()
+            && self.view().has_help_search()
             && help_search::is_question(&self.ui.opened.typed)
     }
 

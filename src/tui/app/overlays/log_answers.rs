@@ -118,7 +118,7 @@ impl App {
     /// Passes a command to the pane, and does what the pane requests in return.
     pub(in crate::tui::app) fn send_to_answers(&mut self, command: Command) {
         let Some(pane) = &mut self.ui.answers else { return };
-        let area = below_heading(self.layout.reading.unwrap_or_default());
+        let area = below_heading(self.layout.reading_area.unwrap_or_default());
         match pane.handle(command, Canvas { theme: &self.ui.preferences.theme, area }) {
             Some(Request::Play(text, selected)) => self.play_answer(&text, selected),
             Some(Request::Analyse(logs)) => self.analyse(logs),

@@ -12,7 +12,7 @@ use crate::sim::play::{ParseError, typed_server};
 use crate::tui::app::bindings::KEYMAP;
 use crate::tui::context::keymap::help;
 use crate::tui::context::window_verbs;
-use crate::tui::context::words::keys_on;
+use crate::tui::context::words::keys_for_server;
 use crate::tui::parsers::{client, first_word, is_one_of, setting};
 use crate::tui::state::App;
 
@@ -44,7 +44,7 @@ impl App {
                 if self.check_server(server).is_ok()
                     && self.complete_with_server(verb).is_some() =>
             {
-                keys_on(&self.view(), server, &key.shown())
+                keys_for_server(&self.view(), server, &key.shown())
             }
             (Some(key), _) => key.shown(),
         };
@@ -182,7 +182,7 @@ impl App {
             )),
             (None, Some(server)) => Some(format!(
                 "`{word}` is not a command: press Esc, then {} to list what can be done to {server}",
-                keys_on(&view, server, "A")
+                keys_for_server(&view, server, "A")
             )),
             (None, None) => window_verbs::why_no_verb(text, view.cluster.node_count()),
         }

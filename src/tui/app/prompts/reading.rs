@@ -12,7 +12,7 @@ use crate::tui::context::window_verbs::{self, WindowCommand};
 use crate::tui::parsers::{client, first_word, groups, moment};
 use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, SERVERS_MAX};
-use crate::tui::toolkit::input::script::ascii_twin;
+use crate::tui::toolkit::input::script::ascii_equivalent;
 use crate::tui::toolkit::pace::Speed;
 use crate::tui::toolkit::theme::Palette;
 
@@ -72,7 +72,7 @@ impl App {
 
     pub(super) fn read_groups(&self, text: &str) -> Result<Plan, String> {
         let view = self.simulation.view();
-        let text: String = text.chars().map(ascii_twin).collect();
+        let text: String = text.chars().map(ascii_equivalent).collect();
         let mut groups = groups::parse(&text, view.node_count() as u64, view.leader())?;
         // The play parser sorts each group, and a saved run must replay the same action.
         for group in &mut groups {

@@ -311,7 +311,7 @@ pub(crate) fn topmost_binding(key: Key, view: &View<'_>) -> Option<ResolvedKey> 
     // While the help has a search, editing keys edit it. Ctrl-U goes through its binding instead, so that the footer
     // lists it.
     let is_editing_key = || key != Key::ctrl('u') && Edit::of_key(key).is_some();
-    if view.holds_search() && (key.types() || is_editing_key()) {
+    if view.has_help_search() && (key.types() || is_editing_key()) {
         return None;
     }
     let meanings = view.keymap.meanings.get(&key)?;
@@ -359,7 +359,7 @@ pub fn chords(view: &View<'_>) -> String {
             names.push(name(key));
         }
     }
-    if view.is_typing() || view.holds_search() {
+    if view.is_typing() || view.has_help_search() {
         let editing_keys = EDITS.iter().map(|(key, _)| *key);
         names.extend(editing_keys.filter(|key| is_chord(*key)).map(name));
     }

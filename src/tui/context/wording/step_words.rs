@@ -12,7 +12,7 @@ use crate::raft::text::join_with;
 use crate::session::feed::retries::is_lasting_loss;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, EventId, Fact, Outcome};
-use crate::sim::explain::{Explanation, dismisses_reply};
+use crate::sim::explain::{Explanation, is_ignored_reply};
 use crate::tui::context::View;
 use crate::tui::context::deletions::Deletion;
 use crate::tui::context::log_check::describe_back_off;
@@ -341,7 +341,7 @@ fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -
     let accepts_entries = step_has(|event| matches!(event, Event::Taken { .. }));
     clauses.retain(|clause| match clause.event.fact {
         _ if clause.event.off.is_some() => true,
-        _ if dismisses_reply(clause.event) => !adopts_term,
+        _ if is_ignored_reply(clause.event) => !adopts_term,
         Fact::Node(Event::CommitHeld { .. }) => !appends,
         Fact::Node(Event::ReadProved { .. }) => !answers_client,
         Fact::Node(Event::VoteCounted { .. }) => !wins,

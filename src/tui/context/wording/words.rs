@@ -410,7 +410,7 @@ pub(crate) fn digit_to_select(view: &View<'_>, server: NodeId) -> Option<String>
 }
 
 /// Returns what to press to apply `key` to a server: `2 then c`, or only `c` if that server is already selected.
-pub(crate) fn keys_on(view: &View<'_>, server: NodeId, key: &str) -> String {
+pub(crate) fn keys_for_server(view: &View<'_>, server: NodeId, key: &str) -> String {
     key_sequence(digit_to_select(view, server).as_deref().into_iter().chain([key]))
 }
 

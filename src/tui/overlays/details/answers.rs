@@ -113,7 +113,7 @@ fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     let key = view.keymap.bindings.iter().find(|binding| is_binding_for(binding, &words))?.shown();
     match server_to_select(&words, view) {
         None => Some(key),
-        Some(server @ NodeId(1..=9)) => Some(words::keys_on(view, server, &key)),
+        Some(server @ NodeId(1..=9)) => Some(words::keys_for_server(view, server, &key)),
         Some(_) => None,
     }
 }

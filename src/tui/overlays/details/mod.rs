@@ -17,13 +17,13 @@ use crate::sim::explain::facts::UncommittedReason;
 use crate::tui::context::sheet::{Sheet, SheetRow};
 use crate::tui::context::step_words::StepWords;
 use crate::tui::context::store_keys::{Keys, StoreValue, holding};
-use crate::tui::context::{PLAIN, PaneRow, View, words};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, View, words};
 use crate::tui::feed::rows::FeedRow;
 use crate::tui::state::Pane;
 
 /// The details overlay: the answers to a question, or else the details of the focused pane's selection.
 pub(crate) const DETAILS: PaneRow =
-    PaneRow { pane: Pane::Details, name: "Details", sheet: Some(sheet), ..PLAIN };
+    PaneRow { pane: Pane::Details, name: "Details", sheet: Some(sheet), ..PANE_DEFAULTS };
 
 /// The most entries of a message that are listed.
 const ENTRIES_MAX: usize = 12;

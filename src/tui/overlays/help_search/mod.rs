@@ -93,7 +93,7 @@ pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
     if !lines.is_empty() {
         return lines;
     }
-    let title = if search.chars().any(script::is_foreign_letter) {
+    let title = if search.chars().any(script::is_non_latin_letter) {
         "The help is in English. To start with:"
     } else {
         "No answer matches these words. To start with:"
@@ -211,7 +211,7 @@ fn full_lines(topics: &[Topic], view: &View<'_>) -> Vec<HelpItem> {
 
 /// Lowercases a search, and converts full-width characters from an input method to ASCII.
 fn normalized(search: &str) -> String {
-    search.trim().chars().map(script::ascii_twin).collect::<String>().to_lowercase()
+    search.trim().chars().map(script::ascii_equivalent).collect::<String>().to_lowercase()
 }
 
 pub(crate) fn is_question(search: &str) -> bool {

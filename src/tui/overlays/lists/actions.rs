@@ -17,7 +17,7 @@ use crate::sim::play::verbs::verb_named;
 use crate::tui::context::keymap::BindingId;
 use crate::tui::context::sheet::{ListLayout, Sheet, SheetRow};
 use crate::tui::context::store_keys::newest_keys;
-use crate::tui::context::{PLAIN, PaneRow, View, keymap, words};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, View, keymap, words};
 use crate::tui::state::{Mode, Pane, SERVERS_MAX, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use std::cmp::Reverse;
@@ -27,7 +27,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     name: "Actions",
     modes: modes![Mode::Of(Pane::Actions), Mode::List, Mode::Everywhere],
     sheet: Some(sheet),
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 const NO_LEADER: &str = "no leader";
@@ -53,7 +53,7 @@ pub(crate) enum MenuAction {
 }
 
 /// The filters of the `hold` statements that keep a message on its link, the most specific first.
-pub(crate) fn holds_on(cluster: ClusterView<'_>, flight: &InFlight) -> Vec<MessageFilter> {
+pub(crate) fn matching_holds(cluster: ClusterView<'_>, flight: &InFlight) -> Vec<MessageFilter> {
     let envelope = &flight.envelope;
     let mut holds: Vec<_> = cluster
         .network()
@@ -361,7 +361,7 @@ impl MenuBuilder<'_> {
         self.add_key(BindingId::DropMessage, "drop it", None);
         self.add_key(BindingId::DelayMessage, "delay it by one tick", None);
         self.add_key(BindingId::DuplicateMessage, "send a second copy", None);
-        let name = match holds_on(self.view.cluster, flight).first() {
+        let name = match matching_holds(self.view.cluster, flight).first() {
             Some(hold) => action_text(&Action::Network(NetworkAction::Release(Some(*hold)))),
             None => "hold such messages".to_owned(),
         };

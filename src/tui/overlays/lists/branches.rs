@@ -7,7 +7,7 @@ use crate::sim::history::{BranchId, History, Moment};
 use crate::sim::play::verbs::instruction_text;
 use crate::tui::context::sheet::{draw_description, draw_footer};
 use crate::tui::context::words::{self, stale_badge};
-use crate::tui::context::{PLAIN, PaneRow, Target, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View};
 use crate::tui::state::layout::{split_left, split_top};
 use crate::tui::state::{Mode, Pane, modes};
 use crate::tui::toolkit::heading::Heading;
@@ -42,7 +42,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     draw,
     hit,
     texts: Some(searchable_texts),
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 fn hit(view: &View<'_>, inner: Rect, position: Position) -> Option<Target> {

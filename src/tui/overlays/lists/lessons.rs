@@ -6,7 +6,7 @@ use crate::session::course::shipped::lesson_number;
 use crate::session::{CHALLENGES, ShippedPlay, Texts};
 use crate::tui::context::play_titles::{self, GROUPS, ListedPlay, title_of};
 use crate::tui::context::sheet::{ListLayout, Sheet, SheetRow};
-use crate::tui::context::{PLAIN, PaneRow, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, View};
 use crate::tui::state::{Mode, Pane, Ui, modes};
 
 pub(crate) const PANE: PaneRow = PaneRow {
@@ -16,7 +16,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     sheet: Some(sheet),
     go: |ui, motion, _, extent| ui.scroll(motion.in_columns(), extent),
     texts: Some(|view| searchable_texts(view.ui)),
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 /// The welcome text promises a log repair, so this play is also at the top of the list.

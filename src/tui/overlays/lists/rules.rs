@@ -5,7 +5,7 @@ use crate::raft::node::{RULES, RuleName};
 use crate::sim::check::Invariant;
 use crate::sim::fuzz::LivenessGoal;
 use crate::tui::context::sheet::{Sheet, SheetRow};
-use crate::tui::context::{PLAIN, PaneRow, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, View};
 use crate::tui::state::{Mode, Pane, Ui, modes};
 
 pub(crate) const PANE: PaneRow = PaneRow {
@@ -14,7 +14,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     modes: modes![Mode::Of(Pane::Rules), Mode::List, Mode::Everywhere],
     sheet: Some(sheet),
     texts: Some(|_| lines().map(ListLine::searchable_text).collect()),
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 /// The rules that a first lecture on Raft covers, in that order.

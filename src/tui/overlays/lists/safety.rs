@@ -2,7 +2,7 @@
 
 use crate::sim::check::{DiskLosses, INVARIANTS, Invariant, InvariantRow, Violation};
 use crate::tui::context::sheet::{Sheet, SheetRow};
-use crate::tui::context::{PLAIN, PaneRow, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, View};
 use crate::tui::state::{Mode, Pane, Ui, modes};
 
 pub(crate) const PANE: PaneRow = PaneRow {
@@ -10,7 +10,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     name: "Invariants",
     modes: modes![Mode::Of(Pane::Invariants), Mode::List, Mode::Everywhere],
     sheet: Some(sheet),
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 fn sheet(view: &View<'_>) -> Sheet {

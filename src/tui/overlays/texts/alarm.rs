@@ -2,7 +2,7 @@
 
 use crate::sim::check::Violation;
 use crate::tui::context::sheet::{Sheet, SheetRow};
-use crate::tui::context::{PLAIN, PaneRow, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, View};
 use crate::tui::state::{Mode, Pane, modes};
 
 pub(crate) const PANE: PaneRow = PaneRow {
@@ -10,7 +10,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     name: "Alarm",
     modes: modes![Mode::Of(Pane::Alarm), Mode::Play, Mode::Panes, Mode::Everywhere],
     sheet: Some(sheet),
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 /// The violations: which server caused them, and which rules are off.
@@ -25,7 +25,7 @@ pub(in crate::tui::overlays) fn sheet(view: &View<'_>) -> Sheet {
     for violation in violations {
         sheet.rows.push(SheetRow::Bright(violation.sentence()));
     }
-    if view.ui.has_alarm_ended_command {
+    if view.ui.alarm_cancelled_command {
         sheet.text("Your command has ended early.");
     }
     // One fault often causes several violations in a row, so mention the first, without claiming that it is the cause.

@@ -15,7 +15,7 @@ pub fn sheet(view: &View<'_>) -> Option<Sheet> {
     let leader = view.facts.leader?;
     let change = leader.log().entry(leader.pending_change()?)?;
     // The copies of the change, counted among the old voters and among the new ones.
-    let old_copies = view.facts.earlier_copies(change, leader);
+    let old_copies = view.facts.copies_among_old_voters(change, leader);
     let new_copies = view.facts.copies(change, Some(leader));
     let all_voters = old_copies.voters().union(new_copies.voters());
     let only_learners_change = old_copies.voters() == new_copies.voters();

@@ -7,7 +7,7 @@ use crate::sim::cluster::NodeView;
 use crate::sim::explain::explain;
 use crate::tui::context::keymap::BindingId;
 use crate::tui::context::sheet::{Sheet, SheetRow};
-use crate::tui::context::{PLAIN, PaneRow, View, play_titles, words};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, View, play_titles, words};
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::{Mode, Pane, modes};
 
@@ -23,7 +23,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
         Mode::Everywhere,
     ],
     sheet: Some(sheet),
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 /// The text between questions, if no play supplies a text: what the server did last, and how to continue.
@@ -45,7 +45,7 @@ pub(in crate::tui::overlays) fn between_questions(view: &View<'_>) -> Option<She
     let label = "see all servers again";
     rows.push(SheetRow::KeyHint { key: view.keymap.key(BindingId::Close), label, is_next: false });
     if let Some(peer) = view.cluster.nodes().map(NodeView::id).find(|id| *id != server) {
-        let keys = words::keys_on(view, peer, "x");
+        let keys = words::keys_for_server(view, peer, "x");
         rows.push(SheetRow::blank());
         rows.push(SheetRow::Text(format!(
             "If nothing happens for a while, press a to start a client, or {keys} to crash {peer}."

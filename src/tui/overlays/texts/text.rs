@@ -17,13 +17,13 @@ use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
 use crate::tui::context::keymap::BindingId;
 use crate::tui::context::sheet::{Sheet, SheetRow};
 use crate::tui::context::step_words::{self, is_deletion, is_worth_showing};
-use crate::tui::context::{PLAIN, PaneRow, View, words};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, View, words};
 use crate::tui::feed::digest::is_routine;
 use crate::tui::state::Pane;
 use crate::tui::state::layout::SizeClass;
 
 pub(crate) const PANE: PaneRow =
-    PaneRow { pane: Pane::Text, name: "Text", sheet: Some(sheet), ..PLAIN };
+    PaneRow { pane: Pane::Text, name: "Text", sheet: Some(sheet), ..PANE_DEFAULTS };
 
 /// The welcome text: which server will start the first election, and which keys to try.
 pub fn welcome(view: &View<'_>) -> Sheet {

@@ -3,7 +3,7 @@
 use crate::raft::ids::NodeId;
 use crate::sim::explain::election::{self, Advice, Choice, Election};
 use crate::tui::context::View;
-use crate::tui::context::words::keys_on;
+use crate::tui::context::words::keys_for_server;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::{Pen, columns};
 
@@ -49,7 +49,7 @@ fn wordings(view: &View<'_>, advice: Advice) -> Vec<String> {
     let Advice { voter, first_candidate: first, choice } = advice;
     let prediction = format!("{voter} will hear {first} first");
     // Select the voter, press `<`, and choose the sender.
-    let keys = |rival: NodeId| format!("`{} then {}`", keys_on(view, voter, "<"), rival.0);
+    let keys = |rival: NodeId| format!("`{} then {}`", keys_for_server(view, voter, "<"), rival.0);
     match choice {
         Choice::Wait => vec![
             format!("{prediction}, and the vote will be split. Press `s`."),
@@ -65,7 +65,7 @@ fn wordings(view: &View<'_>, advice: Advice) -> Vec<String> {
         }
         Choice::AddCandidate { rival, new_candidate } => {
             let split_advice =
-                format!("For a split vote, press `{}`.", keys_on(view, new_candidate, "t"));
+                format!("For a split vote, press `{}`.", keys_for_server(view, new_candidate, "t"));
             vec![
                 format!("{prediction}, or {rival} after {}. {split_advice}", keys(rival)),
                 format!("{} lets {voter} hear {rival}. {split_advice}", keys(rival)),

@@ -28,7 +28,7 @@ pub(super) fn draw(
     let theme = view.theme;
     let area = Rect {
         y: layout.header.bottom(),
-        height: layout.keys.y - layout.header.bottom(),
+        height: layout.footer.y - layout.header.bottom(),
         ..layout.area
     };
     wipe(area, buffer);

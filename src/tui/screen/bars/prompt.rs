@@ -39,7 +39,7 @@ struct KeyHint {
 /// Draws the line and its completions.
 pub(crate) fn draw(view: &View<'_>, prompt: &Prompt, layout: &Layout, buffer: &mut Buffer) {
     let theme = view.theme;
-    let mut pen = Pen::on(buffer, layout.keys, 0, theme);
+    let mut pen = Pen::on(buffer, layout.footer, 0, theme);
     draw_text(view, prompt, &mut pen);
     for hint in key_hints(prompt, pen.room()) {
         pen.go_to_last(hint.offset).text(hint.text, theme.label());
@@ -48,12 +48,12 @@ pub(crate) fn draw(view: &View<'_>, prompt: &Prompt, layout: &Layout, buffer: &m
         logs_preview::draw(view, prompt, &prompt.input(), layout, buffer);
         return;
     }
-    let lines = message_lines(prompt, theme, layout.keys.width.saturating_sub(2));
+    let lines = message_lines(prompt, theme, layout.footer.width.saturating_sub(2));
     let height = cells(lines.len()).min(MESSAGE_HEIGHT_MAX);
-    let area = Rect { y: layout.keys.y.saturating_sub(height), height, ..layout.keys };
+    let area = Rect { y: layout.footer.y.saturating_sub(height), height, ..layout.footer };
     if !prompt.candidates().is_empty() {
-        let height = layout.offers.height.min(area.y.saturating_sub(layout.offers.y));
-        draw_completions(prompt, theme, Rect { height, ..layout.offers }, buffer);
+        let height = layout.completions.height.min(area.y.saturating_sub(layout.completions.y));
+        draw_completions(prompt, theme, Rect { height, ..layout.completions }, buffer);
     }
     wipe(area, buffer);
     for (row, (line, style)) in (0..height).zip(lines) {
@@ -100,24 +100,24 @@ pub(crate) fn hit(
     layout: &Layout,
     position: Position,
 ) -> Option<Key> {
-    if !layout.keys.contains(position) {
+    if !layout.footer.contains(position) {
         return None;
     }
     // Draw the text off screen, to learn how many columns it leaves for the hints.
-    let mut scratch = Buffer::empty(layout.keys);
-    let mut pen = Pen::on(&mut scratch, layout.keys, 0, view.theme);
+    let mut scratch = Buffer::empty(layout.footer);
+    let mut pen = Pen::on(&mut scratch, layout.footer, 0, view.theme);
     draw_text(view, prompt, &mut pen);
     let hints = key_hints(prompt, pen.room());
-    let click_offset = layout.keys.right().saturating_sub(position.x);
+    let click_offset = layout.footer.right().saturating_sub(position.x);
     let hint = hints.iter().rfind(|hint| click_offset <= hint.offset)?;
     Some(Key::plain(hint.key))
 }
 
 /// The cell of the line's cursor.
 pub(crate) fn caret(view: &View<'_>, prompt: &Prompt, layout: &Layout) -> Position {
-    let mut scratch = Buffer::empty(layout.keys);
-    let column = draw_text(view, prompt, &mut Pen::on(&mut scratch, layout.keys, 0, view.theme));
-    Position::new(layout.keys.x + column, layout.keys.y)
+    let mut scratch = Buffer::empty(layout.footer);
+    let column = draw_text(view, prompt, &mut Pen::on(&mut scratch, layout.footer, 0, view.theme));
+    Position::new(layout.footer.x + column, layout.footer.y)
 }
 
 /// Draws the label and the typed text. Returns the column of the cursor.

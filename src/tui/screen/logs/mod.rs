@@ -29,7 +29,7 @@ use crate::session::RequestRecord;
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::{Fact, Outcome, RequestId};
 use crate::sim::explain::why::WhyQuestion;
-use crate::tui::context::{PLAIN, PaneRow, Target, View, newest_or, words};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View, newest_or, words};
 use crate::tui::overlays::details;
 use crate::tui::state::layout::{WIDTH_FOR_STORE_TABLE, below_heading, split_left, split_top};
 use crate::tui::state::{Pane, Subject, Ui};
@@ -64,16 +64,16 @@ pub(crate) const PANE: PaneRow = PaneRow {
         Some(index) => {
             Subject::Question(WhyQuestion::NotCommitted(index, Some(view.selected().id())))
         }
-        None => (PLAIN.why)(view),
+        None => (PANE_DEFAULTS.why)(view),
     },
     stays_at_questions: true,
     event: |view| match view.chosen_index() {
         Some(index) => newest_or(view, &|event| {
             event.node == Some(view.selected().id()) && appends_entry(&event.fact, index)
         }),
-        None => (PLAIN.event)(view),
+        None => (PANE_DEFAULTS.event)(view),
     },
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 /// Up and Down select a server. Right enters its log at the newest visible entry; Left and Right then move along it, and

@@ -18,7 +18,7 @@ use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::why::WhyQuestion;
-use crate::tui::context::{PLAIN, PaneRow, Target, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View};
 use crate::tui::overlays::details;
 use crate::tui::state::{Pane, Subject};
 use crate::tui::toolkit::dots::{Dots, Point};
@@ -44,7 +44,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
     details: details::message,
     why: |view| Subject::Question(question_about_selection(view)),
     event: sending_event,
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 /// In a smaller area, no ring is drawn.

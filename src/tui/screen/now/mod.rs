@@ -10,7 +10,7 @@ mod rpc;
 mod sentences;
 
 use crate::sim::explain::situation::Situation;
-use crate::tui::context::{PLAIN, PaneRow, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, View};
 use crate::tui::state::layout::Layout;
 use crate::tui::state::tick_clock::is_readable;
 use crate::tui::state::{Pane, SERVERS_MAX};
@@ -23,7 +23,7 @@ use ratatui::layout::{Position, Rect};
 use std::ops::Range;
 
 pub(crate) const PANE: PaneRow =
-    PaneRow { pane: Pane::Now, name: "Now", title: rpc::title, draw, ..PLAIN };
+    PaneRow { pane: Pane::Now, name: "Now", title: rpc::title, draw, ..PANE_DEFAULTS };
 
 /// From this width on, the sentences fit into two lines.
 const WIDTH_FOR_TWO_LINES: u16 = 50;

@@ -161,7 +161,7 @@ fn next_step_to_conflict<'a>(
     if !has_stuck_write {
         return Some(write_to(leader.id()));
     }
-    if view.facts.doomed_entry(leader).is_some() {
+    if view.facts.entry_to_delete(leader).is_some() {
         return heal(view);
     }
     // The new leader's no-op usually has the same index as the stuck write, and then no second write is needed.

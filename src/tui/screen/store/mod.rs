@@ -8,7 +8,7 @@ use crate::raft::text::visible_bytes;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::context::store_keys::{Keys, recent_keys};
-use crate::tui::context::{PLAIN, PaneRow, Target, View, words};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View, words};
 use crate::tui::overlays::details;
 use crate::tui::state::layout::split_top;
 use crate::tui::state::{Pane, Subject};
@@ -37,7 +37,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
         let oldest = waiting.map(|(request, _)| request).min();
         Subject::Question(oldest.map_or(WhyQuestion::Nothing, WhyQuestion::NotAnswered))
     },
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 /// From this height on, the pane lists the requests without being asked.

@@ -12,7 +12,7 @@ use crate::session::RequestRecord;
 use crate::session::feed::timeline::{Intervention, LaneState, MarkKind, RoleChange};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Outcome;
-use crate::tui::context::{PLAIN, PaneRow, Target, View, words};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View, words};
 use crate::tui::state::Pane;
 use crate::tui::toolkit::dots::{Dots, Point};
 use crate::tui::toolkit::heading::Heading;
@@ -27,7 +27,7 @@ use std::ops::Range;
 use time_layout::{CompressedStretch, Diagram, NAMES_WIDTH, NAMES_WIDTH_WITH_CLIENTS};
 
 pub(crate) const PANE: PaneRow =
-    PaneRow { pane: Pane::Time, name: "Time", title, draw, hit, ..PLAIN };
+    PaneRow { pane: Pane::Time, name: "Time", title, draw, hit, ..PANE_DEFAULTS };
 
 /// The width that the heading needs besides the legend.
 const HEADING_RESERVED: usize = 9;

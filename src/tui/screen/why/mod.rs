@@ -13,7 +13,7 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, EventId};
 use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
 use crate::tui::context::step_words::{StepWords, events_of, is_deletion, is_turning_point};
-use crate::tui::context::{PLAIN, PaneRow, Target, View};
+use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View};
 use crate::tui::feed::digest::is_routine;
 use crate::tui::feed::filter::{FeedFilter, contains_ignoring_case, mentions};
 use crate::tui::feed::rows::{FeedRow, leaves_client};
@@ -42,7 +42,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
         None => Subject::Question(WhyQuestion::Nothing),
     },
     event: |view| view.selected_event().or_else(|| view.simulation.feed().newest()).cloned(),
-    ..PLAIN
+    ..PANE_DEFAULTS
 };
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {

@@ -2,21 +2,21 @@
 
 use super::{Key, KeyCode};
 
-/// Replaces the key's character with its [`ascii_twin`].
+/// Replaces the key's character with its [`ascii_equivalent`].
 pub(crate) fn to_ascii_key(key: Key) -> Key {
     match key.code {
-        KeyCode::Char(character) => Key { code: KeyCode::Char(ascii_twin(character)), ..key },
+        KeyCode::Char(character) => Key { code: KeyCode::Char(ascii_equivalent(character)), ..key },
         _ => key,
     }
 }
 
 pub(crate) fn is_non_latin_key(key: Key) -> bool {
-    matches!(key.code, KeyCode::Char(character) if is_foreign_letter(character))
+    matches!(key.code, KeyCode::Char(character) if is_non_latin_letter(character))
 }
 
 /// Maps a full-width or Arabic character to the ASCII one on the same key, such as `？` to `?`. Returns any other
 /// character unchanged.
-pub(crate) fn ascii_twin(character: char) -> char {
+pub(crate) fn ascii_equivalent(character: char) -> char {
     // Each of these ranges is in the order of ASCII.
     let (first, first_ascii) = match character {
         '！'..='～' => ('！', '!'),
@@ -31,7 +31,7 @@ pub(crate) fn ascii_twin(character: char) -> char {
     char::from_u32(u32::from(first_ascii) + offset).unwrap_or(character)
 }
 
-pub(crate) fn is_foreign_letter(character: char) -> bool {
+pub(crate) fn is_non_latin_letter(character: char) -> bool {
     // Greek, at U+0370, is the first non-Latin script. The excluded ranges hold accented Latin letters and full-width
     // forms.
     character.is_alphabetic()

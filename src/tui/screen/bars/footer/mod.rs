@@ -61,16 +61,16 @@ pub(crate) fn hit(view: &View<'_>, layout: &Layout, position: Position) -> Optio
     if let Some(prompt) = &view.ui.prompt {
         return prompt::hit(view, prompt, layout, position);
     }
-    if !layout.keys.contains(position) || status(view).is_some() {
+    if !layout.footer.contains(position) || status(view).is_some() {
         return None;
     }
     if let Some(receiver) = view.ui.receiver {
-        return inbox::question_key(view, receiver, layout.keys, position);
+        return inbox::question_key(view, receiver, layout.footer, position);
     }
-    if advice::text(view, layout.keys.width).is_some() {
+    if advice::text(view, layout.footer.width).is_some() {
         return None;
     }
-    let mut end = layout.keys.x;
+    let mut end = layout.footer.x;
     for (index, hint) in hints(view, layout).iter().enumerate() {
         let start = end + gap_before(index);
         end = start + hint.width();
@@ -83,7 +83,7 @@ pub(crate) fn hit(view: &View<'_>, layout: &Layout, position: Position) -> Optio
 
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let theme = view.theme;
-    let area = layout.keys;
+    let area = layout.footer;
     if let Some(status) = status(view) {
         status_line::draw(&status, theme, area, buffer);
         return;
@@ -146,9 +146,9 @@ fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
         && view.open_choices().is_none()
         && !view.ui.has_answered;
     let mut hints = if is_exploring && !is_repeating {
-        fixed_hints(view, layout.keys.width)
+        fixed_hints(view, layout.footer.width)
     } else {
-        ranked_hints(view, repeat_label.as_deref(), layout.keys.width)
+        ranked_hints(view, repeat_label.as_deref(), layout.footer.width)
     };
 
     // If the window is waiting for the user, highlight the key to press next.
