@@ -213,7 +213,7 @@ fn prefer_existing_play(args: &mut Vec<OsString>) {
     }
 }
 
-/// Returns an error if the first argument looks like a misspelled command, and is not a file or a play.
+/// Returns an error if the first argument looks like a misspelled command. Clap would take it for a play's name.
 fn misspelled_command_error(args: &[OsString]) -> Option<String> {
     let word = args.get(1)?.to_str()?;
     if word.starts_with('-') || CliCommand::has_subcommand(word) || sources::exists(word.as_ref()) {

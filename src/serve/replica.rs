@@ -329,7 +329,7 @@ impl Replica {
         self.batch_requests = batch_requests;
     }
 
-    /// Starts a read that bypasses the log. A successful answer confirms that the store is up to date.
+    /// Starts a read that appends no entry. A successful answer confirms that the store is up to date.
     pub fn read(&mut self, key: &Arc<[u8]>) -> RequestId {
         let request = self.next_request();
         self.submit_read(request, key);

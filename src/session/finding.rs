@@ -203,7 +203,7 @@ impl Simulation {
             return Err("`find` needs a condition, such as `find leaders >= 2`".to_owned());
         }
         // The condition may name servers that are added on the way.
-        let mut names = self.names.clone();
+        let mut names = self.names().clone();
         names.extend_servers(self.view().node_count() as u64 + 2 * CHANGES);
         let statements = parse_line(&format!("until {line}"), self.setup(), &names)
             .map_err(|error| error.fault.to_string())?;

@@ -167,7 +167,10 @@ impl Simulation {
         if !matches!(*opening, Opening::Reload(_)) {
             self.mark_as_written();
         }
-        Some(has_arrived.and(narration.map_err(OpenError::Lost)))
+        if let Err(error) = has_arrived {
+            return Some(Err(error));
+        }
+        Some(narration.map_err(OpenError::Lost))
     }
 
     /// Runs all the way to the target moment.

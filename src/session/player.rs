@@ -11,9 +11,9 @@ use std::collections::VecDeque;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Player {
-    pub(super) queue: VecDeque<QueuedStatement>,
+    queue: VecDeque<QueuedStatement>,
     /// The statement that has begun and is not finished.
-    pub(super) current: Option<QueuedStatement>,
+    current: Option<QueuedStatement>,
     /// The instructions of the current statement.
     pub(super) script: Script,
     /// The path's step count when the current statement began.
@@ -99,6 +99,26 @@ impl Player {
     /// Ends the current series of automatic ticks, so that later ones are undone separately.
     pub(super) fn end_auto_ticks(&mut self) {
         self.was_auto_tick = false;
+    }
+
+    /// Takes the statement that has begun and is not finished.
+    pub(super) fn take_current(&mut self) -> Option<QueuedStatement> {
+        self.current.take()
+    }
+
+    /// Takes the first statement that has not begun.
+    pub(super) fn pop_queued(&mut self) -> Option<QueuedStatement> {
+        self.queue.pop_front()
+    }
+
+    /// Puts back a statement that is not finished.
+    pub(super) fn put_back(&mut self, queued: QueuedStatement) {
+        self.current = Some(queued);
+    }
+
+    /// Drops the statements after the one that failed.
+    pub(super) fn clear_queue(&mut self) {
+        self.queue.clear();
     }
 
     pub(super) fn drop_statements(&mut self) {

@@ -49,7 +49,7 @@ pub struct Simulation {
     /// Set while chaos is on.
     pub(crate) chaos: Option<Chaos>,
     pub(super) chaos_actions: ChaosActions,
-    pub(super) names: NamesInUse,
+    names: NamesInUse,
     /// The logs that the user entered to start this run. If they cannot be loaded, the servers start with empty logs.
     pub(crate) own_logs: Option<Logs>,
     /// The state of the session's file.
@@ -155,7 +155,7 @@ impl Simulation {
     }
 
     pub(crate) fn narrator(&self) -> Narrator<'_> {
-        Narrator { story: &self.story, history: &self.history, player: &self.player }
+        Narrator::new(&self.story, &self.history, &self.player)
     }
 
     /// Whether any work is pending.
@@ -275,6 +275,11 @@ impl Simulation {
         }
     }
 
+    /// Reserves the names that these statements define.
+    pub(super) fn reserve_names(&mut self, statements: &[Statement]) {
+        self.names.take_from(statements);
+    }
+
     /// Parses a line of the play language, without queuing it.
     pub fn parse(&self, line: &str) -> Result<Vec<Statement>, ParseError> {
         parse_line(line, &self.setup, &self.names)
@@ -320,9 +325,9 @@ impl Simulation {
             return self.continue_search(steps);
         }
         for _ in 0..steps {
-            let outcome = if let Some(current) = self.player.current.take() {
+            let outcome = if let Some(current) = self.player.take_current() {
                 self.advance_statement(current)
-            } else if let Some(queued) = self.player.queue.pop_front() {
+            } else if let Some(queued) = self.player.pop_queued() {
                 self.start_statement(queued)
             } else if self.player.playback.is_some() {
                 let has_next = self.queue_next_statement();
@@ -368,9 +373,15 @@ impl Simulation {
     pub fn run_until_idle(&mut self) -> Option<StatementOutcome> {
         let mut last = None;
         while self.is_busy() {
-            last = self.work(usize::MAX).or(last);
+            if let Some(outcome) = self.work(usize::MAX) {
+                last = Some(outcome);
+            }
         }
         last
+    }
+
+    pub(super) fn names(&self) -> &NamesInUse {
+        &self.names
     }
 
     fn start_statement(&mut self, mut queued: QueuedStatement) -> Option<StatementOutcome> {
@@ -402,7 +413,7 @@ impl Simulation {
         match status {
             Ok(PlanStatus::More) => {
                 let is_auto_tick = queued.is_auto_tick;
-                self.player.current = Some(queued);
+                self.player.put_back(queued);
                 let outcome = self.check_after_step(violations_before);
                 if outcome.is_some() && is_auto_tick {
                     self.stop_within_tick();
@@ -411,7 +422,7 @@ impl Simulation {
             }
             Ok(PlanStatus::Done) => Some(self.outcome_of(queued)),
             Err(failure) => {
-                self.player.queue.clear();
+                self.player.clear_queue();
                 Some(StatementOutcome::Failed { statement: queued.statement, failure })
             }
         }

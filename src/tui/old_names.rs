@@ -216,6 +216,11 @@ macro_rules! old_handlers {
 
 #[doc(hidden)]
 impl App {
+    pub fn tell_end(&mut self) {
+        self.ui.clear_status();
+        self.report_end_of_play();
+    }
+
     old_methods! {
         fn ask_loop(&mut self, request: LoopRequest) = send_loop_request;
         fn ask_selected(&mut self) = explain_selection;
@@ -254,7 +259,6 @@ impl App {
         fn skip_to_text(&mut self, kind: KeyKind) -> bool = skip_animation_for_key;
         fn stop(&mut self) -> bool = cancel_work;
         fn tell_by_hand(&mut self) = show_message_report;
-        fn tell_end(&mut self) = report_end_of_play;
         fn tell_found(&mut self) = report_search_result;
         fn turn_page(&mut self) = pause_for_text;
         fn usual_name(&self) -> String = default_file_name;

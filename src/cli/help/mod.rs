@@ -30,7 +30,7 @@ start-up file:
   ~/.zshrc, after compinit    eval "$(granary-tui completions zsh)"
   ~/.config/fish/config.fish  granary-tui completions fish | source"#;
 
-/// The example uses `./` because every `man` treats an argument with a slash as a file, whereas macOS lacks `man -l`.
+/// macOS lacks `man -l`. With `./`, every `man` reads the file.
 const MAN_HELP: &str = "To read it:\n  granary-tui man > granary-tui.1\n  man ./granary-tui.1";
 
 /// Adds the help texts that are built at run time to the derived definition.

@@ -1,5 +1,5 @@
-//! Records unusual `apply` lines, which may explain a failed test. Each becomes a note, or only a hint if the run
-//! continues after it. None is a verdict, because a trace may end for any reason.
+//! Records unusual `apply` lines, which may explain a failed test. Each is reported as a note. If the run continued
+//! afterwards, it is only a hint. None is a verdict, because a trace may end for any reason.
 
 use super::TraceFacts;
 use crate::judge::mistakes::Mistake;

@@ -132,8 +132,8 @@ impl TraceFacts {
         }
     }
 
-    /// Blames a snapshot that the server applied with an off-by-one index, if that wrong index is `index` (counted from
-    /// 1). This would explain why the server acts as if its log reached `index`.
+    /// If the server applied a snapshot as `index` (one-based) by an off-by-one error, blames that snapshot. This would
+    /// explain why the server acts as if its log reached `index`.
     pub(super) fn blame_misnumbered_snapshot(
         &self,
         verdict: TraceVerdict,

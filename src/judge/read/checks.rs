@@ -266,7 +266,7 @@ pub struct ReadingChecks {
     records_left: u64,
     /// How many choices there were at the last record.
     choice_count: usize,
-    /// The lines that caused a new choice and have not been judged yet. Merged files are read far ahead.
+    /// Unjudged lines at which the reader first chose a field's meaning. Merged files are read far ahead.
     pending_lines: Vec<TraceLine>,
     refusal: Option<Doubt>,
 }

@@ -286,7 +286,7 @@ fn expected_meanings(rows: impl Iterator<Item = &'static str>) -> String {
 }
 
 /// All names that a trace may use.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub struct FieldNames {
     /// For each scope and key: its rank among the spellings, and its meaning.
     keys: [LookupMap<KeyHash, (u8, TraceField)>; 3],
@@ -295,6 +295,12 @@ pub struct FieldNames {
     custom: Vec<SpellingKind>,
     /// A cache for [`Self::words`].
     words: LookupMap<KeyHash, NameWords>,
+}
+
+impl Default for FieldNames {
+    fn default() -> Self {
+        Self::new(&[])
+    }
 }
 
 impl FieldNames {

@@ -19,7 +19,8 @@ impl RaftNode {
             unreachable!("only a leader checks its quorum");
         };
         leadership.progress.values_mut().for_each(Progress::tick_silence);
-        let replies = self.tally(self.with_self(self.recently_active()));
+        let in_contact = self.with_self(self.recently_active());
+        let replies = self.tally(in_contact);
         let (keeps_leading, rule_off) = self.rules.judge(|rules| {
             // With `quorum-keeps-leading` on, a leader stays in office only if a quorum has replied.
             prevote::leads_on(rules, replies.counted().len(), self.quorum_under(rules).size())

@@ -16,7 +16,7 @@ use crate::raft::log::HardState;
 use crate::raft::transport::Envelope;
 use std::hash::{Hash, Hasher};
 
-/// Whether a search advances time, which decides whether timers belong in the state hash.
+/// Whether time can still pass, and so whether timers belong in the state hash.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Clocks {
     /// Time can pass, so timers, delivery times and random generators are hashed.

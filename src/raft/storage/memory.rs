@@ -368,7 +368,8 @@ impl MemDisk {
         self.open_run = OpenRun::starting_at(self.written);
     }
 
-    /// Stores a snapshot file. If the log is fully synced, deletes all earlier snapshots except the newest.
+    /// Stores a snapshot file. If the log is fully synced, deletes all earlier snapshots except the newest, because
+    /// recovery cannot need them.
     fn store_snapshot(&mut self, snapshot: &Arc<Snapshot>) {
         if self.synced == self.written {
             let obsolete_count = self.snapshots.len().saturating_sub(1);

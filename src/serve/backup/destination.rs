@@ -196,8 +196,8 @@ fn begins_with(path: &Path, prefix: &[u8]) -> io::Result<bool> {
     Ok(start == prefix)
 }
 
-/// Whether `file` is `-`, or resolves to descriptor 1 as `/dev/stdout` does. In the second case, returns `false` if
-/// standard output is redirected to a file that cannot be streamed to but can be replaced, such as an earlier backup.
+/// Whether `file` is `-`, or resolves to descriptor 1 as `/dev/stdout` does. There is one exception: if `/dev/stdout`
+/// leads to a replaceable file with contents, such as an earlier backup, that file is replaced instead.
 pub fn is_stdout(file: &Path) -> bool {
     if file.as_os_str() == streams::NAME {
         return true;

@@ -238,8 +238,7 @@ impl Journal {
         let tree = simulation.history.tree();
         // Logs that the user has typed in are worth keeping, even if nothing was done with them.
         let is_blank = tree.is_blank() && simulation.own_logs.is_none();
-        // A reloaded play inherits the session file of its earlier version, so overwrite that file even with a blank
-        // run.
+        // After a reload, write even an empty run, or the session file would keep the play's old version.
         let has_file = self.written.is_some() || self.file.is_some();
         if simulation.is_opening() || (!has_file && is_blank) {
             return None;

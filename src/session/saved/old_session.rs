@@ -354,7 +354,7 @@ impl OldSession {
                 let is_marker = self.try_add_marker(line).is_some();
                 if !is_marker {
                     let statements = parse_statements(line, simulation)?;
-                    simulation.names.take_from(&statements);
+                    simulation.reserve_names(&statements);
                     self.statements = statements.into();
                     self.undo_with_previous = undo_with_previous;
                 }

@@ -174,7 +174,7 @@ impl SessionReplay {
         let is_hidden_setup = std::mem::take(&mut self.is_hidden_setup);
         let statements = parse_statements(line, simulation)?;
         self.previous_event = simulation.view().last_event();
-        simulation.names.take_from(&statements);
+        simulation.reserve_names(&statements);
         for statement in statements {
             if let Instruction::Mark(name) = &statement.what {
                 // Set the mark directly: running it as a statement would clear the list of lost messages.
@@ -237,9 +237,10 @@ pub(super) fn parse_statements(
     let names = NamesInUse::of_servers(simulation.view().node_count() as u64);
     // Another branch may define the same request name, so first parse as if no names existed. If that fails, the line
     // may refer to a name, so retry with the known names.
-    parse_line(line, simulation.setup(), &names).or_else(|error| {
-        simulation
-            .parse(line)
-            .map_err(|_| OpenError::Failed { place: error.place, why: error.to_string() })
-    })
+    let error = match parse_line(line, simulation.setup(), &names) {
+        Ok(statements) => return Ok(statements),
+        Err(error) => error,
+    };
+    parse_line(line, simulation.setup(), simulation.names())
+        .map_err(|_| OpenError::Failed { place: error.place, why: error.to_string() })
 }

@@ -16,10 +16,18 @@ use crate::sim::play::statement::{Instruction, Statement};
 pub(crate) struct Narrator<'a> {
     pub(in crate::session) story: &'a Story,
     pub(in crate::session) history: &'a History,
-    pub(in crate::session) player: &'a Player,
+    player: &'a Player,
 }
 
 impl<'a> Narrator<'a> {
+    pub(in crate::session) fn new(
+        story: &'a Story,
+        history: &'a History,
+        player: &'a Player,
+    ) -> Self {
+        Self { story, history, player }
+    }
+
     fn rules(self) -> Rules {
         self.history.view().rules()
     }

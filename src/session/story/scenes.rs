@@ -79,8 +79,7 @@ pub(crate) fn scenes_to_text(simulation: &Simulation) -> Vec<Scene> {
             effort += 1;
             if is_first_step || !view.is_mid_tick() {
                 effort += view.flight_count();
-                finder.point = PlayPoint::new(statements_done, view);
-                finder.topics = Topics::of(view);
+                finder.move_to(PlayPoint::new(statements_done, view), Topics::of(view));
             }
             is_first_step = false;
             if effort > EFFORT_MAX {
@@ -120,6 +119,11 @@ impl SceneFinder {
             wave_topics: Topics::default(),
             has_pending_fault: false,
         }
+    }
+
+    fn move_to(&mut self, point: PlayPoint, topics: Topics) {
+        self.point = point;
+        self.topics = topics;
     }
 
     fn observe(&mut self, events: &[ClusterEvent], has_begun_tick: bool) {

@@ -148,11 +148,8 @@ impl Simulation {
         }
         for event in notable_events.take(WHAT_IF_EVENTS_MAX) {
             let ticks = event.tick.0.saturating_sub(before.view.now().0);
-            let explanation = explain(event);
-            // The section of the paper is left out, since `Reason` has a field for it.
-            let event_text = format!("{}: {}", explanation.sentence(), explanation.because);
-            let text = format!("after {}: {}", words::ticks(ticks), event_text);
-            answer.reasons.push(Reason::of_event(&explanation, text));
+            let text = format!("after {}: {}", words::ticks(ticks), event_text(event));
+            answer.reasons.push(Reason::of_event(&explain(event), text));
         }
         answer.reasons.push(Reason::plain(format!(
             "now: {}; afterwards: {}",
@@ -161,6 +158,12 @@ impl Simulation {
         )));
         answer
     }
+}
+
+/// An event and its cause in words. The section of the paper is left out, since [`Reason`] has a field for it.
+fn event_text(event: &ClusterEvent) -> String {
+    let explanation = explain(event);
+    format!("{}: {}", explanation.sentence(), explanation.because)
 }
 
 /// Carries out a statement, within the limit on steps.

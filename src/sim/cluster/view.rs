@@ -262,7 +262,7 @@ impl<'a> NodeView<'a> {
         }
     }
 
-    /// The index of the node's latest configuration entry, or `None` if the node knows that entry to be committed.
+    /// The index of the node's latest configuration entry. `None` if the node knows that it is committed, or is down.
     pub fn pending_change(self) -> Option<Index> {
         self.raft()?.pending_change()
     }

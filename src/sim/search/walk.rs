@@ -152,8 +152,8 @@ impl<G: Goal> BreadthFirstSearch<G> {
         }
     }
 
-    /// Treats `nodes` as interchangeable, so that states that differ only by renaming them are explored once. Neither
-    /// the goal nor the caller may need to tell these nodes apart. Call this before the search starts.
+    /// Treats `nodes` as interchangeable, so that states that differ only by renaming them are explored once. The goal
+    /// and the caller must not distinguish these nodes. Call this before the search starts.
     #[must_use]
     pub fn with_symmetric_nodes(mut self, nodes: NodeSet) -> Self {
         self.symmetric_nodes = nodes;

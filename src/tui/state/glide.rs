@@ -15,8 +15,9 @@ const RESEATING_TIME: u64 = 400_000;
 const WAVE_TIME: u64 = 600_000;
 const FAULT_TIME: u64 = 500_000;
 const TICK_TIME: u64 = 60_000;
-/// Limits on the animation between two pages: for all uneventful ticks together, and in total.
+/// The most time for all uneventful ticks between two pages.
 const TICKS_TIME_MAX: u64 = 1_000_000;
+/// The most time for the whole animation between two pages.
 const TOTAL_TIME_MAX: u64 = 3_900_000;
 /// Lectures are animated more slowly, so that the whole audience can follow.
 const LECTURE_SLOWDOWN: u64 = 2;

@@ -70,8 +70,8 @@ impl Ui {
         is_shown
     }
 
-    /// The last refused action, for the task's page to show. A message in the status line takes precedence, so that the
-    /// refusal is not on the screen twice.
+    /// Why the task refused the last action, for its page to show. A message in the status line takes precedence, so
+    /// that the refusal is not on the screen twice.
     pub(crate) fn refusal_for_task_page(&self) -> Option<&str> {
         if self.status.is_some() { None } else { self.text.refusal.as_deref() }
     }

@@ -58,7 +58,7 @@ impl<'a> Quiz<'a> {
         Some(last_sentence(self.narrator.text_at(question)?))
     }
 
-    /// The student's zero-based guess, if this text directly follows a question but is not yet an answer.
+    /// The student's zero-based guess, if this text directly follows a question without revealing its answer.
     pub(crate) fn pending_guess(self, text: usize) -> Option<usize> {
         let is_answer = self.question_index(text).is_some();
         if is_answer {

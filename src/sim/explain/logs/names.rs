@@ -18,8 +18,8 @@ impl Logs {
         }
     }
 
-    /// Resolves a name that the user typed. Tries an exact label, then `s1`, `s2` and so on, and then a unique label
-    /// that matches, whole or in one word, when case and punctuation are ignored.
+    /// Resolves a name that the user typed. Tries the exact label, and then ids such as `s1`. Finally, looks for a
+    /// unique match with a label or one of its words, ignoring case and punctuation.
     pub fn server_named(&self, name: &str) -> Option<NodeId> {
         let simplified = |text: &str| text.to_lowercase().replace([' ', '(', ')', '.', '_'], "");
         let is_similar = |text: &str| simplified(text) == simplified(name);

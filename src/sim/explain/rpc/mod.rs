@@ -190,10 +190,10 @@ impl Delivery<'_> {
     /// if this kind of message never affects it.
     fn timer_row(&self) -> Option<RpcRow> {
         let receiver = self.envelope.to;
-        let row = |importance, text: String| Some(RpcRow::new(importance, text));
         let timer = self.after.election_timer()?;
         let Some(old_timer) = self.before.election_timer() else {
-            return row(Importance::Change, format!("{receiver} starts its election timer"));
+            let text = format!("{receiver} starts its election timer");
+            return Some(RpcRow::new(Importance::Change, text));
         };
         // Infer a reset from the receiver's decision: no event reports one, and the new timer may equal the old one by
         // chance.
@@ -203,15 +203,14 @@ impl Delivery<'_> {
             _ => false,
         });
         if implies_reset || timer != old_timer {
-            return row(Importance::Change, format!("{receiver} resets its election timer"));
+            let text = format!("{receiver} resets its election timer");
+            return Some(RpcRow::new(Importance::Change, text));
         }
         let has_refused = self
             .has(|event| matches!(event, Event::AppendRefused { .. } | Event::VoteDenied { .. }));
         if has_refused && self.step.before.rules().is_on(RuleName::TimerResetEarned) {
-            return row(
-                Importance::Detail,
-                format!("{receiver} does not reset its election timer"),
-            );
+            let text = format!("{receiver} does not reset its election timer");
+            return Some(RpcRow::new(Importance::Detail, text));
         }
         None
     }

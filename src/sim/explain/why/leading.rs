@@ -458,10 +458,15 @@ fn explain_prospects(
 
 /// Describes the first of these messages that would be dropped on purpose, if any.
 fn describe_dropped(cx: &AnswerContext<'_>, messages: [VoteMessage; 2]) -> Option<String> {
-    let VoteMessage { from, to, kind } = messages.into_iter().find(|it| {
-        cx.facts.view.network().losses().any(|filter| filter.matches(it.from, it.to, it.kind))
-    })?;
-    Some(format!("every {} from {from} to {to} is dropped on purpose", kind.name()))
+    for VoteMessage { from, to, kind } in messages {
+        if cx.facts.view.network().losses().any(|filter| filter.matches(from, to, kind)) {
+            return Some(format!(
+                "every {} from {from} to {to} is dropped on purpose",
+                kind.name()
+            ));
+        }
+    }
+    None
 }
 
 pub(crate) fn is_granted(event: &Event) -> bool {

@@ -281,8 +281,9 @@ impl Injector<'_> {
         }
     }
 
-    /// Corrupts an entry on disk, where recovery can tell the damage from a torn write. At most a minority of the nodes
-    /// is ever damaged. Does nothing after a membership change, because that minority could then become a majority.
+    /// Corrupts an entry that is provably synced, so that recovery cannot mistake it for a torn write. At most a
+    /// minority of the nodes is ever damaged. Does nothing after a membership change, which could make that minority a
+    /// majority.
     fn damage_disk(&mut self) {
         let id = self.draw_node();
         let bits = self.rng.bits();

@@ -247,6 +247,7 @@ fn take_target(cursor: &mut Cursor<'_>) -> Result<RequestTarget, ParseError> {
         if let Some(node) = cursor.take_node()? {
             return Ok(RequestTarget::Node(node));
         }
+        // The word `leader` is optional.
         cursor.take_word("leader");
     }
     Ok(RequestTarget::Leader)

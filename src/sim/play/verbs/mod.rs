@@ -144,7 +144,11 @@ pub fn instruction_text(instruction: &Instruction) -> String {
 
 /// Whether the parser would read this instruction as a header line if it were the play's first statement.
 pub(crate) fn fits_header(instruction: &Instruction) -> bool {
-    verbs().find(|verb| verb.write(instruction).is_some()).is_some_and(Verb::is_header)
+    verb_of(instruction).is_some_and(Verb::is_header)
+}
+
+pub(crate) fn verb_of(instruction: &Instruction) -> Option<&'static Verb> {
+    verbs().find(|verb| verb.write(instruction).is_some())
 }
 
 const fn verb(

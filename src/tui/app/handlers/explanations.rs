@@ -136,7 +136,7 @@ impl App {
         }
     }
 
-    /// Selects, in the other panes, the server, entry and message of the event under the Why pane's cursor.
+    /// Selects the server, entry and message that the highlighted event mentions.
     pub fn select_what_event_mentions(&mut self) {
         let Some(event) = self.view().highlighted_event() else {
             return;

@@ -10,6 +10,7 @@ use crate::sim::play::print::statement_text;
 use crate::sim::play::verbs::{Verb, verb_named};
 use crate::sim::play::{ParseError, typed_server};
 use crate::tui::app::bindings::KEYMAP;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::keymap::help;
 use crate::tui::context::window_verbs;
 use crate::tui::context::words::keys_for_server;
@@ -44,7 +45,7 @@ impl App {
                 if self.check_server(server).is_ok()
                     && self.complete_with_server(verb).is_some() =>
             {
-                keys_for_server(&self.view(), server, &key.shown())
+                keys_for_server(&self.view(), server, key)
             }
             (Some(key), _) => key.shown(),
         };
@@ -182,7 +183,7 @@ impl App {
             )),
             (None, Some(server)) => Some(format!(
                 "`{word}` is not a command: press Esc, then {} to list what can be done to {server}",
-                keys_for_server(&view, server, "A")
+                keys_for_server(&view, server, view.keymap.binding(BindingId::Actions))
             )),
             (None, None) => window_verbs::why_no_verb(text, view.cluster.node_count()),
         }

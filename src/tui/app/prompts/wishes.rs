@@ -3,6 +3,7 @@
 use crate::raft::ids::NodeId;
 use crate::sim::cluster::NodeView;
 use crate::sim::play::typed_server;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::words::keys_for_server;
 use crate::tui::parsers::{first_word, is_one_of};
 use crate::tui::state::App;
@@ -62,7 +63,11 @@ impl App {
                 format!("did you mean `{crash}restart {server}`?")
             }
             [server] if is_one_of(verb, INSPECTION_VERBS) => {
-                let keys = keys_for_server(&self.view(), server, "Enter");
+                let keys = keys_for_server(
+                    &self.view(),
+                    server,
+                    self.view().keymap.binding(BindingId::Details),
+                );
                 format!("press Esc, then {keys} for the details of {server}")
             }
             [server] if is_delay => advise_on_delay(&format!("*->{server}")),

@@ -70,7 +70,8 @@ pub struct KeyBinding {
     pub(crate) has_priority: fn(&View<'_>) -> bool,
     /// Priority in the footer: 1 is the highest, and 0 hides the row.
     pub rank: u8,
-    /// Whether the key is so useful now that the footer should make room for it, whatever its rank.
+    /// Whether the footer keeps this hint when space runs out in free play. Needs a `rank`. In lessons and overlays,
+    /// `footer::ranking` decides instead.
     pub(crate) is_urgent: fn(&View<'_>) -> bool,
     pub kind: KeyKind,
 }
@@ -258,6 +259,11 @@ impl Keymap {
     /// The first key of a binding. Another binding may shadow that key at the moment: see [`topmost_binding`].
     pub(crate) fn key(&self, id: BindingId) -> Key {
         self.binding(id).first_key()
+    }
+
+    /// A binding's first key as it is written in a message.
+    pub(crate) fn key_name(&self, id: BindingId) -> String {
+        name(self.key(id))
     }
 
     /// The first binding whose statement has this verb.

@@ -134,7 +134,8 @@ impl SheetRow {
             Self::Line(line) => line.to_string(),
             Self::Rpc(row) => row.to_string(),
             Self::KeyHint { key, label, .. } => format!("{}: {label}", input::name(key)),
-            Self::Item { .. } | Self::Impossible { .. } => self.into_searchable_text(),
+            Self::Item { name, remark, .. } => format!("{name} {remark}"),
+            Self::Impossible { name, .. } => name,
         }
     }
 }
@@ -288,7 +289,10 @@ impl Sheet {
 
     /// A text begins with one blank row, if it has one to spare.
     fn top_padding(&self, line_count: usize, inner: Rect) -> u16 {
-        u16::from(!self.is_list() && line_count < usize::from(inner.height))
+        if self.is_list() || line_count >= usize::from(inner.height) {
+            return 0;
+        }
+        1
     }
 
     /// Height of the selected row's description, including the rule above it.

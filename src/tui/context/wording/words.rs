@@ -16,6 +16,7 @@ use crate::sim::cluster::event::{self, Outcome, TransferFailure, UnknownReason};
 use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::sim::play::names::node_word;
 use crate::tui::context::View;
+use crate::tui::context::keymap::KeyBinding;
 use crate::tui::feed::refusals::refused_request_status;
 use crate::tui::feed::request_names::explain_with_request_names;
 use crate::tui::toolkit::pen::{columns, cut_outside_numbers};
@@ -410,8 +411,8 @@ pub(crate) fn digit_to_select(view: &View<'_>, server: NodeId) -> Option<String>
 }
 
 /// Returns what to press to apply `key` to a server: `2 then c`, or only `c` if that server is already selected.
-pub(crate) fn keys_for_server(view: &View<'_>, server: NodeId, key: &str) -> String {
-    key_sequence(digit_to_select(view, server).as_deref().into_iter().chain([key]))
+pub(crate) fn keys_for_server(view: &View<'_>, server: NodeId, binding: &KeyBinding) -> String {
+    key_sequence(digit_to_select(view, server).into_iter().chain([binding.shown()]))
 }
 
 /// Groups the servers that have equal values, so that they can share a text. Keeps the order of first appearance.

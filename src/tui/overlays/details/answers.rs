@@ -110,10 +110,10 @@ fn rule_citation(view: &View<'_>, reason: &Reason) -> String {
 /// It compares words, because the released `NextStep` and `KeyBinding` both have their statements only as text.
 fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     let words: Vec<_> = statement.split(' ').collect();
-    let key = view.keymap.bindings.iter().find(|binding| is_binding_for(binding, &words))?.shown();
+    let binding = view.keymap.bindings.iter().find(|binding| is_binding_for(binding, &words))?;
     match server_to_select(&words, view) {
-        None => Some(key),
-        Some(server @ NodeId(1..=9)) => Some(words::keys_for_server(view, server, &key)),
+        None => Some(binding.shown()),
+        Some(server @ NodeId(1..=9)) => Some(words::keys_for_server(view, server, binding)),
         Some(_) => None,
     }
 }

@@ -178,7 +178,8 @@ fn menu_lines(beneath: &View<'_>) -> (String, Vec<HelpItem>) {
         // A user who types `add` or `snapshot` wants this line rather than the bare statement.
         let word = if verb == "learner" { "add" } else { verb };
         let about = format!("{}. {}", item.name, item.about);
-        Some(HelpItem::new("A", word, about, HelpAction::Action(item.action)))
+        let key = beneath.keymap.key_name(BindingId::Actions);
+        Some(HelpItem::new(&key, word, about, HelpAction::Action(item.action)))
     };
     (subject, items.into_iter().filter_map(line).collect())
 }

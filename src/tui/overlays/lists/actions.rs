@@ -13,7 +13,7 @@ use crate::sim::cluster::action::{
 use crate::sim::cluster::{Action, ClusterView, NodeView};
 use crate::sim::play::Instruction;
 use crate::sim::play::print::{action_text, statement_text, value_text};
-use crate::sim::play::verbs::verb_named;
+use crate::sim::play::verbs::{verb_named, verb_of};
 use crate::tui::context::keymap::BindingId;
 use crate::tui::context::sheet::{ListLayout, Sheet, SheetRow};
 use crate::tui::context::store_keys::newest_keys;
@@ -255,6 +255,7 @@ impl MenuBuilder<'_> {
             }
             None => {
                 let obstacle = Some(NO_LEADER.to_owned());
+                // The row is disabled, so its action only supplies the verb.
                 self.add_action(transfer(id, id), name, about, obstacle);
             }
         }
@@ -272,6 +273,7 @@ impl MenuBuilder<'_> {
             self.add_action(transfer(id, successor), &name, about, None);
         } else {
             let obstacle = Some("no voter is ready".to_owned());
+            // The row is disabled, so its action only supplies the verb.
             self.add_action(transfer(id, id), "transfer leadership", about, obstacle);
         }
     }
@@ -369,9 +371,9 @@ impl MenuBuilder<'_> {
     }
 
     fn add_action(&mut self, action: Action, name: &str, about: &str, obstacle: Obstacle) {
-        let verb =
-            action_text(&action).split(' ').next().and_then(verb_named).map(|verb| verb.word);
-        self.add(verb, name, about, MenuAction::Run(Instruction::act(action)), obstacle);
+        let instruction = Instruction::act(action);
+        let verb = verb_of(&instruction).map(|verb| verb.word);
+        self.add(verb, name, about, MenuAction::Run(instruction), obstacle);
     }
 
     /// Adds the row of a key. If `obstacle` is `None`, the keymap's reason to refuse the key is used, if it has one.
@@ -379,7 +381,7 @@ impl MenuBuilder<'_> {
         let key = self.view.keymap.key(id);
         let Some((binding, _)) = keymap::topmost_binding(key, self.view) else { return };
         // On a text, Enter advances instead of showing details.
-        let has_other_meaning = id == BindingId::Details && !binding.is(id);
+        let has_other_meaning = id == BindingId::Details && !binding.is(BindingId::Details);
         if has_other_meaning || !binding.is_allowed(self.view) {
             return;
         }

@@ -45,7 +45,7 @@ pub(in crate::tui::overlays) fn between_questions(view: &View<'_>) -> Option<She
     let label = "see all servers again";
     rows.push(SheetRow::KeyHint { key: view.keymap.key(BindingId::Close), label, is_next: false });
     if let Some(peer) = view.cluster.nodes().map(NodeView::id).find(|id| *id != server) {
-        let keys = words::keys_for_server(view, peer, "x");
+        let keys = words::keys_for_server(view, peer, view.keymap.binding(BindingId::Crash));
         rows.push(SheetRow::blank());
         rows.push(SheetRow::Text(format!(
             "If nothing happens for a while, press a to start a client, or {keys} to crash {peer}."

@@ -3,6 +3,7 @@
 use crate::raft::ids::NodeId;
 use crate::sim::explain::election::{self, Advice, Choice, Election};
 use crate::tui::context::View;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::words::keys_for_server;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::{Pen, columns};
@@ -49,7 +50,13 @@ fn wordings(view: &View<'_>, advice: Advice) -> Vec<String> {
     let Advice { voter, first_candidate: first, choice } = advice;
     let prediction = format!("{voter} will hear {first} first");
     // Select the voter, press `<`, and choose the sender.
-    let keys = |rival: NodeId| format!("`{} then {}`", keys_for_server(view, voter, "<"), rival.0);
+    let keys = |rival: NodeId| {
+        format!(
+            "`{} then {}`",
+            keys_for_server(view, voter, view.keymap.binding(BindingId::Deliver)),
+            rival.0
+        )
+    };
     match choice {
         Choice::Wait => vec![
             format!("{prediction}, and the vote will be split. Press `s`."),
@@ -64,8 +71,10 @@ fn wordings(view: &View<'_>, advice: Advice) -> Vec<String> {
             ]
         }
         Choice::AddCandidate { rival, new_candidate } => {
-            let split_advice =
-                format!("For a split vote, press `{}`.", keys_for_server(view, new_candidate, "t"));
+            let split_advice = format!(
+                "For a split vote, press `{}`.",
+                keys_for_server(view, new_candidate, view.keymap.binding(BindingId::Elect))
+            );
             vec![
                 format!("{prediction}, or {rival} after {}. {split_advice}", keys(rival)),
                 format!("{} lets {voter} hear {rival}. {split_advice}", keys(rival)),

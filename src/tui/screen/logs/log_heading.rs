@@ -189,7 +189,10 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
         && view.ui.focused_pane() == Pane::Logs
         && keymap::meaning(view.keymap.key(BindingId::Zoom), view).is_some();
     if is_abridged && zooms_logs && table.area.width > WIDTH_FOR_TITLES {
-        add(Span::styled("z", theme.loud().bold()), &[" shows all"]);
+        add(
+            Span::styled(view.keymap.key_name(BindingId::Zoom), theme.loud().bold()),
+            &[" shows all"],
+        );
     }
     line
 }

@@ -47,7 +47,7 @@ impl KeyHint {
                 let server = server_to_follow(view).unwrap_or(view.selected().id());
                 let digit = words::digit_to_select(view, server);
                 selecting_key = digit.and_then(|digit| digit.chars().next()).map(Key::char);
-                keys = words::keys_for_server(view, server, &keys);
+                keys = words::keys_for_server(view, server, binding);
                 label = format!("{label} {server}");
             }
             _ => {}

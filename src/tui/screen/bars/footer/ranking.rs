@@ -18,7 +18,7 @@ const ALARM_KEYS: [BindingId; 3] = [BindingId::Explain, BindingId::Invariants, B
 /// Returns the keys that deserve a hint, most important first. `is_repeating` means that the user has gone back in time,
 /// and that the tick key would repeat recorded actions.
 ///
-/// Each step moves some keys forward and keeps the order of the rest, so later steps take precedence.
+/// The sorts are stable, so later ones take precedence.
 pub(super) fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'static KeyBinding> {
     let mut bindings = keymap::footer(view);
     rank_election_keys(view, &mut bindings);

@@ -10,7 +10,7 @@ use crate::tui::state::Pane;
 /// The most messages in flight that a condition examines.
 const FLIGHTS_SEARCHED_MAX: usize = 1000;
 
-/// Whether the cluster changes only when a key is pressed. Otherwise, hints that depend on messages would flicker.
+/// Whether the cluster waits for a key. Hints that depend on messages appear only then, so that they do not flicker.
 pub(super) fn is_paused(view: &View<'_>) -> bool {
     !view.ui.is_running && !view.simulation.is_live()
 }
