@@ -26,7 +26,7 @@ check_tag() {
   [ "$1" = "v$version" ] || fail "Cargo.toml has version $version, so the tag must be v$version, not '$1'"
 }
 
-# left_out REASON WHAT: says that something is not checked. The tests do the same, in tests/left_out.rs.
+# left_out REASON WHAT: says that something is not checked. The tests do the same, in tests/support/left_out.rs.
 left_out() { echo "LEFT OUT, because $1: $2" | tee -a "${GRANARY_LEFT_OUT:-/dev/null}"; }
 
 begin_list_of_left_out() {

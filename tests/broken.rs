@@ -2,7 +2,7 @@
 //!
 //! `tests/mutations` and `tests/spec` check which violations follow, and how soon they are detected.
 
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::cluster::action::{Action, NodeAction, NodeSelector};
 use granary::cluster::{Cluster, EventBuffer, Setup};
 use granary::explain::explain;

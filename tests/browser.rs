@@ -2,7 +2,7 @@
 //!
 //! `tests/browser/same.js` repeats the first test in WebAssembly, and `tests/browser/student.js` uses the built page.
 
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::cluster::Setup;
 use granary::session::all_shipped;
 use granary::tui::browser::{Browser, PageOptions, WebPage, open};

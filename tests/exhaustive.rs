@@ -5,7 +5,7 @@
 //! take minutes to hours and up to several gigabytes: `cargo test exhaustive:: -- --ignored --nocapture` searches each up
 //! to 3 million states, or as many as `GRANARY_STATES` says.
 
-use crate::effort::{is_long, short_or_long};
+use crate::support::effort::{is_long, short_or_long};
 use granary::check::{Checker, Invariant};
 use granary::cluster::{Cluster, ClusterEvent, ClusterView, Setup};
 use granary::ids::NodeSet;

@@ -42,8 +42,10 @@ const SIMULATION_FILES_MAX: usize = 14;
 /// What explains the cluster shows a `Tally`, and so cannot count the wrong servers.
 #[test]
 fn nothing_that_explains_counts_voters_itself() {
-    for path in crate::play_files::files_below(&["src/sim/explain", "src/tui", "src/session"], "rs")
-    {
+    for path in crate::support::play_files::files_below(
+        &["src/sim/explain", "src/tui", "src/session"],
+        "rs",
+    ) {
         let text = std::fs::read_to_string(&path).expect("source is text");
         // What is kept for programs of earlier releases is deprecated, so the compiler refuses it here.
         let is_deprecated = |item: &&str| item.contains("#[deprecated");
@@ -58,7 +60,7 @@ fn nothing_that_explains_counts_voters_itself() {
 /// The node decides by a `Tally`, the value that it shows. Only `quorum.rs` says whether a count is enough.
 #[test]
 fn only_the_quorum_compares_a_count_with_a_majority() {
-    for path in crate::play_files::files_below(&["src/raft/node"], "rs") {
+    for path in crate::support::play_files::files_below(&["src/raft/node"], "rs") {
         if path.ends_with("node/quorum.rs") {
             continue;
         }
@@ -163,7 +165,7 @@ fn no_further_file_adds_methods_to_the_simulation() {
 /// The crate's root exports `node` and `cluster` for other programs. Inside, a path says which folder to open.
 #[test]
 fn an_import_names_its_part() {
-    for path in crate::play_files::files_below(&["src"], "rs") {
+    for path in crate::support::play_files::files_below(&["src"], "rs") {
         let text = fs::read_to_string(&path).expect("source is text");
         for part in names_after("crate::", &text) {
             let is_a_folder = root().join("src").join(&part).is_dir();
@@ -203,7 +205,7 @@ fn collect_violations(path: &Path, module: &str, violations: &mut Vec<String>) {
 /// Each source file below a folder: its path from there, and its text.
 fn sources_below(folder: &str) -> Vec<(String, String)> {
     let mut sources = Vec::new();
-    for path in crate::play_files::files_below(&[folder], "rs") {
+    for path in crate::support::play_files::files_below(&[folder], "rs") {
         let text = fs::read_to_string(&path).expect("source is text");
         let relative = path.strip_prefix(root().join(folder)).expect("it is below the folder");
         sources.push((relative.to_string_lossy().replace('\\', "/"), text));

@@ -1,7 +1,7 @@
 //! Authoring rules for lessons: enough texts, none too long, a reply to each wrong answer, and an `expect` after each
 //! claim about the run. Also covers the file of course progress.
 
-use crate::plays::{files, read, root, shown};
+use crate::support::play_files::{files, read, root, shown};
 use granary::cluster::Setup;
 use granary::play::condition::Condition;
 use granary::play::lesson::{asked, task};

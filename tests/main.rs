@@ -5,22 +5,11 @@
 #![cfg_attr(not(target_os = "linux"), allow(dead_code, unused_imports))]
 
 // Helpers.
-mod card_reader;
-mod choices;
-mod corpus;
-mod effort;
 #[allow(dead_code, reason = "benches need more of it")]
 mod bench {
     pub mod figures;
 }
-mod golden;
-mod left_out;
-mod lines;
-mod play_files;
-#[cfg(unix)]
-mod pty;
-mod shell;
-mod terminal_emulator;
+mod support;
 
 // The tests.
 mod behaviour;

@@ -1,7 +1,7 @@
 //! The clock and the status line each have one file that changes them. Their fields are public, so the compiler cannot
 //! check that.
 
-use crate::play_files::files_below;
+use crate::support::play_files::files_below;
 
 #[test]
 fn one_file_starts_and_pauses_the_clock() {

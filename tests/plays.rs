@@ -4,8 +4,8 @@
 //! and the verdict. For a rule's play it has two runs: with the rule off, and mended. After an intended change,
 //! `GOLDEN=write cargo test plays::` rewrites the files, and `git diff` shows the effect.
 
-use crate::golden;
-use crate::play_files::files_below;
+use crate::support::golden;
+use crate::support::play_files::{files, read, root, shown};
 use granary::check::Violation;
 use granary::cluster::ClusterEvent;
 use granary::explain::lines::trace_line;
@@ -15,7 +15,7 @@ use granary::session::feed::is_notable;
 use granary::session::{BUDGET, NoObserver, Observer, Verdict, run_play};
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// Fewer would mean that a folder was lost.
 const PLAYS_MIN: usize = 250;
@@ -82,11 +82,6 @@ fn every_play_parses_back_to_itself_after_printing() {
     }
 }
 
-pub fn read(path: &Path) -> Play {
-    let text = fs::read_to_string(path).expect("a play is UTF-8 text");
-    parse_play(&text).unwrap_or_else(|mistake| panic!("{}:{mistake}", shown(path)))
-}
-
 /// The expected contents of a play's golden file, and the verdict of its last run.
 fn record(path: &Path) -> (String, Verdict) {
     let play = read(path);
@@ -143,18 +138,4 @@ impl Observer for Events {
     fn violated(&mut self, violation: &Violation) {
         self.notable.push(format!("ALARM {}", violation.sentence()));
     }
-}
-
-pub fn root() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-}
-
-pub fn shown(path: &Path) -> String {
-    path.strip_prefix(root()).unwrap_or(path).to_string_lossy().replace('\\', "/")
-}
-
-/// All files of the plays' folders with this extension, in the order of their names.
-pub fn files(extension: &str) -> Vec<PathBuf> {
-    let folders = ["assets/lessons", "assets/challenges", "assets/plays", "tests/plays"];
-    files_below(&folders, extension)
 }

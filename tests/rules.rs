@@ -1,7 +1,7 @@
 //! The plays of the rulebook, in `assets/plays/rules`. With its rule off, each play raises an alarm or makes no progress.
 //! With the rule on, the same play passes.
 
-use crate::plays::{read, root};
+use crate::support::play_files::{read, root};
 use granary::check::{INVARIANTS, Invariant, Violation};
 use granary::cluster::action::Action;
 use granary::cluster::{EventBuffer, PlanStatus};

@@ -6,7 +6,7 @@
 #![cfg_attr(windows, allow(dead_code, unused_imports))]
 
 #[cfg(unix)]
-#[path = "../pty/mod.rs"]
+#[path = "../support/pty/mod.rs"]
 #[allow(dead_code, unused_imports, reason = "tests need more of it")]
 mod pty;
 

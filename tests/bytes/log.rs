@@ -1,7 +1,7 @@
 //! `RaftLog`, `Entries` and `SharedList`, compared with plain vectors.
 
 use crate::bytes::{place, position};
-use crate::choices::{Choices, random};
+use crate::support::choices::{Choices, random};
 use granary::ids::{Index, Term};
 use granary::log::{Entries, RaftLog, SharedList};
 

@@ -1,6 +1,6 @@
 //! The key-value store, compared with a `BTreeMap` under random commands.
 
-use crate::choices::{Choices, random};
+use crate::support::choices::{Choices, random};
 use granary::command::{Command, Reply};
 use granary::ids::Index;
 use granary::state::Store;

@@ -1,6 +1,6 @@
 //! The simulated transport: messages in flight, their order of sending and arrival, and holds.
 
-use crate::choices::{Choices, random};
+use crate::support::choices::{Choices, random};
 use granary::ids::{NodeId, Term, Tick};
 use granary::transport::{
     Envelope, InFlight, MemTransport, Message, MessageKind, MessageNumber, RequestVoteReply,

@@ -1,7 +1,7 @@
 //! Completions in real shells: what is typed, and what the line holds after Tab.
 
-use crate::cli::{Folder, commands_below, long_options, run};
-use crate::left_out::is_installed;
+use crate::support::cli::{Folder, commands_below, long_options, run};
+use crate::support::left_out::is_installed;
 use std::process::Command;
 
 /// The words after the program's name, and what the last one becomes. The folder has the files of [`folder`].
@@ -97,7 +97,7 @@ fn assert_completes(shell: &[&str], set_up: &str) {
     let folder = folder(shell[0]);
     let home = folder.word("");
     let env = [("HOME", home.as_str()), ("INPUTRC", "/dev/null"), ("PS1", "ready> ")];
-    let mut pty = crate::pty::Pty::open_with(200, 50, shell, &env);
+    let mut pty = crate::support::pty::Pty::open_with(200, 50, shell, &env);
     let mut enter = |keys: &str, end: &str| {
         pty.wait_until("the prompt", |screen| screen.contents().trim_end().ends_with("ready>"));
         pty.wipe();

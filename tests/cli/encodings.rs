@@ -1,6 +1,6 @@
 //! Every command reads a text file in the same way, however it was saved.
 
-use crate::cli::{Folder, program, run, run_command};
+use crate::support::cli::{Folder, program, run, run_command};
 use granary::play::parse_play;
 use granary::session::Simulation;
 use granary::session::saved::journal::FileChange;

@@ -1,10 +1,10 @@
 //! Escape sequences in plays, arguments, file names and write-ahead logs. All output must be plain text: no terminal
 //! commands, no broken lines, and valid JSON.
 
-use crate::cli::{Folder, Ran, run, run_with};
-use crate::corpus::{Case, corpus};
-use crate::effort::short_or_long;
-use crate::terminal_emulator::{has_steering, having_read};
+use crate::support::cli::{Folder, Ran, run, run_with};
+use crate::support::corpus::{Case, corpus};
+use crate::support::effort::short_or_long;
+use crate::support::terminal_emulator::{has_steering, having_read};
 use granary::command::Command;
 use granary::ids::{Index, Term};
 use granary::log::wal::{new_file, put_frame};

@@ -1,6 +1,6 @@
 //! `explain`, `--logs`, and the warning for impossible presets.
 
-use super::{Folder, program, run, run_command, run_with};
+use crate::support::cli::{Folder, program, run, run_command, run_with};
 use serde_json::{Value, json};
 
 const LOGS: &str = "1 1 2 2 / 1 1 2 / 1 1 3 / 1 / 1 1 3 3";
@@ -117,7 +117,8 @@ fn the_window_opens_on_the_logs() {
 #[cfg(unix)]
 #[test]
 fn keys_come_from_the_terminal_after_logs_from_a_pipe() {
-    let mut pty = crate::pty::Pty::in_a_shell("echo '1:x=3 / 1 / -' | \"$0\" --logs -", &[]);
+    let mut pty =
+        crate::support::pty::Pty::in_a_shell("echo '1:x=3 / 1 / -' | \"$0\" --logs -", &[]);
     pty.wait_for("PAUSED");
     pty.press("sq");
     let end = pty.end();

@@ -1,6 +1,6 @@
 //! The figures of the Raft paper on the command line.
 
-use crate::cli::{FAILS, Folder, program, run, run_command};
+use crate::support::cli::{FAILS, Folder, program, run, run_command};
 use granary::session::course::figures;
 
 #[test]

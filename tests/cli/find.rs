@@ -1,7 +1,7 @@
 //! The `find` command: it prints a play that reaches the condition, or else reports how far it searched.
 
-use crate::cli::{Folder, program, run, run_command, run_with};
-use crate::shell::{shell, with_native_quotes};
+use crate::support::cli::{Folder, program, run, run_command, run_with};
+use crate::support::shell::{shell, with_native_quotes};
 use serde_json::Value;
 
 #[test]

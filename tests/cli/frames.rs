@@ -1,6 +1,6 @@
 //! Options `--print` and `--at`, which print the frame of a chosen moment as text, and the documented JSON records.
 
-use crate::cli::{Folder, run, run_with};
+use crate::support::cli::{Folder, run, run_with};
 
 const STORY: &str =
     "elect s1\nflush\nmark elected\ntick 20\nsubmit set x 1 as one\nmark asked\nsettle\n";

@@ -1,7 +1,7 @@
 //! The `fuzz` command: findings are reported, saved and reproducible, and seed ranges can be split.
 
-use crate::cli::{Folder, program, run, run_with};
-use crate::shell::shell;
+use crate::support::cli::{Folder, program, run, run_with};
+use crate::support::shell::shell;
 use serde_json::Value;
 use std::io::Read;
 
@@ -15,7 +15,7 @@ fn records(out: &str, record: &str) -> Vec<Value> {
 }
 
 /// Runs a search with `folder` as its `--out`.
-fn search(folder: &Folder, words: &[&str]) -> crate::cli::Ran {
+fn search(folder: &Folder, words: &[&str]) -> crate::support::cli::Ran {
     let out = folder.word("");
     run(&[words, &["--out", &out]].concat())
 }
@@ -134,7 +134,7 @@ fn an_interrupted_search_prints_its_results_so_far() {
         .spawn()
         .expect("the program is built");
     let code = loop {
-        assert!(crate::pty::signal(child.id(), "INT"));
+        assert!(crate::support::pty::signal(child.id(), "INT"));
         if let Some(status) = child.try_wait().expect("it can be asked") {
             break status.code();
         }

@@ -1,7 +1,7 @@
 //! The `grade` command and hand-outs. Only a student's actions count, and they are replayed in the original exercise.
 
-use crate::cli::{Folder, run};
-use crate::plays::root;
+use crate::support::cli::{Folder, run};
+use crate::support::play_files::root;
 use std::fs;
 use std::path::Path;
 
@@ -227,7 +227,7 @@ fn an_edited_lesson_is_not_replaced_by_its_pipelined_version() {
     assert!(ran.out.starts_with("not allowed"), "{}{}", ran.out, ran.err);
 }
 
-fn grade(words: &[&str]) -> crate::cli::Ran {
+fn grade(words: &[&str]) -> crate::support::cli::Ran {
     let exercise = Folder::with(&[("e.play", EXERCISE.as_bytes())]);
     run(&[&["grade", &exercise.word("e.play")], words].concat())
 }

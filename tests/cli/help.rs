@@ -1,6 +1,6 @@
 //! Help, version and list of plays: each is complete, fits the screen, and matches the tables.
 
-use crate::cli::{commands_below, help_of, long_options, run, text_of};
+use crate::support::cli::{commands_below, help_of, long_options, run, text_of};
 use granary::cluster::event::EVENTS;
 use granary::fuzz::LivenessGoal;
 use granary::node::RULES;
@@ -199,7 +199,7 @@ fn the_version_matches_the_package() {
 fn the_package_has_no_tests_but_portable_file_names_and_complete_metadata() {
     let cargo = match std::env::var_os("CARGO") {
         Some(cargo) => cargo,
-        None if crate::left_out::is_installed("cargo") => "cargo".into(),
+        None if crate::support::left_out::is_installed("cargo") => "cargo".into(),
         None => return,
     };
     let listed = std::process::Command::new(cargo)

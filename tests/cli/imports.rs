@@ -1,7 +1,7 @@
 //! Imports within `src/cli`: there is no circle, even between a module and its child, and no import from a higher layer.
 //! Within `src/serve`, there is no circle between its parts.
 
-use crate::play_files::files_below;
+use crate::support::play_files::files_below;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 

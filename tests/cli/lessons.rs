@@ -1,6 +1,6 @@
 //! The `lessons` command: the list, the lecturer's guide, and hand-outs.
 
-use crate::cli::run;
+use crate::support::cli::run;
 use crate::texts::Phrase;
 use granary::play::Instruction;
 use granary::play::pointing::without_pointing;

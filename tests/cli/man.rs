@@ -1,7 +1,7 @@
 //! The man page has all that the help says, and `man` can show it.
 
-use crate::cli::{Folder, commands_below, help_of, long_options, run, text_of};
-use crate::left_out::is_installed;
+use crate::support::cli::{Folder, commands_below, help_of, long_options, run, text_of};
+use crate::support::left_out::is_installed;
 use granary::tui::keymap::BINDINGS;
 use std::process::Command;
 

@@ -1,7 +1,7 @@
 //! The manual's topics, tables of contents and links, and the output that its guides quote.
 
 use crate::cli::readme::{assert_block, code_in};
-use crate::cli::{Folder, run, text_of};
+use crate::support::cli::{Folder, run, text_of};
 use granary::tui::manual::{Block, PAGES, TOPICS, blocks};
 use std::path::Path;
 

@@ -1,6 +1,6 @@
 //! What a teacher sees who writes a play: its first page, its errors, and its answer key.
 
-use crate::cli::{Folder, run, run_with};
+use crate::support::cli::{Folder, run, run_with};
 
 const EXERCISE: &str = "title \"Oak takes over\"\ncluster 3\nelect s1\nsettle\n\
                         goal leader s3 \"Make s3 lead.\"\nallow elect\nhint \"Try t.\"\n";

@@ -1,7 +1,7 @@
 //! SVG pictures and asciicast recordings. `GOLDEN=write cargo test cli::pictures` redraws the README's pictures.
 
-use crate::cli::{Folder, PROGRAM, program, run, run_command};
-use crate::tui::live::{LiveWindow, SECOND};
+use crate::support::cli::{Folder, PROGRAM, program, run, run_command};
+use crate::support::window::live::{LiveWindow, SECOND};
 use granary::cluster::Setup;
 use granary::session::Simulation;
 use granary::tui::svg::{DefaultColors, Picture, svg};

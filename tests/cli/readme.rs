@@ -1,7 +1,7 @@
 //! README and manual: their keys, command lines and plays are checked against the program.
 
-use crate::cli::{Folder, commands_below, help_of, long_options, run, run_with, text_of};
-use crate::golden::difference;
+use crate::support::cli::{Folder, commands_below, help_of, long_options, run, run_with, text_of};
+use crate::support::golden::difference;
 use granary::session::{CHALLENGES, LESSONS};
 use granary::tui::keymap::{BINDINGS, KeyGroup};
 use std::path::Path;

@@ -1,7 +1,7 @@
 //! Invalid arguments and plays: the error message, the exit code, and that nothing runs.
 
-use crate::cli::{FAILS, Folder, HOLDS, run, run_with};
-use crate::lines;
+use crate::support::cli::{FAILS, Folder, HOLDS, run, run_with};
+use crate::support::lines;
 use granary::play::statement::TEXT_BYTES_MAX;
 use granary::tui::pace::SPEEDS;
 
@@ -12,7 +12,7 @@ fn invalid_arguments_are_refused_with_a_reason_and_no_output() {
         return;
     }
     // The file quotes the errors of Unix, and names its devices. Elsewhere, only the start of those lines is the same.
-    let text = crate::cli::text_of("tests/cli/refused.txt");
+    let text = crate::support::cli::text_of("tests/cli/refused.txt");
     for (line, next) in text.lines().zip(text.lines().skip(1)) {
         let Some(expected) = next.strip_prefix(lines::INDENT) else { continue };
         let found = refusal(line);
@@ -160,7 +160,7 @@ fn exceeding_the_budget_exits_with_1_and_names_the_line() {
 #[test]
 fn a_file_takes_precedence_over_a_shipped_play_of_the_same_name() {
     let folder = Folder::with(&[("figure-7", FAILS.as_bytes())]);
-    let mut command = crate::cli::program(&["run", "figure-7"]);
+    let mut command = crate::support::cli::program(&["run", "figure-7"]);
     let output = command.current_dir(folder.path("")).output().expect("it runs");
     assert_eq!(output.status.code(), Some(1));
     assert!(output.stdout.starts_with(b"FAILED figure-7:2:1: "));

@@ -1,7 +1,7 @@
 //! Output of the `run` command: traces, states, JSON lines, notes and verdicts. It is deterministic, and a closed pipe is
 //! harmless.
 
-use crate::cli::{Folder, HOLDS, program, run, run_with};
+use crate::support::cli::{Folder, HOLDS, program, run, run_with};
 use granary::cluster::ClusterEvent;
 use granary::explain::lines::{SCHEMA_VERSION, json_line, trace_line};
 use granary::play::parse_play;
@@ -371,6 +371,6 @@ fn a_play_that_fails_only_because_of_a_correction_is_told_of_the_earlier_behavio
     let folder = Folder::with(&[("old.play", old.as_bytes())]);
     let ran = run(&["--print", "--at", "end", &folder.word("old.play")]);
     assert!((ran.out + &ran.err).contains("`behaviour 1`"));
-    let ran = run_with(&["run", "-"], crate::cli::FAILS.as_bytes());
+    let ran = run_with(&["run", "-"], crate::support::cli::FAILS.as_bytes());
     assert_eq!((ran.code, ran.err.as_str()), (1, ""));
 }

@@ -1,6 +1,6 @@
 //! Slides, and what other programs need to show a picture.
 
-use crate::cli::{Folder, run};
+use crate::support::cli::{Folder, run};
 use std::fs;
 
 /// The picture, and the standard error.

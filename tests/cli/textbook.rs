@@ -1,6 +1,6 @@
 //! `--textbook` with plays, `run` and `find`, and the options that `--do` starts from.
 
-use crate::cli::{Folder, run};
+use crate::support::cli::{Folder, run};
 
 /// It holds only without the no-op.
 const NO_NOOP: &str = "cluster 4\nelect s3\nsettle\nsubmit town=Oslo\nsettle\nexpect all len=1\n";

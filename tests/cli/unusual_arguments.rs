@@ -1,7 +1,7 @@
 //! Unusual command lines: very many or very long arguments, special files, pipes, and output that cannot be written.
 
-use crate::cli::{Folder, HOLDS, PROGRAM, Ran, program, run, run_with};
-use crate::left_out::left_out;
+use crate::support::cli::{Folder, HOLDS, PROGRAM, Ran, program, run, run_with};
+use crate::support::left_out::left_out;
 use std::fs::File;
 use std::process::Stdio;
 

@@ -1,7 +1,7 @@
 //! No command destroys a file of the user's. `servers::destinations` covers backups, and `terminal::export` the window.
 
-use crate::cli::Folder;
-use crate::shell::shell;
+use crate::support::cli::Folder;
+use crate::support::shell::shell;
 use std::fs;
 
 fn contents(folder: &Folder, name: &str) -> String {
@@ -77,7 +77,7 @@ fn the_file_behind_a_link_is_kept_and_the_link_stays() {
 #[cfg(unix)]
 #[test]
 fn a_file_in_a_read_only_folder_is_kept_in_the_temporary_folder() {
-    let Some(as_user) = crate::shell::unprivileged() else { return };
+    let Some(as_user) = crate::support::shell::unprivileged() else { return };
     let folder = Folder::with(&[("notes", b"mine")]);
     let script =
         format!("mkdir t; chmod 500 .; TMPDIR=t {as_user} granary-tui --svg notes; chmod 700 .");
@@ -115,7 +115,7 @@ fn a_disk_error_leaves_the_old_picture_whole() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_failed_write_in_a_read_only_folder_leaves_the_old_picture_whole() {
-    let Some(as_user) = crate::shell::unprivileged() else { return };
+    let Some(as_user) = crate::support::shell::unprivileged() else { return };
     let folder = Folder::with(&[]);
     shell(&folder, "granary-tui --logs 1/1 --logs-only --svg a.svg");
     let old = contents(&folder, "a.svg");

@@ -1,6 +1,6 @@
 //! Keys and values survive in printed commands and on slides. `tui::prompts::client` covers the prompt and JSON.
 
-use crate::cli::run;
+use crate::support::cli::run;
 
 fn slide(key: &str, value: &str) -> String {
     let statements = format!("cluster 1; elect s1; submit set \"{key}\" \"{value}\"");
@@ -41,7 +41,7 @@ fn every_shell_reads_a_quoted_word_as_it_was() {
     let words: Vec<_> = texts.iter().map(|text| in_shell_quotes(text)).collect();
     let script = format!("printf '%s\\n' {}", words.join(" "));
     for shell in ["bash", "zsh", "fish"] {
-        if crate::left_out::is_installed(shell) {
+        if crate::support::left_out::is_installed(shell) {
             let output = std::process::Command::new(shell).args(["-c", &script]).output().unwrap();
             assert!(String::from_utf8_lossy(&output.stdout).lines().eq(&texts), "{shell}");
         }
@@ -57,7 +57,8 @@ fn the_printed_manual_has_no_escapes_of_markdown_tables() {
 #[test]
 fn json_tells_a_tab_from_its_escape() {
     let play = "cluster 1\nelect s1\nnote \"a\tb\"\nsubmit set \"a\tb\" 1\nsubmit set \"a\\\\tb\" 2\nsettle";
-    let out = crate::cli::run_with(&["run", "--json", "--state", "-"], play.as_bytes()).out;
+    let out =
+        crate::support::cli::run_with(&["run", "--json", "--state", "-"], play.as_bytes()).out;
     assert!(out.contains(r#""kv":{"a\tb":"1","a\\tb":"2"}"#), "{out}");
     assert!(out.contains(r#""text":"a\tb""#), "{out}");
 }

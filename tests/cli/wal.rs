@@ -1,7 +1,7 @@
 //! Write-ahead log files: `run --wal` creates one, `wal` lists and verifies it, and neither modifies an existing one.
 
-use crate::cli::{FAILS, Folder, run, run_with, text_of};
-use crate::corpus::corpus;
+use crate::support::cli::{FAILS, Folder, run, run_with, text_of};
+use crate::support::corpus::corpus;
 use granary::ids::NodeId;
 use granary::log::wal::{Recovery, Strictness, recover};
 use granary::play::parse_play;

@@ -1,8 +1,8 @@
 //! What the program does only on Windows: wildcards, quotes, its own folder, and the commands that need Unix.
 
-use crate::cli::{FAILS, Folder, HOLDS, program, run, run_command};
-use crate::left_out::left_out;
-use crate::shell::{run_in, shell};
+use crate::support::cli::{FAILS, Folder, HOLDS, program, run, run_command};
+use crate::support::left_out::left_out;
+use crate::support::shell::{run_in, shell};
 use granary::session::saved::saving::{in_shell_quotes, shell_word};
 use granary::tui::terminal::files;
 use std::fs;

@@ -1,6 +1,6 @@
 //! Catalogue of the events in all plays: for each kind, its fields and one sentence per reason.
 
-use crate::play_files::files_below;
+use crate::support::play_files::files_below;
 use granary::cluster::{ClusterEvent, Fact};
 use granary::explain::fields::{FIELD_NAMES, JsonType};
 use granary::explain::lines::fields;

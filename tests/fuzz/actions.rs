@@ -1,6 +1,6 @@
 //! Generator of random actions, with numbers small enough to keep long runs quick.
 
-use crate::choices::Choices;
+use crate::support::choices::Choices;
 use granary::cluster::action::{
     Action, Cut, Damage, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
     NodeAction, NodeSelector, Pick, Request, RequestTarget, Tear,

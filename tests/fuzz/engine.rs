@@ -2,9 +2,9 @@
 //!
 //! Raft does not promise to survive bit rot or wiped disks. Only some runs have them, and those are not checked for safety.
 
-use crate::choices::Choices;
-use crate::choices::random;
 use crate::fuzz::actions::World;
+use crate::support::choices::Choices;
+use crate::support::choices::random;
 use granary::cluster::action::{Action, NodeAction};
 use granary::cluster::{ClusterView, EventBuffer, PlanStatus, Setup};
 use granary::play::{Instruction, Run};

@@ -27,7 +27,7 @@ mod trace;
 mod wal;
 mod wire;
 
-use crate::corpus;
+use crate::support::corpus;
 
 /// The bytes of every case of a corpus.
 pub fn corpus(kind: &str) -> Vec<Vec<u8>> {

@@ -1,8 +1,8 @@
 //! Fuzz target for the play parser: any text is either a play that survives printing, or an error with a valid position.
 
-use crate::choices::Choices;
-use crate::choices::random;
 use crate::fuzz::corpus;
+use crate::support::choices::Choices;
+use crate::support::choices::random;
 use granary::cluster::Setup;
 use granary::play::print::play_text;
 use granary::play::{NamesInUse, complete, parse_bytes, parse_line, parse_play};

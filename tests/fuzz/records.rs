@@ -1,8 +1,8 @@
 //! Fuzz targets for a server process's files: records, snapshots, the `cluster` file and the rest of its folder. Any
 //! bytes are either read or refused with a message.
 
-use crate::choices::{Choices, mend_checksums, random};
-use crate::servers::cluster::Cluster;
+use crate::support::choices::{Choices, mend_checksums, random};
+use crate::support::servers::cluster::Cluster;
 use granary::follow::record::{HEADER, put_frame, put_item};
 use granary::follow::{Arrival, ClusterFile, Item, Replayer, Start, read_frame};
 use granary::ids::{Index, NodeId, NodeSet, Term};

@@ -1,9 +1,9 @@
 //! Fuzz targets for a server process's port: client requests, handshakes, and peer traffic. No input kills the server,
 //! and no handshake succeeds without the cluster's secret.
 
-use crate::choices::{Choices, random};
-use crate::servers::cluster::Cluster;
-use crate::servers::redis::{self, Answer};
+use crate::support::choices::{Choices, random};
+use crate::support::servers::cluster::Cluster;
+use crate::support::servers::redis::{self, Answer};
 use granary::follow::ClusterFile;
 use granary::ids::{NodeId, Term};
 use granary::transport::{Envelope, Message, wire};

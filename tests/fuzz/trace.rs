@@ -1,7 +1,7 @@
 //! Fuzz target for the trace judge: any bytes give a report without a panic, and a verdict cites only existing lines.
 
-use crate::choices::{Choices, random};
 use crate::judge::script::Script;
+use crate::support::choices::{Choices, random};
 use granary::judge::{TraceOutcome, judge};
 use serde_json::{Value, json};
 

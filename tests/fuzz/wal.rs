@@ -1,10 +1,10 @@
 //! Fuzz targets for write-ahead log recovery: any bytes give a consistent verdict, and a recovered log can be appended to
 //! and recovered again.
 
-use crate::choices::random;
-use crate::choices::{Choices, mend_checksums};
 use crate::fuzz::corpus;
 use crate::fuzz::wire::any_payload;
+use crate::support::choices::random;
+use crate::support::choices::{Choices, mend_checksums};
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
 use granary::log::wal::{
     Recovery, Strictness, WalContents, new_file, put_frame, put_save, recover,

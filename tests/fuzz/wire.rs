@@ -1,9 +1,9 @@
 //! Fuzz targets for messages: any bytes give a message or an error with its offset, encoding round-trips, and a server in
 //! any role survives any message.
 
-use crate::choices::random;
-use crate::choices::{Choices, mend_checksums};
 use crate::fuzz::corpus;
+use crate::support::choices::random;
+use crate::support::choices::{Choices, mend_checksums};
 use granary::command::Command;
 use granary::ids::{Index, NodeId, NodeSet, Term};
 use granary::log::wire::encode_command;

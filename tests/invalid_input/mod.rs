@@ -10,8 +10,8 @@ mod servers;
 mod wal;
 mod wire;
 
-use crate::corpus::corpus;
-use crate::golden;
+use crate::support::corpus::corpus;
+use crate::support::golden;
 use std::path::Path;
 use std::time::{Duration, Instant};
 

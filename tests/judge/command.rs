@@ -2,7 +2,7 @@
 
 use super::mistakes::truncating;
 use super::script::Script;
-use crate::cli::{Folder, program, run, run_command, run_with};
+use crate::support::cli::{Folder, program, run, run_command, run_with};
 use serde_json::Value;
 
 fn traces() -> Folder {

@@ -1,7 +1,7 @@
 //! `granary-tui drive`: child processes, also ones that flood, hang or die.
 
 use super::node;
-use crate::cli::{Folder, Ran, program, run, run_command};
+use crate::support::cli::{Folder, Ran, program, run, run_command};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::process::{Child, Command, Stdio};
@@ -149,10 +149,10 @@ fn under_nohup_the_run_goes_on_after_a_hangup() {
     let mut driver = Background::start(&mut nohup);
     let messages = || input_of(&folder, "n1").len();
     wait_until("the nodes start", || pids(&folder).len() == 6 && messages() > 0);
-    crate::pty::signal(driver.0.id(), "HUP");
+    crate::support::pty::signal(driver.0.id(), "HUP");
     let before = messages();
     wait_until("the hangup has ended the run", || messages() > before + 5);
-    crate::pty::signal(driver.0.id(), "TERM");
+    crate::support::pty::signal(driver.0.id(), "TERM");
     assert_eq!(driver.0.wait().expect("it ends").code(), Some(143));
     assert_all_have_ended(&folder);
 }
@@ -242,7 +242,7 @@ fn no_process_is_left_however_the_driver_ends() {
                 .spawn()
                 .expect("it is built");
         wait_until("the nodes start", || pids(&folder).len() == 6 && folder.path("ready").exists());
-        crate::pty::signal(child.id(), signal);
+        crate::support::pty::signal(child.id(), signal);
         assert_eq!(child.wait().expect("it ends").code(), code);
         assert_all_have_ended(&folder);
     }

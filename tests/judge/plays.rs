@@ -2,7 +2,7 @@
 
 use super::script::{Script, append, granted, no, snapshot, vote, yes};
 use super::{causes, judged, verdict_of};
-use crate::cli::text_of;
+use crate::support::cli::text_of;
 use granary::cluster::{ClusterEvent, ClusterView};
 use granary::judge::{TraceVerdict, TraceWriter};
 use granary::node::RULES;
@@ -105,7 +105,7 @@ fn every_rule_is_either_shown_by_a_trace_or_listed_in_the_manual() {
 
 #[test]
 fn the_manual_lists_exactly_the_rules_that_no_verdict_can_name() {
-    let files = crate::play_files::files_below(&["src/judge/facts"], "rs");
+    let files = crate::support::play_files::files_below(&["src/judge/facts"], "rs");
     let source: String =
         files.iter().map(|file| std::fs::read_to_string(file).expect("source is text")).collect();
     let never_named =

@@ -6,7 +6,7 @@ mod damage;
 mod habits;
 
 use super::{causes, judged, verdict_of};
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::cluster::{Cluster, EventBuffer, Plan, PlanStatus};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::Index;

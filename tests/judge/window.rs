@@ -2,7 +2,7 @@
 
 use super::mistakes::truncating;
 use super::script::{Script, append, granted, no, vote, yes};
-use crate::cli::{Folder, run};
+use crate::support::cli::{Folder, run};
 use granary::judge::replay::TraceReplay;
 use granary::session::saved::saving::shell_word;
 use granary::tui::input::{Input, Key, KeyCode};
@@ -32,7 +32,7 @@ fn the_window_opens_just_before_the_proof_as_the_manual_shows() {
     let frame = after(&mut window(&truncating()), "");
     assert!(frame.contains("line 18") && frame.contains("the next line proves it"), "{frame}");
     let golden = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/judge/window.txt");
-    assert_eq!(crate::golden::difference(&golden, &frame), None);
+    assert_eq!(crate::support::golden::difference(&golden, &frame), None);
     // The page has the whole verdict already.
     let top: String = frame.split_inclusive('\n').take(10).collect();
     crate::cli::readme::assert_block("your-raft", "window", &format!("```text\n{top}```\n"));
@@ -181,8 +181,12 @@ fn a_trace_may_have_more_servers_than_the_main_window() {
 #[test]
 fn the_window_runs_in_a_terminal_and_restores_it() {
     let folder = Folder::with(&[("run.log", truncating().text().as_bytes())]);
-    let mut pty =
-        crate::pty::Pty::open_with(80, 24, &[crate::cli::PROGRAM, &folder.word("run.log")], &[]);
+    let mut pty = crate::support::pty::Pty::open_with(
+        80,
+        24,
+        &[crate::support::cli::PROGRAM, &folder.word("run.log")],
+        &[],
+    );
     pty.wait_for("the next line proves it");
     pty.press("g++++ ");
     pty.wait_for("a rule is broken");

@@ -6,7 +6,7 @@ mod limits;
 mod recovery;
 mod round_trip;
 
-use crate::lines;
+use crate::support::lines;
 use granary::cluster::{EventBuffer, PlanStatus, Setup};
 use granary::play::condition::CONDITIONS;
 use granary::play::field::FIELDS;

@@ -1,7 +1,7 @@
 //! Round trips of the play language: a printed statement, header or play parses back to the same value.
 
-use crate::choices::{Choices, random};
 use crate::language::play;
+use crate::support::choices::{Choices, random};
 use granary::cluster::Setup;
 use granary::cluster::action::{
     Action, Cut, Damage, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,

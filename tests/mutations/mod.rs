@@ -11,7 +11,7 @@
 mod fuzzer;
 mod table;
 
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::fuzz::{
     Alarm, CoverageMark, FuzzOptions, RunResult, SeedOutcome, StopCondition, Summary, run_case,
     run_seed, search_seed,

@@ -1,8 +1,8 @@
 //! `backup` of a running cluster, and `restore`.
 
-use super::cluster::{Cluster, PROGRAM, outcome, signal, within_patience};
-use super::folder_copy::{FolderCopy, edit};
-use super::redis::{self, Answer, Connection};
+use crate::support::servers::cluster::{Cluster, PROGRAM, outcome, signal, within_patience};
+use crate::support::servers::folder_copy::{FolderCopy, edit};
+use crate::support::servers::redis::{self, Answer, Connection};
 use granary::serve::{AdminError, Backup};
 use std::fs;
 use std::net::TcpListener;

@@ -1,7 +1,7 @@
 //! Redis clients: replies byte for byte, the order of commands, redirects and limits.
 
-use super::cluster::{Cluster, signal, within_patience};
-use super::redis::{self, Answer, Connection};
+use crate::support::servers::cluster::{Cluster, signal, within_patience};
+use crate::support::servers::redis::{self, Answer, Connection};
 use std::fmt::Write as _;
 
 fn bytes_of(lines: &[&str]) -> Vec<u8> {

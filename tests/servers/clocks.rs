@@ -1,7 +1,7 @@
 //! What a window says of servers whose clocks disagree, and of servers that have ended.
 
-use super::cluster::{Cluster, within_patience};
-use super::folder_copy::{FolderCopy, edit};
+use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::folder_copy::{FolderCopy, edit};
 use granary::follow::record::{HEADER, put_frame, put_item};
 use granary::follow::{Item, RecordFrame, read_frame};
 use granary::serve::Recording;
@@ -93,8 +93,9 @@ fn servers_that_have_all_ended_are_shown_as_silent() {
         cluster.wait_until_all_agree_on_something();
         let top = cluster.top();
         let shows_outage = || {
-            let mut window = std::process::Command::new(super::cluster::PROGRAM);
-            let (_, screen) = super::cluster::outcome(window.arg(&top).arg("--print"));
+            let mut window = std::process::Command::new(crate::support::servers::cluster::PROGRAM);
+            let (_, screen) =
+                crate::support::servers::cluster::outcome(window.arg(&top).arg("--print"));
             screen.lines().next().is_some_and(|header| header.contains("0 of 3 connected"))
         };
         within_patience(|| (!shows_outage()).then_some(()));

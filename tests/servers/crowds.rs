@@ -1,8 +1,8 @@
 //! What clients can cost each other: scans, queues and memory.
 
-use super::cluster::{Cluster, signal, within_patience};
-use super::namespace::in_own_network;
-use super::redis::{self, Answer, Connection};
+use crate::support::servers::cluster::{Cluster, signal, within_patience};
+use crate::support::servers::namespace::in_own_network;
+use crate::support::servers::redis::{self, Answer, Connection};
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::{Read, Write};

@@ -3,10 +3,10 @@
 //! Either the server starts and has lost nothing, or it is refused, its folder is unchanged, and putting the file back
 //! cures it. No peer is harmed, and `run` never takes a part of a record for the whole.
 
-use super::cluster::{Cluster, PROGRAM, outcome, within_patience};
-use super::folder_copy::FolderCopy;
-use super::redis::{self, Answer};
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
+use crate::support::servers::cluster::{Cluster, PROGRAM, outcome, within_patience};
+use crate::support::servers::folder_copy::FolderCopy;
+use crate::support::servers::redis::{self, Answer};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;

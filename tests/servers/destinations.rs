@@ -1,9 +1,9 @@
 //! Where a backup goes and comes from: links, odd folders and pipes.
 
 use super::backup::{fill_with_large_values, restored, small_backup};
-use super::cluster::{Cluster, signal, within_patience};
-use super::redis::{Answer, Connection};
-use crate::shell::unprivileged;
+use crate::support::servers::cluster::{Cluster, signal, within_patience};
+use crate::support::servers::redis::{Answer, Connection};
+use crate::support::shell::unprivileged;
 use std::fs;
 use std::io::{Read, Write};
 use std::process::Stdio;
@@ -172,7 +172,7 @@ fn a_terminal_is_neither_written_nor_read() {
     let (cluster, _) = small_backup();
     let script = r#""$0" backup - --data "$DATA"; "$0" restore - --data "$DATA/new"; echo "ended with $?"; read line"#;
     let mut terminal =
-        crate::pty::Pty::in_a_shell(script, &[("DATA", &cluster.top().to_string_lossy())]);
+        crate::support::pty::Pty::in_a_shell(script, &[("DATA", &cluster.top().to_string_lossy())]);
     terminal.wait_for("ended with 2");
     assert_eq!(terminal.shown().matches("put is a terminal").count(), 2, "{}", terminal.shown());
 }

@@ -1,8 +1,8 @@
 //! Cluster clients must find the new leader after a `kill -9`, even if the old one was the only server that they were given.
 
-use super::cluster::{Cluster, within_patience};
-use super::redis::{self, Answer};
-use crate::left_out::left_out;
+use crate::support::left_out::left_out;
+use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::redis::{self, Answer};
 use std::process::{Child, Command, Stdio};
 
 // Both programs take a port, and write the key `k` until their standard input is closed. They keep printing the port of

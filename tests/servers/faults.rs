@@ -1,7 +1,7 @@
 //! Faults of a server process: a write that fails halfway, a pause, and a terminal that closes.
 
-use super::cluster::{Cluster, signal};
-use super::redis::Answer;
+use crate::support::servers::cluster::{Cluster, signal};
+use crate::support::servers::redis::Answer;
 use std::thread;
 use std::time::Duration;
 
@@ -66,7 +66,7 @@ fn a_hangup_stops_a_server_cleanly() {
     const RESTORE_HANGUP: &str = "env --default-signal=HUP";
     let mut cluster = Cluster::stopped(1);
     if cluster.shell(&format!("{RESTORE_HANGUP} true")).0 != 0 {
-        crate::left_out::left_out(&format!("`{RESTORE_HANGUP}`"));
+        crate::support::left_out::left_out(&format!("`{RESTORE_HANGUP}`"));
         return;
     }
     cluster.start_after(1, &format!("set -- {RESTORE_HANGUP} \"$@\""));

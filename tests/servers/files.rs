@@ -1,8 +1,8 @@
 //! The start of a server: its options, its port, and the file `cluster` as people edit it.
 
-use super::cluster::{Cluster, PROGRAM, free_address, outcome};
-use super::redis::Answer;
-use crate::left_out::left_out;
+use crate::support::left_out::left_out;
+use crate::support::servers::cluster::{Cluster, PROGRAM, free_address, outcome};
+use crate::support::servers::redis::Answer;
 use std::fs;
 use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt;

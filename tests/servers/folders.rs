@@ -1,7 +1,7 @@
 //! Lost, copied, restored and moved folders, and edited files `cluster`.
 
-use super::cluster::{Cluster, signal};
-use super::redis::Answer;
+use crate::support::servers::cluster::{Cluster, signal};
+use crate::support::servers::redis::Answer;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -1,10 +1,10 @@
 //! A full disk: the record gives way before the log does, and a server can start.
 #![cfg(target_os = "linux")]
 
-use super::cluster::{Cluster, PROGRAM, within_patience};
-use super::folder_copy::edit;
-use super::redis::Answer;
-use crate::left_out::left_out;
+use crate::support::left_out::left_out;
+use crate::support::servers::cluster::{Cluster, PROGRAM, within_patience};
+use crate::support::servers::folder_copy::edit;
+use crate::support::servers::redis::Answer;
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::symlink;

@@ -1,7 +1,7 @@
 //! The handshake between servers. The tests speak for s2: as each earlier release does, and as a stranger.
 
-use super::cluster::{Cluster, within_patience};
 use super::upgrade::handshake_1_cluster;
+use crate::support::servers::cluster::{Cluster, within_patience};
 use granary::follow::ClusterFile;
 use granary::ids::{Index, NodeId, Term};
 use granary::transport::{

@@ -1,7 +1,7 @@
 //! Links between servers that fail without a word, as they do when a network is cut.
 
-use super::cluster::{Cluster, free_address};
 use super::refusals::edit_as_earlier_release;
+use crate::support::servers::cluster::{Cluster, free_address};
 use std::io::{Read, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
 use std::sync::Arc;

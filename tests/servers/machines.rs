@@ -1,8 +1,8 @@
 //! Servers and clients on several machines, and peers that cannot be reached.
 
-use super::cluster::{Cluster, PROGRAM, within_patience};
-use super::namespace::{ELSEWHERE, HERE, in_own_network};
-use super::redis::{self, Answer};
+use crate::support::servers::cluster::{Cluster, PROGRAM, within_patience};
+use crate::support::servers::namespace::{ELSEWHERE, HERE, in_own_network};
+use crate::support::servers::redis::{self, Answer};
 use rustix::net::{self, AddressFamily, SocketType};
 use std::fs;
 use std::io::{BufRead, BufReader, Write};

@@ -1,8 +1,10 @@
 //! `granary-tui members`: the steps of the manual, and what is refused.
 
-use super::cluster::{Cluster, PROGRAM, free_address, outcome, signal, within_patience};
-use super::redis::{self, Answer};
 use super::snapshots::with_a_follower_left_behind;
+use crate::support::servers::cluster::{
+    Cluster, PROGRAM, free_address, outcome, signal, within_patience,
+};
+use crate::support::servers::redis::{self, Answer};
 use std::fs;
 use std::process::{Command, Stdio};
 

@@ -4,14 +4,12 @@
 mod backup;
 mod clients;
 mod clocks;
-pub mod cluster;
 mod crowds;
 mod damage;
 mod destinations;
 mod failover;
 mod faults;
 mod files;
-mod folder_copy;
 mod folders;
 mod full_disk;
 mod handshakes;
@@ -19,10 +17,8 @@ mod history;
 mod links;
 mod machines;
 mod members;
-mod namespace;
 mod records;
 mod recoveries;
-pub mod redis;
 mod refusals;
 mod rescues;
 mod salvage;
@@ -31,8 +27,8 @@ mod stops;
 mod upgrade;
 mod workload;
 
-use cluster::Cluster;
-use redis::Answer;
+use crate::support::servers::cluster::{self, Cluster};
+use crate::support::servers::redis::Answer;
 use workload::Workload;
 
 #[test]

@@ -1,8 +1,8 @@
 //! Records: their limit, new runs, and runs that are larger than memory.
 
-use super::cluster::{Cluster, within_patience};
-use super::folder_copy::edit;
-use super::redis::Answer;
+use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::folder_copy::edit;
+use crate::support::servers::redis::Answer;
 use granary::cluster::Setup;
 use granary::follow::read_frame;
 use granary::follow::record::HEADER;

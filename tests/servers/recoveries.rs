@@ -1,9 +1,9 @@
 //! Each dead end, and the way out of it by the manual's own commands.
 
-use super::cluster::{Cluster, outcome, within_patience};
-use super::folder_copy::edit;
-use super::redis::Answer;
 use super::salvage::damage_value;
+use crate::support::servers::cluster::{Cluster, outcome, within_patience};
+use crate::support::servers::folder_copy::edit;
+use crate::support::servers::redis::Answer;
 use std::fs;
 
 fn manual_section() -> &'static str {

@@ -1,9 +1,9 @@
 //! Refused starts and the ways back: after a crash, after a peer's refusal, and in folders of earlier releases, whose
 //! file `server` has no checksum.
 
-use super::cluster::{Cluster, PROGRAM, outcome, within_patience};
-use super::folder_copy::{FolderCopy, edit};
-use super::redis::Answer;
+use crate::support::servers::cluster::{Cluster, PROGRAM, outcome, within_patience};
+use crate::support::servers::folder_copy::{FolderCopy, edit};
+use crate::support::servers::redis::Answer;
 use granary::follow::record::HEADER;
 use granary::follow::{Item, read_frame};
 use serde_json::{Value, json};

@@ -1,11 +1,11 @@
 //! A rescue takes all that is there, and its advice works when it is followed.
 
 use super::backup::{back_up, restored, small_backup};
-use super::cluster::{Cluster, outcome};
-use super::folder_copy::{FolderCopy, edit};
-use super::redis::Answer;
 use super::salvage::{damage_value, stopped_with_snapshot};
-use crate::left_out::{is_installed, left_out};
+use crate::support::left_out::{is_installed, left_out};
+use crate::support::servers::cluster::{Cluster, outcome};
+use crate::support::servers::folder_copy::{FolderCopy, edit};
+use crate::support::servers::redis::Answer;
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -114,7 +114,7 @@ fn the_records_copy_of_a_snapshot_stands_in_for_a_damaged_one() {
     new.set("y", "6");
     let name = format!("log.snapshot-{}", new.number(1, "snapshot_index"));
     let copy = new.folder(1).join(format!("record.{name}"));
-    super::cluster::within_patience(|| copy.metadata().ok());
+    crate::support::servers::cluster::within_patience(|| copy.metadata().ok());
     new.stop();
     edit(&new.folder(1).join(name), |bytes| bytes[20] ^= 1);
     let (code, said) = new.beside(SALVAGE);

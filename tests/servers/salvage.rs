@@ -1,10 +1,10 @@
 //! `backup --from`: the store from the folders of stopped servers.
 
 use super::backup::restored;
-use super::cluster::{Cluster, within_patience};
-use super::folder_copy::{FolderCopy, edit};
-use super::redis::{Answer, Connection};
 use super::upgrade::handshake_1_cluster;
+use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::folder_copy::{FolderCopy, edit};
+use crate::support::servers::redis::{Answer, Connection};
 use std::fs;
 
 const MAJORITY: &str = "no acknowledged write is missing";
@@ -218,7 +218,8 @@ fn a_log_that_has_lost_the_name_of_its_snapshot_neither_starts_nor_costs_the_sna
     // No other file is left to show that the log was longer.
     for name in ["server", "progress", "record"] {
         let before = FolderCopy::of(&cluster.folder(1));
-        let (code, said) = super::cluster::outcome(cluster.command(1).arg("--moved"));
+        let (code, said) =
+            crate::support::servers::cluster::outcome(cluster.command(1).arg("--moved"));
         assert!(code == 2 && said.contains("it ends before"), "{said}");
         before.assert_unchanged(&cluster.folder(1));
         fs::remove_file(cluster.folder(1).join(name)).expect("it can be deleted");

@@ -1,7 +1,7 @@
 //! Snapshots that servers take by themselves, and the limit of a store.
 
-use super::cluster::{Cluster, within_patience};
-use super::redis::Answer;
+use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::redis::Answer;
 use std::fs;
 
 fn files_of(cluster: &Cluster, server: usize) -> Vec<String> {

@@ -1,6 +1,6 @@
 //! A planned stop: a leader hands over first, for a bounded time.
 
-use super::cluster::{Cluster, signal, within_patience};
+use crate::support::servers::cluster::{Cluster, signal, within_patience};
 use std::fs;
 
 /// On a busy machine a hand-over may run out of time, so it is tried until one succeeds.

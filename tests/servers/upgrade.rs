@@ -1,8 +1,8 @@
 //! Folders of servers that spoke handshake 1. `handshake-1` holds three servers that set `before`, were stopped, lost
 //! their records, set `during`, and were killed.
 
-use super::cluster::{Cluster, within_patience};
-use super::redis::Answer;
+use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::redis::Answer;
 use granary::cluster::Action;
 use granary::cluster::action::NodeAction;
 use granary::follow::{ClusterFile, Item, Replayer, Start};

@@ -1,8 +1,8 @@
 //! Clients that send pipelines of mixed reads and writes, and keep their history for [`super::history`].
 
-use super::cluster::{Cluster, within_patience};
 use super::history::{Effect, History, Operation, is_linearizable};
-use super::redis::{Answer, Connection};
+use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::redis::{Answer, Connection};
 use granary::rng::{Purpose, SeededRng};
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};

@@ -37,7 +37,7 @@ mod state;
 mod traffic;
 mod transfer;
 
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::cluster::Setup;
 use granary::cluster::event::EVENTS;
 use granary::node::{RULES, RuleName, Rules};

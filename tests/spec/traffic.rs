@@ -1,7 +1,7 @@
 //! Properties of replication without pipelining that need no model, so they also apply with rules off: replies cannot
 //! multiply messages or mislead `nextIndex`, and a follower that is down costs a bounded amount.
 
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::cluster::event::{Cause, MessageSummary};
 use granary::cluster::{ClusterEvent, ClusterView, Fact, NodeView};
 use granary::ids::{Index, NodeId, Term};

@@ -1,6 +1,6 @@
 //! Background colour detection: the terminal is queried, and its reply is never read as keys.
 
-use crate::pty::{PROGRAM, Pty};
+use crate::support::pty::{PROGRAM, Pty};
 use std::time::Duration;
 
 const LIGHT: &[u8] = b"\x1b]11;rgb:fdfd/f6f6/e3e3\x1b\\\x1b[?62;22c";
@@ -31,7 +31,7 @@ fn asked(pty: &Pty) -> bool {
 #[test]
 fn the_theme_follows_the_background_that_the_terminal_reports() {
     let says_dark = [("COLORFGBG", "15;0")];
-    let [light, dark, none] = [LIGHT, DARK, crate::pty::ATTRIBUTES]
+    let [light, dark, none] = [LIGHT, DARK, crate::support::pty::ATTRIBUTES]
         .map(|answer| colours(&answering(answer, &[], &says_dark)));
     let chosen = |theme, answer| colours(&answering(answer, &["--theme", theme], &[]));
     assert!(light == chosen("light", LIGHT), "it tells more than the environment");

@@ -1,7 +1,7 @@
 //! Exporting a run from a terminal: the replay command printed on exit, the clipboard, and saved plays.
 
-use crate::cli::Folder;
-use crate::pty::{PROGRAM, Pty};
+use crate::support::cli::Folder;
+use crate::support::pty::{PROGRAM, Pty};
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
@@ -383,7 +383,7 @@ fn a_hand_in_replaces_only_an_unedited_one_for_the_same_task_that_is_no_better()
 
 #[test]
 fn a_run_is_saved_in_a_folder_whose_parent_is_closed() {
-    let Some(as_user) = crate::shell::unprivileged() else { return };
+    let Some(as_user) = crate::support::shell::unprivileged() else { return };
     let folder = Folder::with(&[]);
     let script = format!("mkdir open; cd open; chmod 0 ..; {as_user} \"$0\"; chmod 700 ..");
     let mut pty = opened_in(&folder, &script);

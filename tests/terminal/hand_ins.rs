@@ -1,7 +1,7 @@
 //! A student's way from the hand-out to the grade: several exercises in one folder, file names, and quitting on the way.
 
-use crate::cli::{Folder, run};
-use crate::pty::{PROGRAM, Pty};
+use crate::support::cli::{Folder, run};
+use crate::support::pty::{PROGRAM, Pty};
 use std::fs;
 
 fn exercise(title: &str, leader: &str) -> String {

@@ -1,6 +1,6 @@
 //! The session journal: `--last` restores a session, whenever and however it ended.
 
-use crate::pty::{PROGRAM, Pty};
+use crate::support::pty::{PROGRAM, Pty};
 use granary::rng::{Purpose, SeededRng};
 use std::fs;
 use std::os::unix::fs::PermissionsExt;

@@ -20,7 +20,7 @@ mod exiting;
 mod headless;
 mod interruptions;
 
-use crate::pty::{Pty, Pulse, pulse};
+use crate::support::pty::{Pty, Pulse, pulse};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -107,7 +107,7 @@ pub fn unread(speed: &str) -> (Pty, Duration) {
 
 /// Runs a shell command in `folder`, with the program on the path. Returns the exit code and all output.
 pub fn shell_in(folder: &Path, line: &str) -> (Option<i32>, String) {
-    let home = Path::new(crate::pty::PROGRAM).parent();
+    let home = Path::new(crate::support::pty::PROGRAM).parent();
     let path = std::env::var("PATH").expect("there is a path");
     let ran = std::process::Command::new("sh")
         .args(["-c", line])

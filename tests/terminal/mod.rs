@@ -9,8 +9,8 @@ mod life;
 mod pager;
 mod reload;
 
-use crate::pty;
-use crate::pty::Pty;
+use crate::support::pty;
+use crate::support::pty::Pty;
 use std::time::Duration;
 
 #[test]

@@ -1,6 +1,6 @@
 //! The pager, for output that is longer than the terminal.
 
-use crate::pty::Pty;
+use crate::support::pty::Pty;
 use std::os::unix::fs::PermissionsExt as _;
 
 /// The screen after running a shell command in which `"$0"` is the program.

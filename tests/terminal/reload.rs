@@ -1,7 +1,7 @@
 //! Reloading the open play when its file is saved, in the ways that editors save.
 
-use crate::cli::Folder;
-use crate::pty::{PROGRAM, Pty};
+use crate::support::cli::Folder;
+use crate::support::pty::{PROGRAM, Pty};
 use std::fs;
 
 const FILE: &str = "Größe 2.play";

@@ -1,7 +1,7 @@
 //! Automatic narration of a saved run: `PgDn` steps from one important event to the next.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 use granary::play::parse_play;
 use granary::session::At;
 use granary::session::Simulation;

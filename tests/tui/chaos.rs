@@ -1,20 +1,14 @@
 //! Chaos: what it does, at what pace, and how it gets along with the user.
 
-use crate::tui::live::{LiveWindow, SECOND};
-use crate::tui::typed_commands::{assert_is_reproduced, write_session};
-use crate::tui::window::TestWindow;
-use granary::cluster::Setup;
+use crate::support::window::TestWindow;
+use crate::support::window::live::{LiveWindow, SECOND};
+use crate::support::window::scenarios::chaos;
+use crate::support::window::sessions::{assert_is_reproduced, write_session};
 use granary::cluster::event::Cause;
 use granary::play::parse_play;
 use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::play_text;
 use granary::session::{At, OpenPlay, Simulation};
-
-pub fn chaos(nodes: u64, seed: u64) -> TestWindow {
-    let mut window = TestWindow::at(Simulation::new(Setup { nodes, seed, ..Setup::paper() }));
-    window.app.start_chaos().expect("chaos is available");
-    window
-}
 
 /// Runs the clock up to a tick, asking for `batch` ticks at a time.
 fn run_to(window: &mut TestWindow, tick: u64, batch: u64) {
@@ -120,7 +114,7 @@ fn why_does_not_blame_the_user_for_its_faults() {
 
 #[test]
 fn it_is_refused_in_a_task() {
-    let mut window = crate::tui::lessons::first_task("lessons/first-election");
+    let mut window = crate::support::window::lessons::first_task("lessons/first-election");
     assert_eq!(window.app.start_chaos(), Err("chaos is not available in a task".to_owned()));
 }
 

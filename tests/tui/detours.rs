@@ -1,13 +1,12 @@
 //! Detours from a lesson: once the user acts, the servers run on their own, and surprising outcomes are explained.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::sessions::told_again;
 use granary::cluster::event::Outcome;
 use granary::cluster::{ClusterView, NodeView};
-use granary::explain::explain;
 use granary::ids::{Index, NodeId};
 use granary::node::Role;
-use granary::session::saved::journal::whole_text;
-use granary::session::{LESSONS, Page, RequestRecord, SHIPPED, Simulation};
+use granary::session::{LESSONS, Page, RequestRecord, SHIPPED};
 use granary::tui::panes::Pane;
 
 /// Ticks to watch after a crash.
@@ -149,18 +148,6 @@ fn servers_act_on_their_own_in_a_detour_from_an_earlier_tick() {
     assert!(!window.view().setup().node.noop, "as the lecture has it");
     assert_eq!(crash_the_leader(&mut window), None);
     assert!(window.view().setup().node.noop, "as real servers have it");
-}
-
-/// The event sentences before and after the session is saved and reopened.
-pub fn told_again(window: &TestWindow) -> [Vec<String>; 2] {
-    let told = |simulation: &Simulation| {
-        let newest_first = simulation.feed().newest_first();
-        newest_first.map(|event| explain(event).sentence()).collect()
-    };
-    let simulation = &window.app.simulation;
-    let mut again = Simulation::from_session(&whole_text(simulation)).expect("it can be read");
-    again.finish_opening().expect("it comes back");
-    [told(simulation), told(&again)]
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! What the window says about replication and elections, with and without pipelining.
 
-use crate::tui::live::{LiveWindow, SECOND};
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::live::{LiveWindow, SECOND};
 use granary::play::parse_play;
 use granary::session::Simulation;
 

@@ -1,7 +1,7 @@
 //! An election by hand: the key `<`, the footer's advice, the votes in the rows, a split vote, and the state diagram.
 
-use crate::tui::scenarios::{after, pipelined_after};
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::{after, pipelined_after};
 use granary::ids::NodeId;
 use granary::session::saved::saving::replay_lines;
 

@@ -1,6 +1,6 @@
 //! The `find` command in the window: progress, cancelling with Esc, and its results.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::window_verbs::complete;
 

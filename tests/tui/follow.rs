@@ -1,7 +1,7 @@
 //! `J` runs on to the next message that the selected server receives.
 
-use crate::effort::short_or_long;
-use crate::tui::window::TestWindow;
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::{EventId, Fact};
 use granary::ids::NodeId;

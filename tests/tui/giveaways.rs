@@ -1,6 +1,6 @@
 //! What stands around a question or a task must neither answer it nor lead astray.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::play::statement::Instruction;
 use granary::session::{Page, all_shipped};
 

@@ -1,6 +1,6 @@
 //! A student who strays from the expected keys still hands in what they have solved.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::play::parse_play;
 use granary::session::course::grading::{Exercise, Judgement};
 use granary::tui::input::{Key, KeyCode};

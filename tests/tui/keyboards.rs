@@ -1,7 +1,7 @@
 //! Keys from other layouts and input methods, and keys that were meant as capitals.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 
 #[test]
 fn a_letter_of_another_script_asks_for_a_latin_layout() {

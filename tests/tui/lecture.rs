@@ -1,7 +1,7 @@
 //! Lecture mode: its clock and chapter plan, and what the audience sees.
 
-use crate::tui::live::{LiveWindow, SECOND};
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::live::{LiveWindow, SECOND};
 use granary::session::saved::journal::whole_text;
 use granary::session::{Page, Simulation};
 

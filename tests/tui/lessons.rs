@@ -1,8 +1,9 @@
 //! Lessons and challenges from a student's side: right and wrong guesses, hints, model solutions, hand-ins and going
 //! back, and how questions, tasks and alarms interact.
 
+use crate::support::window::TestWindow;
+use crate::support::window::lessons::{at_task, first_task, in_one_line, read, reads};
 use crate::texts::Phrase;
-use crate::tui::window::TestWindow;
 use granary::cluster::NodeView;
 use granary::play::lesson::task;
 use granary::play::parse_play;
@@ -12,33 +13,12 @@ use granary::play::statement::{ANSWER_LETTERS, Instruction, Question, Statement}
 use granary::rng::{Purpose, SeededRng};
 use granary::session::course::grading::{Exercise, Judgement};
 use granary::session::course::progress::CourseProgress;
-use granary::session::{
-    CHALLENGES, LESSONS, Page, SHIPPED, ShippedPlay, TaskState, all_shipped, shipped_play,
-};
+use granary::session::{CHALLENGES, LESSONS, Page, SHIPPED, ShippedPlay, TaskState, all_shipped};
 use granary::tui::input::{Key, KeyCode};
 use granary::tui::panes::Pane;
 use granary::tui::sheets::screen_reader_text;
 use granary::tui::update::LoopRequest;
 use granary::tui::view::View;
-
-/// The contents of the reading area, as one line.
-fn read(window: &mut TestWindow) -> String {
-    let (layout, frame) = (window.layout(), window.frame());
-    let area = layout.reading.expect("there is a text");
-    let line = |y| (area.left()..area.right()).map(|x| frame[(x, y)].symbol()).collect();
-    let lines: Vec<String> = (area.top() + 1..area.bottom()).map(line).collect();
-    in_one_line(&lines.join(" ").replace('▌', " "))
-}
-
-fn in_one_line(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
-}
-
-#[track_caller]
-pub fn reads(window: &mut TestWindow, words: &str) {
-    let read = read(window);
-    assert!(read.contains(&in_one_line(words)), "no `{words}` in `{read}`:\n{}", window.shown());
-}
 
 /// A page of the play, and the trace hash at that page.
 type PageState = (Page, u64);
@@ -680,20 +660,6 @@ fn a_solution_that_works_in_the_window_also_passes_as_a_hand_in() {
         let is_reached = matches!(grade.outcome, Judgement::Reached(_));
         assert!(is_reached, "{}: {:?}\n{text}", play.name, grade.outcome);
     }
-}
-
-/// A lesson or a challenge at one of its tasks.
-fn at_task(name: &str, place: usize) -> TestWindow {
-    let mut window = TestWindow::shipped(name);
-    window.app.simulation.go_on_after(place);
-    assert_eq!(window.app.simulation.page(), Some(Page::Task(place)), "{name}");
-    window
-}
-
-pub fn first_task(name: &str) -> TestWindow {
-    let play = shipped_play(name).and_then(ShippedPlay::play).expect("it is there");
-    let is_goal = |line: &Statement| matches!(line.what, Instruction::Goal(..));
-    at_task(name, play.statements.iter().position(is_goal).expect("it has a task"))
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! A notice in the bottom line does not outlive what it says.
 
-use crate::tui::live::SECOND;
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::live::SECOND;
+use crate::support::window::scenarios::after;
 use granary::tui::input::Input;
 
 #[test]

@@ -1,6 +1,6 @@
 //! Entering logs in the window, reading the answers about them, and playing an answer.
 
-use super::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::explain::logs::Logs;
 use granary::ids::NodeId;
 use granary::session::Simulation;

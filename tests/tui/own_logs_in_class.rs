@@ -1,8 +1,8 @@
 //! The repair of the user's own logs, presenting their answers, and keeping them in a session.
 
-use super::live::{LiveWindow, SECOND};
 use super::own_logs::{SLIDE, logs, paste, read_to_end, with_logs};
-use super::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::live::{LiveWindow, SECOND};
 use granary::explain::logs::Logs;
 use granary::ids::NodeId;
 use granary::session::Simulation;

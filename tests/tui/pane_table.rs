@@ -1,7 +1,7 @@
 //! What holds for every pane, including those that the released `Pane` cannot name.
 
-use crate::tui::frame_text::blank;
-use crate::tui::scenarios::{TWO_LEADERS, after};
+use crate::support::window::frame_text::blank;
+use crate::support::window::scenarios::{TWO_LEADERS, after};
 use granary::tui::draw::draw;
 use granary::tui::ui::Ui;
 use std::collections::BTreeSet;

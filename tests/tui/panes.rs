@@ -1,7 +1,7 @@
 //! Servers, Logs and Store with ordinary data, and the notes that must stay true when room is short.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 use granary::tui::panes::Pane;
 use granary::tui::panes::store::Keys;
 

@@ -1,6 +1,6 @@
 //! The Raft paper in the window: its figures in the list of plays, and its figures, sections and terms in the help's search.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::session::course::figures;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::update::LoopRequest;

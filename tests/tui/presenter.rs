@@ -1,7 +1,7 @@
 //! Presenter view for a projector: readable from the back row, with a layout that does not shift.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 use granary::play::pointing::without_pointing;
 use granary::session::{LESSONS, Page};
 use granary::tui::ui::Ui;

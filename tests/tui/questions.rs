@@ -1,6 +1,6 @@
 //! Questions in the help: each finds its answer, and no key acts while one is typed.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::ids::{Index, Term};
 use granary::session::shipped_play;
 use granary::tui::input::{Input, Key, KeyCode};
@@ -405,7 +405,7 @@ fn what_the_answers_predict_happens() {
         ("Index 1 holds the no-op", "submit x=1; until all commit>=2; expect all len=2"),
     ] {
         assert!(words(ANSWERS).contains(claim), "{claim}");
-        let ran = crate::cli::run(&[
+        let ran = crate::support::cli::run(&[
             "run",
             "--do",
             &format!("set pipeline off; elect s1; settle; {statements}"),

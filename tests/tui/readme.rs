@@ -1,7 +1,7 @@
 //! The README's four uses. The keys are read from it, and pressed in a new window.
 
 use crate::cli::manual::example;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::ids::{Index, NodeId, Term};
 
 const README: &str = include_str!("../../README.md");

@@ -1,7 +1,7 @@
 //! Role-play questions (`be`). Every answer is checked against the server's state before and after the step: the right
 //! answers must be true, and the wrong ones false.
 
-use crate::effort::{is_long, short_or_long};
+use crate::support::effort::{is_long, short_or_long};
 use granary::cluster::{Action, EventBuffer, NodeView, PlanStatus, Setup};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::history::Moment;

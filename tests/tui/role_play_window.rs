@@ -1,6 +1,6 @@
 //! Role play in the window: its questions, what stays hidden meanwhile, and how the run continues.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::cluster::NodeView;
 use granary::ids::NodeId;
 use granary::node::Role;
@@ -173,7 +173,7 @@ fn every_question_of_the_role_play_lesson_can_be_answered() {
 
 #[test]
 fn a_task_does_not_tell_a_server_what_it_cannot_know() {
-    let mut window = crate::tui::lessons::first_task("lessons/be-a-server");
+    let mut window = crate::support::window::lessons::first_task("lessons/be-a-server");
     window
         .sees("Not yet: s2 does not lead.")
         .line("be s2")

@@ -1,7 +1,7 @@
 //! Regression tests for false sentences. Each case has a play, the phrases that must appear after it, and those that must
 //! not.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::explain::explain;
 use granary::tui::window_verbs::{WindowCommand, read};
 

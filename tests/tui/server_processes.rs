@@ -1,7 +1,7 @@
 //! The window attached to server processes: their status in the header, and returning to the live view.
 
-use crate::tui::detours::told_again;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::sessions::told_again;
 use granary::cluster::Action;
 use granary::cluster::action::{NodeAction, NodeSelector};
 use granary::follow::{News, Stall};

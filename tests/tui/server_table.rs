@@ -1,7 +1,7 @@
 //! The table of servers and logs, and the header: each mark is checked against the cluster's true state.
 
-use crate::tui::scenarios::{SAME_MOMENT, TWO_LEADERS, after};
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::{SAME_MOMENT, TWO_LEADERS, after};
 use granary::ids::{NodeId, Term};
 use granary::tui::theme::{Palette, Theme};
 use ratatui::style::{Color, Style};
@@ -189,7 +189,7 @@ fn a_dimmed_entry_is_closer_to_the_background_than_a_committed_one() {
 fn the_leaders_pane_lists_every_follower() {
     for line in ["elect s1; settle", "elect s1; settle; snapshot s1; crash s2; transfer s1 s2"] {
         for (width, height) in [(180, 50), (190, 50), (250, 70)] {
-            let mut window = crate::tui::scenarios::after(9, line).sized(width, height);
+            let mut window = crate::support::window::scenarios::after(9, line).sized(width, height);
             window.keys("1").sees("matchIndex").sees("currentTerm").sees("commitIndex");
             for follower in 2..=9 {
                 window.sees(&format!("s{follower}  ━━━━━━━━━  1"));

@@ -1,6 +1,6 @@
 //! Store columns beside the logs, and the client line.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::tui::panes::Pane;
 use ratatui::style::Modifier;
 

@@ -1,7 +1,7 @@
 //! Reads values back from their positions in random frames, and compares them with the servers' stores.
 
-use crate::tui::chaos::chaos;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::chaos;
 use granary::cluster::ClusterView;
 use granary::ids::NodeId;
 use granary::rng::{Purpose, SeededRng};

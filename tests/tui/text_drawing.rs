@@ -1,6 +1,6 @@
 //! Text drawing with `Pen`: truncation, wide and combining characters, wrapping, and incremental updates.
 
-use crate::terminal_emulator::having_read;
+use crate::support::terminal_emulator::having_read;
 use granary::rng::{Purpose, SeededRng};
 use granary::tui::pen::{Pen, columns, wipe};
 use granary::tui::print::write_changes;

@@ -1,6 +1,6 @@
 //! Which settings a window gets, and that it then gives the numbers of Figure 2.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::cluster::Setup;
 use granary::explain::logs::{Analysis, Logs};
 use granary::ids::NodeId;

@@ -10,17 +10,10 @@ mod readability;
 mod time_travel;
 mod typing;
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::elected;
 use granary::ids::{Index, NodeId, Term};
 use granary::node::Role;
-
-/// A settled cluster of five, led by s1 in term 1.
-pub fn elected() -> TestWindow {
-    let mut window = TestWindow::of(5);
-    window.keys("t").line("settle");
-    assert_eq!(window.leader(), NodeId(1));
-    window
-}
 
 #[test]
 fn a_leader_is_elected_one_message_at_a_time() {

@@ -1,6 +1,6 @@
 //! The Why pane: following causes, questions about the selection, and filtering and folding of the feed.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::Fact;
 use granary::ids::NodeId;
@@ -375,7 +375,7 @@ fn an_action_makes_why_follow_the_newest_events_again() {
     window.keys("c x=7 Enter s s s").misses("F follow: ").sees("x=7");
     assert_eq!(window.app.view().chosen_index(), chosen);
     // In a task, this Esc does not dismiss the task.
-    let mut window = crate::tui::lessons::first_task("lessons/first-election");
+    let mut window = crate::support::window::lessons::first_task("lessons/first-election");
     window
         .keys("/ becomes Enter")
         .sees("F follow: ")

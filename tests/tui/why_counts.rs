@@ -1,7 +1,7 @@
 //! The counts in the rows of Why, and the rows that it leaves out.
 
-use crate::tui::scenarios::{after, pipelined_after};
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::{after, pipelined_after};
 use granary::cluster::event::Fact;
 use granary::ids::NodeId;
 use granary::session::feed::FEED_MAX;

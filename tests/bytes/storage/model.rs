@@ -1,7 +1,7 @@
 //! Model test of the simulated disk: random operations must give the same bytes as an eagerly written file.
 
 use super::*;
-use crate::choices::{Choices, random};
+use crate::support::choices::{Choices, random};
 
 #[derive(Clone, Debug)]
 enum Act {

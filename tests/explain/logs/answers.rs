@@ -115,7 +115,7 @@ fn what_is_not_proved_is_not_claimed() {
     );
     assert_eq!((answers.occurs(), answers.earliest_term()), (Verdict::Unknown, None));
     run_all_plays(&answers);
-    if crate::effort::is_long() {
+    if crate::support::effort::is_long() {
         let answers = analyse("7 12 / 7 9 9 / 10 / 7 / 1 4 4 4 / 1 4 4 4 / 1 4 6 6 6 8");
         let bound = answers.term_bound().expect("later terms remain open");
         assert!(answers.occurs() == Verdict::No && bound >= Term(15));

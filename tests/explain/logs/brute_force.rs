@@ -1,7 +1,7 @@
 //! The answers against an enumeration that shares nothing with them: logs are plain lists, and every choice is tried.
 
 use super::{analyse, run_all_plays, text_of};
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::explain::logs::{Subject, Verdict};
 use granary::rng::{Purpose, SeededRng};
 use std::collections::{HashMap, HashSet};
@@ -212,5 +212,5 @@ fn no_leader_of_the_next_terms_lacks_a_safe_entry() {
     println!(
         "{safe_entries} contested entries are safe, and {late_losses} are lost after several elections"
     );
-    assert!(safe_entries > 0 && (late_losses > 0 || !crate::effort::is_long()));
+    assert!(safe_entries > 0 && (late_losses > 0 || !crate::support::effort::is_long()));
 }

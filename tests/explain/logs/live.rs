@@ -1,6 +1,6 @@
 //! The answers against real servers: the logs of random runs, and what `w` says about an entry in them.
 
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::check::DiskLosses;
 use granary::cluster::{ClusterView, EventBuffer};
 use granary::explain::WhyQuestion;

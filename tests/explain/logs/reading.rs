@@ -1,6 +1,6 @@
 //! Reading logs in the forms that people type and paste.
 
-use crate::choices::{Choices, random};
+use crate::support::choices::{Choices, random};
 use granary::explain::logs::Logs;
 
 fn read(text: &str) -> Logs {

@@ -1,7 +1,7 @@
 //! The repair, and the check of a stated leader. Random logs compare the answers with what real servers do.
 
 use super::{FIGURE_7, analyse, run_text, terms_of, text_of};
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::explain::logs::Repair;
 use granary::ids::{Index, NodeId, Term};
 use granary::rng::{Purpose, SeededRng};

@@ -2,7 +2,7 @@
 
 use super::repair::random_logs;
 use super::{analyse, run_text};
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::explain::logs::Verdict;
 use granary::ids::NodeId;
 use granary::play::parse_play;

@@ -1,7 +1,7 @@
 //! Questions at key moments of the shipped plays. The expected answers were derived from the Raft paper.
 
-use crate::effort::short_or_long;
-use crate::plays::{read, root};
+use crate::support::effort::short_or_long;
+use crate::support::play_files::{read, root};
 use granary::cluster::event::RequestId;
 use granary::explain::why::WhyQuestion::{
     NotAnswered, NotCommitted, NotLeader, Nothing, Refused, UnderWay, Waits,

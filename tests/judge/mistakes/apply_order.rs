@@ -5,7 +5,7 @@ use super::super::judged;
 use super::super::script::{Script, append, snapshot, yes};
 use super::applying::{apply_all, committed};
 use super::blamed;
-use crate::cli::Folder;
+use crate::support::cli::Folder;
 use granary::judge::replay::TraceReplay;
 use granary::judge::{Note, TraceOutcome};
 use serde_json::json;

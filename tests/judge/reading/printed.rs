@@ -1,10 +1,10 @@
 //! The commands that the judge prints run as printed: each is given to a shell.
 
 use super::renamed;
-use crate::cli::Folder;
 use crate::judge::mistakes::truncating;
 use crate::judge::random::{author, text};
-use crate::shell::shell;
+use crate::support::cli::Folder;
+use crate::support::shell::shell;
 
 #[track_caller]
 fn after<'t>(text: &'t str, label: &str) -> &'t str {

@@ -2,7 +2,7 @@
 
 use super::coverage::Coverage;
 use super::follow;
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::cluster::{Action, EventBuffer, PlanStatus};
 use granary::play::script::ScriptStep;
 use granary::play::{Instruction, Play, Run, Script};

@@ -6,7 +6,7 @@ use super::coverage::{Coverage, Judgement, Ruling};
 use super::now::actions;
 use super::pane_text::numbers;
 use super::truth::{Truth, image};
-use crate::tui::frame_text::{blank, text};
+use crate::support::window::frame_text::{blank, text};
 use granary::cluster::action::Request;
 use granary::cluster::event::Outcome;
 use granary::cluster::{ClusterEvent, EventBuffer, Fact};

@@ -30,7 +30,7 @@ mod truth;
 mod waiting;
 
 use super::state::Verdict;
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use coverage::Coverage;
 use granary::cluster::action::Request;
 use granary::cluster::{Action, EventBuffer, PlanStatus, Setup};

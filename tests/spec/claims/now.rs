@@ -8,7 +8,7 @@ use super::deletions;
 use super::pane_text::numbers;
 use super::truth::{Truth, image};
 use super::waiting;
-use crate::tui::frame_text::{blank, now_lines};
+use crate::support::window::frame_text::{blank, now_lines};
 use granary::cluster::{
     Action, ClusterView, EventBuffer, NetworkSettings, NodeView, PlanStatus, Setup,
 };

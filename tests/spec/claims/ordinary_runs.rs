@@ -6,7 +6,7 @@ use super::now::actions;
 use super::repair::finish;
 use super::truth::Truth;
 use super::{PictureJudge, clients, now, waiting};
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::play::{Instruction, Run, parse_play};
 use granary::session::Simulation;
 use rand::rngs::Xoshiro256PlusPlus;

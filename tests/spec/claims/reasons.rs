@@ -4,8 +4,8 @@
 use super::super::state::Verdict;
 use super::coverage::Coverage;
 use super::pane_text::numbers;
-use crate::effort::short_or_long;
-use crate::tui::window::TestWindow;
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
 use granary::cluster::event::EventId;
 use granary::cluster::{ClusterEvent, ClusterView, Fact, NodeView};
 use granary::explain::explain;

@@ -5,7 +5,7 @@ use super::super::state::{Body, Role, Server, Verdict};
 use super::coverage::Coverage;
 use super::pane_text::{WIDTH, drawn, index_over, numbers, plain_ui};
 use super::truth::{Truth, image};
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::cluster::action::{MessageAction, MessageChoice, Pick};
 use granary::cluster::{Action, EventBuffer, Fact, NodeView, PlanStatus, Setup};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};

@@ -211,7 +211,7 @@ pub fn check(simulation: &Simulation, run: &Run, _: &Truth, coverage: &mut Cover
 }
 
 mod cases {
-    use crate::tui::window::TestWindow;
+    use crate::support::window::TestWindow;
 
     /// s1's requests arrive, and the replies do not.
     const DEAF_CANDIDATE: &str = "cut s2->s1; cut s3->s1; elect s1; tick 500";

@@ -1,7 +1,7 @@
 //! Panics and SIGKILL: the terminal is restored, the run is saved, and no file is left half written.
 
 use super::{shell_in, times};
-use crate::pty::{Pty, pulse, signal};
+use crate::support::pty::{Pty, pulse, signal};
 use granary::play::parse_play;
 use std::fs::File;
 use std::io::Write;

@@ -1,8 +1,8 @@
 //! Exit paths: the quit key, terminating signals, and a closed terminal.
 
 use super::{SITUATIONS, running, unread, within};
-use crate::effort::short_or_long;
-use crate::pty::{Exit, Pty, pulse};
+use crate::support::effort::short_or_long;
+use crate::support::pty::{Exit, Pty, pulse};
 use std::time::{Duration, Instant};
 
 const QUITS_WITHIN: Duration = Duration::from_millis(200);
@@ -87,7 +87,7 @@ fn a_shell_sees_the_signals_number() {
         // Some shells die by the signal that killed their last command, so a further command follows.
         let mut pty = Pty::in_a_shell(r#""$0"; echo "code $?""#, &[]);
         pty.wait_for("PAUSED");
-        crate::pty::signal(pulse::child(pty.pid), name);
+        crate::support::pty::signal(pulse::child(pty.pid), name);
         let end = pty.end();
         assert!(end.shown.contains(&format!("code {code}")), "{}", end.shown);
     }

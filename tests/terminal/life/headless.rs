@@ -1,7 +1,7 @@
 //! Missing terminals and closed pipes: the window refuses to open in one sentence, and headless commands exit quietly.
 
 use super::{shell_in, times};
-use crate::pty::{PROGRAM, Pty};
+use crate::support::pty::{PROGRAM, Pty};
 use std::collections::BTreeSet;
 use std::process::{Command, Stdio};
 

@@ -1,7 +1,7 @@
 //! Interruptions that the program must survive: suspend and resume, resize storms, and a terminal that is not read.
 
 use super::{running, times, unread, wait, within};
-use crate::pty::{Pty, Pulse, TIMEOUT, pulse, signal};
+use crate::support::pty::{Pty, Pulse, TIMEOUT, pulse, signal};
 use std::time::{Duration, Instant};
 
 /// Ticks per 1000 seconds at `x1/4` and at `x256`. At the slow rate, even one extra tick after a stop is detected.

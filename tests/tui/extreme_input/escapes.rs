@@ -1,11 +1,11 @@
 //! Escape sequences in user text, drawn through every pane, overlay and prompt: the terminal must receive no command from
 //! the text, and every character must land in its own cell.
 
-use crate::corpus::corpus;
-use crate::effort::short_or_long;
-use crate::terminal_emulator::{REPLACEMENT, has_steering, having_read};
-use crate::tui::frame_text::blank;
-use crate::tui::window::TestWindow;
+use crate::support::corpus::corpus;
+use crate::support::effort::short_or_long;
+use crate::support::terminal_emulator::{REPLACEMENT, has_steering, having_read};
+use crate::support::window::TestWindow;
+use crate::support::window::frame_text::blank;
 use granary::cluster::Setup;
 use granary::cluster::action::{Action, Request, RequestTarget};
 use granary::play::{Instruction, Play, Statement};

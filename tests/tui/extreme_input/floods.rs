@@ -1,7 +1,8 @@
 //! Input floods: held keys, unbracketed pastes, resize storms, and every key in every mode. Afterwards the window must
 //! still draw a frame and respond to the next key.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::LESSON;
 use granary::ids::Tick;
 use granary::tui::decode::Decoder;
 use granary::tui::input::{Input, Key, KeyCode};
@@ -84,7 +85,7 @@ fn a_bracketed_paste_of_ten_mebibytes_is_cut_at_the_line_limit() {
 
 #[test]
 fn the_window_still_responds_after_every_case_of_the_key_corpus() {
-    for case in crate::corpus::corpus("keys") {
+    for case in crate::support::corpus::corpus("keys") {
         for opening in ["", "?", ":", "Enter", "B", "w"] {
             let mut window = TestWindow::of(3);
             window.keys(opening);
@@ -120,10 +121,6 @@ impl TestWindow {
         (self.shown(), self)
     }
 }
-
-/// A question, its answer, and a task.
-pub const LESSON: &str = "cluster 3\nask \"Who?\" | \"s1\" \"No.\" | *\"s2\"\nanswer \"s2\"\n\
-    goal leader \"Get a leader.\"\nhint \"Wait.\"\nsolve: until leader\nnote \"end\"\n";
 
 /// A window in the given key mode.
 fn in_mode(mode: Mode) -> TestWindow {

@@ -1,7 +1,7 @@
 //! Extreme terminal sizes, with every pane in front: no panic, no drawing outside the screen, and a notice if it is too
 //! small.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::tui::draw::draw;
 use granary::tui::layout::{SIZE_MAX, SIZE_MIN};
 use granary::tui::panes::{PANES, Pane};

@@ -1,9 +1,9 @@
 //! Each arrow in Network points at its receiver: of all cards, a reader who follows the arrow comes closest to that one.
 
-use super::network::{cards, network_lines};
-use crate::card_reader::Card;
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::card_reader::Card;
+use crate::support::window::TestWindow;
+use crate::support::window::network::{cards, network_lines};
+use crate::support::window::scenarios::after;
 use granary::tui::theme::{Palette, Theme};
 
 const SIZES: [(u16, u16); 5] = [(80, 24), (100, 28), (120, 30), (120, 40), (200, 50)];

@@ -1,9 +1,9 @@
 //! Panes have edges, and a row of the logs has at most one caption.
 
-use super::votes::SIZES;
-use crate::tui::frame_text::text;
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::frame_text::text;
+use crate::support::window::scenarios::SIZES;
+use crate::support::window::scenarios::after;
 use granary::ids::Term;
 use granary::session::shipped::all_shipped;
 use granary::tui::theme::Theme;

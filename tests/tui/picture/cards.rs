@@ -1,9 +1,9 @@
 //! Every server is a card of one size, with its role or vote and its timer.
 
-use super::network::cards;
-use crate::card_reader::Card;
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::card_reader::Card;
+use crate::support::window::TestWindow;
+use crate::support::window::network::cards;
+use crate::support::window::scenarios::after;
 use granary::tui::theme::{Palette, Theme};
 use ratatui::layout::Size;
 

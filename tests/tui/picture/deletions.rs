@@ -1,8 +1,8 @@
 //! Every deletion is drawn, labelled and explained.
 
-use crate::effort::short_or_long;
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 use granary::cluster::Action;
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::session::Simulation;

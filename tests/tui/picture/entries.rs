@@ -1,7 +1,7 @@
 //! The fill of a command, a check mark and the title of Logs say what is committed.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 use granary::ids::Term;
 use granary::session::all_shipped;
 use granary::tui::theme::{Palette, Theme};

@@ -1,7 +1,7 @@
 //! Messages have names, and a frame has one focus.
 
-use crate::tui::scenarios::{CONFLICT, after, pipelined_after};
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::{CONFLICT, after, pipelined_after};
 use granary::tui::layout::{Layout, LayoutNeeds, ReadingSpace};
 use granary::tui::panes::Pane;
 

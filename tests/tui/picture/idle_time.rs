@@ -1,7 +1,7 @@
 //! Time compresses idle stretches, so that the last election stays in view.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 use granary::tui::input::Input;
 use granary::tui::panes::Pane;
 

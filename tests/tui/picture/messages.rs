@@ -1,9 +1,10 @@
 //! Messages in Network can be told apart, show which arrives first, and leave the servers legible.
 
-use super::network::{cards, network_lines};
-use super::votes::{SIZES, places};
-use crate::card_reader::Card;
-use crate::tui::scenarios::{after, pipelined_after};
+use super::votes::places;
+use crate::support::card_reader::Card;
+use crate::support::window::network::{cards, network_lines};
+use crate::support::window::scenarios::SIZES;
+use crate::support::window::scenarios::{after, pipelined_after};
 use ratatui::layout::{Margin, Rect};
 
 const ARROWS: &str = "→↘↓↙←↖↑↗";

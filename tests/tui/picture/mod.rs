@@ -9,7 +9,6 @@ mod focus;
 mod idle_time;
 mod messages;
 mod motion;
-mod network;
 mod now;
 mod numbers;
 mod once;

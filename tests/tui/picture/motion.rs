@@ -1,10 +1,10 @@
 //! While the clock runs slowly, messages travel between ticks, and an election is slowed.
 
-use crate::tui::chaos::chaos;
-use crate::tui::frame_text::text;
-use crate::tui::live::{LiveWindow, SECOND};
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::frame_text::text;
+use crate::support::window::live::{LiveWindow, SECOND};
+use crate::support::window::scenarios::after;
+use crate::support::window::scenarios::chaos;
 use granary::tui::input::Input;
 use std::collections::BTreeMap;
 

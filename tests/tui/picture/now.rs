@@ -1,8 +1,8 @@
 //! Now: where it stands, and where its keys lead. Its sentences are judged in `spec::claims::now`.
 
-use crate::tui::frame_text::now_lines;
-use crate::tui::scenarios::{after, pipelined_after};
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::frame_text::now_lines;
+use crate::support::window::scenarios::{after, pipelined_after};
 use granary::cluster::Setup;
 use granary::session::Simulation;
 use granary::tui::panes::Pane;

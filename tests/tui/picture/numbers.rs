@@ -1,8 +1,8 @@
 //! A number that is cut, covered or joined to another would read as a different one.
 
-use crate::tui::frame_text::{blank, text};
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::frame_text::{blank, text};
+use crate::support::window::scenarios::after;
 use granary::tui::pen::Pen;
 use granary::tui::theme::Theme;
 use ratatui::layout::Rect;

@@ -1,7 +1,7 @@
 //! A fact is on the screen once.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 
 #[test]
 fn the_client_line_leaves_out_what_clients_lists() {

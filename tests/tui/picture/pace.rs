@@ -1,11 +1,11 @@
 //! What matters is slow: under the running clock, after a step by hand, and on the way to a play's next text.
 
 use super::motion::{running, slow_ticks};
-use crate::effort::short_or_long;
-use crate::tui::frame_text::text;
-use crate::tui::live::{LiveWindow, SECOND};
-use crate::tui::scenarios::{CONFLICT, after, pipelined_after};
-use crate::tui::window::TestWindow;
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::frame_text::text;
+use crate::support::window::live::{LiveWindow, SECOND};
+use crate::support::window::scenarios::{CONFLICT, after, pipelined_after};
 use granary::session::LESSONS;
 
 const PGDN: &str = "\x1b[6~";

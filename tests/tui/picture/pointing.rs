@@ -1,6 +1,6 @@
 //! A text points at the servers and entries that it talks about.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::play::pointing::without_pointing;
 use granary::session::Page;
 use granary::session::shipped::all_shipped;

@@ -1,9 +1,9 @@
 //! The regions of Network, found by flood-filling the drawn cells: one per group, with that group's servers and messages.
 
-use crate::card_reader::{Card, cards_in};
-use crate::tui::frame_text::{blank, text};
-use crate::tui::live::{LiveWindow, SECOND};
-use crate::tui::scenarios::after;
+use crate::support::card_reader::{Card, cards_in};
+use crate::support::window::frame_text::{blank, text};
+use crate::support::window::live::{LiveWindow, SECOND};
+use crate::support::window::scenarios::after;
 use granary::cluster::Setup;
 use granary::session::Simulation;
 use granary::tui::panes::network;

@@ -1,7 +1,7 @@
 //! Signs explain themselves, stay where they are, and can be seen on a light background.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 use granary::ids::Term;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::svg::indexed_colors;

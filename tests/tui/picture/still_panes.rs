@@ -1,7 +1,7 @@
 //! While a play is read, no pane but Why moves, appears or goes. A large window makes the picture larger.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 use granary::session::all_shipped;
 use granary::tui::panes::Pane;
 use std::collections::BTreeMap;

@@ -1,8 +1,8 @@
 //! Election timers race: bars with their numbers, on one scale.
 
-use super::network::cards;
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::network::cards;
+use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
 use granary::tui::panes::Pane;
 use granary::tui::theme::Theme;

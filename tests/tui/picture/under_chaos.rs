@@ -1,10 +1,10 @@
 //! What must hold in every frame, checked in seeded runs of chaos for several sizes of window and cluster.
 
 use super::regions::{Picture, is_line, split};
-use crate::card_reader::{Card, cards_in};
-use crate::effort::short_or_long;
-use crate::tui::chaos::chaos;
-use crate::tui::window::TestWindow;
+use crate::support::card_reader::{Card, cards_in};
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::chaos;
 use granary::cluster::NodeView;
 use granary::log::Entry;
 use granary::log::wire::decode_command;

@@ -1,14 +1,14 @@
 //! An election can be read from the picture: who is standing, who voted for whom, and how many votes are missing.
 
-use super::network::{cards, network_lines};
-use crate::tui::frame_text::text;
-use crate::tui::scenarios::after;
+use crate::support::window::frame_text::text;
+use crate::support::window::network::{cards, network_lines};
+use crate::support::window::scenarios::SIZES;
+use crate::support::window::scenarios::after;
 use granary::node::Role;
 use granary::tui::panes::Pane;
 use granary::tui::theme::{Palette, Theme};
 
 const SPLIT_VOTE: &str = "elect s1 s3 s5; deliver s3->s2; flush";
-pub const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (190, 50)];
 
 /// The column and row of every occurrence of a text.
 pub fn places(lines: &[String], text: &str) -> Vec<(usize, usize)> {

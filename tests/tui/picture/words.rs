@@ -1,7 +1,7 @@
 //! The words on the screen explain themselves to a newcomer.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
 
 #[test]

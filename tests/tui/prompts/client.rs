@@ -1,8 +1,8 @@
 //! The client prompt, `c`.
 
 use super::{assert_refused, assert_runs, elected};
-use crate::cli::{Folder, run, run_with};
-use crate::tui::window::TestWindow;
+use crate::support::cli::{Folder, run, run_with};
+use crate::support::window::TestWindow;
 use granary::ids::NodeId;
 use granary::play::print;
 use granary::rng::{Purpose, SeededRng};

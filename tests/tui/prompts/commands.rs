@@ -1,7 +1,7 @@
 //! The `:` prompt, the other text fields, and the options and statements that take the same spellings.
 
 use super::{assert_refused, assert_runs, elected};
-use crate::cli::{run, run_with};
+use crate::support::cli::{run, run_with};
 use granary::ids::Tick;
 use granary::play::parse_play;
 use granary::tui::decode::Decoder;

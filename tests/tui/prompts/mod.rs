@@ -4,7 +4,7 @@ mod client;
 mod commands;
 mod groups;
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::session::saved::saving::replay_statements;
 use granary::tui::input::Input;
 

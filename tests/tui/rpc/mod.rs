@@ -2,7 +2,7 @@
 
 mod random;
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::tui::theme::{Palette, Theme};
 
 /// s1 leads term 4. s2 has three entries in conflict with it, and s3 has a short log.

@@ -1,8 +1,8 @@
 //! Steps through random runs, and compares what Now says with the servers' state and the messages that they really sent.
 
 use super::{now, window};
-use crate::effort::short_or_long;
-use crate::tui::window::TestWindow;
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
 use granary::cluster::event::{EventId, Fact, MessageSummary};
 use granary::cluster::{ClusterEvent, NodeView};
 use granary::ids::{Index, NodeId, Term};

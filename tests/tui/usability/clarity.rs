@@ -1,8 +1,8 @@
 //! Clarity of the window: few panes at first, no text cut off without a mark, and task feedback in the author's words.
 
-use crate::tui::lessons::{first_task, reads};
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::lessons::{first_task, reads};
+use crate::support::window::scenarios::after;
 use granary::session::TaskState;
 use granary::tui::panes::Pane;
 
@@ -189,8 +189,11 @@ fn the_header_says_that_an_invariant_is_broken_and_still_names_the_leaders() {
 
 #[test]
 fn the_key_bar_says_that_a_crash_is_for_good_where_a_task_forbids_restarts() {
-    crate::tui::lessons::first_task("lessons/more-than-half-of-all").sees("x crash for good");
-    crate::tui::lessons::first_task("lessons/first-election").sees("x crash").misses("for good");
+    crate::support::window::lessons::first_task("lessons/more-than-half-of-all")
+        .sees("x crash for good");
+    crate::support::window::lessons::first_task("lessons/first-election")
+        .sees("x crash")
+        .misses("for good");
 }
 
 #[test]

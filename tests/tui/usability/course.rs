@@ -1,7 +1,7 @@
 //! Usability regressions from working through the course: tasks, questions, branches and the lesson list.
 
-use crate::tui::lessons::{first_task, reads};
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::lessons::{first_task, reads};
 use granary::explain::why::{Answer, WhyQuestion};
 use granary::ids::{Index, NodeId};
 use granary::play::parse_play;
@@ -643,8 +643,8 @@ fn after_an_alarm_the_statement_key_finishes_the_statement() {
 
 #[test]
 fn the_delivery_keys_named_by_a_task_work() {
-    let mut window = crate::tui::lessons::first_task("lessons/nobody-wins");
-    crate::tui::lessons::reads(window.keys("1 t"), "< deliver");
+    let mut window = crate::support::window::lessons::first_task("lessons/nobody-wins");
+    crate::support::window::lessons::reads(window.keys("1 t"), "< deliver");
     let last = window.view().last_event();
     window.keys("2 < 1");
     assert!(window.view().last_event() > last, "{}", window.shown());

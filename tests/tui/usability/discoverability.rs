@@ -1,7 +1,7 @@
 //! Discoverability of features through the help, its search, the action menu and the message list.
 
-use crate::tui::lessons::first_task;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::lessons::first_task;
 use granary::ids::NodeId;
 use granary::session::TaskState;
 

@@ -1,7 +1,7 @@
 //! Usability regressions from first use: typing commands, the help, branches, and wording on the screen.
 
-use crate::tui::scenarios::after;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
 use granary::cluster::settings::Setup;
 use granary::ids::{NodeId, Term};
 use granary::session::Simulation;

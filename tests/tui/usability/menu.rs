@@ -1,6 +1,6 @@
 //! The menu and the lists: a row does what it says, keeps its place, and has room.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::ids::NodeId;
 
 fn after(statements: &str) -> TestWindow {

@@ -1,7 +1,7 @@
 //! A log repair explains itself: the consistency check in the logs, the lines of Why, and the legend.
 
-use crate::tui::scenarios::{after, pipelined_after};
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::{after, pipelined_after};
 use granary::tui::theme::{Palette, Theme};
 
 const FIGURE_7: &str = "cluster 7

@@ -1,6 +1,6 @@
 //! The save list: choosing a format with the arrows, and names of formats that do not exist.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::update::LoopRequest;
 

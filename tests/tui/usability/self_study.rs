@@ -1,7 +1,7 @@
 //! Usability regressions from self-study: comparing branches, tasks, the lesson list, and reasons in the Why pane.
 
-use crate::tui::lessons::{first_task, reads};
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::lessons::{first_task, reads};
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::panes::Pane;
 use granary::tui::update::LoopRequest;

@@ -1,6 +1,6 @@
 //! A task's solution is shown as keys, and pressing those keys solves the task.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::session::{CHALLENGES, LESSONS, Page, TaskState};
 use granary::tui::input::Key;
 

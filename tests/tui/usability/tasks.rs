@@ -1,7 +1,7 @@
 //! A task's condition means what its text says: solutions that do more than needed count, and near misses do not.
 
-use crate::tui::lessons::first_task;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::lessons::first_task;
 use granary::session::{CHALLENGES, LESSONS, TaskState};
 
 /// Plays, and statements that solve their first task in another way than the model solution.

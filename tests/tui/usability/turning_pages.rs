@@ -1,6 +1,6 @@
 //! Going through a play on any keyboard: `n`, `N` and `space`, and the arrows at a question.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::session::saved::saving::saved_text;
 use granary::session::{Page, Simulation, all_shipped};
 

@@ -1,6 +1,6 @@
 //! Alarms and the rulebook: a violation pauses the run once, is explained, and offers the last good moment.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::check::{INVARIANTS, Invariant};
 use granary::ids::{Index, Term};
 use granary::node::{RULES, RuleName};

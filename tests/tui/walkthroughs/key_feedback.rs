@@ -1,9 +1,9 @@
 //! Feedback for keys: in every mode, each key changes the frame, sends the loop a request, or says why it does nothing.
 
-use super::elected;
-use crate::effort::short_or_long;
-use crate::tui::extreme_input::floods::LESSON;
-use crate::tui::window::TestWindow;
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::LESSON;
+use crate::support::window::scenarios::elected;
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::keymap::{BINDINGS, Mode, name};
 use granary::tui::prompt::EDITS;

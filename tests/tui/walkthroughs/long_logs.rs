@@ -1,6 +1,6 @@
 //! Long logs: a frame does not depend on how many entries are out of view.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::ids::Index;
 
 /// Three servers with `entries` entries from term 1 and a no-op from term 2, scrolled to the start of the log.

@@ -1,7 +1,7 @@
 //! Mouse input: a click selects or presses what it hits, and the wheel scrolls the pane under the pointer.
 
-use super::elected;
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::elected;
 use granary::ids::NodeId;
 use granary::tui::input::Input;
 use granary::tui::panes::Pane;

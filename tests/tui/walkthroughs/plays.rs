@@ -1,6 +1,6 @@
 //! Plays in the window: stepping by statement and by text, notes, marks, and failed expectations.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::ids::Tick;
 use granary::session::SHIPPED;
 

@@ -1,8 +1,8 @@
 //! Random input: seeded keys, clicks, pastes and resizes on clusters and plays. The window must not panic or draw a
 //! control character, and a frame must depend only on the state.
 
-use crate::effort::short_or_long;
-use crate::tui::window::{SLICE, TestWindow};
+use crate::support::effort::short_or_long;
+use crate::support::window::{SLICE, TestWindow};
 use granary::rng::{Purpose, SeededRng};
 use granary::session::SHIPPED;
 use granary::tui::input::{Input, Key, KeyCode};

@@ -1,6 +1,6 @@
 //! Readability for newcomers: reasons are shown in full, keys are named, and texts cover no pane.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::cluster::event::Fact;
 use granary::node::Event;
 

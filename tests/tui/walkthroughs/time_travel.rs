@@ -1,7 +1,7 @@
 //! Moving back and forth in time: a revisited moment looks the same, and no key causes a panic.
 
-use crate::effort::short_or_long;
-use crate::tui::window::TestWindow;
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
 use granary::history::Moment;
 use granary::rng::{Purpose, SeededRng};
 use std::collections::BTreeMap;
@@ -79,7 +79,7 @@ fn an_error_in_a_typed_line_has_no_file_position() {
 
 #[test]
 fn undo_returns_to_the_run_before_starting_over() {
-    let mut window = crate::tui::walkthroughs::elected();
+    let mut window = crate::support::window::scenarios::elected();
     window.keys("s s s b");
     let left = (window.view().trace_hash(), window.view().now());
     window.keys("R").sees("started again from the beginning: u goes back to the run before");

@@ -1,7 +1,7 @@
 //! The command prompt: completion, history, errors, and long-running statements.
 
-use super::elected;
-use crate::tui::window::{SLICE, TestWindow};
+use crate::support::window::scenarios::elected;
+use crate::support::window::{SLICE, TestWindow};
 use granary::ids::{NodeId, Tick};
 use granary::play::verbs::verbs;
 use granary::tui::input::{Input, Key, KeyCode};

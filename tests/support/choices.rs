@@ -3,7 +3,7 @@
 //!
 //! `tests/fuzz` explains how to run these tests for longer, and how to reproduce a failure.
 
-use crate::effort::short_or_long;
+use crate::support::effort::short_or_long;
 use granary::rng::{Purpose, SeededRng};
 use std::ops::RangeInclusive;
 
@@ -34,7 +34,7 @@ const CHANGES_MAX: usize = 8;
 #[cfg(not(any(fuzzing, new_inputs)))]
 macro_rules! random {
     ($most:expr, $count:expr, $test:expr $(,)?) => {
-        $crate::choices::try_scripts($most, $count, &mut $test)
+        $crate::support::choices::try_scripts($most, $count, &mut $test)
     };
 }
 

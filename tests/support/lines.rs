@@ -1,6 +1,6 @@
 //! Line-based golden files: each input line has its result indented below it.
 
-use crate::golden;
+use crate::support::golden;
 use std::fs;
 use std::path::{Path, PathBuf};
 

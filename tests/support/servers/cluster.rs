@@ -1,7 +1,7 @@
 //! A cluster of processes in a folder of its own.
 
 use super::redis::{self, Answer};
-use crate::left_out::left_out;
+use crate::support::left_out::left_out;
 use rustix::net::{self, AddressFamily, SocketType};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::fs::{self, File};
@@ -437,7 +437,7 @@ pub fn outcome(command: &mut Command) -> (i32, String) {
 
 /// Sends a signal, named without SIG, to a running process.
 pub fn signal(process: u32, name: &str) {
-    assert!(crate::pty::signal(process, name));
+    assert!(crate::support::pty::signal(process, name));
 }
 
 fn read(path: &Path) -> Vec<u8> {

@@ -1,6 +1,6 @@
 //! The system's shell, for tests of the commands that the program prints: `sh`, or cmd on Windows.
 
-use crate::cli::{Folder, PROGRAM, Ran, run_command};
+use crate::support::cli::{Folder, PROGRAM, Ran, run_command};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::{env, iter};
@@ -49,6 +49,6 @@ pub fn unprivileged() -> Option<&'static str> {
     if !rustix::process::geteuid().is_root() {
         return Some("");
     }
-    crate::left_out::is_installed("setpriv")
+    crate::support::left_out::is_installed("setpriv")
         .then_some("setpriv --bounding-set=-dac_override,-dac_read_search")
 }

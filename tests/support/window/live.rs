@@ -1,6 +1,6 @@
 //! Test driver for a window whose clock runs: the real event loop on a fake screen, with a clock of its own.
 
-use crate::tui::frame_text::text;
+use crate::support::window::frame_text::text;
 use granary::session::{LessonProgress, Simulation};
 use granary::tui::decode::Decoder;
 use granary::tui::update::{App, ExportError};

@@ -1,7 +1,7 @@
 //! A network of its own for a test, in which one machine can stand for several.
 
 use super::cluster::outcome;
-use crate::left_out::left_out;
+use crate::support::left_out::left_out;
 use std::process::Command;
 
 const INSIDE: &str = "GRANARY_TEST_IN_NAMESPACE";

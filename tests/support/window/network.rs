@@ -1,7 +1,7 @@
 //! The Network pane of a test window, as lines and as cards.
 
-use crate::card_reader::{Card, cards_in};
-use crate::tui::window::TestWindow;
+use crate::support::card_reader::{Card, cards_in};
+use crate::support::window::TestWindow;
 use granary::tui::panes::Pane;
 use granary::tui::theme::{Palette, Theme};
 

@@ -4,7 +4,14 @@
 //! In `keys("t e e : submit set x 5 Enter")`, words are typed letter by letter, with spaces between them while a prompt
 //! is open. Names such as `Enter` and `Ctrl-L` are single keys.
 
-use crate::tui::frame_text::text;
+pub mod frame_text;
+pub mod lessons;
+pub mod live;
+pub mod network;
+pub mod scenarios;
+pub mod sessions;
+
+use crate::support::window::frame_text::text;
 use granary::cluster::{ClusterView, Setup};
 use granary::ids::NodeId;
 use granary::play::parse_play;

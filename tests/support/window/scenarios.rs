@@ -1,7 +1,8 @@
 //! Shared scenarios: statements that bring a cluster into a known state.
 
-use crate::tui::window::TestWindow;
+use crate::support::window::TestWindow;
 use granary::cluster::Setup;
+use granary::ids::NodeId;
 use granary::session::Simulation;
 
 /// s4 is killed, s5 is a stale leader, cut off in term 3, and s3 leads term 4.
@@ -38,3 +39,25 @@ fn run_line(mut window: TestWindow, line: &str) -> TestWindow {
     window.app.ui.status = None;
     window
 }
+
+/// A new cluster on which chaos has been started.
+pub fn chaos(nodes: u64, seed: u64) -> TestWindow {
+    let mut window = TestWindow::at(Simulation::new(Setup { nodes, seed, ..Setup::paper() }));
+    window.app.start_chaos().expect("chaos is available");
+    window
+}
+
+/// A settled cluster of five, led by s1 in term 1.
+pub fn elected() -> TestWindow {
+    let mut window = TestWindow::of(5);
+    window.keys("t").line("settle");
+    assert_eq!(window.leader(), NodeId(1));
+    window
+}
+
+/// A question, its answer, and a task.
+pub const LESSON: &str = "cluster 3\nask \"Who?\" | \"s1\" \"No.\" | *\"s2\"\nanswer \"s2\"\n\
+    goal leader \"Get a leader.\"\nhint \"Wait.\"\nsolve: until leader\nnote \"end\"\n";
+
+/// Common sizes of a terminal.
+pub const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (190, 50)];

@@ -1,5 +1,6 @@
 //! Discovery of the package's play files and their golden files.
 
+use granary::play::{Play, parse_play};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -20,4 +21,23 @@ pub fn files_below(folders: &[&str], extension: &str) -> Vec<PathBuf> {
     }
     found.sort();
     found
+}
+
+pub fn read(path: &Path) -> Play {
+    let text = fs::read_to_string(path).expect("a play is UTF-8 text");
+    parse_play(&text).unwrap_or_else(|mistake| panic!("{}:{mistake}", shown(path)))
+}
+
+pub fn root() -> &'static Path {
+    Path::new(env!("CARGO_MANIFEST_DIR"))
+}
+
+pub fn shown(path: &Path) -> String {
+    path.strip_prefix(root()).unwrap_or(path).to_string_lossy().replace('\\', "/")
+}
+
+/// All files of the plays' folders with this extension, in the order of their names.
+pub fn files(extension: &str) -> Vec<PathBuf> {
+    let folders = ["assets/lessons", "assets/challenges", "assets/plays", "tests/plays"];
+    files_below(&folders, extension)
 }

@@ -1,0 +1,18 @@
+//! Helpers that several groups of tests share. A helper for one file or folder stays beside its tests.
+
+pub mod card_reader;
+pub mod choices;
+pub mod cli;
+pub mod corpus;
+pub mod effort;
+pub mod golden;
+pub mod left_out;
+pub mod lines;
+pub mod play_files;
+#[cfg(unix)]
+pub mod pty;
+#[cfg(unix)]
+pub mod servers;
+pub mod shell;
+pub mod terminal_emulator;
+pub mod window;
