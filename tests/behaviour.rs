@@ -67,7 +67,7 @@ fn sessions_and_saved_runs_name_their_behaviour() {
 }
 
 /// Whether a seed raises an alarm under the first behaviour, and under the latest.
-fn raised(alarm: Alarm, rules: Rules, seed: u64) -> [bool; 2] {
+fn raises_alarm(alarm: Alarm, rules: Rules, seed: u64) -> [bool; 2] {
     let sought = StopCondition::OneOf(vec![alarm]);
     [Behaviour::FIRST, Behaviour::LATEST].map(|behaviour| {
         let options =
@@ -78,11 +78,11 @@ fn raised(alarm: Alarm, rules: Rules, seed: u64) -> [bool; 2] {
 
 #[test]
 fn fuzz_notices_a_request_that_is_never_answered() {
-    assert_eq!(raised(Alarm::Missed(LivenessGoal::Answers), Rules::ALL, 84), [true, false]);
+    assert_eq!(raises_alarm(Alarm::Missed(LivenessGoal::Answers), Rules::ALL, 84), [true, false]);
 }
 
 #[test]
 fn a_restart_does_not_bring_back_entries_that_a_snapshot_deleted() {
     let rules = Rules::ALL.with(RuleName::SnapshotKeepsMatchingSuffix, false);
-    assert_eq!(raised(Alarm::Broken(Invariant::RecoveryExact), rules, 84), [true, false]);
+    assert_eq!(raises_alarm(Alarm::Broken(Invariant::RecoveryExact), rules, 84), [true, false]);
 }

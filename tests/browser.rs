@@ -57,7 +57,7 @@ impl Default for PageLog {
 struct TestPage(Rc<RefCell<PageLog>>);
 
 impl TestPage {
-    fn tell(&self, call: &[&str]) -> std::cell::RefMut<'_, PageLog> {
+    fn record_call(&self, call: &[&str]) -> std::cell::RefMut<'_, PageLog> {
         let mut told = self.0.borrow_mut();
         told.calls.extend(call.join("\0").bytes().chain([b'\n']));
         told
@@ -74,29 +74,29 @@ impl WebPage for TestPage {
 
     fn draw(&mut self, paper: DefaultColors, changes: &str) {
         let paper = [paper.ground, paper.ink].concat();
-        self.tell(&["draw", &paper, changes]).screen.process(changes.as_bytes());
+        self.record_call(&["draw", &paper, changes]).screen.process(changes.as_bytes());
     }
 
     fn say(&mut self, words: &str) {
-        words.clone_into(&mut self.tell(&["say", words]).said);
+        words.clone_into(&mut self.record_call(&["say", words]).said);
     }
 
     fn listen(&mut self, is_typing: bool, keys: &str) {
         let typing = if is_typing { "1" } else { "0" };
-        keys.clone_into(&mut self.tell(&["listen", typing, keys]).needed_keys);
+        keys.clone_into(&mut self.record_call(&["listen", typing, keys]).needed_keys);
     }
 
     fn save(&mut self, name: &str, text: &str) {
-        self.tell(&["save", name, text]).saved.push((name.to_owned(), text.to_owned()));
+        self.record_call(&["save", name, text]).saved.push((name.to_owned(), text.to_owned()));
     }
 
     fn copy_link(&mut self, statements: &str) -> bool {
-        self.tell(&["copy_link", statements]).link = Some(statements.to_owned());
+        self.record_call(&["copy_link", statements]).link = Some(statements.to_owned());
         true
     }
 
     fn keep_run(&mut self, from: usize, text: &str) {
-        let mut told = self.tell(&["keep_run", &from.to_string(), text]);
+        let mut told = self.record_call(&["keep_run", &from.to_string(), text]);
         told.run.truncate(from);
         told.run.extend(text.bytes());
     }
@@ -106,7 +106,7 @@ impl WebPage for TestPage {
     }
 
     fn keep_course(&mut self, text: &str) {
-        self.tell(&["keep_course", text]).course = (text.to_owned(), Duration::ZERO);
+        self.record_call(&["keep_course", text]).course = (text.to_owned(), Duration::ZERO);
     }
 
     fn prefers_reduced_motion(&self) -> bool {

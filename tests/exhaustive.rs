@@ -68,7 +68,7 @@ fn walk(
 }
 
 /// The status, the number of states, and the greatest depth.
-fn end(walk: &BreadthFirstSearch<AnyViolation>) -> (SearchStatus, usize, usize) {
+fn summary(walk: &BreadthFirstSearch<AnyViolation>) -> (SearchStatus, usize, usize) {
     (walk.status(), walk.states(), walk.deepest())
 }
 
@@ -76,11 +76,11 @@ fn end(walk: &BreadthFirstSearch<AnyViolation>) -> (SearchStatus, usize, usize) 
 fn invariants_hold_with_one_term_one_write_and_six_messages() {
     let moves = moves(1, 9, 6).with(MoveKind::Heartbeat, 0).with(MoveKind::Submit, 1);
     let up_to_names = walk(setup(3, Rules::ALL), moves.clone(), NodeSet::first(3), WHOLE);
-    assert_eq!(end(&up_to_names), (SearchStatus::Exhausted, 17_248, 22));
+    assert_eq!(summary(&up_to_names), (SearchStatus::Exhausted, 17_248, 22));
     // The same without symmetry reduction, to show that it hides nothing.
     if is_long() {
         let each = walk(setup(3, Rules::ALL), moves, NodeSet::EMPTY, WHOLE);
-        assert_eq!(end(&each), (SearchStatus::Exhausted, 103_297, 22));
+        assert_eq!(summary(&each), (SearchStatus::Exhausted, 103_297, 22));
     }
 }
 
@@ -88,27 +88,27 @@ fn invariants_hold_with_one_term_one_write_and_six_messages() {
 fn invariants_hold_with_one_term_two_entries_and_eight_messages() {
     let moves = moves(1, 2, 8).with(MoveKind::Heartbeat, 0);
     let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), WHOLE);
-    assert_eq!(end(&walk), (SearchStatus::Exhausted, 19_752, 22));
+    assert_eq!(summary(&walk), (SearchStatus::Exhausted, 19_752, 22));
 }
 
 #[test]
 fn invariants_hold_with_two_terms_two_entries_and_four_messages() {
     let moves = moves(2, 2, 4).with(MoveKind::Heartbeat, 0);
     let walk = walk(setup(3, Rules::ALL), moves, NodeSet::first(3), WHOLE);
-    assert_eq!(end(&walk), (SearchStatus::Exhausted, 40_628, 29));
+    assert_eq!(summary(&walk), (SearchStatus::Exhausted, 40_628, 29));
 }
 
 #[test]
 fn invariants_hold_with_two_terms_two_entries_three_messages_and_heartbeats() {
     let walk = walk(setup(3, Rules::ALL), moves(2, 2, 3), NodeSet::first(3), WHOLE);
-    assert_eq!(end(&walk), (SearchStatus::Exhausted, 7889, 43));
+    assert_eq!(summary(&walk), (SearchStatus::Exhausted, 7889, 43));
 }
 
 #[test]
 #[ignore = "takes a minute"]
 fn invariants_hold_with_two_terms_two_entries_four_messages_and_heartbeats() {
     let walk = walk(setup(3, Rules::ALL), moves(2, 2, 4), NodeSet::first(3), WHOLE);
-    assert_eq!(end(&walk), (SearchStatus::Exhausted, 877_429, 56));
+    assert_eq!(summary(&walk), (SearchStatus::Exhausted, 877_429, 56));
 }
 
 #[test]
@@ -118,8 +118,9 @@ fn invariants_hold_without_pipelining_in_small_spaces() {
         moves(2, 2, 4).with(MoveKind::Heartbeat, 0),
         moves(2, 2, 3),
     ];
-    let ends = spaces
-        .map(|moves| end(&walk(setup(3, Setup::paper().rules), moves, NodeSet::first(3), WHOLE)));
+    let ends = spaces.map(|moves| {
+        summary(&walk(setup(3, Setup::paper().rules), moves, NodeSet::first(3), WHOLE))
+    });
     assert_eq!(
         ends,
         [(4783, 19), (24_254, 29), (3681, 36)].map(|(states, depth)| (
@@ -138,11 +139,11 @@ fn invariants_hold_in_a_textbook_repair_with_lost_and_duplicated_messages() {
     let play = granary::play::parse_play(text).expect("the presets fit");
     let moves = moves(4, 3, 3).with(MoveKind::Drop, ANY).with(MoveKind::Duplicate, ANY);
     let walk = walk(play.setup, moves, NodeSet::EMPTY, WHOLE);
-    assert_eq!(end(&walk), (SearchStatus::Exhausted, 6094, 26));
+    assert_eq!(summary(&walk), (SearchStatus::Exhausted, 6094, 26));
 }
 
 /// The setup with pipelining, and without.
-fn both_ways(setup: Setup) -> [Setup; 2] {
+fn with_and_without_pipelining(setup: Setup) -> [Setup; 2] {
     [setup.clone(), Setup { rules: setup.rules.with_pipelining(false), ..setup }]
 }
 
@@ -150,7 +151,7 @@ fn both_ways(setup: Setup) -> [Setup; 2] {
 fn assert_safe_near_the_start(setup: Setup, moves: &Moves) {
     let (states, depth) = short_or_long((20_000, 6), (200_000, 10));
     let alike = NodeSet::first(setup.nodes);
-    for setup in both_ways(setup) {
+    for setup in with_and_without_pipelining(setup) {
         let walk = walk(setup, moves.clone(), alike, states);
         assert_ne!(walk.status(), SearchStatus::Found, "{:?}", walk.way());
         assert!(walk.deepest() >= depth, "{} moves", walk.deepest());
@@ -212,8 +213,9 @@ const CANARIES: &[(RuleName, Invariant, [usize; 2])] = &[
 #[test]
 fn each_broken_rule_is_found_at_its_known_depth() {
     for (rule, invariant, depths) in CANARIES {
-        for (setup, depth) in
-            both_ways(setup(3, Rules::ALL.with(*rule, false))).into_iter().zip(depths)
+        for (setup, depth) in with_and_without_pipelining(setup(3, Rules::ALL.with(*rule, false)))
+            .into_iter()
+            .zip(depths)
         {
             let walk = walk(setup, moves(3, 3, 5), NodeSet::first(3), 400_000);
             assert_eq!(walk.status(), SearchStatus::Found, "{rule}");
@@ -230,9 +232,9 @@ fn states() -> usize {
 }
 
 /// Searches a space up to the state limit, and prints how far it got.
-fn wide(name: &str, setup: Setup, moves: &Moves) {
+fn search_and_report(name: &str, setup: Setup, moves: &Moves) {
     let everyone = NodeSet::first(setup.nodes);
-    for (setup, setting) in both_ways(setup).into_iter().zip(["on", "off"]) {
+    for (setup, setting) in with_and_without_pipelining(setup).into_iter().zip(["on", "off"]) {
         let walk = walk(setup, moves.clone(), everyone, states());
         println!(
             "{name}, pipeline {setting}: {:?}, {} states, {} moves, every way of up to {}",
@@ -258,21 +260,21 @@ fn with_faults(moves: Moves) -> Moves {
 #[ignore = "takes minutes"]
 fn wide_search_is_safe_with_two_terms_a_crash_and_lost_and_duplicated_messages() {
     let moves = with_faults(moves(2, 3, 4));
-    wide("3 nodes, 2 terms, faults", setup(3, Rules::ALL), &moves);
+    search_and_report("3 nodes, 2 terms, faults", setup(3, Rules::ALL), &moves);
 }
 
 #[test]
 #[ignore = "takes minutes"]
 fn wide_search_is_safe_with_three_terms_three_entries_and_a_crash() {
     let moves = moves(3, 3, 5).with(MoveKind::Crash, 1).with(MoveKind::Restart, ANY);
-    wide("3 nodes, 3 terms, a crash", setup(3, Rules::ALL), &moves);
+    search_and_report("3 nodes, 3 terms, a crash", setup(3, Rules::ALL), &moves);
 }
 
 #[test]
 #[ignore = "takes minutes"]
 fn wide_search_is_safe_with_two_servers_three_terms_and_lost_and_duplicated_messages() {
     let moves = with_faults(moves(3, 3, 3));
-    wide("2 nodes, 3 terms, faults", setup(2, Rules::ALL), &moves);
+    search_and_report("2 nodes, 3 terms, faults", setup(2, Rules::ALL), &moves);
 }
 
 /// Figure 8 of the paper at (b): s1 and s2 have an entry from term 2, and s5 has one from term 3. Leaders append no no-op.
@@ -290,7 +292,7 @@ fn wide_search_is_safe_from_figure_8_without_clients() {
         .with(MoveKind::Submit, 0)
         .with(MoveKind::Heartbeat, 2)
         .with(MoveKind::Drop, ANY);
-    wide("figure 8", figure_8(Rules::ALL), &moves);
+    search_and_report("figure 8", figure_8(Rules::ALL), &moves);
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Authoring rules for lessons: enough texts, none too long, a reply to each wrong answer, and an `expect` after each
 //! claim about the run. Also covers the file of course progress.
 
-use crate::support::play_files::{files, read, root, shown};
+use crate::support::play_files::{package_root, play_files, read_play, relative_path};
 use granary::cluster::Setup;
 use granary::play::condition::Condition;
 use granary::play::lesson::{asked, task};
@@ -170,7 +170,7 @@ fn the_guide_goes_through_the_lecture_text_by_text() {
         let characters = without_pointing(words).chars().count();
         assert!(characters <= 135, "{}: {characters} characters", statement.place.line);
     }
-    let guide = fs::read_to_string(root().join("assets/lecture.txt")).expect("it is there");
+    let guide = fs::read_to_string(package_root().join("assets/lecture.txt")).expect("it is there");
     for chapter in chapters(&lecture.statements) {
         let begins = format!("     {}\n{:>2} ", chapter.title, chapter.minute);
         assert!(guide.contains(&begins), "{begins}");
@@ -319,9 +319,9 @@ fn the_course_file_is_updated_but_left_alone_if_it_is_not_text() {
 
 /// The plays in a folder of `assets`, with their paths.
 fn of_folder(folder: &str) -> Vec<(String, Play)> {
-    let folder = root().join("assets").join(folder);
-    let paths = files("play").into_iter().filter(|path| path.starts_with(&folder));
-    paths.map(|path| (shown(&path), read(&path))).collect()
+    let folder = package_root().join("assets").join(folder);
+    let paths = play_files("play").into_iter().filter(|path| path.starts_with(&folder));
+    paths.map(|path| (relative_path(&path), read_play(&path))).collect()
 }
 
 fn tasks_need_a_break(play: &Play) -> bool {

@@ -5,7 +5,7 @@
 //! `GOLDEN=write cargo test plays::` rewrites the files, and `git diff` shows the effect.
 
 use crate::support::golden;
-use crate::support::play_files::{files, read, root, shown};
+use crate::support::play_files::{package_root, play_files, read_play, relative_path};
 use granary::check::Violation;
 use granary::cluster::ClusterEvent;
 use granary::explain::lines::trace_line;
@@ -25,7 +25,7 @@ const EVENTS_MAX: usize = 200;
 
 #[test]
 fn every_play_passes_and_matches_its_golden_file() {
-    let plays = files("play");
+    let plays = play_files("play");
     assert!(plays.len() >= PLAYS_MIN, "only {} plays were found", plays.len());
     let mut wrong = Vec::new();
     for path in plays {
@@ -33,28 +33,28 @@ fn every_play_passes_and_matches_its_golden_file() {
         if verdict == Verdict::Held {
             wrong.extend(golden::difference(&path.with_extension("events"), &now));
         } else {
-            wrong.push(format!("{} does not hold:\n{now}", shown(&path)));
+            wrong.push(format!("{} does not hold:\n{now}", relative_path(&path)));
         }
     }
-    for golden in files("events").iter().filter(|path| !path.with_extension("play").exists()) {
-        wrong.push(format!("{} has no play\n", shown(golden)));
+    for golden in play_files("events").iter().filter(|path| !path.with_extension("play").exists()) {
+        wrong.push(format!("{} has no play\n", relative_path(golden)));
     }
     assert!(wrong.is_empty(), "\n{}\n{} files are not as expected", wrong.join("\n"), wrong.len());
 }
 
 #[test]
 fn every_play_describes_itself_and_expects_something() {
-    for path in files("play") {
+    for path in play_files("play") {
         let text = fs::read_to_string(&path).expect("a play is UTF-8 text");
         let begins = |word: &str| text.lines().any(|line| line.starts_with(word));
-        let is_shipped = path.starts_with(root().join("assets"));
+        let is_shipped = path.starts_with(package_root().join("assets"));
         let is_told = if is_shipped {
             begins("title \"") && begins("about \"") && begins("note ")
         } else {
             text.starts_with("# ") && text.lines().next().is_some_and(|line| line.len() > 40)
         };
-        assert!(is_told, "{} does not say what it is about", shown(&path));
-        assert!(begins("expect ") || begins("until "), "{} expects nothing", shown(&path));
+        assert!(is_told, "{} does not say what it is about", relative_path(&path));
+        assert!(begins("expect ") || begins("until "), "{} expects nothing", relative_path(&path));
     }
 }
 
@@ -74,17 +74,17 @@ fn every_play_parses_back_to_itself_after_printing() {
     let instructions = |play: &Play| -> Vec<Instruction> {
         play.statements.iter().map(|statement| statement.what.clone()).collect()
     };
-    for path in files("play") {
-        let play = read(&path);
+    for path in play_files("play") {
+        let play = read_play(&path);
         let again = parse_play(&play_text(&play)).expect("a printed play is one");
-        assert_eq!(again.setup, play.setup, "{}", shown(&path));
-        assert_eq!(instructions(&again), instructions(&play), "{}", shown(&path));
+        assert_eq!(again.setup, play.setup, "{}", relative_path(&path));
+        assert_eq!(instructions(&again), instructions(&play), "{}", relative_path(&path));
     }
 }
 
 /// The expected contents of a play's golden file, and the verdict of its last run.
 fn record(path: &Path) -> (String, Verdict) {
-    let play = read(path);
+    let play = read_play(path);
     let is_of_a_rule = path.parent().is_some_and(|folder| folder.ends_with("rules"));
     if !is_of_a_rule {
         return run(&play);

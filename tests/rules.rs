@@ -1,7 +1,7 @@
 //! The plays of the rulebook, in `assets/plays/rules`. With its rule off, each play raises an alarm or makes no progress.
 //! With the rule on, the same play passes.
 
-use crate::support::play_files::{read, root};
+use crate::support::play_files::{package_root, read_play};
 use granary::check::{INVARIANTS, Invariant, Violation};
 use granary::cluster::action::Action;
 use granary::cluster::{EventBuffer, PlanStatus};
@@ -120,7 +120,7 @@ fn a_rules_play_expects_each_alarm_before_its_next_action() {
     for (rule, play) in plays().filter(|(rule, _)| !is_liveness(rule)) {
         let (mut run, mut script) = (Run::new(play.setup.clone()), Script::default());
         for (place, statement) in play.statements.iter().enumerate() {
-            done(&mut script, &mut run, statement);
+            run_statement(&mut script, &mut run, statement);
             let ends = play.statements.get(place + 1).is_none_or(is_action);
             let mut broken = run.checker().violations().iter();
             let unnamed = broken.find(|violation| ends && script.is_unexpected(violation));
@@ -185,9 +185,9 @@ pub fn plays_with_either_setting() -> impl Iterator<Item = (&'static Rule, Play)
 
 /// Most plays need only the other setting. The rest have a file in `tests/plays/pipelined`.
 fn pipelined(rule: &Rule, mut play: Play) -> Play {
-    let path = root().join(format!("tests/plays/pipelined/{}.play", rule.word));
+    let path = package_root().join(format!("tests/plays/pipelined/{}.play", rule.word));
     if path.exists() {
-        return read(&path);
+        return read_play(&path);
     }
     play.setup.rules = play.setup.rules.with_pipelining(true);
     play
@@ -222,7 +222,7 @@ fn is_action(statement: &Statement) -> bool {
 }
 
 /// Runs a statement to its end.
-fn done(script: &mut Script, run: &mut Run, statement: &Statement) {
+fn run_statement(script: &mut Script, run: &mut Run, statement: &Statement) {
     script.begin(statement, run);
     let mut happened = EventBuffer::default();
     while script

@@ -1,6 +1,6 @@
 //! `RaftLog`, `Entries` and `SharedList`, compared with plain vectors.
 
-use crate::bytes::{place, position};
+use crate::bytes::{position, to_usize};
 use crate::support::choices::{Choices, random};
 use granary::ids::{Index, Term};
 use granary::log::{Entries, RaftLog, SharedList};
@@ -175,7 +175,7 @@ fn act(log: &mut RaftLog, plain: &mut Plain, act: &Act) {
         Act::Cut(back) => {
             let from = (plain.len() as u64 + 1).saturating_sub(*back);
             log.truncate_from(Index(from));
-            plain.truncate(place(from.max(1)) - 1);
+            plain.truncate(to_usize(from.max(1)) - 1);
         }
         Act::Extend(from, count) => {
             let last = plain.last().map_or(1, |(term, _)| *term);
@@ -204,14 +204,14 @@ fn a_log_behaves_like_a_vector_of_entries() {
         assert_eq!(log, log_of(&plain));
         assert_eq!(plain_of(&log.slice(Index(1), u64::MAX, usize::MAX)), plain);
         for (from, count, bytes) in asked {
-            let at = place(from);
+            let at = to_usize(from);
             let term = plain.get(at.wrapping_sub(1)).map(|(term, _)| Term(*term));
             assert_eq!(log.term_at(Index(from)), if from == 0 { Some(Term(0)) } else { term });
             let mut room = bytes;
             let expected: Plain = plain
                 .iter()
                 .skip(at.wrapping_sub(1))
-                .take(place(count))
+                .take(to_usize(count))
                 .take_while(|(_, payload)| {
                     let begins = room > 0;
                     room = room.saturating_sub(20 + payload.len());
@@ -240,7 +240,7 @@ fn a_range_of_entries_behaves_like_a_vector() {
             choices.several(1..=9, |choices| (choices.within(0, 799), choices.within(0, 799)));
         let plain =
             choices.several(0..=699, |choices| (choices.within(1, 3), payload(choices.seed())));
-        let mut whole = log(&vec![1; place(first) - 1]);
+        let mut whole = log(&vec![1; to_usize(first) - 1]);
         whole.extend(&entries_of(first, &plain));
         // Once as a single chunk, and once sliced from a log with many.
         for range in [entries_of(first, &plain), whole.slice(Index(first), u64::MAX, usize::MAX)] {

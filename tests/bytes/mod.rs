@@ -18,7 +18,7 @@ mod wire;
 use granary::ids::{Index, NodeId, Term};
 use granary::log::{HardState, LogPosition, RaftLog};
 
-fn hard(term: u64, vote: Option<u64>) -> HardState {
+fn hard_state_of(term: u64, vote: Option<u64>) -> HardState {
     HardState { term: Term(term), vote: vote.map(NodeId) }
 }
 
@@ -30,6 +30,6 @@ fn terms(log: &RaftLog) -> Vec<u64> {
     log.iter_from(Index::FIRST).map(|entry| entry.term.0).collect()
 }
 
-fn place(offset: u64) -> usize {
+fn to_usize(offset: u64) -> usize {
     usize::try_from(offset).unwrap()
 }

@@ -40,7 +40,7 @@ fn apply(
     }
 }
 
-fn held(store: &Store) -> Bindings {
+fn bindings_of(store: &Store) -> Bindings {
     let bindings = store.iter().map(|(key, bound)| (key, (bound.value.to_vec(), bound.set_by)));
     bindings.map(|(key, bound)| (key.to_vec(), bound)).collect()
 }
@@ -62,7 +62,7 @@ fn a_store_behaves_like_an_ordered_map() {
             let read = store.apply(index, &Command::Get { key });
             assert_eq!(read == Reply::Absent, value.is_none());
             assert!(store.iter().map(|(key, _)| key).eq(map.keys()), "in the order of keys");
-            assert_eq!(held(&store), map);
+            assert_eq!(bindings_of(&store), map);
             assert_eq!(store.iter().len(), map.len());
             assert_eq!(before.agrees_with(&store), values(&was) == values(&map));
             assert_eq!(before == store, was == map);
@@ -90,7 +90,7 @@ fn a_large_store_and_its_clones_behave_like_ordered_maps() {
         }
         copies.push((store, map));
         for (store, map) in &copies {
-            assert_eq!(&held(store), map);
+            assert_eq!(&bindings_of(store), map);
             let keys = map.keys().map(Vec::as_slice);
             assert!(store.iter().map(|(key, _)| key).eq(keys.clone()));
             assert_eq!(store.iter().nth(place).map(|(key, _)| key), keys.clone().nth(place));

@@ -95,12 +95,12 @@ fn folder(shell: &str) -> Folder {
 #[cfg(unix)]
 fn assert_completes(shell: &[&str], set_up: &str) {
     let folder = folder(shell[0]);
-    let home = folder.word("");
+    let home = folder.path_string("");
     let env = [("HOME", home.as_str()), ("INPUTRC", "/dev/null"), ("PS1", "ready> ")];
     let mut pty = crate::support::pty::Pty::open_with(200, 50, shell, &env);
     let mut enter = |keys: &str, end: &str| {
         pty.wait_until("the prompt", |screen| screen.contents().trim_end().ends_with("ready>"));
-        pty.wipe();
+        pty.clear_screen();
         pty.press(keys);
         pty.wait_for(end);
         pty.shown()

@@ -91,7 +91,7 @@ fn a_session_resumes_in_all_encodings_and_with_trailing_spaces_added_or_removed(
 fn invalid_utf_16_is_reported_with_its_position() {
     let lone_surrogate = b"\xff\xfe#\0\n\0#\0\0\xd8\n\0";
     let folder = Folder::with(&[("bad.play", lone_surrogate)]);
-    let error = run(&["run", &folder.word("bad.play")]).err;
+    let error = run(&["run", &folder.path_string("bad.play")]).err;
     assert!(
         error.ends_with("bad.play:2:2: this is not UTF-8: save the file as UTF-8 text\n"),
         "{error}"

@@ -1,10 +1,10 @@
 //! Escape sequences in plays, arguments, file names and write-ahead logs. All output must be plain text: no terminal
 //! commands, no broken lines, and valid JSON.
 
-use crate::support::cli::{Folder, Ran, run, run_with};
+use crate::support::cli::{Folder, RunOutput, run, run_with};
 use crate::support::corpus::{Case, corpus};
 use crate::support::effort::short_or_long;
-use crate::support::terminal_emulator::{has_steering, having_read};
+use crate::support::terminal_emulator::{emulate, has_control_characters};
 use granary::command::Command;
 use granary::ids::{Index, Term};
 use granary::log::wal::{new_file, put_frame};
@@ -15,12 +15,12 @@ use std::ffi::OsString;
 /// The terminal's size. Output that would wrap or scroll is not compared.
 const SIZE: (u16, u16) = (400, 40);
 
-fn check(case: &Case, ran: &Ran, lines: usize) {
+fn check(case: &Case, ran: &RunOutput, lines: usize) {
     let streams = [(&ran.out, "output"), (&ran.err, "errors")];
     for (text, stream) in streams.into_iter().filter(|(text, _)| !text.is_empty()) {
         let what = format!("{} on {stream}: {text:.300}", case.name);
-        assert!(!text.split('\n').any(has_steering), "{what}");
-        let seen = having_read(text.replace('\n', "\r\n").as_bytes(), SIZE);
+        assert!(!text.split('\n').any(has_control_characters), "{what}");
+        let seen = emulate(text.replace('\n', "\r\n").as_bytes(), SIZE);
         assert!(seen.callbacks().0.is_empty(), "{what}: {:?}", seen.callbacks());
         let fits = |line: &str| line.chars().count() * 2 < usize::from(SIZE.0);
         if !text.lines().all(fits) || text.lines().count() >= usize::from(SIZE.1) {
@@ -44,7 +44,7 @@ fn quoted(case: &Case) -> String {
 }
 
 /// The case as a command-line argument, which cannot contain NUL.
-fn word(case: &Case) -> String {
+fn as_argument(case: &Case) -> String {
     let text = String::from_utf8_lossy(&case.bytes);
     text.replace('\0', "").chars().take(60).collect()
 }
@@ -102,7 +102,7 @@ fn escapes_in_error_messages_are_printed_as_plain_text() {
             assert!(matches!(ran.code, 0 | 2), "{}: {}", case.name, ran.err);
             check(&case, &ran, lines);
         }
-        let word = word(&case);
+        let word = as_argument(&case);
         for words in [
             vec![word.clone()],
             vec!["--do".to_owned(), format!("crash {word}")],
@@ -171,7 +171,7 @@ fn escapes_in_write_ahead_logs_are_printed_as_plain_text() {
         bytes.extend(&case.bytes);
         bytes.push(7);
         let folder = Folder::with(&[("s1.wal", &bytes)]);
-        let file = folder.word("s1.wal");
+        let file = folder.path_string("s1.wal");
         for words in [&["wal", &file][..], &["wal", "--json", &file]] {
             let ran = run(words);
             assert_eq!(ran.code, 0, "{}: {}{}", case.name, ran.out, ran.err);

@@ -57,7 +57,7 @@ fn logs_come_from_arguments_a_file_or_standard_input() {
         run(&["explain", "- / 1 1 / 1"]),
         run(&["explain", "-/11/1"]),
         run(&["explain", "-", "/", "1", "1", "/", "1"]),
-        run(&["explain", &folder.word("logs.txt")]),
+        run(&["explain", &folder.path_string("logs.txt")]),
         run_with(&["explain", "-"], b"-\n1 1\n1\n"),
     ];
     for ran in results {
@@ -208,7 +208,7 @@ fn an_unreadable_file_gets_its_cause() {
     for (file, cause) in
         [("windows.txt", "line 2: this is not valid UTF-8"), ("large.txt", "too large for logs")]
     {
-        let ran = run(&["explain", &folder.word(file)]);
+        let ran = run(&["explain", &folder.path_string(file)]);
         assert!(ran.code == 2 && ran.err.contains(cause), "{}", ran.err);
     }
 }

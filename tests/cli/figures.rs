@@ -1,6 +1,6 @@
 //! The figures of the Raft paper on the command line.
 
-use crate::support::cli::{FAILS, Folder, program, run, run_command};
+use crate::support::cli::{FAILING_PLAY, Folder, program, run, run_command};
 use granary::session::course::figures;
 
 #[test]
@@ -23,8 +23,11 @@ fn every_figure_opens_by_its_name() {
 #[test]
 fn a_users_file_still_opens_by_a_name_that_is_now_a_figure() {
     let own: &[u8] = b"title \"My own\"\ncluster 2\nnote \"mine\"\n";
-    let files =
-        [("figure-4.play", own), ("figure-16.play", own), ("figure-7.play", FAILS.as_bytes())];
+    let files = [
+        ("figure-4.play", own),
+        ("figure-16.play", own),
+        ("figure-7.play", FAILING_PLAY.as_bytes()),
+    ];
     let folder = Folder::with(&files);
     let in_folder = |words: &[&str]| run_command(program(words).current_dir(folder.path("")), b"");
     let frame = in_folder(&["--print", "--size", "80x24", "figure-4"]).out;

@@ -29,7 +29,7 @@ expect leaders >= 2
 fn a_search_starts_from_the_end_of_a_given_play() {
     let folder = Folder::with(&[("led.play", b"cluster 3\nseed 9\nelect s2\nflush\n")]);
     for words in [
-        ["find", "leader s3", &folder.word("led.play")],
+        ["find", "leader s3", &folder.path_string("led.play")],
         ["find", "leader s3", "--do=cluster 3; seed 9; elect s2; flush"],
     ] {
         let found = run(&words);

@@ -154,7 +154,7 @@ fn line_keys(line: &str) -> Vec<String> {
 #[test]
 fn a_file_is_found_without_its_play_extension() {
     let folder = Folder::with(&[("friend.play", STORY.as_bytes())]);
-    assert_eq!(run(&["run", &folder.word("friend")]).code, 0);
+    assert_eq!(run(&["run", &folder.path_string("friend")]).code, 0);
 }
 
 #[test]

@@ -15,8 +15,8 @@ fn records(out: &str, record: &str) -> Vec<Value> {
 }
 
 /// Runs a search with `folder` as its `--out`.
-fn search(folder: &Folder, words: &[&str]) -> crate::support::cli::Ran {
-    let out = folder.word("");
+fn search(folder: &Folder, words: &[&str]) -> crate::support::cli::RunOutput {
+    let out = folder.path_string("");
     run(&[words, &["--out", &out]].concat())
 }
 
@@ -222,7 +222,7 @@ fn no_statement_of_a_saved_play_can_be_left_out() {
 #[test]
 fn missing_coverage_is_reported_on_standard_error_in_json_mode() {
     let folder = Folder::with(&[]);
-    let out = folder.word("new/folder");
+    let out = folder.path_string("new/folder");
     let ran = run(&["fuzz", "--seeds", "0..1", "--profile", "long", "--json", "--out", &out]);
     assert_eq!((ran.code, ran.out.lines().count()), (1, 1));
     assert!(ran.err.contains("--profile long fails unless every mark is seen"), "{}", ran.err);

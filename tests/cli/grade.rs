@@ -1,7 +1,7 @@
 //! The `grade` command and hand-outs. Only a student's actions count, and they are replayed in the original exercise.
 
 use crate::support::cli::{Folder, run};
-use crate::support::play_files::root;
+use crate::support::play_files::package_root;
 use std::fs;
 use std::path::Path;
 
@@ -38,8 +38,8 @@ fn each_students_steps_are_graded_in_the_original_exercise() {
         ("8.play", b"\x89PNG"),
         ("9.play", right.replace("Student 1", "Student 9").as_bytes()),
     ]);
-    let mut words = vec!["grade".to_owned(), folder.word("exercise.play")];
-    words.extend((1..=9).map(|number| folder.word(&format!("{number}.play"))));
+    let mut words = vec!["grade".to_owned(), folder.path_string("exercise.play")];
+    words.extend((1..=9).map(|number| folder.path_string(&format!("{number}.play"))));
     let ran = run(&words);
     assert_eq!((ran.code, ran.err.as_str()), (1, ""), "{}", ran.out);
     let expected = [
@@ -65,7 +65,8 @@ fn each_students_steps_are_graded_in_the_original_exercise() {
 fn json_has_a_line_per_file_and_the_exit_code_is_0_if_all_pass() {
     let right = hand_in("Student \u{1b}[31m1", SOLVED);
     let folder = Folder::with(&[("e.play", EXERCISE.as_bytes()), ("1.play", right.as_bytes())]);
-    let ran = run(&["grade", "--json", &folder.word("e.play"), &folder.word("1.play")]);
+    let ran =
+        run(&["grade", "--json", &folder.path_string("e.play"), &folder.path_string("1.play")]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));
     let line: serde_json::Value = serde_json::from_str(&ran.out).expect("it is JSON");
     assert_eq!((&line["record"], &line["verdict"]), (&"grade".into(), &"reached".into()));
@@ -78,8 +79,12 @@ fn an_impossible_task_is_solved_by_saying_so() {
     let said = "title \"Student 1\"\nmark hand-in\nmark impossible\n";
     let tried = "title \"Student 2\"\nmark hand-in\nelect s1\n";
     let folder = Folder::with(&[("1.play", said.as_bytes()), ("2.play", tried.as_bytes())]);
-    let ran =
-        run(&["grade", "challenges/two-of-a-term", &folder.word("1.play"), &folder.word("2.play")]);
+    let ran = run(&[
+        "grade",
+        "challenges/two-of-a-term",
+        &folder.path_string("1.play"),
+        &folder.path_string("2.play"),
+    ]);
     assert!(ran.out.contains("reached      Student 1"), "{}{}", ran.out, ran.err);
     assert!(ran.out.contains("not reached  Student 2"), "{}", ran.out);
 }
@@ -102,7 +107,7 @@ fn a_play_without_a_goal_cannot_be_graded_and_a_hand_out_has_no_solution() {
 fn an_exercise_whose_solution_fails_is_not_handed_out() {
     let wrong = "cluster 3\ngoal leader s2 \"Make s2 lead.\"\nsolve: elect s1\nsolve: settle\n";
     let folder = Folder::with(&[("wrong.play", wrong.as_bytes())]);
-    let ran = run(&["plays", "--hand-out", &folder.word("wrong.play")]);
+    let ran = run(&["plays", "--hand-out", &folder.path_string("wrong.play")]);
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));
     assert!(ran.err.contains("the model solution does not reach this goal"), "{}", ran.err);
 }
@@ -117,7 +122,7 @@ fn every_visible_file_of_a_folder_is_graded_regardless_of_its_extension() {
         (".hidden", b""),
     ];
     let (folder, class) = (Folder::with(&[("e.play", EXERCISE.as_bytes())]), Folder::with(&files));
-    let ran = run(&["grade", &folder.word("e.play"), &class.word("")]);
+    let ran = run(&["grade", &folder.path_string("e.play"), &class.path_string("")]);
     let expected = [
         "reached      Student 1  a.play",
         "not reached  Student 2  b.play.txt",
@@ -138,8 +143,8 @@ fn an_exercise_that_forbids_its_own_solution_is_not_handed_out() {
     let strict = example.replace("allow elect settle", "allow elect");
     let folder =
         Folder::with(&[("fair.play", example.as_bytes()), ("strict.play", strict.as_bytes())]);
-    assert_eq!(run(&["plays", "--hand-out", &folder.word("fair.play")]).code, 0);
-    let refused = run(&["plays", "--hand-out", &folder.word("strict.play")]);
+    assert_eq!(run(&["plays", "--hand-out", &folder.path_string("fair.play")]).code, 0);
+    let refused = run(&["plays", "--hand-out", &folder.path_string("strict.play")]);
     assert_eq!((refused.code, refused.out.as_str()), (2, ""));
     assert!(refused.err.contains("the task does not allow `settle`"), "{}", refused.err);
 }
@@ -154,9 +159,11 @@ fn files_that_the_system_leaves_in_a_folder_are_not_hand_ins() {
     let folder = Folder::with(&files);
     fs::create_dir(folder.path("__MACOSX")).expect("there is room for a folder");
     let exercise = Folder::with(&[("exercise.play", EXERCISE.as_bytes())]);
-    let wildcard = litter.iter().chain(&["1.play", "__MACOSX"]).map(|name| folder.word(name));
-    for files in [vec![folder.word("")], wildcard.collect()] {
-        let ran = run(&[vec!["grade".to_owned(), exercise.word("exercise.play")], files].concat());
+    let wildcard =
+        litter.iter().chain(&["1.play", "__MACOSX"]).map(|name| folder.path_string(name));
+    for files in [vec![folder.path_string("")], wildcard.collect()] {
+        let ran =
+            run(&[vec!["grade".to_owned(), exercise.path_string("exercise.play")], files].concat());
         assert_eq!(
             ran.out, "reached      Student 1  1.play  2 actions\n1 of 1 reached\n",
             "{}",
@@ -168,7 +175,7 @@ fn files_that_the_system_leaves_in_a_folder_are_not_hand_ins() {
 /// The hand-in for a lesson that was saved with `W` in version 0.1.8, whose lessons pipelined.
 fn released_hand_in(lesson: &str) -> String {
     let file = lesson.replace("lessons/", "tests/cli/hand-ins/") + ".play";
-    fs::read_to_string(root().join(file)).expect("each listed lesson has a hand-in")
+    fs::read_to_string(package_root().join(file)).expect("each listed lesson has a hand-in")
 }
 
 /// `grades.txt` has the number of actions that version 0.1.8 counted in each hand-in.
@@ -181,7 +188,8 @@ fn hand_ins_from_lessons_with_pipelining_keep_their_grades() {
         // This grade would also say so if the lesson's actions were not those that the student saw.
         let empty = format!("{start}mark hand-in\n");
         let folder = Folder::with(&[("1.play", solved.as_bytes()), ("2.play", empty.as_bytes())]);
-        let ran = run(&["grade", lesson, &folder.word("1.play"), &folder.word("2.play")]);
+        let ran =
+            run(&["grade", lesson, &folder.path_string("1.play"), &folder.path_string("2.play")]);
         let expected = format!(
             "reached      Ada  1.play  {actions}\nnot reached  Ada  2.play  nothing was done\n1 of 2 reached\n"
         );
@@ -195,7 +203,7 @@ fn hand_ins_from_lessons_with_pipelining_keep_their_grades() {
 fn hand_ins_from_challenges_with_pipelining_keep_their_grades() {
     let mut grades = Vec::new();
     for challenge in granary::session::CHALLENGES {
-        let folder = root().join("tests/cli/hand-ins").join(challenge.name);
+        let folder = package_root().join("tests/cli/hand-ins").join(challenge.name);
         let ran = run(&["grade", challenge.name, folder.to_str().expect("the path is text")]);
         grades.push(format!("{}: exit code {}", challenge.name, ran.code));
         grades.extend(squeezed_lines(&ran.out));
@@ -212,7 +220,7 @@ fn a_teachers_exercise_is_graded_with_its_own_pipeline_setting() {
         let hand_in = start(students) + "mark hand-in\nsubmit s2 set Oak 7\n";
         let folder =
             Folder::with(&[("e.play", exercise.as_bytes()), ("1.play", hand_in.as_bytes())]);
-        let ran = run(&["grade", &folder.word("e.play"), &folder.word("1.play")]);
+        let ran = run(&["grade", &folder.path_string("e.play"), &folder.path_string("1.play")]);
         assert_eq!(ran.code, code, "{}{}", ran.out, ran.err);
         assert_eq!(ran.out.contains("does not begin like the exercise"), code == 1, "{}", ran.out);
     }
@@ -223,13 +231,13 @@ fn an_edited_lesson_is_not_replaced_by_its_pipelined_version() {
     let edited = run(&["plays", "lessons/reading"]).out.replace("allow isolate ", "allow ");
     let hand_in = released_hand_in("lessons/reading");
     let folder = Folder::with(&[("e.play", edited.as_bytes()), ("1.play", hand_in.as_bytes())]);
-    let ran = run(&["grade", &folder.word("e.play"), &folder.word("1.play")]);
+    let ran = run(&["grade", &folder.path_string("e.play"), &folder.path_string("1.play")]);
     assert!(ran.out.starts_with("not allowed"), "{}{}", ran.out, ran.err);
 }
 
-fn grade(words: &[&str]) -> crate::support::cli::Ran {
+fn grade(words: &[&str]) -> crate::support::cli::RunOutput {
     let exercise = Folder::with(&[("e.play", EXERCISE.as_bytes())]);
-    run(&[&["grade", &exercise.word("e.play")], words].concat())
+    run(&[&["grade", &exercise.path_string("e.play")], words].concat())
 }
 
 fn squeezed_lines(text: &str) -> Vec<String> {
@@ -250,7 +258,7 @@ fn the_export_of_a_course_platform_is_graded_and_all_else_in_it_is_named() {
         ("李_7/Attachment(s)/ANSWER.PLAY.txt", li.as_bytes()),
         ("__MACOSX/Dana Ray_12/answer.play", b"\0"),
     ]);
-    let ran = grade(&[&class.word("")]);
+    let ran = grade(&[&class.path_string("")]);
     let expected = [
         "reached Dana Dana Ray_12/answer.play 2 actions",
         "reached Li 李_7/Attachment(s)/ANSWER.PLAY.txt 2 actions, as Dana Ray_12/answer.play",
@@ -262,7 +270,7 @@ fn the_export_of_a_course_platform_is_graded_and_all_else_in_it_is_named() {
     ];
     assert_eq!(squeezed_lines(&ran.out), expected, "{}", ran.err);
     assert_eq!(ran.code, 0);
-    let json = grade(&["--json", &class.word("")]);
+    let json = grade(&["--json", &class.path_string("")]);
     assert_eq!((json.code, json.out.lines().count(), json.err.lines().count()), (0, 4, 2));
     for (line, folder) in json.out.lines().skip(2).zip(["Eli_3/", "Flo_4/"]) {
         let line: serde_json::Value = serde_json::from_str(line).expect("it is JSON");
@@ -270,7 +278,7 @@ fn the_export_of_a_course_platform_is_graded_and_all_else_in_it_is_named() {
         assert!(line["file"] == folder && line["skipped"] == true, "{line}");
     }
     assert!(json.out.contains(r#""file":"Dana Ray_12/answer.play""#), "{}", json.out);
-    let zip = grade(&[&class.word("Eli_3/work.ZIP")]);
+    let zip = grade(&[&class.path_string("Eli_3/work.ZIP")]);
     assert!(zip.code == 1 && zip.out.contains("unpack it first"), "{}", zip.out);
 }
 
@@ -282,10 +290,10 @@ fn a_damaged_hand_in_in_a_subfolder_fails_and_equal_names_are_told_apart() {
         ("bo/a.txt", damaged.as_bytes()),
         ("cy/a.Play", b""),
     ]);
-    let ran = grade(&[&class.word("")]);
+    let ran = grade(&[&class.path_string("")]);
     assert_eq!((ran.code, ran.out.lines().last()), (1, Some("1 of 3 reached")), "{}", ran.out);
-    let ran = grade(&[&class.word("ada"), &class.word("bo")]);
-    assert!(ran.out.contains(&class.word("bo")), "{}", ran.out);
+    let ran = grade(&[&class.path_string("ada"), &class.path_string("bo")]);
+    assert!(ran.out.contains(&class.path_string("bo")), "{}", ran.out);
 }
 
 #[cfg(unix)]
@@ -303,14 +311,14 @@ fn links_are_followed_once_and_an_unreadable_folder_is_reported() {
     ] {
         symlink(target, folder.path(link)).expect("there is room for a link");
     }
-    let ran = grade(&[&folder.word("class")]);
+    let ran = grade(&[&folder.path_string("class")]);
     assert!(ran.out.ends_with("2 of 2 reached, 3 skipped\n"), "{}", ran.out);
     let set_mode =
         |mode| fs::set_permissions(folder.path("late"), fs::Permissions::from_mode(mode));
     set_mode(0o000).expect("it is ours");
     // Root can read any folder.
     let is_locked = folder.path("late").read_dir().is_err();
-    let ran = grade(&[&folder.word("class")]);
+    let ran = grade(&[&folder.path_string("class")]);
     set_mode(0o700).expect("it is ours");
     assert_eq!(ran.out.contains("this folder cannot be read"), is_locked, "{}", ran.out);
     assert_eq!(ran.code, i32::from(is_locked));
@@ -325,7 +333,7 @@ fn each_folder_of_a_wildcard_is_named_even_if_it_is_empty() {
         ("cy/.keep", b""),
         ("di/d.play", b""),
     ]);
-    let folders = ["ada", "bo", "cy", "di"].map(|name| class.word(name));
+    let folders = ["ada", "bo", "cy", "di"].map(|name| class.path_string(name));
     let ran = grade(&folders.each_ref().map(String::as_str));
     assert_eq!((ran.code, ran.out.lines().last()), (1, Some("1 of 4 reached")), "{}", ran.err);
     let reasons = ["2 actions", "unpack it first", "has no hand-in", "this file is empty"];
@@ -345,7 +353,7 @@ fn another_encoding_matters_only_in_the_steps() {
     let in_name = latin(hand_in("René", SOLVED));
     let in_step = latin(hand_in("Bo", "submit tea=\"thé\"\n"));
     let class = Folder::with(&[("a.play", &in_name), ("b.play", &in_step)]);
-    let lines = squeezed_lines(&grade(&[&class.word("")]).out);
+    let lines = squeezed_lines(&grade(&[&class.path_string("")]).out);
     assert!(lines[0].starts_with("reached Ren"), "{lines:?}");
     assert!(lines[1].starts_with("unreadable") && lines[1].contains("not UTF-8"), "{lines:?}");
 }
@@ -360,7 +368,7 @@ fn long_paths_and_wide_characters_are_aligned() {
     let expected = "reached      Ada   Ada_41_assignsubmission_file/a.play  2 actions\n\
                     not reached  李明  李明/a.play                          nothing was done\n\
                     1 of 2 reached\n";
-    assert_eq!(grade(&[&class.word("")]).out, expected);
+    assert_eq!(grade(&[&class.path_string("")]).out, expected);
 }
 
 /// Saved with `W` in version 0.1.9, for the first exercise of the next test.
@@ -370,7 +378,7 @@ const EARLIER_CLAIM: &str = "# granary-crc32:e51c056a\ntitle \"Ada\"\nabout \"Ha
 /// The first line that `grade` prints for a hand-in, with single spaces.
 fn grade_line(exercise: &str, hand_in: &str) -> String {
     let folder = Folder::with(&[("e.play", exercise.as_bytes()), ("a.play", hand_in.as_bytes())]);
-    let ran = run(&["grade", &folder.word("e.play"), &folder.word("a.play")]);
+    let ran = run(&["grade", &folder.path_string("e.play"), &folder.path_string("a.play")]);
     squeezed_lines(&ran.out).into_iter().next().unwrap_or(ran.err)
 }
 
@@ -413,7 +421,8 @@ fn gradescopes_metadata_is_not_a_student() {
     let right = hand_in("Ada", SOLVED);
     let names = ["submission_17", "submission_metadata.yml"];
     let export = Folder::with(&[("submission_17/a.play", right.as_bytes()), (names[1], b"---\n")]);
-    for words in [vec![export.word("")], names.map(|name| export.word(name)).to_vec()] {
+    for words in [vec![export.path_string("")], names.map(|name| export.path_string(name)).to_vec()]
+    {
         let ran = grade(&words.iter().map(String::as_str).collect::<Vec<_>>());
         assert_eq!((ran.code, ran.out.lines().last()), (0, Some("1 of 1 reached")), "{}", ran.out);
     }
@@ -429,7 +438,7 @@ fn csv_has_a_row_per_hand_in_and_per_folder_without_one() {
         ("li_7_93_a.play", li.as_bytes()),
         ("ray_8_94_a.play", b""),
     ]);
-    let ran = grade(&["--csv", &class.word("")]);
+    let ran = grade(&["--csv", &class.path_string("")]);
     let expected = [
         "\u{feff}student,verdict,actions,why,same_as,remark,file,path",
         "李明,not allowed,,crash s1,,,li_7_93_a.play,li_7_93_a.play",
@@ -440,11 +449,11 @@ fn csv_has_a_row_per_hand_in_and_per_folder_without_one() {
          Eli_42_assignsubmission_file/,Eli_42_assignsubmission_file",
         "",
     ];
-    assert_eq!(ran.out.matches(&class.word("")).count(), 4, "{}", ran.out);
-    let relative = ran.out.replace(&class.word(""), "").replace('\\', "/");
+    assert_eq!(ran.out.matches(&class.path_string("")).count(), 4, "{}", ran.out);
+    let relative = ran.out.replace(&class.path_string(""), "").replace('\\', "/");
     assert_eq!(relative, expected.join("\r\n"));
     assert!(ran.code == 1 && ran.err.contains("report.pdf"), "{}", ran.err);
-    assert_eq!(grade(&["--csv", "--json", &class.word("")]).code, 2);
+    assert_eq!(grade(&["--csv", "--json", &class.path_string("")]).code, 2);
 }
 
 #[test]
@@ -462,7 +471,7 @@ fn a_spreadsheet_takes_no_name_for_a_formula_or_a_number() {
         ("Ada-Lou 2", "Ada-Lou 2"),
     ] {
         let class = Folder::with(&[("=a.play", hand_in(name, SOLVED).as_bytes())]);
-        let out = grade(&["--csv", &class.word("")]).out;
+        let out = grade(&["--csv", &class.path_string("")]).out;
         assert!(out.contains(&format!("\r\n{cell},reached,2,,,,'=a.play,")), "{out}");
     }
 }
@@ -473,7 +482,7 @@ fn a_folder_that_is_too_deep_is_refused_and_the_others_are_graded() {
     let [deepest, too_deep] =
         [("a/", 64), ("b/", 65)].map(|(name, depth)| name.repeat(depth) + "x.play");
     let class = Folder::with(&[(&deepest, right.as_bytes()), (&too_deep, right.as_bytes())]);
-    let ran = grade(&[&class.word("")]);
+    let ran = grade(&[&class.path_string("")]);
     assert_eq!((ran.code, ran.out.lines().last()), (1, Some("1 of 2 reached")), "{}", ran.out);
     assert!(ran.out.contains("more than 64 levels deep"), "{}", ran.out);
 }
@@ -481,7 +490,7 @@ fn a_folder_that_is_too_deep_is_refused_and_the_others_are_graded() {
 #[test]
 fn an_exercise_that_takes_too_long_to_grade_is_not_handed_out() {
     let folder = Folder::with(&[("e.play", b"tick 150000\ngoal s2 role=down \"Crash s2.\"\n")]);
-    let ran = run(&["plays", "--hand-out", &folder.word("e.play")]);
+    let ran = run(&["plays", "--hand-out", &folder.path_string("e.play")]);
     assert!(ran.code == 2 && ran.err.contains("takes too long"), "{}", ran.err);
 }
 

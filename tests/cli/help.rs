@@ -1,6 +1,6 @@
 //! Help, version and list of plays: each is complete, fits the screen, and matches the tables.
 
-use crate::support::cli::{commands_below, help_of, long_options, run, text_of};
+use crate::support::cli::{commands_below, help_of, long_options, read_package_file, run};
 use granary::cluster::event::EVENTS;
 use granary::fuzz::LivenessGoal;
 use granary::node::RULES;
@@ -214,7 +214,7 @@ fn the_package_has_no_tests_but_portable_file_names_and_complete_metadata() {
     for unwanted in ["tests/", ".ci/", ".github/", ".events"] {
         assert!(!files.contains(unwanted), "{unwanted}");
     }
-    let manifest = text_of("Cargo.toml");
+    let manifest = read_package_file("Cargo.toml");
     for key in ["description", "license", "readme", "keywords", "categories", "rust-version"] {
         assert!(manifest.contains(&format!("\n{key} = ")), "{key}");
     }
@@ -233,7 +233,7 @@ fn the_table_of_shipped_plays_matches_the_folder() {
     table.sort_unstable();
     assert_eq!(table, files);
     for play in SHIPPED {
-        assert_eq!(play.text, text_of(&format!("assets/plays/{}.play", play.name)));
+        assert_eq!(play.text, read_package_file(&format!("assets/plays/{}.play", play.name)));
     }
 }
 
@@ -306,7 +306,7 @@ fn every_word_of_the_language_has_an_example_that_runs() {
         {
             example.extend(["\n", more]);
         } else if let Some(example) = example.take() {
-            holds(&example);
+            assert_example_works(&example);
             word = "";
         }
         if let Some(usage) = line.strip_prefix("  ").filter(|line| !line.starts_with(' ')) {
@@ -320,7 +320,7 @@ fn every_word_of_the_language_has_an_example_that_runs() {
 }
 
 /// Asserts that an example, a command line or a play, ends as expected.
-fn holds(example: &str) {
+fn assert_example_works(example: &str) {
     if let Some(words) = example.strip_prefix("granary-tui ") {
         let ran = run(&words.split(' ').collect::<Vec<_>>());
         // A liveness rule's play fails, because it waits for progress that never comes.

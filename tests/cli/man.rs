@@ -1,11 +1,11 @@
 //! The man page has all that the help says, and `man` can show it.
 
-use crate::support::cli::{Folder, commands_below, help_of, long_options, run, text_of};
+use crate::support::cli::{Folder, commands_below, help_of, long_options, read_package_file, run};
 use crate::support::left_out::is_installed;
 use granary::tui::keymap::BINDINGS;
 use std::process::Command;
 
-fn flowing(text: &str) -> String {
+fn collapse_whitespace(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -14,7 +14,9 @@ fn plain(roff: &str) -> String {
     let escapes = [("\\fB", ""), ("\\fI", ""), ("\\fR", ""), ("\\&", ""), ("\\-", "-")];
     let quotes = [("\\(aq", "'"), ("\\*(Aq", "'"), ("\\\\", "\\"), ("\\e", "\\")];
     let replacements = escapes.into_iter().chain(quotes);
-    flowing(&replacements.fold(roff.to_owned(), |text, (from, to)| text.replace(from, to)))
+    collapse_whitespace(
+        &replacements.fold(roff.to_owned(), |text, (from, to)| text.replace(from, to)),
+    )
 }
 
 #[test]
@@ -35,7 +37,7 @@ fn every_command_has_a_section_with_all_of_its_long_help() {
         let texts = lines.filter_map(|line| line.strip_prefix("          "));
         let texts = texts.filter(|line| !line.contains(['[', ']']));
         for text in description.split("\n\n").chain([usage]).chain(texts) {
-            assert!(section.contains(&flowing(text)), "{title}: {text}");
+            assert!(section.contains(&collapse_whitespace(text)), "{title}: {text}");
         }
         for name in long_options(&command) {
             assert!(section.contains(&format!("--{name}")), "{title}: --{name}");
@@ -64,16 +66,16 @@ fn every_option_is_described() {
 fn it_has_every_key_the_language_and_the_manuals_exit_codes() {
     let page = plain(&run(&["man"]).out);
     for row in BINDINGS.iter().filter(|row| row.is_listed()) {
-        assert!(page.contains(&flowing(row.sentence)), "{}", row.sentence);
+        assert!(page.contains(&collapse_whitespace(row.sentence)), "{}", row.sentence);
     }
     for topic in ["language", "json", "faults"] {
-        assert!(page.contains(&flowing(&run(&["help", topic]).out)), "{topic}");
+        assert!(page.contains(&collapse_whitespace(&run(&["help", topic]).out)), "{topic}");
     }
     // The sections that the options refer to.
     for text in ["1 if it finds nothing", "wal-verdict", "The profiles:"] {
         assert!(page.contains(text), "{text}");
     }
-    let manual = text_of("assets/manual/commands.md");
+    let manual = read_package_file("assets/manual/commands.md");
     for code in ["0", "1", "2", "101", "128 + N"] {
         let meaning = manual.lines().find_map(|line| line.strip_prefix(&format!("| {code} | ")));
         let meaning = meaning.expect("the manual has this code").trim_end_matches(" |");

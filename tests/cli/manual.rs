@@ -1,7 +1,7 @@
 //! The manual's topics, tables of contents and links, and the output that its guides quote.
 
 use crate::cli::readme::{assert_block, code_in};
-use crate::support::cli::{Folder, run, text_of};
+use crate::support::cli::{Folder, read_package_file, run};
 use granary::tui::manual::{Block, PAGES, TOPICS, blocks};
 use std::path::Path;
 
@@ -31,7 +31,7 @@ fn every_link_leads_to_a_file_and_a_heading() {
     let pages = PAGES.iter().map(|(page, _)| format!("assets/manual/{page}.md"));
     for file in pages.chain(["README.md".to_owned()]) {
         let source = Path::new(env!("CARGO_MANIFEST_DIR")).join(&file);
-        for rest in text_of(&file).split("](").skip(1) {
+        for rest in read_package_file(&file).split("](").skip(1) {
             let (link, _) = rest.split_once(')').expect("a link ends");
             let (path, wanted) = link.split_once('#').unwrap_or((link, ""));
             let target = if path.is_empty() { source.clone() } else { source.with_file_name(path) };
@@ -106,7 +106,7 @@ fn the_commands_print_what_the_guides_quote() {
         ("See how a leader repairs your logs", run(&["explain", logs, "--leader", "s1"])),
         (
             "Print a worksheet and its answer key",
-            run(&["lessons", "--guide", &folder.word("demo.play")]),
+            run(&["lessons", "--guide", &folder.path_string("demo.play")]),
         ),
     ] {
         for line in example(heading) {

@@ -31,7 +31,7 @@ fn run_warns_of_a_solution_that_the_task_forbids() {
 #[test]
 fn every_command_lists_all_syntax_errors() {
     let folder = Folder::with(&[("my.play", b"cluster 3\nelct s1\nsettle\ncrash s4\n")]);
-    let file = folder.word("my.play");
+    let file = folder.path_string("my.play");
     for command in [&["run"][..], &["--print"], &["plays", "--hand-out"], &["lessons", "--guide"]] {
         let ran = run(&[command, &[&file]].concat());
         assert_eq!((ran.code, ran.err.lines().count()), (2, 2), "{}", ran.err);
@@ -55,14 +55,14 @@ fn a_teachers_own_questions_get_a_sheet_and_an_answer_key() {
     let play = EXERCISE.replace("goal", questions);
     let wrong = play.replace("settle", "expect leader s2");
     let folder = Folder::with(&[("My Quiz.play", play.as_bytes()), ("w.play", wrong.as_bytes())]);
-    let key = run(&["lessons", "--guide", &folder.word("My Quiz.play")]).out;
+    let key = run(&["lessons", "--guide", &folder.path_string("My Quiz.play")]).out;
     for part in ["* B  s1", "It never asked.", "Make s3 lead.", "Hint: Try t.", "Answers: 1B, 2A"] {
         assert!(key.contains(part), "{part}: {key}");
     }
     assert!(key.contains("2  Which term?"), "{key}");
-    let sheet = run(&["lessons", "--hand-out", &folder.word("My Quiz.play")]).out;
+    let sheet = run(&["lessons", "--hand-out", &folder.path_string("My Quiz.play")]).out;
     assert!(sheet.contains("2  Which term?") && !sheet.contains("never asked"), "{sheet}");
-    assert_eq!(run(&["lessons", "--guide", &folder.word("w.play")]).code, 2);
+    assert_eq!(run(&["lessons", "--guide", &folder.path_string("w.play")]).code, 2);
 }
 
 #[test]
@@ -86,6 +86,6 @@ fn a_hand_out_omits_the_comments_above_the_solution_and_its_command_is_named() {
     let play = format!("{task}# Solution:\n  # elect s3\n\nsolve: elect s3\nsolve: settle\n");
     assert_eq!(run_with(&["plays", "--hand-out", "-"], play.as_bytes()).out, task);
     let folder = Folder::with(&[("ex.play", play.as_bytes())]);
-    let sheet = run(&[&folder.word("ex.play"), "--hand-out"]);
+    let sheet = run(&[&folder.path_string("ex.play"), "--hand-out"]);
     assert!(sheet.err.contains("`granary-tui plays --hand-out "), "{}", sheet.err);
 }

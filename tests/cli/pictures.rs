@@ -40,7 +40,7 @@ fn the_picture_in_the_readme_is_a_recording_of_the_running_window() {
         for (keys, tenths) in TOUR {
             window.press(keys);
             for _ in (0..tenths).step_by(FRAME_TENTHS.into()) {
-                window.watch(u64::from(FRAME_TENTHS) * SECOND / 10);
+                window.run_for(u64::from(FRAME_TENTHS) * SECOND / 10);
                 let (_, frame) = window.0.device.frames.last().expect("a frame");
                 pictures.push(Picture { frame: frame.clone(), tenths: FRAME_TENTHS.into() });
             }
@@ -57,13 +57,13 @@ fn the_picture_in_the_readme_is_a_recording_of_the_running_window() {
 #[test]
 fn the_picture_in_the_manual_matches_what_the_program_draws() {
     for theme in ["dark", "light"] {
-        let drawn = written("a.svg", &["first-election", "--theme", theme], |_| ());
+        let drawn = exported_file("a.svg", &["first-election", "--theme", theme], |_| ());
         check_picture(&format!("first-election-{theme}.svg"), &drawn);
     }
 }
 
 /// Plays an asciicast v2 recording to its end: a header, then `[seconds, "o", output]` lines.
-fn played(recording: &str) -> vt100::Parser {
+fn play_recording(recording: &str) -> vt100::Parser {
     let mut lines =
         recording.lines().map(|line| serde_json::from_str(line).expect("a line is JSON"));
     let header: serde_json::Value = lines.next().expect("a recording begins with its header");
@@ -96,7 +96,7 @@ fn a_recording_ends_with_the_frame_that_is_printed() {
     let look = ["first-election", "--size", "80x24", "--theme", "dark"];
     let ran = run(&[&look[..], &["--cast", file]].concat());
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));
-    let terminal = played(&fs::read_to_string(file).expect("the recording was written"));
+    let terminal = play_recording(&fs::read_to_string(file).expect("the recording was written"));
     let printed = run(&[&look[..], &["--color", "always", "--print", "--at", "end"]].concat());
     let (height, width) = terminal.screen().size();
     let mut paper = vt100::Parser::new(height, width, 0);
@@ -113,10 +113,11 @@ fn a_recording_ends_with_the_frame_that_is_printed() {
 }
 
 /// The SVG or recording that the program writes; the extension of `name` selects which.
-fn written(name: &str, words: &[&str], change: impl Fn(&mut Command)) -> String {
+fn exported_file(name: &str, words: &[&str], change: impl Fn(&mut Command)) -> String {
     let folder = Folder::with(&[]);
     let option = if name.ends_with("svg") { "--svg" } else { "--cast" };
-    let mut command = program(&[words, &["--size", "80x24", option, &folder.word(name)]].concat());
+    let mut command =
+        program(&[words, &["--size", "80x24", option, &folder.path_string(name)]].concat());
     change(&mut command);
     let ran = command.output().expect("it runs");
     assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
@@ -131,13 +132,13 @@ fn pictures_and_recordings_are_the_same_in_every_terminal_and_locale() {
             command.env_remove("LC_ALL").env_remove("LANG").env_remove("LC_CTYPE");
             command.env("TERM", "linux").env("NO_COLOR", "1");
         };
-        assert!(written(name, &words, bare) == written(name, &words, |_| ()), "{name}");
+        assert!(exported_file(name, &words, bare) == exported_file(name, &words, |_| ()), "{name}");
     }
 }
 
 #[test]
 fn an_animated_picture_shows_its_last_frame_when_it_is_not_played() {
-    let moving = written("a.svg", &["first-election"], |_| ());
+    let moving = exported_file("a.svg", &["first-election"], |_| ());
     let animations: Vec<_> = moving.split("@keyframes").skip(1).collect();
     assert!(animations.len() > 20, "a picture that moves");
     for animation in animations {
@@ -154,20 +155,20 @@ fn an_animated_picture_shows_its_last_frame_when_it_is_not_played() {
 
 #[test]
 fn a_picture_preserves_spaces_without_a_style_sheet() {
-    let still = written("a.svg", &["first-election", "--at", "end"], |_| ());
+    let still = exported_file("a.svg", &["first-election", "--at", "end"], |_| ());
     assert!(still.starts_with("<svg xmlns=\"http://www.w3.org/2000/svg\" xml:space=\"preserve\""));
 }
 
 #[test]
 fn a_recording_declares_its_colours_and_resets_the_terminal_at_its_end() {
     for (theme, ground) in [("light", "#ffffff"), ("dark", "#121216")] {
-        let recording = written("a.cast", &["first-election", "--theme", theme], |_| ());
+        let recording = exported_file("a.cast", &["first-election", "--theme", theme], |_| ());
         let header = recording.lines().next().expect("it has a header");
         let header: serde_json::Value = serde_json::from_str(header).expect("a line is JSON");
         assert_eq!(header["theme"]["bg"], ground);
         let palette = header["theme"]["palette"].as_str().expect("it names sixteen colours");
         assert_eq!(palette.split(':').count(), 16);
-        let terminal = played(&recording);
+        let terminal = play_recording(&recording);
         let screen = terminal.screen();
         assert!(!screen.hide_cursor());
         assert_eq!(screen.cursor_position().0, 23);
@@ -181,10 +182,10 @@ fn a_recording_declares_its_colours_and_resets_the_terminal_at_its_end() {
 #[test]
 fn a_long_play_is_recorded_to_its_end() {
     let folder = Folder::with(&[("long.play", b"repeat 700: tick\nnote \"There.\"\n")]);
-    let play = folder.word("long.play");
-    let recording = written("a.cast", &[&play], |_| ());
+    let play = folder.path_string("long.play");
+    let recording = exported_file("a.cast", &[&play], |_| ());
     assert!(recording.lines().count() < 210, "{}", recording.lines().count());
-    let shown = played(&recording).screen().contents();
+    let shown = play_recording(&recording).screen().contents();
     assert!(shown.contains("tick  700") && shown.contains("There."), "{shown}");
 }
 
@@ -193,7 +194,8 @@ fn a_long_play_is_recorded_to_its_end() {
 fn an_existing_picture_survives_when_the_new_one_cannot_be_written() {
     let folder = Folder::with(&[("a.svg", b"an old one")]);
     let script = r#"trap "" XFSZ; ulimit -f 8; exec "$0" --svg "$1" figure-8"#;
-    let ran = Command::new("sh").args(["-c", script, PROGRAM, &folder.word("a.svg")]).output();
+    let ran =
+        Command::new("sh").args(["-c", script, PROGRAM, &folder.path_string("a.svg")]).output();
     assert_eq!(ran.expect("there is a shell").status.code(), Some(2));
     assert_eq!(fs::read(folder.path("a.svg")).ok().as_deref(), Some(b"an old one".as_slice()));
     assert_eq!(fs::read_dir(folder.path("")).expect("it is there").count(), 1, "no draft is left");
@@ -234,22 +236,22 @@ fn a_play_is_not_taken_for_the_name_of_the_picture() {
 fn a_play_that_is_too_large_to_open_is_not_replaced_either() {
     let text = "tick\n".repeat(300_000);
     let folder = Folder::with(&[("long.play", text.as_bytes())]);
-    assert_eq!(run(&["--svg", &folder.word("long.play")]).code, 2);
+    assert_eq!(run(&["--svg", &folder.path_string("long.play")]).code, 2);
     assert!(fs::read(folder.path("long.play")).is_ok_and(|bytes| bytes == text.as_bytes()));
 }
 
 #[test]
 fn a_picture_with_another_extension_is_written_with_a_warning() {
     let folder = Folder::with(&[]);
-    let ran = run(&["--svg", &folder.word("a.png"), "--size", "80X24"]);
+    let ran = run(&["--svg", &folder.path_string("a.png"), "--size", "80X24"]);
     assert!(ran.code == 0 && ran.err.contains("rename it to end in .svg"), "{}", ran.err);
     assert!(fs::read(folder.path("a.png")).expect("it was written").starts_with(b"<svg"));
-    assert_eq!(run(&["--svg", &folder.word("a.SVG")]).err, "");
+    assert_eq!(run(&["--svg", &folder.path_string("a.SVG")]).err, "");
 }
 
 #[test]
 fn a_missing_folder_is_named_as_the_cause() {
     let folder = Folder::with(&[]);
-    let ran = run(&["--svg", &folder.word("slides/a.svg")]);
+    let ran = run(&["--svg", &folder.path_string("slides/a.svg")]);
     assert!(ran.code == 2 && ran.err.contains("slides does not exist"), "{}", ran.err);
 }

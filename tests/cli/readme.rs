@@ -1,6 +1,8 @@
 //! README and manual: their keys, command lines and plays are checked against the program.
 
-use crate::support::cli::{Folder, commands_below, help_of, long_options, run, run_with, text_of};
+use crate::support::cli::{
+    Folder, commands_below, help_of, long_options, read_package_file, run, run_with,
+};
 use crate::support::golden::difference;
 use granary::session::{CHALLENGES, LESSONS};
 use granary::tui::keymap::{BINDINGS, KeyGroup};
@@ -22,7 +24,7 @@ fn around<'a>(page: &'a str, name: &str) -> [&'a str; 3] {
 
 /// Code between a block's marks.
 pub fn code_in(file: &str, name: &str) -> String {
-    let page = text_of(file);
+    let page = read_package_file(file);
     let [_, inside, _] = around(&page, name);
     let code = inside.strip_prefix("```text\n").and_then(|code| code.strip_suffix("```\n"));
     code.expect("the block is one piece of code").to_owned()
@@ -33,7 +35,7 @@ pub fn assert_block(page: &str, name: &str, expected: &str) {
     // Tests of one page may run at the same time, and each writes the whole file.
     static WRITING: Mutex<()> = Mutex::new(());
     let _alone = WRITING.lock();
-    let text = text_of(&manual(page));
+    let text = read_package_file(&manual(page));
     let [before, _, after] = around(&text, name);
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(manual(page));
     if let Some(difference) = difference(&path, &[before, expected, after].concat()) {
@@ -80,7 +82,7 @@ fn the_manuals_lesson_table_matches_the_lessons() {
         expected.push(format!("| {number} | {title} | {}{rest} |", first.to_uppercase()));
     }
     assert_block("learn", "lessons", &(expected.join("\n") + "\n"));
-    let page = text_of(&manual("learn")).split_whitespace().collect::<Vec<_>>().join(" ");
+    let page = read_package_file(&manual("learn")).split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(page.contains("Press **`L`** in the window: 22 lessons") && LESSONS.len() == 22);
     assert!(page.contains("are fourteen challenges") && CHALLENGES.len() == 14);
 }
@@ -121,7 +123,7 @@ fn summary(command: &[String], described: &mut Vec<String>) -> String {
 
 #[test]
 fn the_manual_names_the_options_that_the_short_help_leaves_out() {
-    let page = text_of(&manual("commands"));
+    let page = read_package_file(&manual("commands"));
     for command in commands_below(&[]).into_iter().chain([Vec::new()]) {
         let short = help_of(&command, "-h");
         for name in long_options(&command) {
@@ -141,7 +143,7 @@ fn the_manuals_find_example_matches_the_real_output() {
 
 #[test]
 fn the_manuals_replay_command_works() {
-    let page = text_of(&manual("window"));
+    let page = read_package_file(&manual("window"));
     let line = page.lines().find_map(|line| line.strip_prefix("granary-tui --do '"));
     let statements =
         line.and_then(|line| line.strip_suffix('\'')).expect("the manual shows such a line");
@@ -160,7 +162,7 @@ fn the_manuals_state_example_matches_the_real_output() {
 fn the_plays_in_the_readme_and_the_manual_pass() {
     let in_manual = code_in(&manual("testing"), "play");
     assert!(in_manual.lines().count() >= 5, "{in_manual}");
-    let readme = text_of("README.md");
+    let readme = read_package_file("README.md");
     let in_readme = readme.split('`').find(|code| code.contains("; expect "));
     for play in [in_readme.expect("the README has a play"), &in_manual] {
         let ran = run_with(&["run", "--strict", "-"], play.as_bytes());
@@ -172,14 +174,14 @@ fn the_plays_in_the_readme_and_the_manual_pass() {
 fn the_exercise_in_the_manual_can_be_handed_out() {
     let exercise = code_in(&manual("teach"), "exercise");
     let folder = Folder::with(&[("exercise.play", exercise.as_bytes())]);
-    let ran = run(&["plays", "--hand-out", &folder.word("exercise.play")]);
+    let ran = run(&["plays", "--hand-out", &folder.path_string("exercise.play")]);
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));
     assert!(ran.out.contains("\ngoal ") && !ran.out.contains("solve"), "{}", ran.out);
 }
 
 #[test]
 fn every_page_is_printed_as_plain_text_and_named_in_the_readme() {
-    let readme = text_of("README.md");
+    let readme = read_package_file("README.md");
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/manual");
     for entry in std::fs::read_dir(folder).expect("the manual is there") {
         let file = entry.expect("it can be listed").file_name().into_string().expect("UTF-8");
@@ -192,7 +194,7 @@ fn every_page_is_printed_as_plain_text_and_named_in_the_readme() {
             assert!(!text.contains(mark), "{topic}: {mark}");
         }
         // The page's last word shows that nothing was cut off.
-        let source = text_of(&manual(topic));
+        let source = read_package_file(&manual(topic));
         let last = source.lines().rfind(|line| line.starts_with(|c: char| c.is_alphabetic()));
         let word = last.and_then(|line| line.split(' ').next_back()).expect("a page has words");
         assert!(text.contains(word.trim_matches('`')), "{topic}: {word}");
@@ -203,7 +205,7 @@ fn every_page_is_printed_as_plain_text_and_named_in_the_readme() {
 
 #[test]
 fn every_play_that_the_manual_opens_exists() {
-    let page = text_of(&manual("window"));
+    let page = read_package_file(&manual("window"));
     let opened = page.split("`granary-tui ").skip(1).filter_map(|line| line.split('`').next());
     let plays: Vec<_> = opened.filter(|word| word.contains('/') || word.ends_with("-7")).collect();
     assert!(plays.len() >= 2, "{plays:?}");
@@ -214,7 +216,7 @@ fn every_play_that_the_manual_opens_exists() {
 
 #[test]
 fn ci_runs_the_test_command_that_the_readme_gives() {
-    let (readme, script) = (text_of("README.md"), text_of(".ci/run"));
+    let (readme, script) = (read_package_file("README.md"), read_package_file(".ci/run"));
     assert!(readme.lines().any(|line| line == "cargo run --release"));
     assert!(readme.lines().any(|line| line == "cargo test --release"));
     assert!(script.lines().any(|line| line == "cargo test --release --locked"));
@@ -287,7 +289,7 @@ fn no_shell_command_has_a_comment() {
         files.push(format!("assets/manual/{}", name.to_string_lossy()));
     }
     for file in files {
-        let page = text_of(&file);
+        let page = read_package_file(&file);
         for line in pasteable_lines(&page) {
             assert!(!has_comment(line), "{file}: move the comment into the text: {line}");
         }
@@ -296,7 +298,8 @@ fn no_shell_command_has_a_comment() {
 
 #[test]
 fn the_first_minute_goes_as_the_manual_says() {
-    let page = text_of(&manual("window")).split_whitespace().collect::<Vec<_>>().join(" ");
+    let page =
+        read_package_file(&manual("window")).split_whitespace().collect::<Vec<_>>().join(" ");
     for told in [
         "At tick 12 the timer of s2 runs out",
         "At tick 14 it leads term 1",

@@ -1,6 +1,6 @@
 //! Invalid arguments and plays: the error message, the exit code, and that nothing runs.
 
-use crate::support::cli::{FAILS, Folder, HOLDS, run, run_with};
+use crate::support::cli::{FAILING_PLAY, Folder, PASSING_PLAY, run, run_with};
 use crate::support::lines;
 use granary::play::statement::TEXT_BYTES_MAX;
 use granary::tui::pace::SPEEDS;
@@ -12,7 +12,7 @@ fn invalid_arguments_are_refused_with_a_reason_and_no_output() {
         return;
     }
     // The file quotes the errors of Unix, and names its devices. Elsewhere, only the start of those lines is the same.
-    let text = crate::support::cli::text_of("tests/cli/refused.txt");
+    let text = crate::support::cli::read_package_file("tests/cli/refused.txt");
     for (line, next) in text.lines().zip(text.lines().skip(1)) {
         let Some(expected) = next.strip_prefix(lines::INDENT) else { continue };
         let found = refusal(line);
@@ -27,7 +27,7 @@ fn invalid_arguments_are_refused_with_a_reason_and_no_output() {
 
 /// The exit code, and the first paragraph on standard error.
 fn refusal(line: &str) -> String {
-    let ran = run(&words(line));
+    let ran = run(&split_arguments(line));
     assert_eq!(ran.out, "", "{line}");
     assert!(!ran.err.contains(['\u{1b}', '\u{7}']) && !ran.err.contains("panicked"), "{}", ran.err);
     let paragraph = ran.err.lines().map(str::trim).take_while(|line| !line.is_empty());
@@ -35,7 +35,7 @@ fn refusal(line: &str) -> String {
 }
 
 /// Splits a command line at spaces. Single quotes keep an argument together.
-fn words(line: &str) -> Vec<&str> {
+fn split_arguments(line: &str) -> Vec<&str> {
     let parts = line.split('\'').enumerate();
     parts
         .flat_map(|(place, part)| match place % 2 {
@@ -88,10 +88,10 @@ fn the_error_about_a_missing_terminal_names_only_existing_options() {
 #[test]
 fn a_parse_error_gives_its_position_and_a_suggestion_and_no_play_runs() {
     let folder = Folder::with(&[
-        ("good.play", HOLDS.as_bytes()),
+        ("good.play", PASSING_PLAY.as_bytes()),
         ("bad.play", b"cluster 3\n  note \"here\"\n  elekt s1\n"),
     ]);
-    let (good, bad) = (folder.word("good.play"), folder.word("bad.play"));
+    let (good, bad) = (folder.path_string("good.play"), folder.path_string("bad.play"));
     let ran = run(&["run", "--trace", &good, &bad, &good]);
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));
     let first = format!("{bad}:3:3: expected a verb, found `elekt`; did you mean `elect`?");
@@ -101,8 +101,8 @@ fn a_parse_error_gives_its_position_and_a_suggestion_and_no_play_runs() {
 #[test]
 fn all_invalid_files_are_reported_together() {
     let folder = Folder::with(&[("bad.play", b"elect"), ("worse.play", b"\n\n}")]);
-    let (bad, worse) = (folder.word("bad.play"), folder.word("worse.play"));
-    let ran = run(&["run", &bad, "figure-7", &worse, &folder.word("none.play")]);
+    let (bad, worse) = (folder.path_string("bad.play"), folder.path_string("worse.play"));
+    let ran = run(&["run", &bad, "figure-7", &worse, &folder.path_string("none.play")]);
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));
     let lines: Vec<_> = ran.err.lines().collect();
     assert_eq!(lines.len(), 4, "{}", ran.err);
@@ -119,26 +119,28 @@ fn a_file_that_is_not_utf_8_or_is_too_large_is_refused() {
         ("large.play", &large),
         ("largest.play", &large[..TEXT_BYTES_MAX]),
     ]);
-    let bytes = run(&["run", &folder.word("bytes.play")]);
+    let bytes = run(&["run", &folder.path_string("bytes.play")]);
     assert_eq!(bytes.code, 2);
     assert!(
         bytes.err.ends_with("bytes.play:2:6: this is not UTF-8: save the file as UTF-8 text\n"),
         "{}",
         bytes.err
     );
-    let large = run(&["run", &folder.word("large.play")]);
+    let large = run(&["run", &folder.path_string("large.play")]);
     assert_eq!(large.code, 2);
     assert!(large.err.contains("large.play: the play is too large"), "{}", large.err);
-    assert_eq!(run(&["run", &folder.word("largest.play")]).code, 0);
+    assert_eq!(run(&["run", &folder.path_string("largest.play")]).code, 0);
     let input = run_with(&["run", "-"], &vec![b' '; TEXT_BYTES_MAX + 1]);
     assert_eq!((input.code, input.out.as_str()), (2, ""));
 }
 
 #[test]
 fn a_failing_play_exits_with_1_and_the_others_still_run() {
-    let folder =
-        Folder::with(&[("holds.play", HOLDS.as_bytes()), ("fails.play", FAILS.as_bytes())]);
-    let (holds, fails) = (folder.word("holds.play"), folder.word("fails.play"));
+    let folder = Folder::with(&[
+        ("holds.play", PASSING_PLAY.as_bytes()),
+        ("fails.play", FAILING_PLAY.as_bytes()),
+    ]);
+    let (holds, fails) = (folder.path_string("holds.play"), folder.path_string("fails.play"));
     let ran = run(&["run", &fails, &holds]);
     assert_eq!((ran.code, ran.err.as_str()), (1, ""));
     let lines: Vec<_> = ran.out.lines().collect();
@@ -159,7 +161,7 @@ fn exceeding_the_budget_exits_with_1_and_names_the_line() {
 
 #[test]
 fn a_file_takes_precedence_over_a_shipped_play_of_the_same_name() {
-    let folder = Folder::with(&[("figure-7", FAILS.as_bytes())]);
+    let folder = Folder::with(&[("figure-7", FAILING_PLAY.as_bytes())]);
     let mut command = crate::support::cli::program(&["run", "figure-7"]);
     let output = command.current_dir(folder.path("")).output().expect("it runs");
     assert_eq!(output.status.code(), Some(1));

@@ -1,7 +1,7 @@
 //! Output of the `run` command: traces, states, JSON lines, notes and verdicts. It is deterministic, and a closed pipe is
 //! harmless.
 
-use crate::support::cli::{Folder, HOLDS, program, run, run_with};
+use crate::support::cli::{Folder, PASSING_PLAY, program, run, run_with};
 use granary::cluster::ClusterEvent;
 use granary::explain::lines::{SCHEMA_VERSION, json_line, trace_line};
 use granary::play::parse_play;
@@ -137,7 +137,7 @@ fn the_verdict_decides_the_exit_code_even_if_the_output_is_closed() {
     let folder =
         Folder::with(&[("fails.play", fails.as_bytes()), ("holds.play", holds.as_bytes())]);
     for (name, code) in [("fails.play", 1), ("holds.play", 0)] {
-        let file = folder.word(name);
+        let file = folder.path_string(name);
         for words in [&["run", &file][..], &["run", "--trace", &file], &["run", "--json", &file]] {
             for bytes_read in [0, 100] {
                 let mut child = program(words).spawn().expect("the program is built");
@@ -185,8 +185,9 @@ fn every_request_is_in_the_table_however_many_there_are() {
 
 #[test]
 fn files_are_reported_in_argument_order() {
-    let folder = Folder::with(&[("b.play", HOLDS.as_bytes()), ("a.play", HOLDS.as_bytes())]);
-    let (a, b) = (folder.word("a.play"), folder.word("b.play"));
+    let folder =
+        Folder::with(&[("b.play", PASSING_PLAY.as_bytes()), ("a.play", PASSING_PLAY.as_bytes())]);
+    let (a, b) = (folder.path_string("a.play"), folder.path_string("b.play"));
     let ran = run(&["run", &b, &a, &b]);
     assert_eq!(ran.out, format!("ok {b}\nok {a}\nok {b}\n"));
 }
@@ -260,8 +261,9 @@ fn a_failed_expectation_is_preceded_by_the_first_alarm() {
 
 #[test]
 fn every_json_line_has_its_file_and_the_line_of_its_statement() {
-    let folder = Folder::with(&[("lost.play", LOST.as_bytes()), ("holds.play", HOLDS.as_bytes())]);
-    let (lost, holds) = (folder.word("lost.play"), folder.word("holds.play"));
+    let folder =
+        Folder::with(&[("lost.play", LOST.as_bytes()), ("holds.play", PASSING_PLAY.as_bytes())]);
+    let (lost, holds) = (folder.path_string("lost.play"), folder.path_string("holds.play"));
     let out = run(&["run", "--json", &lost, &holds]).out;
     let objects = out.lines().map(|line| serde_json::from_str::<Value>(line).expect("JSON"));
     let (mut files, mut answered, mut broken) = (Vec::new(), None, None);
@@ -284,7 +286,7 @@ fn every_json_line_has_its_file_and_the_line_of_its_statement() {
 #[test]
 fn a_parse_error_is_also_a_json_line() {
     let folder = Folder::with(&[("bad.play", b"cluster 3\n  elekt s1\n")]);
-    let bad = folder.word("bad.play");
+    let bad = folder.path_string("bad.play");
     let ran = run(&["run", "--json", &bad, "no-such-play"]);
     assert_eq!(ran.code, 2);
     assert_eq!(ran.err.lines().count(), 3, "{}", ran.err);
@@ -340,7 +342,7 @@ fn the_json_verdict_names_the_kind_of_failure() {
     };
     let broken = LOST.replace("role=leader", "role=follower");
     for (play, words, expected) in [
-        (HOLDS, &[][..], None),
+        (PASSING_PLAY, &[][..], None),
         (LOST, &[], Some("expectation")),
         ("until leader max 1", &[], Some("expectation")),
         (&broken, &[], Some("invariant")),
@@ -349,7 +351,7 @@ fn the_json_verdict_names_the_kind_of_failure() {
         ("deliver s1->s2", &[], Some("statement")),
         ("", &[], None),
         ("", &["--strict"], Some("nothing-expected")),
-        (HOLDS, &["--strict"], None),
+        (PASSING_PLAY, &["--strict"], None),
     ] {
         let expected = expected.map(str::to_owned);
         assert_eq!(failed(play, words), (i32::from(expected.is_some()), expected), "{play}");
@@ -369,8 +371,8 @@ fn a_play_that_fails_only_because_of_a_correction_is_told_of_the_earlier_behavio
     assert!(ran.code == 1 && ran.err.contains("with `behaviour 1` in its header"), "{}", ran.err);
     assert_eq!(run_with(&["run", "-"], format!("behaviour 1\n{old}").as_bytes()).code, 0);
     let folder = Folder::with(&[("old.play", old.as_bytes())]);
-    let ran = run(&["--print", "--at", "end", &folder.word("old.play")]);
+    let ran = run(&["--print", "--at", "end", &folder.path_string("old.play")]);
     assert!((ran.out + &ran.err).contains("`behaviour 1`"));
-    let ran = run_with(&["run", "-"], crate::support::cli::FAILS.as_bytes());
+    let ran = run_with(&["run", "-"], crate::support::cli::FAILING_PLAY.as_bytes());
     assert_eq!((ran.code, ran.err.as_str()), (1, ""));
 }

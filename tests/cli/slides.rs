@@ -6,7 +6,7 @@ use std::fs;
 /// The picture, and the standard error.
 fn draw(arguments: &[&str]) -> (String, String) {
     let folder = Folder::with(&[]);
-    let ran = run(&[arguments, &["--svg", &folder.word("a.svg")]].concat());
+    let ran = run(&[arguments, &["--svg", &folder.path_string("a.svg")]].concat());
     assert_eq!(ran.code, 0, "{}", ran.err);
     (fs::read_to_string(folder.path("a.svg")).expect("it was written"), ran.err)
 }

@@ -16,7 +16,7 @@ fn it_applies_to_a_file_unless_the_header_says_otherwise() {
     let with_noop = format!("set noop on\n{NO_NOOP}");
     let folder =
         Folder::with(&[("plain.play", NO_NOOP.as_bytes()), ("noop.play", with_noop.as_bytes())]);
-    let (plain, noop) = (folder.word("plain.play"), folder.word("noop.play"));
+    let (plain, noop) = (folder.path_string("plain.play"), folder.path_string("noop.play"));
     assert_eq!(run(&["run", &plain]).code, 1);
     assert_eq!(run(&["run", "--textbook", &plain]).code, 0);
     assert_eq!(run(&["run", "--textbook", "--do", NO_NOOP]).code, 0);
@@ -29,7 +29,7 @@ fn it_applies_to_a_file_unless_the_header_says_otherwise() {
 #[test]
 fn find_searches_with_it_and_prints_its_settings() {
     let folder = Folder::with(&[("start.play", b"cluster 3\n")]);
-    for start in [&["--nodes", "3"][..], &[&folder.word("start.play")]] {
+    for start in [&["--nodes", "3"][..], &[&folder.path_string("start.play")]] {
         let ran = run(&[&["find", "--textbook", "leader"], start].concat());
         assert_eq!(ran.code, 0, "{}", ran.err);
         for setting in ["set noop off", "set backtrack one", "set pipeline off"] {

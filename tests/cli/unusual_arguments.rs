@@ -1,6 +1,6 @@
 //! Unusual command lines: very many or very long arguments, special files, pipes, and output that cannot be written.
 
-use crate::support::cli::{Folder, HOLDS, PROGRAM, Ran, program, run, run_with};
+use crate::support::cli::{Folder, PASSING_PLAY, PROGRAM, RunOutput, program, run, run_with};
 use crate::support::left_out::left_out;
 use std::fs::File;
 use std::process::Stdio;
@@ -17,7 +17,7 @@ fn huge_command_lines_are_accepted_or_refused_briefly() {
     assert_eq!(refused.code, 2);
     assert!(refused.err.lines().count() < 20, "{:.500}", refused.err);
     let folder = Folder::with(&[("a.play", b"cluster 1\n")]);
-    let words = [vec!["run".to_owned()], many(&folder.word("a.play"))].concat();
+    let words = [vec!["run".to_owned()], many(&folder.path_string("a.play"))].concat();
     let ran = run(&words);
     assert_eq!((ran.code, ran.out.lines().count()), (0, 10_000), "{:.500}", ran.err);
     let long = "x".repeat(100_000);
@@ -52,14 +52,14 @@ fn unreadable_and_special_files_are_refused_without_hanging() {
             if name == "secret" && is_root {
                 continue;
             }
-            let ran = run(&[verb, &folder.word(name)]);
+            let ran = run(&[verb, &folder.path_string(name)]);
             assert_eq!((ran.code, ran.out.as_str()), (2, ""), "{verb} {name}: {}", ran.err);
             let told = ran.err.to_lowercase();
             assert!(told.contains(why), "{verb} {name}: {}", ran.err);
         }
     }
     // `wal` must not open a FIFO, which would block until there is a writer.
-    for file in [folder.word("pipe"), "/dev/null".to_owned(), "/dev/zero".to_owned()] {
+    for file in [folder.path_string("pipe"), "/dev/null".to_owned(), "/dev/zero".to_owned()] {
         let ran = run(&["wal", &file]);
         assert_eq!((ran.code, ran.out.as_str()), (2, ""));
         assert!(ran.err.contains("not a regular file"), "{}", ran.err);
@@ -74,15 +74,16 @@ fn a_play_can_be_read_from_a_named_pipe() {
     let folder = Folder::with(&[]);
     let made = std::process::Command::new("mkfifo").arg(folder.path("pipe")).status();
     assert!(made.expect("mkfifo is there").success());
-    let child = program(&["run", &folder.word("pipe")]).spawn().expect("the program is built");
-    std::fs::write(folder.path("pipe"), HOLDS).expect("the program reads");
+    let child =
+        program(&["run", &folder.path_string("pipe")]).spawn().expect("the program is built");
+    std::fs::write(folder.path("pipe"), PASSING_PLAY).expect("the program reads");
     let output = child.wait_with_output().expect("it ends");
     assert_eq!(output.status.code(), Some(0));
 }
 
 #[test]
 fn a_dash_means_standard_input() {
-    assert_eq!(run_with(&["run", "-"], HOLDS.as_bytes()).code, 0);
+    assert_eq!(run_with(&["run", "-"], PASSING_PLAY.as_bytes()).code, 0);
     assert_eq!(run_with(&["run", "-"], b"").code, 0);
     let ran = run_with(&["wal", "-"], b"GRAN\x01\0\0\0");
     assert_eq!((ran.code, ran.err.as_str()), (0, ""));
@@ -107,7 +108,7 @@ const PRINTING: [&[&str]; 10] = [
 #[test]
 fn a_full_output_device_is_reported_and_exits_with_2() {
     let folder = Folder::with(&[]);
-    let image = folder.word("s1.wal");
+    let image = folder.path_string("s1.wal");
     assert_eq!(run(&["run", "--wal", "s1", &image, "figure-7"]).code, 0);
     let wal = ["wal", image.as_str()];
     let json = ["wal", "--json", image.as_str()];
@@ -130,7 +131,7 @@ fn a_full_output_device_is_reported_and_exits_with_2() {
 #[test]
 fn every_command_exits_quietly_on_a_closed_pipe() {
     let folder = Folder::with(&[]);
-    let image = folder.word("s1.wal");
+    let image = folder.path_string("s1.wal");
     assert_eq!(run(&["run", "--wal", "s1", &image, "figure-7"]).code, 0);
     let wal = ["wal", image.as_str()];
     for words in PRINTING.into_iter().chain([&wal[..]]) {
@@ -155,7 +156,7 @@ fn the_exit_code_reports_an_error_even_if_standard_error_is_closed() {
 fn a_log_that_grows_while_it_is_read_is_never_reported_as_damaged() {
     use std::io::Write;
     let folder = Folder::with(&[]);
-    let image = folder.word("s1.wal");
+    let image = folder.path_string("s1.wal");
     let play = "cluster 1\nelect s1\nsettle\nrepeat 300: submit set x 5\nsettle\n";
     let ran = run_with(&["run", "--wal", "s1", &image, "-"], play.as_bytes());
     assert_eq!(ran.code, 0, "{}", ran.err);
@@ -169,7 +170,7 @@ fn a_log_that_grows_while_it_is_read_is_never_reported_as_damaged() {
         // This write races with the reader.
         file.write_all(piece).expect("there is room");
         let output = reader.wait_with_output().expect("it ends");
-        told.push(Ran {
+        told.push(RunOutput {
             code: output.status.code().expect("no signal ended it"),
             out: String::from_utf8_lossy(&output.stdout).into_owned(),
             err: String::from_utf8_lossy(&output.stderr).into_owned(),

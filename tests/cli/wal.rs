@@ -1,6 +1,6 @@
 //! Write-ahead log files: `run --wal` creates one, `wal` lists and verifies it, and neither modifies an existing one.
 
-use crate::support::cli::{FAILS, Folder, run, run_with, text_of};
+use crate::support::cli::{FAILING_PLAY, Folder, read_package_file, run, run_with};
 use crate::support::corpus::corpus;
 use granary::ids::NodeId;
 use granary::log::wal::{Recovery, Strictness, recover};
@@ -18,14 +18,14 @@ const ROTTEN: &str =
 
 /// Writes s1's disk image after `play`, and returns its path.
 fn image_after(play: &str, folder: &Folder) -> String {
-    let image = folder.word("s1.wal");
+    let image = folder.path_string("s1.wal");
     let ran = run_with(&["run", "--wal", "s1", &image, "-"], play.as_bytes());
     assert_eq!((ran.code, ran.out.as_str()), (0, "ok -: it expects nothing\n"), "{}", ran.err);
     image
 }
 
 /// Lists a file as text and as JSON, and asserts that the file is unchanged.
-fn shown(image: &str) -> (i32, String, Vec<Value>) {
+fn list_wal(image: &str) -> (i32, String, Vec<Value>) {
     let before = fs::read(image).expect("it can be read");
     let (text, json) = (run(&["wal", image]), run(&["wal", "--json", image]));
     assert_eq!((text.code, text.err.as_str()), (json.code, json.err.as_str()));
@@ -41,7 +41,7 @@ fn shown(image: &str) -> (i32, String, Vec<Value>) {
 fn an_intact_file_is_listed_record_by_record_with_the_recovered_state() {
     let folder = Folder::with(&[]);
     let play = "cluster 3\nelect s1\nsettle\nsubmit set x 5\nsettle\nsubmit del \"a b\"\nsettle\nsubmit get x\nsettle\n";
-    let (code, text, objects) = shown(&image_after(play, &folder));
+    let (code, text, objects) = list_wal(&image_after(play, &folder));
     assert_eq!(code, 0);
     let salt = objects[0]["salt"].as_str().expect("the salt is a word").to_owned();
     let expected = format!(
@@ -79,7 +79,7 @@ fn a_log_with_a_snapshot_needs_the_snapshot_file_beside_it() {
     let folder = Folder::with(&[]);
     let play = "cluster 3\nelect s1\nsettle\nsubmit set x 5\nsettle\nsnapshot s1\nsubmit set y 6\nsettle\n";
     let image = image_after(play, &folder);
-    let (code, text, objects) = shown(&image);
+    let (code, text, objects) = list_wal(&image);
     assert_eq!(code, 0);
     let record = "347        37  snapshot    up to #2 of term 1; a file of 100 bytes, CRC-32 ";
     assert!(text.contains(record), "{text}");
@@ -91,12 +91,12 @@ fn a_log_with_a_snapshot_needs_the_snapshot_file_beside_it() {
     let mut bytes = fs::read(&snapshot).expect("it is beside the log");
     bytes[30] ^= 1;
     fs::write(&snapshot, bytes).expect("it can be written");
-    let (code, text, _) = shown(&image);
+    let (code, text, _) = list_wal(&image);
     assert_eq!(code, 1);
     assert!(text.contains("byte 347: the file of the snapshot up to 2 is damaged: "), "{text}");
     assert!(text.contains("put the snapshot's file back") && !text.contains("missing"), "{text}");
     fs::remove_file(snapshot).expect("it is beside the log");
-    let (code, text, _) = shown(&image);
+    let (code, text, _) = list_wal(&image);
     let why = "byte 347: the file of the snapshot up to 2 is missing, or is another one";
     assert_eq!(code, 1);
     assert!(text.ends_with(&format!("DAMAGED {image}: {why}\n")), "{text}");
@@ -106,7 +106,7 @@ fn a_log_with_a_snapshot_needs_the_snapshot_file_beside_it() {
 fn a_torn_tail_is_accepted_and_its_bytes_are_shown() {
     let folder = Folder::with(&[]);
     let image = image_after(TORN, &folder);
-    let (code, text, objects) = shown(&image);
+    let (code, text, objects) = list_wal(&image);
     assert_eq!(code, 0);
     let bytes = fs::read(&image).expect("it can be read");
     assert!(text.contains("347        11  torn        an unfinished write"), "{text}");
@@ -124,7 +124,7 @@ fn a_torn_tail_is_accepted_and_its_bytes_are_shown() {
 fn damage_is_reported_with_its_offset_and_cause_and_exits_with_1() {
     let folder = Folder::with(&[]);
     let image = image_after(ROTTEN, &folder);
-    let (code, text, objects) = shown(&image);
+    let (code, text, objects) = list_wal(&image);
     assert_eq!(code, 1);
     let why = "byte 263: no record can be read here, but the mark at byte 298 says it was synced";
     assert!(text.ends_with(&format!("DAMAGED {image}: {why}\n")), "{text}");
@@ -144,7 +144,7 @@ fn an_invalid_record_is_shown_with_its_flaw_and_the_rest_is_not_read() {
     bytes.truncate(298);
     bytes.extend(again);
     fs::write(&image, &bytes).expect("there is room");
-    let (code, text, objects) = shown(&image);
+    let (code, text, objects) = list_wal(&image);
     assert_eq!(code, 1);
     assert!(text.contains("  298        49  mark "), "{text}");
     assert!(text.contains("^ a save mark that belongs at byte 57\n"), "{text}");
@@ -158,7 +158,7 @@ fn an_invalid_record_is_shown_with_its_flaw_and_the_rest_is_not_read() {
 fn the_verdict_on_every_corpus_file_agrees_with_recovery() {
     for case in corpus("wal") {
         let folder = Folder::with(&[("case.wal", &case.bytes)]);
-        let (image, bytes) = (folder.word("case.wal"), &case.bytes);
+        let (image, bytes) = (folder.path_string("case.wal"), &case.bytes);
         let ran = run(&["wal", &image]);
         let (code, last) = match recover(bytes, Strictness::Strict) {
             Ok(Recovery::Opened(reading)) if reading.torn_bytes > 0 => {
@@ -178,7 +178,7 @@ fn the_verdict_on_every_corpus_file_agrees_with_recovery() {
 #[test]
 fn a_file_written_with_a_rule_off_counts_as_damaged_without_the_broken_option() {
     let folder = Folder::with(&[]);
-    let image = folder.word("s3.wal");
+    let image = folder.path_string("s3.wal");
     let ran = run(&["run", "--wal", "s3", &image, "rules/one-vote-per-term"]);
     assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
     let strict = run(&["wal", &image]);
@@ -195,7 +195,7 @@ fn a_file_written_with_a_rule_off_counts_as_damaged_without_the_broken_option() 
 fn an_unfinished_new_file_is_accepted_as_empty() {
     for bytes in [&b""[..], b"GR", b"GRAN\x01\0\0\0", &[0; 57]] {
         let folder = Folder::with(&[("new.wal", bytes)]);
-        let ran = run(&["wal", &folder.word("new.wal")]);
+        let ran = run(&["wal", &folder.path_string("new.wal")]);
         assert_eq!((ran.code, ran.err.as_str()), (0, ""));
         assert!(
             ran.out.starts_with("ok ") && ran.out.contains("an unfinished new file"),
@@ -209,19 +209,19 @@ fn an_unfinished_new_file_is_accepted_as_empty() {
 #[test]
 fn a_file_that_is_not_a_log_exits_with_2_and_prints_nothing() {
     let folder = Folder::with(&[
-        ("play.wal", FAILS.as_bytes()),
+        ("play.wal", FAILING_PLAY.as_bytes()),
         ("version.wal", b"GRAN\x02\0\0\0 and more"),
         ("zeros.wal", &[0; 600]),
     ]);
     for (word, why) in [
-        (folder.word("play.wal"), "this file is not a write-ahead log"),
-        (folder.word("version.wal"), "damaged at byte 4: "),
-        (folder.word("zeros.wal"), "this file is not a write-ahead log"),
+        (folder.path_string("play.wal"), "this file is not a write-ahead log"),
+        (folder.path_string("version.wal"), "damaged at byte 4: "),
+        (folder.path_string("zeros.wal"), "this file is not a write-ahead log"),
         (
-            folder.word("none.wal"),
+            folder.path_string("none.wal"),
             if cfg!(unix) { "cannot be read: No such file" } else { "cannot be read: " },
         ),
-        (folder.word(""), "this is a directory"),
+        (folder.path_string(""), "this is a directory"),
         (String::new(), "'': cannot be read"),
     ] {
         let ran = run(&["wal", &word]);
@@ -236,7 +236,7 @@ fn a_file_that_is_not_a_log_exits_with_2_and_prints_nothing() {
 fn several_inputs_are_reported_in_turn_and_the_worst_decides_the_exit_code() {
     let folder = Folder::with(&[]);
     let whole = image_after(TORN, &folder);
-    let rotten = folder.word("rotten.wal");
+    let rotten = folder.path_string("rotten.wal");
     assert_eq!(run_with(&["run", "--wal", "s1", &rotten, "-"], ROTTEN.as_bytes()).code, 0);
     let bytes = fs::read(&whole).expect("it can be read");
     let verdicts = |words: &[&str]| {
@@ -255,9 +255,13 @@ fn several_inputs_are_reported_in_turn_and_the_worst_decides_the_exit_code() {
 
 #[test]
 fn run_refuses_to_start_unless_the_wal_target_is_a_valid_new_file() {
-    let folder = Folder::with(&[("old.wal", b"mine"), ("a.play", FAILS.as_bytes())]);
-    let (play, old, new) = (folder.word("a.play"), folder.word("old.wal"), folder.word("new.wal"));
-    let nowhere = folder.word("no/such/folder.wal");
+    let folder = Folder::with(&[("old.wal", b"mine"), ("a.play", FAILING_PLAY.as_bytes())]);
+    let (play, old, new) = (
+        folder.path_string("a.play"),
+        folder.path_string("old.wal"),
+        folder.path_string("new.wal"),
+    );
+    let nowhere = folder.path_string("no/such/folder.wal");
     for (words, why) in [
         (&["run", "--trace", "--wal", "s1", &old, &play][..], "this file already exists"),
         #[cfg(unix)]
@@ -312,11 +316,11 @@ fn the_size_limit_matches_the_documented_one() {
         fs::File::options().write(true).open(folder.path("large.wal")).expect("it can be written");
     // A sparse file, which takes no space.
     file.set_len((8 << 30) + 1).expect("a file can have holes");
-    let ran = run(&["wal", &folder.word("large.wal")]);
+    let ran = run(&["wal", &folder.path_string("large.wal")]);
     assert_eq!((ran.code, ran.out.as_str()), (2, ""));
     assert!(ran.err.contains("too large: the limit is 8 GiB"), "{}", ran.err);
     assert!(run(&["wal", "--help"]).out.contains("8 GiB"));
-    assert!(text_of("assets/manual/commands.md").contains("granary-tui wal s1.wal"));
+    assert!(read_package_file("assets/manual/commands.md").contains("granary-tui wal s1.wal"));
 }
 
 #[test]
@@ -328,8 +332,8 @@ fn the_long_log_of_a_large_store_is_read_and_a_large_file_of_another_kind_is_not
         let file = fs::File::options().write(true).open(folder.path(name));
         file.and_then(|file| file.set_len(length)).expect("a file can have holes");
     }
-    assert_eq!(run(&["wal", &folder.word("log")]).code, 0);
-    let ran = run(&["wal", &folder.word("log.snapshot-7")]);
+    assert_eq!(run(&["wal", &folder.path_string("log")]).code, 0);
+    let ran = run(&["wal", &folder.path_string("log.snapshot-7")]);
     assert_eq!(ran.code, 2);
     assert!(ran.err.contains("is a snapshot") && ran.err.contains("backup --from"), "{}", ran.err);
 }

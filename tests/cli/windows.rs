@@ -1,6 +1,6 @@
 //! What the program does only on Windows: wildcards, quotes, its own folder, and the commands that need Unix.
 
-use crate::support::cli::{FAILS, Folder, HOLDS, program, run, run_command};
+use crate::support::cli::{FAILING_PLAY, Folder, PASSING_PLAY, program, run, run_command};
 use crate::support::left_out::left_out;
 use crate::support::shell::{run_in, shell};
 use granary::session::saved::saving::{in_shell_quotes, shell_word};
@@ -34,12 +34,15 @@ fn commands_that_need_unix_say_so_in_one_line_and_still_have_their_help() {
 fn wildcards_work_in_a_folder_with_spaces_accents_and_brackets() {
     let folder = Folder::with(&[]);
     fs::create_dir(folder.path("José [1]")).expect("there is room");
-    for (name, play) in
-        [("a.play", HOLDS), ("B.PLAY", HOLDS), (".hidden.play", FAILS), ("c.txt", FAILS)]
-    {
+    for (name, play) in [
+        ("a.play", PASSING_PLAY),
+        ("B.PLAY", PASSING_PLAY),
+        (".hidden.play", FAILING_PLAY),
+        ("c.txt", FAILING_PLAY),
+    ] {
         fs::write(folder.path("José [1]").join(name), play).expect("there is room");
     }
-    for pattern in [r"José [1]\*.play", "José [1]/?.play", &folder.word(r"Jos*\*.play")] {
+    for pattern in [r"José [1]\*.play", "José [1]/?.play", &folder.path_string(r"Jos*\*.play")] {
         let ran = shell(&folder, &format!("granary-tui run --quiet --json \"{pattern}\""));
         assert_eq!(ran.code, 0, "{pattern}: {}{}", ran.out, ran.err);
         assert!(ran.out.contains("a.play") && ran.out.contains("B.PLAY"), "{pattern}: {}", ran.out);
@@ -80,7 +83,7 @@ fn sessions_are_looked_for_in_the_local_application_data() {
     let mut command = program(&["--last", "--print"]);
     command.env_remove("XDG_STATE_HOME").env("LOCALAPPDATA", folder.path("local"));
     let ran = run_command(&mut command, b"");
-    assert!(ran.err.contains(&folder.word(r"local\granary")), "{}", ran.err);
+    assert!(ran.err.contains(&folder.path_string(r"local\granary")), "{}", ran.err);
 }
 
 /// Texts that PowerShell and cmd can read in the same spelling.

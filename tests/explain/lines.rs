@@ -36,11 +36,11 @@ fn on_s3(fact: Fact) -> ClusterEvent {
     stamped(Some(NodeId(3)), Cause::Hand, fact)
 }
 
-fn of_all(fact: Fact) -> ClusterEvent {
+fn cluster_event(fact: Fact) -> ClusterEvent {
     stamped(None, Cause::Hand, fact)
 }
 
-fn spelled() -> Vec<(ClusterEvent, &'static str, &'static str)> {
+fn events_with_expected_lines() -> Vec<(ClusterEvent, &'static str, &'static str)> {
     let node = |cause, event| stamped(Some(NodeId(3)), cause, Fact::Node(event));
     let log_behind = VoteDenial::LogBehind { mine: at(5, 3), theirs: at(7, 2) };
     let counted = CommitCause::Counted {
@@ -64,7 +64,7 @@ fn spelled() -> Vec<(ClusterEvent, &'static str, &'static str)> {
             r#"{"v":2,"file":"a.play","line":3,"id":9,"tick":21,"node":"s3","life":2,"cause":{"kind":"tick","number":null},"event":"commit","detail":"counted","before":10,"commit_index":11,"term":4,"current":4,"holders":["s1","s2","s3"],"needed":3}"#,
         ),
         (
-            of_all(Fact::Partitioned { groups: [set(&[1, 2]), set(&[3])].into() }),
+            cluster_event(Fact::Partitioned { groups: [set(&[1, 2]), set(&[3])].into() }),
             "21 - 0 partitioned - groups={s1 s2}|{s3}",
             r#"{"v":2,"file":"a.play","line":3,"id":9,"tick":21,"node":null,"life":0,"cause":{"kind":"hand","number":null},"event":"partitioned","detail":null,"groups":[["s1","s2"],["s3"]]}"#,
         ),
@@ -74,12 +74,12 @@ fn spelled() -> Vec<(ClusterEvent, &'static str, &'static str)> {
             r#"{"v":2,"file":"a.play","line":3,"id":9,"tick":21,"node":"s3","life":2,"cause":{"kind":"hand","number":null},"event":"resumed","detail":null}"#,
         ),
         (
-            of_all(Fact::RuleSet { rule: RuleName::OneVotePerTerm, in_force: false }),
+            cluster_event(Fact::RuleSet { rule: RuleName::OneVotePerTerm, in_force: false }),
             "21 - 0 rule break rule=one-vote-per-term",
             r#"{"v":2,"file":"a.play","line":3,"id":9,"tick":21,"node":null,"life":0,"cause":{"kind":"hand","number":null},"event":"rule","detail":"break","rule":"one-vote-per-term"}"#,
         ),
         (
-            of_all(Fact::LoadSet { every: None }),
+            cluster_event(Fact::LoadSet { every: None }),
             "21 - 0 load - every=none",
             r#"{"v":2,"file":"a.play","line":3,"id":9,"tick":21,"node":null,"life":0,"cause":{"kind":"hand","number":null},"event":"load","detail":null,"every":null}"#,
         ),
@@ -88,7 +88,7 @@ fn spelled() -> Vec<(ClusterEvent, &'static str, &'static str)> {
 
 #[test]
 fn trace_and_json_lines_keep_their_exact_format() {
-    for (event, trace, json) in spelled() {
+    for (event, trace, json) in events_with_expected_lines() {
         assert_eq!(trace_line(&event), trace);
         assert_eq!(json_line(&event, "a.play", 3), json);
     }

@@ -55,7 +55,7 @@ impl World {
     }
 
     /// Two nodes, which may be the same.
-    fn two(&self, choices: &mut Choices<'_>) -> (NodeId, NodeId) {
+    fn node_pair(&self, choices: &mut Choices<'_>) -> (NodeId, NodeId) {
         (self.node(choices), self.node(choices))
     }
 
@@ -126,9 +126,9 @@ impl World {
     }
 
     fn of_clients_and_links(&self, choices: &mut Choices<'_>) -> Action {
-        let (one, other) = self.two(choices);
+        let (one, other) = self.node_pair(choices);
         match choices.below(14) {
-            0..=3 => Action::Submit(self.asked(choices), request(choices)),
+            0..=3 => Action::Submit(self.request_target(choices), request(choices)),
             4 => Action::Load(choices.boolean().then(|| choices.within(1, 9))),
             5 => Action::Network(NetworkAction::Cut(Cut::Between(one, other))),
             6 => Action::Network(NetworkAction::Cut(Cut::OneWay(one, other))),
@@ -150,7 +150,7 @@ impl World {
         }
     }
 
-    fn asked(&self, choices: &mut Choices<'_>) -> RequestTarget {
+    fn request_target(&self, choices: &mut Choices<'_>) -> RequestTarget {
         if choices.boolean() {
             RequestTarget::Leader
         } else {

@@ -21,7 +21,7 @@ fn random_actions_violate_no_invariant() {
         let mut choices = Choices::of(input);
         let tolerates = choices.below(4) > 0;
         let mut run = Trial::new(&mut choices);
-        while !choices.is_empty() && run.goes_on() {
+        while !choices.is_empty() && run.is_within_limits() {
             let action = run.world().action(&mut choices);
             if tolerates && is_outside_fault_model(&action) {
                 continue;
@@ -64,7 +64,7 @@ impl Trial {
         self.run.view()
     }
 
-    fn goes_on(&self) -> bool {
+    fn is_within_limits(&self) -> bool {
         self.view().work() < WORK_MAX && self.view().flight_count() < FLIGHTS_MAX
     }
 

@@ -21,7 +21,7 @@ fn any_text_is_a_printable_play_or_an_error_with_a_valid_position() {
         let mut choices = Choices::of(input);
         let text = match choices.below(8) {
             0 => choices.rest().to_vec(),
-            _ => nearly_a_play(&mut choices, &corpus),
+            _ => mutated_play(&mut choices, &corpus),
         };
         let (line, setup) = (String::from_utf8_lossy(&text), Setup::default());
         let _ = parse_line(&line, &setup, &NamesInUse::default());
@@ -82,7 +82,7 @@ fn an_error_has_the_same_position_with_any_line_ends() {
 }
 
 /// Lines of plays of the corpus, shuffled, with some bytes changed.
-fn nearly_a_play(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
+fn mutated_play(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
     let mut lines: Vec<Vec<u8>> = Vec::new();
     for _ in 0..=choices.below(3) {
         let play = &corpus[choices.below(corpus.len())];
@@ -92,6 +92,6 @@ fn nearly_a_play(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
         lines.extend(from[first..first + count].iter().map(|line| line.to_vec()));
     }
     let mut text = lines.join(choices.one_of(&["\n", "\n", "\r\n", "\r"]).as_bytes());
-    choices.change(&mut text);
+    choices.mutate(&mut text);
     text
 }

@@ -1,7 +1,7 @@
 //! Fuzz targets for a server process's files: records, snapshots, the `cluster` file and the rest of its folder. Any
 //! bytes are either read or refused with a message.
 
-use crate::support::choices::{Choices, mend_checksums, random};
+use crate::support::choices::{Choices, fix_checksums, random};
 use crate::support::servers::cluster::Cluster;
 use granary::follow::record::{HEADER, put_frame, put_item};
 use granary::follow::{Arrival, ClusterFile, Item, Replayer, Start, read_frame};
@@ -22,7 +22,7 @@ fn any_cluster_file_is_refused_or_survives_printing() {
     assert!(ClusterFile::read(good).is_ok());
     random!(20, EXECUTIONS, |input| {
         let mut bytes = good.as_bytes().to_vec();
-        Choices::of(input).change(&mut bytes);
+        Choices::of(input).mutate(&mut bytes);
         if let Ok(file) = ClusterFile::read(&String::from_utf8_lossy(&bytes)) {
             assert_eq!(ClusterFile::read(&file.to_string()), Ok(file));
         }
@@ -52,8 +52,8 @@ fn any_snapshot_is_refused_or_encodes_back_to_the_same_bytes() {
     assert_eq!(Snapshot::read(&good).expect("it is one").bytes(), good);
     random!(20, EXECUTIONS, |input| {
         let mut bytes = good.clone();
-        Choices::of(input).change(&mut bytes);
-        mend_checksums(&mut bytes, snapshot::HEADER.len());
+        Choices::of(input).mutate(&mut bytes);
+        fix_checksums(&mut bytes, snapshot::HEADER.len());
         match Snapshot::read(&bytes) {
             Ok(snapshot) => assert_eq!(snapshot.bytes(), bytes),
             Err(error) => assert!(error.at <= bytes.len() as u64, "{error}"),
@@ -68,14 +68,14 @@ fn a_mutated_server_folder_opens_or_is_refused_without_a_panic() {
     cluster.fill(6, 1);
     cluster.stop();
     assert_eq!(cluster.admin("new-run").0, 0);
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.fill(3, 1);
     cluster.stop();
     let entries = fs::read_dir(cluster.folder(1)).expect("it can be listed");
     let paths = entries.map(|entry| entry.expect("it has a name").path());
     let mut good: Vec<_> = paths.map(|it| (it.clone(), fs::read(it).expect("it reads"))).collect();
     good.sort();
-    let options = Options::new(cluster.top(), NodeId(1));
+    let options = Options::new(cluster.data_dir(), NodeId(1));
     random!(12, EXECUTIONS / 100, |input| {
         let choices = &mut Choices::of(input);
         fs::remove_dir_all(cluster.folder(1)).expect("it can be deleted");
@@ -83,15 +83,15 @@ fn a_mutated_server_folder_opens_or_is_refused_without_a_panic() {
         let changed = choices.below(good.len());
         for (place, (path, mut bytes)) in good.iter().cloned().enumerate() {
             if place == changed {
-                choices.change(&mut bytes);
+                choices.mutate(&mut bytes);
                 if !path.ends_with("server") {
-                    mend_checksums(&mut bytes, if path.ends_with("progress") { 0 } else { 8 });
+                    fix_checksums(&mut bytes, if path.ends_with("progress") { 0 } else { 8 });
                 }
             }
             fs::write(path, bytes).expect("it can be written");
         }
         drop(
-            Recording::open(&cluster.top(), |rules| rules)
+            Recording::open(&cluster.data_dir(), |rules| rules)
                 .map(|it| it.check(100_000, &mut NoObserver)),
         );
         drop(ServerProcess::start(&options, |_| {}));
@@ -154,8 +154,8 @@ fn any_record_replays_or_is_refused_without_a_panic() {
                 put_frame(&mut bytes, choices.within(0, 200), 0, &items);
             }
             if choices.below(4) == 0 {
-                choices.change(&mut bytes);
-                mend_checksums(&mut bytes, HEADER.len());
+                choices.mutate(&mut bytes);
+                fix_checksums(&mut bytes, HEADER.len());
             }
             let (mut at, mut now) = (HEADER.len(), 0_u64);
             while let Some(Ok((frame, end))) = read_frame(&bytes, at) {

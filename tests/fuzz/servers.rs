@@ -43,13 +43,13 @@ fn any_request_is_answered_or_ends_its_connection() {
         for line in [(); 3].map(|()| choices.one_of(&lines)) {
             // Mutate the words here, and perhaps the framing below.
             let mut line = line.as_bytes().to_vec();
-            Choices::of(&choices.bytes(4)).change(&mut line);
+            Choices::of(&choices.bytes(4)).mutate(&mut line);
             let line = String::from_utf8_lossy(&line);
             bytes.extend(redis::encode(&[line.split(' ').collect::<Vec<_>>()]));
         }
         let is_whole = choices.boolean();
         if !is_whole {
-            choices.change(&mut bytes);
+            choices.mutate(&mut bytes);
         }
         let replies = redis::exchange(cluster.address(1), &[&bytes[..], b"PING last\r\n"].concat());
         let in_transaction = replies.ends_with(b"is carried out\r\n");
@@ -67,9 +67,10 @@ struct Peer {
 impl Peer {
     fn new() -> Self {
         let mut cluster = Cluster::stopped(2);
-        cluster.start_again(1);
+        cluster.start_server(1);
         cluster.wait_until_it_listens(1);
-        let text = std::fs::read_to_string(cluster.top().join("cluster")).expect("it is there");
+        let text =
+            std::fs::read_to_string(cluster.data_dir().join("cluster")).expect("it is there");
         Self { cluster, file: ClusterFile::read(&text).expect("it is one") }
     }
 
@@ -111,7 +112,7 @@ impl Peer {
 
     fn assert_that_the_server_runs(&self) {
         let pong = redis::ask(self.cluster.address(1), &["PING"]).ok();
-        assert_eq!(pong, Some(Answer::simple("PONG")), "{}", self.cluster.said(1));
+        assert_eq!(pong, Some(Answer::simple("PONG")), "{}", self.cluster.output(1));
     }
 }
 
@@ -123,7 +124,7 @@ fn no_handshake_is_accepted_without_the_secret_word() {
     random!(12, EXECUTIONS / 3, |input| {
         let choices = &mut Choices::of(input);
         let call = choices.one_of(&calls);
-        assert!(!peer.call(!peer.file.word, &call, |bytes| choices.change(bytes), &[]));
+        assert!(!peer.call(!peer.file.word, &call, |bytes| choices.mutate(bytes), &[]));
     });
     peer.assert_that_the_server_runs();
 }
@@ -148,7 +149,7 @@ fn the_server_survives_any_bytes_on_a_peer_link_or_in_a_snapshot_transfer() {
             });
             (json!({ "snapshot": [peer.hello(), offer] }), snapshot.clone())
         };
-        choices.change(&mut bytes);
+        choices.mutate(&mut bytes);
         peer.call(peer.file.word, &call, |_| {}, &bytes);
     });
     peer.assert_that_the_server_runs();

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 const EXECUTIONS: usize = 20_000;
 
 /// A healthy trace with lines repeated, swapped or left out, and with other values in some fields.
-fn nearly_a_trace(choices: &mut Choices<'_>, mut lines: Vec<Value>) -> Vec<u8> {
+fn mutated_trace(choices: &mut Choices<'_>, mut lines: Vec<Value>) -> Vec<u8> {
     for _ in 0..choices.below(8) {
         let (at, other) = (choices.below(lines.len()), choices.below(lines.len()));
         let node = format!("n{}", choices.within(1, 4));
@@ -31,7 +31,7 @@ fn nearly_a_trace(choices: &mut Choices<'_>, mut lines: Vec<Value>) -> Vec<u8> {
     }
     let mut bytes = lines.iter().flat_map(|line| format!("{line}\n").into_bytes()).collect();
     if choices.below(4) == 0 {
-        choices.change(&mut bytes);
+        choices.mutate(&mut bytes);
     }
     bytes
 }
@@ -41,7 +41,7 @@ fn any_trace_is_judged_and_a_verdict_cites_only_existing_lines() {
     let healthy = Script::healthy().lines;
     random!(200, EXECUTIONS, |input| {
         let mut choices = Choices::of(input);
-        let bytes = nearly_a_trace(&mut choices, healthy.clone());
+        let bytes = mutated_trace(&mut choices, healthy.clone());
         let files = choices.one_of(&[1, 1, 1, 2]);
         let lines = bytes.split(|byte| *byte == b'\n').count();
         if let TraceOutcome::Broken(verdict) =

@@ -4,7 +4,7 @@
 use crate::fuzz::corpus;
 use crate::fuzz::wire::any_payload;
 use crate::support::choices::random;
-use crate::support::choices::{Choices, mend_checksums};
+use crate::support::choices::{Choices, fix_checksums};
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
 use granary::log::wal::{
     Recovery, Strictness, WalContents, new_file, put_frame, put_save, recover,
@@ -15,7 +15,7 @@ use granary::log::{Entries, Entry, HardState, Payload};
 const EXECUTIONS: usize = 30_000;
 
 /// A nearly valid file: from the corpus or generated, often mutated, and often with repaired checksums.
-fn nearly_a_file(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
+fn mutated_file(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
     let mut bytes = match choices.below(4) {
         0 => corpus[choices.below(corpus.len())].clone(),
         1 => [&new_file(7)[..], choices.rest()].concat(),
@@ -23,10 +23,10 @@ fn nearly_a_file(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
     };
     let mends = choices.boolean();
     if choices.boolean() {
-        choices.change(&mut bytes);
+        choices.mutate(&mut bytes);
     }
     if mends {
-        mend_checksums(&mut bytes, 8);
+        fix_checksums(&mut bytes, 8);
     }
     bytes
 }
@@ -100,7 +100,7 @@ fn cut(bytes: &[u8], reading: &WalContents) -> Vec<u8> {
 fn recovery_of_any_bytes_gives_a_consistent_verdict() {
     let corpus = corpus("wal");
     random!(400, EXECUTIONS, |input| {
-        let bytes = nearly_a_file(&mut Choices::of(input), &corpus);
+        let bytes = mutated_file(&mut Choices::of(input), &corpus);
         let length = bytes.len() as u64;
         for strictness in [Strictness::Strict, Strictness::RaftRuleBroken] {
             match recover(&bytes, strictness) {
@@ -133,7 +133,7 @@ fn a_save_appended_to_any_recovered_file_is_recovered_exactly() {
         let mut choices = Choices::of(input);
         let payloads = [any_payload(&mut choices), any_payload(&mut choices)];
         let replaces = choices.boolean();
-        let bytes = nearly_a_file(&mut choices, &corpus);
+        let bytes = mutated_file(&mut choices, &corpus);
         let Some(first) = opened(&bytes, Strictness::Strict) else {
             return;
         };

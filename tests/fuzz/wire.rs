@@ -3,7 +3,7 @@
 
 use crate::fuzz::corpus;
 use crate::support::choices::random;
-use crate::support::choices::{Choices, mend_checksums};
+use crate::support::choices::{Choices, fix_checksums};
 use granary::command::Command;
 use granary::ids::{Index, NodeId, NodeSet, Term};
 use granary::log::wire::encode_command;
@@ -22,18 +22,18 @@ use granary::transport::{
 const EXECUTIONS: usize = 40_000;
 
 /// A nearly valid message: from the corpus or generated, mutated, and usually with a repaired checksum.
-fn nearly_a_message(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
+fn mutated_message(choices: &mut Choices<'_>, corpus: &[Vec<u8>]) -> Vec<u8> {
     let mut bytes = match choices.below(4) {
         0 => choices.rest().to_vec(),
         1 => encode(&any_envelope(choices)),
         _ => corpus[choices.below(corpus.len())].clone(),
     };
     let mends = choices.below(4) > 0;
-    choices.change(&mut bytes);
+    choices.mutate(&mut bytes);
     if mends && bytes.len() > 8 {
         let length = u32::try_from(bytes.len() - 8).expect("a short message");
         bytes[..4].copy_from_slice(&length.to_le_bytes());
-        mend_checksums(&mut bytes, 0);
+        fix_checksums(&mut bytes, 0);
     }
     bytes
 }
@@ -103,7 +103,7 @@ fn any_bytes_are_refused_or_encode_back_to_themselves() {
     let corpus = corpus("wire");
     random!(300, EXECUTIONS, |input| {
         let mut choices = Choices::of(input);
-        let bytes = nearly_a_message(&mut choices, &corpus);
+        let bytes = mutated_message(&mut choices, &corpus);
         match decode(&bytes) {
             Ok(envelope) => {
                 assert_eq!(encode(&envelope), bytes, "what decodes is what was encoded");
@@ -124,7 +124,7 @@ fn any_message_decodes_back_to_itself() {
 }
 
 /// One of three servers, in a randomly chosen role.
-fn a_server(choices: &mut Choices<'_>, rng: &mut SeededRng) -> RaftNode {
+fn random_server(choices: &mut Choices<'_>, rng: &mut SeededRng) -> RaftNode {
     let identity = NodeConfig {
         id: NodeId(1),
         config: Config { voters: NodeSet::first(3) },
@@ -166,7 +166,7 @@ fn no_message_lowers_a_servers_term_or_commit_index() {
     random!(300, EXECUTIONS / 2, |input| {
         let mut choices = Choices::of(input);
         let mut rng = SeededRng::new(1, Purpose::Network, 1, 0);
-        let mut node = a_server(&mut choices, &mut rng);
+        let mut node = random_server(&mut choices, &mut rng);
         let mut effects = Effects::default();
         // A forged leader can delete entries that forged replies have committed.
         let mut is_cut = false;

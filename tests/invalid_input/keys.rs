@@ -1,6 +1,6 @@
 //! Invalid terminal input: the corpus of keys, and floods that arrive in chunks.
 
-use crate::invalid_input::{in_good_time, replay};
+use crate::invalid_input::{assert_cheap, replay};
 use granary::tui::decode::Decoder;
 use granary::tui::input::{Input, Key, PASTE_MAX};
 
@@ -48,7 +48,7 @@ fn the_key_corpus_decodes_as_its_golden_file_says() {
 }
 
 /// Feeds bytes in chunks. Returns the number of inputs, and the most that came from one chunk.
-fn flooded(bytes: &[u8]) -> (usize, usize) {
+fn feed_in_chunks(bytes: &[u8]) -> (usize, usize) {
     let (mut decoder, mut inputs) = (Decoder::default(), Vec::new());
     let (mut count, mut most) = (0, 0);
     for piece in bytes.chunks(PIECE) {
@@ -73,7 +73,7 @@ fn a_sequence_with_a_million_parameters_is_dropped_quickly() {
     {
         for filler in ["1", "1;", ";", ":", "9"] {
             let bytes = format!("{opener}{}", filler.repeat(1_000_000 / filler.len()));
-            let (count, _) = in_good_time(opener, || flooded(bytes.as_bytes()));
+            let (count, _) = assert_cheap(opener, || feed_in_chunks(bytes.as_bytes()));
             assert_eq!(count, 0, "{opener:?} {filler}");
         }
     }
@@ -100,7 +100,7 @@ fn a_bracketed_paste_of_ten_mebibytes_is_one_paste_within_the_limit() {
 fn an_unbracketed_paste_is_decoded_chunk_by_chunk() {
     for letter in ["q", "\r", "漢", "\u{1b}", "\u{9b}", "\u{3}"] {
         let bytes = letter.repeat((10 << 20) / letter.len());
-        let (count, most) = flooded(bytes.as_bytes());
+        let (count, most) = feed_in_chunks(bytes.as_bytes());
         assert!(count <= bytes.len() && most <= PIECE, "{letter:?}");
     }
 }
@@ -109,6 +109,6 @@ fn an_unbracketed_paste_is_decoded_chunk_by_chunk() {
 fn a_mebibyte_of_invalid_utf_8_is_decoded_quickly() {
     for byte in 0x80..=0xff {
         let bytes = vec![byte; 1 << 20];
-        in_good_time("a row of one byte", || flooded(&bytes));
+        assert_cheap("a row of one byte", || feed_in_chunks(&bytes));
     }
 }

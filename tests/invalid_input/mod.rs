@@ -19,9 +19,9 @@ use std::time::{Duration, Instant};
 const TIME_MAX: Duration = Duration::from_secs(1);
 
 /// Checks that every case of a corpus finishes quickly, with the result that its line in the golden file gives.
-fn replay(kind: &str, told: impl Fn(&[u8]) -> String) {
+fn replay(kind: &str, describe: impl Fn(&[u8]) -> String) {
     let lines = corpus(kind).into_iter().map(|case| {
-        let line = in_good_time(&case.name, || told(&case.bytes));
+        let line = assert_cheap(&case.name, || describe(&case.bytes));
         format!("{}: {line}\n", case.name)
     });
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/invalid_input");
@@ -31,7 +31,7 @@ fn replay(kind: &str, told: impl Fn(&[u8]) -> String) {
 }
 
 /// Runs `what`, and asserts that it takes less than [`TIME_MAX`].
-fn in_good_time<T>(name: &str, what: impl FnOnce() -> T) -> T {
+fn assert_cheap<T>(name: &str, what: impl FnOnce() -> T) -> T {
     let begun = Stopwatch::start();
     let done = what();
     let took = begun.read();
@@ -60,8 +60,8 @@ impl Stopwatch {
 
 /// This thread's CPU time so far.
 fn cpu_time() -> Option<Duration> {
-    let told = std::fs::read_to_string("/proc/thread-self/schedstat").ok()?;
-    let nanoseconds = told.split(' ').next()?.parse().ok()?;
+    let describe = std::fs::read_to_string("/proc/thread-self/schedstat").ok()?;
+    let nanoseconds = describe.split(' ').next()?.parse().ok()?;
     Some(Duration::from_nanos(nanoseconds)).filter(|given| !given.is_zero())
 }
 
@@ -74,5 +74,5 @@ fn exceeding_the_time_limit_is_detected() {
             std::hint::spin_loop();
         }
     };
-    assert!(std::panic::catch_unwind(|| in_good_time("a loop", busy)).is_err());
+    assert!(std::panic::catch_unwind(|| assert_cheap("a loop", busy)).is_err());
 }

@@ -1,6 +1,6 @@
 //! Invalid plays: the error or verdict of each corpus case, and texts that are too large for the corpus.
 
-use crate::invalid_input::{in_good_time, replay};
+use crate::invalid_input::{assert_cheap, replay};
 use granary::play::statement::TEXT_BYTES_MAX;
 use granary::play::{parse_bytes, parse_play};
 use granary::session::{NoObserver, Verdict, run_play};
@@ -61,7 +61,7 @@ fn pathological_texts_of_a_mebibyte_are_parsed_quickly() {
         ),
     ] {
         assert!(text.len() <= TEXT_BYTES_MAX, "{name}");
-        let outcome = in_good_time(name, || parse_play(&text));
+        let outcome = assert_cheap(name, || parse_play(&text));
         if let Err(mistake) = outcome {
             let told = mistake.to_string();
             assert!(told.len() < 10_000, "{name}: a mistake of {} bytes", told.len());

@@ -1,7 +1,7 @@
 //! Invalid write-ahead logs: the verdict on each corpus case, and files that are too large for the corpus.
 
 use crate::invalid_input::servers::{Server, forged};
-use crate::invalid_input::{in_good_time, replay};
+use crate::invalid_input::{assert_cheap, replay};
 use granary::command::{Command, VALUE_BYTES_MAX};
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
 use granary::log::codec::Writer;
@@ -81,16 +81,16 @@ fn put_entry(bytes: &mut Vec<u8>, index: u64, payload: &[u8]) {
 #[test]
 fn a_hundred_thousand_records_are_read_quickly_whether_intact_torn_or_damaged() {
     let bytes = minimal_records(100_000);
-    let whole = in_good_time("reading", || describe(&bytes));
+    let whole = assert_cheap("reading", || describe(&bytes));
     assert!(whole.contains("log=[1nx100000]"), "{whole}");
-    let torn = in_good_time("a torn one", || describe(&bytes[..bytes.len() - 1]));
+    let torn = assert_cheap("a torn one", || describe(&bytes[..bytes.len() - 1]));
     assert!(torn.contains("log=[1nx99999]") && torn.ends_with("torn 24"), "{torn}");
     // The first record is damaged and only the last mark proves it, so recovery scans the whole file.
     let mut damaged = bytes;
     let at = head(1).len();
     damaged[at..at + 8].fill(0);
     put_mark(&mut damaged);
-    let damage = in_good_time("a damaged one", || describe(&damaged));
+    let damage = assert_cheap("a damaged one", || describe(&damaged));
     assert!(
         damage.starts_with(&format!("damaged at byte {at}: no record can be read here")),
         "{damage}"
@@ -108,7 +108,7 @@ fn many_marks_that_prove_nothing_are_skipped_quickly() {
         let mark = SaveMark { own_offset, synced: at, salt: SALT };
         put_frame(&mut bytes, &WalRecord::SaveMark(mark));
     }
-    let verdict = in_good_time("reading", || describe(&bytes));
+    let verdict = assert_cheap("reading", || describe(&bytes));
     assert!(verdict.contains(&format!("{at} of {} bytes", bytes.len())), "{verdict}");
 }
 

@@ -1,7 +1,7 @@
 //! `granary-tui drive`: child processes, also ones that flood, hang or die.
 
 use super::node;
-use crate::support::cli::{Folder, Ran, program, run, run_command};
+use crate::support::cli::{Folder, RunOutput, program, run, run_command};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::process::{Child, Command, Stdio};
@@ -56,7 +56,7 @@ fn assert_all_have_ended(folder: &Folder) {
     });
 }
 
-fn drive_shell(script: &str) -> Ran {
+fn drive_shell(script: &str) -> RunOutput {
     let folder = Folder::with(&[]);
     let ran = run_command(&mut driver(&folder, "--seconds 1", &shell(script)), b"");
     assert_all_have_ended(&folder);
@@ -251,7 +251,7 @@ fn no_process_is_left_however_the_driver_ends() {
 #[test]
 fn a_program_that_is_not_there_leaves_no_folder() {
     let folder = Folder::with(&[]);
-    let ran = run(&["drive", "--out", &folder.word("out"), "--", "./no-such-node"]);
+    let ran = run(&["drive", "--out", &folder.path_string("out"), "--", "./no-such-node"]);
     assert!(ran.code == 2 && ran.err.contains("cannot start ./no-such-node"), "{}", ran.err);
     assert!(!folder.path("out").exists());
 }

@@ -1,13 +1,13 @@
 //! Legal behaviour that looks odd, and lines that a trace may leave out. None of it is accused.
 
 use super::script::{Script, append, granted, no, snapshot, vote, yes};
-use super::{doubt, judged};
+use super::{doubt, report_of};
 use granary::judge::{TraceOutcome, TraceReport};
 use serde_json::{Value, json};
 
 #[track_caller]
 fn passes(script: &Script) -> TraceReport {
-    let report = judged(&script.text());
+    let report = report_of(&script.text());
     assert_eq!(report.outcome, TraceOutcome::NothingProved);
     report
 }
@@ -278,7 +278,7 @@ fn a_second_run_is_noticed_although_a_server_starts_late() {
         script.event("start", server, &json!({}));
     }
     script.elect(3, 1, (0, 0), &[2]);
-    let is_accused = |script: &Script| super::verdict_of(judged(&script.text())).is_some();
+    let is_accused = |script: &Script| super::verdict_of(report_of(&script.text())).is_some();
     assert!(is_accused(&script));
     let mut led_first = script.clone();
     led_first.send(3, 2, append(1, (0, 0), &[], 0));
@@ -301,7 +301,7 @@ fn a_no_to_conflicting_entries_proves_nothing_but_one_to_the_next_entries_does()
     script.call(2, 3, append(2, (2, 1), &[2], 0), yes(2));
     passes(&script);
     script.call(2, 3, append(2, (3, 2), &[2], 0), hinting);
-    assert!(super::verdict_of(judged(&script.text())).is_some());
+    assert!(super::verdict_of(report_of(&script.text())).is_some());
 }
 
 #[test]
@@ -317,7 +317,7 @@ fn servers_may_say_no_to_every_heartbeat() {
         script
     };
     assert!(passes(&with_first_reply(no(1))).notes.is_empty());
-    assert!(super::verdict_of(judged(&with_first_reply(yes(1)).text())).is_some());
+    assert!(super::verdict_of(report_of(&with_first_reply(yes(1)).text())).is_some());
 }
 
 #[test]
@@ -373,7 +373,7 @@ fn a_stale_leader_may_send_what_a_later_leader_has_brought_it() {
         script.elect(5, 3, (1, 2), &[]);
     }
     assert!(passes(&script).notes[0].text.contains("newer-term-steps-down"));
-    assert!(super::verdict_of(judged(&unreached.text())).is_some());
+    assert!(super::verdict_of(report_of(&unreached.text())).is_some());
 }
 
 #[test]
@@ -391,7 +391,7 @@ fn a_yes_may_name_the_commit_index_in_any_field_and_store_nothing() {
         script
     };
     passes(&with_commit(2));
-    assert!(super::verdict_of(judged(&with_commit(0).text())).is_some());
+    assert!(super::verdict_of(report_of(&with_commit(0).text())).is_some());
 }
 
 #[test]
@@ -399,7 +399,7 @@ fn a_busy_server_is_cleared_when_it_accepts_what_needs_the_same_entry() {
     let mut busy = Script::replicated();
     busy.restart(2);
     busy.call(1, 2, append(1, (2, 1), &[1], 0), no(1));
-    assert!(super::verdict_of(judged(&busy.text())).is_some());
+    assert!(super::verdict_of(report_of(&busy.text())).is_some());
     let rejection = busy.lines.len() - 1;
     let mut resent = busy.clone();
     resent.call(1, 2, append(1, (1, 1), &[1], 2), yes(1));
@@ -407,7 +407,7 @@ fn a_busy_server_is_cleared_when_it_accepts_what_needs_the_same_entry() {
         script.call(1, 2, append(1, (2, 1), &[], 2), yes(1));
     }
     assert!(passes(&busy).notes[0].text.contains("shows here that it has that entry"));
-    let verdict = super::verdict_of(judged(&resent.text()));
+    let verdict = super::verdict_of(report_of(&resent.text()));
     assert_eq!(verdict.map(|verdict| verdict.line.number as usize), Some(rejection));
 }
 

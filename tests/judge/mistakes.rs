@@ -6,14 +6,14 @@ mod ranking;
 mod wordings;
 
 use super::script::{Script, append, granted, no, snapshot, vote, yes};
-use super::{causes, judged, verdict_of};
+use super::{causes, report_of, verdict_of};
 use granary::judge::TraceVerdict;
 use serde_json::{Value, json};
 
 /// The verdict, whose likeliest cause must be this one.
 #[track_caller]
-fn blamed(script: &Script, cause: &str) -> TraceVerdict {
-    let report = judged(&script.text());
+fn assert_blames(script: &Script, cause: &str) -> TraceVerdict {
+    let report = report_of(&script.text());
     let verdict = verdict_of(report.clone()).unwrap_or_else(|| panic!("{:?}", report.outcome));
     assert_eq!(causes(&verdict)[0], cause, "{verdict:?}");
     verdict
@@ -32,7 +32,7 @@ pub fn truncating() -> Script {
 
 #[test]
 fn a_lost_entry_is_blamed_on_the_late_append() {
-    let verdict = blamed(&truncating(), "truncate-only-on-conflict");
+    let verdict = assert_blames(&truncating(), "truncate-only-on-conflict");
     let lines: Vec<_> = verdict.evidence.iter().map(|evidence| evidence.line.number).collect();
     assert_eq!(
         (lines, verdict.suspect_line().number, &*verdict.server),
@@ -49,7 +49,7 @@ fn a_lost_entry_is_found_when_the_two_appends_overlap() {
     script.call(1, 2, append(1, (0, 0), &[1], 0), yes(1));
     script.reply(long, yes(1));
     script.send(2, 3, vote(2, (1, 1)));
-    blamed(&script, "truncate-only-on-conflict");
+    assert_blames(&script, "truncate-only-on-conflict");
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn a_lost_entry_is_blamed_on_a_snapshot() {
     let mut script = Script::replicated();
     script.call(1, 2, snapshot(1, (1, 1)), json!({"term": 1}));
     script.call(1, 2, append(1, (2, 1), &[], 2), no(1));
-    blamed(&script, "snapshot-keeps-matching-suffix");
+    assert_blames(&script, "snapshot-keeps-matching-suffix");
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn a_leader_that_goes_on_in_a_higher_term_has_not_stepped_down() {
     script.call(1, 3, append(1, (0, 0), &[], 0), no(2));
     script.send(1, 3, append(2, (0, 0), &[], 0));
     assert_eq!(
-        blamed(&script, "newer-term-steps-down").suspect_line().number as usize,
+        assert_blames(&script, "newer-term-steps-down").suspect_line().number as usize,
         script.lines.len() - 1
     );
 }
@@ -77,14 +77,14 @@ fn a_vote_for_a_longer_log_of_a_lower_term_is_named() {
     script.elect(2, 2, (2, 1), &[3]);
     script.call(2, 3, append(2, (0, 0), &[1, 1, 2], 0), yes(2));
     script.call(1, 3, vote(3, (9, 1)), granted(3));
-    blamed(&script, "last-term-first");
+    assert_blames(&script, "last-term-first");
 }
 
 #[test]
 fn a_heartbeat_is_checked_at_a_server_that_has_never_asked_for_votes() {
     let mut script = Script::replicated();
     script.call(1, 3, append(1, (2, 1), &[], 2), yes(1));
-    blamed(&script, "entries-follow-match");
+    assert_blames(&script, "entries-follow-match");
 }
 
 #[test]
@@ -96,17 +96,17 @@ fn an_entry_from_an_old_term_is_not_committed_by_its_copies() {
     script.call(1, 2, append(2, (0, 0), &[1], 0), yes(2));
     let mut everywhere = script.clone();
     script.apply(1, 1, "1.1");
-    blamed(&script, "commit-own-term-only");
+    assert_blames(&script, "commit-own-term-only");
     everywhere.call(1, 3, append(2, (0, 0), &[1], 0), yes(2));
     everywhere.apply(1, 1, "1.1");
-    assert_eq!(verdict_of(judged(&everywhere.text())), None);
+    assert_eq!(verdict_of(report_of(&everywhere.text())), None);
 }
 
 #[test]
 fn a_commit_beyond_the_replies_is_named() {
     let mut script = Script::replicated();
     script.send(1, 3, append(1, (2, 1), &[1], 3));
-    assert!(blamed(&script, "commit-quorum").proved.contains("only 1 of 3 servers (n1)"));
+    assert!(assert_blames(&script, "commit-quorum").proved.contains("only 1 of 3 servers (n1)"));
 }
 
 #[test]
@@ -114,7 +114,7 @@ fn a_follower_applies_neither_too_early_nor_its_own_stale_entry() {
     let mut script = Script::replicated();
     let mut early = script.clone();
     early.apply(2, 3, "3.1");
-    blamed(&early, "apply-only-committed");
+    assert_blames(&early, "apply-only-committed");
     script.apply(1, 1, "1.1");
     script.call(1, 3, append(1, (2, 1), &[1], 2), Value::Null);
     script.apply(1, 2, "2.1");
@@ -122,7 +122,7 @@ fn a_follower_applies_neither_too_early_nor_its_own_stale_entry() {
     script.call(2, 3, append(2, (0, 0), &[1, 1, 2], 0), yes(2));
     script.call(2, 1, append(2, (2, 1), &[], 3), yes(2));
     script.apply(1, 3, "3.1");
-    blamed(&script, "commit-within-match");
+    assert_blames(&script, "commit-within-match");
 }
 
 #[test]
@@ -131,14 +131,14 @@ fn a_leader_has_one_command_for_each_entry() {
     let mut changed = append(1, (0, 0), &[1], 0);
     changed["entries"][0]["command"] = "other".into();
     script.send(1, 3, changed);
-    blamed(&script, "log-matching");
+    assert_blames(&script, "log-matching");
 }
 
 #[test]
 fn a_snapshot_must_end_with_an_entry_of_the_leader() {
     let mut script = Script::healthy();
     script.send(2, 3, snapshot(2, (3, 1)));
-    blamed(&script, "snapshot-exact");
+    assert_blames(&script, "snapshot-exact");
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn a_verdict_waits_for_the_line_that_shows_who_votes() {
     assert!(super::doubt(&script.text()).contains("goes to n3 and n4"));
     script.send(1, 3, vote(1, (0, 0)));
     script.send(1, 4, vote(1, (0, 0)));
-    assert_eq!(blamed(&script, "majority").line.number as usize, line);
+    assert_eq!(assert_blames(&script, "majority").line.number as usize, line);
 }
 
 #[test]
@@ -164,7 +164,7 @@ fn a_leader_without_a_committed_entry_is_named_although_threads_hide_the_vote() 
     script.reply(asking, granted(2));
     script.reply_arrives(asking);
     script.send(3, 2, append(2, (0, 0), &[], 0));
-    assert!(blamed(&script, "candidate-up-to-date").proved.contains("without #1 of term 1"));
+    assert!(assert_blames(&script, "candidate-up-to-date").proved.contains("without #1 of term 1"));
 }
 
 #[test]
@@ -176,7 +176,10 @@ fn a_vote_for_a_shorter_log_after_a_restart_is_blamed_on_the_restart() {
         let restart = script.lines.len();
         script.elect(3, 2, (0, 0), &[voter]);
         script.send(3, voter, append(2, (0, 0), &[], 0));
-        assert_eq!(blamed(&script, "log-survives-crash").suspect_line().number as usize, restart);
+        assert_eq!(
+            assert_blames(&script, "log-survives-crash").suspect_line().number as usize,
+            restart
+        );
     }
 }
 
@@ -185,7 +188,7 @@ fn a_candidate_that_applies_may_have_taken_too_few_votes_for_a_majority() {
     let mut script = Script::replicated();
     script.elect(2, 2, (2, 1), &[]);
     script.apply(2, 3, "3.2");
-    let verdict = verdict_of(judged(&script.text())).expect("it applies too early");
+    let verdict = verdict_of(report_of(&script.text())).expect("it applies too early");
     assert!(causes(&verdict).contains(&"majority"), "{verdict:?}");
 }
 
@@ -197,7 +200,7 @@ fn a_rejection_is_not_cited_as_a_confirmation() {
     script.reply(lost, yes(1));
     script.call(1, 3, append(1, (2, 1), &[1], 2), json!({"term": 1, "success": false, "hint": 1}));
     script.apply(1, 3, "3.1");
-    let evidence = blamed(&script, "commit-quorum").evidence;
+    let evidence = assert_blames(&script, "commit-quorum").evidence;
     assert!(evidence.iter().any(|it| it.text.contains("gets a rejection from n3")), "{evidence:?}");
 }
 
@@ -211,10 +214,10 @@ fn a_candidate_that_restarts_and_votes_for_a_rival_must_not_lead() {
         script.restart(1);
         script.elect(3, 1, (0, 0), &[1]);
     }
-    blamed(&has_led, "vote-survives-crash");
-    assert_eq!(verdict_of(judged(&script.text())), None);
+    assert_blames(&has_led, "vote-survives-crash");
+    assert_eq!(verdict_of(report_of(&script.text())), None);
     script.send(1, 2, append(1, (0, 0), &[], 0));
-    blamed(&script, "vote-survives-crash");
+    assert_blames(&script, "vote-survives-crash");
 }
 
 #[test]
@@ -223,9 +226,9 @@ fn a_yes_with_a_higher_term_is_blamed_once_the_server_shows_that_it_took_the_ent
     script.elect(3, 2, (0, 0), &[]);
     script.call(1, 3, append(1, (0, 0), &[1, 1], 0), yes(2));
     let reply = script.lines.len() - 1;
-    assert_eq!(verdict_of(judged(&script.text())), None);
+    assert_eq!(verdict_of(report_of(&script.text())), None);
     script.elect(3, 3, (2, 1), &[]);
-    assert_eq!(blamed(&script, "stale-term-refused").suspect_line().number as usize, reply);
+    assert_eq!(assert_blames(&script, "stale-term-refused").suspect_line().number as usize, reply);
 }
 
 #[test]
@@ -235,5 +238,5 @@ fn a_leader_that_takes_a_later_snapshot_and_keeps_its_term_has_not_stepped_down(
     script.call(2, 3, append(2, (0, 0), &[1, 1, 2], 0), yes(2));
     script.call(2, 1, snapshot(2, (3, 2)), json!({"term": 1}));
     script.send(1, 3, snapshot(1, (3, 2)));
-    blamed(&script, "newer-term-steps-down");
+    assert_blames(&script, "newer-term-steps-down");
 }

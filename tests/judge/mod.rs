@@ -15,7 +15,7 @@ mod window;
 
 use granary::judge::{TraceOutcome, TraceReport, TraceVerdict, judge};
 
-fn judged(text: &str) -> TraceReport {
+fn report_of(text: &str) -> TraceReport {
     judge([text.as_bytes()], &[])
 }
 
@@ -30,7 +30,7 @@ fn verdict_of(report: TraceReport) -> Option<TraceVerdict> {
 /// Why a trace cannot be judged.
 #[track_caller]
 fn doubt(text: &str) -> String {
-    match judged(text).outcome {
+    match report_of(text).outcome {
         TraceOutcome::CannotJudge(doubt) => doubt.why,
         outcome => panic!("{outcome:?}"),
     }

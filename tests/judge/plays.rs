@@ -1,8 +1,8 @@
 //! The plays of the rules as traces, and the manual's list of the rules that messages cannot show.
 
 use super::script::{Script, append, granted, no, snapshot, vote, yes};
-use super::{causes, judged, verdict_of};
-use crate::support::cli::text_of;
+use super::{causes, report_of, verdict_of};
+use crate::support::cli::read_package_file;
 use granary::cluster::{ClusterEvent, ClusterView};
 use granary::judge::{TraceVerdict, TraceWriter};
 use granary::node::RULES;
@@ -59,12 +59,12 @@ fn play_of(rule: &str) -> Play {
 fn verdict_on(play: &Play) -> Option<TraceVerdict> {
     let mut tracer = Tracer::default();
     run_play(play, BUDGET, &mut tracer);
-    verdict_of(judged(&super::random::text(&tracer.1)))
+    verdict_of(report_of(&super::random::text(&tracer.1)))
 }
 
 /// The rules that the manual says messages cannot show.
-fn unseen() -> Vec<String> {
-    let page = text_of("assets/manual/your-raft.md");
+fn undetectable_rules() -> Vec<String> {
+    let page = read_package_file("assets/manual/your-raft.md");
     let block =
         page.split("<!-- unseen -->").nth(1).and_then(|rest| rest.split("<!-- /unseen -->").next());
     block
@@ -79,7 +79,7 @@ fn unseen() -> Vec<String> {
 #[test]
 fn the_play_of_a_rule_is_accused_of_that_rule_and_only_without_it() {
     let elsewhere = shown_elsewhere().map(|(rule, _)| rule);
-    let unseen = unseen();
+    let unseen = undetectable_rules();
     for (row, play) in crate::rules::plays_with_either_setting() {
         let rule = row.word;
         let is_named = verdict_on(&play).map(|verdict| causes(&verdict).contains(&rule));
@@ -91,11 +91,11 @@ fn the_play_of_a_rule_is_accused_of_that_rule_and_only_without_it() {
 
 #[test]
 fn every_rule_is_either_shown_by_a_trace_or_listed_in_the_manual() {
-    let unseen = unseen();
+    let unseen = undetectable_rules();
     let scripts = shown_elsewhere();
     for rule in RULES.iter().map(|rule| rule.word) {
         let verdict = match scripts.iter().find(|(word, _)| *word == rule) {
-            Some((_, script)) => verdict_of(judged(&script.text())),
+            Some((_, script)) => verdict_of(report_of(&script.text())),
             None => verdict_on(&play_of(rule)),
         };
         let is_shown = verdict.is_some_and(|verdict| causes(&verdict).contains(&rule));
@@ -111,7 +111,7 @@ fn the_manual_lists_exactly_the_rules_that_no_verdict_can_name() {
     let never_named =
         RULES.iter().filter(|rule| !source.contains(&format!("Rule::{:?}", rule.name)));
     let (mut never_named, mut listed): (Vec<_>, _) =
-        (never_named.map(|rule| rule.word).collect(), unseen());
+        (never_named.map(|rule| rule.word).collect(), undetectable_rules());
     never_named.sort_unstable();
     listed.sort_unstable();
     assert_eq!(listed, never_named);

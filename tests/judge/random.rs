@@ -5,7 +5,7 @@
 mod damage;
 mod habits;
 
-use super::{causes, judged, verdict_of};
+use super::{causes, report_of, verdict_of};
 use crate::support::effort::short_or_long;
 use granary::cluster::{Cluster, EventBuffer, Plan, PlanStatus};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
@@ -130,7 +130,7 @@ pub fn text<'a>(lines: impl IntoIterator<Item = &'a Value>) -> String {
 }
 
 /// Writes a trace that has failed a test to a file, and returns its path.
-fn keep(name: &str, text: &str) -> String {
+fn save_failing_trace(name: &str, text: &str) -> String {
     let file = format!("{}/judge-{name}.jsonl", env!("CARGO_TARGET_TMPDIR"));
     std::fs::write(&file, text).expect("the trace can be kept");
     file
@@ -163,7 +163,7 @@ fn assert_not_accused(rules: Rules, seeds: Range<u64>) {
         let moved = with_threads(&lines, [0, 3, 10, 40, 400][rng.random_range(0..5)], &mut rng);
         let text = text(moved.iter().copied());
         let reports =
-            [judged(&text)].into_iter().chain(seed.is_multiple_of(4).then(|| merged(&moved)));
+            [report_of(&text)].into_iter().chain(seed.is_multiple_of(4).then(|| merged(&moved)));
         for (way, report) in reports.enumerate() {
             total += report.totals.lines;
             match report.outcome {
@@ -171,7 +171,10 @@ fn assert_not_accused(rules: Rules, seeds: Range<u64>) {
                 // A single server sends nothing, and some networks lose everything.
                 TraceOutcome::CannotJudge(doubt) if doubt.line.is_none() => {}
                 outcome => {
-                    let file = keep(&format!("{seed}-pipeline-{}", rules.is_pipelining()), &text);
+                    let file = save_failing_trace(
+                        &format!("{seed}-pipeline-{}", rules.is_pipelining()),
+                        &text,
+                    );
                     wrong.push(format!("{file}, way {way}: {outcome:?}"));
                 }
             }
@@ -188,7 +191,7 @@ fn accusations(rule: RuleName, seeds: Range<u64>) -> (usize, Vec<String>) {
         let lines = trace_of(seed, Rules::ALL.with(rule, false));
         let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
         let moved = with_threads(&lines, [0, 3, 30][rng.random_range(0..3)], &mut rng);
-        Some((seed, verdict_of(judged(&text(moved)))?))
+        Some((seed, verdict_of(report_of(&text(moved)))?))
     });
     let verdicts: Vec<_> = verdicts.collect();
     let misnamed =

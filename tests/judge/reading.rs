@@ -10,11 +10,11 @@ pub use super::stalls::stalled;
 
 use super::mistakes::truncating;
 use super::script::Script;
-use super::{causes, doubt, judged, verdict_of};
+use super::{causes, doubt, report_of, verdict_of};
 use granary::judge::{FieldSpelling, LINE_BYTES_MAX, TraceOutcome, TraceReport, judge};
 use serde_json::{Value, json};
 
-fn taught(text: &str, fields: &[&str]) -> TraceReport {
+fn report_with_spellings(text: &str, fields: &[&str]) -> TraceReport {
     let spellings: Vec<FieldSpelling> =
         fields.iter().map(|field| field.parse().expect(field)).collect();
     judge([text.as_bytes()], &spellings)
@@ -23,10 +23,10 @@ fn taught(text: &str, fields: &[&str]) -> TraceReport {
 /// The mistake of [`truncating`] is found at this line, and a healthy run passes.
 #[track_caller]
 fn is_read(rewrite: impl Fn(&Script) -> String, fields: &[&str], line: u32) {
-    let report = taught(&rewrite(&truncating()), fields);
+    let report = report_with_spellings(&rewrite(&truncating()), fields);
     let verdict = verdict_of(report.clone()).unwrap_or_else(|| panic!("{:?}", report.outcome));
     assert_eq!((causes(&verdict)[0], verdict.line.number), ("truncate-only-on-conflict", line));
-    let healthy = taught(&rewrite(&Script::healthy()), fields);
+    let healthy = report_with_spellings(&rewrite(&Script::healthy()), fields);
     assert_eq!((healthy.outcome, healthy.totals.committed), (TraceOutcome::NothingProved, 3));
 }
 
@@ -87,13 +87,13 @@ fn the_pieces_of_go_test_json_are_joined() {
     };
     is_read(each_line(in_three), &[], 3 * 19);
     let cut = each_line(in_three)(&Script::healthy()) + &event("{\"raft\":\"se");
-    assert!(judged(&cut).notes[0].text.contains("is cut short"));
+    assert!(report_of(&cut).notes[0].text.contains("is cut short"));
 }
 
 #[test]
 fn a_line_with_too_much_broken_json_is_refused_and_not_skipped() {
     let text = each_line(|line| format!("{} {line}\n", "{\"a\" ".repeat(40)))(&truncating());
-    let outcome = taught(&text, &[]).outcome;
+    let outcome = report_with_spellings(&text, &[]).outcome;
     assert!(format!("{outcome:?}").contains("too much broken JSON"), "{outcome:?}");
 }
 
@@ -160,14 +160,14 @@ fn an_unknown_spelling_is_named_with_the_option_that_helps() {
 #[test]
 fn a_line_may_break_off_only_where_its_process_ends() {
     let text = Script::healthy().text();
-    let report = judged(&format!("{}\nFAIL\n", &text[..text.len() - 9]));
+    let report = report_of(&format!("{}\nFAIL\n", &text[..text.len() - 9]));
     assert!(
         report.outcome == TraceOutcome::NothingProved
             && report.notes[0].text.contains("is cut short")
     );
     let restarted =
         format!("{text}{{\"raft\":\"send\",\"sr{{\"raft\":\"start\",\"node\":\"n1\"}}\n");
-    assert_eq!(judged(&restarted).outcome, TraceOutcome::NothingProved);
+    assert_eq!(report_of(&restarted).outcome, TraceOutcome::NothingProved);
     assert!(doubt(&text.replacen("\"msg_id\":3}}", "\"msg", 1)).contains("not complete JSON"));
 }
 
@@ -197,7 +197,7 @@ fn an_unknown_message_with_a_term_stops_verdicts_until_it_is_explained() {
         json!({"raft": "send", "src": "n1", "dest": "n2", "body": {"type": "Gossip", "term": 0}}),
     );
     assert!(doubt(&script.text()).contains("--field type:Gossip=ignore"));
-    assert!(verdict_of(taught(&script.text(), &["type:Gossip=ignore"])).is_some());
+    assert!(verdict_of(report_with_spellings(&script.text(), &["type:Gossip=ignore"])).is_some());
 }
 
 #[test]
@@ -205,7 +205,7 @@ fn the_messages_of_clients_are_skipped() {
     let mut script = Script::healthy();
     let put = json!({"type": "KVServer.PutAppend", "key": "x", "client": 7, "seq": 1});
     script.call(9, 2, put, json!({"err": "OK"}));
-    let report = judged(&script.text());
+    let report = report_of(&script.text());
     assert_eq!((report.outcome, report.totals.servers), (TraceOutcome::NothingProved, 3));
 }
 
@@ -279,8 +279,8 @@ fn the_trace_of_etcd_is_read_as_it_is() {
         both(("MsgHeartbeat", 1, 2), [2, 0, 0, 0, 4]),
     ]
     .concat();
-    let report = judged(&text);
+    let report = report_of(&text);
     assert_eq!((report.outcome, report.totals.committed), (TraceOutcome::NothingProved, 4));
-    let verdict = verdict_of(judged(&(text + &both(("MsgHeartbeat", 1, 2), [2, 0, 0, 0, 5]))));
+    let verdict = verdict_of(report_of(&(text + &both(("MsgHeartbeat", 1, 2), [2, 0, 0, 0, 5]))));
     assert_eq!(verdict.as_ref().map(|verdict| causes(verdict)[0]), Some("commit-quorum"));
 }

@@ -1,6 +1,6 @@
 //! Runs that stop committing: what is said about them must be true, and is not said of healthy ones.
 
-use super::judged;
+use super::report_of;
 use super::script::{Script, append, no, vote, yes};
 use granary::judge::TraceOutcome;
 use serde_json::{Value, json};
@@ -18,7 +18,7 @@ pub fn stalled() -> Script {
 
 #[test]
 fn a_stalled_run_gets_facts_and_no_verdict() {
-    let report = judged(&stalled().text());
+    let report = report_of(&stalled().text());
     let progress = report.progress;
     assert_eq!((report.outcome, progress.has_stalled), (TraceOutcome::NothingProved, true));
     assert_eq!(progress.since.map(|line| line.number), Some(13));
@@ -34,14 +34,14 @@ fn endless_elections_are_a_stall_and_an_idle_leader_is_not() {
         electing.call(1, 2, vote(term, (0, 0)), json!({"term": term, "vote_granted": false}));
         idle.call(1, 2, append(1, (2, 1), &[], 2), yes(1));
     }
-    let report = judged(&electing.text());
+    let report = report_of(&electing.text());
     assert!(report.progress.has_stalled && report.progress.leaders.is_empty());
     assert!(has_note(&electing, "no line shows another vote"));
-    assert!(!judged(&idle.text()).progress.has_stalled);
+    assert!(!report_of(&idle.text()).progress.has_stalled);
 }
 
 fn has_note(script: &Script, words: &str) -> bool {
-    judged(&script.text()).notes.iter().any(|note| note.text.contains(words))
+    report_of(&script.text()).notes.iter().any(|note| note.text.contains(words))
 }
 
 #[test]
@@ -67,7 +67,7 @@ fn a_long_storm_is_a_stall_even_if_each_leader_is_heard() {
             script.elect(1, term, (0, 0), &[2]);
             script.call(1, 2, append(term, (0, 0), &[], 0), yes(term));
         }
-        assert_eq!(judged(&script.text()).progress.has_stalled, has_stalled);
+        assert_eq!(report_of(&script.text()).progress.has_stalled, has_stalled);
     }
 }
 
@@ -78,7 +78,7 @@ fn a_run_that_ends_with_the_network_cut_has_not_stalled() {
     for follower in [2, 3].repeat(30) {
         script.call(1, follower, append(1, (2, 1), &[1], 2), Value::Null);
     }
-    assert!(!judged(&script.text()).progress.has_stalled);
+    assert!(!report_of(&script.text()).progress.has_stalled);
 }
 
 #[test]
@@ -86,16 +86,16 @@ fn a_yes_to_a_heartbeat_is_a_confirmation() {
     let mut script = Script::of(3);
     script.elect(1, 1, (0, 0), &[2]);
     script.call(1, 3, append(1, (0, 0), &[], 0), yes(1));
-    assert!(judged(&script.text()).progress.leaders[0].text.ends_with("confirmations from n3"));
+    assert!(report_of(&script.text()).progress.leaders[0].text.ends_with("confirmations from n3"));
 }
 
 #[test]
 fn the_totals_and_the_facts_agree_on_what_is_committed() {
     let mut script = Script::replicated();
-    let report = judged(&script.text());
+    let report = report_of(&script.text());
     assert_eq!((report.totals.committed, report.progress.since.is_some()), (2, true));
     script.send(1, 2, append(1, (2, 1), &[], 0));
-    let report = judged(&script.text());
+    let report = report_of(&script.text());
     assert_eq!((report.totals.committed, report.progress.since), (0, None));
 }
 
@@ -126,5 +126,5 @@ fn servers_that_never_answer_heartbeats_get_no_note() {
         let call = script.send(1, follower, append(1, (0, 0), &[], 0));
         script.arrive(call);
     }
-    assert_eq!(judged(&script.text()).notes, []);
+    assert_eq!(report_of(&script.text()).notes, []);
 }

@@ -156,14 +156,16 @@ fn a_stalled_run_opens_at_its_last_commit_with_the_facts() {
 fn the_program_tells_a_trace_from_a_play() {
     let text = truncating().text().replace("prev_log_index", "pli");
     let folder = Folder::with(&[("run.log", text.as_bytes()), ("bad.play", b"elct s1")]);
-    let file = folder.word("run.log");
+    let file = folder.path_string("run.log");
     assert!(run(&["--print", &file]).out.contains("pli (0)"));
     assert!(
         run(&["--print", "--field", "pli=prev_index", "--at", "line 12", &file])
             .out
             .contains("proof at line 19")
     );
-    assert!(run(&["--print", &folder.word("bad.play")]).err.contains("did you mean `elect`"));
+    assert!(
+        run(&["--print", &folder.path_string("bad.play")]).err.contains("did you mean `elect`")
+    );
     assert!(run(&[&file]).err.contains(&format!("`granary-tui judge {}`", shell_word(&file))));
 }
 
@@ -173,7 +175,7 @@ fn a_trace_may_have_more_servers_than_the_main_window() {
     script.elect(1, 1, (0, 0), &[2, 3]);
     script.restart(10);
     let folder = Folder::with(&[("run.log", script.text().as_bytes())]);
-    let frame = run(&["--print", "--size", "80x24", &folder.word("run.log")]).out;
+    let frame = run(&["--print", "--size", "80x24", &folder.path_string("run.log")]).out;
     assert!(frame.contains("n10 ? not shown") && frame.contains("n10 restarts"), "{frame}");
 }
 
@@ -184,7 +186,7 @@ fn the_window_runs_in_a_terminal_and_restores_it() {
     let mut pty = crate::support::pty::Pty::open_with(
         80,
         24,
-        &[crate::support::cli::PROGRAM, &folder.word("run.log")],
+        &[crate::support::cli::PROGRAM, &folder.path_string("run.log")],
         &[],
     );
     pty.wait_for("the next line proves it");

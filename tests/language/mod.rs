@@ -21,19 +21,19 @@ use std::fs;
 
 #[test]
 fn every_example_line_parses_as_its_golden_file_says() {
-    lines::check("language/lines.txt", |text| lines::each(text, meaning));
+    lines::check("language/lines.txt", |text| lines::each(text, error_or_printed_form));
 }
 
 #[test]
 fn conditions_hold_or_report_the_actual_state() {
     lines::check("language/conditions.txt", |text| {
-        text.split("\n\n").map(judged).collect::<Vec<_>>().join("\n")
+        text.split("\n\n").map(annotate_failures).collect::<Vec<_>>().join("\n")
     });
 }
 
 #[test]
 fn completions_match_their_golden_file() {
-    lines::check("language/completions.txt", |text| lines::each(text, offered));
+    lines::check("language/completions.txt", |text| lines::each(text, completions_at_cursor));
 }
 
 /// Whether the word stands in the text by itself, not as a part of a longer one.
@@ -68,13 +68,13 @@ fn byte_order_marks_windows_line_ends_and_tabs_are_accepted() {
     let plain = play("title \"A\"\ntick 5\n\ncrash s1\n");
     assert_eq!(play("\u{feff}title \"A\"\r\ntick 5\r\n\r\ncrash s1\r\n"), plain);
     assert_eq!(play("\ttick\t 5 ").statements[0].what, play("tick 5").statements[0].what);
-    assert_eq!(wrong("\u{feff}tikc"), wrong("tikc"));
+    assert_eq!(error_with_position("\u{feff}tikc"), error_with_position("tikc"));
 }
 
 #[test]
 fn error_messages_escape_control_characters() {
-    assert!(wrong("crash \"\u{1b}[2J\"").contains("found \"\\e[2J\""));
-    assert!(wrong("tick \u{1b}[2J").ends_with(", found `\\e`"));
+    assert!(error_with_position("crash \"\u{1b}[2J\"").contains("found \"\\e[2J\""));
+    assert!(error_with_position("tick \u{1b}[2J").ends_with(", found `\\e`"));
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn request_names_persist_between_lines_at_the_prompt() {
 }
 
 /// The error in a one-line play, or its printed form if that differs from the input.
-fn meaning(line: &str) -> String {
+fn error_or_printed_form(line: &str) -> String {
     let play = match parse_play(&line.replace("\\n", "\n")) {
         Ok(play) => play,
         Err(mistake) => return mistake.to_string(),
@@ -123,20 +123,20 @@ fn meaning(line: &str) -> String {
 }
 
 /// Runs every statement of a play, and lists each failure below its line.
-fn judged(text: &str) -> String {
+fn annotate_failures(text: &str) -> String {
     let play = play(text);
     let mut run = Run::new(play.setup);
     let mut told = String::new();
     for (number, line) in (1..).zip(text.lines()) {
         let statements = play.statements.iter().filter(|found| found.place.line == number);
-        let troubles = statements.filter_map(|found| done(&mut run, found).err());
+        let troubles = statements.filter_map(|found| run_statement(&mut run, found).err());
         let troubles: Vec<_> = troubles.map(|failure| failure.to_string()).collect();
         told += &lines::with_result(line, &troubles.join("; "));
     }
     told
 }
 
-fn done(run: &mut Run, statement: &Statement) -> Result<(), Failure> {
+fn run_statement(run: &mut Run, statement: &Statement) -> Result<(), Failure> {
     let mut script = Script::default();
     script.begin(statement, run);
     while script.advance(run, &mut EventBuffer::default())? == PlanStatus::More {}
@@ -144,7 +144,7 @@ fn done(run: &mut Run, statement: &Statement) -> Result<(), Failure> {
 }
 
 /// The words that complete a line at its `|`.
-fn offered(line: &str) -> String {
+fn completions_at_cursor(line: &str) -> String {
     let setup = Setup { nodes: 3, ..Setup::default() };
     let mut names = NamesInUse::default();
     names.take_from(&parse_line("submit x=5 as r1", &setup, &names).expect("a line"));
@@ -167,6 +167,6 @@ fn mistake(text: &str) -> ParseError {
 }
 
 /// The same as `LINE:COLUMN: why`.
-fn wrong(text: &str) -> String {
+fn error_with_position(text: &str) -> String {
     mistake(text).to_string()
 }

@@ -91,7 +91,7 @@ fn a_finding_shrinks_to_a_short_play_that_reproduces_it() {
         RuleName::ApplyOnlyCommitted,
         RuleName::EqualLogsSuffice,
     ] {
-        let (case, alarm, long) = found(rule);
+        let (case, alarm, long) = first_failing_case(rule);
         let sought = StopCondition::OneOf(vec![alarm]);
         let short = shrink(&case, &sought, 600).expect("the alarm rings in it");
         assert!(short.ending.alarms.contains(&alarm), "{rule}");
@@ -184,7 +184,7 @@ fn without(rule: RuleName) -> FuzzOptions {
 }
 
 /// The first case that raises an alarm with `rule` off, that alarm, and the number of actions.
-fn found(rule: RuleName) -> (Case, Alarm, usize) {
+fn first_failing_case(rule: RuleName) -> (Case, Alarm, usize) {
     let options = without(rule);
     let mut outcomes = (0..100).map(|seed| run_seed(seed, &options, &StopCondition::Any));
     let outcome = outcomes.find(|outcome| !outcome.ending.alarms.is_empty());

@@ -66,7 +66,7 @@ fn without_pipelining_every_frequent_mutation_is_caught() {
         let mut options = mutation.options();
         options.rules = options.rules.with_pipelining(false);
         let sought = StopCondition::OneOf(mutation.wanted());
-        (0..4 * mutation.seeds).all(|seed| caught(seed, &options, &sought).is_none())
+        (0..4 * mutation.seeds).all(|seed| alarm_of_seed(seed, &options, &sought).is_none())
     };
     let mutations = MUTATIONS.iter().filter(|mutation| frequent.contains(&mutation.seeds));
     let missed: Vec<_> = mutations.filter(is_missed).map(|mutation| mutation.word).collect();
@@ -135,7 +135,7 @@ fn every_mutation_is_caught_and_detection_rates_are_printed() {
     println!("{:4} {:26} {:>5} of {seeds}, first: seed, alarm", "", "", "hits");
     let missed: Vec<_> = MUTATIONS
         .iter()
-        .filter(|mutation| !scored(mutation, seeds))
+        .filter(|mutation| !report_detection(mutation, seeds))
         .map(|mutation| format!("{} {}", mutation.number, mutation.word))
         .collect();
     for (what, why) in NOT_COUNTED {
@@ -145,10 +145,10 @@ fn every_mutation_is_caught_and_detection_rates_are_printed() {
 }
 
 /// Prints how often a mutation is found. Returns whether it is found within its limit, or by its play.
-fn scored(mutation: &Mutation, seeds: u64) -> bool {
+fn report_detection(mutation: &Mutation, seeds: u64) -> bool {
     let options = mutation.options();
     let sought = StopCondition::OneOf(mutation.wanted());
-    let found = run_in_parallel(0..seeds, |seed| caught(seed, &options, &sought));
+    let found = run_in_parallel(0..seeds, |seed| alarm_of_seed(seed, &options, &sought));
     let hits = found.iter().flatten().count();
     let first = found.iter().position(Option::is_some);
     let by_play = is_caught_by_its_play(mutation);
@@ -168,7 +168,7 @@ fn scored(mutation: &Mutation, seeds: u64) -> bool {
 }
 
 /// The first alarm of a seed, if the seed raises a sought one.
-fn caught(seed: u64, options: &FuzzOptions, sought: &StopCondition) -> Option<String> {
+fn alarm_of_seed(seed: u64, options: &FuzzOptions, sought: &StopCondition) -> Option<String> {
     let ending = run_seed(seed, options, sought).ending;
     let is_caught = ending.alarms.iter().any(|alarm| sought.wants(*alarm));
     let first = ending.alarms.first().map(ToString::to_string);
@@ -178,7 +178,7 @@ fn caught(seed: u64, options: &FuzzOptions, sought: &StopCondition) -> Option<St
 /// The first of the seeds in which a mutation is found.
 fn first_caught(mutation: &Mutation, mut seeds: Range<u64>) -> Option<u64> {
     let (options, sought) = (mutation.options(), StopCondition::OneOf(mutation.wanted()));
-    seeds.find(|seed| caught(*seed, &options, &sought).is_some())
+    seeds.find(|seed| alarm_of_seed(*seed, &options, &sought).is_some())
 }
 
 /// Whether a rule's play exposes the mutation: by violating a wanted invariant, or for a liveness goal, by making

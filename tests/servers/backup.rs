@@ -1,6 +1,8 @@
 //! `backup` of a running cluster, and `restore`.
 
-use crate::support::servers::cluster::{Cluster, PROGRAM, outcome, signal, within_patience};
+use crate::support::servers::cluster::{
+    Cluster, PROGRAM, code_and_output, signal, within_patience,
+};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::{self, Answer, Connection};
 use granary::serve::{AdminError, Backup};
@@ -16,13 +18,17 @@ use std::thread;
 /// Writes the file `store.backup` beside a cluster's folder.
 #[track_caller]
 pub fn back_up(cluster: &Cluster) -> PathBuf {
-    let (code, said) = cluster.beside("backup store.backup");
+    let (code, said) = cluster.run_in_parent_dir("backup store.backup");
     assert_eq!(code, 0, "{said}");
-    cluster.top().with_file_name("store.backup")
+    cluster.data_dir().with_file_name("store.backup")
 }
 
 fn restore_into(cluster: &Cluster, file: &Path) -> (i32, String) {
-    cluster.beside(&format!("restore {} --at {}", file.display(), cluster.founders_option()))
+    cluster.run_in_parent_dir(&format!(
+        "restore {} --at {}",
+        file.display(),
+        cluster.founders_option()
+    ))
 }
 
 /// A new cluster from a backup, not started.
@@ -48,8 +54,8 @@ pub fn fill_with_large_values(cluster: &Cluster) {
     (0..24).for_each(|key| cluster.set(&format!("large{key}"), &value));
 }
 
-fn names_beside(cluster: &Cluster, prefix: &str) -> Vec<String> {
-    let entries = fs::read_dir(cluster.top().join("..")).expect("it can be listed").flatten();
+fn names_in_parent_dir(cluster: &Cluster, prefix: &str) -> Vec<String> {
+    let entries = fs::read_dir(cluster.data_dir().join("..")).expect("it can be listed").flatten();
     let names = entries.map(|entry| entry.file_name().to_string_lossy().into_owned());
     names.filter(|name| name.starts_with(prefix)).collect()
 }
@@ -72,7 +78,7 @@ fn a_backup_under_load_has_every_acknowledged_write_through_a_kill_and_a_snapsho
     let mut cluster = Cluster::stopped(3).start_with("--max-log 1M");
     fill_with_large_values(&cluster);
     let addresses: Vec<_> = (1..=3).map(|server| cluster.address(server)).collect();
-    let file = cluster.top().with_file_name("store.backup");
+    let file = cluster.data_dir().with_file_name("store.backup");
     let count = AtomicUsize::new(0);
     let is_over = AtomicBool::new(false);
     let acknowledged = thread::scope(|scope| {
@@ -80,14 +86,14 @@ fn a_backup_under_load_has_every_acknowledged_write_through_a_kill_and_a_snapsho
         scope.spawn(|| write_in_order(&addresses, &count, &is_over));
         within_patience(|| (count.load(SeqCst) >= 20).then_some(()));
         let acknowledged = count.load(SeqCst);
-        let top = cluster.top();
+        let top = cluster.data_dir();
         let mut killed = None;
         // While the leader is in the middle of sending, it serves clients, takes a snapshot, and is killed.
         let backup = Backup::new(&file, |line| {
             if line.contains("writing") && killed.is_none() {
                 let leader = cluster.leader();
-                let base = cluster.number(leader, "snapshot_index");
-                while cluster.number(leader, "snapshot_index") == base {
+                let base = cluster.info_number(leader, "snapshot_index");
+                while cluster.info_number(leader, "snapshot_index") == base {
                     fill_with_large_values(&cluster);
                 }
                 cluster.kill(leader);
@@ -100,7 +106,7 @@ fn a_backup_under_load_has_every_acknowledged_write_through_a_kill_and_a_snapsho
         assert!(!notices[0].to_string().contains(&format!("from s{killed}")), "{notices:?}");
         acknowledged
     });
-    assert_eq!(names_beside(&cluster, "store"), ["store.backup"]);
+    assert_eq!(names_in_parent_dir(&cluster, "store"), ["store.backup"]);
 
     let new = restored(&file, 2).start_with("");
     let Answer::Number(keys) = new.ask(&["DBSIZE"]) else { panic!("it is a number") };
@@ -119,7 +125,7 @@ fn a_backup_is_of_one_moment_and_a_second_one_waits_for_it() {
     let cluster = Cluster::start(1);
     fill_with_large_values(&cluster);
     cluster.set("z", "before");
-    let file = cluster.top().with_file_name("first.backup");
+    let file = cluster.data_dir().with_file_name("first.backup");
     let mut second = None;
     let first = Backup::new(&file, |line| {
         if line.contains("writing") && second.is_none() {
@@ -129,12 +135,12 @@ fn a_backup_is_of_one_moment_and_a_second_one_waits_for_it() {
                 ControlFlow::Break(())
             };
             let result =
-                Backup::new(file.with_extension("2"), give_up).save_cluster(&cluster.top());
+                Backup::new(file.with_extension("2"), give_up).save_cluster(&cluster.data_dir());
             assert!(result.is_err());
         }
         ControlFlow::Continue(())
     });
-    first.save_cluster(&cluster.top()).expect("it is written");
+    first.save_cluster(&cluster.data_dir()).expect("it is written");
     assert_eq!(second.as_deref(), Some("waiting for another backup to end"));
     assert_eq!(restored(&file, 1).start_with("").ask(&["GET", "z"]), Answer::bulk("before"));
     back_up(&cluster);
@@ -145,19 +151,19 @@ fn a_leader_without_a_majority_sends_no_backup_and_the_earlier_file_stays() {
     let mut cluster = Cluster::stopped(2);
     // Without checkquorum, a leader never notices that it is alone.
     let addresses = format!("s1 {}\ns2 {}", cluster.address(1), cluster.address(2));
-    fs::create_dir(cluster.top()).expect("a folder can be made");
+    fs::create_dir(cluster.data_dir()).expect("a folder can be made");
     let text = format!("word 1\ntick 20\n{addresses}\n\ncluster 2\nset prevote on\n");
-    fs::write(cluster.top().join("cluster"), text).expect("it can be written");
+    fs::write(cluster.data_dir().join("cluster"), text).expect("it can be written");
     cluster = cluster.start_with("");
     cluster.set("x", "5");
     let file = back_up(&cluster);
     let earlier = fs::read(&file).expect("the file is there");
     cluster.set("x", "6");
     cluster.kill(cluster.follower());
-    let (code, said) = cluster.beside("backup store.backup");
+    let (code, said) = cluster.run_in_parent_dir("backup store.backup");
     assert!(code == 1 && said.contains("--from"), "{said}");
     assert!(fs::read(&file).expect("the file is there") == earlier);
-    assert_eq!(names_beside(&cluster, "store"), ["store.backup"]);
+    assert_eq!(names_in_parent_dir(&cluster, "store"), ["store.backup"]);
 }
 
 #[test]
@@ -167,15 +173,15 @@ fn a_backup_that_cannot_be_written_or_is_interrupted_leaves_nothing() {
     cluster.fill(200, 200);
     let mut limited = Command::new("sh");
     limited.args(["-c", "ulimit -f 100; exec \"$0\" backup store.backup", PROGRAM]);
-    let (code, said) = outcome(limited.current_dir(cluster.top().join("..")));
+    let (code, said) = code_and_output(limited.current_dir(cluster.data_dir().join("..")));
     assert!(code == 1 && said.contains("cannot write store.backup: File too large"), "{said}");
     let stop = |line: &str| {
         if line.contains("writing") { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     };
-    let result = Backup::new(&file, stop).save_cluster(&cluster.top());
+    let result = Backup::new(&file, stop).save_cluster(&cluster.data_dir());
     assert!(matches!(result, Err(AdminError::Unavailable(_))), "{result:?}");
     assert!(fs::read(&file).expect("the file is there") == earlier);
-    assert_eq!(names_beside(&cluster, "store"), ["store.backup"]);
+    assert_eq!(names_in_parent_dir(&cluster, "store"), ["store.backup"]);
 }
 
 #[test]
@@ -183,10 +189,10 @@ fn a_backup_needs_only_the_file_cluster_and_is_private_and_holds_no_secret() {
     let cluster = Cluster::start(2);
     cluster.set("x", "5");
     let elsewhere = Cluster::stopped(1);
-    fs::create_dir(elsewhere.top()).expect("a folder can be made");
-    let text = fs::read_to_string(cluster.top().join("cluster")).expect("the file is there");
-    fs::write(elsewhere.top().join("cluster"), &text).expect("it can be written");
-    fs::write(elsewhere.top().with_file_name("store.backup"), "readable")
+    fs::create_dir(elsewhere.data_dir()).expect("a folder can be made");
+    let text = fs::read_to_string(cluster.data_dir().join("cluster")).expect("the file is there");
+    fs::write(elsewhere.data_dir().join("cluster"), &text).expect("it can be written");
+    fs::write(elsewhere.data_dir().with_file_name("store.backup"), "readable")
         .expect("it can be written");
     let file = back_up(&elsewhere);
     assert_eq!(fs::metadata(&file).expect("it is there").permissions().mode() & 0o777, 0o600);
@@ -205,9 +211,10 @@ fn a_backup_needs_only_the_file_cluster_and_is_private_and_holds_no_secret() {
 #[test]
 fn a_backup_replaces_no_file_of_a_cluster_and_no_device() {
     let (cluster, _) = small_backup();
-    let made = Command::new("mkfifo").arg(cluster.top().with_file_name("pipe")).status();
+    let made = Command::new("mkfifo").arg(cluster.data_dir().with_file_name("pipe")).status();
     assert!(made.expect("`mkfifo` is there").success());
-    fs::copy(cluster.folder(1).join("log"), cluster.top().with_file_name("log")).expect("a copy");
+    fs::copy(cluster.folder(1).join("log"), cluster.data_dir().with_file_name("log"))
+        .expect("a copy");
     let refusals = [
         ("granary/s1/log", "is in a server's folder"),
         ("log", "is a server's log"),
@@ -217,7 +224,7 @@ fn a_backup_replaces_no_file_of_a_cluster_and_no_device() {
         ("missing/file", "cannot write missing/file"),
     ];
     for (file, why) in refusals {
-        let (code, said) = cluster.beside(&format!("backup {file}"));
+        let (code, said) = cluster.run_in_parent_dir(&format!("backup {file}"));
         assert!(code == 2 && said.contains(why), "{file}: {said}");
     }
 }
@@ -231,7 +238,7 @@ fn a_server_that_hangs_up_as_with_handshake_1_leads_to_the_option_from() {
         let (mut stream, _) = listener.accept().expect("the command calls");
         std::io::Read::read_exact(&mut stream, &mut [0; 53])
     });
-    let (code, said) = cluster.beside("backup store.backup");
+    let (code, said) = cluster.run_in_parent_dir("backup store.backup");
     assert!(code == 2 && said.contains("an earlier release") && said.contains("--from"), "{said}");
 }
 
@@ -244,7 +251,7 @@ fn a_restored_cluster_has_the_store_and_nothing_else_of_the_old_one() {
     old.stop();
     let mut new = restored(&file, 3);
     let old_address = old.address(added).to_string();
-    let files = FolderCopy::of(&new.top());
+    let files = FolderCopy::of(&new.data_dir());
     for (name, bytes) in &files.0 {
         assert!(!String::from_utf8_lossy(bytes).contains(&old_address), "{}", name.display());
     }
@@ -253,17 +260,17 @@ fn a_restored_cluster_has_the_store_and_nothing_else_of_the_old_one() {
     assert!(snapshots.len() == 3 && snapshots.iter().all(|bytes| *bytes == snapshots[0]));
 
     // The window follows a founder that starts after it has opened.
-    new.start_again(1);
+    new.start_server(1);
     let mut recording =
-        within_patience(|| granary::serve::Recording::open(&new.top(), |rules| rules).ok());
+        within_patience(|| granary::serve::Recording::open(&new.data_dir(), |rules| rules).ok());
     recording.simulation("granary", 1 << 30, None);
-    (2..=3).for_each(|server| new.start_again(server));
+    (2..=3).for_each(|server| new.start_server(server));
     assert_eq!(new.ask(&["GET", "x"]), Answer::bulk("5"));
     new.add();
-    new.wait_until_all_agree_on_something();
+    new.write_and_wait_until_applied();
     new.stop();
     within_patience(|| recording.news().expect("the records fit").is_over.then_some(()));
-    assert_eq!(new.run_records(0, &["--state"]).matches("kv={something=new x=5}").count(), 4);
+    assert_eq!(new.replay_records(0, &["--state"]).matches("kv={something=new x=5}").count(), 4);
 }
 
 #[test]
@@ -273,7 +280,7 @@ fn a_founder_without_the_restored_snapshot_is_refused_even_with_the_override() {
     let mut new = restored(&file, 2);
     fs::remove_dir_all(new.folder(1)).expect("a folder can be deleted");
     new.assert_refused(1, "lacks its snapshot");
-    let (code, said) = outcome(new.command(1).arg("--moved"));
+    let (code, said) = code_and_output(new.command(1).arg("--moved"));
     assert!(code == 2 && said.contains("lacks its snapshot"), "{said}");
     assert!(!new.folder(1).exists());
 
@@ -282,10 +289,10 @@ fn a_founder_without_the_restored_snapshot_is_refused_even_with_the_override() {
     for stranger in [old.folder(1), other.folder(1)] {
         fs::create_dir_all(new.folder(1)).expect("a folder can be made");
         FolderCopy::of(&stranger).restore(&new.folder(1));
-        let (code, said) = outcome(new.command(1).arg("--moved"));
+        let (code, said) = code_and_output(new.command(1).arg("--moved"));
         assert!(code == 2 && said.contains("belongs to a different cluster"), "{said}");
     }
-    let text = fs::read_to_string(new.top().join("cluster")).expect("the file is there");
+    let text = fs::read_to_string(new.data_dir().join("cluster")).expect("the file is there");
     assert!(granary::follow::ClusterFile::read(&text).is_err());
 }
 
@@ -293,14 +300,14 @@ fn a_founder_without_the_restored_snapshot_is_refused_even_with_the_override() {
 fn a_restored_founder_starts_again_after_later_snapshots() {
     let (_old, file) = small_backup();
     let mut new = restored(&file, 1).start_with("--max-log 8K");
-    let first = new.number(1, "snapshot_index");
+    let first = new.info_number(1, "snapshot_index");
     new.fill(40, 2);
-    within_patience(|| (new.number(1, "snapshot_index") > first).then_some(()));
+    within_patience(|| (new.info_number(1, "snapshot_index") > first).then_some(()));
     new.kill(1);
-    new.start_again(1);
+    new.start_server(1);
     assert_eq!(new.ask(&["GET", "x"]), Answer::bulk("5"));
     new.stop();
-    new.run_records(0, &[]);
+    new.replay_records(0, &[]);
 }
 
 #[test]
@@ -309,9 +316,9 @@ fn an_old_server_cannot_join_the_restored_cluster_at_its_address() {
     old.set("x", "5");
     let file = back_up(&old);
     old.stop_one(1);
-    let new_top = old.top().with_file_name("new");
+    let new_top = old.data_dir().with_file_name("new");
     let words = format!("restore {} --data new --at {}", file.display(), old.founders_option());
-    assert_eq!(old.beside(&words).0, 0);
+    assert_eq!(old.run_in_parent_dir(&words).0, 0);
     old.run(1, old.command_in(1, &new_top));
     old.wait_for_output(1, "s2 has a different file `cluster`");
     let mut connection = Connection::open(old.address(1)).expect("it listens");
@@ -323,7 +330,7 @@ fn an_old_server_cannot_join_the_restored_cluster_at_its_address() {
 fn every_damage_to_a_backup_is_refused_and_nothing_is_written() {
     let (cluster, file) = small_backup();
     let good = fs::read(&file).expect("the file is there");
-    let data = cluster.top().with_file_name("new");
+    let data = cluster.data_dir().with_file_name("new");
     let flipped = (0..good.len()).map(|at| {
         let mut bytes = good.clone();
         bytes[at] ^= 1 << (at % 8);
@@ -347,28 +354,28 @@ fn a_restore_refuses_a_folder_that_is_not_empty_and_undoes_a_failure() {
     let (mut cluster, _) = small_backup();
     cluster.fill(200, 200);
     let file = back_up(&cluster);
-    signal(cluster.process(1), "INT");
-    cluster.wait(1);
-    let before = FolderCopy::of(&cluster.top());
+    signal(cluster.pid(1), "INT");
+    cluster.wait_for_exit(1);
+    let before = FolderCopy::of(&cluster.data_dir());
     let (code, said) = restore_into(&cluster, &file);
     assert!(code == 2 && said.contains("granary is not empty"), "{said}");
-    before.assert_unchanged(&cluster.top());
+    before.assert_unchanged(&cluster.data_dir());
 
     let mut limited = Command::new("sh");
     limited.args(["-c", "ulimit -f 100; exec \"$0\" restore store.backup --data new", PROGRAM]);
-    let (code, said) = outcome(limited.current_dir(cluster.top().join("..")));
+    let (code, said) = code_and_output(limited.current_dir(cluster.data_dir().join("..")));
     assert!(code == 1 && said.contains("File too large"), "{said}");
-    assert!(!cluster.top().with_file_name("new").exists());
+    assert!(!cluster.data_dir().with_file_name("new").exists());
 }
 
 #[test]
 fn without_a_file_the_two_commands_still_open_a_play_or_a_folder_of_that_name() {
     let (cluster, _) = small_backup();
-    let (code, said) = cluster.beside("backup");
+    let (code, said) = cluster.run_in_parent_dir("backup");
     assert!(code == 2 && said.contains("<FILE>"), "{said}");
-    let beside = |name| cluster.top().with_file_name(name);
+    let beside = |name| cluster.data_dir().with_file_name(name);
     fs::write(beside("restore.play"), "cluster 3\ntick 7\n").expect("it can be written");
-    std::os::unix::fs::symlink(cluster.top(), beside("backup")).expect("a link can be made");
+    std::os::unix::fs::symlink(cluster.data_dir(), beside("backup")).expect("a link can be made");
     let screens = [
         ("restore --print --at end", 0, "tick    7"),
         ("--print restore --at end", 0, "tick    7"),
@@ -382,7 +389,7 @@ fn without_a_file_the_two_commands_still_open_a_play_or_a_folder_of_that_name() 
         ("restore other.backup --data new", 0, "a new cluster of 3 servers"),
     ];
     for (words, expected_code, text) in screens {
-        let (code, said) = cluster.beside(words);
+        let (code, said) = cluster.run_in_parent_dir(words);
         assert!(code == expected_code && said.contains(text), "{words}: {code}: {said}");
     }
 }

@@ -137,16 +137,16 @@ fn http_requests_and_inline_commands_are_not_carried_out() {
 #[test]
 fn a_follower_redirects_to_the_leader_and_lists_live_replicas_or_says_clusterdown() {
     let mut cluster = Cluster::stopped(3);
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.wait_until_it_listens(1);
     let said = exchange(&cluster, &bytes_of(&["SET x 5", "CLUSTER SLOTS", "CLUSTER INFO", "INFO"]));
     assert!(said.starts_with("-CLUSTERDOWN ") && said.contains("cluster_state:fail"), "{said}");
     assert!(said.contains("\r\ncluster_enabled:1\r\n\r\n# Keyspace"), "{said}");
     assert!(said.contains("\r\nloading:0\r\n"), "{said}");
-    cluster.start_again(2);
+    cluster.start_server(2);
     cluster.set("x", "5");
     within_patience(|| {
-        cluster.change("lead 2");
+        cluster.change_members("lead 2");
         let said = exchange(&cluster, &bytes_of(&["GET x", "CLUSTER SLOTS", "CLUSTER NODES"]));
         let mut expected =
             format!("-MOVED 16287 {}\r\n*1\r\n*4\r\n:0\r\n:16383\r\n", cluster.address(2));
@@ -204,7 +204,7 @@ fn a_long_pipeline_may_be_written_whole_before_any_reply_is_read() {
 fn clients_beyond_the_limit_get_an_error_and_leave_descriptors_for_peers() {
     let mut cluster = Cluster::stopped(2);
     cluster.start_after(1, "ulimit -n 256");
-    assert_eq!(cluster.number(1, "maxclients"), 128);
+    assert_eq!(cluster.info_number(1, "maxclients"), 128);
     let ping = || {
         let mut connection = Connection::open(cluster.address(1)).expect("it listens");
         connection.send(&[["PING"]]).expect("it reads");
@@ -213,7 +213,7 @@ fn clients_beyond_the_limit_get_an_error_and_leave_descriptors_for_peers() {
     let served = || within_patience(|| Some(ping()).filter(|it| !it.0.is_error("")).map(|it| it.1));
     let mut clients: Vec<_> = (0..128).map(|_| served()).collect();
     assert!((0..200).all(|_| ping().0.is_error("ERR max number of clients reached")));
-    cluster.start_again(2);
+    cluster.start_server(2);
     cluster.wait_for_output(1, " term ");
     clients.pop();
     within_patience(|| cluster.info(1, "role"));
@@ -251,12 +251,12 @@ fn many_busy_clients_do_not_hold_up_the_rest_of_the_server() {
     let (mut writer, mut busy) = (connect(), [(); 60].map(|()| connect()));
     let costly = [vec!["CONFIG", "GET"], vec!["?"; 8000]].concat();
     // All requests are there when the server next looks.
-    signal(cluster.process(1), "STOP");
+    signal(cluster.pid(1), "STOP");
     writer.send(&[["SET", "y", "6"]]).expect("it fits into the socket");
     for connection in &mut busy {
         connection.send(&[&costly[..], &["INFO"]]).expect("it fits into the socket");
     }
-    signal(cluster.process(1), "CONT");
+    signal(cluster.pid(1), "CONT");
     let saw_the_write = busy.iter_mut().any(|connection| {
         let info = connection.read().and_then(|_| connection.read()).expect("it answers");
         matches!(info, Answer::Bulk(text) if text.contains("keys:2"))
@@ -272,9 +272,9 @@ fn a_client_that_keeps_writing_finds_real_zeros_ahead_in_the_log() {
     let length = within_patience(|| {
         (0..5).for_each(|_| cluster.set("x", "5"));
         let length = std::fs::metadata(cluster.folder(1).join("log")).ok()?.len();
-        (length > cluster.number(1, "log_bytes")).then_some(length)
+        (length > cluster.info_number(1, "log_bytes")).then_some(length)
     });
-    if let Some(written) = cluster.figure(1, "io", "wchar:") {
+    if let Some(written) = cluster.proc_stat(1, "io", "wchar:") {
         assert!(written > length);
     }
 }
@@ -295,8 +295,8 @@ fn under_a_low_limit_waiting_clients_leave_descriptors_for_snapshots_and_adminis
         assert_eq!(code, 0, "{said}");
     }
     drop(waiting);
-    within_patience(|| (cluster.number(1, "snapshot_index") > 0).then_some(()));
-    assert!(!cluster.said(1).contains("Too many open files"), "{}", cluster.said(1));
+    within_patience(|| (cluster.info_number(1, "snapshot_index") > 0).then_some(()));
+    assert!(!cluster.output(1).contains("Too many open files"), "{}", cluster.output(1));
 }
 
 #[test]

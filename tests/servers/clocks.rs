@@ -37,14 +37,14 @@ fn set_start(frame: &mut RecordFrame, change: fn(u64) -> u64) {
 #[test]
 fn a_clock_that_is_wrong_or_jumps_makes_no_server_look_silent() {
     let mut cluster = Cluster::start(3);
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     std::thread::sleep(Duration::from_millis(3500));
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     let (leader, follower) = (cluster.leader(), cluster.follower());
     (1..=3).for_each(|server| cluster.kill(server));
-    let pauses = || cluster.run_records(0, &["--trace"]).matches(" paused ").count();
+    let pauses = || cluster.replay_records(0, &["--trace"]).matches(" paused ").count();
     let real_pauses = pauses();
-    let original = FolderCopy::of(&cluster.top());
+    let original = FolderCopy::of(&cluster.data_dir());
     let faults: [fn(usize, &mut RecordFrame); 4] = [
         |_, frame| set_start(frame, |ms| ms - TEN_MINUTES_MS),
         |_, frame| set_start(frame, |ms| ms + TEN_MINUTES_MS),
@@ -54,7 +54,7 @@ fn a_clock_that_is_wrong_or_jumps_makes_no_server_look_silent() {
     ];
     for (number, fault) in faults.into_iter().enumerate() {
         for server in [leader, follower] {
-            original.restore(&cluster.top());
+            original.restore(&cluster.data_dir());
             edit_frames(&cluster, server, fault);
             assert!(pauses() <= real_pauses, "fault {number} of s{server}");
         }
@@ -69,7 +69,7 @@ fn a_record_from_a_clock_that_is_ahead_or_behind_is_followed_as_it_grows() {
         cluster.set("x", "5");
         cluster.kill(1);
         edit_frames(&cluster, 1, |_, frame| set_start(frame, shift));
-        let mut recording = Recording::open(&cluster.top(), |rules| rules).expect("it opens");
+        let mut recording = Recording::open(&cluster.data_dir(), |rules| rules).expect("it opens");
         recording.simulation("granary", 1 << 30, None);
         within_patience(|| {
             let mut items = Vec::new();
@@ -90,12 +90,12 @@ fn a_record_from_a_clock_that_is_ahead_or_behind_is_followed_as_it_grows() {
 fn servers_that_have_all_ended_are_shown_as_silent() {
     for is_clean in [true, false] {
         let mut cluster = Cluster::start(3);
-        cluster.wait_until_all_agree_on_something();
-        let top = cluster.top();
+        cluster.write_and_wait_until_applied();
+        let top = cluster.data_dir();
         let shows_outage = || {
             let mut window = std::process::Command::new(crate::support::servers::cluster::PROGRAM);
             let (_, screen) =
-                crate::support::servers::cluster::outcome(window.arg(&top).arg("--print"));
+                crate::support::servers::cluster::code_and_output(window.arg(&top).arg("--print"));
             screen.lines().next().is_some_and(|header| header.contains("0 of 3 connected"))
         };
         within_patience(|| (!shows_outage()).then_some(()));
@@ -113,13 +113,13 @@ fn servers_that_have_all_ended_are_shown_as_silent() {
 fn a_server_with_long_ticks_is_not_taken_for_silent() {
     let mut cluster = Cluster::stopped(1);
     let words = format!("serve 1 --tick 10000 --at {}", cluster.address(1));
-    cluster.run(1, cluster.command_beside(&words));
-    let length = cluster.number(1, "record_bytes");
-    within_patience(|| (cluster.number(1, "record_bytes") > length).then_some(()));
+    cluster.run(1, cluster.command_in_parent_dir(&words));
+    let length = cluster.info_number(1, "record_bytes");
+    within_patience(|| (cluster.info_number(1, "record_bytes") > length).then_some(()));
     cluster.kill(1);
     let record = fs::read(cluster.folder(1).join("record")).expect("the record is there");
     let frame = read_frame(&record, usize::try_from(length).expect("it is small"));
     let (frame, _) = frame.expect("there is one").expect("it is whole");
     assert_eq!(frame.items, [Item::Ticks(0)]);
-    cluster.run_records(0, &[]);
+    cluster.replay_records(0, &[]);
 }

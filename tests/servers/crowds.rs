@@ -62,9 +62,9 @@ fn scan_all(cluster: &Cluster, count: &str, mut between: impl FnMut(&[String])) 
 
 /// Lets the server find all that `send` has sent at once.
 fn while_paused<T>(cluster: &Cluster, send: impl FnOnce() -> T) -> T {
-    signal(cluster.process(1), "STOP");
+    signal(cluster.pid(1), "STOP");
     let result = send();
-    signal(cluster.process(1), "CONT");
+    signal(cluster.pid(1), "CONT");
     result
 }
 
@@ -104,7 +104,7 @@ fn no_reply_is_built_for_a_client_that_is_gone_but_one_that_still_reads_gets_it(
         let heavy = [&["KEYS", "*"][..], &["SCAN", "0", "COUNT", "1000"]];
         let mut last = connect(&cluster, 1);
         let mut gone: Vec<_> = (0..20).map(|_| connect(&cluster, 1)).collect();
-        let Some(written_before) = cluster.figure(1, "io", "wchar:") else { return };
+        let Some(written_before) = cluster.proc_stat(1, "io", "wchar:") else { return };
         let mut half_closed = while_paused(&cluster, || {
             for (connection, words) in gone.iter_mut().zip(heavy.iter().cycle()) {
                 connection.send(&[words]).expect("it fits into the socket");
@@ -119,7 +119,7 @@ fn no_reply_is_built_for_a_client_that_is_gone_but_one_that_still_reads_gets_it(
         half_closed.read_to_end(&mut reply).expect("it answers");
         assert!(reply.starts_with(b"*50\r\n$4000\r\n") && reply.len() == reply_bytes);
         ask(&mut last, &["KEYS", "none"]);
-        let written = cluster.figure(1, "io", "wchar:").expect("it was there") - written_before;
+        let written = cluster.proc_stat(1, "io", "wchar:").expect("it was there") - written_before;
         assert!(written < 3 * reply_bytes as u64, "{written}");
     });
 }
@@ -176,9 +176,9 @@ fn reads_that_wait_do_not_keep_keys_that_are_too_long_to_exist() {
     let mut cluster = Cluster::stopped(2);
     // Without checkquorum, a leader keeps its reads for as long as its follower is down.
     let (first, second) = (cluster.address(1), cluster.address(2));
-    fs::create_dir(cluster.top()).expect("a folder can be made");
+    fs::create_dir(cluster.data_dir()).expect("a folder can be made");
     let file = format!("word 1\ntick 20\ns1 {first}\ns2 {second}\n\ncluster 2\nset prevote on\n");
-    fs::write(cluster.top().join("cluster"), file).expect("it can be written");
+    fs::write(cluster.data_dir().join("cluster"), file).expect("it can be written");
     cluster = cluster.start_with("");
     cluster.set("x", "5");
     let leader = cluster.leader();

@@ -4,7 +4,7 @@
 //! cures it. No peer is harmed, and `run` never takes a part of a record for the whole.
 
 use crate::support::effort::short_or_long;
-use crate::support::servers::cluster::{Cluster, PROGRAM, outcome, within_patience};
+use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, within_patience};
 use crate::support::servers::folder_copy::FolderCopy;
 use crate::support::servers::redis::{self, Answer};
 use std::fs;
@@ -107,10 +107,10 @@ impl Subject {
             write_until_snapshot(cluster);
             cluster.wait_until_all_have_met();
             cluster.stop();
-            FolderCopy::of(&cluster.top())
+            FolderCopy::of(&cluster.data_dir())
         };
         let start_all =
-            |cluster: &mut Cluster| (1..=servers).for_each(|it| cluster.start_again(it));
+            |cluster: &mut Cluster| (1..=servers).for_each(|it| cluster.start_server(it));
         write_until_snapshot(&cluster);
         begin_run(&cluster, servers, 1);
         let earlier_run = stop_and_copy(&mut cluster);
@@ -120,16 +120,16 @@ impl Subject {
         let earlier_life = stop_and_copy(&mut cluster);
         start_all(&mut cluster);
         write_until_snapshot(&cluster);
-        let while_it_ran = FolderCopy::of(&cluster.top());
+        let while_it_ran = FolderCopy::of(&cluster.data_dir());
         cluster.set("last", "write");
         stop_and_copy(&mut cluster);
         // A start deletes the old snapshot that a stop may have left.
         start_all(&mut cluster);
-        cluster.wait_until_all_agree_on_something();
+        cluster.write_and_wait_until_applied();
         cluster.wait_until_all_have_met();
         cluster.stop();
-        let current = FolderCopy::of(&cluster.top());
-        let whole_run = cluster.run_records(0, &[]);
+        let current = FolderCopy::of(&cluster.data_dir());
+        let whole_run = cluster.replay_records(0, &[]);
         let is_listed = |path: &&PathBuf| FILES.iter().any(|(kind, _)| is_of_kind(path, kind));
         let own = current.0.keys().filter(|path| path.starts_with("s1"));
         assert_eq!(own.clone().filter(is_listed).count(), own.count(), "the table has every file");
@@ -161,7 +161,7 @@ impl Subject {
             return;
         }
         println!("{} of {} servers: {damage:?}", name.display(), self.servers);
-        let top = self.cluster.top();
+        let top = self.cluster.data_dir();
         let path = top.join(&name);
         self.current.restore(&top);
         put(&path, bad.as_deref());
@@ -170,7 +170,7 @@ impl Subject {
 
         // The peers share the file `cluster`, so they start before it is damaged.
         put(&path, Some(&good));
-        (2..=self.servers).for_each(|peer| self.cluster.start_again(peer));
+        (2..=self.servers).for_each(|peer| self.cluster.start_server(peer));
         (2..=self.servers).for_each(|peer| self.cluster.wait_until_it_listens(peer));
         put(&path, bad.as_deref());
         let before = FolderCopy::of(&self.cluster.folder(1));
@@ -189,7 +189,7 @@ impl Subject {
         assert_eq!(self.cluster.ask(&["GET", "last"]), Answer::bulk("write"));
         self.cluster.wait_until_all_have_met();
         self.cluster.wait_until_all_agree();
-        assert_eq!(self.cluster.number(1, "keys"), 4);
+        assert_eq!(self.cluster.info_number(1, "keys"), 4);
         self.cluster.stop();
         // Without a record of this run, the server has begun one, which is whole.
         if kind == "s1/record" && !matches!(damage, Damage::Missing | Damage::FromEarlierRun) {
@@ -200,9 +200,9 @@ impl Subject {
 
     /// Starts s1. `Some`: it is refused, with these words.
     fn start(&mut self) -> Option<String> {
-        let said_before = self.cluster.said(1).len();
+        let said_before = self.cluster.output(1).len();
         let mut command = Command::new(PROGRAM);
-        command.args(["serve", "1", "--max-log", "2K", "--data"]).arg(self.cluster.top());
+        command.args(["serve", "1", "--max-log", "2K", "--data"]).arg(self.cluster.data_dir());
         self.cluster.run(1, command);
         let is_refused = within_patience(|| {
             let is_up = redis::ask(self.cluster.address(1), &["PING"]).is_ok();
@@ -212,21 +212,21 @@ impl Subject {
         if !is_refused {
             return None;
         }
-        assert_eq!(self.cluster.wait(1), Some(2));
-        Some(self.cluster.said(1).split_off(said_before))
+        assert_eq!(self.cluster.wait_for_exit(1), Some(2));
+        Some(self.cluster.output(1).split_off(said_before))
     }
 
     fn replay(&self) -> (i32, String) {
-        outcome(Command::new(PROGRAM).arg("run").arg(self.cluster.top()))
+        code_and_output(Command::new(PROGRAM).arg("run").arg(self.cluster.data_dir()))
     }
 }
 
 /// Writes to two keys until s1 has a new snapshot, and all servers agree.
 fn write_until_snapshot(cluster: &Cluster) {
-    let before = cluster.number(1, "snapshot_index");
+    let before = cluster.info_number(1, "snapshot_index");
     within_patience(|| {
         cluster.fill(2, 2);
-        (cluster.number(1, "snapshot_index") > before).then_some(())
+        (cluster.info_number(1, "snapshot_index") > before).then_some(())
     });
     cluster.wait_until_all_agree();
 }
@@ -235,7 +235,7 @@ fn begin_run(cluster: &Cluster, servers: usize, run: usize) {
     assert_eq!(cluster.admin("new-run").0, 0);
     for server in 1..=servers {
         within_patience(|| {
-            (cluster.said(server).matches("begins a new run").count() == run).then_some(())
+            (cluster.output(server).matches("begins a new run").count() == run).then_some(())
         });
     }
 }

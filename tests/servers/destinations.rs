@@ -135,7 +135,7 @@ fn a_stream_that_breaks_off_fails_and_does_not_begin_again() {
     let mut cluster = Cluster::start(3);
     fill_with_large_values(&cluster);
     assert_says(&cluster, "(granary-tui backup -; echo code $? >&2) | true", 0, "code 1");
-    let mut command = cluster.command_beside("backup -");
+    let mut command = cluster.command_in_parent_dir("backup -");
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it runs");
     child.stdout.as_mut().expect("it is piped").read_exact(&mut [0; 8]).expect("it has begun");
     cluster.running().into_iter().for_each(|server| cluster.kill(server));
@@ -149,9 +149,9 @@ fn one_signal_ends_a_command_that_waits_for_its_pipe() {
     let cluster = Cluster::start(1);
     fill_with_large_values(&cluster);
     let mut backup =
-        cluster.command_beside("backup -").stdout(Stdio::piped()).spawn().expect("it runs");
+        cluster.command_in_parent_dir("backup -").stdout(Stdio::piped()).spawn().expect("it runs");
     let mut restore = cluster
-        .command_beside("restore - --data new")
+        .command_in_parent_dir("restore - --data new")
         .stdin(Stdio::piped())
         .spawn()
         .expect("it runs");
@@ -171,8 +171,10 @@ fn one_signal_ends_a_command_that_waits_for_its_pipe() {
 fn a_terminal_is_neither_written_nor_read() {
     let (cluster, _) = small_backup();
     let script = r#""$0" backup - --data "$DATA"; "$0" restore - --data "$DATA/new"; echo "ended with $?"; read line"#;
-    let mut terminal =
-        crate::support::pty::Pty::in_a_shell(script, &[("DATA", &cluster.top().to_string_lossy())]);
+    let mut terminal = crate::support::pty::Pty::in_a_shell(
+        script,
+        &[("DATA", &cluster.data_dir().to_string_lossy())],
+    );
     terminal.wait_for("ended with 2");
     assert_eq!(terminal.shown().matches("put is a terminal").count(), 2, "{}", terminal.shown());
 }

@@ -64,7 +64,7 @@ fn can_run([interpreter, option]: [&str; 2], import: &str, client: &str) -> bool
 fn assert_survives_failover([interpreter, option]: [&str; 2], program: &str) {
     let mut cluster = Cluster::start(3);
     cluster.wait_until_all_have_met();
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     let leader = cluster.leader();
     let mut command = Command::new(interpreter);
     command.args([option, program, &cluster.address(leader).port().to_string()]);
@@ -82,7 +82,7 @@ fn assert_survives_failover([interpreter, option]: [&str; 2], program: &str) {
         let ports = std::fs::read_to_string(masters.path()).ok()?;
         (ports.lines().last()? == survivor_port).then_some(())
     });
-    cluster.start_again(follower);
+    cluster.start_server(follower);
     wait_for_a_write(&cluster);
 }
 
@@ -95,7 +95,7 @@ fn wait_for_a_write(cluster: &Cluster) {
 #[test]
 fn a_server_without_a_leader_names_itself_as_master_but_serves_no_command() {
     let mut cluster = Cluster::start(3);
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     let server = cluster.follower();
     for other in cluster.running().into_iter().filter(|other| *other != server) {
         cluster.kill(other);

@@ -18,10 +18,10 @@ fn a_failed_log_write_ends_the_server_and_a_restart_recovers() {
     for number in 0..150 {
         assert_eq!(cluster.ask(&["SET", &number.to_string(), &value]), Answer::simple("OK"));
     }
-    assert_eq!(cluster.wait(follower), Some(1));
+    assert_eq!(cluster.wait_for_exit(follower), Some(1));
     let said = cluster.wait_for_output(follower, " ends: ");
     assert!(said.contains("File too large"), "{said}");
-    cluster.start_again(follower);
+    cluster.start_server(follower);
     cluster.wait_until_all_agree();
     cluster.stop();
     cluster.assert_replay_matches_logs();
@@ -31,7 +31,7 @@ fn a_failed_log_write_ends_the_server_and_a_restart_recovers() {
 fn a_paused_leader_loses_nothing_and_the_replay_shows_the_pause() {
     let mut cluster = Cluster::start(3);
     assert_eq!(cluster.ask(&["SET", "x", "5"]), Answer::simple("OK"));
-    let leader = cluster.process(cluster.leader());
+    let leader = cluster.pid(cluster.leader());
     signal(leader, "STOP");
     thread::sleep(SILENCE);
     signal(leader, "CONT");
@@ -40,7 +40,7 @@ fn a_paused_leader_loses_nothing_and_the_replay_shows_the_pause() {
     cluster.wait_until_all_agree();
     cluster.stop();
     cluster.assert_replay_matches_logs();
-    let printed = cluster.run_records(0, &["--trace"]);
+    let printed = cluster.replay_records(0, &["--trace"]);
     assert!(printed.contains(" paused -") && printed.contains(" resumed -"), "it is not shown");
 }
 
@@ -51,11 +51,11 @@ fn a_server_that_is_started_under_nohup_ignores_a_hangup() {
     cluster.start_after(1, "trap '' HUP");
     cluster.set("x", "5");
     // A server that catches the signal may still answer for a moment, so ask the kernel. The lowest bit is SIGHUP.
-    let status = std::fs::read_to_string(format!("/proc/{}/status", cluster.process(1)));
+    let status = std::fs::read_to_string(format!("/proc/{}/status", cluster.pid(1)));
     let status = status.expect("the server runs");
     let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:")).expect("it is listed");
     assert_eq!(u64::from_str_radix(mask.trim(), 16).map(|ignored| ignored & 1), Ok(1));
-    signal(cluster.process(1), "HUP");
+    signal(cluster.pid(1), "HUP");
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
 }
 
@@ -71,7 +71,7 @@ fn a_hangup_stops_a_server_cleanly() {
     }
     cluster.start_after(1, &format!("set -- {RESTORE_HANGUP} \"$@\""));
     cluster.set("x", "5");
-    signal(cluster.process(1), "HUP");
-    assert_eq!(cluster.wait(1), Some(0));
-    assert!(cluster.said(1).contains("s1 has stopped"));
+    signal(cluster.pid(1), "HUP");
+    assert_eq!(cluster.wait_for_exit(1), Some(0));
+    assert!(cluster.output(1).contains("s1 has stopped"));
 }

@@ -1,7 +1,7 @@
 //! The start of a server: its options, its port, and the file `cluster` as people edit it.
 
 use crate::support::left_out::left_out;
-use crate::support::servers::cluster::{Cluster, PROGRAM, free_address, outcome};
+use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, free_address};
 use crate::support::servers::redis::Answer;
 use std::fs;
 use std::net::TcpListener;
@@ -11,9 +11,9 @@ use std::process::Command;
 #[test]
 fn a_second_process_on_a_folder_and_changed_options_are_refused() {
     let cluster = Cluster::start(1);
-    let (code, said) = outcome(&mut cluster.command(1));
+    let (code, said) = code_and_output(&mut cluster.command(1));
     assert!(code == 2 && said.contains("s1 is already running"), "{said}");
-    let (code, said) = outcome(cluster.command(1).args(["--seed", "9"]));
+    let (code, said) = code_and_output(cluster.command(1).args(["--seed", "9"]));
     assert!(
         code == 2 && said.contains("--seed: this cluster was created with a different value"),
         "{said}"
@@ -38,11 +38,12 @@ fn a_busy_port_or_one_address_twice_leaves_nothing_behind() {
     ];
     for (addresses, why) in wrong {
         let mut command = Command::new(PROGRAM);
-        let (code, said) =
-            outcome(command.args(["serve", "1", "--at", &addresses, "--data"]).arg(cluster.top()));
+        let (code, said) = code_and_output(
+            command.args(["serve", "1", "--at", &addresses, "--data"]).arg(cluster.data_dir()),
+        );
         assert!(code == 2 && said.contains(why), "{said}");
     }
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.set("x", "5");
 }
 
@@ -50,7 +51,7 @@ fn a_busy_port_or_one_address_twice_leaves_nothing_behind() {
 fn the_file_cluster_may_be_saved_by_any_editor() {
     let mut cluster = Cluster::start(2);
     cluster.set("x", "5");
-    let path = cluster.top().join("cluster");
+    let path = cluster.data_dir().join("cluster");
     let text = fs::read_to_string(&path).expect("the file is there");
     let variants = [
         format!("\u{feff}# Our cluster\r\n\r\n{}", text.replace('\n', "\r\n")),
@@ -61,8 +62,8 @@ fn the_file_cluster_may_be_saved_by_any_editor() {
     for variant in variants.map(String::into_bytes).into_iter().chain([utf16]) {
         cluster.stop_one(2);
         fs::write(&path, variant).expect("it can be written");
-        cluster.start_again(2);
-        cluster.wait_until_all_agree_on_something();
+        cluster.start_server(2);
+        cluster.write_and_wait_until_applied();
     }
     cluster.stop();
     cluster.assert_replay_matches_logs();
@@ -83,13 +84,13 @@ fn the_file_cluster_may_be_saved_by_any_editor() {
 #[test]
 fn a_founder_may_have_a_host_name_and_a_rule_that_is_off_gets_a_warning() {
     let mut cluster = Cluster::stopped(1);
-    fs::create_dir(cluster.top()).expect("a folder can be made");
+    fs::create_dir(cluster.data_dir()).expect("a folder can be made");
     let port = cluster.address(1).port();
     let text =
         format!("word 1\ntick 20\ns1 localhost:{port}\n\ncluster 1\nbreak vote-survives-crash\n");
-    fs::write(cluster.top().join("cluster"), text).expect("it can be written");
+    fs::write(cluster.data_dir().join("cluster"), text).expect("it can be written");
     let mut command = Command::new(PROGRAM);
-    command.args(["serve", "1", "--data"]).arg(cluster.top());
+    command.args(["serve", "1", "--data"]).arg(cluster.data_dir());
     cluster.run(1, command);
     cluster.wait_for_output(1, "s1 runs without the rule vote-survives-crash");
     assert_eq!(cluster.ask(&["SET", "x", "5"]), Answer::simple("OK"));
@@ -100,7 +101,7 @@ fn only_the_owner_can_read_what_a_server_writes() {
     let mut cluster = Cluster::stopped(1).start_with("--max-log 16K");
     cluster.fill(100, 2);
     cluster.stop();
-    for folder in [cluster.top(), cluster.folder(1)] {
+    for folder in [cluster.data_dir(), cluster.folder(1)] {
         for entry in fs::read_dir(folder).expect("it can be listed") {
             let entry = entry.expect("it has a name");
             let mode = entry.metadata().expect("it is there").permissions().mode();
@@ -114,7 +115,7 @@ fn only_the_owner_can_read_what_a_server_writes() {
 #[cfg(target_os = "linux")]
 fn a_write_to_the_log_syncs_only_its_data() {
     let cluster = Cluster::start(1);
-    let process = std::path::Path::new("/proc").join(cluster.process(1).to_string());
+    let process = std::path::Path::new("/proc").join(cluster.pid(1).to_string());
     let log = cluster.folder(1).join("log").canonicalize().expect("the log is there");
     let descriptors = fs::read_dir(process.join("fd")).expect("Linux lists them").flatten();
     let mut sync_flags = Vec::new();
@@ -130,7 +131,7 @@ fn a_write_to_the_log_syncs_only_its_data() {
 
 /// Starts s1 under `strace` with these options; `None` if that is not installed, or may not trace here.
 fn start_traced(cluster: &mut Cluster, options: &[&str]) -> Option<std::path::PathBuf> {
-    let trace = cluster.top().with_file_name("trace");
+    let trace = cluster.data_dir().with_file_name("trace");
     let works = Command::new("strace").arg("-o").arg(&trace).arg("true").status();
     if !works.is_ok_and(|status| status.success()) {
         left_out("`strace`, or no right to use it");
@@ -149,7 +150,7 @@ fn the_secret_word_comes_straight_from_the_systems_generator() {
     let mut cluster = Cluster::stopped(1);
     let Some(trace) = start_traced(&mut cluster, &["-e", "trace=getrandom"]) else { return };
     cluster.stop();
-    let text = fs::read_to_string(cluster.top().join("cluster")).expect("the file is there");
+    let text = fs::read_to_string(cluster.data_dir().join("cluster")).expect("the file is there");
     let word = granary::follow::ClusterFile::read(&text).expect("it is one").word;
     let bytes = word.to_ne_bytes().map(|byte| format!("\\x{byte:02x}")).concat();
     let trace = fs::read_to_string(trace).expect("the trace is there");

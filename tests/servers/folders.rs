@@ -23,7 +23,7 @@ fn copy_over(from: &Path, to: &Path) {
 }
 
 fn back_up(cluster: &Cluster, server: usize) -> PathBuf {
-    let backup = cluster.top().with_file_name(format!("backup-{server}"));
+    let backup = cluster.data_dir().with_file_name(format!("backup-{server}"));
     copy_over(&cluster.folder(server), &backup);
     backup
 }
@@ -61,7 +61,7 @@ fn a_cluster_moves_after_a_clean_stop_and_with_the_override_after_a_crash() {
     cluster.stop();
     for server in 1..=3 {
         restore(&cluster, server, &back_up(&cluster, server));
-        cluster.start_again(server);
+        cluster.start_server(server);
     }
     cluster.set("y", "new");
     cluster.wait_until_all_agree();
@@ -70,11 +70,11 @@ fn a_cluster_moves_after_a_clean_stop_and_with_the_override_after_a_crash() {
         restore(&cluster, server, &back_up(&cluster, server));
         start_moved(&mut cluster, server);
     }
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     assert_eq!(cluster.ask(&["GET", "y"]), Answer::bulk("new"));
     cluster.kill(1);
-    cluster.start_again(1);
-    cluster.wait_until_all_agree_on_something();
+    cluster.start_server(1);
+    cluster.write_and_wait_until_applied();
 }
 
 #[test]
@@ -82,7 +82,7 @@ fn a_copy_of_an_earlier_life_is_refused_at_every_start() {
     let mut cluster = cluster();
     cluster.stop_one(2);
     let backup = back_up(&cluster, 2);
-    cluster.start_again(2);
+    cluster.start_server(2);
     cluster.wait_until_all_have_met();
     cluster.kill(2);
     restore(&cluster, 2, &backup);
@@ -91,11 +91,11 @@ fn a_copy_of_an_earlier_life_is_refused_at_every_start() {
         cluster.stop_one(peer);
     }
     for _ in 0..2 {
-        cluster.start_again(2);
+        cluster.start_server(2);
         cluster.wait_until_it_listens(2);
         cluster.stop_one(2);
     }
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.assert_refused(2, "s1 has found that s2 is running from an old copy of its folder");
     cluster.wait_for_output(1, "s2 is running from an old copy of its folder");
     cluster.stop();
@@ -107,12 +107,12 @@ fn the_override_does_not_get_a_backup_past_a_peer_that_saw_more() {
     let mut cluster = cluster();
     let follower = cluster.leader() % 3 + 1;
     let backup = back_up(&cluster, follower);
-    cluster.wait_until_all_agree_on_something();
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
+    cluster.write_and_wait_until_applied();
     cluster.kill(follower);
     restore(&cluster, follower, &backup);
     start_moved(&mut cluster, follower);
-    assert_eq!(cluster.wait(follower), Some(2));
+    assert_eq!(cluster.wait_for_exit(follower), Some(2));
     cluster.wait_for_output(follower, "is running from an old copy of its folder");
 }
 
@@ -120,7 +120,7 @@ fn the_override_does_not_get_a_backup_past_a_peer_that_saw_more() {
 fn a_lost_folder_is_found_by_peers_and_a_lost_or_old_log_by_the_folder() {
     let mut cluster = cluster();
     let backup = back_up(&cluster, 2);
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop_one(2);
     let log = cluster.folder(2).join("log");
     fs::copy(backup.join("log"), &log).expect("a file can be copied");
@@ -137,13 +137,13 @@ fn a_server_that_sees_a_committed_entry_contradicted_stops() {
     let witness = cluster.leader();
     let others = [witness % 3 + 1, (witness + 1) % 3 + 1];
     for server in others {
-        signal(cluster.process(server), "STOP");
+        signal(cluster.pid(server), "STOP");
     }
     let backups = others.map(|server| back_up(&cluster, server));
     for server in others {
-        signal(cluster.process(server), "CONT");
+        signal(cluster.pid(server), "CONT");
     }
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     // The witness stops last, so that it hands over to nobody, and sees no later term.
     for server in others {
         cluster.stop_one(server);
@@ -170,11 +170,11 @@ fn a_server_that_sees_a_committed_entry_contradicted_stops() {
     for _ in 0..2 {
         let leader = cluster.leader();
         cluster.kill(leader);
-        cluster.start_again(leader);
+        cluster.start_server(leader);
         cluster.set("x", "new");
     }
-    cluster.start_again(witness);
-    assert_eq!(cluster.wait(witness), Some(1));
+    cluster.start_server(witness);
+    assert_eq!(cluster.wait_for_exit(witness), Some(1));
     cluster
         .wait_for_output(witness, "which is committed: the cluster has lost acknowledged writes");
 }
@@ -183,7 +183,7 @@ fn a_server_that_sees_a_committed_entry_contradicted_stops() {
 fn an_edited_list_of_members_is_refused() {
     let mut cluster = cluster();
     cluster.stop();
-    let path = cluster.top().join("cluster");
+    let path = cluster.data_dir().join("cluster");
     let text = fs::read_to_string(&path).expect("the file is there");
     let alone = text.lines().filter(|line| !line.starts_with("s2") && !line.starts_with("s3"));
     let alone = alone.collect::<Vec<_>>().join("\n").replace("cluster 3", "cluster 1");
@@ -198,7 +198,7 @@ fn an_edited_list_of_members_is_refused() {
 fn a_server_of_another_cluster_is_refused() {
     let mut cluster = cluster();
     cluster.kill(3);
-    cluster.run(3, cluster.command_in(3, &cluster.top().with_file_name("elsewhere")));
+    cluster.run(3, cluster.command_in(3, &cluster.data_dir().with_file_name("elsewhere")));
     cluster.wait_for_output(1, "s3 has a different file `cluster`");
     cluster.wait_for_output(3, "s1 has a different file `cluster`");
 }

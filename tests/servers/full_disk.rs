@@ -41,7 +41,7 @@ impl SmallDisk {
             left_out(NO_UNSHARE);
             return None;
         }
-        fs::create_dir_all(cluster.top()).expect("a folder can be made");
+        fs::create_dir_all(cluster.data_dir()).expect("a folder can be made");
         symlink(&disk.path, cluster.folder(server)).expect("a link can be made");
         Some(disk)
     }
@@ -81,7 +81,7 @@ fn a_record_ends_before_a_write_that_would_take_the_room_of_the_log() {
     cluster.set("x", &"v".repeat(500_000));
     assert!(record_state(&cluster, 1).contains("the disk is nearly full"));
     cluster.stop();
-    let said = cluster.run_records(0, &[]);
+    let said = cluster.replay_records(0, &[]);
     assert!(said.contains("the disk is nearly full; `granary-tui new-run` begins"), "{said}");
 }
 
@@ -96,10 +96,10 @@ fn a_log_that_finds_the_disk_full_gets_the_room_of_the_record() {
     cluster.set("y", &value);
     cluster.wait_for_output(1, "it was emptied to make room for the log");
     cluster.kill(1);
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert_eq!(cluster.ask(&["GET", "y"]), Answer::bulk(&value));
     assert_ne!(record_state(&cluster, 1), "on");
-    assert!(cluster.run_records(2, &[]).contains("the record of s1 has ended"));
+    assert!(cluster.replay_records(2, &[]).contains("the record of s1 has ended"));
     // A new record begins with a copy of the log, which needs room too.
     assert_eq!(cluster.admin("new-run").0, 0);
     cluster.wait_for_output(1, "the server keeps running: the disk is nearly full");
@@ -136,7 +136,7 @@ fn a_server_starts_on_a_full_disk_with_a_torn_log_and_unfinished_files() {
         fs::write(disk.path.join("log.0.tmp"), vec![1; leftover_bytes]).expect("it can be written");
         tear_log(&cluster);
         disk.fill();
-        cluster.start_again(1);
+        cluster.start_server(1);
         assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk(&value));
         record_state(&cluster, 1)
     };
@@ -154,7 +154,7 @@ fn a_start_needs_no_room_for_a_torn_write_and_takes_that_of_the_record_for_its_i
     for name in [&format!("log.cut-{length}"), "server.new"] {
         symlink("/dev/full", cluster.folder(1).join(name)).expect("a link can be made");
     }
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
     cluster.wait_for_output(
         1,
@@ -178,7 +178,7 @@ fn a_start_that_finds_no_room_says_what_to_do_and_loses_no_write() {
         // The failed write deletes this link, which makes room again.
         symlink("/dev/full", cluster.folder(1).join("server.new")).expect("a link can be made");
         cluster.assert_refused(1, "no write is lost. Free some space, and start s1 again");
-        cluster.start_again(1);
+        cluster.start_server(1);
         assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
     }
 }
@@ -191,7 +191,7 @@ fn a_running_server_that_finds_no_room_says_what_to_do() {
     cluster.set("x", "5");
     disk.fill();
     cluster.ask_once(&["SET", "y", &"v".repeat(500_000)]);
-    assert_eq!(cluster.wait(1), Some(1));
+    assert_eq!(cluster.wait_for_exit(1), Some(1));
     cluster.wait_for_output(1, "no write is lost. Free some space, and start s1 again");
 }
 
@@ -203,7 +203,7 @@ fn a_read_only_folder_gets_advice_from_a_start_and_serves_for_a_backup() {
         let script = format!("mount --bind -o ro granary granary && exec \"$0\" {words}");
         let mut command = Command::new("unshare");
         command.args(["--map-root-user", "--mount", "sh", "-c", &script, PROGRAM]);
-        let ran = command.current_dir(cluster.top().join("..")).output().ok()?;
+        let ran = command.current_dir(cluster.data_dir().join("..")).output().ok()?;
         Some((ran.status.code()?, String::from_utf8_lossy(&ran.stderr).into_owned()))
     };
     if read_only("--version").is_none_or(|(code, _)| code != 0) {

@@ -30,7 +30,8 @@ struct Secret {
 
 impl Secret {
     fn of(cluster: &Cluster) -> Self {
-        let text = fs::read_to_string(cluster.top().join("cluster")).expect("the file is there");
+        let text =
+            fs::read_to_string(cluster.data_dir().join("cluster")).expect("the file is there");
         let file = ClusterFile::read(&text).expect("it is a cluster's file");
         Self { word: file.word, checksum: crc32fast::hash(file.to_string().as_bytes()) }
     }
@@ -46,7 +47,7 @@ impl Secret {
 fn listen_as_s2(cluster: &mut Cluster) -> TcpListener {
     let listener = within_patience(|| TcpListener::bind(cluster.address(2)).ok());
     listener.set_nonblocking(true).expect("it has that option");
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.wait_until_it_listens(1);
     listener
 }
@@ -224,7 +225,7 @@ fn the_unsigned_handshake_is_spoken_with_a_founder_until_it_has_signed() {
     assert!(refused[VERDICT] == 1 && !secret.is_in(&refused), "{refused:?}");
 
     drop(listener);
-    cluster.start_again(2);
+    cluster.start_server(2);
     cluster.set("x", "5");
     cluster.stop();
     let listener = listen_as_s2(&mut cluster);
@@ -242,7 +243,7 @@ fn accepts_current_folder_after(message: Message) -> bool {
     within_patience(|| {
         let (mut link, _) = connect_in_version_2(&cluster, secret.word, &call);
         link.write_all(&[&1_u64.to_le_bytes()[..], &frame].concat()).ok()?;
-        (cluster.number(1, "term") == 5).then_some(())
+        (cluster.info_number(1, "term") == 5).then_some(())
     });
     call["link"]["credentials"]["lineage"] = json!([123_456]);
     call["link"]["credentials"]["began_with"] = json!({"term": 5, "index": 3});

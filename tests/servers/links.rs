@@ -54,7 +54,7 @@ fn a_connection_that_has_gone_silent_is_replaced() {
     let (known, hidden) = (cluster.address(second), free_address());
     edit_as_earlier_release(&cluster, second, |file| file["address"] = hidden.to_string().into());
     let relay = Relay::at(known, hidden);
-    cluster.start_again(second);
+    cluster.start_server(second);
     for value in ["6", "7"] {
         cluster.wait_until_all_agree();
         relay.cuts.fetch_add(1, SeqCst);

@@ -11,14 +11,14 @@ use std::process::Command;
 
 /// Starts a server as if on a machine with this file `/etc/hosts`.
 fn start_on_machine(cluster: &mut Cluster, server: usize, at: &str, hosts: &str) {
-    let file = cluster.top().with_file_name(format!("hosts-{server}"));
+    let file = cluster.data_dir().with_file_name(format!("hosts-{server}"));
     fs::write(&file, hosts).expect("it can be written");
     let mut command = Command::new("unshare");
     command
         .args(["--mount", "sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\""])
         .arg(file);
     command.args([PROGRAM, "serve", &server.to_string(), "--tick", "20", "--at", at]);
-    command.arg("--data").arg(cluster.top());
+    command.arg("--data").arg(cluster.data_dir());
     cluster.run(server, command);
 }
 
@@ -80,10 +80,10 @@ fn a_client_from_another_machine_is_denied() {
 #[test]
 fn a_peer_that_stays_out_of_reach_is_reported_once_and_so_is_its_return() {
     let mut cluster = Cluster::stopped(2);
-    cluster.start_again(1);
+    cluster.start_server(1);
     let warning = format!("s1 cannot reach s2 at {}, and keeps trying: ", cluster.address(2));
     cluster.wait_for_output(1, &warning);
-    cluster.start_again(2);
+    cluster.start_server(2);
     let said = cluster.wait_for_output(1, "s1 has reached s2");
     assert_eq!(said.matches(&warning).count(), 1, "{said}");
 }

@@ -39,7 +39,7 @@ fn acknowledged_writes_survive_kill_9_and_the_records_replay_to_the_same_logs() 
     cluster.kill(leader);
     assert_eq!(cluster.ask(&["SET", "y", "6"]), Answer::simple("OK"));
     assert_ne!(cluster.leader(), leader);
-    cluster.start_again(leader);
+    cluster.start_server(leader);
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
     assert_eq!(cluster.ask(&["DEL", "x"]), Answer::Number(1));
     assert_eq!(cluster.ask(&["DEL", "x"]), Answer::Number(0));
@@ -48,9 +48,9 @@ fn acknowledged_writes_survive_kill_9_and_the_records_replay_to_the_same_logs() 
     cluster.wait_until_all_agree();
     cluster.stop();
     cluster.assert_replay_matches_logs();
-    let printed = cluster.run_records(0, &["--state"]);
+    let printed = cluster.replay_records(0, &["--state"]);
     assert_eq!(printed.matches("kv={y=6}").count(), 3, "{printed}");
-    let printed = cluster.run_records(0, &["--trace"]);
+    let printed = cluster.replay_records(0, &["--trace"]);
     assert!(printed.contains(" durable - save="), "{printed}");
     assert!(!printed.contains(" sync - on="), "a sync is no switch");
 }
@@ -71,24 +71,29 @@ fn histories_are_linearizable_through_kills_pauses_snapshots_and_changes_of_memb
                 1 => vec![follower],
                 2 => cluster.running(),
                 3 => {
-                    cluster::signal(cluster.process(leader), "STOP");
+                    cluster::signal(cluster.pid(leader), "STOP");
                     std::thread::sleep(std::time::Duration::from_millis(600));
-                    cluster::signal(cluster.process(leader), "CONT");
+                    cluster::signal(cluster.pid(leader), "CONT");
                     Vec::new()
                 }
                 // A cluster has 101 numbers.
                 4 if round < 500 => {
                     let leaving = if round % 12 == 4 { leader } else { follower };
                     let new = cluster.add();
-                    cluster.change(&format!("remove {leaving}"));
-                    assert_eq!(cluster.wait(leaving), Some(0), "{}", cluster.said(leaving));
+                    cluster.change_members(&format!("remove {leaving}"));
+                    assert_eq!(
+                        cluster.wait_for_exit(leaving),
+                        Some(0),
+                        "{}",
+                        cluster.output(leaving)
+                    );
                     let others = cluster.running().into_iter().filter(|it| *it != new);
                     let other = others.max().expect("there is one");
-                    cluster.change(&format!("lead {other}"));
+                    cluster.change_members(&format!("lead {other}"));
                     vec![new]
                 }
                 _ => {
-                    cluster.change(&format!("lead {follower}"));
+                    cluster.change_members(&format!("lead {follower}"));
                     Vec::new()
                 }
             };
@@ -97,11 +102,11 @@ fn histories_are_linearizable_through_kills_pauses_snapshots_and_changes_of_memb
             }
             std::thread::sleep(std::time::Duration::from_millis(100));
             for server in victims {
-                cluster.start_again(server);
+                cluster.start_server(server);
             }
         });
     }
-    assert!(cluster.number(cluster.leader(), "snapshot_index") > 0);
+    assert!(cluster.info_number(cluster.leader(), "snapshot_index") > 0);
     workload.judge(&cluster);
     cluster.wait_until_all_agree();
     cluster.stop();

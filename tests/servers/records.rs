@@ -15,9 +15,9 @@ use std::path::PathBuf;
 #[test]
 fn a_record_at_its_limit_says_so_and_one_command_begins_a_new_run() {
     let mut cluster = Cluster::stopped(3).start_with("--max-record 100K --max-log 16K");
-    let mut watching = within_patience(|| Recording::open(&cluster.top(), |rules| rules).ok());
+    let mut watching = within_patience(|| Recording::open(&cluster.data_dir(), |rules| rules).ok());
     assert_eq!(cluster.info(1, "record").as_deref(), Some("on"));
-    cluster.change("lead 1");
+    cluster.change_members("lead 1");
     cluster.fill(400, 3);
     let has_ended = |server| cluster.info(server, "record").is_some_and(|it| it.contains("limit"));
     let full = within_patience(|| (1..=3).find(|server| has_ended(*server)));
@@ -26,18 +26,18 @@ fn a_record_at_its_limit_says_so_and_one_command_begins_a_new_run() {
     );
     let why = within_patience(|| watching.news().err());
     assert!(why.contains("it has reached its limit; `granary-tui new-run` begins"), "{why}");
-    assert!(cluster.run_records(0, &[]).contains("it has reached its limit"));
+    assert!(cluster.replay_records(0, &[]).contains("it has reached its limit"));
 
     cluster.kill(3);
     assert_eq!(cluster.admin("new-run").0, 0);
     cluster.set("x", "5");
-    cluster.start_again(3);
-    cluster.wait_until_all_agree_on_something();
+    cluster.start_server(3);
+    cluster.write_and_wait_until_applied();
     for server in 1..=3 {
         assert_eq!(cluster.info(server, "record").as_deref(), Some("on"));
     }
     cluster.stop();
-    let printed = cluster.run_records(0, &["--state"]);
+    let printed = cluster.replay_records(0, &["--state"]);
     assert_eq!(printed.matches("something=new x=5}").count(), 3, "{printed}");
     assert!(
         printed.contains("from 3 records replay exactly") && !printed.contains("limit"),
@@ -57,17 +57,17 @@ fn a_start_does_not_read_its_record() {
     let mut cluster = Cluster::stopped(1).start_with("--max-log 100K");
     let value = "v".repeat(100_000);
     (0..200).for_each(|_| cluster.set("x", &value));
-    within_patience(|| (cluster.number(1, "log_bytes") < 1 << 20).then_some(()));
+    within_patience(|| (cluster.info_number(1, "log_bytes") < 1 << 20).then_some(()));
     within_patience(|| checked_record_bytes(&cluster).filter(|bytes| *bytes > 20_000_000));
     cluster.kill(1);
-    cluster.start_again(1);
-    assert!(cluster.number(1, "record_bytes") > 20_000_000);
-    if let Some(bytes_read) = cluster.figure(1, "io", "rchar:") {
+    cluster.start_server(1);
+    assert!(cluster.info_number(1, "record_bytes") > 20_000_000);
+    if let Some(bytes_read) = cluster.proc_stat(1, "io", "rchar:") {
         assert!(bytes_read < 10_000_000);
     }
     cluster.set("x", "5");
     cluster.stop();
-    assert!(cluster.run_records(0, &["--state"]).contains("kv={x=5}"));
+    assert!(cluster.replay_records(0, &["--state"]).contains("kv={x=5}"));
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn a_run_that_is_larger_than_memory_drops_its_oldest_steps() {
     cluster.set("x", "last");
     cluster.stop();
     let open = |memory| {
-        let mut recording = Recording::open(&cluster.top(), |rules| rules).expect("it opens");
+        let mut recording = Recording::open(&cluster.data_dir(), |rules| rules).expect("it opens");
         recording.simulation("granary", memory, None)
     };
     let (whole, end) = (open(1 << 30), open(3 << 20));
@@ -89,10 +89,10 @@ fn a_run_that_is_larger_than_memory_drops_its_oldest_steps() {
 #[test]
 fn a_run_without_one_of_its_records_is_refused() {
     let mut cluster = Cluster::start(3);
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
     fs::remove_file(cluster.folder(2).join("record")).expect("the record can be deleted");
-    let said = cluster.run_records(1, &[]);
+    let said = cluster.replay_records(1, &[]);
     let line = "granary: s2's record is missing or incomplete: use `granary-tui new-run`";
     assert!(said.contains(line), "{said}");
 }
@@ -104,14 +104,14 @@ fn a_run_without_old_records_begins_with_the_logs() {
     cluster.wait_until_all_agree();
     cluster.stop();
     assert!(cluster.admin("new-run").1.contains("The records in this folder have been deleted"));
-    (1..=3).for_each(|server| cluster.start_again(server));
+    (1..=3).for_each(|server| cluster.start_server(server));
     cluster.set("y", "6");
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
     let leader = cluster.leader();
     cluster.kill(leader);
-    cluster.start_again(leader);
+    cluster.start_server(leader);
     cluster.wait_until_all_agree();
-    assert!(cluster.run_records(0, &["--state"]).contains("kv={x=5 y=6}"));
+    assert!(cluster.replay_records(0, &["--state"]).contains("kv={x=5 y=6}"));
 }
 
 #[test]
@@ -120,7 +120,7 @@ fn a_session_that_follows_servers_reopens_their_folder() {
     cluster.set("x", "5");
     cluster.stop();
     let mut simulation = Simulation::new(Setup::default());
-    simulation.join_servers(&cluster.top().to_string_lossy());
+    simulation.join_servers(&cluster.data_dir().to_string_lossy());
     let Some(FileChange::Whole(text)) = simulation.write_down() else {
         panic!("nothing is written")
     };
@@ -128,7 +128,7 @@ fn a_session_that_follows_servers_reopens_their_folder() {
     fs::write(&file, text).expect("a file can be written");
     let printed = Cluster::run_file(0, &["--state"], &file);
     assert!(printed.contains("kv={x=5}"), "{printed}");
-    fs::remove_file(cluster.top().join("cluster")).expect("a file can be deleted");
+    fs::remove_file(cluster.data_dir().join("cluster")).expect("a file can be deleted");
     let printed = Cluster::run_file(2, &[], &file);
     assert!(
         printed.contains("written.play: ") && printed.contains("has no file `cluster`"),
@@ -151,11 +151,11 @@ fn assert_record_has_ended(cluster: &mut Cluster, why: &str) {
     cluster.set("y", "6");
     cluster.wait_for_output(1, &format!("has ended, but the server keeps running: {why}"));
     assert!(cluster.info(1, "record").is_some_and(|state| state.contains(why)));
-    let mut watching = Recording::open(&cluster.top(), |rules| rules).expect("it opens");
+    let mut watching = Recording::open(&cluster.data_dir(), |rules| rules).expect("it opens");
     let end = within_patience(|| watching.news().err());
     assert!(end.contains(why), "{end}");
     cluster.stop();
-    let said = cluster.run_records(0, &[]);
+    let said = cluster.replay_records(0, &[]);
     assert!(said.contains("the record of s1 ends at tick") && said.contains(why), "{said}");
 }
 
@@ -178,9 +178,9 @@ fn a_record_ends_when_a_power_cut_has_taken_its_end() {
         if is_progress_lost {
             fs::write(cluster.folder(1).join("progress"), "").expect("it can be emptied");
         }
-        cluster.start_again(1);
+        cluster.start_server(1);
         assert_record_has_ended(&mut cluster, "its end is missing");
-        let said = cluster.said(1);
+        let said = cluster.output(1);
         assert!(
             said.contains("its end is missing. `granary-tui new-run` begins a new run"),
             "{said}"
@@ -191,10 +191,10 @@ fn a_record_ends_when_a_power_cut_has_taken_its_end() {
 #[test]
 fn a_record_ends_when_the_settings_change() {
     let (mut cluster, _) = stopped_server();
-    edit(&cluster.top().join("cluster"), |bytes| {
+    edit(&cluster.data_dir().join("cluster"), |bytes| {
         *bytes = String::from_utf8_lossy(bytes).replace("seed 1", "seed 2").into_bytes();
     });
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert_record_has_ended(&mut cluster, "the settings in `cluster` have changed");
 }
 
@@ -222,7 +222,8 @@ fn damage_in_a_record_never_passes_for_its_end() {
         let mut bytes = good.clone();
         bytes[at] ^= 1 << (at % 8);
         fs::write(&record, bytes).expect("it can be written");
-        let opened = Recording::open(&cluster.top(), |rules| rules).map_err(|it| it.to_string());
+        let opened =
+            Recording::open(&cluster.data_dir(), |rules| rules).map_err(|it| it.to_string());
         let summary = opened.and_then(|it| it.check(u64::MAX, &mut NoObserver).summary);
         assert!(
             summary.as_ref().is_err_and(|why| why.contains("is damaged at")),
@@ -235,7 +236,7 @@ fn damage_in_a_record_never_passes_for_its_end() {
     damaged[second + 2] ^= 1;
     fs::write(&record, &damaged).expect("it can be written");
     fs::write(&others[0], identity).expect("it can be written");
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster
         .wait_for_output(1, &format!("the server keeps running: it is damaged at byte {second}"));
     assert!(fs::read(&record).expect("it is kept") == damaged);
@@ -249,7 +250,7 @@ fn a_record_that_is_cut_between_two_frames_is_incomplete() {
         let path = cluster.folder(1).join(witness);
         let bytes = fs::read(&path).expect("the file is there");
         fs::remove_file(&path).expect("it can be deleted");
-        assert!(cluster.run_records(1, &[]).contains("s1's record is missing or incomplete"));
+        assert!(cluster.replay_records(1, &[]).contains("s1's record is missing or incomplete"));
         fs::write(path, bytes).expect("it can be written");
     }
 }
@@ -257,21 +258,21 @@ fn a_record_that_is_cut_between_two_frames_is_incomplete() {
 #[test]
 fn a_new_run_replaces_an_unreadable_record_and_deletes_that_of_a_server_that_is_down() {
     let mut cluster = Cluster::start(3);
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop_one(3);
     edit(&cluster.folder(3).join("record"), |bytes| bytes[0] ^= 1);
-    cluster.start_again(3);
+    cluster.start_server(3);
     cluster.wait_for_output(3, "`granary-tui new-run` begins a new run");
     cluster.kill(2);
     assert_eq!(cluster.admin("new-run").0, 0);
     assert!(!cluster.folder(2).join("record").exists());
-    cluster.start_again(2);
+    cluster.start_server(2);
     for server in 1..=3 {
         cluster.wait_for_output(server, &format!("s{server} begins a new run"));
     }
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
-    let said = cluster.run_records(0, &[]);
+    let said = cluster.replay_records(0, &[]);
     assert!(said.contains("from 3 records replay exactly") && !said.contains("ends"), "{said}");
 }
 
@@ -279,7 +280,7 @@ fn a_new_run_replaces_an_unreadable_record_and_deletes_that_of_a_server_that_is_
 fn server_in_its_second_run() -> Cluster {
     let mut cluster = Cluster::stopped(1).start_with("--max-log 16K");
     cluster.fill(40, 40);
-    within_patience(|| (cluster.number(1, "snapshot_index") > 0).then_some(()));
+    within_patience(|| (cluster.info_number(1, "snapshot_index") > 0).then_some(()));
     cluster.stop();
     assert_eq!(cluster.admin("new-run").0, 0);
     let cluster = cluster.start_with("");
@@ -305,7 +306,7 @@ fn assert_store_survives_emptied_records(mut cluster: Cluster) {
     }
     cluster.set("later", "1");
     cluster.stop();
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert_eq!(cluster.ask(&["DBSIZE"]), Answer::Number(41));
 }
 
@@ -334,7 +335,7 @@ fn the_hard_links_of_an_earlier_release_become_copies() {
         let cluster = cluster.start_with("");
         if !has_record_ended {
             wait_for_first_log(&cluster);
-            cluster.run_records(0, &[]);
+            cluster.replay_records(0, &[]);
         }
         assert_store_survives_emptied_records(cluster);
     }
@@ -347,11 +348,11 @@ fn a_first_log_that_was_not_copied_in_time_is_copied_after_the_next_start() {
     for path in record_files(&cluster).iter().filter(|path| !path.ends_with("record")) {
         fs::remove_file(path).expect("it can be deleted");
     }
-    cluster.run_records(0, &[]);
+    cluster.replay_records(0, &[]);
     let mut cluster = cluster.start_with("--max-log 16K");
-    let base = cluster.number(1, "snapshot_index");
+    let base = cluster.info_number(1, "snapshot_index");
     cluster.fill(100, 2);
-    within_patience(|| (cluster.number(1, "snapshot_index") > base).then_some(()));
+    within_patience(|| (cluster.info_number(1, "snapshot_index") > base).then_some(()));
     cluster.stop();
-    cluster.run_records(0, &[]);
+    cluster.replay_records(0, &[]);
 }

@@ -1,7 +1,7 @@
 //! Each dead end, and the way out of it by the manual's own commands.
 
 use super::salvage::damage_value;
-use crate::support::servers::cluster::{Cluster, outcome, within_patience};
+use crate::support::servers::cluster::{Cluster, code_and_output, within_patience};
 use crate::support::servers::folder_copy::edit;
 use crate::support::servers::redis::Answer;
 use std::fs;
@@ -21,7 +21,8 @@ fn back_up_as_told(cluster: &Cluster, situation: &str) -> String {
     let (_, command) = row.split_once("`granary-tui ").expect("the row has a command");
     let command = command.split('`').next().expect("it ends");
     // The manual's `restore` is shown with only one name for the file.
-    let (code, said) = cluster.beside(&command.replace("rescued.backup", "store.backup"));
+    let (code, said) =
+        cluster.run_in_parent_dir(&command.replace("rescued.backup", "store.backup"));
     assert_eq!(code, 0, "{said}");
     said
 }
@@ -36,12 +37,12 @@ fn restore_as_told(old: &Cluster) -> Cluster {
     };
     let mut new = Cluster::stopped(3);
     let (restore, _) = command_line("restore").split_once("--at ").expect("it names addresses");
-    let (code, said) = old.beside(&format!("{restore}--at {}", new.founders_option()));
+    let (code, said) = old.run_in_parent_dir(&format!("{restore}--at {}", new.founders_option()));
     assert_eq!(code, 0, "{said}");
     for server in 1..=3 {
         let words = command_line("serve").replace('1', &server.to_string());
         assert!(said.contains(&words), "{said}");
-        new.run(server, old.command_beside(&words));
+        new.run(server, old.command_in_parent_dir(&words));
     }
     new
 }
@@ -63,7 +64,7 @@ fn a_lost_majority() {
     back_up_as_told(&cluster, "majority");
     let new = restore_as_told(&cluster);
     assert_eq!(new.ask(&["DBSIZE"]), Answer::Number(50));
-    new.wait_until_all_agree_on_something();
+    new.write_and_wait_until_applied();
 }
 
 #[test]
@@ -92,9 +93,9 @@ fn a_lone_server_that_has_lost_the_file_cluster() {
     let mut cluster = Cluster::start(1);
     cluster.set("x", "5");
     cluster.stop();
-    fs::remove_file(cluster.top().join("cluster")).expect("it can be deleted");
+    fs::remove_file(cluster.data_dir().join("cluster")).expect("it can be deleted");
     cluster.assert_refused(1, "If no copy is left, `granary-tui backup --from`");
-    let (code, said) = cluster.beside("backup --from granary/s1 store.backup");
+    let (code, said) = cluster.run_in_parent_dir("backup --from granary/s1 store.backup");
     assert_eq!(code, 0, "{said}");
     assert_eq!(restore_as_told(&cluster).ask(&["GET", "x"]), Answer::bulk("5"));
 }
@@ -103,13 +104,13 @@ fn a_lone_server_that_has_lost_the_file_cluster() {
 fn a_move_of_a_cluster_that_has_replaced_a_member() {
     let mut cluster = Cluster::start(2);
     cluster.add();
-    cluster.change("remove 2");
-    cluster.wait(2);
-    cluster.wait_until_all_agree_on_something();
+    cluster.change_members("remove 2");
+    cluster.wait_for_exit(2);
+    cluster.write_and_wait_until_applied();
     back_up_as_told(&cluster, "moves");
     cluster.stop();
     let old_address = cluster.address(1).to_string();
-    edit(&cluster.top().join("cluster"), |bytes| {
+    edit(&cluster.data_dir().join("cluster"), |bytes| {
         *bytes = String::from_utf8_lossy(bytes).replace(&old_address, "127.0.0.1:1").into_bytes();
     });
     cluster
@@ -128,16 +129,16 @@ fn a_leaked_secret() {
 
     // The leaked secret opens nothing at the new addresses.
     let word_line = |text: &str| text.lines().next().expect("it has lines").to_owned();
-    let path = cluster.top().join("cluster");
+    let path = cluster.data_dir().join("cluster");
     let old_text = fs::read_to_string(&path).expect("the file is there");
     let new_text =
-        fs::read_to_string(cluster.top().with_file_name("new/cluster")).expect("it is there");
+        fs::read_to_string(cluster.data_dir().with_file_name("new/cluster")).expect("it is there");
     fs::write(&path, new_text.replace(&word_line(&new_text), &word_line(&old_text)))
         .expect("it can be written");
-    let (code, said) = cluster.beside("backup stolen.backup");
+    let (code, said) = cluster.run_in_parent_dir("backup stolen.backup");
     assert!(code == 2 && said.contains("has a different file `cluster`"), "{said}");
 
     fs::write(&path, old_text.replace(&word_line(&old_text), "word 1")).expect("it can be written");
-    let (code, said) = outcome(&mut cluster.command(1));
+    let (code, said) = code_and_output(&mut cluster.command(1));
     assert!(code == 2 && said.contains("To change the secret, use `granary-tui backup`"), "{said}");
 }

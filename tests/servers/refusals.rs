@@ -1,7 +1,7 @@
 //! Refused starts and the ways back: after a crash, after a peer's refusal, and in folders of earlier releases, whose
 //! file `server` has no checksum.
 
-use crate::support::servers::cluster::{Cluster, PROGRAM, outcome, within_patience};
+use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, within_patience};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::Answer;
 use granary::follow::record::HEADER;
@@ -29,7 +29,7 @@ fn stopped_after_snapshot() -> Cluster {
         cluster.set("y", &"v".repeat(1000));
     }
     cluster.set("y", &"v".repeat(3000));
-    within_patience(|| (cluster.number(1, "snapshot_index") > 0).then_some(()));
+    within_patience(|| (cluster.info_number(1, "snapshot_index") > 0).then_some(()));
     cluster.stop();
     cluster
 }
@@ -61,13 +61,13 @@ fn a_refusal_holds_while_its_peer_is_down_and_ends_when_the_current_folder_is_ba
     let mut cluster = stopped_cluster(3);
     let folder = cluster.folder(2);
     let old = FolderCopy::of(&folder);
-    (1..=3).for_each(|server| cluster.start_again(server));
-    cluster.wait_until_all_agree_on_something();
+    (1..=3).for_each(|server| cluster.start_server(server));
+    cluster.write_and_wait_until_applied();
     cluster.wait_until_all_have_met();
     cluster.stop();
     let current = FolderCopy::of(&folder);
     old.restore(&folder);
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.assert_refused(2, "replace this server: see \"A disk died\"");
 
     let refused = FolderCopy::of(&folder);
@@ -75,12 +75,12 @@ fn a_refusal_holds_while_its_peer_is_down_and_ends_when_the_current_folder_is_ba
     cluster.stop_one(1);
     cluster.assert_refused(2, "start s2 again while s1 runs");
     start_moved(&mut cluster, 2);
-    assert_eq!(cluster.wait(2), Some(2));
+    assert_eq!(cluster.wait_for_exit(2), Some(2));
     refused.assert_unchanged(&folder);
 
     current.restore(&folder);
-    (1..=3).for_each(|server| cluster.start_again(server));
-    cluster.wait_until_all_agree_on_something();
+    (1..=3).for_each(|server| cluster.start_server(server));
+    cluster.write_and_wait_until_applied();
 }
 
 /// In a cluster whose s3 is down, s2 runs for one more life. Then its folder is replaced by a copy from before that.
@@ -88,8 +88,8 @@ fn a_refusal_holds_while_its_peer_is_down_and_ends_when_the_current_folder_is_ba
 fn with_old_copy_of_s2(servers: usize) -> (Cluster, FolderCopy) {
     let mut cluster = stopped_cluster(servers);
     let old = FolderCopy::of(&cluster.folder(2));
-    (1..=servers).filter(|server| *server != 3).for_each(|server| cluster.start_again(server));
-    cluster.wait_until_all_agree_on_something();
+    (1..=servers).filter(|server| *server != 3).for_each(|server| cluster.start_server(server));
+    cluster.write_and_wait_until_applied();
     cluster.stop();
     let current = FolderCopy::of(&cluster.folder(2));
     old.restore(&cluster.folder(2));
@@ -115,20 +115,20 @@ fn lives_heard(cluster: &Cluster, server: usize, peer: u64) -> usize {
 fn a_peer_that_has_only_met_an_old_copy_accepts_the_current_folder() {
     // Two of four elect no leader, so the copy promises nothing.
     let (mut cluster, current) = with_old_copy_of_s2(4);
-    cluster.start_again(3);
+    cluster.start_server(3);
     // The copy gets to a higher life than the current folder has.
     for _ in 0..3 {
         let lives_before = lives_heard(&cluster, 3, 2);
-        cluster.start_again(2);
+        cluster.start_server(2);
         within_patience(|| (lives_heard(&cluster, 3, 2) > lives_before).then_some(()));
         cluster.stop_one(2);
     }
     current.restore(&cluster.folder(2));
     for server in [1, 2] {
-        cluster.start_again(server);
+        cluster.start_server(server);
     }
-    cluster.change("lead 2");
-    cluster.wait_until_all_agree_on_something();
+    cluster.change_members("lead 2");
+    cluster.write_and_wait_until_applied();
 }
 
 #[test]
@@ -136,15 +136,15 @@ fn a_new_member_that_has_only_met_an_empty_folder_accepts_the_current_one() {
     let mut cluster = stopped_cluster(3);
     let current = FolderCopy::of(&cluster.folder(2));
     for server in [1, 3] {
-        cluster.start_again(server);
+        cluster.start_server(server);
     }
     cluster.leader();
     let added = cluster.add();
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
     fs::remove_dir_all(cluster.folder(2)).expect("a folder can be deleted");
-    cluster.start_again(added);
-    cluster.start_again(2);
+    cluster.start_server(added);
+    cluster.start_server(2);
     within_patience(|| {
         let file = fs::read_to_string(cluster.folder(added).join("server")).ok()?;
         file.contains("\"2\":").then_some(())
@@ -152,21 +152,21 @@ fn a_new_member_that_has_only_met_an_empty_folder_accepts_the_current_one() {
     cluster.stop_one(2);
     current.restore(&cluster.folder(2));
     for server in [1, 2] {
-        cluster.start_again(server);
+        cluster.start_server(server);
     }
     // Three of four are a majority only if all of them accept each other.
     within_patience(|| {
         assert!(!cluster.has_ended(2));
         (cluster.admin("members lead 2").0 == 0).then_some(())
     });
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
 }
 
 #[test]
 fn a_peer_that_has_relied_on_an_old_copy_asks_for_a_replacement() {
     let (mut cluster, current) = with_old_copy_of_s2(3);
     for server in [2, 3] {
-        cluster.start_again(server);
+        cluster.start_server(server);
     }
     cluster.leader();
     cluster.stop_one(2);
@@ -181,20 +181,20 @@ fn a_refusal_ends_when_the_peer_that_made_it_is_removed() {
         flip(&mut file["peers"]["2"]["folder"], u64::MAX);
         flip(&mut file["peers"]["2"]["draw"], u64::MAX);
     });
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.assert_refused(2, "s1 has found that s2 has lost its folder");
     cluster.stop_one(1);
     for server in [3, 4] {
-        cluster.start_again(server);
+        cluster.start_server(server);
     }
     cluster.assert_refused(2, "while s1 runs, or once it has been removed");
-    cluster.start_again(1);
-    cluster.change("remove 1");
-    assert_eq!(cluster.wait(1), Some(0));
+    cluster.start_server(1);
+    cluster.change_members("remove 1");
+    assert_eq!(cluster.wait_for_exit(1), Some(0));
     cluster.set("y", "6");
-    cluster.start_again(2);
+    cluster.start_server(2);
     cluster.wait_for_output(2, "refused earlier, but s1 is no longer a member");
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
 }
 
 #[test]
@@ -205,39 +205,39 @@ fn a_wrong_refusal_is_lifted_once_the_peer_has_its_right_file() {
         flip(&mut file["peers"]["2"]["draw"], u64::MAX);
     };
     edit_as_earlier_release(&cluster, 1, mistake_s2);
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.assert_refused(2, "if there is none, or it is already in place, replace this server");
     cluster.stop();
     edit_as_earlier_release(&cluster, 1, mistake_s2);
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.wait_until_it_listens(1);
-    cluster.start_again(2);
+    cluster.start_server(2);
     cluster.wait_for_output(2, "s2's folder was refused earlier, but s1 accepts it now");
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
-    cluster.start_again(2);
+    cluster.start_server(2);
     cluster.wait_until_it_listens(2);
 }
 
 #[test]
 fn a_refusal_is_lifted_when_the_current_log_is_put_back() {
     let mut cluster = Cluster::start(2);
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     let log = cluster.folder(2).join("log");
     let old = fs::read(&log).expect("the log is there");
     for _ in 0..3 {
-        cluster.wait_until_all_agree_on_something();
+        cluster.write_and_wait_until_applied();
     }
-    cluster.change("lead 1");
-    cluster.wait_until_all_agree_on_something();
+    cluster.change_members("lead 1");
+    cluster.write_and_wait_until_applied();
     cluster.stop_one(2);
     let current = fs::read(&log).expect("the log is there");
     fs::write(&log, old).expect("it can be written");
     start_moved(&mut cluster, 2);
-    assert_eq!(cluster.wait(2), Some(2));
+    assert_eq!(cluster.wait_for_exit(2), Some(2));
     fs::write(&log, current).expect("it can be written");
-    cluster.start_again(2);
-    cluster.wait_until_all_agree_on_something();
+    cluster.start_server(2);
+    cluster.write_and_wait_until_applied();
 }
 
 #[test]
@@ -254,7 +254,7 @@ fn one_damaged_number_in_a_file_without_a_checksum_bans_no_server() {
         edit_as_earlier_release(&cluster, 1, |file| {
             flip(file.pointer_mut(number).expect("the file has it"), 1);
         });
-        (1..=2).for_each(|server| cluster.start_again(server));
+        (1..=2).for_each(|server| cluster.start_server(server));
         cluster.wait_until_all_have_met();
         cluster.stop();
     }
@@ -274,7 +274,7 @@ fn every_flipped_bit_in_the_file_server_is_found() {
     let good = fs::read(&path).expect("the file is there");
     // A process that another test starts would share the lock for a moment.
     fs::remove_file(cluster.folder(1).join("lock")).expect("it can be deleted");
-    let options = granary::serve::Options::new(cluster.top(), granary::ids::NodeId(1));
+    let options = granary::serve::Options::new(cluster.data_dir(), granary::ids::NodeId(1));
     for at in 0..good.len() {
         let mut bytes = good.clone();
         bytes[at] ^= 1 << (at % 7);
@@ -293,20 +293,20 @@ fn a_server_that_an_earlier_release_banned_wrongly_comes_back() {
         edit_as_earlier_release(cluster, 2, |file| file["refused"] = json!("lost-folder"));
     };
     ban(&cluster);
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.wait_until_it_listens(1);
     cluster.assert_refused(2, "or with --moved while some do: there was no answer from s3");
     start_moved(&mut cluster, 2);
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
 
     ban(&cluster);
     for peer in [1, 3] {
-        cluster.start_again(peer);
+        cluster.start_server(peer);
         cluster.wait_until_it_listens(peer);
     }
-    cluster.start_again(2);
-    cluster.wait_until_all_agree_on_something();
+    cluster.start_server(2);
+    cluster.write_and_wait_until_applied();
 }
 
 #[test]
@@ -328,7 +328,7 @@ fn after_a_crash_a_log_that_lost_a_synced_write_is_not_taken_for_torn() {
     damaged.assert_unchanged(&folder);
 
     fs::write(&log, [&whole[..], b"torn"].concat()).expect("it can be written");
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("new"));
     assert_eq!(
         fs::read(folder.join(format!("log.cut-{}", whole.len()))).expect("it is kept"),
@@ -341,7 +341,7 @@ fn after_a_crash_a_backup_with_hard_links_is_named_as_a_cause() {
     let mut cluster = Cluster::start(1);
     cluster.set("x", "5");
     cluster.kill(1);
-    let link = cluster.top().with_file_name("backup-of-lock");
+    let link = cluster.data_dir().with_file_name("backup-of-lock");
     fs::hard_link(cluster.folder(1).join("lock"), link).expect("it can be linked");
     cluster.assert_refused(
         1,
@@ -351,7 +351,7 @@ fn after_a_crash_a_backup_with_hard_links_is_named_as_a_cause() {
     cluster.wait_for_output(1, "restored it from a copy made after the crash");
     start_moved(&mut cluster, 1);
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
-    assert!(!cluster.said(1).contains("may be lost"));
+    assert!(!cluster.output(1).contains("may be lost"));
 }
 
 #[test]
@@ -367,7 +367,7 @@ fn a_lone_server_starts_with_a_shortened_log_and_warns_of_the_loss() {
         bytes[at] ^= 1;
     });
     cluster.assert_refused(1, "is damaged at byte ");
-    let said = cluster.said(1);
+    let said = cluster.output(1);
     let (_, rest) = said.split_once("is damaged at byte ").expect("it says where");
     let digits: String = rest.chars().take_while(char::is_ascii_digit).collect();
     edit(&log, |bytes| bytes.truncate(digits.parse().expect("it is a number")));
@@ -376,7 +376,7 @@ fn a_lone_server_starts_with_a_shortened_log_and_warns_of_the_loss() {
     cluster.wait_for_output(1, "s1 starts anyway, but acknowledged writes may be lost");
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("old"));
     cluster.stop();
-    let (code, said) = outcome(Command::new(PROGRAM).arg("run").arg(cluster.top()));
+    let (code, said) = code_and_output(Command::new(PROGRAM).arg("run").arg(cluster.data_dir()));
     assert!(code == 1 && said.contains("does not fit"), "{said}");
     assert!(said.contains("`granary-tui new-run`"), "{said}");
 }
@@ -388,16 +388,16 @@ fn an_old_log_beside_a_later_snapshot_is_refused_even_if_it_is_vouched_for() {
     let log = cluster.folder(1).join("log");
     let old = fs::read(&log).expect("the log is there");
     cluster.set("x", "new");
-    while cluster.number(1, "snapshot_index") == 0 {
+    while cluster.info_number(1, "snapshot_index") == 0 {
         cluster.fill(4, 1);
     }
     cluster.stop();
     let current = fs::read(&log).expect("the log is there");
     fs::write(&log, old).expect("it can be written");
     start_moved(&mut cluster, 1);
-    assert_eq!(cluster.wait(1), Some(2));
+    assert_eq!(cluster.wait_for_exit(1), Some(2));
     fs::write(&log, current).expect("it can be written");
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("new"));
 }
 
@@ -409,20 +409,20 @@ fn a_lone_server_without_its_file_server_starts_with_the_override() {
     start_moved(&mut cluster, 1);
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
     cluster.stop();
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
 }
 
 #[test]
 fn a_new_founder_does_not_replace_a_lost_file_cluster() {
     let mut cluster = Cluster::stopped(2);
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.stop();
-    fs::remove_file(cluster.top().join("cluster")).expect("it can be deleted");
-    let before = FolderCopy::of(&cluster.top());
-    cluster.start_again(2);
-    assert_eq!(cluster.wait(2), Some(2));
-    before.assert_unchanged(&cluster.top());
+    fs::remove_file(cluster.data_dir().join("cluster")).expect("it can be deleted");
+    let before = FolderCopy::of(&cluster.data_dir());
+    cluster.start_server(2);
+    assert_eq!(cluster.wait_for_exit(2), Some(2));
+    before.assert_unchanged(&cluster.data_dir());
 }
 
 /// A log that was read may only be in the system's cache, while the one on the disk still names the old snapshot.
@@ -432,9 +432,9 @@ fn a_start_keeps_the_old_snapshot_until_its_log_is_durable() {
     let old = cluster.folder(1).join("log.snapshot-1");
     fs::write(&old, "old").expect("it can be written");
     cluster.start_after(1, "ulimit -f 0");
-    assert_ne!(cluster.wait(1), Some(0));
+    assert_ne!(cluster.wait_for_exit(1), Some(0));
     assert!(old.exists());
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
     assert!(!old.exists());
 }
@@ -462,7 +462,7 @@ fn the_record_of_an_earlier_release_speaks_against_a_log_only_if_it_has_its_end(
         }
         bytes.truncate(end);
     });
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
 }
 
@@ -474,7 +474,7 @@ fn wal_does_not_promise_a_restart_that_the_server_refuses() {
     for length in [whole.len() - 2, 0] {
         fs::write(&log, &whole[..length]).expect("it can be written");
         cluster.assert_refused(1, "Put the current file back");
-        let (_, said) = outcome(Command::new(PROGRAM).arg("wal").arg(&log));
+        let (_, said) = code_and_output(Command::new(PROGRAM).arg("wal").arg(&log));
         assert!(said.contains("refuses to start") && !said.contains("a restart"), "{said}");
     }
 }

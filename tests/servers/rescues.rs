@@ -3,7 +3,7 @@
 use super::backup::{back_up, restored, small_backup};
 use super::salvage::{damage_value, stopped_with_snapshot};
 use crate::support::left_out::{is_installed, left_out};
-use crate::support::servers::cluster::{Cluster, outcome};
+use crate::support::servers::cluster::{Cluster, code_and_output};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::Answer;
 use std::fs;
@@ -23,15 +23,15 @@ fn salvage_with_bad_sector(cluster: &Cluster, file: &Path, offset: usize) -> Opt
     if !is_installed("cc") {
         return None;
     }
-    let library = cluster.top().with_file_name("bad_sector.so");
+    let library = cluster.data_dir().with_file_name("bad_sector.so");
     let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/servers/bad_sector.c");
     let (code, said) =
-        outcome(Command::new("cc").args(["-shared", "-fPIC", source, "-o"]).arg(&library));
+        code_and_output(Command::new("cc").args(["-shared", "-fPIC", source, "-o"]).arg(&library));
     assert_eq!(code, 0, "{said}");
-    let mut command = cluster.command_beside(SALVAGE);
+    let mut command = cluster.command_in_parent_dir(SALVAGE);
     command.env("BAD_INODE", file.metadata().expect("it is there").ino().to_string());
     let (code, said) =
-        outcome(command.env("LD_PRELOAD", library).env("BAD_OFFSET", offset.to_string()));
+        code_and_output(command.env("LD_PRELOAD", library).env("BAD_OFFSET", offset.to_string()));
     assert!(code == 0 && said.contains("Input/output error"), "{said}");
     Some(said)
 }
@@ -49,7 +49,7 @@ fn an_unreadable_sector_costs_no_more_than_a_file_that_ends_there() {
         let Some(said) = salvage_with_bad_sector(&cluster, &file, 8192) else { return };
         edit(&file, |bytes| bytes.truncate(8192));
         assert!(said.contains(" 7 keys"), "{said}");
-        assert_eq!(said.lines().next(), cluster.beside(SALVAGE).1.lines().next());
+        assert_eq!(said.lines().next(), cluster.run_in_parent_dir(SALVAGE).1.lines().next());
     }
 }
 
@@ -59,14 +59,14 @@ fn rebuild_as_told(cluster: &Cluster, said: &str) -> Cluster {
     let commands = said.split('`').find(|quoted| quoted.contains("--wal")).expect(said);
     let (code, said) = cluster.shell(commands);
     assert_eq!(code, 0, "{said}");
-    restored(&cluster.top().with_file_name("rebuilt.backup"), 1).start_with("")
+    restored(&cluster.data_dir().with_file_name("rebuilt.backup"), 1).start_with("")
 }
 
 #[test]
 fn the_record_is_offered_for_a_damaged_snapshot() {
     let (cluster, base) = stopped_with_snapshot();
     edit(&cluster.folder(1).join(format!("log.snapshot-{base}")), |bytes| bytes[2000] ^= 1);
-    let new = rebuild_as_told(&cluster, &cluster.beside(SALVAGE).1);
+    let new = rebuild_as_told(&cluster, &cluster.run_in_parent_dir(SALVAGE).1);
     assert_eq!(new.ask(&["DBSIZE"]), Answer::Number(21));
 }
 
@@ -78,19 +78,19 @@ fn the_record_is_offered_for_a_damaged_or_missing_log_but_only_if_it_has_more() 
     cluster.kill(1);
     damage_value(&cluster, 1, "damaged");
     for words in [SALVAGE, "backup --from granary/s1 rescued.backup"] {
-        let (_, said) = cluster.beside(words);
+        let (_, said) = cluster.run_in_parent_dir(words);
         assert!(said.contains("The records hold more: ") && said.contains("--wal"), "{said}");
     }
     let folder = FolderCopy::of(&cluster.folder(1));
     edit(&cluster.folder(1).join("record"), |bytes| {
         bytes.truncate(bytes.windows(7).position(|it| it == b"damaged").expect("it is recorded"));
     });
-    let (code, said) = cluster.beside(SALVAGE);
+    let (code, said) = cluster.run_in_parent_dir(SALVAGE);
     assert!(code == 0 && !said.contains("hold more"), "{said}");
 
     folder.restore(&cluster.folder(1));
     fs::remove_file(cluster.folder(1).join("log")).expect("it can be deleted");
-    let new = rebuild_as_told(&cluster, &cluster.beside(SALVAGE).1);
+    let new = rebuild_as_told(&cluster, &cluster.run_in_parent_dir(SALVAGE).1);
     assert_eq!(new.ask(&["GET", "y"]), Answer::bulk("6"));
 }
 
@@ -98,7 +98,7 @@ fn the_record_is_offered_for_a_damaged_or_missing_log_but_only_if_it_has_more() 
 fn a_record_that_needs_the_other_servers_asks_for_their_folders() {
     let mut cluster = Cluster::start(2);
     cluster.set("x", "damaged");
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
     (1..=2).for_each(|server| damage_value(&cluster, server, "damaged"));
     let (_, said) = cluster.shell(&format!("mv granary/s2 away; granary-tui {SALVAGE}"));
@@ -112,12 +112,12 @@ fn the_records_copy_of_a_snapshot_stands_in_for_a_damaged_one() {
     let (_old, file) = small_backup();
     let mut new = restored(&file, 1).start_with("");
     new.set("y", "6");
-    let name = format!("log.snapshot-{}", new.number(1, "snapshot_index"));
+    let name = format!("log.snapshot-{}", new.info_number(1, "snapshot_index"));
     let copy = new.folder(1).join(format!("record.{name}"));
     crate::support::servers::cluster::within_patience(|| copy.metadata().ok());
     new.stop();
     edit(&new.folder(1).join(name), |bytes| bytes[20] ^= 1);
-    let (code, said) = new.beside(SALVAGE);
+    let (code, said) = new.run_in_parent_dir(SALVAGE);
     assert!(code == 0 && said.contains("has 2 keys") && said.contains("its copy"), "{said}");
 }
 
@@ -127,18 +127,18 @@ fn folders_that_never_ran_are_no_majority_and_replace_no_backup() {
     let mut new = restored(&file, 3);
     assert_eq!(new.shell("cp -R granary left").0, 0);
     new = new.start_with("");
-    new.wait_until_all_agree_on_something();
+    new.write_and_wait_until_applied();
     let file = back_up(&new);
     let good = fs::read(&file).expect("the file is there");
     new.stop();
     let left = "--from left/s1 --from left/s2";
     for options in [left, "--salvage --from left/s1", "--from left"] {
-        let (code, said) = new.beside(&format!("backup {options} store.backup"));
+        let (code, said) = new.run_in_parent_dir(&format!("backup {options} store.backup"));
         assert!(code == 2 && said.contains("no server has run from left"), "{said}");
         assert!(fs::read(&file).expect("the file is there") == good);
     }
     for (more, keys) in [("new.backup", "1 key"), ("--from granary/s3 store.backup", "2 keys")] {
-        let (code, said) = new.beside(&format!("backup {left} {more}"));
+        let (code, said) = new.run_in_parent_dir(&format!("backup {left} {more}"));
         assert!(
             code == 0 && said.contains(keys) && said.contains("writes may be missing"),
             "{said}"
@@ -148,9 +148,9 @@ fn folders_that_never_ran_are_no_majority_and_replace_no_backup() {
 
 #[track_caller]
 fn assert_backup_is_kept(cluster: &Cluster, options: &str) {
-    let file = cluster.top().with_file_name("store.backup");
+    let file = cluster.data_dir().with_file_name("store.backup");
     let good = fs::read(&file).expect("the file is there");
-    let (code, said) = cluster.beside(&format!("backup {options} store.backup"));
+    let (code, said) = cluster.run_in_parent_dir(&format!("backup {options} store.backup"));
     assert!(code == 2 && said.contains("a new file"), "{said}");
     assert!(fs::read(&file).expect("the file is there") == good);
 }
@@ -166,9 +166,9 @@ fn a_damaged_log_replaces_an_older_backup_but_not_a_later_one() {
     damage_value(&cluster, 1, "damaged");
     assert_backup_is_kept(&cluster, "--salvage --from granary/s1");
     assert_backup_is_kept(&cluster, "--from granary/s1");
-    let (_, said) = cluster.beside("backup --salvage --from granary/s1 store.backup");
+    let (_, said) = cluster.run_in_parent_dir("backup --salvage --from granary/s1 store.backup");
     assert!(said.contains("The records hold more"), "{said}");
-    assert_eq!(cluster.beside(SALVAGE).0, 0);
+    assert_eq!(cluster.run_in_parent_dir(SALVAGE).0, 0);
 }
 
 #[test]
@@ -186,7 +186,7 @@ fn a_backup_that_cannot_be_checked_is_kept() {
     }
     for no_backup in ["", "notes"] {
         fs::write(&file, no_backup).expect("it can be written");
-        assert_eq!(old.beside("backup --from granary/s1 store.backup").0, 0);
+        assert_eq!(old.run_in_parent_dir("backup --from granary/s1 store.backup").0, 0);
     }
 }
 
@@ -197,16 +197,16 @@ fn a_folder_that_never_ran_replaces_only_its_own_backup_however_long_its_log() {
     (0..5).for_each(|_| long.set("y", "6"));
     let new = restored(&back_up(&long), 1);
     for _ in 0..2 {
-        assert_eq!(new.beside("backup --from granary/s1 store.backup").0, 0);
+        assert_eq!(new.run_in_parent_dir("backup --from granary/s1 store.backup").0, 0);
     }
-    fs::copy(small, new.top().with_file_name("store.backup")).expect("it can be copied");
+    fs::copy(small, new.data_dir().with_file_name("store.backup")).expect("it can be copied");
     assert_backup_is_kept(&new, "--from granary/s1");
 }
 
 #[test]
 fn a_store_that_lacks_keys_does_not_replace_even_an_older_backup() {
     let (mut cluster, base) = stopped_with_snapshot();
-    assert_eq!(cluster.beside("backup --from granary/s1 store.backup").0, 0);
+    assert_eq!(cluster.run_in_parent_dir("backup --from granary/s1 store.backup").0, 0);
     let damage = |cluster: &Cluster| {
         edit(&cluster.folder(1).join(format!("log.snapshot-{base}")), |bytes| bytes[2000] ^= 1);
     };
@@ -214,7 +214,7 @@ fn a_store_that_lacks_keys_does_not_replace_even_an_older_backup() {
     damage(&cluster);
     assert_backup_is_kept(&cluster, "--salvage --from granary/s1");
     intact.restore(&cluster.folder(1));
-    cluster.start_again(1);
+    cluster.start_server(1);
     (0..25).for_each(|key| cluster.set(&key.to_string(), "1"));
     cluster.stop();
     damage(&cluster);
@@ -229,23 +229,23 @@ fn restored_folders_that_were_started_by_mistake_replace_no_later_backup() {
     new = new.start_with("");
     new.fill(50, 50);
     back_up(&new);
-    let term = new.number(new.leader(), "term");
+    let term = new.info_number(new.leader(), "term");
     new.stop();
     assert_eq!(new.shell("rm -r granary; mv left granary").0, 0);
     for server in 1..=2 {
-        new.start_again(server);
-        new.number(server, "term");
+        new.start_server(server);
+        new.info_number(server, "term");
         new.stop_one(server);
     }
     let both = "--from granary/s1 --from granary/s2";
     assert_backup_is_kept(&new, both);
-    let (code, said) = new.beside(&format!("backup {both} new.backup"));
+    let (code, said) = new.run_in_parent_dir(&format!("backup {both} new.backup"));
     assert!(code == 0 && said.contains("writes may be missing"), "{said}");
 
     // Together they elect leaders, so their logs end in a higher term than the backup.
     for _ in 0..term {
-        (1..=2).for_each(|server| new.start_again(server));
-        new.wait_until_all_agree_on_something();
+        (1..=2).for_each(|server| new.start_server(server));
+        new.write_and_wait_until_applied();
         new.stop();
     }
     assert_backup_is_kept(&new, both);
@@ -255,16 +255,16 @@ fn restored_folders_that_were_started_by_mistake_replace_no_later_backup() {
 fn a_member_can_be_named_once_all_founders_are_replaced() {
     let mut cluster = Cluster::start(1);
     let added = cluster.add();
-    cluster.change("remove 1");
-    cluster.wait(1);
+    cluster.change_members("remove 1");
+    cluster.wait_for_exit(1);
     cluster.set("x", "5");
     assert_eq!(cluster.shell("mkdir far; cp granary/cluster far").0, 0);
     for words in ["backup store.backup", "members", "members lead 2", "new-run"] {
-        let (code, said) = cluster.beside(&format!("{words} --data far"));
+        let (code, said) = cluster.run_in_parent_dir(&format!("{words} --data far"));
         assert!(code == 1 && said.contains("--join"), "{words}: {said}");
-        assert_eq!(cluster.beside(&format!("{words} --data far --join nonsense")).0, 2);
-        let (code, said) =
-            cluster.beside(&format!("{words} --data far --join {}", cluster.address(added)));
+        assert_eq!(cluster.run_in_parent_dir(&format!("{words} --data far --join nonsense")).0, 2);
+        let (code, said) = cluster
+            .run_in_parent_dir(&format!("{words} --data far --join {}", cluster.address(added)));
         assert_eq!(code, 0, "{words}: {said}");
     }
 }
@@ -285,9 +285,9 @@ fn after_a_restore_on_each_machine_the_advice_is_to_restore_once() {
     let (_old, file) = small_backup();
     let mut new = restored(&file, 2);
     let words = format!("restore {} --data other --at {}", file.display(), new.founders_option());
-    assert_eq!(new.beside(&words).0, 0);
-    new.start_again(1);
-    new.run(2, new.command_in(2, &new.top().with_file_name("other")));
+    assert_eq!(new.run_in_parent_dir(&words).0, 0);
+    new.start_server(1);
+    new.run(2, new.command_in(2, &new.data_dir().with_file_name("other")));
     let said = new.wait_for_output(1, "s2 has a different file `cluster`");
     assert!(said.contains(RESTORE_AGAIN) && !said.contains("copy one of the files"), "{said}");
     new.stop();

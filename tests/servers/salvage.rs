@@ -19,18 +19,18 @@ fn from_options(servers: &[usize]) -> String {
 /// Runs `backup` with these options, which must change no folder. Returns what it said, and a server with that store.
 #[track_caller]
 fn salvage(cluster: &Cluster, options: &str) -> (String, Cluster) {
-    let before = FolderCopy::of(&cluster.top());
-    let (code, said) = cluster.beside(&format!("backup {options} store.backup"));
+    let before = FolderCopy::of(&cluster.data_dir());
+    let (code, said) = cluster.run_in_parent_dir(&format!("backup {options} store.backup"));
     assert_eq!(code, 0, "{said}");
-    before.assert_unchanged(&cluster.top());
-    (said, restored(&cluster.top().with_file_name("store.backup"), 1).start_with(""))
+    before.assert_unchanged(&cluster.data_dir());
+    (said, restored(&cluster.data_dir().with_file_name("store.backup"), 1).start_with(""))
 }
 
 #[track_caller]
 fn assert_refused(cluster: &Cluster, options: &str, why: &str) {
-    let (code, said) = cluster.beside(&format!("backup {options} refused.backup"));
+    let (code, said) = cluster.run_in_parent_dir(&format!("backup {options} refused.backup"));
     assert!(code == 2 && said.contains(why), "{said}");
-    assert!(!cluster.top().with_file_name("refused.backup").exists());
+    assert!(!cluster.data_dir().with_file_name("refused.backup").exists());
 }
 
 /// Flips a bit in a value in a server's log.
@@ -58,7 +58,7 @@ fn strand_leader_with(cluster: &mut Cluster, keys: &[&str]) -> usize {
         }
         // It had stepped down already.
         for server in others {
-            cluster.start_again(server);
+            cluster.start_server(server);
         }
         None
     })
@@ -67,7 +67,7 @@ fn strand_leader_with(cluster: &mut Cluster, keys: &[&str]) -> usize {
 #[test]
 fn the_log_with_the_highest_last_term_is_taken_whole_even_if_another_is_longer() {
     let mut cluster = Cluster::start(3);
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     let stranded = strand_leader_with(&mut cluster, &["a", "b", "c", "d", "e", "f", "g", "h"]);
     let (said, new) = salvage(&cluster, &from_options(&[stranded]));
     assert!(said.contains("has 9 keys") && said.contains("may or may not be committed"), "{said}");
@@ -76,12 +76,12 @@ fn the_log_with_the_highest_last_term_is_taken_whole_even_if_another_is_longer()
 
     let other = stranded % 3 + 1;
     for server in [other, other % 3 + 1] {
-        cluster.start_again(server);
+        cluster.start_server(server);
     }
     cluster.set("later", "1");
     cluster.wait_until_all_agree();
     cluster.running().into_iter().for_each(|server| cluster.kill(server));
-    fs::remove_file(cluster.top().with_file_name("store.backup")).expect("it can be deleted");
+    fs::remove_file(cluster.data_dir().with_file_name("store.backup")).expect("it can be deleted");
     for order in [[stranded, other], [other, stranded]] {
         let (said, new) = salvage(&cluster, &from_options(&order));
         assert!(
@@ -98,19 +98,19 @@ fn the_log_with_the_highest_last_term_is_taken_whole_even_if_another_is_longer()
 #[test]
 fn a_majority_counts_each_voter_once_and_neither_old_copies_nor_former_members() {
     let mut cluster = Cluster::start(2);
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
     let old = FolderCopy::of(&cluster.folder(2));
-    (1..=2).for_each(|server| cluster.start_again(server));
+    (1..=2).for_each(|server| cluster.start_server(server));
     cluster.add();
     cluster.add();
-    cluster.change("remove 1");
-    cluster.wait(1);
-    cluster.wait_until_all_agree_on_something();
+    cluster.change_members("remove 1");
+    cluster.wait_for_exit(1);
+    cluster.write_and_wait_until_applied();
     cluster.stop();
     let says = |servers: &[usize]| {
         let (code, said) =
-            cluster.beside(&format!("backup {} store.backup", from_options(servers)));
+            cluster.run_in_parent_dir(&format!("backup {} store.backup", from_options(servers)));
         assert_eq!(code, 0, "{said}");
         said
     };
@@ -125,7 +125,7 @@ fn a_majority_counts_each_voter_once_and_neither_old_copies_nor_former_members()
 #[test]
 fn folders_from_handshake_1_are_read_even_without_the_file_cluster() {
     let cluster = handshake_1_cluster();
-    fs::remove_file(cluster.top().join("cluster")).expect("it can be deleted");
+    fs::remove_file(cluster.data_dir().join("cluster")).expect("it can be deleted");
     let (said, new) = salvage(&cluster, &from_options(&[1, 2]));
     assert!(said.contains(MAJORITY), "{said}");
     assert_eq!(
@@ -137,7 +137,7 @@ fn folders_from_handshake_1_are_read_even_without_the_file_cluster() {
 #[test]
 fn a_server_that_never_had_a_leader_gives_an_empty_store() {
     let mut cluster = Cluster::stopped(3);
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.stop();
     let (_, new) = salvage(&cluster, "--from granary/s1");
     assert_eq!(new.ask(&["DBSIZE"]), Answer::Number(0));
@@ -156,7 +156,8 @@ fn running_servers_other_clusters_and_other_folders_are_refused() {
     assert_refused(&cluster, "--from granary/s1/log", "is a file");
     assert_refused(&cluster, "--from granary/s2", "does not exist");
     assert_refused(&cluster, "--from granary/s1 --data other", "cannot be used with");
-    let (code, said) = cluster.beside("backup --from granary/s1 granary/s1/store.backup");
+    let (code, said) =
+        cluster.run_in_parent_dir("backup --from granary/s1 granary/s1/store.backup");
     assert!(code == 2 && said.contains("is in a server's folder"), "{said}");
 }
 
@@ -164,7 +165,7 @@ fn running_servers_other_clusters_and_other_folders_are_refused() {
 fn a_damaged_log_is_passed_over_only_if_the_intact_ones_are_a_majority() {
     let mut cluster = Cluster::start(3);
     cluster.set("x", "damaged");
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
     damage_value(&cluster, 1, "damaged");
     let (said, _) = salvage(&cluster, &from_options(&[1, 2, 3]));
@@ -179,12 +180,13 @@ fn a_damaged_log_is_passed_over_only_if_the_intact_ones_are_a_majority() {
 #[test]
 fn a_log_that_cannot_be_read_counts_as_damaged() {
     let mut cluster = Cluster::start(3);
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
     // Reading a folder fails, as reading a bad sector does.
     let log = cluster.folder(1).join("log");
     fs::remove_file(&log).and_then(|()| fs::create_dir(&log)).expect("it can be replaced");
-    let (code, said) = cluster.beside(&format!("backup {} store.backup", from_options(&[1, 2, 3])));
+    let (code, said) =
+        cluster.run_in_parent_dir(&format!("backup {} store.backup", from_options(&[1, 2, 3])));
     assert!(code == 0 && said.contains("Nothing is taken from granary/s1"), "{said}");
 }
 
@@ -192,7 +194,8 @@ fn a_log_that_cannot_be_read_counts_as_damaged() {
 pub fn stopped_with_snapshot() -> (Cluster, u64) {
     let mut cluster = Cluster::stopped(1).start_with("--max-log 16K");
     cluster.fill(20, 20);
-    let base = within_patience(|| Some(cluster.number(1, "snapshot_index")).filter(|it| *it > 0));
+    let base =
+        within_patience(|| Some(cluster.info_number(1, "snapshot_index")).filter(|it| *it > 0));
     cluster.set("last", "write");
     cluster.stop();
     (cluster, base)
@@ -209,7 +212,7 @@ fn a_log_that_has_lost_the_name_of_its_snapshot_neither_starts_nor_costs_the_sna
         let (said, new) = salvage(cluster, "--salvage --from granary/s1");
         assert!(said.contains(&format!("All writes after #{base} are left out")), "{said}");
         assert!(said.contains(NO_MAJORITY) && !said.contains("()"), "{said}");
-        assert_eq!(new.number(1, "keys"), base - 1);
+        assert_eq!(new.info_number(1, "keys"), base - 1);
     };
     assert_salvaged(&cluster);
 
@@ -219,14 +222,14 @@ fn a_log_that_has_lost_the_name_of_its_snapshot_neither_starts_nor_costs_the_sna
     for name in ["server", "progress", "record"] {
         let before = FolderCopy::of(&cluster.folder(1));
         let (code, said) =
-            crate::support::servers::cluster::outcome(cluster.command(1).arg("--moved"));
+            crate::support::servers::cluster::code_and_output(cluster.command(1).arg("--moved"));
         assert!(code == 2 && said.contains("it ends before"), "{said}");
         before.assert_unchanged(&cluster.folder(1));
         fs::remove_file(cluster.folder(1).join(name)).expect("it can be deleted");
     }
     fs::remove_file(log).expect("it can be deleted");
     assert_refused(&cluster, "--from granary/s1", "log is missing");
-    assert_eq!(cluster.beside("backup --salvage --from granary/s1 store.backup").0, 0);
+    assert_eq!(cluster.run_in_parent_dir("backup --salvage --from granary/s1 store.backup").0, 0);
 }
 
 #[test]
@@ -236,14 +239,14 @@ fn a_later_snapshot_wins_over_a_log_that_ends_in_a_higher_term() {
     let mut cluster = Cluster::start(1);
     cluster.set("overwritten", "1");
     cluster.stop();
-    cluster.start_again(1);
+    cluster.start_server(1);
     cluster.set("overwritten", "2");
     cluster.stop();
     // As if the server had received the snapshot, and crashed before its log could name it.
     fs::copy(other.folder(1).join(&name), cluster.folder(1).join(&name)).expect("it is there");
     let (_, new) = salvage(&cluster, "--salvage --from granary/s1");
     assert_eq!(new.ask(&["GET", "overwritten"]), Answer::Nothing);
-    assert_eq!(new.number(1, "keys"), base - 1);
+    assert_eq!(new.info_number(1, "keys"), base - 1);
 }
 
 #[test]
@@ -273,13 +276,13 @@ fn a_damaged_snapshot_is_never_taken_for_a_smaller_store() {
 #[test]
 fn a_damaged_snapshot_with_later_writes_is_offered_when_a_whole_store_is_taken() {
     let mut cluster = Cluster::stopped(2).start_with("--max-log 16K");
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
     let early = FolderCopy::of(&cluster.folder(2));
-    (1..=2).for_each(|server| cluster.start_again(server));
+    (1..=2).for_each(|server| cluster.start_server(server));
     cluster.fill(20, 20);
     cluster.wait_until_all_agree();
-    within_patience(|| (cluster.number(1, "snapshot_index") > 0).then_some(()));
+    within_patience(|| (cluster.info_number(1, "snapshot_index") > 0).then_some(()));
     cluster.stop();
     let files = FolderCopy::of(&cluster.folder(1));
     for name in files.0.keys().filter(|name| name.to_string_lossy().contains("log.snapshot-")) {
@@ -289,7 +292,7 @@ fn a_damaged_snapshot_with_later_writes_is_offered_when_a_whole_store_is_taken()
     let (said, new) = salvage(&cluster, &format!("--salvage {}", from_options(&[1, 2])));
     assert!(said.contains("granary/s1 goes further") && said.contains("name only"), "{said}");
     assert_eq!(new.ask(&["DBSIZE"]), Answer::Number(1));
-    fs::remove_file(cluster.top().with_file_name("store.backup")).expect("it can be deleted");
+    fs::remove_file(cluster.data_dir().with_file_name("store.backup")).expect("it can be deleted");
     let (said, new) = salvage(&cluster, "--salvage --from granary/s1");
     assert!(!said.contains("goes further"), "{said}");
     // Of 21 keys, the cut has cost the snapshot's last.
@@ -301,7 +304,7 @@ fn a_start_keeps_a_snapshot_that_its_log_does_not_name_yet() {
     let (mut cluster, base) = stopped_with_snapshot();
     let ahead = cluster.folder(1).join(format!("log.snapshot-{}", base + 1000));
     fs::write(&ahead, "later").expect("it can be written");
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert_eq!(cluster.ask(&["GET", "last"]), Answer::bulk("write"));
     assert!(ahead.exists());
 }

@@ -21,10 +21,10 @@ fn log_and_memory_are_bounded_by_the_store_and_a_snapshot_survives_kill_9() {
     cluster.assert_peak_memory_below(1, 75 << 20);
     within_patience(|| {
         let others = files_of(&cluster, 1).into_iter().filter(|name| name.starts_with("log."));
-        (cluster.number(1, "log_bytes") < 1 << 20 && others.count() == 1).then_some(())
+        (cluster.info_number(1, "log_bytes") < 1 << 20 && others.count() == 1).then_some(())
     });
     cluster.kill(1);
-    cluster.start_again(1);
+    cluster.start_server(1);
     assert!(cluster.ask(&["GET", "k0"]) == Answer::Bulk(value(298)));
     assert!(cluster.ask(&["GET", "k1"]) == Answer::Bulk(value(299)));
 }
@@ -32,13 +32,15 @@ fn log_and_memory_are_bounded_by_the_store_and_a_snapshot_survives_kill_9() {
 /// A cluster whose leader has deleted entries that this follower, which is down, never got.
 pub fn with_a_follower_left_behind() -> (Cluster, usize) {
     let mut cluster = Cluster::stopped(3).start_with("--max-log 16K");
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     let follower = cluster.follower();
-    let held = cluster.number(follower, "last_index");
+    let held = cluster.info_number(follower, "last_index");
     cluster.stop_one(follower);
     cluster.fill(700, 300);
     for server in cluster.running() {
-        within_patience(|| (cluster.number(server, "snapshot_index") > held + 200).then_some(()));
+        within_patience(|| {
+            (cluster.info_number(server, "snapshot_index") > held + 200).then_some(())
+        });
     }
     (cluster, follower)
 }
@@ -46,10 +48,10 @@ pub fn with_a_follower_left_behind() -> (Cluster, usize) {
 #[test]
 fn a_follower_that_missed_deleted_entries_gets_a_snapshot_that_the_replay_reproduces() {
     let (mut cluster, follower) = with_a_follower_left_behind();
-    cluster.start_again(follower);
+    cluster.start_server(follower);
     cluster.wait_for_output(follower, "has installed a snapshot");
     cluster.wait_until_all_agree();
-    assert_eq!(cluster.number(follower, "keys"), 301);
+    assert_eq!(cluster.info_number(follower, "keys"), 301);
     cluster.stop();
     cluster.assert_replay_matches_logs();
 }
@@ -60,10 +62,10 @@ fn a_snapshot_that_does_not_fit_on_the_disk_changes_nothing_and_is_sent_again() 
     cluster.start_after(follower, "ulimit -f 100");
     let said = cluster.wait_for_output(follower, "did not get the snapshot");
     assert!(said.contains("log.snapshot-") && said.contains("File too large"), "{said}");
-    assert_eq!(cluster.number(follower, "snapshot_index"), 0);
+    assert_eq!(cluster.info_number(follower, "snapshot_index"), 0);
     cluster.kill(follower);
-    cluster.start_again(follower);
-    cluster.wait_until_all_agree_on_something();
+    cluster.start_server(follower);
+    cluster.write_and_wait_until_applied();
     let is_left_over = |name: &String| name.rsplit('.').next() == Some("tmp");
     within_patience(|| (!files_of(&cluster, follower).iter().any(is_left_over)).then_some(()));
     cluster.stop();

@@ -8,19 +8,19 @@ use std::fs;
 fn a_leader_that_is_told_to_stop_hands_over_to_a_voter_that_keeps_up() {
     let mut cluster = Cluster::start(3);
     within_patience(|| {
-        cluster.change("lead 1");
-        cluster.wait_until_all_agree_on_something();
+        cluster.change_members("lead 1");
+        cluster.write_and_wait_until_applied();
         // Both followers have the whole log, but only s2 answers.
-        signal(cluster.process(3), "STOP");
-        let said_before = cluster.said(1).len();
-        signal(cluster.process(1), "TERM");
-        assert_eq!(cluster.wait(1), Some(0));
-        let said = cluster.said(1).split_off(said_before);
-        signal(cluster.process(3), "CONT");
-        cluster.start_again(1);
+        signal(cluster.pid(3), "STOP");
+        let said_before = cluster.output(1).len();
+        signal(cluster.pid(1), "TERM");
+        assert_eq!(cluster.wait_for_exit(1), Some(0));
+        let said = cluster.output(1).split_off(said_before);
+        signal(cluster.pid(3), "CONT");
+        cluster.start_server(1);
         said.contains("s1 follows s2").then_some(())
     });
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     cluster.stop();
     cluster.assert_replay_matches_logs();
 }
@@ -30,18 +30,18 @@ fn tries_to_hand_over(signals: &[&str]) -> bool {
     let mut cluster = Cluster::stopped(2);
     // Without checkquorum it goes on leading, and its timeout is two seconds.
     let addresses = format!("s1 {}\ns2 {}", cluster.address(1), cluster.address(2));
-    fs::create_dir(cluster.top()).expect("a folder can be made");
+    fs::create_dir(cluster.data_dir()).expect("a folder can be made");
     let text = format!("word 1\ntick 20\n{addresses}\n\ncluster 2\nset election 100..110\n");
-    fs::write(cluster.top().join("cluster"), text).expect("it can be written");
+    fs::write(cluster.data_dir().join("cluster"), text).expect("it can be written");
     cluster = cluster.start_with("");
-    cluster.wait_until_all_agree_on_something();
+    cluster.write_and_wait_until_applied();
     let leader = cluster.leader();
-    signal(cluster.process(3 - leader), "STOP");
+    signal(cluster.pid(3 - leader), "STOP");
     for name in signals {
-        signal(cluster.process(leader), name);
+        signal(cluster.pid(leader), name);
     }
-    assert_eq!(cluster.wait(leader), Some(0));
-    cluster.run_records(0, &["--trace"]).contains(" transferring ")
+    assert_eq!(cluster.wait_for_exit(leader), Some(0));
+    cluster.replay_records(0, &["--trace"]).contains(" transferring ")
 }
 
 #[test]

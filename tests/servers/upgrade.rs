@@ -18,9 +18,9 @@ use std::process::Command;
 pub fn handshake_1_cluster() -> Cluster {
     let cluster = Cluster::stopped(3);
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/servers/handshake-1");
-    let copied = Command::new("cp").arg("-R").arg(folder).arg(cluster.top()).status();
+    let copied = Command::new("cp").arg("-R").arg(folder).arg(cluster.data_dir()).status();
     assert!(copied.expect("`cp` is there").success());
-    let path = cluster.top().join("cluster");
+    let path = cluster.data_dir().join("cluster");
     let mut text = fs::read_to_string(&path).expect("the file is there");
     for server in 1..=3 {
         let address = cluster.address(server).to_string();
@@ -33,14 +33,14 @@ pub fn handshake_1_cluster() -> Cluster {
 #[test]
 fn old_folders_start_and_their_records_continue() {
     let mut cluster = handshake_1_cluster();
-    let printed = cluster.run_records(0, &["--state"]);
+    let printed = cluster.replay_records(0, &["--state"]);
     assert_eq!(printed.matches("kv={before=1 during=2}").count(), 3, "{printed}");
-    (1..=3).for_each(|server| cluster.start_again(server));
+    (1..=3).for_each(|server| cluster.start_server(server));
     cluster.set("later", "3");
     assert_eq!(cluster.ask(&["GET", "before"]), Answer::bulk("1"));
     cluster.wait_until_all_agree();
     cluster.stop();
-    let printed = cluster.run_records(0, &["--state"]);
+    let printed = cluster.replay_records(0, &["--state"]);
     assert_eq!(printed.matches("kv={before=1 during=2 later=3}").count(), 3, "{printed}");
 }
 
@@ -50,10 +50,10 @@ fn old_logs_are_compacted_and_their_records_keep_the_state_that_they_began_with(
     cluster.fill(100, 2);
     cluster.wait_until_all_agree();
     for server in 1..=3 {
-        within_patience(|| (cluster.number(server, "snapshot_index") > 0).then_some(()));
+        within_patience(|| (cluster.info_number(server, "snapshot_index") > 0).then_some(()));
     }
     cluster.stop();
-    let printed = cluster.run_records(0, &["--state"]);
+    let printed = cluster.replay_records(0, &["--state"]);
     assert_eq!(printed.matches("kv={before=1 during=2 k0=").count(), 3, "{printed}");
 }
 
@@ -61,7 +61,7 @@ fn old_logs_are_compacted_and_their_records_keep_the_state_that_they_began_with(
 fn an_old_folder_refuses_edited_members_too() {
     let mut cluster = handshake_1_cluster();
     let text = format!("word 1\ntick 20\ns1 {}\n\ncluster 1\n", cluster.address(1));
-    fs::write(cluster.top().join("cluster"), text).expect("it can be written");
+    fs::write(cluster.data_dir().join("cluster"), text).expect("it can be written");
     cluster.assert_refused(1, "cluster were edited");
 }
 

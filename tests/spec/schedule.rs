@@ -103,7 +103,7 @@ fn act_at_random(watched: &mut CheckedCluster, rng: &mut SeededRng) -> Verdict {
         }
         let value = format!("v{number}").repeat(if has_large_values { LARGE } else { 1 });
         let action = if is_turmoil && rng.percent(70) {
-            turmoil(&value, nodes, rng)
+            change_leaders_with_stopped_disks(&value, nodes, rng)
         } else {
             any_action(&value, nodes, rng)
         };
@@ -143,14 +143,14 @@ fn some_setup(rules: Rules, seed: u64, rng: &mut SeededRng) -> Setup {
         (setup.nodes, setup.presets) = (play.setup.nodes, play.setup.presets);
     }
     (setup.seed, setup.rules) = (seed, rules);
-    setup.sync_ticks = [0, 0, 1, 4][rng_place(rng, 4)];
+    setup.sync_ticks = [0, 0, 1, 4][random_index(rng, 4)];
     setup.network.delay_max = rng.range(1..=6);
-    setup.network.loss_percent = [0, 0, 5, 20][rng_place(rng, 4)];
-    setup.network.duplicate_percent = [0, 0, 5, 20][rng_place(rng, 4)];
+    setup.network.loss_percent = [0, 0, 5, 20][random_index(rng, 4)];
+    setup.network.duplicate_percent = [0, 0, 5, 20][random_index(rng, 4)];
     setup.network.encodes = rng.percent(50);
     setup.node.noop = rng.percent(75);
-    setup.node.batch_entries_max = [1, 2, 64][rng_place(rng, 3)];
-    setup.node.inflight_max = [1, 2, 4][rng_place(rng, 3)];
+    setup.node.batch_entries_max = [1, 2, 64][random_index(rng, 3)];
+    setup.node.inflight_max = [1, 2, 4][random_index(rng, 3)];
     if rng.percent(50) {
         setup.node.backtrack = Backtrack::One;
     }
@@ -167,7 +167,7 @@ fn any_action(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
         NodeSelector::Leader,
         NodeSelector::These(vec![one, other]),
     ];
-    let it = some[rng_place(rng, some.len())].clone();
+    let it = some[random_index(rng, some.len())].clone();
     let draw = rng.range(0..=99);
     match draw {
         0..=19 => submit(value, one, rng),
@@ -189,7 +189,7 @@ fn any_action(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
 }
 
 /// Leaders change while disks are stopped, so that followers have unsynced entries replaced.
-fn turmoil(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
+fn change_leaders_with_stopped_disks(value: &str, nodes: u64, rng: &mut SeededRng) -> Action {
     let one = NodeId(rng.range(1..=nodes));
     match rng.range(0..=9) {
         0..=1 => Action::Node(NodeSelector::These(vec![one]), NodeAction::Elect),
@@ -238,7 +238,7 @@ fn change_members(nodes: u64, rng: &mut SeededRng) -> Action {
     let next = (nodes + 1).min(SERVERS_MAX);
     let (node, one) = (rng.range(1..=next), NodeId(rng.range(1..=nodes)));
     let kinds = [ChangeKind::Learner, ChangeKind::Promote, ChangeKind::Add, ChangeKind::Remove];
-    let change = MemberChange { what: kinds[rng_place(rng, 4)], node: NodeId(node) };
+    let change = MemberChange { what: kinds[random_index(rng, 4)], node: NodeId(node) };
     let asked = if rng.percent(80) { RequestTarget::Leader } else { RequestTarget::Node(one) };
     Action::Submit(asked, Request::Members(change))
 }
@@ -258,7 +258,9 @@ fn to_process(it: NodeSelector, rng: &mut SeededRng) -> Action {
         20 => Action::Node(it, NodeAction::Sync(false)),
         21 => Action::Node(NodeSelector::All, NodeAction::Sync(true)),
         22 => Action::Node(it, NodeAction::SyncNow),
-        23 => Action::Node(it, NodeAction::Clock([0, 500, 1000, 2000, 10_000][rng_place(rng, 5)])),
+        23 => {
+            Action::Node(it, NodeAction::Clock([0, 500, 1000, 2000, 10_000][random_index(rng, 5)]))
+        }
         _ => Action::Node(it, NodeAction::Timeout(rng.percent(50).then(|| rng.range(5..=30)))),
     }
 }
@@ -280,7 +282,7 @@ fn to_links(one: NodeId, other: NodeId, rng: &mut SeededRng) -> Action {
 
 fn to_messages(one: NodeId, other: NodeId, rng: &mut SeededRng) -> Action {
     let choice = MessageChoice::On(traffic(one, other, rng));
-    let pick = [Pick::First, Pick::Last][rng_place(rng, 2)];
+    let pick = [Pick::First, Pick::Last][random_index(rng, 2)];
     match rng.range(0..=3) {
         0 => Action::Message(choice, Pick::All, MessageAction::Drop),
         1 => Action::Message(choice, pick, MessageAction::Duplicate),
@@ -290,14 +292,14 @@ fn to_messages(one: NodeId, other: NodeId, rng: &mut SeededRng) -> Action {
 }
 
 fn traffic(one: NodeId, other: NodeId, rng: &mut SeededRng) -> MessageFilter {
-    let kind = MessageKind::ALL[rng_place(rng, MessageKind::ALL.len())].0;
+    let kind = MessageKind::ALL[random_index(rng, MessageKind::ALL.len())].0;
     MessageFilter {
         link: Link { from: rng.percent(40).then_some(one), to: rng.percent(40).then_some(other) },
         kind: rng.percent(60).then_some(kind),
     }
 }
 
-fn rng_place(rng: &mut SeededRng, count: usize) -> usize {
+fn random_index(rng: &mut SeededRng, count: usize) -> usize {
     let last = count as u64 - 1;
     usize::try_from(rng.range(0..=last)).expect("a place in a short list")
 }

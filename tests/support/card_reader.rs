@@ -1,4 +1,4 @@
-//! Reads the cards of Network from a frame without colours, in which each row of a card stands between brackets.
+//! Reads the servers' cards in the Network pane. The frame must have no colours, so that each row of a card is in brackets.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};

@@ -27,7 +27,7 @@ const EDGES: [u64; 16] = [
     u64::MAX,
 ];
 /// The maximum number of mutations per input.
-const CHANGES_MAX: usize = 8;
+const MUTATIONS_MAX: usize = 8;
 
 /// `random!(400, 96, |script| ..)` runs a test on 96 fixed pseudo-random scripts of at most 400 bytes, or on an
 /// eighth of them in the short form. With `--cfg new_inputs`, bolero generates new scripts in every run.
@@ -49,9 +49,9 @@ macro_rules! random {
 pub(crate) use random;
 
 /// The current script, which is printed if the test panics.
-struct Tried(Vec<u8>);
+struct CurrentScript(Vec<u8>);
 
-impl Drop for Tried {
+impl Drop for CurrentScript {
     fn drop(&mut self) {
         if std::thread::panicking() {
             eprintln!("the script was {:?}", self.0);
@@ -63,7 +63,8 @@ impl Drop for Tried {
 pub fn try_scripts(most: usize, count: usize, test: &mut dyn FnMut(&Vec<u8>)) {
     for number in 0..short_or_long(count.div_ceil(8), count) as u64 {
         let mut rng = SeededRng::new(number, Purpose::Network, 0, 0);
-        let mut script = Tried((0..=most / 8).flat_map(|_| rng.bits().to_le_bytes()).collect());
+        let mut script =
+            CurrentScript((0..=most / 8).flat_map(|_| rng.bits().to_le_bytes()).collect());
         script.0.truncate(usize::try_from(rng.range(0..=most as u64)).expect("it is that short"));
         test(&script.0);
     }
@@ -149,8 +150,8 @@ impl<'a> Choices<'a> {
     }
 
     /// Mutates `bytes` at random places, while choices remain.
-    pub fn change(&mut self, bytes: &mut Vec<u8>) {
-        for _ in 0..CHANGES_MAX {
+    pub fn mutate(&mut self, bytes: &mut Vec<u8>) {
+        for _ in 0..MUTATIONS_MAX {
             if self.is_empty() || bytes.is_empty() {
                 return;
             }
@@ -189,7 +190,7 @@ impl<'a> Choices<'a> {
 }
 
 /// Recomputes the checksum of every frame from `at` on, as far as the length fields are valid.
-pub fn mend_checksums(bytes: &mut [u8], mut at: usize) {
+pub fn fix_checksums(bytes: &mut [u8], mut at: usize) {
     while let Some(head) = bytes.get(at..at + 8) {
         let length = u32::from_le_bytes([head[0], head[1], head[2], head[3]]) as usize;
         let Some(payload) = bytes.get(at + 8..).and_then(|rest| rest.get(..length)) else {

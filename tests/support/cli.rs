@@ -9,35 +9,35 @@ use tempfile::TempDir;
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
 
 /// A play that passes, and one that fails at its second line.
-pub const HOLDS: &str = "cluster 3\nelect s1\nsettle\nexpect leader s1\n";
-pub const FAILS: &str = "cluster 3\nexpect leader s1\n";
+pub const PASSING_PLAY: &str = "cluster 3\nelect s1\nsettle\nexpect leader s1\n";
+pub const FAILING_PLAY: &str = "cluster 3\nexpect leader s1\n";
 
 /// The exit code and output of one invocation.
-pub struct Ran {
+pub struct RunOutput {
     pub code: i32,
     pub out: String,
     pub err: String,
 }
 
 /// Runs the program with these arguments and empty standard input.
-pub fn run<W: AsRef<OsStr>>(words: &[W]) -> Ran {
+pub fn run<W: AsRef<OsStr>>(words: &[W]) -> RunOutput {
     run_with(words, b"")
 }
 
 /// Runs the program with these arguments and `input` on standard input.
-pub fn run_with<W: AsRef<OsStr>>(words: &[W], input: &[u8]) -> Ran {
+pub fn run_with<W: AsRef<OsStr>>(words: &[W], input: &[u8]) -> RunOutput {
     run_command(&mut program(words), input)
 }
 
 /// Runs a command from [`program`] with `input` on standard input.
-pub fn run_command(command: &mut Command, input: &[u8]) -> Ran {
+pub fn run_command(command: &mut Command, input: &[u8]) -> RunOutput {
     let mut child = command.spawn().expect("the program is built");
     let mut stdin = child.stdin.take().expect("its input is a pipe");
     // It may exit without reading everything.
     let _ = stdin.write_all(input);
     drop(stdin);
     let output = child.wait_with_output().expect("it ends");
-    Ran {
+    RunOutput {
         code: output.status.code().expect("no signal ended it"),
         out: String::from_utf8(output.stdout).expect("it prints UTF-8"),
         err: String::from_utf8(output.stderr).expect("it prints UTF-8"),
@@ -101,13 +101,13 @@ impl Folder {
         self.0.path().join(name)
     }
 
-    pub fn word(&self, name: &str) -> String {
+    pub fn path_string(&self, name: &str) -> String {
         self.path(name).display().to_string()
     }
 }
 
 /// Reads a file of the package.
-pub fn text_of(name: &str) -> String {
+pub fn read_package_file(name: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(name);
     std::fs::read_to_string(path).expect("a file of the package can be read")
 }

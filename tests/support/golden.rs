@@ -29,14 +29,14 @@ pub fn difference(path: &Path, now: &str) -> Option<String> {
         expected.pop();
         now.pop();
     }
-    let (expected, now) = (part('-', &expected), part('+', &now));
+    let (expected, now) = (diff_lines('-', &expected), diff_lines('+', &now));
     Some(format!(
         "{name}:{}: - expected, + now; if this is meant: GOLDEN=write\n{expected}{now}",
         same + 1
     ))
 }
 
-fn part(sign: char, lines: &[&str]) -> String {
+fn diff_lines(sign: char, lines: &[&str]) -> String {
     let more = lines.len().saturating_sub(DIFFERENCE_MAX);
     let shown = lines.iter().take(DIFFERENCE_MAX).map(|line| format!("  {sign} {line}\n"));
     let rest = (more > 0).then(|| format!("  {sign} .. {more} more lines\n"));

@@ -7,12 +7,12 @@ use std::path::{Path, PathBuf};
 /// The prefix of a result line.
 pub const INDENT: &str = "    ";
 
-/// Checks a file under `tests` against the output of `told` for its input lines.
-pub fn check(name: &str, told: impl Fn(&str) -> String) {
+/// Checks a file under `tests` against the output of `describe` for its input lines.
+pub fn check(name: &str, describe: impl Fn(&str) -> String) {
     let path = path(name);
     let text = fs::read_to_string(&path).expect("the file is there");
     let given: Vec<_> = text.lines().filter(|line| !line.starts_with(INDENT)).collect();
-    let difference = golden::difference(&path, &told(&given.join("\n")));
+    let difference = golden::difference(&path, &describe(&given.join("\n")));
     assert!(difference.is_none(), "\n{}", difference.unwrap_or_default());
 }
 
@@ -21,10 +21,11 @@ pub fn path(name: &str) -> PathBuf {
 }
 
 /// Every line with its result. Empty lines and `#` headings have none.
-pub fn each(text: &str, told: impl Fn(&str) -> String) -> String {
+pub fn each(text: &str, describe: impl Fn(&str) -> String) -> String {
     let is_text = |line: &str| line.is_empty() || line.starts_with('#');
-    let told = |line| with_result(line, &if is_text(line) { String::new() } else { told(line) });
-    text.lines().map(told).collect()
+    let describe =
+        |line| with_result(line, &if is_text(line) { String::new() } else { describe(line) });
+    text.lines().map(describe).collect()
 }
 
 pub fn with_result(line: &str, result: &str) -> String {

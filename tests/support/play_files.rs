@@ -23,21 +23,21 @@ pub fn files_below(folders: &[&str], extension: &str) -> Vec<PathBuf> {
     found
 }
 
-pub fn read(path: &Path) -> Play {
+pub fn read_play(path: &Path) -> Play {
     let text = fs::read_to_string(path).expect("a play is UTF-8 text");
-    parse_play(&text).unwrap_or_else(|mistake| panic!("{}:{mistake}", shown(path)))
+    parse_play(&text).unwrap_or_else(|mistake| panic!("{}:{mistake}", relative_path(path)))
 }
 
-pub fn root() -> &'static Path {
+pub fn package_root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-pub fn shown(path: &Path) -> String {
-    path.strip_prefix(root()).unwrap_or(path).to_string_lossy().replace('\\', "/")
+pub fn relative_path(path: &Path) -> String {
+    path.strip_prefix(package_root()).unwrap_or(path).to_string_lossy().replace('\\', "/")
 }
 
 /// All files of the plays' folders with this extension, in the order of their names.
-pub fn files(extension: &str) -> Vec<PathBuf> {
+pub fn play_files(extension: &str) -> Vec<PathBuf> {
     let folders = ["assets/lessons", "assets/challenges", "assets/plays", "tests/plays"];
     files_below(&folders, extension)
 }

@@ -1,16 +1,16 @@
 //! The system's shell, for tests of the commands that the program prints: `sh`, or cmd on Windows.
 
-use crate::support::cli::{Folder, PROGRAM, Ran, run_command};
+use crate::support::cli::{Folder, PROGRAM, RunOutput, run_command};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::{env, iter};
 
 /// Runs a line in a folder, with the program on the path.
-pub fn shell(folder: &Folder, line: &str) -> Ran {
+pub fn shell(folder: &Folder, line: &str) -> RunOutput {
     run_in(folder, &mut command(line))
 }
 
-pub fn run_in(folder: &Folder, command: &mut Command) -> Ran {
+pub fn run_in(folder: &Folder, command: &mut Command) -> RunOutput {
     let programs = Path::new(PROGRAM).parent().expect("it is in a folder");
     let others = env::var_os("PATH").unwrap_or_default();
     let path = env::join_paths(iter::once(programs.to_owned()).chain(env::split_paths(&others)));

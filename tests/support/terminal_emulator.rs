@@ -5,44 +5,44 @@ use vt100::{Callbacks, Parser, Screen};
 
 /// The requests received, such as a title, the clipboard or a mode: anything that is not text or style.
 #[derive(Default, Debug)]
-pub struct Asked(pub Vec<String>);
+pub struct ControlRequests(pub Vec<String>);
 
-impl Asked {
-    fn note(&mut self, what: &str, bytes: &[u8]) {
+impl ControlRequests {
+    fn record(&mut self, what: &str, bytes: &[u8]) {
         self.0.push(format!("{what} {}", bytes.escape_ascii()));
     }
 }
 
-impl Callbacks for Asked {
+impl Callbacks for ControlRequests {
     fn audible_bell(&mut self, _: &mut Screen) {
-        self.note("bell", b"");
+        self.record("bell", b"");
     }
     fn visual_bell(&mut self, _: &mut Screen) {
-        self.note("visual bell", b"");
+        self.record("visual bell", b"");
     }
     fn resize(&mut self, _: &mut Screen, _: (u16, u16)) {
-        self.note("resize", b"");
+        self.record("resize", b"");
     }
     fn set_window_icon_name(&mut self, _: &mut Screen, name: &[u8]) {
-        self.note("icon", name);
+        self.record("icon", name);
     }
     fn set_window_title(&mut self, _: &mut Screen, title: &[u8]) {
-        self.note("title", title);
+        self.record("title", title);
     }
     fn copy_to_clipboard(&mut self, _: &mut Screen, _: &[u8], bytes: &[u8]) {
-        self.note("clipboard", bytes);
+        self.record("clipboard", bytes);
     }
     fn paste_from_clipboard(&mut self, _: &mut Screen, kind: &[u8]) {
-        self.note("clipboard query", kind);
+        self.record("clipboard query", kind);
     }
     fn unhandled_char(&mut self, _: &mut Screen, letter: char) {
-        self.note("character", letter.to_string().as_bytes());
+        self.record("character", letter.to_string().as_bytes());
     }
     fn unhandled_control(&mut self, _: &mut Screen, byte: u8) {
-        self.note("control", &[byte]);
+        self.record("control", &[byte]);
     }
     fn unhandled_escape(&mut self, _: &mut Screen, _: Option<u8>, _: Option<u8>, byte: u8) {
-        self.note("escape", &[byte]);
+        self.record("escape", &[byte]);
     }
     fn unhandled_csi(
         &mut self,
@@ -54,23 +54,23 @@ impl Callbacks for Asked {
     ) {
         // Unknown styles are harmless.
         if letter != 'm' {
-            self.note("csi", letter.to_string().as_bytes());
+            self.record("csi", letter.to_string().as_bytes());
         }
     }
     fn unhandled_osc(&mut self, _: &mut Screen, words: &[&[u8]]) {
-        self.note("osc", &words.concat());
+        self.record("osc", &words.concat());
     }
 }
 
-/// Whether a text has a character that [`steers`], other than inside the two whole emoji of the corpus.
-pub fn has_steering(text: &str) -> bool {
+/// Whether a text has a character that [`is_control_or_invisible`], other than inside the two whole emoji of the corpus.
+pub fn has_control_characters(text: &str) -> bool {
     let family = "👩\u{200d}👩\u{200d}👧\u{200d}👦";
     let keycap = "1\u{fe0f}\u{20e3}";
-    text.replace(family, "").replace(keycap, "").contains(steers)
+    text.replace(family, "").replace(keycap, "").contains(is_control_or_invisible)
 }
 
 /// Whether a character controls a terminal, is invisible, or changes the text direction.
-fn steers(letter: char) -> bool {
+fn is_control_or_invisible(letter: char) -> bool {
     letter.is_control()
         || matches!(letter, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}')
         || matches!(letter, '\u{2060}'..='\u{206f}' | '\u{feff}' | '\u{ad}')
@@ -81,12 +81,12 @@ fn steers(letter: char) -> bool {
 pub const REPLACEMENT: char = '?';
 
 /// A terminal of this size that has processed `bytes`, which must be UTF-8.
-pub fn having_read(bytes: &[u8], (columns, rows): (u16, u16)) -> Parser<Asked> {
+pub fn emulate(bytes: &[u8], (columns, rows): (u16, u16)) -> Parser<ControlRequests> {
     let text = str::from_utf8(bytes).expect("a terminal is written UTF-8");
     let text = text.replace('\u{fffd}', &REPLACEMENT.to_string());
     let side = |cells: u16| NonZero::new(cells).expect("a terminal has cells");
-    let asked = Asked::default();
-    let mut terminal = Parser::new_with_callbacks(side(rows), side(columns), 0, asked);
+    let requests = ControlRequests::default();
+    let mut terminal = Parser::new_with_callbacks(side(rows), side(columns), 0, requests);
     terminal.process(text.as_bytes());
     terminal
 }

@@ -9,7 +9,7 @@ const DARK: &[u8] = b"\x1b]11;rgb:0000/2b2b/3636\x07\x1b[?62;22c";
 /// The query for the background colour.
 const QUESTION: &[u8] = b"\x1b]11;?";
 
-fn answering(answer: &'static [u8], words: &[&str], env: &[(&str, &str)]) -> Pty {
+fn open_with_reply(answer: &'static [u8], words: &[&str], env: &[(&str, &str)]) -> Pty {
     let command: Vec<&str> = [PROGRAM].iter().chain(words).copied().collect();
     let mut pty = Pty::open_with(80, 24, &command, env);
     pty.answer = answer;
@@ -24,7 +24,7 @@ fn colours(pty: &Pty) -> String {
     pty.screen().contents_formatted()
 }
 
-fn asked(pty: &Pty) -> bool {
+fn was_queried(pty: &Pty) -> bool {
     pty.written.windows(QUESTION.len()).any(|asked| asked == QUESTION)
 }
 
@@ -32,8 +32,8 @@ fn asked(pty: &Pty) -> bool {
 fn the_theme_follows_the_background_that_the_terminal_reports() {
     let says_dark = [("COLORFGBG", "15;0")];
     let [light, dark, none] = [LIGHT, DARK, crate::support::pty::ATTRIBUTES]
-        .map(|answer| colours(&answering(answer, &[], &says_dark)));
-    let chosen = |theme, answer| colours(&answering(answer, &["--theme", theme], &[]));
+        .map(|answer| colours(&open_with_reply(answer, &[], &says_dark)));
+    let chosen = |theme, answer| colours(&open_with_reply(answer, &["--theme", theme], &[]));
     assert!(light == chosen("light", LIGHT), "it tells more than the environment");
     assert!(dark == chosen("dark", DARK) && dark != light);
     assert!(none == dark, "a terminal that does not tell: as the environment says");
@@ -41,7 +41,7 @@ fn the_theme_follows_the_background_that_the_terminal_reports() {
 
 #[test]
 fn a_late_reply_in_pieces_is_not_read_as_keys() {
-    let mut pty = answering(b"", &[], &[]);
+    let mut pty = open_with_reply(b"", &[], &[]);
     let shown =
         |pty: &Pty| pty.shown().lines().map(|line| line.trim_end().to_owned()).collect::<Vec<_>>();
     let before = shown(&pty);
@@ -50,7 +50,7 @@ fn a_late_reply_in_pieces_is_not_read_as_keys() {
         pty.wait_for_silence(Duration::from_millis(60));
     }
     assert_eq!(shown(&pty), before);
-    let light = colours(&answering(LIGHT, &["--theme", "light"], &[]));
+    let light = colours(&open_with_reply(LIGHT, &["--theme", "light"], &[]));
     pty.wait_until("the light theme, without a key", |screen| screen.contents_formatted() == light);
     pty.press("q");
     assert_eq!(pty.end().code, 0);
@@ -72,15 +72,15 @@ fn a_reply_that_arrives_after_q_does_not_reach_the_shell() {
 
 #[test]
 fn the_terminal_is_queried_only_when_its_background_matters() {
-    assert!(asked(&answering(DARK, &[], &[])));
-    assert!(asked(&answering(DARK, &["--theme", "light"], &[])));
+    assert!(was_queried(&open_with_reply(DARK, &[], &[])));
+    assert!(was_queried(&open_with_reply(DARK, &["--theme", "light"], &[])));
     for words in [["--theme", "16"], ["--theme", "any"], ["--color", "never"]] {
-        assert!(!asked(&answering(DARK, &words, &[])), "{words:?}");
+        assert!(!was_queried(&open_with_reply(DARK, &words, &[])), "{words:?}");
     }
     // GNU screen answers the second query itself, long before the outer terminal answers the first.
     let in_screen = [("STY", "123.pts-0"), ("TERM", "screen.xterm-256color")];
     for env in [("TERM", "linux"), ("NO_COLOR", "1")].into_iter().chain(in_screen) {
-        assert!(!asked(&answering(DARK, &[], &[env])), "{env:?}");
+        assert!(!was_queried(&open_with_reply(DARK, &[], &[env])), "{env:?}");
     }
 }
 
@@ -95,7 +95,7 @@ fn has_own_background(pty: &Pty) -> bool {
 
 #[test]
 fn a_theme_that_does_not_match_the_terminal_paints_its_own_background() {
-    let mut pty = answering(DARK, &[], &[]);
+    let mut pty = open_with_reply(DARK, &[], &[]);
     assert!(!has_own_background(&pty), "the terminal's own background is kept");
     pty.press("T");
     pty.wait_for_frame("colours: light");
@@ -105,5 +105,5 @@ fn a_theme_that_does_not_match_the_terminal_paints_its_own_background() {
     }
     pty.wait_for_frame("colours: dark");
     assert!(!has_own_background(&pty), "these are for its background");
-    assert!(has_own_background(&answering(DARK, &["--theme", "light"], &[])));
+    assert!(has_own_background(&open_with_reply(DARK, &["--theme", "light"], &[])));
 }

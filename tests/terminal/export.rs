@@ -300,7 +300,7 @@ fn a_path_may_be_in_double_quotes() {
 /// Opens a window by a shell script that runs in `folder`.
 fn opened_in(folder: &Folder, script: &str) -> Pty {
     let script = format!("cd \"$FOLDER\"; {script}");
-    let mut pty = Pty::in_a_shell(&script, &[("FOLDER", &folder.word(""))]);
+    let mut pty = Pty::in_a_shell(&script, &[("FOLDER", &folder.path_string(""))]);
     pty.wait_for("tick");
     pty
 }

@@ -10,7 +10,7 @@ fn exercise(title: &str, leader: &str) -> String {
     )
 }
 
-fn desk() -> Folder {
+fn exercise_folder() -> Folder {
     let (first, second) = (exercise("Part 1", "s2"), exercise("Part 2", "s3"));
     Folder::with(&[("1.play", first.as_bytes()), ("2.play", second.as_bytes())])
 }
@@ -18,7 +18,8 @@ fn desk() -> Folder {
 /// Opens a window in the folder, which also holds its sessions.
 fn open(folder: &Folder, arguments: &str) -> Pty {
     let script = format!("cd \"$FOLDER\"; exec \"$0\" {arguments}");
-    let env = [("FOLDER", &*folder.word("")), ("XDG_STATE_HOME", &*folder.word("state"))];
+    let env =
+        [("FOLDER", &*folder.path_string("")), ("XDG_STATE_HOME", &*folder.path_string("state"))];
     let mut pty = Pty::open_with(120, 30, &["sh", "-c", &script, PROGRAM], &env);
     pty.wait_for("tick");
     pty
@@ -51,7 +52,7 @@ fn reopened(folder: &Folder, mut pty: Pty) -> Pty {
 }
 
 fn grade(folder: &Folder, exercise: &str, hand_in: &str) -> String {
-    let ran = run(&["grade", exercise, &folder.word(hand_in)]);
+    let ran = run(&["grade", exercise, &folder.path_string(hand_in)]);
     let line = ran.out.lines().next().unwrap_or(&ran.err);
     line.split_whitespace().collect::<Vec<_>>().join(" ")
 }
@@ -62,7 +63,7 @@ fn contents(folder: &Folder, name: &str) -> String {
 
 #[test]
 fn each_exercise_and_each_student_in_a_folder_gets_a_file() {
-    let folder = desk();
+    let folder = exercise_folder();
     fs::write(folder.path("3.play"), exercise("Part 2", "s4")).expect("it can be written");
     enter(&mut solved(&folder, "1.play", "elect s2"), "WAda", "saved ada.play");
     let mut second = solved(&folder, "2.play", "crash s1; elect s3");
@@ -80,7 +81,7 @@ fn each_exercise_and_each_student_in_a_folder_gets_a_file() {
         ("1.play", "ADA", "ada-part-1.play"),
     ] {
         let expected = format!("reached {student} {file} 2 actions");
-        assert_eq!(grade(&folder, &folder.word(exercise), file), expected);
+        assert_eq!(grade(&folder, &folder.path_string(exercise), file), expected);
     }
     let first = contents(&folder, "ada.play");
     let mut worse = solved(&folder, "2.play", "crash s1; elect s3");
@@ -91,7 +92,7 @@ fn each_exercise_and_each_student_in_a_folder_gets_a_file() {
 
 #[test]
 fn a_file_name_in_a_task_names_the_hand_in_and_not_the_student() {
-    let folder = desk();
+    let folder = exercise_folder();
     fs::create_dir(folder.path("out")).expect("there is room for a folder");
     let mut pty = solved(&folder, "1.play", "elect s2");
     enter(&mut pty, "WMy Answer.PLAY", "saved My Answer.play: goal reached");
@@ -106,24 +107,24 @@ fn a_file_name_in_a_task_names_the_hand_in_and_not_the_student() {
     assert_eq!(contents(&folder, "2.play"), exercise("Part 2", "s3"));
     for (student, file) in [("?", "My Answer.play"), ("Kumar s/o Raj", "2_2.play")] {
         let expected = format!("reached {student} {file} 2 actions");
-        assert_eq!(grade(&folder, &folder.word("1.play"), file), expected);
+        assert_eq!(grade(&folder, &folder.path_string("1.play"), file), expected);
     }
 }
 
 #[test]
 fn the_command_printed_on_quitting_restores_the_task() {
-    let folder = desk();
+    let folder = exercise_folder();
     let mut pty = reopened(&folder, at_task(&folder, "1.play"));
     enter(&mut pty, ":elect s2", "CANDIDATE");
     let mut pty = reopened(&folder, pty);
     enter(&mut pty, ":flush", "Done, in");
     enter(&mut reopened(&folder, pty), "WAda", "saved ada.play: goal reached");
-    assert!(grade(&folder, &folder.word("1.play"), "ada.play").starts_with("reached Ada"));
+    assert!(grade(&folder, &folder.path_string("1.play"), "ada.play").starts_with("reached Ada"));
 }
 
 #[test]
 fn a_solution_survives_quitting_after_the_challenge_was_begun_again() {
-    let folder = desk();
+    let folder = exercise_folder();
     let mut pty = open(&folder, "challenges/majority-lost --at 'line 13'");
     enter(&mut pty, ":partition s1 s2 s3 | s4 s5; elect s1; flush", "Done, in");
     pty.press("R");
@@ -135,7 +136,7 @@ fn a_solution_survives_quitting_after_the_challenge_was_begun_again() {
 
 #[test]
 fn the_claim_that_a_task_is_impossible_survives_quitting() {
-    let folder = desk();
+    let folder = exercise_folder();
     let mut pty = at_task(&folder, "1.play");
     pty.press("0");
     pty.wait_for("You say that it cannot be done");

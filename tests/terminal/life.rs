@@ -20,34 +20,34 @@ mod exiting;
 mod headless;
 mod interruptions;
 
-use crate::support::pty::{Pty, Pulse, pulse};
+use crate::support::pty::{ProcessStats, Pty, stats};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// How often each case runs.
-pub fn times() -> u32 {
+pub fn repetitions() -> u32 {
     let asked = std::env::var("GRANARY_LIFE").ok();
     asked.map_or(1, |times| times.parse().expect("GRANARY_LIFE is a number of times"))
 }
 
 /// Whether full waits and time limits apply. By default they do not, because a busy machine would miss the limits.
 pub fn is_thorough() -> bool {
-    times() > 1
+    repetitions() > 1
 }
 
 /// The full wait in a thorough run, else the short one.
-pub fn wait(stated: Duration, short: Duration) -> Duration {
+pub fn thorough_or_short(stated: Duration, short: Duration) -> Duration {
     if is_thorough() { stated } else { short }
 }
 
-/// Calls `once` [`times`] times, and reports the durations that it returns.
-pub fn within(limit: Duration, row: &str, mut once: impl FnMut() -> Duration) {
-    let taken: Vec<Duration> = (0..times()).map(|_| once()).collect();
-    tell(limit, row, &taken);
+/// Calls `once` [`repetitions`] times, and reports the durations that it returns.
+pub fn measure(limit: Duration, row: &str, mut once: impl FnMut() -> Duration) {
+    let taken: Vec<Duration> = (0..repetitions()).map(|_| once()).collect();
+    report_durations(limit, row, &taken);
 }
 
 /// Prints the median and the longest duration. In a thorough run, asserts that they are within `limit`.
-pub fn tell(limit: Duration, row: &str, taken: &[Duration]) {
+pub fn report_durations(limit: Duration, row: &str, taken: &[Duration]) {
     let mut taken = taken.to_vec();
     taken.sort_unstable();
     let (middle, longest) = (taken[taken.len() / 2], taken[taken.len() - 1]);
@@ -90,7 +90,7 @@ fn with_open(mut pty: Pty, keys: &str, shown: &str) -> Pty {
 }
 
 /// The program, blocked in a write because the terminal is not read, and how long it ran before that.
-pub fn unread(speed: &str) -> (Pty, Duration) {
+pub fn blocked_on_output(speed: &str) -> (Pty, Duration) {
     let mut pty = Pty::opened(&["--speed", speed]);
     let begin = Instant::now();
     pty.press(" ");
@@ -98,10 +98,10 @@ pub fn unread(speed: &str) -> (Pty, Duration) {
     // Large frames soon fill the terminal's buffer.
     for round in 0..10 {
         pty.resize(200 + round % 2, 60);
-        pulse::pause(Duration::from_millis(40));
+        stats::pause(Duration::from_millis(40));
     }
     // Longer than the slowest tick, so only a blocked write explains the sleep.
-    let (_, since) = Pulse::asleep(pty.pid, Duration::from_millis(1100));
+    let (_, since) = ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(1100));
     (pty, since.saturating_duration_since(begin))
 }
 

@@ -77,7 +77,7 @@ fn a_resize_redraws_the_whole_screen() {
     let mut pty = Pty::opened(&[]);
     for (width, height) in [(120, 40), (60, 20), (1, 1), (200, 60), (80, 24)] {
         pty.resize(width, height);
-        pty.wipe();
+        pty.clear_screen();
         if width > 40 {
             pty.wait_for("PAUSED");
         }
@@ -97,14 +97,15 @@ fn ctrl_z_is_refused_when_no_shell_could_resume_the_program() {
 
 /// Asserts that the program neither writes nor wakes up, and that Ctrl-C still ends it.
 #[cfg(target_os = "linux")]
-fn sleeps_and_ends(mut pty: Pty) {
+fn assert_sleeps_then_quit(mut pty: Pty) {
     pty.wait_for_silence(Duration::from_millis(300));
     // On a busy machine, the thread that indexes the help may still be at work.
-    let switches = pty::Pulse::asleep(pty.pid, Duration::from_millis(300)).0.switches;
+    let switches =
+        pty::ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(300)).0.switches;
     let written = pty.written.len();
     pty.wait_for_silence(Duration::from_millis(700));
     assert_eq!(pty.written.len(), written);
-    assert_eq!(pty::Pulse::of(pty.pid).switches, switches);
+    assert_eq!(pty::ProcessStats::of(pty.pid).switches, switches);
     pty.press("\x03");
     assert_eq!(pty.end().code, 0);
 }
@@ -112,7 +113,7 @@ fn sleeps_and_ends(mut pty: Pty) {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_paused_window_neither_writes_nor_wakes_up() {
-    sleeps_and_ends(Pty::opened(&[]));
+    assert_sleeps_then_quit(Pty::opened(&[]));
 }
 
 #[test]
@@ -309,7 +310,7 @@ fn a_window_paused_after_running_neither_writes_nor_wakes_up() {
     pty.wait_for("PAUSED");
     pty.press("?");
     pty.wait_for("Help");
-    sleeps_and_ends(pty);
+    assert_sleeps_then_quit(pty);
 }
 
 /// A slower machine only writes less.

@@ -48,7 +48,7 @@ fn a_saved_run_narrates_what_happened_and_why() {
     let mut told = vec![window.view().trace_hash()];
     for (number, words) in (1..).zip(wanted) {
         window.keys("PgDn").sees(&format!("{number} of {}", wanted.len()));
-        let column = window.column().replace("▌ ", "");
+        let column = window.reading_column().replace("▌ ", "");
         assert!(column.contains(words), "{words}: {column}");
         told.push(window.view().trace_hash());
     }
@@ -66,7 +66,7 @@ fn a_saved_run_can_be_played_and_left_and_stops_at_its_end() {
         saved("until leader; tick 3; submit set x 5; tick 5; crash leader; tick 40");
     window.keys("space");
     for _ in 0..200 {
-        window.pass(1);
+        window.pass_ticks(1);
         if !window.app.ui.is_running {
             break;
         }
@@ -78,7 +78,7 @@ fn a_saved_run_can_be_played_and_left_and_stops_at_its_end() {
     let here = window.view().trace_hash();
     window.keys("x").sees("This is no longer the saved run. Press n").keys("s s PgDn");
     assert_eq!(
-        (window.view().trace_hash(), window.answer()),
+        (window.view().trace_hash(), window.status_line()),
         (here, "back in the saved run".to_owned())
     );
     window.keys("PgDn").misses("no longer");
@@ -91,9 +91,9 @@ fn the_narration_includes_notes_and_alarms() {
     let mut seen = (false, false);
     for _ in 0..20 {
         window.keys("PgDn");
-        seen.0 |= window.column().contains("Watch s3.");
+        seen.0 |= window.reading_column().contains("Watch s3.");
         seen.1 |= window.app.ui.alarm.is_some();
-        if window.column().contains("where the run ended") {
+        if window.reading_column().contains("where the run ended") {
             break;
         }
     }
@@ -104,7 +104,7 @@ fn the_narration_includes_notes_and_alarms() {
 fn page_up_goes_back_past_several_events_of_one_step() {
     let (mut window, _) = saved("elect s1; settle; fail s1; submit set x 5; elect s2; settle");
     let mut told = vec![window.view().trace_hash()];
-    while !window.column().contains("where the run ended") {
+    while !window.reading_column().contains("where the run ended") {
         told.push(window.keys("PgDn").view().trace_hash());
     }
     for before in told.iter().rev().skip(1) {
@@ -116,13 +116,13 @@ fn page_up_goes_back_past_several_events_of_one_step() {
 #[test]
 fn every_event_of_one_step_is_narrated() {
     let (mut window, _) = saved("elect s1; settle; fail s1; submit set x 5; elect s2; settle");
-    while !window.column().contains("s1 stops") {
-        assert!(!window.column().contains("where the run ended"), "it is not told");
+    while !window.reading_column().contains("s1 stops") {
+        assert!(!window.reading_column().contains("where the run ended"), "it is not told");
         window.keys("PgDn");
     }
     window.sees("s1 is asked to set x=5");
-    let here = window.column();
-    assert_eq!(window.keys("PgDn PgUp").column(), here);
+    let here = window.reading_column();
+    assert_eq!(window.keys("PgDn PgUp").reading_column(), here);
 }
 
 #[test]
@@ -148,7 +148,7 @@ fn a_long_saved_run_says_at_which_tick_its_narration_starts() {
     simulation.open_at(At::StartWithStory);
     simulation.finish_opening().expect("it holds");
     let mut window = TestWindow::at(simulation);
-    let column = window.column();
+    let column = window.reading_column();
     let told_from = column.split("tick ").nth(1).and_then(|words| words.split('.').next());
     let tick: u64 = told_from.and_then(|tick| tick.parse().ok()).expect(&column);
     assert!(tick > 0, "{column}");

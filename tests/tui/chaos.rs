@@ -14,7 +14,7 @@ use granary::session::{At, OpenPlay, Simulation};
 fn run_to(window: &mut TestWindow, tick: u64, batch: u64) {
     while window.view().now().0 < tick {
         window.app.pass_ticks(batch.min(tick - window.view().now().0));
-        window.work_off();
+        window.finish_work();
     }
 }
 
@@ -58,7 +58,7 @@ fn a_log_is_repaired_within_a_minute_and_each_action_can_be_read() {
         let mut window = LiveWindow::of(app);
         let mut reports = Vec::new();
         while !window.shown().contains(" deleted ") {
-            let shown = window.watch(SECOND / 2).shown();
+            let shown = window.run_for(SECOND / 2).shown();
             assert!(window.now() < 60 * SECOND, "seed {seed}:\n{shown}");
             reports.extend(
                 shown
@@ -107,7 +107,7 @@ fn it_recovers_from_the_faults_of_the_user() {
 fn why_does_not_blame_the_user_for_its_faults() {
     let mut window = chaos(5, 1).sized(120, 40);
     while window.view().nodes().all(granary::cluster::NodeView::is_up) {
-        window.pass(1);
+        window.pass_ticks(1);
     }
     window.sees("because chaos caused it").keys("u").line("crash all").sees("you asked for it");
 }
@@ -124,7 +124,7 @@ fn the_keys_of_the_key_bar_stay_in_their_places() {
         let mut window = chaos(5, 2).sized(width, 30);
         let mut places = std::collections::BTreeMap::new();
         for turn in 0..200 {
-            window.pass(1);
+            window.pass_ticks(1);
             window.app.ui.is_running = turn % 3 > 0;
             window.app.ui.status = None;
             let bar = window.shown().lines().last().expect("a bar").to_owned();
@@ -150,14 +150,14 @@ fn the_keys_of_the_key_bar_stay_in_their_places() {
 fn the_prompt_and_the_menu_turn_it_on_and_off() {
     let mut window = TestWindow::of(5);
     window.line("chaos").sees("CHAOS").sees("RUN").line("Chaos OFF").misses("CHAOS");
-    window.pass(60);
+    window.pass_ticks(60);
     assert_eq!(window.view().last_request().0, 0);
     window
         .keys("space A End Up Up")
         .sees("cause random faults")
         .keys("Enter")
         .sees("CHAOS")
-        .pass(60);
+        .pass_ticks(60);
     assert!(window.view().last_request().0 > 0 && window.app.ui.follows_leader);
 }
 
@@ -165,9 +165,14 @@ fn the_prompt_and_the_menu_turn_it_on_and_off() {
 fn an_action_that_was_undone_is_no_longer_reported() {
     let mut window = chaos(7, 2).sized(120, 30);
     while !window.shown().contains("Chaos cut off") {
-        window.pass(1);
+        window.pass_ticks(1);
     }
-    window.keys("space u").sees("undone: partition").keys("space").misses("Chaos cut").pass(1);
+    window
+        .keys("space u")
+        .sees("undone: partition")
+        .keys("space")
+        .misses("Chaos cut")
+        .pass_ticks(1);
     window.misses("Chaos cut");
 }
 
@@ -180,7 +185,7 @@ fn a_restored_session_tells_its_actions_from_those_of_the_user() {
     let mut window = chaos(3, 4);
     let mut file = String::new();
     for turn in 0..200 {
-        window.pass(1);
+        window.pass_ticks(1);
         if turn == 120 {
             let causes = authors(&window.app.simulation);
             assert!(causes.iter().all(|[cause, _]| cause == "chaos caused it"), "{causes:?}");
@@ -207,7 +212,7 @@ fn it_acts_and_says_so_while_the_user_steps() {
         let mut window = chaos(3, 1);
         let mut answers = Vec::new();
         while window.view().now().0 < 90 {
-            answers.push(window.keys(key).answer());
+            answers.push(window.keys(key).status_line());
         }
         for report in ["chaos sent", "chaos cut off"] {
             assert!(answers.iter().any(|it| it.starts_with(report)), "{key}: {answers:?}");
@@ -245,7 +250,7 @@ fn a_typed_command_is_undone_together_with_its_faults() {
     let mut file = String::new();
     window.keys("space").line("tick 40");
     let before = window.view().trace_hash();
-    window.keys(": until event crashed").begin("Enter", 1);
+    window.keys(": until event crashed").press_and_step("Enter", 1);
     while window.app.has_work() {
         window.app.work(50);
         write_session(&mut window, &mut file);

@@ -1,7 +1,7 @@
 //! Detours from a lesson: once the user acts, the servers run on their own, and surprising outcomes are explained.
 
 use crate::support::window::TestWindow;
-use crate::support::window::sessions::told_again;
+use crate::support::window::sessions::sentences_before_and_after_restore;
 use granary::cluster::event::Outcome;
 use granary::cluster::{ClusterView, NodeView};
 use granary::ids::{Index, NodeId};
@@ -17,7 +17,7 @@ const PATIENCE: usize = 200;
 /// Runs the clock for `ticks`, closing every alarm.
 fn pass(window: &mut TestWindow, ticks: usize) {
     for _ in 0..ticks {
-        window.pass(1);
+        window.pass_ticks(1);
         while window.app.ui.alarm.is_some() {
             window.keys("Enter");
         }
@@ -25,7 +25,7 @@ fn pass(window: &mut TestWindow, ticks: usize) {
 }
 
 /// The number of running voters that `from` reaches both ways, itself included.
-fn reached(view: ClusterView<'_>, from: NodeView<'_>) -> usize {
+fn reachable_voters(view: ClusterView<'_>, from: NodeView<'_>) -> usize {
     let runs = |node: &NodeView<'_>| node.is_up() && !node.is_paused();
     let is_joined = |to: NodeId| {
         let cut = |a: NodeId, b: NodeId| a != b && view.network().is_cut(a, b);
@@ -44,7 +44,7 @@ fn is_led(view: ClusterView<'_>) -> bool {
     };
     view.nodes().any(|node| {
         let leads = node.role() == Some(Role::Leader);
-        leads && newer(node) < majority && reached(view, node) >= majority
+        leads && newer(node) < majority && reachable_voters(view, node) >= majority
     })
 }
 
@@ -68,14 +68,15 @@ fn crash_the_leader(window: &mut TestWindow) -> Option<String> {
     let requests: Vec<_> = window.app.simulation.requests().iter().cloned().collect();
     window.line("crash leader");
     pass(window, WATCHED);
-    let said = window.column().replace("▌ ", "");
+    let said = window.reading_column().replace("▌ ", "");
     let says = |words: &str| said.contains(words);
     let mut wrong = Vec::new();
     let mut demand = |holds: bool, what: &str| wrong.extend((!holds).then(|| what.to_owned()));
     demand(says("The servers act on their own. Press n to return"), "no way back");
     let view = window.view();
     let majority = view.members().voters.len() / 2 + 1;
-    let most = view.nodes().map(|node| reached(view, node)).max().expect("there are servers");
+    let most =
+        view.nodes().map(|node| reachable_voters(view, node)).max().expect("there are servers");
     let can_lead = most >= majority;
     let told = format!("No leader is possible: {most} of {}", view.members().voters.len());
     demand(says(&told) == (!can_lead && view.leader().is_none()), "whether a leader is possible");
@@ -155,7 +156,7 @@ fn the_settings_changed_for_a_detour_produce_no_events() {
     let mut window = lecture_at("Now all logs are the same");
     let before = window.app.simulation.feed().len();
     window.line("crash leader");
-    let [told, again] = told_again(&window);
+    let [told, again] = sentences_before_and_after_restore(&window);
     assert_eq!(told[told.len() - before - 1], "s1 crashes", "that comes first: {told:#?}");
     assert_eq!(told, again);
 }
@@ -173,7 +174,7 @@ fn an_election_decided_by_chance_is_explained_with_its_true_alternative() {
             }
             window.line("crash leader");
             pass(&mut window, WATCHED);
-            let said = window.column().replace("▌ ", "");
+            let said = window.reading_column().replace("▌ ", "");
             if let Some((_, after)) = said.split_once("'s timer ran out ") {
                 told += 1;
                 let of_which = after.split("before s").nth(1).and_then(|rest| rest.chars().next());

@@ -149,7 +149,7 @@ fn the_clock_is_slowed_for_catching_up_but_not_for_futile_retries() {
         let line = format!("elect s1; settle; {faults}");
         let mut live = LiveWindow::of(window(PAPER, &line).app);
         let start = live.tick();
-        live.press("Z ").watch(5 * SECOND + SECOND / 10).tick() - start
+        live.press("Z ").run_for(5 * SECOND + SECOND / 10).tick() - start
     };
     for fault in ["crash s4", "isolate s4", "cut s4->s1", "pause s4"] {
         for compaction in ["tick", "snapshot s1"] {
@@ -190,6 +190,6 @@ fn retries_whose_replies_are_lost_neither_fill_the_feed_nor_get_a_wrong_count() 
 #[test]
 fn simultaneous_first_skips_are_all_listed() {
     let header = format!("{PAPER}; cluster 3; preset s1 log=[1 1 2 2]; preset s2 s3 log=[1]");
-    let column = window(&header, "elect s1; tick 8").column();
+    let column = window(&header, "elect s1; tick 8").reading_column();
     assert_eq!(column.matches("nextIndex").count(), 2, "{column}");
 }

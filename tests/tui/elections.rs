@@ -62,7 +62,7 @@ fn the_key_lists_the_messages_to_a_server_and_a_digit_delivers_one() {
     window.keys("1 t 3 t 5 t 2 <").sees("Which server does s2 hear next?  1   3   5 ");
     window.sees("3  s3▸s2 vote request").misses("s3▸s4");
     window.keys("4");
-    assert_eq!(window.answer(), "nothing from s4: choose from 1 3 5");
+    assert_eq!(window.status_line(), "nothing from s4: choose from 1 3 5");
     window.keys("3").misses("hear next?");
     assert_eq!(window.app.ui.selected, NodeId(2));
     assert!(window.row("s2").contains("● follower  ▸s3"), "{}", window.shown());
@@ -97,9 +97,9 @@ fn a_sender_can_be_clicked_and_a_single_one_needs_no_digit() {
 #[test]
 fn the_key_says_why_there_is_nothing_to_deliver() {
     let mut window = TestWindow::of(3);
-    assert_eq!(window.keys("<").answer(), "no message is in flight");
-    assert!(window.keys("t <").answer().starts_with("no message is in flight to s1: select"));
-    assert_eq!(window.keys("2 P <").answer(), "s2 is paused: P resumes it");
+    assert_eq!(window.keys("<").status_line(), "no message is in flight");
+    assert!(window.keys("t <").status_line().starts_with("no message is in flight to s1: select"));
+    assert_eq!(window.keys("2 P <").status_line(), "s2 is paused: P resumes it");
     window.keys("3").sees("< deliver");
 }
 

@@ -14,9 +14,9 @@ fn led_by_s1() -> TestWindow {
 fn begin(window: &mut TestWindow, line: &str) {
     window.keys(":");
     for letter in line.chars() {
-        window.give(&Input::Key(Key::char(letter)));
+        window.send(&Input::Key(Key::char(letter)));
     }
-    window.give(&Input::Key(Key::plain(KeyCode::Enter)));
+    window.send(&Input::Key(Key::plain(KeyCode::Enter)));
 }
 
 #[test]
@@ -24,7 +24,7 @@ fn a_found_path_is_run_and_can_be_undone() {
     let mut window = led_by_s1();
     let before = window.view().trace_hash();
     window.line("find leaders >= 2");
-    assert_eq!(window.answer(), "found in 3 actions: elect s2; isolate s1; flush");
+    assert_eq!(window.status_line(), "found in 3 actions: elect s2; isolate s1; flush");
     window.sees("found in 3 actions").sees("stale leader");
     // One undo reverts the whole path, and one redo restores it.
     let found = window.view().trace_hash();
@@ -42,7 +42,7 @@ fn a_conflict_at_a_follower_is_found() {
     let mut window = led_by_s1();
     window.line("find event truncated s5");
     assert_eq!(
-        window.answer(),
+        window.status_line(),
         "found in 4 actions: elect s2; submit s1 set x 1; deliver s1->s5 append; flush"
     );
 }
@@ -54,7 +54,7 @@ fn a_broken_rule_leads_to_its_violation() {
     // Alarms on the path are raised as usual; the path is reported after they are closed.
     window.sees("✗ VIOLATED vote-once").keys("Enter");
     window.sees("✗ VIOLATED election-safety").keys("Enter");
-    assert_eq!(window.answer(), "found in 3 actions: elect s1; elect s2; flush");
+    assert_eq!(window.status_line(), "found in 3 actions: elect s1; elect s2; flush");
 }
 
 #[test]
@@ -64,21 +64,25 @@ fn the_window_stays_responsive_during_a_search_and_esc_stops_it() {
     assert!(window.app.has_work());
     window.sees("searching: ").sees(" of 200000 states, every path of up to ").sees("Esc stops");
     // Navigation still works.
-    window.give(&Input::Key(Key::char('3')));
+    window.send(&Input::Key(Key::char('3')));
     assert_eq!(window.app.ui.selected.0, 3);
     window.sees("searching: ");
     // Actions are refused until Esc.
     let now = window.view().trace_hash();
     for key in ["s", "x", "t", "u"] {
-        window.give(&Input::Key(Key::char(key.chars().next().expect("a letter"))));
-        assert_eq!(window.answer(), "the last command is still running: Esc stops it", "{key}");
+        window.send(&Input::Key(Key::char(key.chars().next().expect("a letter"))));
+        assert_eq!(
+            window.status_line(),
+            "the last command is still running: Esc stops it",
+            "{key}"
+        );
     }
     // The clock does not run meanwhile.
-    window.give(&Input::Key(Key::char(' ')));
+    window.send(&Input::Key(Key::char(' ')));
     window.app.pass_ticks(3);
     assert_eq!(window.view().now().0, 0);
-    window.give(&Input::Key(Key::plain(KeyCode::Esc)));
-    let answer = window.answer();
+    window.send(&Input::Key(Key::plain(KeyCode::Esc)));
+    let answer = window.status_line();
     assert!(answer.starts_with("stopped: s1 term=99 holds in none of "), "{answer}");
     assert!(!window.app.has_work());
     assert_eq!(window.view().trace_hash(), now);
@@ -89,7 +93,7 @@ fn a_failed_search_says_that_it_is_not_a_proof() {
     let mut window = led_by_s1();
     window.line("find s1 term=99 max 300");
     assert_eq!(
-        window.answer(),
+        window.status_line(),
         "not found: s1 term=99 holds in none of 300 states, on paths of up to 2 actions; that is not a proof"
     );
     let history = window.app.simulation.history();
@@ -101,7 +105,7 @@ fn a_failed_search_says_that_it_is_not_a_proof() {
 fn a_condition_that_already_holds_is_reported() {
     let mut window = led_by_s1();
     window.line("find leader s1");
-    assert_eq!(window.answer(), "leader s1 already holds");
+    assert_eq!(window.status_line(), "leader s1 already holds");
 }
 
 #[test]
@@ -125,7 +129,7 @@ fn find_and_its_conditions_are_completed() {
     let mut window = led_by_s1();
     window.keys(":");
     for letter in "find lea".chars() {
-        window.give(&Input::Key(Key::char(letter)));
+        window.send(&Input::Key(Key::char(letter)));
     }
     window.sees("leaders");
     window.press(Key::plain(KeyCode::Tab));
@@ -138,5 +142,5 @@ fn a_path_found_from_a_past_moment_starts_a_branch() {
     window.line("submit x=1").line("flush").keys("u u");
     window.line("find leaders >= 2");
     assert_eq!(window.app.simulation.history().tree().branch_count(), 2);
-    assert_eq!(window.answer(), "found in 3 actions: elect s2; isolate s1; flush");
+    assert_eq!(window.status_line(), "found in 3 actions: elect s2; isolate s1; flush");
 }

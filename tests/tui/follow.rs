@@ -132,7 +132,7 @@ fn it_is_offered_before_the_first_heartbeat_of_a_given_leader() {
 #[test]
 fn chaos_does_not_change_where_it_stops() {
     let mut window = TestWindow::of(5);
-    window.line("chaos").pass(40);
+    window.line("chaos").pass_ticks(40);
     window.keys("space 2");
     let mut arrivals = 0;
     for _ in 0..30 {

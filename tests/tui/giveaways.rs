@@ -47,7 +47,7 @@ fn no_letter_is_right_three_times_in_a_row_in_the_lecture() {
 fn a_different_split_vote_is_told_from_the_one_that_was_asked_for() {
     let mut window = at_text("challenges/split-vote", 2);
     window.keys("1 t 3 t 5 t 2 < 3 s").sees("split vote in term 1");
-    let text = window.column().replace("▌ ", "");
+    let text = window.reading_column().replace("▌ ", "");
     assert!(text.contains("but the task needs it to vote for itself"), "{text}");
     at_text("challenges/split-vote", 2).keys("1 t 2 t 3 t 5 < 2 s s").sees("✓ Done");
 }

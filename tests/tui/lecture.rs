@@ -52,9 +52,9 @@ fn the_audience_sees_only_decisive_events_between_texts() {
         "title \"A way\"\nchapter 0 \"One\"\nnote \"first\"\nelect s1\nsettle\nnote \"second\"\n";
     let mut window = TestWindow::playing(play);
     window.app.present_lecture();
-    window.keys("PgDn").sees("first").begin("PgDn", 8).sees("votes for s1 in term 1");
+    window.keys("PgDn").sees("first").press_and_step("PgDn", 8).sees("votes for s1 in term 1");
     // The next text gives the reasons.
-    window.misses("enters term 1").misses("because").work_off();
+    window.misses("enters term 1").misses("because").finish_work();
     window.sees("second");
 }
 
@@ -63,15 +63,15 @@ fn the_animation_between_texts_plays_however_long_the_previous_text_was_shown() 
     let play = "chapter 0 \"One\"\nnote \"first\"\nelect s1\nflush\nnote \"second\"\nelect s2\nflush\nnote \"third\"\n";
     let mut window = TestWindow::playing(play);
     window.app.present_lecture();
-    let mut hall = LiveWindow::of(window.app);
+    let mut live = LiveWindow::of(window.app);
     for (text, least) in [("first", 0), ("second", 2), ("third", 2)] {
-        let begin = hall.watch(MINUTE / 3).now();
-        hall.press("\x1b[6~");
-        while !hall.shown().contains(text) {
-            assert!(hall.0.wait().is_some(), "the text is still to come");
-            hall.watch(SECOND / 10);
+        let begin = live.run_for(MINUTE / 3).now();
+        live.press("\x1b[6~");
+        while !live.shown().contains(text) {
+            assert!(live.0.wait().is_some(), "the text is still to come");
+            live.run_for(SECOND / 10);
         }
-        let seconds = (hall.now() - begin) / SECOND;
+        let seconds = (live.now() - begin) / SECOND;
         assert!((least..=8).contains(&seconds), "{text} after {seconds} s");
     }
 }
@@ -132,7 +132,7 @@ fn crashing_the_leader_or_dropping_a_message_needs_no_selection_in_a_lecture() {
     window.keys("i");
     for _ in 0..60 {
         window.app.pass_ticks(1);
-        window.work_off();
+        window.finish_work();
     }
     window.sees("x=3 is lost: a different entry 3 is");
     window.misses("disk").keys("PgDn").sees("A client writes x=3");
@@ -199,7 +199,7 @@ fn the_clock_of_a_reopened_lecture_resumes_from_its_saved_minute() {
     let mut window = TestWindow::playing("cluster 3");
     window.app.now = 60 * MINUTE;
     window.app.opened("run.play", Ok(again));
-    window.work_off();
+    window.finish_work();
     window.sees("second").line("plan").sees("7 min, plan 5-9");
 }
 
@@ -231,8 +231,8 @@ fn a_detour_explains_that_the_lecture_omits_no_ops() {
         let mut window = TestWindow::shipped("lecture");
         window.app.present_lecture();
         go_to(text, &mut window);
-        window.keys("x").pass(60);
-        let read = window.keys("V").column().replace("▌ ", "");
+        window.keys("x").pass_ticks(60);
+        let read = window.keys("V").reading_column().replace("▌ ", "");
         assert!(read.contains("The story leaves it out."), "{}", window.shown());
     }
 }
@@ -243,7 +243,7 @@ fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     go_to("and yet s1", &mut window);
-    window.sees("33 of 44").sees("C  ✓ Yes.").keys("x 5 r").pass(60);
+    window.sees("33 of 44").sees("C  ✓ Yes.").keys("x 5 r").pass_ticks(60);
     window.sees("s5 leads").sees("x=2 is lost");
     let row = window.row("s2");
     assert!(!row.replace("✗ x=2 deleted", "").contains("x=2"), "{}", window.shown());
@@ -261,7 +261,7 @@ fn every_write_that_a_crash_loses_is_named() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     go_to("Nothing. s3 can append", &mut window);
-    window.keys("x").pass(60);
+    window.keys("x").pass_ticks(60);
     window.sees("x=4, y=4 and z=4 are lost");
 }
 

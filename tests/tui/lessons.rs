@@ -2,7 +2,9 @@
 //! back, and how questions, tasks and alarms interact.
 
 use crate::support::window::TestWindow;
-use crate::support::window::lessons::{at_task, first_task, in_one_line, read, reads};
+use crate::support::window::lessons::{
+    assert_reads, at_task, first_task, in_one_line, reading_text,
+};
 use crate::texts::Phrase;
 use granary::cluster::NodeView;
 use granary::play::lesson::task;
@@ -59,12 +61,12 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Page
                 "PgDn PgDn".to_owned()
             }
             Page::Reply(_) => {
-                reads(&mut window, "✗ You guessed");
+                assert_reads(&mut window, "✗ You guessed");
                 "PgDn".to_owned()
             }
             Page::Text(place) => {
                 let words = statements[place].what.words().expect("it is a text").clone();
-                reads(&mut window, &without_pointing(&words));
+                assert_reads(&mut window, &without_pointing(&words));
                 "PgDn".to_owned()
             }
             Page::Introduction => "PgDn".to_owned(),
@@ -74,9 +76,9 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Page
         while window.app.ui.alarm.is_some() || window.app.ui.top() == Some(Pane::Be) {
             window.keys("PgDn");
         }
-        let is_failed = window.answer().starts_with("expect");
-        assert!(!is_failed, "{}: {}", play.name, window.answer());
-        if window.answer().contains("the end of th") {
+        let is_failed = window.status_line().starts_with("expect");
+        assert!(!is_failed, "{}: {}", play.name, window.status_line());
+        if window.status_line().contains("the end of th") {
             break;
         }
     }
@@ -85,9 +87,9 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Page
 
 fn answer(window: &mut TestWindow, what: &Instruction, wrong: Option<usize>) -> String {
     let Instruction::Ask(question) = what else { panic!("this is a question") };
-    reads(window, &without_pointing(&question.text));
+    assert_reads(window, &without_pointing(&question.text));
     for (number, choice) in question.choices.iter().enumerate() {
-        reads(window, &format!("{} {}", ANSWER_LETTERS[number], choice.text));
+        assert_reads(window, &format!("{} {}", ANSWER_LETTERS[number], choice.text));
     }
     for secret in ["─ Time ─", "newest last", "┈◇", "▯"] {
         window.misses(secret);
@@ -99,11 +101,11 @@ fn work_on_task(window: &mut TestWindow, place: usize) {
     let (open, _) = window.app.simulation.play().expect("a play is open");
     let statements = open.play.statements.clone();
     let task = task(&statements, place).expect("it is a task");
-    reads(window, &without_pointing(&task.text.words));
+    assert_reads(window, &without_pointing(&task.text.words));
     for (number, hint) in task.hints.iter().enumerate() {
         window.keys("?");
-        reads(window, &format!("Hint {} of {}: {hint}", number + 1, task.hints.len()));
-        reads(window, &without_pointing(&task.text.words));
+        assert_reads(window, &format!("Hint {} of {}: {hint}", number + 1, task.hints.len()));
+        assert_reads(window, &without_pointing(&task.text.words));
     }
     window.keys("?").sees("type to search").keys("Esc");
 }
@@ -121,7 +123,7 @@ fn every_lesson_and_challenge_can_be_read_to_its_end_and_back() {
             assert_eq!(page_state(&window), *before, "{}", play.name);
         }
         window.keys("PgUp");
-        assert_eq!(window.answer(), "this is the first page", "{}", play.name);
+        assert_eq!(window.status_line(), "this is the first page", "{}", play.name);
     }
 }
 
@@ -141,7 +143,7 @@ fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
                 let text = window.app.simulation.text_at(place).expect("it is a text").to_owned();
                 let spoken = screen_reader_text(&View::of(&window.app.simulation, &window.app.ui));
                 assert!(spoken.contains(&*without_pointing(&text)), "{}: {spoken}", play.name);
-                assert!(Phrase::all_in(&window.column()).is_empty(), "{}", window.shown());
+                assert!(Phrase::all_in(&window.reading_column()).is_empty(), "{}", window.shown());
                 let phrases = Phrase::all_in(&text);
                 texts_that_point += usize::from(!phrases.is_empty());
                 let mut plain = TestWindow { app: window.app.clone(), size: window.size };
@@ -157,7 +159,7 @@ fn the_tags_of_shipped_texts_fit_beside_the_logs_and_push_nothing_out() {
                 }
             }
             window.keys("PgDn");
-            if window.answer().contains("the end of th") {
+            if window.status_line().contains("the end of th") {
                 break;
             }
         }
@@ -244,7 +246,11 @@ fn while_a_question_is_open_nothing_shows_the_answer() {
         window.misses("of 3 votes").misses("▮▯").misses("because").misses("┈◇");
         for key in ["w", "Enter", "["] {
             window.keys(key);
-            assert!(window.answer().starts_with("answer first"), "{key}: {}", window.answer());
+            assert!(
+                window.status_line().starts_with("answer first"),
+                "{key}: {}",
+                window.status_line()
+            );
         }
         window
             .line("why s1")
@@ -257,7 +263,7 @@ fn while_a_question_is_open_nothing_shows_the_answer() {
         window.keys("PgDn").sees("Who leads next?").misses("because");
         for letter in ["C", "d"] {
             let said = format!("there is no answer {}: press A to B", letter.to_uppercase());
-            assert_eq!(window.keys(letter).answer(), said);
+            assert_eq!(window.keys(letter).status_line(), said);
         }
         window
             .keys("3")
@@ -287,7 +293,7 @@ fn a_quickly_repeated_key_skips_no_question_or_task() {
     let mut window = TestWindow::playing(QUESTION);
     window.keys("PgDn").hold("PgDn", 2, 300).sees("Who leads next?");
     assert_eq!(
-        window.answer(),
+        window.status_line(),
         "a question: press the letter of your answer, or n again to skip it"
     );
     // Holding the key down never skips it.
@@ -295,9 +301,12 @@ fn a_quickly_repeated_key_skips_no_question_or_task() {
 
     let mut window = TestWindow::playing(TASK);
     window.keys("PgDn").hold("PgDn", 2, 300).sees("Make s2 lead.").sees("Not yet: ");
-    assert_eq!(window.answer(), "your turn: press n again to see how it is done");
+    assert_eq!(window.status_line(), "your turn: press n again to see how it is done");
     window.keys("PgDn").sees("s2 leads.");
-    reads(&mut window, "One way to do it: press 2 then t (elect s2), space (wait). s2 leads.");
+    assert_reads(
+        &mut window,
+        "One way to do it: press 2 then t (elect s2), space (wait). s2 leads.",
+    );
 }
 
 #[test]
@@ -318,9 +327,13 @@ fn pressing_page_down_again_at_the_end_opens_the_next_lesson() {
     }
     // Statements may follow the last text.
     window.keys("PgDn");
-    assert!(window.answer().starts_with("the end of this lesson: "), "{}", window.answer());
+    assert!(
+        window.status_line().starts_with("the end of this lesson: "),
+        "{}",
+        window.status_line()
+    );
     window.hold("PgDn", 50, 40);
-    let said = window.answer();
+    let said = window.status_line();
     assert!(said.starts_with("the end of this lesson: n opens the next one, "), "{said}");
     // Two presses 400 ms apart do not count as a held key.
     window.hold("PgDn", 2, 400);
@@ -338,10 +351,10 @@ fn the_text_stays_in_place_while_the_play_advances() {
                 window.keys("PgDn");
             }
             let before = window.layout();
-            window.begin(key, 3).sees(&format!("{number} of 16"));
+            window.press_and_step(key, 3).sees(&format!("{number} of 16"));
             assert!(window.app.simulation.is_telling(), "{number}");
             let on_way = window.layout();
-            window.work_off();
+            window.finish_work();
             let after = window.layout();
             assert_eq!(on_way, after, "{number} at {size:?}");
             let top = |layout: &granary::tui::layout::Layout| {
@@ -370,7 +383,7 @@ fn a_text_longer_than_its_area_scrolls() {
     for lesson in LESSONS {
         let mut window = TestWindow::shipped(lesson.name).sized(60, 20);
         let statements = lesson.play().expect("it is a play").statements;
-        while !window.answer().contains("the end of th") {
+        while !window.status_line().contains("the end of th") {
             let page = window.app.simulation.page().expect("there is something to read");
             if let Page::Text(place) | Page::Question(place) | Page::Task(place) = page {
                 let what = &statements[place].what;
@@ -380,9 +393,9 @@ fn a_text_longer_than_its_area_scrolls() {
                 };
                 let last = without_pointing(last.expect("it has words"));
                 let last = last.split(' ').next_back().unwrap_or_default();
-                let mut all = read(&mut window);
-                while read(&mut window).ends_with("Down more") {
-                    all += &read(window.keys("Down"));
+                let mut all = reading_text(&mut window);
+                while reading_text(&mut window).ends_with("Down more") {
+                    all += &reading_text(window.keys("Down"));
                 }
                 assert!(all.contains(last), "{last}: {all}");
             }
@@ -417,10 +430,10 @@ fn a_task_says_what_is_missing_allows_what_it_names_and_counts_the_actions() {
         .misses("i isolate");
     window.keys("?").sees("Hint 1 of 1: Key t.").keys("i");
     let keys = "t elect, < deliver, x crash";
-    assert_eq!(window.answer(), format!("only this is allowed here: {keys}"));
+    assert_eq!(window.status_line(), format!("only this is allowed here: {keys}"));
     window.line("partition s1 | s2 s3").sees("only this is allowed here").keys("Esc");
     window.keys("3 x").sees("Make s2 lead.").sees("Not yet: ").keys("1 x");
-    assert_eq!(window.answer(), "x crash is allowed only once here");
+    assert_eq!(window.status_line(), "x crash is allowed only once here");
     window.keys("2 t").line("flush").sees("Done, in 3 actions. 2 are enough.");
     window.keys("u u").sees("Not yet: ").keys("R").sees("back at the task, B shows");
     window.keys("2 t").line("flush").sees("Done, in 2 actions.").misses("enough.");
@@ -436,11 +449,11 @@ fn after_an_alternative_solution_the_lesson_continues_from_its_own() {
         .sees("Done, in 3")
         .keys("PgDn")
         .sees("s2 leads.");
-    reads(
+    assert_reads(
         &mut window,
         "Your way works too. The lesson continues from its own solution: 2 then t (elect s2), space (wait).",
     );
-    assert_eq!(window.answer(), "B lists the branches: your own path is there");
+    assert_eq!(window.status_line(), "B lists the branches: your own path is there");
     assert!(window.view().nodes().all(NodeView::is_up));
     window.keys("PgUp").sees("Make s2 lead.").sees("Not yet: ");
 }
@@ -467,8 +480,8 @@ fn a_claim_that_a_task_is_impossible_is_confirmed_or_refuted() {
     let mut window = TestWindow::playing(impossible);
     window.keys("PgDn PgDn").line("break one-vote-per-term").sees("only this is allowed here");
     window.keys("Esc 0");
-    reads(&mut window, "Right: no path of up to");
-    reads(
+    assert_reads(&mut window, "Right: no path of up to");
+    assert_reads(
         &mut window,
         "A search is not a proof; §5.2 gives one. Now break one-vote-per-term (key !) and try again: it then takes 5 actions.",
     );
@@ -522,7 +535,7 @@ fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
     let line = "▌ 2 First election";
     window.keys("L").misses("Once more").sees(line).keys("Enter").sees("resumed at ");
     let number = window.app.simulation.texts().expect("it has texts").told;
-    while !window.keys("R").answer().contains("started again") {
+    while !window.keys("R").status_line().contains("started again") {
         window.sees("back at the ");
     }
     window.keys("PgDn PgDn PgDn").sees("3 of 16");
@@ -543,7 +556,7 @@ fn a_wrong_guess_from_an_earlier_session_gets_its_reply_after_resuming() {
     while !matches!(window.app.simulation.page(), Some(Page::Reply(_))) {
         window.keys("PgDn");
     }
-    reads(
+    assert_reads(
         &mut window,
         "How many times will s2 go back? ✗ You guessed \"Never: a heartbeat is not checked\".",
     );
@@ -577,14 +590,14 @@ fn r_goes_back_to_the_last_question_or_task_before_a_lesson_starts_over() {
         window.keys("PgDn");
     }
     window.sees("▌ end").keys("R").sees("Make s2 lead.").sees("Not yet: ");
-    assert_eq!(window.answer(), "back at the task; R again goes one further back");
+    assert_eq!(window.status_line(), "back at the task; R again goes one further back");
     window.keys("3 t R").sees("Not yet: ");
     assert_eq!(
-        window.answer(),
+        window.status_line(),
         "back at the task, B shows what you tried; R again goes one further back"
     );
     window.keys("R").sees("Who leads next?");
-    assert_eq!(window.answer(), "back at the question; R again starts the lesson again");
+    assert_eq!(window.status_line(), "back at the question; R again starts the lesson again");
     window.keys("R").sees("started again from the beginning");
 }
 
@@ -682,7 +695,7 @@ fn a_task_that_can_no_longer_be_solved_says_why_and_how_to_restart() {
         let mut window = first_task(name);
         window.sees("Not yet: ").line(line);
         for words in ["It can no longer be done", why, "R to begin again"] {
-            reads(&mut window, words);
+            assert_reads(&mut window, words);
         }
         window.keys("R").sees("Not yet: ").misses("any more");
     }
@@ -690,11 +703,11 @@ fn a_task_that_can_no_longer_be_solved_says_why_and_how_to_restart() {
         goal s2 kv.x=5 \"Save it.\"\nallow elect heal settle\nsolve: heal\nsolve: settle\n";
     let mut window = TestWindow::playing(entry);
     window.keys("PgDn").sees("Not yet: ").line("elect s2; settle").sees("Not yet: ");
-    reads(window.line("heal; settle"), "no server that can still run has x=5");
+    assert_reads(window.line("heal; settle"), "no server that can still run has x=5");
     window.keys("u u").sees("Not yet: ");
     let mut window = first_task("lessons/more-than-half-of-all");
     window.line("crash s2; crash s3").sees("Not yet: ").misses("You can only wait");
-    reads(window.line("crash s4"), "You can only wait now, or begin the task again (R).");
+    assert_reads(window.line("crash s4"), "You can only wait now, or begin the task again (R).");
 }
 
 /// A random action that a student might try in a task.
@@ -760,7 +773,7 @@ fn a_task_reported_as_lost_is_never_solved_afterwards() {
 fn a_restarted_task_replays_nothing_from_the_earlier_attempt() {
     let mut window = first_task("lessons/what-a-log-is-for");
     window.line("submit y=2").line("tick 3").line("submit x=7").line("tick 9");
-    window.keys("R").line("submit y=2").pass(20);
+    window.keys("R").line("submit y=2").pass_ticks(20);
     for node in window.view().nodes() {
         let has = |key: &[u8], value: &[u8]| {
             node.store().get(key).is_some_and(|bound| *bound.value == *value)

@@ -15,7 +15,7 @@ const HARD: &str = "4 4 4 13 13 / 4 4 4 5 14 14 / 4 4 4 5 5 5 / 3 3 3 / 6 6 6 12
 
 pub fn paste(window: &mut TestWindow, text: &str) {
     window.keys("I");
-    window.give(&Input::Paste(text.to_owned()));
+    window.send(&Input::Paste(text.to_owned()));
 }
 
 pub fn with_logs(text: &str) -> TestWindow {
@@ -37,7 +37,7 @@ pub fn read_to_end(window: &mut TestWindow) {
     for _ in 0..20 {
         window.keys("n");
     }
-    assert_eq!(window.answer(), "this is the end of the play: X returns to the answers");
+    assert_eq!(window.status_line(), "this is the end of the play: X returns to the answers");
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn enter_shows_how_the_logs_came_about_and_how_an_entry_is_lost() {
     window.sees("No server has #3-4 from term 3 any more.");
     assert!(!logs(&window).contains('3'), "{}", logs(&window));
     window.keys("X Up Up Enter");
-    assert_eq!(window.answer(), "there is nothing to play: no run loses a safe entry");
+    assert_eq!(window.status_line(), "there is nothing to play: no run loses a safe entry");
 }
 
 #[test]
@@ -159,10 +159,10 @@ fn logs_that_servers_cannot_hold_get_their_answer_and_a_table() {
 fn a_long_search_leaves_the_keys_working_and_can_be_stopped() {
     let mut window = TestWindow::of(5);
     paste(&mut window, HARD);
-    window.begin("Enter", 1).sees("computing the answers");
-    window.begin("2", 1);
+    window.press_and_step("Enter", 1).sees("computing the answers");
+    window.press_and_step("2", 1);
     assert!(window.app.has_work() && window.app.ui.selected == NodeId(2));
-    window.begin("Esc", 1).sees("Welcome");
+    window.press_and_step("Esc", 1).sees("Welcome");
     assert!(!window.app.has_work());
 }
 
@@ -172,7 +172,7 @@ fn a_restored_session_has_its_answers_again() {
     window.keys("1 Enter s");
     let session = whole_text(&window.app.simulation);
     let mut window = TestWindow::at(Simulation::from_session(&session).expect("it is a session"));
-    window.work_off();
+    window.finish_work();
     window.sees("tick    1").keys("X").sees("These logs can occur, by term 3.");
 }
 
@@ -187,7 +187,11 @@ fn a_click_selects_an_answer_and_a_screen_reader_hears_it() {
 fn impossible_presets_get_a_warning_in_the_window() {
     let mut window = TestWindow::of(5);
     window.line("new cluster 3; preset s1 log=[1]; preset s2 log=[2]; preset s3 log=[3]");
-    assert!(window.answer().starts_with("the preset logs cannot occur"), "{}", window.answer());
+    assert!(
+        window.status_line().starts_with("the preset logs cannot occur"),
+        "{}",
+        window.status_line()
+    );
 }
 
 #[test]
@@ -199,7 +203,7 @@ fn logs_that_were_only_entered_are_kept_for_the_next_start_and_stay_hidden() {
         panic!("nothing is saved");
     };
     let mut window = TestWindow::at(Simulation::from_session(&session).expect("it is a session"));
-    window.work_off();
+    window.finish_work();
     assert_eq!(logs(&window), SLIDE);
     window.sees("Can these logs occur?");
 }

@@ -17,7 +17,7 @@ fn quiz(text: &str) -> TestWindow {
 
 fn restored(session: &str) -> TestWindow {
     let mut window = TestWindow::at(Simulation::from_session(session).expect("it is a session"));
-    window.work_off();
+    window.finish_work();
     window
 }
 
@@ -54,8 +54,8 @@ fn a_part_of_a_cluster_gets_its_repair_and_an_offer_to_add_servers() {
 #[test]
 fn a_part_of_a_cluster_starts_with_its_repair() {
     let mut window = with_logs("leader: 1 1 3 3 / follower: 1 1 2 2 2").sized(80, 24);
-    let (_, repair_row) = window.sees("▌How does leader repair").place_of("deletes #3-5");
-    assert!(repair_row < window.place_of("cannot").1, "{}", window.shown());
+    let (_, repair_row) = window.sees("▌How does leader repair").position_of("deletes #3-5");
+    assert!(repair_row < window.position_of("cannot").1, "{}", window.shown());
     window.sees("at least 3").sees("Press +").keys("End").sees("▌These logs cannot occur");
 }
 
@@ -136,7 +136,7 @@ fn lines_that_are_pasted_as_keys_stay_in_the_prompt() {
         for chunk in chunks {
             window.press(chunk);
         }
-        window.watch(SECOND).press("\r").watch(SECOND);
+        window.run_for(SECOND).press("\r").run_for(SECOND);
         let logs = Logs::of(window.0.app.simulation.view()).expect("they are short");
         assert_eq!(logs.to_string(), "1 1 / 1 / 1 2", "{chunks:?}");
     }

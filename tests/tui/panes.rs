@@ -39,7 +39,7 @@ fn the_three_titles_never_move() {
     {
         let mut window = TestWindow::of(servers).sized(width, height);
         let places = |window: &mut TestWindow| {
-            ["─ Servers ", "─ Logs ", " Store ─"].map(|title| window.place_of(title))
+            ["─ Servers ", "─ Logs ", " Store ─"].map(|title| window.position_of(title))
         };
         let first = places(&mut window);
         for step in STEPS.into_iter().chain(["heal; tick 4", "settle", "snapshot s2; tick 20"]) {

@@ -8,7 +8,7 @@ use granary::tui::update::LoopRequest;
 /// Pastes a search into the help.
 fn searching(text: &str) -> TestWindow {
     let mut window = TestWindow::of(5);
-    window.keys("?").give(&Input::Paste(text.to_owned()));
+    window.keys("?").send(&Input::Paste(text.to_owned()));
     window
 }
 
@@ -116,5 +116,5 @@ fn a_paste_into_the_search_stays_text_and_has_a_limit() {
     let mut window = searching("a\x1b[2Jb: ?");
     assert_eq!(window.app.ui.opened.typed, "a\x1b[2Jb: ?");
     assert!(!window.shown().contains('\x1b'));
-    assert!(searching(&"term ".repeat(1000)).answer().starts_with("too long"));
+    assert!(searching(&"term ".repeat(1000)).status_line().starts_with("too long"));
 }

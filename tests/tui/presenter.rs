@@ -8,7 +8,7 @@ use granary::tui::ui::Ui;
 use std::collections::BTreeSet;
 
 /// The text beside the network, or beside the stores, in one line.
-fn beside(shown: &str, has_stores: bool) -> String {
+fn side_text(shown: &str, has_stores: bool) -> String {
     let left = if has_stores { 39 } else { 36 };
     let below = shown.lines().skip(9).map(|line| line.chars().skip(left).collect::<String>());
     below.collect::<Vec<_>>().join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
@@ -34,7 +34,10 @@ fn the_layout_stays_fixed_between_texts_and_every_text_fits() {
             continue;
         };
         let has_stores = window.app.simulation.shows_stores();
-        assert!(beside(&shown, has_stores).contains(&*without_pointing(text)), "{text}\n{shown}");
+        assert!(
+            side_text(&shown, has_stores).contains(&*without_pointing(text)),
+            "{text}\n{shown}"
+        );
     }
     assert_eq!((first_entries.len(), longest), (1, 6));
 }
@@ -88,7 +91,7 @@ fn a_presenter_can_try_a_crash_and_return_to_the_lecture() {
     let mut window = TestWindow::shipped("lecture");
     window.keys("V PgDn PgDn PgDn x").sees("The servers act on their own. Press n to return");
     assert!(
-        beside(&window.shown(), false).contains("s1 leaves the client of x=2 without an answer")
+        side_text(&window.shown(), false).contains("s1 leaves the client of x=2 without an answer")
     );
     window.keys("PgDn").sees("All commands go to s1");
 }
@@ -110,7 +113,7 @@ fn a_question_has_its_answers_beside_the_network() {
         let Some(Page::Question(place)) = window.app.simulation.page() else { continue };
         let last = window.app.simulation.question(place).and_then(|asked| asked.choices.last());
         let last = last.expect("it has answers").text.to_string();
-        assert!(beside(&window.shown(), false).ends_with(&last), "{last}:\n{}", window.shown());
+        assert!(side_text(&window.shown(), false).ends_with(&last), "{last}:\n{}", window.shown());
     }
 }
 
@@ -152,7 +155,7 @@ fn a_small_window_shows_the_last_reply_in_full() {
     window.app.ui.status = None;
     let begin = format!("A  ✓ {}", &window.app.simulation.note().expect("an answer")[..12]);
     // The letter of the right answer is indented by one column.
-    let column = usize::from(window.place_of(&begin).0) - 1;
+    let column = usize::from(window.position_of(&begin).0) - 1;
     let shown = window.shown();
     let below = shown.lines().skip(9).flat_map(|line| {
         let beside = line.chars().skip(column).collect::<String>();

@@ -85,7 +85,7 @@ const QUESTIONS: [(&str, &str); 69] = [
     ("ｗｈａｔ　ｉｓ　ａ　ｔｅｒｍ？", "What is a term"),
 ];
 
-fn asking(question: &str) -> TestWindow {
+fn help_with_query(question: &str) -> TestWindow {
     let mut window = TestWindow::of(5);
     window.keys("?");
     for character in question.chars() {
@@ -95,7 +95,7 @@ fn asking(question: &str) -> TestWindow {
 }
 
 /// The line of the help that has the cursor.
-fn chosen(window: &mut TestWindow) -> String {
+fn selected_line(window: &mut TestWindow) -> String {
     window.shown().lines().find(|line| line.starts_with('▌')).unwrap_or_default().to_owned()
 }
 
@@ -103,7 +103,7 @@ fn blocks() -> impl Iterator<Item = &'static str> {
     ANSWERS.split("\n\n").filter(|block| !block.starts_with('#') && !block.starts_with("manual: "))
 }
 
-fn words(text: &str) -> String {
+fn collapse_whitespace(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
@@ -111,7 +111,7 @@ fn words(text: &str) -> String {
 fn a_question_in_other_words_has_its_answer_first() {
     let mut misses = Vec::new();
     for (question, title) in QUESTIONS {
-        let line = chosen(&mut asking(question));
+        let line = selected_line(&mut help_with_query(question));
         if !line.contains(title) {
             misses.push(format!("{question}: {line}"));
         }
@@ -127,10 +127,10 @@ fn every_answer_is_found_by_its_question_and_shown_whole_in_a_small_window() {
         let question = lines.next().expect("a block begins with its question");
         let (plays, text): (Vec<_>, Vec<_>) = lines.partition(|line| line.starts_with("play: "));
         let mut window = TestWindow::of(5).sized(60, 20);
-        window.keys("?").give(&Input::Paste(question.to_owned()));
+        window.keys("?").send(&Input::Paste(question.to_owned()));
         let shown = window.shown();
         let expected = format!("▌{question} {}", text.join(" ").replace("terminal: ", ""));
-        assert!(words(&shown).contains(&expected), "{shown}");
+        assert!(collapse_whitespace(&shown).contains(&expected), "{shown}");
         for play in plays {
             assert!(shipped_play(&play["play: ".len()..]).is_some(), "{play}");
         }
@@ -139,27 +139,29 @@ fn every_answer_is_found_by_its_question_and_shown_whole_in_a_small_window() {
 
 #[test]
 fn a_search_never_ends_with_nothing() {
-    asking("bake sourdough")
+    help_with_query("bake sourdough")
         .sees("No answer matches these words")
         .click_on("What is Raft")
         .sees("Raft keeps the same data");
-    asking("что такое кворум").sees("The help is in English").sees("What is Raft");
-    asking("change the colours of my laptop").sees("How do I change the colours?");
+    help_with_query("что такое кворум").sees("The help is in English").sees("What is Raft");
+    help_with_query("change the colours of my laptop").sees("How do I change the colours?");
 }
 
 #[test]
 fn the_help_says_when_no_answer_fits() {
-    asking("does it work with a screen reader").sees(GUESS);
-    asking("can the leader use a gpu").sees("No answer mentions \"gpu\"");
-    asking("how does a lagging follower catch up")
+    help_with_query("does it work with a screen reader").sees(GUESS);
+    help_with_query("can the leader use a gpu").sees("No answer mentions \"gpu\"");
+    help_with_query("how does a lagging follower catch up")
         .sees("The leader finds the last entry")
         .misses(GUESS);
 }
 
 #[test]
 fn the_topic_of_a_question_counts_more_than_its_verb() {
-    assert!(chosen(&mut asking("can matchIndex decrease")).contains("matchIndex"));
-    assert!(chosen(&mut asking("what does a heartbeat contain")).contains("heartbeat"));
+    assert!(selected_line(&mut help_with_query("can matchIndex decrease")).contains("matchIndex"));
+    assert!(
+        selected_line(&mut help_with_query("what does a heartbeat contain")).contains("heartbeat")
+    );
 }
 
 #[test]
@@ -170,8 +172,8 @@ fn a_fact_that_only_the_manual_has_is_found() {
         ("how do I stop a server cleanly", "Stopping a server", "SIGTERM"),
         ("can students cheat on the exercises", "Grade a folder", "own steps"),
     ] {
-        let mut window = asking(question);
-        assert!(chosen(&mut window).contains(section), "{}", window.shown());
+        let mut window = help_with_query(question);
+        assert!(selected_line(&mut window).contains(section), "{}", window.shown());
         window.click_on(section).sees(fact).keys("Esc").app.ui.preferences.in_browser = true;
         window.misses("(manual: ");
     }
@@ -194,7 +196,7 @@ fn american_and_british_spellings_find_the_same() {
 
 #[test]
 fn what_explains_stands_above_what_acts() {
-    let shown = asking("snapshot").shown();
+    let shown = help_with_query("snapshot").shown();
     let explanation = shown.find("What is a snapshot?").expect("it is explained");
     assert!(shown[explanation..].contains("snapshot NODES"), "{shown}");
 }
@@ -202,7 +204,7 @@ fn what_explains_stands_above_what_acts() {
 #[test]
 fn no_key_acts_while_the_search_holds_text() {
     let everything: String = (' '..='~').chain(['？', 'ж']).collect();
-    let mut window = asking(&format!("a{everything}"));
+    let mut window = help_with_query(&format!("a{everything}"));
     window.press(Key::char('x').with_alt());
     assert_eq!(window.app.ui.opened.typed, format!("a{everything}"));
     assert!(window.app.ui.prompt.is_none() && window.app.simulation.history().is_at_start());
@@ -211,7 +213,7 @@ fn no_key_acts_while_the_search_holds_text() {
 
 #[test]
 fn the_enter_that_ends_a_question_leaves_its_answer_on_the_screen() {
-    let mut window = asking("can there be two leaders?");
+    let mut window = help_with_query("can there be two leaders?");
     window.press(Key::plain(KeyCode::Enter));
     window.sees("never in the same term").sees("Enter opens the play minority-leader");
     window.keys("Enter").misses("Help");
@@ -220,11 +222,11 @@ fn the_enter_that_ends_a_question_leaves_its_answer_on_the_screen() {
 
 #[test]
 fn a_certain_answer_can_be_clicked_and_has_choices_below_it() {
-    let mut window = asking("what happens when the leader crashes");
-    let first = chosen(&mut window);
+    let mut window = help_with_query("what happens when the leader crashes");
+    let first = selected_line(&mut window);
     window.keys("Down");
-    assert_ne!(chosen(&mut window), first);
-    assert_eq!(chosen(window.click_on("Its heartbeats stop")), first);
+    assert_ne!(selected_line(&mut window), first);
+    assert_eq!(selected_line(window.click_on("Its heartbeats stop")), first);
     window
         .sees("See also")
         .keys("Down Down Enter")
@@ -238,10 +240,10 @@ fn a_web_page_leaves_out_what_only_a_terminal_has() {
         let for_both = block.lines().filter(|line| !line.starts_with("terminal: "));
         assert!(!for_both.collect::<String>().contains("granary-tui"), "{block}");
     }
-    let mut window = asking("how do I change the seed");
+    let mut window = help_with_query("how do I change the seed");
     window.sees("--seed").app.ui.preferences.in_browser = true;
     window.sees("All chance comes").misses("--seed");
-    let mut window = asking("install");
+    let mut window = help_with_query("install");
     window.sees("cargo install").app.ui.preferences.in_browser = true;
     window.misses("How do I install it").misses("cargo install");
 }
@@ -288,8 +290,8 @@ fn nearly_every_question_has_its_answer_among_five_and_none_a_certain_wrong_one(
 #[test]
 fn an_unsure_help_has_five_choices_that_open_and_close() {
     for (width, height) in [(60, 20), (80, 24), (200, 60)] {
-        let mut window =
-            asking("can I get the marks of my class as a spreadsheet").sized(width, height);
+        let mut window = help_with_query("can I get the marks of my class as a spreadsheet")
+            .sized(width, height);
         let shown = window.sees(GUESS).shown();
         let others = shown.lines().skip_while(|line| !line.contains("Or is it one of these?"));
         assert_eq!(
@@ -301,9 +303,9 @@ fn an_unsure_help_has_five_choices_that_open_and_close() {
             4,
             "{shown}"
         );
-        let third = chosen(window.keys("Down Down Down"));
+        let third = selected_line(window.keys("Down Down Down"));
         window.keys("Enter").misses(GUESS).sees("Esc goes back to the choices");
-        assert_eq!(chosen(window.keys("Esc")), third);
+        assert_eq!(selected_line(window.keys("Esc")), third);
         window.click_on("Grade a folder").sees("granary-tui grade");
         window.keys("s").sees(GUESS).keys("Esc").misses("Help");
     }
@@ -316,7 +318,11 @@ fn an_unsure_help_shows_the_start_of_its_best_answer_above_the_other_choices() {
         ("what if two servers disagree", "Each append names the entry"),
     ] {
         for (width, height) in [(60, 20), (80, 24), (120, 30)] {
-            asking(question).sized(width, height).sees(GUESS).sees(start).sees("Or is it one of");
+            help_with_query(question)
+                .sized(width, height)
+                .sees(GUESS)
+                .sees(start)
+                .sees("Or is it one of");
         }
         let printed = search_help(question, 80).join("\n");
         let places = [GUESS, "  -1  ", start, "  -2  ", "  -5  "].map(|text| printed.find(text));
@@ -336,7 +342,7 @@ fn a_guess_leaves_room_for_all_choices_in_a_small_window() {
             let last = printed.iter().rev().find_map(|line| line.strip_prefix("  -"));
             let title: String = last.expect("there is a choice").chars().skip(3).take(40).collect();
             let mut window = TestWindow::of(5);
-            window.keys("?").give(&Input::Paste(question.to_owned()));
+            window.keys("?").send(&Input::Paste(question.to_owned()));
             window.sees(GUESS).sees(&title);
         }
     }
@@ -350,13 +356,13 @@ fn an_answer_and_a_section_with_the_same_title_take_one_choice() {
 
 #[test]
 fn an_answer_is_not_certain_if_its_phrasings_lack_a_word() {
-    asking("log is slow").sees(GUESS);
-    asking("no timeout").sees(GUESS);
+    help_with_query("log is slow").sees(GUESS);
+    help_with_query("no timeout").sees(GUESS);
 }
 
 #[test]
 fn an_unknown_word_stands_for_its_root() {
-    asking("redirection").sees("How does a client find the leader?");
+    help_with_query("redirection").sees("How does a client find the leader?");
 }
 
 #[test]
@@ -404,7 +410,7 @@ fn what_the_answers_predict_happens() {
         ("and soon starts elections", "hold *->s2; tick 20; expect s2 role=candidate"),
         ("Index 1 holds the no-op", "submit x=1; until all commit>=2; expect all len=2"),
     ] {
-        assert!(words(ANSWERS).contains(claim), "{claim}");
+        assert!(collapse_whitespace(ANSWERS).contains(claim), "{claim}");
         let ran = crate::support::cli::run(&[
             "run",
             "--do",

@@ -25,9 +25,9 @@ fn its_keys_open_a_lesson_and_go_on_in_it() {
     let mut window = TestWindow::of(5);
     window.keys(list).sees("What a log is for").keys(open);
     assert!(window.app.simulation.play().is_some());
-    let first_text = window.column();
-    assert_ne!(window.keys(go_on).column(), first_text);
-    assert_eq!(window.keys(go_back).column(), first_text);
+    let first_text = window.reading_column();
+    assert_ne!(window.keys(go_on).reading_column(), first_text);
+    assert_eq!(window.keys(go_back).reading_column(), first_text);
 }
 
 #[test]

@@ -16,8 +16,8 @@ fn stage(window: &TestWindow) -> Option<RolePlayStage> {
 
 /// Asserts that the reading column contains `words`, ignoring line breaks.
 #[track_caller]
-fn reads(window: &mut TestWindow, words: &str) {
-    let column = window.column().replace('▌', " ");
+fn assert_reads(window: &mut TestWindow, words: &str) {
+    let column = window.reading_column().replace('▌', " ");
     let column = column.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(column.contains(words), "no `{words}` on:\n{}", window.shown());
 }
@@ -31,10 +31,10 @@ fn role_play_asks_a_question_explains_the_answer_and_continues() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; elect s2").line("be s3").line("deliver s1->s3 vote");
     window.sees("You are s3").sees("Vote for s1");
-    reads(&mut window, "s1 asks for your vote in term 1. Its log is empty.");
+    assert_reads(&mut window, "s1 asks for your vote in term 1. Its log is empty.");
     assert_eq!(vote(&window), None, "nothing is done before the answer");
     window.keys("A").sees("Right.");
-    reads(
+    assert_reads(
         &mut window,
         "s3 votes for s1 in term 1: it was free to vote, and both logs are empty (§5.4.1).",
     );
@@ -47,11 +47,14 @@ fn role_play_asks_a_question_explains_the_answer_and_continues() {
     assert_eq!(stage(&window), Some(RolePlayStage::Free));
 
     window.line("deliver s2->s3 vote").keys("A").sees("You said \"Vote for s2\".");
-    reads(&mut window, "s3 refuses to vote for s2: it has already voted for s1 in term 1 (§5.2)");
+    assert_reads(
+        &mut window,
+        "s3 refuses to vote for s2: it has already voted for s1 in term 1 (§5.2)",
+    );
     assert_eq!(vote(&window), Some(NodeId(1)), "the server does what it does");
     assert!(!window.app.go_on_in_time(now + 500_000_000), "a wrong answer waits for a key");
     window.keys("PgDn").sees("1 of 2 right").line("be nobody").sees("1 of 2 answers were right.");
-    reads(&mut window, "whom to vote for: lesson 9 Who may win?");
+    assert_reads(&mut window, "whom to vote for: lesson 9 Who may win?");
     window.keys("PgDn").misses("you are s3");
     assert_eq!(stage(&window), None);
 }
@@ -64,7 +67,7 @@ fn either_reason_to_refuse_is_right_when_both_are_true() {
     for key in ["B", "C"] {
         let mut window = TestWindow::of(3);
         window.line(TWO_REASONS).keys(key).sees("Right.");
-        reads(&mut window, "s3 refuses to vote for s2");
+        assert_reads(&mut window, "s3 refuses to vote for s2");
     }
     TestWindow::of(3).line(TWO_REASONS).keys("D").sees("You said");
 }
@@ -75,7 +78,7 @@ fn a_running_clock_pauses_at_a_question_and_resumes_after_it() {
     window.line("be s3").keys("space");
     let mut questions = 0;
     for _ in 0..60 {
-        window.pass(1);
+        window.pass_ticks(1);
         while stage(&window) == Some(RolePlayStage::Asked) {
             questions += 1;
             assert!(!window.app.ui.is_running && !window.app.has_work());
@@ -109,7 +112,7 @@ fn a_question_screen_reveals_nothing_about_the_other_servers() {
                     window.line("elect s1; settle").line(unseen).line(ASKS).keys(answer);
                     window.app.ui.status = None;
                     if size.0 >= 60 {
-                        reads(&mut window, shown);
+                        assert_reads(&mut window, shown);
                         window.misses("secret").misses("LEADER").misses("because");
                     }
                     window.frame()
@@ -217,7 +220,11 @@ fn an_answer_key_does_nothing_while_no_question_is_open() {
         let hash = window.view().trace_hash();
         for key in ["a", "b", "c", "d", "A", "B", "C", "D"] {
             window.keys(key);
-            assert_eq!(window.answer(), format!("no question is open now: {goes_on}"), "{key}");
+            assert_eq!(
+                window.status_line(),
+                format!("no question is open now: {goes_on}"),
+                "{key}"
+            );
         }
         assert!(window.app.ui.prompt.is_none() && window.app.ui.opened.pane.is_none());
         assert_eq!(window.view().trace_hash(), hash);
@@ -228,7 +235,7 @@ fn an_answer_key_does_nothing_while_no_question_is_open() {
         window.keys("PgDn");
     }
     window.keys("a").sees("You guessed").keys("b").sees("You guessed");
-    assert_eq!(window.answer(), "your answer is noted: n goes on");
+    assert_eq!(window.status_line(), "your answer is noted: n goes on");
 }
 
 #[test]

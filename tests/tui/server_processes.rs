@@ -1,7 +1,7 @@
 //! The window attached to server processes: their status in the header, and returning to the live view.
 
 use crate::support::window::TestWindow;
-use crate::support::window::sessions::told_again;
+use crate::support::window::sessions::sentences_before_and_after_restore;
 use granary::cluster::Action;
 use granary::cluster::action::{NodeAction, NodeSelector};
 use granary::follow::{News, Stall};
@@ -17,7 +17,7 @@ fn following() -> TestWindow {
 }
 
 /// Delivers `news` from the servers, with `ticks` more ticks.
-fn hear(window: &mut TestWindow, ticks: u64, news: News) -> &mut TestWindow {
+fn deliver_news(window: &mut TestWindow, ticks: u64, news: News) -> &mut TestWindow {
     let actions = (0..ticks).map(|_| Action::Tick(1)).collect();
     window.app.hear_servers(News { actions, ..news });
     while window.app.follow_servers() {}
@@ -27,21 +27,26 @@ fn hear(window: &mut TestWindow, ticks: u64, news: News) -> &mut TestWindow {
 #[test]
 fn the_header_names_silent_servers_and_missing_records() {
     let mut window = following();
-    hear(&mut window, 5, News::default()).sees(" LIVE ").sees("   25 ").misses("silent for");
+    deliver_news(&mut window, 5, News::default())
+        .sees(" LIVE ")
+        .sees("   25 ")
+        .misses("silent for");
     let silent = vec![(NodeId(3), 3)];
-    hear(&mut window, 1, News { silent, ..News::default() }).sees("‖ s3 silent for 3 s");
+    deliver_news(&mut window, 1, News { silent, ..News::default() }).sees("‖ s3 silent for 3 s");
     let silent = vec![(NodeId(3), 400), (NodeId(1), 130)];
-    hear(&mut window, 1, News { silent, ..News::default() }).sees("‖ s1 s3 silent for 2 min");
+    deliver_news(&mut window, 1, News { silent, ..News::default() })
+        .sees("‖ s1 s3 silent for 2 min");
     let missing = Some((NodeId(2), 4));
-    hear(&mut window, 1, News { missing, ..News::default() }).sees("‖ no record of s2 for 4 s");
-    hear(&mut window, 1, News { is_over: true, ..News::default() }).misses(" LIVE ");
+    deliver_news(&mut window, 1, News { missing, ..News::default() })
+        .sees("‖ no record of s2 for 4 s");
+    deliver_news(&mut window, 1, News { is_over: true, ..News::default() }).misses(" LIVE ");
 }
 
 #[test]
 fn end_returns_to_the_live_view_from_the_past_and_from_a_branch() {
     let mut window = following();
-    hear(&mut window, 5, News::default()).keys("b b b").sees("IN PAST").sees("End live");
-    hear(&mut window, 7, News::default()).sees("7 to come").misses("SIMULATED");
+    deliver_news(&mut window, 5, News::default()).keys("b b b").sees("IN PAST").sees("End live");
+    deliver_news(&mut window, 7, News::default()).sees("7 to come").misses("SIMULATED");
     // A list has the focus, so End moves its cursor instead.
     window.keys("B End").sees("IN PAST").keys("Esc");
     window
@@ -50,17 +55,19 @@ fn end_returns_to_the_live_view_from_the_past_and_from_a_branch() {
         .misses("does not run at the normal rate");
     window.keys("s s s");
     window.keys("End");
-    hear(&mut window, 1, News::default()).sees(" LIVE ").sees("   33 ").misses("SIMULATED");
+    deliver_news(&mut window, 1, News::default()).sees(" LIVE ").sees("   33 ").misses("SIMULATED");
     // Acting at the live moment starts a branch too.
     window.keys("x").sees("SIMULATED from tick 33").misses(" LIVE ");
     window.keys("End");
-    hear(&mut window, 1, News::default()).sees(" LIVE ").sees("   34 ").misses("SIMULATED");
+    deliver_news(&mut window, 1, News::default()).sees(" LIVE ").sees("   34 ").misses("SIMULATED");
 }
 
 #[test]
 fn role_play_is_refused_on_real_servers_but_works_on_a_simulated_branch() {
     let mut window = following();
-    hear(&mut window, 5, News::default()).line("be s2").sees("server processes do not wait");
+    deliver_news(&mut window, 5, News::default())
+        .line("be s2")
+        .sees("server processes do not wait");
     window.misses("you are").keys("x").line("be s2").sees("you are s2");
     window.keys("End").misses("you are");
 }
@@ -80,7 +87,7 @@ fn events_of_real_servers_are_not_attributed_to_the_user() {
 fn a_stall_detected_later_applies_to_a_branch_that_starts_within_it() {
     let mut window = following();
     let silence = Stall { server: NodeId(3), after: Tick(22), until: Tick(28) };
-    hear(&mut window, 10, News { silences: vec![silence], ..News::default() });
+    deliver_news(&mut window, 10, News { silences: vec![silence], ..News::default() });
     window.keys("b b b b b").sees("   25 ").misses("silent").keys("1 x").sees("paused");
     window.keys("End b b b b b b b b b").sees("   21 ").keys("2 x").misses("paused");
 }
@@ -88,15 +95,15 @@ fn a_stall_detected_later_applies_to_a_branch_that_starts_within_it() {
 #[test]
 fn the_settings_changed_for_a_branch_produce_no_events_after_reopening() {
     let mut window = following();
-    hear(&mut window, 5, News::default()).keys("x").sees("SIMULATED from tick 25");
-    let [told, again] = told_again(&window);
+    deliver_news(&mut window, 5, News::default()).keys("x").sees("SIMULATED from tick 25");
+    let [told, again] = sentences_before_and_after_restore(&window);
     assert_eq!(told, again);
 }
 
 #[test]
 fn find_searches_a_simulated_branch_of_the_real_servers() {
     let mut window = following();
-    hear(&mut window, 5, News::default()).line("find leader s2");
+    deliver_news(&mut window, 5, News::default()).line("find leader s2");
     window.sees("SIMULATED from tick 25").misses(" LIVE ");
     assert_eq!(window.app.simulation.view().leader(), Some(NodeId(2)));
 }

@@ -295,7 +295,7 @@ fn every_value_stands_at_the_servers_that_hold_it() {
         let servers = seed % 9 + 1;
         let mut window = chaos(servers, seed);
         let values = &VALUES[..pick(rng, &[4, 8, 12, 14])];
-        window.pass(25);
+        window.pass_ticks(25);
         for _ in 0..50 {
             let (key, value) = (pick(rng, &KEYS), pick(rng, values));
             window.line(&match rng.range(0..=11) {
@@ -305,7 +305,7 @@ fn every_value_stands_at_the_servers_that_hold_it() {
                 _ => "tick".to_owned(),
             });
             assert!(window.app.ui.prompt.is_none(), "{}", window.shown());
-            window.pass(pick(rng, &[1, 2, 2, 12]));
+            window.pass_ticks(pick(rng, &[1, 2, 2, 12]));
             for form in check_frames(&mut window, rng) {
                 *counts.entry(form).or_default() += 1;
             }

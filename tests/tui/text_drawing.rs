@@ -1,6 +1,6 @@
 //! Text drawing with `Pen`: truncation, wide and combining characters, wrapping, and incremental updates.
 
-use crate::support::terminal_emulator::having_read;
+use crate::support::terminal_emulator::emulate;
 use granary::rng::{Purpose, SeededRng};
 use granary::tui::pen::{Pen, columns, wipe};
 use granary::tui::print::write_changes;
@@ -122,8 +122,7 @@ fn incremental_updates_give_the_same_screen_as_a_full_redraw() {
         let mut whole = String::new();
         write_changes(&blank, &next, &mut whole);
         let size = (width, height);
-        let (one, other) =
-            (having_read(bytes.as_bytes(), size), having_read(whole.as_bytes(), size));
+        let (one, other) = (emulate(bytes.as_bytes(), size), emulate(whole.as_bytes(), size));
         for at in 0..width * height {
             let cell = |screen: &vt100::Screen| {
                 let cell = screen.cell(at / width, at % width).expect("it is on the screen");
@@ -151,7 +150,7 @@ fn an_emoji_sequence_takes_two_columns_even_if_the_terminal_disagrees() {
         write_changes(&frames[0], &frames[1], &mut output);
         write_changes(&frames[1], &frames[2], &mut output);
         // This terminal gives each character its own width.
-        let terminal = having_read(output.as_bytes(), (12, 2));
+        let terminal = emulate(output.as_bytes(), (12, 2));
         assert_eq!(terminal.screen().cell(0, 2).expect("it is on the screen").contents(), "…");
         let shown = terminal.screen().contents();
         assert!(!shown.contains('o') && shown.trim_end().ends_with('…'), "{shown}");
@@ -168,7 +167,7 @@ fn a_joined_emoji_at_the_right_edge_leaves_the_other_rows_intact() {
         Pen::on(&mut frame, area, row, &Theme::default()).text(text, PLAIN);
         write_changes(&old, &frame, &mut output);
     }
-    let terminal = having_read(output.as_bytes(), (8, 2));
+    let terminal = emulate(output.as_bytes(), (8, 2));
     let rows: Vec<_> = terminal.screen().rows(0, 5).collect();
     assert_eq!(rows, ["Upper", "Lower"]);
 }

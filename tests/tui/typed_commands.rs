@@ -69,7 +69,7 @@ fn the_alarm_says_if_a_part_of_a_typed_command_did_not_run() {
 fn a_rule_can_be_switched_on_during_an_alarm() {
     for keys in WAYS_TO_ALARM {
         let mut window = at_alarm(keys);
-        assert_eq!(window.keys("! b").answer(), "one-vote-per-term is on again", "{keys}");
+        assert_eq!(window.keys("! b").status_line(), "one-vote-per-term is on again", "{keys}");
         assert!(window.view().rules().all_hold(), "{keys}");
     }
 }
@@ -94,7 +94,7 @@ fn a_command_that_an_alarm_ended_is_undone_and_redone_as_far_as_it_got() {
         let start = after(5, SECOND_VOTE).view().trace_hash();
         let mut window = at_alarm(&format!(": {line} Enter"));
         let at_alarm = window.view().trace_hash();
-        assert!(window.keys("u").answer().starts_with(undone), "{}", window.answer());
+        assert!(window.keys("u").status_line().starts_with(undone), "{}", window.status_line());
         assert_eq!(window.view().trace_hash(), start);
         assert_eq!(window.keys("U").view().trace_hash(), at_alarm);
     }
@@ -106,7 +106,7 @@ fn a_delivery_after_an_alarm_within_a_tick_describes_the_message_that_it_deliver
     window.keys("s").sees(ALARM);
     let in_flight = window.view().flight_count();
     window.keys("4 < 2");
-    assert!(window.answer().contains("s4 votes for s2"), "{}", window.answer());
+    assert!(window.status_line().contains("s4 votes for s2"), "{}", window.status_line());
     // The reply has taken the place of the request.
     assert_eq!(window.view().flight_count(), in_flight);
 }
@@ -114,9 +114,9 @@ fn a_delivery_after_an_alarm_within_a_tick_describes_the_message_that_it_deliver
 #[test]
 fn a_release_is_reported_only_once_it_is_done() {
     let mut window = after(3, "hold s2->*; elect s2");
-    window.keys("d").begin("o", 0);
+    window.keys("d").press_and_step("o", 0);
     assert!(window.view().messages_in_flight().all(|flight| !flight.held));
-    assert_eq!(window.answer(), "release s2->*: done");
+    assert_eq!(window.status_line(), "release s2->*: done");
 }
 
 #[test]
@@ -157,12 +157,12 @@ fn a_key_that_the_task_refuses_leaves_the_alarm_and_the_flush_behind_it() {
 fn a_refusal_because_of_a_running_command_ends_with_that_command() {
     for keys in ["A", ":"] {
         let mut window = after(3, "tick 30").sized(120, 40);
-        window.keys(": tick 90000").begin("Enter", 1).begin(keys, 1);
+        window.keys(": tick 90000").press_and_step("Enter", 1).press_and_step(keys, 1);
         let typed = if keys == "A" { "Down Down Down Down Down Enter" } else { "h e a l Enter" };
         for key in typed.split(' ') {
-            window.begin(key, 1);
+            window.press_and_step(key, 1);
         }
-        window.sees("still running").work_off();
+        window.sees("still running").finish_work();
         window.misses("still running");
     }
 }
@@ -189,8 +189,8 @@ fn a_typed_until_waits_for_the_next_event() {
 fn a_typed_until_leaves_earlier_events_to_expect_and_to_plays() {
     let mut window = after(3, "elect s1; settle");
     window.line("until event campaign max 20");
-    assert!(window.answer().contains("gave up after 20 ticks"), "{}", window.answer());
-    assert_eq!(window.line("expect event campaign").answer(), "holds: expect event campaign");
+    assert!(window.status_line().contains("gave up after 20 ticks"), "{}", window.status_line());
+    assert_eq!(window.line("expect event campaign").status_line(), "holds: expect event campaign");
 
     let mut window = TestWindow::playing("elect s1; settle; until event campaign; note \"Done.\"");
     assert_eq!(window.keys("n").sees("Done.").view().now().0, 0);

@@ -66,8 +66,8 @@ fn a_crashed_leader_is_replaced_and_restarts_from_its_disk() {
     let mut window = elected();
     window.keys("c x 5 Enter").line("settle");
     window.keys("x").sees("s1  ✗ DOWN").sees("4 of 5 connected").keys("x");
-    assert_eq!(window.answer(), "s1 is already down: r starts it");
-    window.pass(60);
+    assert_eq!(window.status_line(), "s1 is already down: r starts it");
+    window.pass_ticks(60);
     let leader = window.leader();
     assert!(leader > NodeId(1));
     window.sees(&format!("★ {leader} leads term "));
@@ -131,7 +131,7 @@ fn a_candidate_in_a_minority_raises_its_term_but_never_leads() {
     let mut window = elected();
     window.keys("p 12|345 Enter 2 t").line("settle");
     assert!(window.row("s2").contains("◆ CANDIDATE"));
-    window.pass(30);
+    window.pass_ticks(30);
     assert!(window.view().node(NodeId(2)).expect("it is there").hard_state().term > Term(2));
     assert!(!window.row("s2").contains("LEADER"));
 }

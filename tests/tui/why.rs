@@ -12,13 +12,13 @@ use granary::tui::view::View;
 use granary::tui::window_verbs::{WINDOW_VERBS, WindowCommand, complete, read};
 
 /// Five servers with their election timers off.
-fn quiet() -> TestWindow {
+fn without_timers() -> TestWindow {
     TestWindow::playing("cluster 5\nset election off\n").sized(120, 40)
 }
 
 /// s1 leads, and its first command is committed.
 fn committed() -> TestWindow {
-    let mut window = quiet();
+    let mut window = without_timers();
     window.line("elect s1").line("settle").line("submit s1 set x 1").line("settle");
     window
 }
@@ -51,7 +51,7 @@ fn bracket_keys_follow_causes_back_and_forth() {
     window.keys("s1 commits #2 Enter");
     for _ in 0..40 {
         window.keys("[");
-        let answer = window.answer();
+        let answer = window.status_line();
         seen.push(answer.clone());
         if answer.starts_with("this has no earlier cause") {
             break;
@@ -70,7 +70,7 @@ fn bracket_keys_follow_causes_back_and_forth() {
     let steps = seen.len() - 1;
     for step in (0..steps - 1).rev() {
         window.keys("]");
-        assert_eq!(window.answer(), seen[step], "step {step}");
+        assert_eq!(window.status_line(), seen[step], "step {step}");
     }
 }
 
@@ -300,7 +300,7 @@ fn the_count_of_copies_is_updated_until_the_entry_commits() {
     let mut window = committed();
     let rows = rows_of_why(&mut window);
     window.line("submit s1 set x 2").line("settle").sees("s1 commits #3");
-    assert_eq!(window.column().matches("cannot commit #3").count(), 0, "{rows}");
+    assert_eq!(window.reading_column().matches("cannot commit #3").count(), 0, "{rows}");
 }
 
 /// The open answers, as one line.
@@ -348,7 +348,11 @@ fn a_deleted_entry_without_a_client_broke_no_promise() {
 fn after_a_search_the_window_names_the_key_that_resumes_following() {
     let mut window = committed();
     window.keys("/ becomes Enter");
-    assert!(window.answer().contains("F follows the newest events again"), "{}", window.answer());
+    assert!(
+        window.status_line().contains("F follows the newest events again"),
+        "{}",
+        window.status_line()
+    );
     window.sees("F follow: ").keys("F").misses("F follow: ");
 }
 
@@ -386,7 +390,7 @@ fn an_action_makes_why_follow_the_newest_events_again() {
 
 #[test]
 fn every_verb_in_a_row_about_several_servers_is_plural() {
-    let mut window = quiet().sized(180, 40);
+    let mut window = without_timers().sized(180, 40);
     window.line("elect s1; settle; remove s5; settle").keys("/ voters Enter");
     window.sees("s2 s3 s4 append #2 from s1 and now count s1 s2 s3 s4 as the voters");
 }

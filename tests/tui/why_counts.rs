@@ -46,7 +46,7 @@ fn the_rows_of_lost_messages_add_up_for_each_receiver() {
             let mut window = after(5, &format!("elect s1; settle; {fault}; load 2"));
             window.line(&format!("filter {filter}"));
             for _ in 0..40 {
-                window.pass(1);
+                window.pass_ticks(1);
                 let [in_rows, in_events] = losses(&window);
                 assert_eq!(in_rows, in_events, "{fault}, filter {filter}:\n{}", window.shown());
             }
@@ -94,7 +94,7 @@ fn a_refused_change_of_members_is_not_cut_in_a_small_window() {
 fn a_leaders_details_have_each_index_under_its_heading() {
     let mut window = TestWindow::of(3).sized(120, 40);
     window.line("elect s1; settle").keys("Enter");
-    let (match_column, row) = window.place_of("matchIndex nextIndex");
+    let (match_column, row) = window.position_of("matchIndex nextIndex");
     let next_column = match_column + 11;
     let frame = window.frame();
     assert_eq!([match_column, next_column].map(|x| frame[(x, row + 1)].symbol()), ["1", "2"]);

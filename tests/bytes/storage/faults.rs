@@ -13,7 +13,7 @@ fn a_tear_at_any_byte_keeps_the_complete_records_and_sets_the_rest_aside() {
         let kept = disk.tear(torn);
         assert_eq!(kept, torn.min(unsynced));
         let bytes = disk.bytes();
-        assert_eq!(bytes, whole.bytes()[..place(whole.synced() + kept)]);
+        assert_eq!(bytes, whole.bytes()[..to_usize(whole.synced() + kept)]);
         let records = [0, 49, half, half + 49, unsynced];
         let end = *records.iter().rfind(|end| **end <= kept).unwrap();
         let at = whole.synced() + end;
@@ -21,7 +21,7 @@ fn a_tear_at_any_byte_keeps_the_complete_records_and_sets_the_rest_aside() {
         let recovered = disk.recover().unwrap();
         assert_eq!(peeked, Ok(recovered.clone()));
         let cut = recovered.cut.map(|tail| (tail.at, tail.bytes));
-        let aside = (end < kept).then(|| (at, bytes[place(at)..].to_vec()));
+        let aside = (end < kept).then(|| (at, bytes[to_usize(at)..].to_vec()));
         assert_eq!(cut, aside);
         let entries = 9 + usize::from(end >= half) + usize::from(end == unsynced);
         assert_eq!(terms(&recovered.log), vec![1; entries]);
@@ -53,7 +53,7 @@ fn a_sector_tear_affects_only_the_last_unsynced_save() {
         for sector in sectors {
             let from = ((first + sector) * SECTOR_BYTES).clamp(begin, end);
             let to = ((first + sector + 1) * SECTOR_BYTES).clamp(begin, end);
-            expected[place(from)..place(to)].fill(0);
+            expected[to_usize(from)..to_usize(to)].fill(0);
         }
         assert_eq!(disk.bytes(), expected);
         let recovered = disk.recover().unwrap();
@@ -75,11 +75,11 @@ fn a_sector_tear_affects_only_the_last_unsynced_save() {
 fn rot_in_provably_synced_data_is_reported_at_its_record() {
     for shape in [1, 3, 40] {
         let mut disk = MemDisk::new(rng(1));
-        keep(&mut disk, &save(Some(hard(2, None)), Entries::NONE));
-        for first in (1..=120).step_by(place(shape)) {
-            keep(&mut disk, &save(None, entries(first, first + shape - 1, 1, 6)));
+        write_and_sync(&mut disk, &save(Some(hard_state_of(2, None)), Entries::NONE));
+        for first in (1..=120).step_by(to_usize(shape)) {
+            write_and_sync(&mut disk, &save(None, entries(first, first + shape - 1, 1, 6)));
         }
-        keep(&mut disk, &save(None, entries(121, 121, 2, 6)));
+        write_and_sync(&mut disk, &save(None, entries(121, 121, 2, 6)));
         let mut chance = rng(9);
         for index in 1..=120 {
             for kind in [RotKind::Bit, RotKind::Zeros] {
@@ -108,8 +108,8 @@ fn rot_in_provably_synced_data_is_reported_at_its_record() {
 #[test]
 fn rot_hits_only_the_current_synced_record_of_an_index() {
     let mut disk = MemDisk::new(rng(1));
-    keep(&mut disk, &save(Some(hard(5, None)), entries(1, 6, 1, 6)));
-    keep(&mut disk, &save(None, entries(3, 4, 2, 6)));
+    write_and_sync(&mut disk, &save(Some(hard_state_of(5, None)), entries(1, 6, 1, 6)));
+    write_and_sync(&mut disk, &save(None, entries(3, 4, 2, 6)));
     disk.write(&save(None, entries(5, 5, 2, 6))).unwrap();
     let starts: Vec<_> =
         (0..=7).map(|index| disk.record_of(Index(index)).map(|record| record.start)).collect();
@@ -139,7 +139,7 @@ fn rot_hits_only_the_current_synced_record_of_an_index() {
 #[test]
 fn rot_flips_one_bit_or_zeroes_one_sector_of_the_record() {
     let mut disk = MemDisk::new(rng(1));
-    keep(&mut disk, &save(Some(hard(1, None)), entries(1, 3, 1, 2000)));
+    write_and_sync(&mut disk, &save(Some(hard_state_of(1, None)), entries(1, 3, 1, 2000)));
     let record = disk.record_of(Index(2)).unwrap();
     let before = disk.bytes();
     let mut chance = rng(3);
@@ -156,8 +156,8 @@ fn rot_flips_one_bit_or_zeroes_one_sector_of_the_record() {
         let sectors: std::collections::BTreeSet<_> = changed.map(|at| at / 512).collect();
         assert_eq!(sectors.len(), 1);
         let sector = *sectors.first().unwrap();
-        let part =
-            (sector * 512).max(place(record.start))..(sector * 512 + 512).min(place(record.end));
+        let part = (sector * 512).max(to_usize(record.start))
+            ..(sector * 512 + 512).min(to_usize(record.end));
         assert!(after[part].iter().all(|byte| *byte == 0));
     }
 }
@@ -167,6 +167,6 @@ fn rot_is_detected_only_at_recovery_and_does_not_block_writes() {
     let mut disk = nine_synced_two_not();
     let mut chance = rng(9);
     let at = disk.rot(Index(4), RotKind::Bit, &mut chance).unwrap();
-    keep(&mut disk, &save(None, entries(12, 12, 1, 6)));
+    write_and_sync(&mut disk, &save(None, entries(12, 12, 1, 6)));
     assert!(matches!(disk.recover(), Err(StorageError::Damaged { at: found, .. }) if found == at));
 }

@@ -5,7 +5,7 @@ mod model;
 mod power_cuts;
 mod saves;
 
-use crate::bytes::{hard, place, terms};
+use crate::bytes::{hard_state_of, terms, to_usize};
 use granary::command::Command;
 use granary::ids::{Index, NodeId, Term};
 use granary::log::wal::{Recovery, SECTOR_BYTES, Strictness, new_file, put_save, recover};
@@ -39,7 +39,7 @@ fn salt_of(disk: &MemDisk) -> u64 {
 }
 
 /// Writes a save and syncs it.
-fn keep(disk: &mut MemDisk, save: &Save) {
+fn write_and_sync(disk: &mut MemDisk, save: &Save) {
     let end = disk.write(save).unwrap();
     disk.sync(end).unwrap();
 }
@@ -47,9 +47,9 @@ fn keep(disk: &mut MemDisk, save: &Save) {
 /// A disk with entries 1 to 9 of term 1 in single synced saves, and two that are not synced.
 fn nine_synced_two_not() -> MemDisk {
     let mut disk = MemDisk::new(rng(1));
-    keep(&mut disk, &save(Some(hard(1, Some(1))), Entries::NONE));
+    write_and_sync(&mut disk, &save(Some(hard_state_of(1, Some(1))), Entries::NONE));
     for index in 1..=9 {
-        keep(&mut disk, &save(None, entries(index, index, 1, 6)));
+        write_and_sync(&mut disk, &save(None, entries(index, index, 1, 6)));
     }
     for index in 10..=11 {
         disk.write(&save(None, entries(index, index, 1, 6))).unwrap();

@@ -82,7 +82,7 @@ impl DiskAndModel {
             }
             Act::Sync(part) => {
                 self.ends.retain(|end| *end > self.synced);
-                let saves = self.ends.len() * place(*part) / 1000;
+                let saves = self.ends.len() * to_usize(*part) / 1000;
                 if let Some(place) = saves.checked_sub(1) {
                     self.synced = self.ends[place];
                     self.disk.sync(self.synced as u64).unwrap();
@@ -95,7 +95,7 @@ impl DiskAndModel {
             }
             Act::Tear(keep) => {
                 let kept = self.disk.tear(*keep);
-                self.bytes.truncate(self.synced + place(kept));
+                self.bytes.truncate(self.synced + to_usize(kept));
                 self.restart();
             }
             Act::TearZero(sectors) => {
@@ -154,7 +154,7 @@ impl DiskAndModel {
         assert_eq!((recovered.hard_state, &recovered.log), (eager.hard_state, &eager.log));
         let cut = recovered.cut.as_ref().map_or(0, |cut| cut.bytes.len() as u64);
         assert_eq!(cut, eager.torn_bytes);
-        self.bytes.truncate(place(eager.length));
+        self.bytes.truncate(to_usize(eager.length));
         self.synced = self.bytes.len();
         self.ends.clear();
         self.hard = recovered.hard_state;
@@ -191,7 +191,7 @@ fn sharing_memory_with_any_log_changes_no_byte() {
             let fresh = entries(first, first + count - 1, term, 6);
             log.truncate_from(Index(first));
             log.extend(&fresh);
-            disk.write(&save(Some(hard(term, None)), fresh)).unwrap();
+            disk.write(&save(Some(hard_state_of(term, None)), fresh)).unwrap();
             let bytes = disk.bytes();
             disk.share(if term % 3 == 0 { &theirs } else { &log });
             assert!(disk.bytes() == bytes);

@@ -21,7 +21,7 @@ use std::path::Path;
 #[test]
 fn power_cuts_lose_no_acknowledged_write() {
     let mut machine = Machine::new(Rules::ALL);
-    let lost = machine.lives(25);
+    let lost = machine.run_with_power_cuts(25);
     assert_eq!(lost, [0; 0], "promised and lost");
     assert!(machine.promised.len() > 50, "only {} writes were promised", machine.promised.len());
 }
@@ -29,7 +29,7 @@ fn power_cuts_lose_no_acknowledged_write() {
 #[test]
 fn power_cuts_lose_acknowledged_writes_if_followers_reply_before_they_sync() {
     let rules = Rules::ALL.with(RuleName::AckAfterSync, false);
-    assert!(!Machine::new(rules).lives(25).is_empty());
+    assert!(!Machine::new(rules).run_with_power_cuts(25).is_empty());
 }
 
 /// Three servers that share a power supply.
@@ -50,11 +50,11 @@ impl Machine {
     }
 
     /// Runs the servers `count` times, each time until a power cut at a random send. Returns the lost writes.
-    fn lives(&mut self, count: u64) -> Vec<u64> {
-        (1..=count).flat_map(|life| self.live(life)).collect()
+    fn run_with_power_cuts(&mut self, count: u64) -> Vec<u64> {
+        (1..=count).flat_map(|life| self.run_until_power_cut(life)).collect()
     }
 
-    fn live(&mut self, life: u64) -> Vec<u64> {
+    fn run_until_power_cut(&mut self, life: u64) -> Vec<u64> {
         let config = Config { voters: NodeSet::first(3) };
         let mut servers: BTreeMap<_, _> = config
             .voters

@@ -18,11 +18,11 @@ fn a_preset_disk_recovers_the_given_state() {
     for index in 1..=700 {
         log.append(Term(1 + index / 300), &payload(index, 1, 6));
     }
-    let mut disk = MemDisk::preset(rng(1), hard(4, Some(2)), &log);
+    let mut disk = MemDisk::preset(rng(1), hard_state_of(4, Some(2)), &log);
     assert_eq!(disk.synced(), disk.written());
     disk.crash();
     let recovered = disk.recover().unwrap();
-    assert_eq!((recovered.hard_state, recovered.log), (hard(4, Some(2)), log));
+    assert_eq!((recovered.hard_state, recovered.log), (hard_state_of(4, Some(2)), log));
     assert_eq!(recovered.cut, None);
     let blank = MemDisk::preset(rng(1), HardState::default(), &RaftLog::default());
     assert_eq!(blank.written(), 57);
@@ -33,7 +33,7 @@ fn a_save_without_changes_writes_nothing() {
     let mut disk = MemDisk::new(rng(1));
     assert_eq!(disk.write(&Save::default()), Ok(57));
     assert_eq!(disk.write(&save(Some(HardState::default()), Entries::NONE)), Ok(57));
-    let state = save(Some(hard(1, Some(1))), Entries::NONE);
+    let state = save(Some(hard_state_of(1, Some(1))), Entries::NONE);
     let end = disk.write(&state).unwrap();
     assert_eq!(end, 57 + 49 + 34);
     assert_eq!(disk.write(&state), Ok(end));
@@ -64,19 +64,19 @@ fn a_wiped_disk_is_blank_and_has_a_new_salt() {
     assert_ne!(salt_of(&disk), salt);
     assert_eq!((disk.written(), disk.synced()), (57, 57));
     assert_eq!(disk.recover(), Ok(Recovered::default()));
-    keep(&mut disk, &save(Some(hard(1, None)), entries(1, 1, 1, 6)));
+    write_and_sync(&mut disk, &save(Some(hard_state_of(1, None)), entries(1, 1, 1, 6)));
 }
 
 #[test]
 fn a_breach_of_raft_counts_as_damage_unless_the_disk_is_set_outside_the_model() {
     let mut disk = MemDisk::new(rng(1));
-    keep(&mut disk, &save(Some(hard(3, Some(1))), entries(1, 1, 3, 6)));
-    keep(&mut disk, &save(Some(hard(3, Some(2))), entries(2, 2, 1, 6)));
+    write_and_sync(&mut disk, &save(Some(hard_state_of(3, Some(1))), entries(1, 1, 3, 6)));
+    write_and_sync(&mut disk, &save(Some(hard_state_of(3, Some(2))), entries(2, 2, 1, 6)));
     assert!(matches!(disk.peek(), Err(StorageError::Damaged { .. })));
     disk.set_outside_model(true);
     let recovered = disk.recover().unwrap();
     assert_eq!(terms(&recovered.log), [3, 1]);
-    assert_eq!(recovered.hard_state, hard(3, Some(2)));
+    assert_eq!(recovered.hard_state, hard_state_of(3, Some(2)));
     assert_eq!(recovered.findings.len(), 2);
     disk.set_outside_model(false);
     assert!(disk.peek().is_err());
@@ -101,7 +101,7 @@ fn a_cloned_disk_is_independent_of_the_original() {
     let mut copy = disk.clone();
     copy.crash();
     copy.recover().unwrap();
-    keep(&mut copy, &save(None, entries(10, 400, 1, 6)));
+    write_and_sync(&mut copy, &save(None, entries(10, 400, 1, 6)));
     assert_eq!(terms(&disk.peek().unwrap().log), [1; 11]);
     assert_eq!(terms(&copy.peek().unwrap().log), [1; 400]);
 }

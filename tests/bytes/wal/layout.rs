@@ -25,12 +25,12 @@ fn a_save_writes_mark_hard_state_and_entries_with_a_predictable_length() {
     let entries = Entries::gather(Index(1), items);
     let mark = SaveMark { own_offset: 57, synced: 57, salt: SALT };
     let mut bytes = new_file(SALT);
-    put_save(&mut bytes, mark, Some(hard(2, Some(1))), &entries);
+    put_save(&mut bytes, mark, Some(hard_state_of(2, Some(1))), &entries);
     assert_eq!(bytes, by_hand.0);
     let length = save_bytes(true, 2, entries.payload_bytes());
     assert_eq!(bytes.len() as u64, 57 + length);
     let reading = opened(&bytes);
-    assert_eq!(reading.hard_state, hard(2, Some(1)));
+    assert_eq!(reading.hard_state, hard_state_of(2, Some(1)));
     assert_eq!(reading.log.slice(Index(1), 9, 999), entries);
     assert_eq!((reading.length, reading.proven), (bytes.len() as u64, 57));
 }

@@ -5,7 +5,7 @@ mod records;
 mod tears;
 mod unreadable;
 
-use crate::bytes::{hard, position, terms};
+use crate::bytes::{hard_state_of, position, terms};
 use granary::command::Command;
 use granary::ids::{Index, NodeId, TERM_MAX, Term};
 use granary::log::codec::{DecodeKind, Writer};
@@ -59,7 +59,7 @@ impl File {
     }
 
     fn hard(self, term: u64, vote: Option<u64>) -> Self {
-        self.record(&WalRecord::HardState(hard(term, vote)))
+        self.record(&WalRecord::HardState(hard_state_of(term, vote)))
     }
 
     fn entry(self, index: u64, term: u64) -> Self {

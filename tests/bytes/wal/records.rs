@@ -45,7 +45,7 @@ fn an_undecodable_record_with_a_valid_checksum_is_damage() {
     let good_mark = WalRecord::SaveMark(SaveMark { own_offset: end, synced: end, salt: SALT });
     let undecodable = [
         (
-            control(1, 5, &WalRecord::HardState(hard(5, Some(2)))),
+            control(1, 5, &WalRecord::HardState(hard_state_of(5, Some(2)))),
             DecodeKind::ControlWithIndex(1),
             0,
         ),
@@ -83,24 +83,24 @@ fn a_breach_of_raft_is_damage_unless_a_rule_is_known_to_have_been_off() {
         (
             base().hard(4, None),
             Breach::TermFell { from: Term(5), to: Term(4) },
-            (hard(4, None), vec![3, 4]),
+            (hard_state_of(4, None), vec![3, 4]),
         ),
-        (base().hard(5, Some(1)), vote(Some(1)), (hard(5, Some(1)), vec![3, 4])),
-        (base().hard(5, None), vote(None), (hard(5, None), vec![3, 4])),
+        (base().hard(5, Some(1)), vote(Some(1)), (hard_state_of(5, Some(1)), vec![3, 4])),
+        (base().hard(5, None), vote(None), (hard_state_of(5, None), vec![3, 4])),
         (
             base().entry(3, 6),
             Breach::EntryAboveTerm { entry: position(3, 6), current: Term(5) },
-            (hard(5, Some(2)), vec![3, 4, 6]),
+            (hard_state_of(5, Some(2)), vec![3, 4, 6]),
         ),
         (
             base().entry(3, 3),
             Breach::EntryTermFell { entry: position(3, 3), before: Term(4) },
-            (hard(5, Some(2)), vec![3, 4, 3]),
+            (hard_state_of(5, Some(2)), vec![3, 4, 3]),
         ),
         (
             base().entry(2, 2),
             Breach::EntryTermFell { entry: position(2, 2), before: Term(3) },
-            (hard(5, Some(2)), vec![3, 2]),
+            (hard_state_of(5, Some(2)), vec![3, 2]),
         ),
     ];
     for (file, breach, (hard_state, log)) in table {

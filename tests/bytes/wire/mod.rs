@@ -3,7 +3,7 @@
 mod messages;
 mod records;
 
-use crate::bytes::{hard, position};
+use crate::bytes::{hard_state_of, position};
 use granary::command::{Command, KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
 use granary::ids::{Index, NodeId, Term};
 use granary::log::codec::{DecodeError, DecodeKind, Writer};
@@ -39,7 +39,7 @@ fn entry(index: u64, term: u64, payload: &[u8]) -> WalRecord<'_> {
 }
 
 fn hard_state(term: u64, vote: Option<u64>) -> WalRecord<'static> {
-    WalRecord::HardState(hard(term, vote))
+    WalRecord::HardState(hard_state_of(term, vote))
 }
 
 fn framed(payload: &[u8]) -> Vec<u8> {

@@ -410,7 +410,7 @@ fn random_logs_are_read_in_any_form_and_damage_never_panics() {
         assert_eq!(terms(&logs), expected, "{text:?}");
         check_printing(&logs);
         let mut bytes = text.into_bytes();
-        choices.change(&mut bytes);
+        choices.mutate(&mut bytes);
         match Logs::parse(&String::from_utf8_lossy(&bytes)) {
             Ok(logs) => check_printing(&logs),
             Err(error) => assert!(!error.to_string().contains(char::is_control)),

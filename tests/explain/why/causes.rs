@@ -1,6 +1,6 @@
 //! Causal chains: from an event back to the request or timeout that caused it, and forward to its effects.
 
-use super::{after, go_on};
+use super::{after, run_lines};
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::{EventId, Fact};
 use granary::history::Moment;
@@ -28,7 +28,7 @@ const ELECTED: [&str; 2] = ["elect s1", "settle"];
 #[test]
 fn a_commit_traces_back_to_an_acknowledgement_an_append_and_a_request() {
     let mut simulation = after(&ELECTED);
-    go_on(&mut simulation, &["submit s1 set x 1", "until s1 commit=2 max 20"]);
+    run_lines(&mut simulation, &["submit s1 set x 1", "until s1 commit=2 max 20"]);
     let commit = newest(&simulation, "commit");
     let chain = simulation.causes_of(commit.id);
     let told = words(&chain);
@@ -51,7 +51,7 @@ fn a_commit_traces_back_to_an_acknowledgement_an_append_and_a_request() {
 #[test]
 fn effects_are_the_inverse_of_causes() {
     let mut simulation = after(&ELECTED);
-    go_on(&mut simulation, &["submit s1 set x 1", "settle"]);
+    run_lines(&mut simulation, &["submit s1 set x 1", "settle"]);
     let chain = simulation.causes_of(newest(&simulation, "answered").id);
     assert!(chain.len() > 10, "{:?}", words(&chain));
     for pair in chain.windows(2) {
@@ -77,7 +77,7 @@ fn an_election_win_traces_back_to_votes_and_a_timeout() {
 #[test]
 fn a_leaders_own_copy_traces_back_through_its_slow_disk() {
     let mut simulation = after(&ELECTED);
-    go_on(&mut simulation, &["set sync 3", "submit s1 set x 1", "tick 4"]);
+    run_lines(&mut simulation, &["set sync 3", "submit s1 set x 1", "tick 4"]);
     let own = (1..=simulation.view().last_event().0)
         .rev()
         .filter_map(|id| simulation.event(EventId(id)))
@@ -92,10 +92,10 @@ fn a_leaders_own_copy_traces_back_through_its_slow_disk() {
 #[test]
 fn a_chain_stays_the_same_after_a_long_run() {
     let mut simulation = after(&ELECTED);
-    go_on(&mut simulation, &["submit s1 set x 1", "settle"]);
+    run_lines(&mut simulation, &["submit s1 set x 1", "settle"]);
     let commit = newest(&simulation, "commit").id;
     let (early, sent) = (simulation.causes_of(commit), simulation.effects_of(commit));
-    go_on(&mut simulation, &["load 2", "tick 9000"]);
+    run_lines(&mut simulation, &["load 2", "tick 9000"]);
     assert!(simulation.history().keyframes().len() > 4);
     assert_eq!(simulation.causes_of(commit), early);
     assert_eq!(simulation.effects_of(commit), sent);
@@ -104,7 +104,7 @@ fn a_chain_stays_the_same_after_a_long_run() {
 #[test]
 fn a_long_held_message_still_traces_back_to_its_sending() {
     let mut simulation = after(&ELECTED);
-    go_on(
+    run_lines(
         &mut simulation,
         &["hold s1->s3 append", "submit s1 set x 1", "tick 9000", "deliver s1->s3 append"],
     );
@@ -122,7 +122,7 @@ fn event_ids_resolve_to_the_events_of_the_current_branch() {
     }
     let last = simulation.view().last_event();
     assert_eq!(simulation.event(EventId(last.0 + 1)), None, "it lies ahead");
-    go_on(&mut simulation, &["crash s2", "tick 20"]);
+    run_lines(&mut simulation, &["crash s2", "tick 20"]);
     assert_eq!(simulation.history().tree().branch_count(), 2);
     let crash = simulation.event(EventId(last.0 + 1)).expect("it happened here");
     assert!(matches!(crash.fact, Fact::Crashed { .. }));
@@ -141,7 +141,7 @@ fn a_moment_before_a_fork_is_the_same_from_either_branch() {
     simulation.go_to(early).expect("it is on the path");
     let hash = simulation.view().trace_hash();
     simulation.go_to(later).expect("it is on the path");
-    go_on(&mut simulation, &["crash s2"]);
+    run_lines(&mut simulation, &["crash s2"]);
     let branch = simulation.history().here().branch;
     assert_ne!(branch, early.branch);
     simulation.go_to(Moment { branch, ..early }).expect("it is on that path too");

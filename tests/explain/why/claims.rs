@@ -98,7 +98,7 @@ fn run(seed: u64, rules: Rules) {
 }
 
 /// The servers listed in `text` after `words`, as in `counts s1 s2`.
-fn named(text: &str, words: &str) -> Option<NodeSet> {
+fn servers_listed_after(text: &str, words: &str) -> Option<NodeSet> {
     let (_, rest) = text.split_once(words)?;
     let list = rest.split([',', ')', ';', ':']).next()?;
     let ids = list.split(' ').map_while(|word| word.strip_prefix('s')?.parse().ok());
@@ -134,7 +134,7 @@ fn check_sentence(event: &ClusterEvent, view: ClusterView<'_>, rules: Rules, pla
             assert!(!is_behind || event.off.is_some(), "{told}");
         }
         Event::Leader { term, members, .. } if event.off.is_none() => {
-            let voters = named(&text, "votes (").expect("the voters are named");
+            let voters = servers_listed_after(&text, "votes (").expect("the voters are named");
             let has_voted = |id: NodeId| {
                 let hard = view.node(id).map(NodeView::hard_state).unwrap_or_default();
                 hard.term > term || hard.vote == Some(node.id())
@@ -164,7 +164,9 @@ fn check_holders(
     rules: Rules,
     told: &str,
 ) {
-    let counted = ["copies (", "copy (", "it counts "].iter().find_map(|words| named(text, words));
+    let counted = ["copies (", "copy (", "it counts "]
+        .iter()
+        .find_map(|words| servers_listed_after(text, words));
     for id in counted.into_iter().flat_map(NodeSet::iter).filter(|_| rules == Rules::ALL) {
         let holder = view.node(id).expect("there is such a server");
         assert!(has_durable(holder, index, leader), "{id}: {told}");

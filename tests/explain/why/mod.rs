@@ -11,12 +11,12 @@ use granary::session::{Simulation, StatementOutcome};
 /// A simulation after these lines of the play language.
 pub fn after(lines: &[&str]) -> Simulation {
     let mut simulation = Simulation::new(Setup::default());
-    go_on(&mut simulation, lines);
+    run_lines(&mut simulation, lines);
     simulation
 }
 
 /// Runs further lines, which must not fail.
-pub fn go_on(simulation: &mut Simulation, lines: &[&str]) {
+pub fn run_lines(simulation: &mut Simulation, lines: &[&str]) {
     for line in lines {
         simulation.queue_line(line).expect("the line is right");
         let said = simulation.run_until_idle();

@@ -1,7 +1,7 @@
 //! Questions at key moments of the shipped plays. The expected answers were derived from the Raft paper.
 
 use crate::support::effort::short_or_long;
-use crate::support::play_files::{read, root};
+use crate::support::play_files::{package_root, read_play};
 use granary::cluster::event::RequestId;
 use granary::explain::why::WhyQuestion::{
     NotAnswered, NotCommitted, NotLeader, Nothing, Refused, UnderWay, Waits,
@@ -14,10 +14,10 @@ use granary::session::simulation::OpenPlay;
 use granary::session::{Simulation, StatementOutcome, shipped_play};
 
 /// Runs a shipped play, or a file of the package, up to and including the `nth` statement (from 1) that starts with `statement`.
-pub fn played(name: &str, statement: &str, nth: usize) -> Simulation {
+pub fn run_play_until(name: &str, statement: &str, nth: usize) -> Simulation {
     let play = match shipped_play(name) {
         Some(shipped) => parse_play(shipped.text).expect("the play can be read"),
-        None => read(&root().join(name)),
+        None => read_play(&package_root().join(name)),
     };
     let mut simulation = Simulation::open(OpenPlay::new(name.to_owned(), play));
     let mut left = nth;
@@ -174,7 +174,7 @@ const TABLE: &[Case] = &[
 fn answers_at_key_moments_agree_with_the_paper() {
     let mut wrong = Vec::new();
     for asked in TABLE {
-        let simulation = played(asked.play, asked.statement, asked.nth);
+        let simulation = run_play_until(asked.play, asked.statement, asked.nth);
         let lines = simulation.why(asked.question).lines();
         for says in asked.says {
             if !lines.iter().any(|line| line.contains(says)) {
@@ -201,7 +201,7 @@ fn questions() -> Vec<WhyQuestion> {
 #[test]
 fn every_question_has_an_answer_at_every_moment_of_every_play() {
     for shipped in granary::session::SHIPPED.iter().step_by(short_or_long(5, 1)) {
-        let mut simulation = played(shipped.name, "", 1);
+        let mut simulation = run_play_until(shipped.name, "", 1);
         loop {
             for question in questions() {
                 assert_complete(&simulation.why(question), shipped.name);

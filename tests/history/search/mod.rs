@@ -11,7 +11,7 @@ use granary::play::statement::Instruction;
 use granary::session::{BUDGET, NoObserver, run_play};
 
 /// Runs a play to its end.
-fn played(text: &str) -> granary::play::Run {
+fn run_to_end(text: &str) -> granary::play::Run {
     let play = parse_play(text).expect("the play is well formed");
     run_play(&play, BUDGET, &mut NoObserver).0
 }

@@ -1,6 +1,6 @@
 //! Partial-order reduction: trying commuting moves in one order finds the same states as trying every order.
 
-use super::{condition, played};
+use super::{condition, run_to_end};
 use granary::cluster::event::Setting;
 use granary::cluster::settings::NetworkSettings;
 use granary::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, Setup, StateHash};
@@ -51,7 +51,7 @@ fn moves_made(start: &Cluster, moves: &Moves, what: &str) -> [u64; 2] {
 }
 
 /// An early state of a random run, with these network settings applied.
-fn moment(seed: u64, rules: Rules, settings: &[Setting]) -> Cluster {
+fn random_early_state(seed: u64, rules: Rules, settings: &[Setting]) -> Cluster {
     let case = run_seed(
         seed,
         &FuzzOptions { rules, ticks: Some(60), ..FuzzOptions::default() },
@@ -86,8 +86,11 @@ fn without_pipelining_the_reduction_visits_the_same_states_in_fewer_moves() {
 fn assert_same_states_in_fewer_moves(rules: Rules) {
     let (mut every, mut one) = (0, 0);
     for seed in 0..60 {
-        let made =
-            moves_made(&moment(seed, rules, &NO_CHANCE), &all_moves(), &format!("seed {seed}"));
+        let made = moves_made(
+            &random_early_state(seed, rules, &NO_CHANCE),
+            &all_moves(),
+            &format!("seed {seed}"),
+        );
         (every, one) = (every + made[0], one + made[1]);
     }
     assert!(one * 10 < every * 9, "{one} moves instead of {every}");
@@ -97,8 +100,12 @@ fn assert_same_states_in_fewer_moves(rules: Rules) {
 fn the_reduction_misses_no_state_with_random_loss_or_a_bound_on_messages() {
     for seed in 0..6 {
         let what = format!("seed {seed}");
-        moves_made(&moment(seed, Rules::ALL, &[Setting::Loss(40)]), &all_moves(), &what);
-        let start = moment(seed, Rules::ALL, &NO_CHANCE);
+        moves_made(
+            &random_early_state(seed, Rules::ALL, &[Setting::Loss(40)]),
+            &all_moves(),
+            &what,
+        );
+        let start = random_early_state(seed, Rules::ALL, &NO_CHANCE);
         let bounds = Bounds { in_flight: start.view().flight_count() + 3, ..Bounds::NONE };
         moves_made(&start, &all_moves().within(bounds), &what);
     }
@@ -119,7 +126,7 @@ fn the_reduction_misses_no_state_from_a_start_outside_the_bounds() {
     let play = "cluster 3; elect s1; flush; isolate s1; submit s1 set x 1; submit s1 set x 2; elect s2; flush; \
                 heal; heartbeat s2";
     let bounds = Bounds { entries: 2, ..Bounds::NONE };
-    let run = played(&format!("{play}; deliver s2->s1; deliver s1->s2"));
+    let run = run_to_end(&format!("{play}; deliver s2->s1; deliver s1->s2"));
     moves_made(run.cluster(), &all_moves().within(bounds), play);
 }
 
@@ -165,7 +172,7 @@ fn the_reduction_finds_the_same_path_to_a_condition() {
         ("cluster 3; break one-vote-per-term", "violation election-safety", false),
     ];
     for (play, text, is_one_enough) in table {
-        let (run, wanted) = (played(play), ConditionGoal::new(condition(text)));
+        let (run, wanted) = (run_to_end(play), ConditionGoal::new(condition(text)));
         let memory = || wanted.memory(run.observations(), run.checker());
         let (start, alike) =
             (|| run.cluster().clone(), wanted.alike(run.cluster().view().setup().nodes));

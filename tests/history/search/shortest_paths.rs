@@ -1,6 +1,6 @@
 //! Search for a condition: the path found is shortest and playable, and a failed search says how far it got.
 
-use super::{condition, played};
+use super::{condition, run_to_end};
 use granary::cluster::EventBuffer;
 use granary::ids::{NodeId, NodeSet};
 use granary::play::parse_play;
@@ -17,7 +17,7 @@ fn walk(
     moves: Moves,
     states: usize,
 ) -> BreadthFirstSearch<ConditionGoal> {
-    let run = played(play);
+    let run = run_to_end(play);
     let wanted = ConditionGoal::new(condition(wanted));
     let memory = wanted.memory(run.observations(), run.checker());
     let cluster = run.cluster().clone();
@@ -30,7 +30,7 @@ fn finished(mut walk: BreadthFirstSearch<ConditionGoal>) -> BreadthFirstSearch<C
 }
 
 /// The found path, as a line of statements.
-fn way(walk: &BreadthFirstSearch<ConditionGoal>) -> String {
+fn path_text(walk: &BreadthFirstSearch<ConditionGoal>) -> String {
     let mut cluster = walk.start().clone();
     let mut happened = EventBuffer::default();
     let mut texts = Vec::new();
@@ -69,7 +69,7 @@ fn typical_conditions_get_their_known_shortest_paths() {
         let play = play.replace("; ", "\n");
         let walk = finished(walk(&play, wanted, Moves::by_hand(), 200_000));
         assert_eq!(walk.status(), SearchStatus::Found, "{wanted}");
-        assert_eq!(way(&walk), expected, "{wanted}");
+        assert_eq!(path_text(&walk), expected, "{wanted}");
     }
 }
 
@@ -77,7 +77,7 @@ fn typical_conditions_get_their_known_shortest_paths() {
 fn a_found_path_runs_as_a_passing_play() {
     for wanted in ["leaders >= 2", "event truncated", "s1 commit=3 and s3 commit<2"] {
         let walk = finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000));
-        let play = format!("cluster 3\n{}\nexpect {wanted}", way(&walk));
+        let play = format!("cluster 3\n{}\nexpect {wanted}", path_text(&walk));
         let parsed = parse_play(&play).expect("the way is a play");
         let verdict = run_play(&parsed, BUDGET, &mut NoObserver).1;
         assert_eq!(verdict, Verdict::Held, "{play}");
@@ -171,7 +171,7 @@ fn each_kind_of_move_is_limited_to_its_quota() {
     assert_eq!(one.status(), SearchStatus::Exhausted);
     let two = moves.with(MoveKind::Crash, 2);
     let two = finished(walk("cluster 3", "s1 role=down and s2 role=down", two, 1000));
-    assert_eq!(way(&two), "crash s1; crash s2");
+    assert_eq!(path_text(&two), "crash s1; crash s2");
 }
 
 #[test]
@@ -179,5 +179,5 @@ fn message_counters_distinguish_otherwise_equal_states() {
     // Each lost heartbeat leaves the same state, but a different count.
     let play = "cluster 2\nelect s1\nflush\nlose s1->s2\nreset counters";
     let walk = finished(walk(play, "sent s1->s2 heartbeat = 3", Moves::by_hand(), 5000));
-    assert_eq!(way(&walk), "heartbeat s1; heartbeat s1; heartbeat s1");
+    assert_eq!(path_text(&walk), "heartbeat s1; heartbeat s1; heartbeat s1");
 }

@@ -1,6 +1,6 @@
 //! The state hash: states with equal hashes behave alike, and everything that affects the future changes the hash.
 
-use super::played;
+use super::run_to_end;
 use granary::cluster::action::{MessageAction, MessageChoice, NodeAction, NodeSelector, Pick};
 use granary::cluster::{Action, Cluster, EventBuffer, StateHash};
 use granary::ids::{NodeId, NodeSet};
@@ -9,11 +9,11 @@ use granary::rng::{Purpose, SeededRng};
 use std::collections::BTreeMap;
 
 fn hash(play: &str) -> StateHash {
-    played(&play.replace("; ", "\n")).cluster().state_hash(Clocks::Stand)
+    run_to_end(&play.replace("; ", "\n")).cluster().state_hash(Clocks::Stand)
 }
 
 fn hash_running(play: &str) -> StateHash {
-    played(&play.replace("; ", "\n")).cluster().state_hash(Clocks::Run)
+    run_to_end(&play.replace("; ", "\n")).cluster().state_hash(Clocks::Run)
 }
 
 /// Statements that each lead from a new cluster to a different state.
@@ -267,7 +267,7 @@ fn states_with_the_same_hash_have_the_same_successors() {
         "cluster 3; set pipeline off; set batch 1; elect s1; flush; submit x=1; submit y=2",
         REPAIRED,
     ] {
-        assert_alike(played(&play.replace("; ", "\n")).cluster());
+        assert_alike(run_to_end(&play.replace("; ", "\n")).cluster());
     }
 }
 
@@ -277,7 +277,7 @@ fn the_symmetric_hash_ignores_the_names_of_interchangeable_servers() {
         let text = format!(
             "cluster 3\nelect {a}\ndeliver {a}->{b}\nelect {c}\nflush\nsubmit {c} x=1\ndeliver {c}->{b}\ncrash {a}"
         );
-        played(&text).cluster().clone()
+        run_to_end(&text).cluster().clone()
     };
     let first = instructions("s1", "s2", "s3");
     for (a, b, c) in [

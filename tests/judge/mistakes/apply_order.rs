@@ -1,10 +1,10 @@
 //! "Apply out of order": each of its causes, with the lines about state machines and without them.
 
 use super::super::command::judge_in;
-use super::super::judged;
+use super::super::report_of;
 use super::super::script::{Script, append, snapshot, yes};
 use super::applying::{apply_all, committed};
-use super::blamed;
+use super::assert_blames;
 use crate::support::cli::Folder;
 use granary::judge::replay::TraceReplay;
 use granary::judge::{Note, TraceOutcome};
@@ -21,19 +21,19 @@ fn restarted(next_apply: Option<i64>) -> Script {
 }
 
 #[track_caller]
-fn proved(script: &Script) -> String {
-    blamed(script, "state-machine-safety").proved
+fn proof_text(script: &Script) -> String {
+    assert_blames(script, "state-machine-safety").proved
 }
 
 #[track_caller]
 fn notes(script: &Script) -> Vec<Note> {
-    let report = judged(&script.text());
+    let report = report_of(&script.text());
     assert_eq!(report.outcome, TraceOutcome::NothingProved);
     report.notes
 }
 
 /// n1 commits and applies so many more entries.
-fn go_on(script: &mut Script, count: usize) {
+fn commit_more(script: &mut Script, count: usize) {
     script.call(1, 2, append(1, (4, 1), &vec![1; count], 4), yes(1));
     apply_all(script, 1, &(5..).take(count).collect::<Vec<_>>());
 }
@@ -45,7 +45,7 @@ fn a_restart_must_go_on_right_after_its_snapshot() {
         let mut right = script.clone();
         apply_all(&mut script, 2, &[first]);
         assert_eq!(
-            proved(&script),
+            proof_text(&script),
             format!(
                 "n2 applies #{first} first after a restart, but its state machine expects #{expected}"
             )
@@ -61,7 +61,7 @@ fn a_gap_that_an_untraced_snapshot_may_explain_gets_a_note_and_later_only_a_hint
     apply_all(&mut script, 2, &[3]);
     let note = &notes(&script)[0];
     assert!(!note.is_hint && note.text.contains("no line shows a snapshot up to #2"), "{note:?}");
-    go_on(&mut script, 30);
+    commit_more(&mut script, 30);
     assert!(notes(&script)[0].is_hint);
 }
 
@@ -83,7 +83,7 @@ fn a_snapshot_explains_only_the_gap_that_it_covers() {
     apply_all(&mut covered, 3, &[2]);
     assert_eq!(notes(&covered), []);
     apply_all(&mut script, 3, &[4]);
-    assert_eq!(proved(&script), "n3 skips #3, which n1 applies");
+    assert_eq!(proof_text(&script), "n3 skips #3, which n1 applies");
 }
 
 #[test]
@@ -95,8 +95,8 @@ fn a_first_apply_that_skips_a_command_is_accused_once_a_server_applies_that_comm
     apply_all(&mut script, 1, &[4]);
     // The entries may be such as no server applies.
     assert!(notes(&script)[0].text.contains("n1 applies #4 first, and no snapshot can cover #1"));
-    assert_eq!(proved(&applying(script.clone(), &[1])), "n1 skips #1, which n2 applies");
-    go_on(&mut script, 1);
+    assert_eq!(proof_text(&applying(script.clone(), &[1])), "n1 skips #1, which n2 applies");
+    commit_more(&mut script, 1);
     assert_eq!(notes(&script).len(), 1);
 }
 
@@ -108,12 +108,14 @@ fn a_snapshot_that_is_off_by_one_is_named() {
         script.event("apply", 2, &json!({"index": index, "snapshot": true, "covers": covers}));
         script
     };
-    let verdict = blamed(&applying(3, Some(2)), "snapshot-exact");
+    let verdict = assert_blames(&applying(3, Some(2)), "snapshot-exact");
     assert_eq!(verdict.evidence[0].text, "a snapshot up to #2 reaches n2");
     assert!(notes(&applying(3, None))[0].text.contains("as #3, but the one that has just reached"));
     let [mut skipping, mut repeating, mut right] = [(); 3].map(|()| applying(2, None));
     apply_all(&mut skipping, 2, &[4]);
-    assert!(proved(&skipping).contains("#4 after a snapshot, but its state machine expects #3"));
+    assert!(
+        proof_text(&skipping).contains("#4 after a snapshot, but its state machine expects #3")
+    );
     apply_all(&mut repeating, 2, &[2]);
     assert!(notes(&repeating)[0].text.contains("a snapshot up to #2, and then applies #2"));
     apply_all(&mut right, 2, &[3]);
@@ -129,7 +131,7 @@ fn a_snapshot_that_is_off_by_one_is_blamed_for_a_log_that_seems_longer() {
     script.call(1, 3, snapshot(1, (2, 1)), json!({"term": 1}));
     script.event("apply", 3, &json!({"index": 3, "snapshot": true}));
     script.call(1, 3, append(1, (3, 1), &[1], 4), yes(1));
-    blamed(&script, "snapshot-exact");
+    assert_blames(&script, "snapshot-exact");
 }
 
 #[test]
@@ -139,7 +141,7 @@ fn an_instance_that_applies_after_the_restart_gets_a_note_wherever_the_trace_end
     script.event("apply", 2, &late);
     let note = &notes(&script)[0];
     assert!(!note.is_hint && note.text.contains("#4 in the instance that has crashed"), "{note:?}");
-    go_on(&mut script, 1);
+    commit_more(&mut script, 1);
     apply_all(&mut script, 2, &[1, 2]);
     assert!(notes(&script)[0].text.contains("stop applying once the server is killed"));
     let mut still_down = committed();
@@ -205,7 +207,7 @@ fn an_earlier_repeat_does_not_hide_a_different_step_back() {
 #[test]
 fn a_repeat_that_the_run_has_long_survived_is_not_cited_for_a_later_one() {
     let mut script = applying(restarted(Some(1)), &[1, 1]);
-    go_on(&mut script, 30);
+    commit_more(&mut script, 30);
     apply_all(&mut script, 2, &[2, 2]);
     assert_eq!(notes(&script)[0].line.number as usize, script.lines.len());
 }
@@ -214,7 +216,7 @@ fn a_repeat_that_the_run_has_long_survived_is_not_cited_for_a_later_one() {
 fn a_placeholder_after_a_snapshot_is_a_wrong_index_and_no_conflict_of_commands() {
     let mut script = after_snapshot(2);
     script.event("apply", 2, &json!({"index": 2, "command": null}));
-    let verdict = blamed(&script, "state-machine-safety");
+    let verdict = assert_blames(&script, "state-machine-safety");
     assert_eq!(verdict.proved, "n2 applies #2 after a snapshot, but its state machine expects #3");
     for text in ["n2 applies a snapshot up to #2", "n2 applies an empty command as #2"] {
         assert!(verdict.evidence.iter().any(|evidence| evidence.text == text), "{verdict:?}");

@@ -1,8 +1,8 @@
 //! Mistakes in what servers apply: a skipped index, a command that is stored twice, and what only looks like them.
 
 use super::super::script::{Script, append, snapshot, yes};
-use super::super::{causes, judged};
-use super::blamed;
+use super::super::{causes, report_of};
+use super::assert_blames;
 use granary::judge::TraceOutcome;
 use serde_json::json;
 
@@ -34,7 +34,7 @@ fn a_skipped_index_is_found_whether_another_line_has_it_before_or_after() {
         (after, "n2 skips #2, which n1 applies"),
         (out_of_order, "n2 applies #3 before #2"),
     ] {
-        let verdict = blamed(&script, "state-machine-safety");
+        let verdict = assert_blames(&script, "state-machine-safety");
         assert_eq!((&*verdict.proved, verdict.line.number as usize), (proved, script.lines.len()));
     }
 }
@@ -45,7 +45,7 @@ fn a_skip_is_found_after_a_restart_too() {
     apply_all(&mut script, 2, &[1, 2, 3, 4]);
     script.restart(2);
     apply_all(&mut script, 2, &[1, 3]);
-    blamed(&script, "state-machine-safety");
+    assert_blames(&script, "state-machine-safety");
 }
 
 #[test]
@@ -67,7 +67,7 @@ fn a_jump_that_has_an_explanation_is_no_skip() {
         apply_all(&mut script, 2, &[1]);
         explain(&mut script);
         apply_all(&mut script, 2, &[4]);
-        assert_eq!(judged(&script.text()).outcome, TraceOutcome::NothingProved);
+        assert_eq!(report_of(&script.text()).outcome, TraceOutcome::NothingProved);
     }
 }
 
@@ -76,7 +76,7 @@ fn all_servers_may_leave_out_an_entry_without_a_command() {
     let mut script = committed();
     apply_all(&mut script, 1, &[2, 4]);
     apply_all(&mut script, 2, &[2, 4]);
-    assert_eq!(judged(&script.text()).outcome, TraceOutcome::NothingProved);
+    assert_eq!(report_of(&script.text()).outcome, TraceOutcome::NothingProved);
 }
 
 /// n2 gets its two entries again. Returns the number of the line in which it accepts them.
@@ -95,7 +95,7 @@ fn a_command_that_is_stored_twice_is_named_with_both_indexes_whoever_applies_fir
             apply_all(&mut script, server, &[1, 2]);
             script.apply(server, 3, if server == 2 { "1.1" } else { "3.1" });
         }
-        let verdict = blamed(&script, "state-machine-safety");
+        let verdict = assert_blames(&script, "state-machine-safety");
         assert_eq!(
             verdict.proved,
             "n2 applies `1.1`, which is the command of #1, as #3, but n1 applies `3.1` there"
@@ -114,7 +114,7 @@ fn a_log_that_is_too_long_by_resent_appends_is_blamed_on_the_first() {
     let resent = resend(&mut script);
     resend(&mut script);
     script.elect(2, 2, (6, 1), &[]);
-    assert_eq!(blamed(&script, "conflict-replaced").suspect_line().number as usize, resent);
+    assert_eq!(assert_blames(&script, "conflict-replaced").suspect_line().number as usize, resent);
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn an_earlier_append_whose_entries_have_other_indexes_is_the_suspect() {
     misplaced["entries"] = json!([{"term": 1, "index": 2, "command": "2.1"}]);
     script.send(1, 3, misplaced);
     script.send(1, 2, append(1, (2, 1), &[1], 0));
-    let verdict = blamed(&script, "log-matching");
+    let verdict = assert_blames(&script, "log-matching");
     assert_eq!(verdict.suspect_line().number as usize, script.lines.len() - 1);
 }
 
@@ -145,7 +145,7 @@ fn overlapping() -> Script {
 fn entries_that_overlap_prove_only_that_they_do_not_follow_the_previous_index() {
     let mut script = overlapping();
     script.send(1, 2, append(1, (2, 1), &[1], 0));
-    let verdict = blamed(&script, "log-matching");
+    let verdict = assert_blames(&script, "log-matching");
     assert_eq!(verdict.proved, "n1 sends entries that do not follow prevLogIndex");
     assert_eq!(verdict.invariant, None);
     assert!(verdict.causes[0].brief().contains("keeps its index"));
@@ -156,6 +156,6 @@ fn entries_that_overlap_do_not_prove_a_longer_log() {
     for (candidate, voter) in [(1, 2), (2, 1)] {
         let mut script = overlapping();
         script.elect(candidate, 2, (2, 1), &[voter]);
-        assert_eq!(judged(&script.text()).outcome, TraceOutcome::NothingProved);
+        assert_eq!(report_of(&script.text()).outcome, TraceOutcome::NothingProved);
     }
 }

@@ -1,13 +1,13 @@
 //! The likeliest cause is the one that the cited lines show.
 
 use super::super::script::{Script, append, granted, snapshot, vote, yes};
-use super::blamed;
+use super::assert_blames;
 use serde_json::json;
 
 /// The text of the line to look at, in a verdict with this cause.
 #[track_caller]
 fn suspect(script: &Script, cause: &str) -> String {
-    let verdict = blamed(script, cause);
+    let verdict = assert_blames(script, cause);
     let line = verdict.suspect_line();
     verdict.evidence.into_iter().find(|it| it.line == line).expect("it is cited").text
 }
@@ -27,7 +27,7 @@ fn a_late_append_is_blamed_for_a_vote_only_if_its_cut_explains_the_vote() {
             script.call(1, 3, append(1, (0, 0), &[1], 0), yes(1));
         }
         script.elect(3, 2, candidate_log, &[2]);
-        blamed(&script, cause);
+        assert_blames(&script, cause);
     }
 }
 
@@ -37,7 +37,7 @@ fn a_restart_is_not_blamed_once_the_server_has_shown_its_log() {
     script.restart(2);
     script.elect(2, 2, (2, 1), &[]);
     script.elect(3, 3, (0, 0), &[2]);
-    blamed(&script, "candidate-up-to-date");
+    assert_blames(&script, "candidate-up-to-date");
 }
 
 #[test]
@@ -110,7 +110,7 @@ fn a_commit_on_exactly_half_is_blamed_on_the_majority() {
     script.elect(1, 1, (0, 0), &[2, 3]);
     script.call(1, 2, append(1, (0, 0), &[1], 0), yes(1));
     script.apply(1, 1, "1.1");
-    blamed(&script, "majority");
+    assert_blames(&script, "majority");
 }
 
 #[test]
@@ -121,6 +121,6 @@ fn a_leader_that_has_not_stepped_down_is_shown_the_snapshot_that_it_answered() {
     script.call(2, 1, snapshot(2, (3, 2)), json!({"term": 1}));
     script.send(1, 3, append(1, (3, 2), &[], 0));
     assert_eq!(suspect(&script, "newer-term-steps-down"), "n1 answers it, and is still in term 1");
-    let evidence = blamed(&script, "newer-term-steps-down").evidence;
+    let evidence = assert_blames(&script, "newer-term-steps-down").evidence;
     assert_eq!(evidence[0].text, "a snapshot of term 2 reaches n1");
 }

@@ -14,7 +14,7 @@ fn after(steps: impl FnOnce(&mut Script)) -> Script {
 
 /// The judgement, whose verdict must have these words.
 #[track_caller]
-fn proving(script: &Script, words: &str) -> TraceJudgement {
+fn assert_proves(script: &Script, words: &str) -> TraceJudgement {
     let judgement = TraceJudgement::of([script.text().as_bytes()], &[]);
     let TraceOutcome::Broken(verdict) = &judgement.outcome else {
         panic!("{words}: {judgement:?}")
@@ -25,13 +25,13 @@ fn proving(script: &Script, words: &str) -> TraceJudgement {
 
 #[track_caller]
 fn assert_bare(words: &str, script: &Script) {
-    let judgement = proving(script, words);
+    let judgement = assert_proves(script, words);
     assert_eq!((judgement.wording(), judgement.missing_line), ("Proved", None));
 }
 
 #[track_caller]
 fn assert_cleared_by(words: &str, event: &str, script: &Script) {
-    let judgement = proving(script, words);
+    let judgement = assert_proves(script, words);
     assert_eq!(judgement.wording(), "Proved, unless a line is missing");
     let sentence = judgement.missing_line.unwrap_or_default();
     assert!(sentence.ends_with(&format!("show that {event}")), "{sentence}");
@@ -130,7 +130,9 @@ fn a_reply_that_would_make_up_the_majority_is_cited() {
         with_lost_reply(1, append(1, (0, 0), &[1, 1, 1], 0), yes(1), append(1, (3, 1), &[], 3));
     for script in [electing, committing] {
         assert_cleared_by("only 1 of 3", "the reply from n3 reaches it", &script);
-        let TraceOutcome::Broken(verdict) = proving(&script, "").outcome else { unreachable!() };
+        let TraceOutcome::Broken(verdict) = assert_proves(&script, "").outcome else {
+            unreachable!()
+        };
         let cited = verdict.evidence.iter().find(|it| it.text.ends_with("has not arrived"));
         assert_eq!(cited.map(|it| it.line.number as usize), Some(script.lines.len() - 1));
     }

@@ -55,7 +55,7 @@ fn deleting_message_lines_and_whole_calls_never_gives_a_bare_proof() {
             if judgement.missing_line.is_some() {
                 qualified += 1;
             } else {
-                let file = super::keep(&format!("damaged-{seed}-{attempt}"), &text);
+                let file = super::save_failing_trace(&format!("damaged-{seed}-{attempt}"), &text);
                 bare.push(format!("{file}:{}: {}", verdict.line.number, verdict.proved));
             }
         }

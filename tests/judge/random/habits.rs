@@ -1,6 +1,6 @@
 //! Random runs, rewritten as if their servers had the harmless habits of other people's. None is accused.
 
-use super::{author, judged, keep, seeds, text, trace_of};
+use super::{author, report_of, save_failing_trace, seeds, text, trace_of};
 use granary::judge::TraceOutcome;
 use granary::node::Rules;
 use serde_json::{Value, json};
@@ -108,12 +108,15 @@ fn assert_never_accused(name: &str, habit: fn(&mut Run)) {
         }
         shown += run.shown;
         let text = run.text();
-        match judged(&text).outcome {
+        match report_of(&text).outcome {
             TraceOutcome::NothingProved => {}
             // Some networks lose nearly everything.
             TraceOutcome::CannotJudge(doubt) if doubt.line.is_none() => {}
             outcome => {
-                accused.push(format!("{}: {outcome:?}", keep(&format!("{name}-{seed}"), &text)));
+                accused.push(format!(
+                    "{}: {outcome:?}",
+                    save_failing_trace(&format!("{name}-{seed}"), &text)
+                ));
             }
         }
     }

@@ -1,7 +1,7 @@
 //! A reading is checked before a verdict rests on it.
 
 use super::libraries::raft_rs;
-use super::{renamed, taught};
+use super::{renamed, report_with_spellings};
 use crate::judge::mistakes::truncating;
 use crate::judge::random::author;
 use crate::judge::script::{Script, append, vote, yes};
@@ -33,7 +33,7 @@ fn busy() -> Script {
 
 #[track_caller]
 fn refusal(text: &str, fields: &[&str]) -> String {
-    match taught(text, fields).outcome {
+    match report_with_spellings(text, fields).outcome {
         TraceOutcome::CannotJudge(doubt) => doubt.why,
         outcome => panic!("{fields:?}: {outcome:?}"),
     }
@@ -43,7 +43,7 @@ fn refusal(text: &str, fields: &[&str]) -> String {
 fn a_wrong_field_is_refused_and_accuses_no_server() {
     // Entries that have their own indexes would give the first of these away sooner.
     let text = raft_rs(&busy()).replace("{\"index\":", "{\"n\":");
-    assert_eq!(taught(&text, &[]).outcome, TraceOutcome::NothingProved);
+    assert_eq!(report_with_spellings(&text, &[]).outcome, TraceOutcome::NothingProved);
     for (fields, named) in [
         ("reject_hint=prev_index", "reject_hint is prev_index"),
         ("commit_term=prev_term index=prev_index", "commit_term is prev_term"),
@@ -103,7 +103,10 @@ fn a_value_that_never_occurs_is_refused() {
     }
     // Not every run has a no.
     let text = renamed(&code)(&busy());
-    assert_eq!(taught(&text, &["Err:NoMatch=reject"]).outcome, TraceOutcome::NothingProved);
+    assert_eq!(
+        report_with_spellings(&text, &["Err:NoMatch=reject"]).outcome,
+        TraceOutcome::NothingProved
+    );
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use super::is_read;
 use crate::judge::random::text;
 use crate::judge::script::{Script, append, snapshot, yes};
-use crate::judge::{doubt, judged};
+use crate::judge::{doubt, report_of};
 use granary::judge::TraceOutcome;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -197,7 +197,7 @@ fn a_right_run_passes_in_the_shape_of_each_library() {
     with_snapshot.call(1, 3, append(1, (2, 1), &[1], 2), yes(1));
     for (at, library) in LIBRARIES.iter().enumerate() {
         for script in [&Script::healthy(), &with_snapshot] {
-            let report = judged(&library(script));
+            let report = report_of(&library(script));
             assert_eq!(
                 (report.outcome, report.totals.committed),
                 (TraceOutcome::NothingProved, 3),
@@ -214,7 +214,7 @@ fn a_mistake_is_found_in_the_shape_of_each_library() {
     script.call(1, 2, append(1, (2, 1), &[1], 2), Value::Null);
     script.call(1, 3, append(1, (2, 1), &[1], 3), Value::Null);
     for (at, library) in LIBRARIES.iter().enumerate() {
-        let outcome = judged(&library(&script)).outcome;
+        let outcome = report_of(&library(&script)).outcome;
         let TraceOutcome::Broken(verdict) = outcome else { panic!("{at}: {outcome:?}") };
         assert_eq!((verdict.causes[0].word(), verdict.line.number), ("commit-quorum", 14), "{at}");
     }
@@ -227,5 +227,5 @@ fn two_votes_in_a_term_are_no_mistake_of_an_openraft_that_allows_them() {
     script.elect(1, 1, (0, 0), &[2]);
     script.elect(3, 1, (0, 0), &[2]);
     assert!(doubt(&default_openraft(&script)).contains("one leader per term"));
-    assert!(matches!(judged(&standard_openraft(&script)).outcome, TraceOutcome::Broken(_)));
+    assert!(matches!(report_of(&standard_openraft(&script)).outcome, TraceOutcome::Broken(_)));
 }

@@ -1,9 +1,9 @@
 //! Names that people choose are read by their words, or refused. None is taken for something that it is not.
 
-use super::{is_read, renamed, taught};
+use super::{is_read, renamed, report_with_spellings};
 use crate::judge::mistakes::truncating;
 use crate::judge::script::{Script, append, vote, yes};
-use crate::judge::{doubt, judged};
+use crate::judge::{doubt, report_of};
 use granary::judge::{TraceJudgement, TraceOutcome};
 use serde_json::json;
 
@@ -106,7 +106,7 @@ fn a_hint_is_not_taken_for_the_term_of_a_reply() {
         append(3, (0, 0), &[3], 0),
         json!({"success": true, "XTerm": 1, "LogTerm": 1}),
     );
-    assert_eq!(judged(&script.text()).outcome, TraceOutcome::NothingProved);
+    assert_eq!(report_of(&script.text()).outcome, TraceOutcome::NothingProved);
 }
 
 #[test]
@@ -119,7 +119,7 @@ fn a_reply_with_only_a_term_is_a_vote_only_if_no_reply_has_a_flag() {
     };
     let bare = json!({"type": "request_vote_res", "term": 1});
     let flagged = json!({"type": "request_vote_res", "term": 1, "vote_granted": true});
-    let twice = judged(&two_requests(bare.clone(), bare.clone()));
+    let twice = report_of(&two_requests(bare.clone(), bare.clone()));
     assert!(matches!(twice.outcome, TraceOutcome::Broken(_)));
     assert!(
         doubt(&two_requests(flagged.clone(), bare.clone())).contains("even when it is 0 or false")
@@ -143,7 +143,7 @@ fn null_is_the_empty_log_unless_the_first_index_is_in_doubt() {
     let null = [("\"prev_log_index\":0,\"prev_log_term\":0", "\"prev\":null")];
     let mut script = Script::replicated();
     script.call(1, 2, append(1, (2, 1), &[1], 2), yes(1));
-    let report = taught(&renamed(&null)(&script), &[]);
+    let report = report_with_spellings(&renamed(&null)(&script), &[]);
     assert_eq!((report.outcome, report.totals.committed), (TraceOutcome::NothingProved, 3));
     assert!(report.notes.is_empty());
     let from_zero = [null[0], ("\"prev_log_index\":2", "\"prev_log_index\":1")];

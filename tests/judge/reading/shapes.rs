@@ -1,11 +1,11 @@
 //! Messages in unusual shapes are read if there is only one reading, and otherwise refused with advice that works.
 
 use super::libraries::raft_rs;
-use super::{each_line, is_read, renamed, taught};
+use super::{each_line, is_read, renamed, report_with_spellings};
 use crate::judge::mistakes::truncating;
 use crate::judge::random::text;
 use crate::judge::script::{Script, append, granted, no, vote, yes};
-use crate::judge::{doubt, judged, verdict_of};
+use crate::judge::{doubt, report_of, verdict_of};
 use granary::judge::TraceOutcome;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -23,7 +23,7 @@ fn with_bodies(key: &str, change: impl Fn(&mut Value)) -> impl Fn(&Script) -> St
 
 #[track_caller]
 fn passes(text: &str) {
-    assert_eq!(judged(text).outcome, TraceOutcome::NothingProved);
+    assert_eq!(report_of(text).outcome, TraceOutcome::NothingProved);
 }
 
 #[test]
@@ -60,7 +60,7 @@ fn an_append_may_have_a_single_entry_or_its_zero_value() {
     script.call(1, 2, append(1, (1, 1), &[], 1), yes(1));
     passes(&with_bodies("entries", single)(&script));
     script.apply(1, 2, "2.1");
-    assert!(verdict_of(judged(&with_bodies("entries", single)(&script))).is_some());
+    assert!(verdict_of(report_of(&with_bodies("entries", single)(&script))).is_some());
 }
 
 #[test]
@@ -82,8 +82,11 @@ fn a_program_may_have_a_type_of_its_own_unless_that_may_mark_pre_votes() {
         script.call(candidate, 2, request, granted(1));
     }
     assert!(doubt(&script.text()).contains("--field type:0=prevote"));
-    assert_eq!(taught(&script.text(), &["type:0=prevote"]).outcome, TraceOutcome::NothingProved);
-    assert!(verdict_of(taught(&script.text(), &["type:1=vote"])).is_some());
+    assert_eq!(
+        report_with_spellings(&script.text(), &["type:0=prevote"]).outcome,
+        TraceOutcome::NothingProved
+    );
+    assert!(verdict_of(report_with_spellings(&script.text(), &["type:1=vote"])).is_some());
 }
 
 #[test]
@@ -100,7 +103,7 @@ fn a_dummy_entry_is_skipped_if_its_index_shows_it_and_else_accuses_no_server() {
     };
     is_read(with_dummy(json!({"term": -1, "CurrentIndex": -1, "command": "none"})), &[], 19);
     let unmarked = with_dummy(json!({"term": -1, "command": "none"}));
-    assert_eq!(verdict_of(judged(&unmarked(&Script::healthy()))), None);
+    assert_eq!(verdict_of(report_of(&unmarked(&Script::healthy()))), None);
     let mut script = Script::replicated();
     script.call(1, 2, append(1, (2, 1), &[], 2), yes(1));
     script.call(1, 3, append(1, (1, 1), &[1, 1], 2), Value::Null);
@@ -129,7 +132,7 @@ fn raft_rs_may_ask_for_a_snapshot_and_forward_a_proposal() {
         script.call(1, 2, append(1, (2, 1), &[], 2), no(1));
     }
     let trace = raft_rs(&script);
-    assert!(verdict_of(judged(&trace)).is_some());
+    assert!(verdict_of(report_of(&trace)).is_some());
     let asking = trace.replace("\"request_snapshot\":0", "\"request_snapshot\":2");
     let reply = asking.lines().nth_back(1).expect("it has lines");
     let unasked = reply.replace("in_reply_to", "other");
@@ -183,10 +186,11 @@ fn overlapping(requests: [Value; 2], replies: [Value; 2]) -> Script {
 #[test]
 fn replies_to_equal_requests_are_checked_without_ids() {
     let equal = || [(); 2].map(|()| append(1, (2, 1), &[1], 0));
-    let report = judged(&without_in_reply_to(&overlapping(equal(), [yes(1), yes(1)])));
+    let report = report_of(&without_in_reply_to(&overlapping(equal(), [yes(1), yes(1)])));
     assert_eq!((report.outcome, report.notes), (TraceOutcome::NothingProved, Vec::new()));
     assert!(
-        verdict_of(judged(&without_in_reply_to(&overlapping(equal(), [no(1), no(1)])))).is_some()
+        verdict_of(report_of(&without_in_reply_to(&overlapping(equal(), [no(1), no(1)]))))
+            .is_some()
     );
 }
 
@@ -199,7 +203,7 @@ fn replies_to_different_requests_get_the_benefit_of_the_doubt_and_the_advice_to_
     for (requests, replies) in orders {
         let mut script = overlapping(requests, replies);
         script.send(1, 3, append(1, (3, 1), &[], 3));
-        let report = judged(&without_in_reply_to(&script));
+        let report = report_of(&without_in_reply_to(&script));
         assert_eq!(report.outcome, TraceOutcome::NothingProved);
         assert!(report.notes[0].text.contains("give each request a msg_id"));
     }
@@ -214,7 +218,7 @@ fn an_earlier_reply_that_looks_the_same_is_not_cited() {
     let trace = without_in_reply_to(&script)
         .replace("\"success\":true,\"term\":1", "\"success\":true")
         .replace("\"success\":true,\"term\":2", "\"success\":true");
-    let evidence = verdict_of(judged(&trace)).expect("#4 is on one server").evidence;
+    let evidence = verdict_of(report_of(&trace)).expect("#4 is on one server").evidence;
     assert!(evidence.iter().all(|it| !it.text.contains("term 1")), "{evidence:?}");
 }
 

@@ -23,7 +23,7 @@ use ratatui::layout::Rect;
 use std::collections::BTreeSet;
 use std::sync::Mutex;
 
-pub fn everything(
+pub fn check_all_claims(
     simulation: &Simulation,
     run: &Run,
     truth: &Truth,

@@ -10,13 +10,13 @@ use granary::session::{CHALLENGES, RULE_PLAYS, SHIPPED, ShippedPlay};
 
 /// What a play does, up to its end or its first failure.
 #[derive(Default)]
-struct Performance {
+struct PlayTrace {
     actions: Vec<Action>,
     /// For each text, how many actions come before it.
     texts: Vec<usize>,
 }
 
-impl Performance {
+impl PlayTrace {
     fn of(play: &Play) -> Self {
         let mut performance = Self::default();
         let mut run = Run::new(play.setup.clone());
@@ -60,7 +60,7 @@ fn parsed(shipped: &ShippedPlay) -> (&'static str, Play) {
 fn assert_nothing_false(plays: impl Iterator<Item = (&'static str, Play)>) {
     let mut wrong = Vec::new();
     for (name, play) in plays.step_by(short_or_long(7, 1)) {
-        let Performance { actions, texts } = Performance::of(&play);
+        let PlayTrace { actions, texts } = PlayTrace::of(&play);
         let is_asked = |done| texts.contains(&done) || done == actions.len();
         let verdict = follow(play.setup, &actions, is_asked, &mut Coverage::default());
         wrong.extend(verdict.err().map(|why| format!("{name}: {why}")));

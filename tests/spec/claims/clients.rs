@@ -103,7 +103,10 @@ impl Write<'_> {
         demand!(self.outcome(&events) != Some(&Outcome::Ok), "the client gets ok");
         if status.ends_with("is stale") {
             let is_ahead = |s: &Server| image(s).term > self.leader().term();
-            demand!(!self.truth.those(is_ahead).is_empty(), "no server is in a higher term");
+            demand!(
+                !self.truth.servers_where(is_ahead).is_empty(),
+                "no server is in a higher term"
+            );
         }
         Ok(Ruling::Judged)
     }
@@ -116,7 +119,7 @@ impl Write<'_> {
         let voters = &self.leader().voters;
         let majority = voters.len() / 2 + 1;
         let count = |is_counted: &dyn Fn(&Server) -> bool| {
-            self.truth.those(|s| voters.contains(&s.id) && is_counted(s)).len()
+            self.truth.servers_where(|s| voters.contains(&s.id) && is_counted(s)).len()
         };
         let disks =
             count(&|s| s.disk.synced.term_at(self.entry.index.0) == Some(self.entry.term.0));

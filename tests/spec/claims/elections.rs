@@ -205,7 +205,7 @@ fn states(frame: &Frame, truth: &Truth, coverage: &mut Coverage) -> Verdict {
     };
     let shown = [under(0, candidate), under(candidate, leader), under(leader, diagram[row].len())];
     let with = |roles: &[Role]| -> BTreeSet<u64> {
-        truth.those(|s| s.up && roles.contains(&s.role)).iter().copied().collect()
+        truth.servers_where(|s| s.up && roles.contains(&s.role)).iter().copied().collect()
     };
     let are = [
         with(&[Role::Follower, Role::PreCandidate]),

@@ -65,7 +65,7 @@ impl Judge<'_> {
                 let has = |it: &Server| {
                     index.0 <= if it.id == s.id { s.own_match } else { matched(it.id) }
                 };
-                self.tally(*tally, &truth.those(has))
+                self.tally(*tally, &truth.servers_where(has))
             }
             Claim::Replies(..) if !truth.follows => {
                 Ok(Waived("the specification no longer follows"))
@@ -74,7 +74,7 @@ impl Judge<'_> {
                 let s = server(tally);
                 let has =
                     |it: &Server| it.id == s.id || s.reads.answered.get(&it.id) >= Some(round);
-                self.tally(*tally, &truth.those(has))
+                self.tally(*tally, &truth.servers_where(has))
             }
             Claim::Reached(tally) => self.tally(*tally, &self.reached(server(tally))),
             Claim::BestReach(tally) => self.best_reach(*tally),
@@ -84,21 +84,22 @@ impl Judge<'_> {
             Claim::DependsOn(entry, leader) => predictions::depends_on(run, *entry, *leader),
             Claim::InForce(node, index, is) => {
                 let s = truth.server(*node);
-                same(is, &(named(s.memory.first(index.0)) == Some(truth.members(s))))
+                check_equal(is, &(named(s.memory.first(index.0)) == Some(truth.members(s))))
             }
             Claim::Out(_) | Claim::Committed(..) | Claim::KnowCommitted(..) if !truth.is_safe => {
                 Ok(UNSAFE)
             }
-            Claim::Out(node) => same(&truth.is_committed_member(*node), &false),
-            Claim::InHigherTerm(tally) => {
-                self.tally(*tally, &truth.those(|it| image(it).term > image(server(tally)).term))
-            }
-            Claim::Committed(entry, is) => same(is, &truth.is_committed(*entry)),
+            Claim::Out(node) => check_equal(&truth.is_committed_member(*node), &false),
+            Claim::InHigherTerm(tally) => self.tally(
+                *tally,
+                &truth.servers_where(|it| image(it).term > image(server(tally)).term),
+            ),
+            Claim::Committed(entry, is) => check_equal(is, &truth.is_committed(*entry)),
             Claim::KnowCommitted(entry, know) => {
                 let knows = |s: &Server| {
                     s.commit >= entry.index.0 && has(s.memory.term_at(entry.index.0), *entry)
                 };
-                same(&ids(*know), &truth.those(|s| s.up && knows(s)))
+                check_equal(&ids(*know), &truth.servers_where(|s| s.up && knows(s)))
             }
             Claim::CommitsWith { entry, with, leader } => {
                 let s = truth.server(*leader);
@@ -115,12 +116,15 @@ impl Judge<'_> {
             }
             Claim::LacksVote { candidate, voter, .. } => {
                 let s = truth.server(*candidate);
-                same(&(s.voters.contains(&voter.0), s.votes.contains(&voter.0)), &(true, false))
+                check_equal(
+                    &(s.voters.contains(&voter.0), s.votes.contains(&voter.0)),
+                    &(true, false),
+                )
             }
             Claim::LacksCopy { leader, voter, index } => {
                 let s = truth.server(*leader);
                 let counts = truth.counting(s.id, truth.members(s)).contains(&voter.0);
-                same(&(counts, s.holders(index.0).contains(&voter.0)), &(true, false))
+                check_equal(&(counts, s.holders(index.0).contains(&voter.0)), &(true, false))
             }
             Claim::Membership(node, membership) => {
                 self.membership(truth.server(*node), *membership)
@@ -131,11 +135,11 @@ impl Judge<'_> {
                     voters.contains(&server.0) || learners.contains(&server.0)
                 };
                 self.knows_best(truth.server(*by))?;
-                same(&[server, by].map(names_it), &[true, false])
+                check_equal(&[server, by].map(names_it), &[true, false])
             }
             Claim::Timer(node, timer) => self.timer(truth.server(*node), *timer),
             Claim::Waiting(node, count) => {
-                same(count, &truth.waiting.values().filter(|at| **at == node.0).count())
+                check_equal(count, &truth.waiting.values().filter(|at| **at == node.0).count())
             }
             Claim::StoresDiffer(reference, differing, keys, has_more) => {
                 self.stores(*reference, *differing, keys, *has_more)
@@ -156,8 +160,8 @@ impl Judge<'_> {
 
     fn among(&self, tally: Tally, members: &(Ids, Ids), servers: &Ids) -> Judgement {
         let voters = self.truth.counting(tally.server().0, members.clone());
-        same(&ids(tally.voters()), &voters)?;
-        same(
+        check_equal(&ids(tally.voters()), &voters)?;
+        check_equal(
             &ids(tally.counted()),
             &servers.iter().copied().filter(|id| voters.contains(id)).collect(),
         )?;
@@ -183,7 +187,7 @@ impl Judge<'_> {
             return self.tally(tally, &s.votes);
         }
         let (votes, voters) = &self.truth.won[&s.id];
-        same(&(&ids(tally.counted()), &ids(tally.voters())), &(votes, voters))?;
+        check_equal(&(&ids(tally.counted()), &ids(tally.voters())), &(votes, voters))?;
         if !self.truth.rules.is_on(RuleName::OnlyVotersCount) {
             return Ok(Waived("a rule of counting is off"));
         }
@@ -196,7 +200,7 @@ impl Judge<'_> {
         let is_better = |it: &Server| end(it) > end(s) && !truth.members(it).0.is_empty();
         let leads = s.up && s.role == Role::Leader;
         demand!(
-            leads || truth.those(is_better).is_empty(),
+            leads || truth.servers_where(is_better).is_empty(),
             "s{} neither leads nor has the best log",
             s.id
         );
@@ -226,9 +230,13 @@ impl Judge<'_> {
         };
         let is_counted = |s: &Server| tally.counted().contains(NodeId(s.id));
         // A disk that is being changed may be counted either way. The others are still checked.
-        let holders = truth.those(|s| if is_changing(s) { is_counted(s) } else { on_disk(s) });
+        let holders =
+            truth.servers_where(|s| if is_changing(s) { is_counted(s) } else { on_disk(s) });
         let ruling = self.among(tally, members, &holders)?;
-        if truth.those(|s| tally.voters().contains(NodeId(s.id)) && is_changing(s)).is_empty() {
+        if truth
+            .servers_where(|s| tally.voters().contains(NodeId(s.id)) && is_changing(s))
+            .is_empty()
+        {
             return Ok(ruling);
         }
         Ok(Waived("a deletion or a snapshot is on its way to a disk"))
@@ -241,7 +249,7 @@ impl Judge<'_> {
             let reached = self.reached(s);
             s.is_majority(reached.iter().filter(|id| s.voters.contains(id)).count())
         };
-        if !truth.those(reaches_majority).is_empty() {
+        if !truth.servers_where(reaches_majority).is_empty() {
             return Ok(Judged);
         }
         let counting = [RuleName::Majority, RuleName::AliveOrNot, RuleName::OnlyVotersCount];
@@ -274,7 +282,8 @@ impl Judge<'_> {
             from == to || !is_cut && !is_lost
         };
         let runs = |s: &Server| s.up && !s.paused;
-        self.truth.those(|it| runs(s) && runs(it) && passes(s.id, it.id) && passes(it.id, s.id))
+        self.truth
+            .servers_where(|it| runs(s) && runs(it) && passes(s.id, it.id) && passes(it.id, s.id))
     }
 
     /// If the tally is short of a majority, no server that could win an election or commit may reach one.
@@ -329,7 +338,7 @@ impl Judge<'_> {
             MemberStatus::Voter => voters.contains(&s.id),
             MemberStatus::Learner => learners.contains(&s.id),
             MemberStatus::Joining => {
-                !is_named(s) && leader.map_or(!truth.those(is_named).is_empty(), is_named)
+                !is_named(s) && leader.map_or(!truth.servers_where(is_named).is_empty(), is_named)
             }
             MemberStatus::Removed => {
                 !is_named(s) && (was_removed || !is_told) && !leader.is_some_and(is_named)
@@ -374,13 +383,13 @@ impl Judge<'_> {
         has_more: bool,
     ) -> Judgement {
         let (truth, reference) = (self.truth, &self.truth.server(reference).store);
-        same(&ids(differing), &truth.those(|s| s.up && s.store != *reference))?;
+        check_equal(&ids(differing), &truth.servers_where(|s| s.up && s.store != *reference))?;
         let stores = || truth.spec.servers.values().filter(|s| s.up).map(|s| &s.store);
         let all = stores().flat_map(|store| store.keys());
         let all: BTreeSet<_> =
             all.filter(|key| stores().any(|it| it.get(*key) != reference.get(*key))).collect();
         demand!(has_more == (keys.len() < all.len()), "{} keys differ", all.len());
-        same(&keys.iter().collect(), &all.into_iter().take(keys.len()).collect::<Vec<_>>())
+        check_equal(&keys.iter().collect(), &all.into_iter().take(keys.len()).collect::<Vec<_>>())
     }
 }
 
@@ -388,7 +397,7 @@ fn has(term: Option<u64>, entry: LogPosition) -> bool {
     term == Some(entry.term.0)
 }
 
-fn same<T: PartialEq + std::fmt::Debug>(claimed: &T, truth: &T) -> Judgement {
+fn check_equal<T: PartialEq + std::fmt::Debug>(claimed: &T, truth: &T) -> Judgement {
     demand!(claimed == truth, "claimed {claimed:?}, but true is {truth:?}");
     Ok(Judged)
 }

@@ -74,7 +74,7 @@ type PictureJudge = fn(&Simulation, &Run, &Truth, &mut Coverage) -> Verdict;
 
 /// The judges that are called at each moment, with the kinds that they count besides the variants of [`Claim`].
 const PICTURES: &[(&[&str], PictureJudge)] = &[
-    (judge::REASONS, asking::everything),
+    (judge::REASONS, asking::check_all_claims),
     (&[clients::STUCK, clients::WAITS], clients::check),
     (elections::KINDS, elections::check),
     // Most sentences of Now need a cluster with few faults, so `ordinary_runs` judges them too.

@@ -54,7 +54,9 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("sN's #N must go", |m, n| {
         let term = m.s(n[0]).memory.term_at(n[1]).expect("it has the entry");
         !m.truth.is_committed(LogPosition { index: Index(n[1]), term: Term(term) })
-            && m.comes("tick 150", |spec| spec.servers[&n[0]].memory.term_at(n[1]) != Some(term))
+            && m.eventually_holds("tick 150", |spec| {
+                spec.servers[&n[0]].memory.term_at(n[1]) != Some(term)
+            })
     }),
     ("sN looks for the last entry that they share", |m, n| {
         let follower = &m.s(n[2]).followers[&n[0]];
@@ -81,16 +83,18 @@ const SENTENCES: &[(&str, Judge)] = &[
         let has_new_leader =
             |spec: &Spec| leaders(spec).any(|s| m.leaders().all(|old| s.term() > old.term()));
         m.s(n[0]).commit < m.truth.committed_index()
-            && m.comes("tick 150", |spec| has_learnt(spec) || has_new_leader(spec))
+            && m.eventually_holds("tick 150", |spec| has_learnt(spec) || has_new_leader(spec))
     }),
     ("The vote is split: no server can win term N", |m, n| {
-        !m.comes("heal; restart all; tick 30", |spec| leaders(spec).any(|s| s.term() == n[0]))
+        !m.eventually_holds("heal; restart all; tick 30", |spec| {
+            leaders(spec).any(|s| s.term() == n[0])
+        })
     }),
     ("sN cannot get enough votes to win term N", |m, n| {
         let (term, candidates) = n.split_last().expect("a term");
         let wins = |s: &Server| candidates.contains(&s.id) && s.term() == *term;
         candidates.iter().all(|id| m.is_candidate(*id) && m.s(*id).term() == *term)
-            && !m.comes("heal; restart all; tick 30", |spec| leaders(spec).any(wins))
+            && !m.eventually_holds("heal; restart all; tick 30", |spec| leaders(spec).any(wins))
     }),
     ("The vote is split: no server can win term N without sN", |m, n| {
         m.is_lost_without(&n[1..], |s| s.term() == n[0])
@@ -122,7 +126,8 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("A new election needs a timer to run out", |m, _| {
         let has_begun = |s: &Server| s.role == Role::Candidate && s.term() > m.s(s.id).term();
         let has_election = |spec: &Spec| spec.servers.values().filter(|s| s.up).any(has_begun);
-        !m.comes("clock all 0; tick 30", has_election) && m.comes("tick 200", has_election)
+        !m.eventually_holds("clock all 0; tick 30", has_election)
+            && m.eventually_holds("tick 200", has_election)
     }),
     ("sN asks for votes", |m, n| m.is_candidate(n[0]) && m.is_asking(n[0])),
     ("sN asks for pre-votes", |m, n| m.s(n[0]).role == Role::PreCandidate && m.is_asking(n[0])),
@@ -179,7 +184,7 @@ const SENTENCES: &[(&str, Judge)] = &[
             own.is_some_and(|index| s.holders(index).len() as u64 >= m.majority())
         };
         n.ends_with(&[m.majority(), m.size()])
-            && !m.comes("tick 8", |spec| leaders(spec).any(is_overdue))
+            && !m.eventually_holds("tick 8", |spec| leaders(spec).any(is_overdue))
     }),
     ("sN still acts as leader, but reaches only N of N", |m, n| {
         m.leaders().any(|s| s.id == n[0]) && n[1..] == [m.reach(n[0]), m.size()]
@@ -197,7 +202,7 @@ const SENTENCES: &[(&str, Judge)] = &[
             let passed = |s: &Server| left(s).checked_sub(left(&spec.servers[&s.id]));
             m.up().all(|s| passed(s).is_some_and(|passed| expected.contains(&passed)))
         };
-        ticks == 0 || m.comes(&format!("tick {ticks}"), has_run)
+        ticks == 0 || m.eventually_holds(&format!("tick {ticks}"), has_run)
     }),
     ("sN leads, and reaches N of N: a majority", |m, n| {
         m.leads(n[0]) && n[1..] == [m.reach(n[0]), m.size()]
@@ -211,7 +216,7 @@ const SENTENCES: &[(&str, Judge)] = &[
     }),
     ("Heartbeats restart the timers, so no election starts", |m, n| {
         let has_begun = |s: &Server| s.term() > m.s(n[0]).term() || s.role == Role::PreCandidate;
-        !m.comes("tick 40", |spec| spec.servers.values().filter(|s| s.up).any(has_begun))
+        !m.eventually_holds("tick 40", |spec| spec.servers.values().filter(|s| s.up).any(has_begun))
     }),
     ("A round trip (up to N ticks) can take longer than the election timeout (N-N)", is_too_slow),
     ("The election timeout leaves little time for a heartbeat and its reply", |m, _| {
@@ -264,9 +269,11 @@ const STALL_SENTENCES: &[(&str, Judge)] = &[
             previous = spec.clone();
             has_changed
         };
-        n[0] == n[n.len() - 1] && m.comes("tick 60", is_restarted)
+        n[0] == n[n.len() - 1] && m.eventually_holds("tick 60", is_restarted)
     }),
-    ("No leader is in sight", |m, _| !m.comes("tick 30", |spec| leaders(spec).count() > 0)),
+    ("No leader is in sight", |m, _| {
+        !m.eventually_holds("tick 30", |spec| leaders(spec).count() > 0)
+    }),
 ];
 
 fn keeps_asking(m: &Moment<'_>, n: &[u64]) -> bool {
@@ -281,7 +288,8 @@ fn is_too_slow(m: &Moment<'_>, n: &[u64]) -> bool {
 }
 
 fn has_copied(m: &Moment<'_>, n: &[u64]) -> bool {
-    let copies = |index| m.truth.those(|s| s.id != n[0] && m.shares(n[0], s, index)).len() as u64;
+    let copies =
+        |index| m.truth.servers_where(|s| s.id != n[0] && m.shares(n[0], s, index)).len() as u64;
     m.leads(n[0]) && m.named_writes(n[0]).any(|index| copies(index) == n[1])
 }
 
@@ -292,7 +300,9 @@ fn are_catching_up(m: &Moment<'_>, n: &[u64]) -> bool {
         let is_over = |spec: &Spec| {
             has_caught_up(&spec.servers[id]) || spec.servers[&leader.id].role != Role::Leader
         };
-        m.can_talk(leader.id, *id) && !has_caught_up(m.s(*id)) && m.comes("tick 150", is_over)
+        m.can_talk(leader.id, *id)
+            && !has_caught_up(m.s(*id))
+            && m.eventually_holds("tick 150", is_over)
     })
 }
 
@@ -309,7 +319,8 @@ fn steps_down_at_first_message(m: &Moment<'_>, n: &[u64]) -> bool {
         in_flight = news_in_flight(spec);
         in_flight < before && still_leads(spec)
     };
-    !m.comes("tick 30", ignores_news) && m.comes("tick 30", |spec| !still_leads(spec))
+    !m.eventually_holds("tick 30", ignores_news)
+        && m.eventually_holds("tick 30", |spec| !still_leads(spec))
 }
 
 fn commits_after_write(m: &Moment<'_>, n: &[u64]) -> bool {
@@ -406,7 +417,7 @@ impl Moment<'_> {
             self.run.view().setup().node.heartbeat_ticks + 1
         );
         self.is_candidate(id)
-            && self.comes(&line, |spec| {
+            && self.eventually_holds(&line, |spec| {
                 let owed = spec.servers[&id].owed.iter().map(|owed| &owed.packet);
                 spec.messages.values().chain(owed).any(is_request)
             })
@@ -418,7 +429,8 @@ impl Moment<'_> {
             |id: &u64| self.up().any(|s| self.is_candidate(s.id) && !self.can_talk(s.id, *id));
         let crashes: Vec<_> = absent.iter().map(|id| format!("crash s{id}")).collect();
         let line = format!("heal; restart all; {}; tick 30", crashes.join("; "));
-        absent.iter().all(is_absent) && !self.comes(&line, |spec| leaders(spec).any(&wins))
+        absent.iter().all(is_absent)
+            && !self.eventually_holds(&line, |spec| leaders(spec).any(&wins))
     }
 
     /// Whether a leader's log ends at `last`, with an entry from an earlier term that it has not committed.
@@ -435,8 +447,8 @@ impl Moment<'_> {
         let leader = self.truth.leader().expect("a leader");
         let is_deposed = |spec: &Spec| spec.servers[&leader.id].role != Role::Leader;
         let write = format!("submit s{} set new 1; settle; tick 12", leader.id);
-        !self.comes("settle", |spec| condition(spec) && !is_deposed(spec))
-            && self.comes(&write, |spec| condition(spec) || is_deposed(spec))
+        !self.eventually_holds("settle", |spec| condition(spec) && !is_deposed(spec))
+            && self.eventually_holds(&write, |spec| condition(spec) || is_deposed(spec))
     }
 
     /// Whether a server has the leader's entry at an index.
@@ -457,8 +469,9 @@ impl Moment<'_> {
                 |s: &Server| s.role == Role::Candidate && s.term() > self.s(s.id).term();
             // Without a digit, the offer is for the selected server, which is s1.
             let elect = format!("elect s{}; tick 8", numbers(line).first().unwrap_or(&1));
-            let starts =
-                self.comes(&elect, |spec| spec.servers.values().filter(|s| s.up).any(has_begun));
+            let starts = self.eventually_holds(&elect, |spec| {
+                spec.servers.values().filter(|s| s.up).any(has_begun)
+            });
             demand!(starts, "no election starts after `{line}`");
             coverage.judged(ELECTION_OFFER);
         }
@@ -507,16 +520,16 @@ impl Moment<'_> {
         let index = self.s(id).memory.last_index() + 1;
         let has_it = |s: &Server| s.memory.term_at(index) == Some(self.s(id).term());
         let submit = format!("submit s{id} set new 1");
-        if !self.comes(&submit, |spec| has_it(&spec.servers[&id])) {
+        if !self.eventually_holds(&submit, |spec| has_it(&spec.servers[&id])) {
             return None;
         }
         let is_committed =
             |spec: &Spec| spec.servers.values().any(|s| has_it(s) && s.commit >= index);
-        Some(!self.comes(&format!("{submit}; tick 30"), is_committed))
+        Some(!self.eventually_holds(&format!("{submit}; tick 30"), is_committed))
     }
 
     /// Whether the second Raft meets a condition at some step of these statements.
-    fn comes(&self, line: &str, mut condition: impl FnMut(&Spec) -> bool) -> bool {
+    fn eventually_holds(&self, line: &str, mut condition: impl FnMut(&Spec) -> bool) -> bool {
         let mut run = self.run.clone();
         let mut spec = self.truth.spec.clone();
         for action in actions(self.simulation, line) {

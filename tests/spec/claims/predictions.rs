@@ -20,7 +20,7 @@ use granary::play::names::NamesInUse;
 use granary::play::{Instruction, Run, parse_line};
 use granary::transport::{MessageKind, MessageNumber};
 
-fn done(cluster: &mut Cluster, action: &Action) -> Vec<ClusterEvent> {
+fn run_action(cluster: &mut Cluster, action: &Action) -> Vec<ClusterEvent> {
     let mut happened = EventBuffer::default();
     cluster.act(action, &mut happened).expect("it is possible");
     happened.events
@@ -40,9 +40,9 @@ pub fn happens(run: &Run, statements: &str, after: u64, sentence: &str) -> Judge
         let Instruction::Act { action, .. } = &statement.what else {
             return Err("no action".into());
         };
-        happened.extend(done(&mut copy, action));
+        happened.extend(run_action(&mut copy, action));
     }
-    happened.extend(done(&mut copy, &Action::Tick(after)));
+    happened.extend(run_action(&mut copy, &Action::Tick(after)));
     let is_it = |event: &ClusterEvent| {
         event.tick.0 == view.now().0 + after && explain(event).sentence() == sentence
     };
@@ -52,7 +52,7 @@ pub fn happens(run: &Run, statements: &str, after: u64, sentence: &str) -> Judge
 
 pub fn is_quiet(run: &Run, ticks: u64) -> Judgement {
     let mut copy = run.view().fork();
-    done(&mut copy, &Action::Tick(ticks));
+    run_action(&mut copy, &Action::Tick(ticks));
     for (before, after) in run.view().nodes().zip(copy.view().nodes()) {
         let state = |it: granary::cluster::NodeView<'_>| {
             (it.leader() == Some(it.id()), it.log().base(), it.log().last(), it.commit_index())
@@ -64,13 +64,18 @@ pub fn is_quiet(run: &Run, ticks: u64) -> Judgement {
 
 pub fn arrives(run: &Run, message: MessageNumber, after: u64) -> Judgement {
     let is_it = |event: &ClusterEvent| matches!(event.fact, Fact::Delivered { number, .. } if number == message);
-    let happened = done(&mut run.view().fork(), &Action::Tick(after));
+    let happened = run_action(&mut run.view().fork(), &Action::Tick(after));
     demand!(happened.iter().any(is_it), "it does not arrive");
     Ok(Judged)
 }
 
 /// The ticks of its own clock, up to `most`, after which an isolated server produces a matching event or crashes.
-fn alone(run: &Run, node: NodeId, most: u64, is_it: fn(&Event) -> bool) -> Option<u64> {
+fn ticks_until_event_in_isolation(
+    run: &Run,
+    node: NodeId,
+    most: u64,
+    is_it: fn(&Event) -> bool,
+) -> Option<u64> {
     first_tick_with(run, node, most, &on(node, NodeAction::Tick(1)), is_it)
 }
 
@@ -83,18 +88,20 @@ fn first_tick_with(
     is_it: fn(&Event) -> bool,
 ) -> Option<u64> {
     let mut copy = run.view().fork();
-    done(&mut copy, &Action::Isolate(NodeSelector::These(vec![node])));
-    done(&mut copy, &on(node, NodeAction::Resume));
+    run_action(&mut copy, &Action::Isolate(NodeSelector::These(vec![node])));
+    run_action(&mut copy, &on(node, NodeAction::Resume));
     let decides = |event: &ClusterEvent| {
         let is_decided = matches!(&event.fact, Fact::Node(decided) if is_it(decided));
         event.node == Some(node) && (is_decided || event.fact.is_crash())
     };
-    (1..=most).find(|_| done(&mut copy, tick).iter().any(decides))
+    (1..=most).find(|_| run_action(&mut copy, tick).iter().any(decides))
 }
 
 pub fn steps_down(run: &Run, leader: NodeId, after: u64) -> Judgement {
     let node = run.view().node(leader).expect("it leads");
-    let found = alone(run, leader, after, |event| matches!(event, Event::SteppedDown { .. }));
+    let found = ticks_until_event_in_isolation(run, leader, after, |event| {
+        matches!(event, Event::SteppedDown { .. })
+    });
     let is_sooner = found.is_some_and(|found| found < after);
     if is_sooner && node.scheduled_crash().is_some() {
         return Ok(Waived("an armed crash comes first"));
@@ -108,7 +115,7 @@ pub fn runs_out(run: &Run, node: NodeId, after: u64) -> Judgement {
     let is_election =
         |event: &Event| matches!(event, Event::Campaign { .. } | Event::Precampaign { .. });
     let found = if seen.clock_rate() == 1000 {
-        alone(run, node, after, is_election)
+        ticks_until_event_in_isolation(run, node, after, is_election)
     } else if run.view().is_mid_tick() {
         return Ok(Waived("its fast or slow clock may have had its turn in this tick"));
     } else {
@@ -128,7 +135,7 @@ pub fn runs_out(run: &Run, node: NodeId, after: u64) -> Judgement {
 /// Whether, if only time passes, this server starts an election after so many ticks, and none does so earlier.
 pub fn times_out_first(run: &Run, node: NodeId, after: u64) -> bool {
     let due = run.view().now().0 + after;
-    let mut events = done(&mut run.view().fork(), &Action::Tick(after + 1));
+    let mut events = run_action(&mut run.view().fork(), &Action::Tick(after + 1));
     events.retain(|event| {
         matches!(event.fact, Fact::Node(Event::Campaign { .. } | Event::Precampaign { .. }))
     });
@@ -143,10 +150,10 @@ pub fn votes_for(run: &Run, tally: Tally) -> Result<Ids, &'static str> {
     let mut copy = view.fork();
     let seen = view.node(id).expect("it is up");
     let network = view.network();
-    done(&mut copy, &Action::Set(Setting::Loss(0)));
-    let mut asked = done(&mut copy, &on(id, NodeAction::Elect));
+    run_action(&mut copy, &Action::Set(Setting::Loss(0)));
+    let mut asked = run_action(&mut copy, &on(id, NodeAction::Elect));
     let is_trial = asked.iter().any(|it| matches!(it.fact, Fact::Node(Event::Precampaign { .. })));
-    asked.extend(done(&mut copy, &on(id, NodeAction::SyncNow)));
+    asked.extend(run_action(&mut copy, &on(id, NodeAction::SyncNow)));
     if asked.iter().any(|event| event.fact.is_crash()) {
         return Err("an armed crash comes first");
     }
@@ -178,7 +185,7 @@ pub fn votes_for(run: &Run, tally: Tally) -> Result<Ids, &'static str> {
                     Fact::Node(Event::VoteGranted { .. } | Event::PrevoteGranted { .. })
                 )
             };
-            if done(&mut copy.clone(), &deliver).iter().any(grants) {
+            if run_action(&mut copy.clone(), &deliver).iter().any(grants) {
                 votes.insert(to.0);
             }
         }
@@ -207,8 +214,8 @@ pub fn commits_nothing_new(run: &Run) -> Judgement {
     let last = view.nodes().map(|node| node.log().last_index()).max().unwrap_or_default();
     let write = Request::Set { key: b"x"[..].into(), value: b"1"[..].into() };
     for _ in 0..4 {
-        done(&mut copy, &Action::Submit(RequestTarget::Leader, write.clone()));
-        let happened = done(&mut copy, &Action::Tick(20));
+        run_action(&mut copy, &Action::Submit(RequestTarget::Leader, write.clone()));
+        let happened = run_action(&mut copy, &Action::Tick(20));
         let new = happened.iter().filter_map(counted).find(|commit| commit.index > last);
         demand!(new.is_none(), "{new:?} is committed");
     }
@@ -221,16 +228,16 @@ pub fn gets_a_leader(run: &Run) -> Judgement {
     if !view.rules().all_hold() {
         return Ok(Waived("a rule is off"));
     }
-    done(&mut copy, &Action::Network(NetworkAction::Release(None)));
+    run_action(&mut copy, &Action::Network(NetworkAction::Release(None)));
     for lost in view.network().losses().filter(|lost| lost.kind.is_some()) {
-        done(&mut copy, &Action::Network(NetworkAction::Keep(Some(*lost))));
+        run_action(&mut copy, &Action::Network(NetworkAction::Keep(Some(*lost))));
     }
     for node in view.nodes() {
         // A candidate may lack nothing but its own vote on its disk.
-        if done(&mut copy, &on(node.id(), NodeAction::Sync(true))).iter().any(is_win) {
+        if run_action(&mut copy, &on(node.id(), NodeAction::Sync(true))).iter().any(is_win) {
             return Ok(Judged);
         }
-        done(&mut copy, &on(node.id(), NodeAction::Clock(1000)));
+        run_action(&mut copy, &on(node.id(), NodeAction::Clock(1000)));
     }
     // Without pipelining, a candidate that is heard but hears nothing can keep the others from timing out for ever. The
     // answers say so, and `waiting` judges that. A link that works in one direction is no part of any quorum.
@@ -243,7 +250,7 @@ pub fn gets_a_leader(run: &Run) -> Judgement {
             if from != to
                 && (view.network().is_cut(from, to) || view.network().losses().any(is_lost))
             {
-                done(&mut copy, &Action::Network(NetworkAction::Cut(Cut::Between(from, to))));
+                run_action(&mut copy, &Action::Network(NetworkAction::Cut(Cut::Between(from, to))));
             }
         }
     }
@@ -253,10 +260,10 @@ pub fn gets_a_leader(run: &Run) -> Judgement {
         Setting::Sync(0),
         Setting::Election(Some((10, 30))),
     ] {
-        done(&mut copy, &Action::Set(setting));
+        run_action(&mut copy, &Action::Set(setting));
     }
     let is_settled = |_| {
-        let happened = done(&mut copy, &Action::Tick(10));
+        let happened = run_action(&mut copy, &Action::Tick(10));
         happened.iter().any(is_win) || Facts::of(copy.view(), Committed::default()).has_no_quorum()
     };
     demand!((0..200).any(is_settled), "no leader is elected");
@@ -281,7 +288,7 @@ pub fn depends_on(run: &Run, entry: LogPosition, leader: NodeId) -> Judgement {
                 |at: LogPosition| at.term == older.hard_state().term && at.index >= entry.index;
             event.node == Some(older.id()) && counted(event).is_some_and(is_it)
         };
-        let happened = done(&mut view.fork(), &Action::Tick(30));
+        let happened = run_action(&mut view.fork(), &Action::Tick(30));
         demand!(!happened.iter().any(commits), "{} commits it", older.id());
     }
     Ok(Judged)

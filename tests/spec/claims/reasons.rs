@@ -150,7 +150,7 @@ impl Delivery<'_> {
 
 /// The text of Now, which shows the RPC while the user steps.
 fn rpc_text(window: &mut TestWindow) -> String {
-    let column = window.column();
+    let column = window.reading_column();
     column.split(" Why ").next().unwrap_or_default().to_owned()
 }
 
@@ -321,7 +321,7 @@ fn a_reply_that_ends_a_candidacy_is_reported_by_that_effect() {
     let line = "elect s2; elect s2; drop s2->s1 all; deliver s2->s3 last; elect s1; deliver s1->s2";
     let mut window = stepped("cluster 3", line, 0);
     window.keys("1 < 2").misses("not count");
-    assert!(window.answer().ends_with("s1 gives up its election"), "{}", window.answer());
+    assert!(window.status_line().ends_with("s1 gives up its election"), "{}", window.status_line());
 }
 
 #[test]

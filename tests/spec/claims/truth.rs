@@ -188,7 +188,7 @@ impl Truth {
         &self.spec.servers[&node.0]
     }
 
-    pub fn those(&self, is_true: impl Fn(&Server) -> bool) -> Ids {
+    pub fn servers_where(&self, is_true: impl Fn(&Server) -> bool) -> Ids {
         self.spec.servers.values().filter(|s| is_true(s)).map(|s| s.id).collect()
     }
 

@@ -1,6 +1,6 @@
 //! Exit of a program in a pseudo-terminal: its code, its timing, and whether it restored the terminal.
 
-use super::{EARLIER, Pty, TIMEOUT, cells, modes};
+use super::{INITIAL_SCREEN, Pty, TIMEOUT, modes, pty_size};
 use portable_pty::{ExitStatus, native_pty_system};
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::RecvTimeoutError;
@@ -40,7 +40,7 @@ pub struct End {
 impl Pty {
     /// Reads the terminal until the program exits, and asserts that the terminal was restored.
     pub fn end(mut self) -> End {
-        let exit = self.ended();
+        let exit = self.wait_for_exit();
         End {
             code: exit.code,
             exit,
@@ -50,22 +50,22 @@ impl Pty {
     }
 
     /// Like [`Self::end`], but keeps the terminal for further checks.
-    pub fn ended(&mut self) -> Exit {
+    pub fn wait_for_exit(&mut self) -> Exit {
         self.read_to_the_end();
         self.assert_restored();
-        self.end_unread()
+        self.wait_for_exit_unread()
     }
 
-    /// Like [`Self::ended`], but does not read the terminal until the program has exited.
-    pub fn ended_unread(&mut self) -> Exit {
-        self.end_unread();
-        self.ended()
+    /// Like [`Self::wait_for_exit`], but does not read the terminal until the program has exited.
+    pub fn wait_for_exit_then_read(&mut self) -> Exit {
+        self.wait_for_exit_unread();
+        self.wait_for_exit()
     }
 
     fn read_to_the_end(&mut self) {
         loop {
             match self.output.recv_timeout(TIMEOUT) {
-                Ok(bytes) => self.take(&bytes),
+                Ok(bytes) => self.process_output(&bytes),
                 Err(RecvTimeoutError::Disconnected) => return,
                 Err(RecvTimeoutError::Timeout) => {
                     panic!("somebody still holds the terminal:\n{}", self.shown())
@@ -75,7 +75,7 @@ impl Pty {
     }
 
     /// Waits for the program to exit, without reading the terminal.
-    pub fn end_unread(&mut self) -> Exit {
+    pub fn wait_for_exit_unread(&mut self) -> Exit {
         if let Some(exit) = self.exit {
             return exit;
         }
@@ -91,16 +91,16 @@ impl Pty {
     /// Ctrl-L makes the program draw, so that our reader thread wakes up and releases the terminal. `before` runs just
     /// before the final close.
     pub fn close(mut self, before: impl FnOnce()) -> (Exit, Instant) {
-        self.is_reader_to_end.store(true, Ordering::SeqCst);
+        self.stop_reader.store(true, Ordering::SeqCst);
         self.press("\x0c");
         while self.output.recv_timeout(TIMEOUT).is_ok() {}
         self.keys = Box::new(std::io::sink());
-        let other = native_pty_system().openpty(cells(1, 1));
+        let other = native_pty_system().openpty(pty_size(1, 1));
         let other = other.expect("the machine has pseudo-terminals").master;
         before();
         let at = Instant::now();
         self.master = other;
-        (self.end_unread(), at)
+        (self.wait_for_exit_unread(), at)
     }
 
     /// Asserts that the terminal is restored: the main screen with its old contents, no attributes, a visible cursor, no
@@ -126,7 +126,7 @@ impl Pty {
     /// Asserts that the main screen still has its old contents, with their colours.
     fn assert_untouched(&self) {
         let width = self.screen().size().1.get();
-        let lines = EARLIER.lines().count();
+        let lines = INITIAL_SCREEN.lines().count();
         let top = |screen: &vt100::Screen| -> Vec<String> {
             screen.rows_formatted(0, width).take(lines).collect()
         };

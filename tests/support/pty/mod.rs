@@ -1,13 +1,13 @@
 //! Pseudo-terminal driver: runs the binary, sends it keys, and emulates its screen.
 //!
 //! Waits end as soon as their condition holds, or fail at [`TIMEOUT`] and show the screen. `end` has the checks at exit,
-//! and `pulse` inspects the running process.
+//! and `stats` inspects the running process.
 
 mod end;
-pub mod pulse;
+pub mod stats;
 
 pub use end::Exit;
-pub use pulse::Pulse;
+pub use stats::ProcessStats;
 
 use portable_pty::{CommandBuilder, ExitStatus, MasterPty, PtySize, native_pty_system};
 use std::ffi::OsStr;
@@ -27,7 +27,7 @@ pub const TIMEOUT: Duration = Duration::from_secs(20);
 const CHUNKS_MAX: usize = 8;
 
 /// The screen's contents before the program starts, partly in colour.
-const EARLIER: &str = "\x1b[32mearlier\x1b[m $ make\r\nall is well\r\n$ granary-tui\r\n";
+const INITIAL_SCREEN: &str = "\x1b[32mearlier\x1b[m $ make\r\nall is well\r\n$ granary-tui\r\n";
 
 /// The sequence that ends a frame.
 const FRAME_END: &[u8] = b"\x1b[?2026l";
@@ -36,7 +36,7 @@ const FRAME_END: &[u8] = b"\x1b[?2026l";
 const CLEAR: &[u8] = b"\x1b[2J";
 
 /// The query for the device attributes.
-const ASKED: &[u8] = b"\x1b[c";
+const ATTRIBUTES_QUERY: &[u8] = b"\x1b[c";
 
 /// The reply of a colour terminal that reports nothing else.
 pub const ATTRIBUTES: &[u8] = b"\x1b[?62;22c";
@@ -59,7 +59,7 @@ pub struct Pty {
     modes_before: String,
     screen_before: vt100::Screen,
     is_resized: bool,
-    is_reader_to_end: Arc<AtomicBool>,
+    stop_reader: Arc<AtomicBool>,
 }
 
 impl Pty {
@@ -84,25 +84,25 @@ impl Pty {
     /// Runs any command in a terminal of this size.
     pub fn open_with(width: u16, height: u16, command: &[&str], env: &[(&str, &str)]) -> Self {
         let pair = native_pty_system()
-            .openpty(cells(width, height))
+            .openpty(pty_size(width, height))
             .expect("the machine has pseudo-terminals");
         let modes_before = modes(&*pair.master);
         let mut child =
             pair.slave.spawn_command(builder(command, env)).expect("the program is built");
-        let (told, exits) = channel();
+        let (exit_sender, exits) = channel();
         let pid = child.process_id().expect("a started program has a number");
         thread::spawn(move || {
             let status = child.wait().expect("a child can be waited for");
             // The test may be over.
-            let _ = told.send((status, Instant::now()));
+            let _ = exit_sender.send((status, Instant::now()));
         });
-        let is_reader_to_end = Arc::new(AtomicBool::new(false));
+        let stop_reader = Arc::new(AtomicBool::new(false));
         let (sender, output) = sync_channel(CHUNKS_MAX);
         let reader = pair.master.try_clone_reader().expect("a terminal is read");
-        let flag = Arc::clone(&is_reader_to_end);
-        thread::spawn(move || read_on(reader, &sender, &flag));
-        let mut parser = vt100::Parser::new(cell(height), cell(width), 0);
-        parser.process(EARLIER.as_bytes());
+        let flag = Arc::clone(&stop_reader);
+        thread::spawn(move || forward_output(reader, &sender, &flag));
+        let mut parser = vt100::Parser::new(nonzero(height), nonzero(width), 0);
+        parser.process(INITIAL_SCREEN.as_bytes());
         Self {
             keys: pair.master.take_writer().expect("a terminal is written to"),
             master: pair.master,
@@ -116,7 +116,7 @@ impl Pty {
             answer: ATTRIBUTES,
             modes_before,
             is_resized: false,
-            is_reader_to_end,
+            stop_reader,
         }
     }
 
@@ -132,10 +132,10 @@ impl Pty {
 
     pub fn resize(&mut self, width: u16, height: u16) {
         self.is_resized = true;
-        self.master.resize(cells(width, height)).expect("a terminal can be resized");
+        self.master.resize(pty_size(width, height)).expect("a terminal can be resized");
         // The emulator follows only realistic sizes.
         if (1..=1000).contains(&width) && (1..=1000).contains(&height) {
-            self.parser.set_size(cell(height), cell(width));
+            self.parser.set_size(nonzero(height), nonzero(width));
         }
     }
 
@@ -156,14 +156,14 @@ impl Pty {
     /// The tick that the header shows.
     pub fn tick(&self) -> u64 {
         let shown = self.shown();
-        let behind = shown.split_once("tick").map(|(_, behind)| behind);
-        let number = behind.and_then(|behind| behind.split_whitespace().next());
+        let rest = shown.split_once("tick").map(|(_, rest)| rest);
+        let number = rest.and_then(|rest| rest.split_whitespace().next());
         let number = number.and_then(|number| number.trim_end_matches('+').parse().ok());
         number.unwrap_or_else(|| panic!("no tick is shown:\n{shown}"))
     }
 
     /// Clears the emulated screen, so that only new output shows.
-    pub fn wipe(&mut self) {
+    pub fn clear_screen(&mut self) {
         self.parser.process(b"\x1b[2J");
     }
 
@@ -199,7 +199,7 @@ impl Pty {
         while !condition(self) {
             let left = deadline.saturating_duration_since(Instant::now());
             match self.output.recv_timeout(left) {
-                Ok(bytes) => self.take(&bytes),
+                Ok(bytes) => self.process_output(&bytes),
                 Err(why) => panic!("waited for {name:?}: {why}; the screen:\n{}", self.shown()),
             }
         }
@@ -209,7 +209,7 @@ impl Pty {
     pub fn wait_for_silence(&mut self, quiet: Duration) {
         let deadline = Instant::now() + TIMEOUT;
         while let Ok(bytes) = self.output.recv_timeout(quiet) {
-            self.take(&bytes);
+            self.process_output(&bytes);
             assert!(Instant::now() < deadline, "it keeps writing; the screen:\n{}", self.shown());
         }
     }
@@ -220,7 +220,7 @@ impl Pty {
         while let Ok(bytes) =
             self.output.recv_timeout(end.saturating_duration_since(Instant::now()))
         {
-            self.take(&bytes);
+            self.process_output(&bytes);
         }
     }
 
@@ -229,7 +229,7 @@ impl Pty {
     pub fn kill(mut self) -> [String; 2] {
         signal(self.pid, "KILL");
         while let Ok(bytes) = self.output.recv_timeout(TIMEOUT) {
-            self.take(&bytes);
+            self.process_output(&bytes);
         }
         let ends = |at: &usize| self.written[..*at].ends_with(FRAME_END);
         let end = (0..=self.written.len()).rev().find(ends).unwrap_or(0);
@@ -244,10 +244,13 @@ impl Pty {
         self.modes_before != modes(&*self.master)
     }
 
-    fn take(&mut self, bytes: &[u8]) {
-        let seen = self.written.len().saturating_sub(ASKED.len() - 1);
+    fn process_output(&mut self, bytes: &[u8]) {
+        let seen = self.written.len().saturating_sub(ATTRIBUTES_QUERY.len() - 1);
         self.written.extend_from_slice(bytes);
-        if self.written[seen..].windows(ASKED.len()).any(|asked| asked == ASKED) {
+        if self.written[seen..]
+            .windows(ATTRIBUTES_QUERY.len())
+            .any(|asked| asked == ATTRIBUTES_QUERY)
+        {
             self.send(self.answer);
         }
         self.parser.process(bytes);
@@ -288,7 +291,11 @@ fn builder(command: &[&str], env: &[(&str, &str)]) -> CommandBuilder {
     builder
 }
 
-fn read_on(mut reader: Box<dyn Read + Send>, sender: &SyncSender<Vec<u8>>, stop: &AtomicBool) {
+fn forward_output(
+    mut reader: Box<dyn Read + Send>,
+    sender: &SyncSender<Vec<u8>>,
+    stop: &AtomicBool,
+) {
     let mut chunk = [0; 4096];
     while let Ok(count @ 1..) = reader.read(&mut chunk) {
         if stop.load(Ordering::SeqCst) || sender.send(chunk[..count].to_vec()).is_err() {
@@ -305,10 +312,10 @@ fn modes(master: &dyn MasterPty) -> String {
     )
 }
 
-fn cell(count: u16) -> NonZeroU16 {
+fn nonzero(count: u16) -> NonZeroU16 {
     NonZeroU16::new(count).expect("this terminal has a size")
 }
 
-fn cells(width: u16, height: u16) -> PtySize {
+fn pty_size(width: u16, height: u16) -> PtySize {
     PtySize { rows: height, cols: width, ..PtySize::default() }
 }

@@ -1,4 +1,4 @@
-//! A cluster of processes in a folder of its own.
+//! Runs a cluster of server processes in a temporary folder.
 
 use super::redis::{self, Answer};
 use crate::support::left_out::left_out;
@@ -24,7 +24,7 @@ pub struct Cluster {
     addresses: Vec<SocketAddr>,
     /// The options of every server.
     options: Vec<String>,
-    /// By number, from 1; none: not running.
+    /// The process of server N is at index N - 1, or `None` if it is not running.
     servers: Vec<Option<Child>>,
 }
 
@@ -37,7 +37,7 @@ pub fn free_address() -> SocketAddr {
             20_000 + (std::process::id() % 24 * 500 + NEXT.fetch_add(1, Ordering::SeqCst)) % 12_000;
         let address =
             SocketAddr::from(([127, 0, 0, 1], u16::try_from(port).expect("it is a port")));
-        // It must not listen: a process that another test starts now inherits it for a moment.
+        // The probe must not listen, because a process that another test starts now would briefly inherit it.
         let probe =
             net::socket(AddressFamily::INET, SocketType::STREAM, None).expect("one can be made");
         net::sockopt::set_socket_reuseaddr(&probe, true).expect("it has that option");
@@ -59,7 +59,7 @@ fn allow_many_connections() {
 }
 
 impl Cluster {
-    /// A cluster with this many founders, none of them started.
+    /// Creates a cluster with `founders` initial members, and starts none of them.
     pub fn stopped(founders: usize) -> Self {
         allow_many_connections();
         Self {
@@ -75,16 +75,16 @@ impl Cluster {
         Self::stopped(servers).start_with("")
     }
 
-    /// Starts the founders, with these options now and later.
+    /// Starts the initial members. `options` also apply to every server that is started later.
     pub fn start_with(mut self, options: &str) -> Self {
         self.options = options.split_whitespace().map(str::to_owned).collect();
-        (1..=self.founders).for_each(|server| self.start_again(server));
+        (1..=self.founders).for_each(|server| self.start_server(server));
         (1..=self.founders).for_each(|server| self.wait_until_it_listens(server));
         self
     }
 
-    /// Room for one more server, at this address; returns its number.
-    pub fn make_room(&mut self, address: SocketAddr) -> usize {
+    /// Registers the address of a new server without starting it. Returns its number.
+    pub fn reserve_server(&mut self, address: SocketAddr) -> usize {
         self.addresses.push(address);
         self.servers.push(None);
         self.servers.len()
@@ -92,9 +92,9 @@ impl Cluster {
 
     /// Adds a server, starts it, and waits until it votes; returns its number.
     pub fn add(&mut self) -> usize {
-        let server = self.make_room(free_address());
-        self.change(&format!("add {server} {}", self.address(server)));
-        self.start_again(server);
+        let server = self.reserve_server(free_address());
+        self.change_members(&format!("add {server} {}", self.address(server)));
+        self.start_server(server);
         self.wait_until_it_votes(server);
         server
     }
@@ -107,40 +107,44 @@ impl Cluster {
         });
     }
 
-    /// Runs `members` with these words until it succeeds. A change that was not committed in time may be done already.
+    /// Runs `members` with these arguments until it succeeds. An attempt that timed out may still have taken effect.
     #[track_caller]
-    pub fn change(&self, words: &str) {
+    pub fn change_members(&self, words: &str) {
         let mut may_be_done = false;
         within_patience(|| {
-            let (code, said) = self.admin(&format!("members {words}"));
-            let is_passing = ["cannot reach", "in time"].iter().any(|it| said.contains(it));
-            assert!(code != 2 || may_be_done || is_passing, "{said}");
+            let (code, output) = self.admin(&format!("members {words}"));
+            let is_transient = ["cannot reach", "in time"].iter().any(|it| output.contains(it));
+            assert!(code != 2 || may_be_done || is_transient, "{output}");
             may_be_done |= code == 1;
-            (code == 0 || code == 2 && !is_passing).then_some(())
+            (code == 0 || code == 2 && !is_transient).then_some(())
         });
     }
 
     /// Runs the program on the cluster's folder; returns its exit code and its output.
     pub fn admin(&self, words: &str) -> (i32, String) {
-        outcome(Command::new(PROGRAM).args(words.split(' ')).arg("--data").arg(self.top()))
+        code_and_output(
+            Command::new(PROGRAM).args(words.split(' ')).arg("--data").arg(self.data_dir()),
+        )
     }
 
-    /// The program with these words, in the folder that holds the cluster's, which is `granary` there.
-    pub fn command_beside(&self, words: &str) -> Command {
+    /// Builds a command that runs in the parent of the data directory, where the default `--data granary` finds it.
+    pub fn command_in_parent_dir(&self, words: &str) -> Command {
         let mut command = Command::new(PROGRAM);
         command.args(words.split(' ')).current_dir(self.folder.path()).stdin(Stdio::null());
         command
     }
 
     /// Runs [`Self::command_beside`]; returns its exit code and its output.
-    pub fn beside(&self, words: &str) -> (i32, String) {
-        outcome(&mut self.command_beside(words))
+    pub fn run_in_parent_dir(&self, words: &str) -> (i32, String) {
+        code_and_output(&mut self.command_in_parent_dir(words))
     }
 
-    /// Like [`Self::beside`], for a shell script that finds `granary-tui` on its path.
+    /// Like [`Self::run_in_parent_dir`], for a shell script that finds `granary-tui` on its path.
     pub fn shell(&self, script: &str) -> (i32, String) {
         let script = format!("PATH=${{0%/*}}:$PATH; {script}");
-        outcome(Command::new("sh").args(["-c", &script, PROGRAM]).current_dir(self.folder.path()))
+        code_and_output(
+            Command::new("sh").args(["-c", &script, PROGRAM]).current_dir(self.folder.path()),
+        )
     }
 
     /// The value of `--at`.
@@ -164,7 +168,7 @@ impl Cluster {
         within_patience(|| redis::ask(self.address(server), &["PING"]).ok());
     }
 
-    /// Every server has the present life of every other one in its file `server`.
+    /// Waits until each server's `server` file has the current `life` (the count of starts) of every peer.
     pub fn wait_until_all_have_met(&self) {
         let all = 1..=self.servers.len();
         all.clone().for_each(|server| self.wait_until_it_listens(server));
@@ -182,38 +186,38 @@ impl Cluster {
         assert_eq!(self.ask(&["SET", key, value]), Answer::simple("OK"));
     }
 
-    /// Starts a server, which ends with 2 and says these words.
+    /// Starts a server, and asserts that it prints `words` and exits with code 2.
     pub fn assert_refused(&mut self, server: usize, words: &str) {
-        let _ = fs::remove_file(self.words(server));
+        let _ = fs::remove_file(self.output_path(server));
         let mut command = Command::new(PROGRAM);
-        command.args(["serve", &server.to_string(), "--data"]).arg(self.top());
+        command.args(["serve", &server.to_string(), "--data"]).arg(self.data_dir());
         self.run(server, command);
-        let (code, said) = (self.wait(server), self.said(server));
-        assert!(code == Some(2) && said.contains(words), "{code:?}: {said}");
+        let (code, output) = (self.wait_for_exit(server), self.output(server));
+        assert!(code == Some(2) && output.contains(words), "{code:?}: {output}");
     }
 
     pub fn folder(&self, server: usize) -> PathBuf {
-        self.top().join(format!("s{server}"))
+        self.data_dir().join(format!("s{server}"))
     }
 
     pub fn address(&self, server: usize) -> SocketAddr {
         self.addresses[server - 1]
     }
 
-    pub fn top(&self) -> PathBuf {
+    pub fn data_dir(&self) -> PathBuf {
         self.folder.path().join("granary")
     }
 
-    fn words(&self, server: usize) -> PathBuf {
+    fn output_path(&self, server: usize) -> PathBuf {
         self.folder.path().join(format!("said-{server}"))
     }
 
-    /// The command line of a server. Ticks are short, so that elections are.
+    /// The command line of a server. Short ticks make elections fast.
     pub fn command(&self, server: usize) -> Command {
-        self.command_in(server, &self.top())
+        self.command_in(server, &self.data_dir())
     }
 
-    /// The same, with another folder for the cluster.
+    /// Like [`Self::command`], with `folder` as the data directory.
     pub fn command_in(&self, server: usize, folder: &Path) -> Command {
         let mut command = Command::new(PROGRAM);
         command.args([
@@ -228,11 +232,11 @@ impl Cluster {
         command
     }
 
-    pub fn start_again(&mut self, server: usize) {
+    pub fn start_server(&mut self, server: usize) {
         self.run(server, self.command(server));
     }
 
-    /// The same, after a shell command such as `ulimit`.
+    /// Starts a server after a shell command such as `ulimit`.
     pub fn start_after(&mut self, server: usize, words: &str) {
         let command = self.command(server);
         let mut shell = Command::new("sh");
@@ -243,21 +247,20 @@ impl Cluster {
 
     /// Runs a server, and keeps its output.
     pub fn run(&mut self, server: usize, mut command: Command) {
-        let said = File::options().create(true).append(true).open(self.words(server));
-        let said = said.expect("a file can be made");
-        command.stdout(said.try_clone().expect("it can be shared")).stderr(said);
+        let output = File::options().create(true).append(true).open(self.output_path(server));
+        let output = output.expect("a file can be made");
+        command.stdout(output.try_clone().expect("it can be shared")).stderr(output);
         self.servers[server - 1] = Some(command.spawn().expect("the program runs"));
     }
 
-    /// `kill -9`.
+    /// Kills a server with SIGKILL.
     pub fn kill(&mut self, server: usize) {
         let mut child = self.servers[server - 1].take().expect("it runs");
         child.kill().expect("it can be killed");
         child.wait().expect("it ends");
     }
 
-    /// The number of a server's process.
-    pub fn process(&self, server: usize) -> u32 {
+    pub fn pid(&self, server: usize) -> u32 {
         self.servers[server - 1].as_ref().expect("it runs").id()
     }
 
@@ -268,7 +271,7 @@ impl Cluster {
     }
 
     /// Waits until a server ends by itself; returns its exit code.
-    pub fn wait(&mut self, server: usize) -> Option<i32> {
+    pub fn wait_for_exit(&mut self, server: usize) -> Option<i32> {
         let child = self.servers[server - 1].as_mut().expect("it runs");
         let status = within_patience(|| child.try_wait().expect("it can be waited for"));
         self.servers[server - 1] = None;
@@ -278,8 +281,8 @@ impl Cluster {
     /// Ends a server as Ctrl-C does.
     pub fn stop_one(&mut self, server: usize) {
         self.wait_until_it_listens(server);
-        signal(self.process(server), "INT");
-        assert_eq!(self.wait(server), Some(0), "{}", self.said(server));
+        signal(self.pid(server), "INT");
+        assert_eq!(self.wait_for_exit(server), Some(0), "{}", self.output(server));
     }
 
     pub fn stop(&mut self) {
@@ -311,14 +314,14 @@ impl Cluster {
 
     /// A field of `INFO`, if the server answers.
     pub fn info(&self, server: usize, field: &str) -> Option<String> {
-        self.infos(server, [field]).map(|[value]| value)
+        self.info_fields(server, [field]).map(|[value]| value)
     }
 
-    pub fn number(&self, server: usize, field: &str) -> u64 {
+    pub fn info_number(&self, server: usize, field: &str) -> u64 {
         within_patience(|| self.info(server, field)).parse().expect("it is a number")
     }
 
-    fn infos<const N: usize>(&self, server: usize, fields: [&str; N]) -> Option<[String; N]> {
+    fn info_fields<const N: usize>(&self, server: usize, fields: [&str; N]) -> Option<[String; N]> {
         let Ok(Answer::Bulk(text)) = redis::ask(self.address(server), &["INFO"]) else {
             return None;
         };
@@ -330,7 +333,7 @@ impl Cluster {
     /// Waits until all running servers have the same log, and have applied all of it.
     pub fn wait_until_all_agree(&self) {
         within_patience(|| {
-            let state = |server| self.infos(server, ["last_index", "applied_index", "store"]);
+            let state = |server| self.info_fields(server, ["last_index", "applied_index", "store"]);
             let states: Vec<_> = self.running().into_iter().map(state).collect::<Option<_>>()?;
             states.iter().all(|it| *it == states[0] && it[0] == it[1]).then_some(())
         });
@@ -348,70 +351,72 @@ impl Cluster {
         }
     }
 
-    /// Checks the most memory that a server's process ever had.
+    /// Asserts that a server's peak resident memory is below `bytes`.
     #[track_caller]
     pub fn assert_peak_memory_below(&self, server: usize, bytes: u64) {
-        if let Some(peak_kib) = self.figure(server, "status", "VmHWM:") {
+        if let Some(peak_kib) = self.proc_stat(server, "status", "VmHWM:") {
             assert!(peak_kib << 10 < bytes, "the peak was {peak_kib} KiB");
         }
     }
 
-    /// A number from a file about a server's process. Where the system has no such files, the check is reported as left
-    /// out.
-    pub fn figure(&self, server: usize, file: &str, name: &str) -> Option<u64> {
+    /// Reads the number after `name` in a server's `/proc/PID/file`. Without that file, reports the check as left out.
+    pub fn proc_stat(&self, server: usize, file: &str, name: &str) -> Option<u64> {
         if !Path::new("/proc/self").join(file).exists() {
             left_out(&format!("/proc/PID/{file}"));
             return None;
         }
-        let text = fs::read_to_string(format!("/proc/{}/{file}", self.process(server)));
+        let text = fs::read_to_string(format!("/proc/{}/{file}", self.pid(server)));
         let number = |line: &str| line.strip_prefix(name)?.split_whitespace().next()?.parse().ok();
         Some(text.expect("the server runs").lines().find_map(number).expect("the file has it"))
     }
 
     /// Writes once, and waits until all servers have applied that.
-    pub fn wait_until_all_agree_on_something(&self) {
+    pub fn write_and_wait_until_applied(&self) {
         assert_eq!(self.ask(&["SET", "something", "new"]), Answer::simple("OK"));
         self.wait_until_all_agree();
     }
 
-    pub fn said(&self, server: usize) -> String {
-        fs::read_to_string(self.words(server)).unwrap_or_default()
+    /// Everything that a server has printed to stdout and stderr.
+    pub fn output(&self, server: usize) -> String {
+        fs::read_to_string(self.output_path(server)).unwrap_or_default()
     }
 
-    /// Waits until a server has said something.
+    /// Waits until a server has printed `words`. Returns all its output.
     pub fn wait_for_output(&self, server: usize, words: &str) -> String {
-        within_patience(|| Some(self.said(server)).filter(|said| said.contains(words)))
+        within_patience(|| Some(self.output(server)).filter(|output| output.contains(words)))
     }
 
     /// Replays the folder, expecting this exit code; returns its output.
-    pub fn run_records(&self, code: i32, options: &[&str]) -> String {
-        Self::run_file(code, options, &self.top())
+    pub fn replay_records(&self, code: i32, options: &[&str]) -> String {
+        Self::run_file(code, options, &self.data_dir())
     }
 
-    /// The same for any file.
+    /// Like [`Self::replay_records`], for any file.
     pub fn run_file(code: i32, options: &[&str], file: &Path) -> String {
-        let (ended, said) = outcome(Command::new(PROGRAM).arg("run").args(options).arg(file));
-        assert_eq!(ended, code, "{said}");
-        said
+        let (ended, output) =
+            code_and_output(Command::new(PROGRAM).arg("run").args(options).arg(file));
+        assert_eq!(ended, code, "{output}");
+        output
     }
 
     /// Replays the folder, and compares each replayed log with the server's own.
     pub fn assert_replay_matches_logs(&self) {
         let logs: Vec<_> = (1..=self.servers.len()).map(|server| self.folder(server)).collect();
         let mut command = Command::new(PROGRAM);
-        command.arg("run").arg("--quiet").arg(self.top());
+        command.arg("run").arg("--quiet").arg(self.data_dir());
         for (number, _) in (1..).zip(&logs) {
-            command.arg("--wal").arg(format!("s{number}")).arg(self.simulated(number));
+            command.arg("--wal").arg(format!("s{number}")).arg(self.replayed_log_path(number));
         }
-        let (code, said) = outcome(&mut command);
-        assert_eq!(code, 0, "{said}");
+        let (code, output) = code_and_output(&mut command);
+        assert_eq!(code, 0, "{output}");
         for (number, folder) in (1..).zip(&logs) {
-            let (real, simulated) = (read(&folder.join("log")), read(&self.simulated(number)));
+            let (real, simulated) =
+                (read(&folder.join("log")), read(&self.replayed_log_path(number)));
             assert!(real == simulated, "s{number}: {} and {} bytes", real.len(), simulated.len());
         }
     }
 
-    fn simulated(&self, server: usize) -> PathBuf {
+    fn replayed_log_path(&self, server: usize) -> PathBuf {
         self.folder.path().join(format!("s{server}.wal"))
     }
 }
@@ -423,16 +428,16 @@ impl Drop for Cluster {
             let _ = child.wait();
         }
         if thread::panicking() {
-            (1..=self.servers.len()).for_each(|server| eprint!("{}", self.said(server)));
+            (1..=self.servers.len()).for_each(|server| eprint!("{}", self.output(server)));
         }
     }
 }
 
 /// Runs a command; returns its exit code and its output.
-pub fn outcome(command: &mut Command) -> (i32, String) {
+pub fn code_and_output(command: &mut Command) -> (i32, String) {
     let ran = command.output().expect("the program runs");
-    let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
-    (ran.status.code().expect("it exits"), said)
+    let output = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
+    (ran.status.code().expect("it exits"), output)
 }
 
 /// Sends a signal, named without SIG, to a running process.

@@ -1,4 +1,4 @@
-//! The files of a folder, kept in memory: to put them back, or to see that nothing has changed.
+//! Copies a folder's files into memory, to restore them later or to check that they are unchanged.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -26,7 +26,7 @@ impl FolderCopy {
         Self(files)
     }
 
-    /// Replaces a folder.
+    /// Replaces the contents of `folder` with this copy.
     pub fn restore(&self, folder: &Path) {
         fs::remove_dir_all(folder).expect("a folder can be deleted");
         for (name, bytes) in &self.0 {

@@ -1,15 +1,16 @@
-//! A network of its own for a test, in which one machine can stand for several.
+//! Runs a test in a private network namespace, where several addresses simulate several machines.
 
-use super::cluster::outcome;
+use super::cluster::code_and_output;
 use crate::support::left_out::left_out;
 use std::process::Command;
 
 const INSIDE: &str = "GRANARY_TEST_IN_NAMESPACE";
-/// Both are addresses of the loopback device in there.
+/// Both are addresses of the loopback device inside the namespace.
 pub const HERE: &str = "192.0.2.1";
 pub const ELSEWHERE: &str = "192.0.2.2";
 
-/// Runs the calling test again in new namespaces, and `test` in there. It is left out where the system allows none.
+/// Runs the calling test again in new namespaces, where it calls `test`. The test is left out if the system forbids
+/// namespaces.
 pub fn in_own_network(test: impl FnOnce()) {
     if std::env::var_os(INSIDE).is_some() {
         return test();
@@ -29,6 +30,7 @@ pub fn in_own_network(test: impl FnOnce()) {
     let program = std::env::current_exe().expect("the tests are a program");
     let thread = std::thread::current();
     let name = thread.name().expect("a test's thread has its name");
-    let (code, said) = outcome(unshare().arg(program).args(["--exact", name]).env(INSIDE, "1"));
+    let (code, said) =
+        code_and_output(unshare().arg(program).args(["--exact", name]).env(INSIDE, "1"));
     assert!(code == 0 && said.contains(" 1 passed"), "{said}");
 }

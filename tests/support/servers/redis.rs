@@ -82,13 +82,13 @@ pub fn pipeline(address: SocketAddr, lines: &[&str]) -> Vec<Answer> {
     lines.iter().map(|_| connection.read().expect("it answers")).collect()
 }
 
-/// Sends bytes as they are, and gives all that comes back until the server hangs up.
+/// Sends raw bytes, and returns everything that the server sends until it closes the connection.
 pub fn exchange(address: SocketAddr, bytes: &[u8]) -> Vec<u8> {
     let mut stream = TcpStream::connect(address).expect("the server listens");
     stream.set_read_timeout(Some(PATIENCE)).expect("a timeout can be set");
     stream.write_all(bytes).expect("it takes what is sent");
     let mut back = Vec::new();
-    // Hanging up on what was not read is an error here, and an end all the same.
+    // A server that closes with unread input resets the connection, which also ends the reply.
     let _ = stream.shutdown(Shutdown::Write).and(stream.read_to_end(&mut back));
     back
 }

@@ -21,7 +21,7 @@ pub fn text(buffer: &Buffer) -> String {
     out
 }
 
-/// The lines of Now below its heading. The last one has the keys. Empty if the frame has no Now.
+/// The lines of the Now pane below its heading. The last one has the keys. Empty if the frame has no such pane.
 pub fn now_lines(buffer: &Buffer) -> Vec<String> {
     let shown = text(buffer);
     let mut rows = shown.lines();

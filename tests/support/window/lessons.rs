@@ -5,7 +5,7 @@ use granary::play::statement::{Instruction, Statement};
 use granary::session::{Page, ShippedPlay, shipped_play};
 
 /// The contents of the reading area, as one line.
-pub fn read(window: &mut TestWindow) -> String {
+pub fn reading_text(window: &mut TestWindow) -> String {
     let (layout, frame) = (window.layout(), window.frame());
     let area = layout.reading.expect("there is a text");
     let line = |y| (area.left()..area.right()).map(|x| frame[(x, y)].symbol()).collect();
@@ -18,8 +18,8 @@ pub fn in_one_line(text: &str) -> String {
 }
 
 #[track_caller]
-pub fn reads(window: &mut TestWindow, words: &str) {
-    let read = read(window);
+pub fn assert_reads(window: &mut TestWindow, words: &str) {
+    let read = reading_text(window);
     assert!(read.contains(&in_one_line(words)), "no `{words}` in `{read}`:\n{}", window.shown());
 }
 

@@ -41,7 +41,7 @@ impl LiveWindow {
     }
 
     /// Lets time pass, and wakes the window whenever it asks for that.
-    pub fn watch(&mut self, micros: u64) -> &mut Self {
+    pub fn run_for(&mut self, micros: u64) -> &mut Self {
         let end = self.now() + micros;
         while self.now() < end {
             let wake_at = self.0.wait().map_or(end, |wait| end.min(self.now() + wait));

@@ -32,7 +32,7 @@ const SLICES_MAX: usize = 10_000;
 /// The time that passes before each key, in microseconds.
 const KEY_INTERVAL_MICROS: u64 = 1_000_000;
 
-const NAMED: [(&str, KeyCode); 16] = [
+const NAMED_KEYS: [(&str, KeyCode); 16] = [
     ("Enter", KeyCode::Enter),
     ("Esc", KeyCode::Esc),
     ("Tab", KeyCode::Tab),
@@ -104,8 +104,8 @@ impl TestWindow {
         self.view().leader().expect("somebody leads")
     }
 
-    /// Waits a second, sends `input`, and runs one slice of work.
-    pub fn give(&mut self, input: &Input) -> LoopRequest {
+    /// Advances the window's clock by a second, sends `input`, and runs one slice of work.
+    pub fn send(&mut self, input: &Input) -> LoopRequest {
         self.layout();
         self.app.now += KEY_INTERVAL_MICROS;
         let request = self.app.update(input);
@@ -120,13 +120,13 @@ impl TestWindow {
             self.layout();
             self.app.now += milliseconds * 1000;
             self.app.update(&Input::Key(key));
-            self.work_off();
+            self.finish_work();
         }
         self
     }
 
     /// Presses a key, and runs only `steps` steps of the resulting work.
-    pub fn begin(&mut self, name: &str, steps: usize) -> &mut Self {
+    pub fn press_and_step(&mut self, name: &str, steps: usize) -> &mut Self {
         self.layout();
         self.app.now += KEY_INTERVAL_MICROS;
         self.app.update(&Input::Key(key(name)));
@@ -136,26 +136,27 @@ impl TestWindow {
 
     /// Presses a key, and finishes the resulting work.
     pub fn press(&mut self, key: Key) -> LoopRequest {
-        let request = self.give(&Input::Key(key));
-        self.work_off();
+        let request = self.send(&Input::Key(key));
+        self.finish_work();
         request
     }
 
     /// Finishes all pending work.
-    pub fn work_off(&mut self) {
+    #[track_caller]
+    pub fn finish_work(&mut self) {
         for _ in 0..SLICES_MAX {
             if !self.app.has_work() {
                 return;
             }
             self.app.work(SLICE);
         }
-        panic!("there is no end to it");
+        panic!("the window still has work after {SLICES_MAX} slices:\n{}", self.shown());
     }
 
     /// Presses keys by name; see the module's comment.
     pub fn keys(&mut self, keys: &str) -> &mut Self {
         for word in keys.split_whitespace() {
-            if let Some(key) = named(word) {
+            if let Some(key) = named_key(word) {
                 self.press(key);
                 continue;
             }
@@ -173,21 +174,21 @@ impl TestWindow {
     /// Enters `line` at the prompt, and runs it.
     pub fn line(&mut self, line: &str) -> &mut Self {
         self.press(Key::char(':'));
-        self.give(&Input::Paste(line.to_owned()));
+        self.send(&Input::Paste(line.to_owned()));
         self.press(Key::plain(KeyCode::Enter));
         self
     }
 
     /// Left-clicks the first cell of `words` on the screen.
     pub fn click_on(&mut self, words: &str) -> &mut Self {
-        let (column, row) = self.place_of(words);
-        self.give(&Input::Click { column, row });
-        self.work_off();
+        let (column, row) = self.position_of(words);
+        self.send(&Input::Click { column, row });
+        self.finish_work();
         self
     }
 
     /// The column and row of `words` on the screen.
-    pub fn place_of(&mut self, words: &str) -> (u16, u16) {
+    pub fn position_of(&mut self, words: &str) -> (u16, u16) {
         let shown = self.shown();
         let found = shown.lines().enumerate().find_map(|(row, line)| {
             let byte = line.find(words)?;
@@ -199,10 +200,10 @@ impl TestWindow {
     }
 
     /// Runs the clock for `ticks`.
-    pub fn pass(&mut self, ticks: usize) {
+    pub fn pass_ticks(&mut self, ticks: usize) {
         for _ in 0..ticks {
             self.app.pass_ticks(1);
-            self.work_off();
+            self.finish_work();
         }
     }
 
@@ -229,7 +230,7 @@ impl TestWindow {
     }
 
     /// The contents of the reading column, as one line.
-    pub fn column(&mut self) -> String {
+    pub fn reading_column(&mut self) -> String {
         let (layout, frame) = (self.layout(), self.frame());
         let area = layout.offers.union(layout.reading.unwrap_or(layout.offers));
         let line = |y| (area.left()..area.right()).map(|x| frame[(x, y)].symbol()).collect();
@@ -241,7 +242,7 @@ impl TestWindow {
     #[track_caller]
     pub fn sees(&mut self, words: &str) -> &mut Self {
         let shown = self.shown();
-        let is_there = shown.contains(words) || self.column().contains(words);
+        let is_there = shown.contains(words) || self.reading_column().contains(words);
         assert!(is_there, "no `{words}` on:\n{shown}");
         self
     }
@@ -250,28 +251,28 @@ impl TestWindow {
     #[track_caller]
     pub fn misses(&mut self, words: &str) -> &mut Self {
         let shown = self.shown();
-        let is_there = shown.contains(words) || self.column().contains(words);
+        let is_there = shown.contains(words) || self.reading_column().contains(words);
         assert!(!is_there, "`{words}` on:\n{shown}");
         self
     }
 
     /// The status line's response to the last key, or an empty string.
-    pub fn answer(&self) -> String {
-        let answer = self.app.ui.status.as_ref();
-        answer.map_or(String::new(), |line| line.text.clone())
+    pub fn status_line(&self) -> String {
+        let status = self.app.ui.status.as_ref();
+        status.map_or(String::new(), |line| line.text.clone())
     }
 }
 
 /// A key by its name, or the letter itself.
 fn key(word: &str) -> Key {
-    named(word).unwrap_or_else(|| Key::char(word.chars().next().expect("a letter")))
+    named_key(word).unwrap_or_else(|| Key::char(word.chars().next().expect("a letter")))
 }
 
-fn named(word: &str) -> Option<Key> {
+fn named_key(word: &str) -> Option<Key> {
     if let Some(letter) = word.strip_prefix("Ctrl-") {
         let letter = letter.chars().next().expect("a letter behind Ctrl-");
         return Some(Key::ctrl(letter.to_ascii_lowercase()));
     }
-    let found = NAMED.iter().find(|(name, _)| *name == word);
+    let found = NAMED_KEYS.iter().find(|(name, _)| *name == word);
     found.map(|(_, code)| Key::plain(*code))
 }

@@ -36,7 +36,7 @@ pub fn write_session(window: &mut TestWindow, file: &mut String) {
 }
 
 /// The event sentences before and after the session is saved and reopened.
-pub fn told_again(window: &TestWindow) -> [Vec<String>; 2] {
+pub fn sentences_before_and_after_restore(window: &TestWindow) -> [Vec<String>; 2] {
     let told = |simulation: &Simulation| {
         let newest_first = simulation.feed().newest_first();
         newest_first.map(|event| explain(event).sentence()).collect()

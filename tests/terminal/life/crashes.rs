@@ -1,7 +1,7 @@
 //! Panics and SIGKILL: the terminal is restored, the run is saved, and no file is left half written.
 
-use super::{shell_in, times};
-use crate::support::pty::{Pty, pulse, signal};
+use super::{repetitions, shell_in};
+use crate::support::pty::{Pty, signal, stats};
 use granary::play::parse_play;
 use std::fs::File;
 use std::io::Write;
@@ -36,7 +36,7 @@ fn opened_to_panic(folder: &Path, place: &str, is_running: bool) -> Pty {
 
 #[test]
 fn a_panic_in_any_thread_restores_the_terminal_reports_the_bug_and_saves_the_run() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         for place in ["loop", "frame", "reader", "signals"] {
             for is_running in [false, true] {
                 let folder = tempfile::tempdir().expect("there is room for a folder");
@@ -61,7 +61,7 @@ fn a_panic_restores_a_terminal_whose_buffer_is_full() {
     pty.redraw();
     fill_terminal_of(pty.pid);
     pty.press("Y");
-    assert_eq!(pty.ended_unread().code, 101);
+    assert_eq!(pty.wait_for_exit_then_read().code, 101);
     assert!(pty.shown().contains("this is a bug"), "{}", pty.shown());
 }
 
@@ -73,7 +73,7 @@ fn fill_terminal_of(pid: u32) {
     while terminal.write(&[0]).is_ok() {
         while terminal.write(&[0]).is_ok() {}
         // The driver may still read ahead, which makes room again.
-        pulse::pause(Duration::from_millis(100));
+        stats::pause(Duration::from_millis(100));
     }
 }
 
@@ -132,12 +132,12 @@ const TWICE: &str =
 
 #[test]
 fn the_next_start_after_a_kill_reports_the_raw_terminal_and_restores_it() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         let mut pty = Pty::in_a_shell(TWICE, &[]);
         pty.wait_for("PAUSED");
         pty.press("s");
         pty.wait_for("tick    1");
-        signal(pulse::child(pty.pid), "KILL");
+        signal(stats::child(pty.pid), "KILL");
         pty.wait_for("killed 137");
         assert!(pty.is_raw(), "nobody could restore it");
         pty.press("\n");
@@ -180,11 +180,11 @@ fn save(script: &str, folder: &Path, keys: &str) -> Pty {
 
 #[test]
 fn a_kill_in_the_middle_of_a_save_leaves_what_was_there() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         let folder = tempfile::tempdir().expect("there is room for a folder");
         let file = folder.path().join("mine.play");
         let mut cut_short = save(CUT_SHORT, folder.path(), "");
-        assert_eq!(cut_short.end_unread().code, 128 + 25);
+        assert_eq!(cut_short.wait_for_exit_unread().code, 128 + 25);
         assert!(!file.exists(), "half a play must not look like one");
         let mut whole = save(WHOLE, folder.path(), "");
         whole.wait_for("saved as");
@@ -197,7 +197,7 @@ fn a_kill_in_the_middle_of_a_save_leaves_what_was_there() {
         let is_play = |name: &std::ffi::OsString| name.to_string_lossy().ends_with(".play");
         assert_eq!(names.map(|entry| entry.file_name()).filter(is_play).count(), 1);
         let mut over = save(CUT_SHORT, folder.path(), "mine\r");
-        assert_eq!(over.end_unread().code, 128 + 25);
+        assert_eq!(over.wait_for_exit_unread().code, 128 + 25);
         assert_eq!(std::fs::read_to_string(&file).ok(), Some(saved));
         let (code, ran) = shell_in(folder.path(), "granary-tui run mine.play");
         assert_eq!(code, Some(0), "{ran}");
@@ -210,11 +210,11 @@ fn a_kill_during_repeated_saves_leaves_a_complete_play() {
     let file = folder.path().join("mine.play");
     let mut whole = save(WHOLE, folder.path(), "");
     whole.wait_for("saved as");
-    for _ in 0..3 * times() {
+    for _ in 0..3 * repetitions() {
         // Each tick makes the run differ from the file, so that the window asks before it overwrites.
         whole.press(&"sW\x15mine\rmine\r".repeat(5));
         whole.signal("KILL");
-        assert_eq!(whole.end_unread().code, 137);
+        assert_eq!(whole.wait_for_exit_unread().code, 137);
         let saved = std::fs::read_to_string(&file).expect("it is there");
         assert!(saved.ends_with('\n'), "{saved}");
         parse_play(&saved).unwrap_or_else(|mistake| panic!("{mistake}\n{saved}"));

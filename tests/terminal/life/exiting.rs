@@ -1,8 +1,8 @@
 //! Exit paths: the quit key, terminating signals, and a closed terminal.
 
-use super::{SITUATIONS, running, unread, within};
+use super::{SITUATIONS, blocked_on_output, measure, running};
 use crate::support::effort::short_or_long;
-use crate::support::pty::{Exit, Pty, pulse};
+use crate::support::pty::{Exit, Pty, stats};
 use std::time::{Duration, Instant};
 
 const QUITS_WITHIN: Duration = Duration::from_millis(200);
@@ -16,7 +16,7 @@ const SIGNALS: [(&str, u32); 4] = [("TERM", 143), ("INT", 130), ("HUP", 129), ("
 #[test]
 fn the_quit_key_restores_the_terminal() {
     for (situation, open) in SITUATIONS {
-        within(QUITS_WITHIN, &format!("Ctrl-C, {situation}"), || {
+        measure(QUITS_WITHIN, &format!("Ctrl-C, {situation}"), || {
             let mut pty = open();
             let begin = Instant::now();
             pty.press("\x03");
@@ -25,11 +25,11 @@ fn the_quit_key_restores_the_terminal() {
             end.exit.at - begin
         });
     }
-    within(QUITS_WITHIN, "q", || {
+    measure(QUITS_WITHIN, "q", || {
         let mut pty = Pty::opened(&[]);
         let begin = Instant::now();
         pty.press("q");
-        let exit = pty.ended();
+        let exit = pty.wait_for_exit();
         assert_eq!(exit.code, 0);
         pty.assert_nothing_printed();
         exit.at - begin
@@ -54,11 +54,11 @@ fn a_terminal_without_an_alternate_screen_is_cleared_on_exit() {
 fn the_program_restores_the_terminal_and_dies_by_the_signal_it_received() {
     for (name, code) in SIGNALS {
         for (situation, open) in SITUATIONS {
-            within(OBEYS_WITHIN, &format!("SIG{name}, {situation}"), || {
+            measure(OBEYS_WITHIN, &format!("SIG{name}, {situation}"), || {
                 let mut pty = open();
                 let begin = Instant::now();
                 pty.signal(name);
-                let exit = pty.ended();
+                let exit = pty.wait_for_exit();
                 pty.assert_nothing_printed();
                 assert_ended_by(exit, code);
                 exit.at - begin
@@ -70,11 +70,11 @@ fn the_program_restores_the_terminal_and_dies_by_the_signal_it_received() {
 #[test]
 fn each_signal_ends_the_program_even_if_the_terminal_is_not_read() {
     for (name, code) in SIGNALS.into_iter().take(short_or_long(1, SIGNALS.len())) {
-        within(OBEYS_WITHIN, &format!("SIG{name}, nobody reads"), || {
-            let (mut pty, _) = unread("max");
+        measure(OBEYS_WITHIN, &format!("SIG{name}, nobody reads"), || {
+            let (mut pty, _) = blocked_on_output("max");
             let begin = Instant::now();
             pty.signal(name);
-            let exit = pty.ended_unread();
+            let exit = pty.wait_for_exit_then_read();
             assert_ended_by(exit, code);
             exit.at - begin
         });
@@ -87,7 +87,7 @@ fn a_shell_sees_the_signals_number() {
         // Some shells die by the signal that killed their last command, so a further command follows.
         let mut pty = Pty::in_a_shell(r#""$0"; echo "code $?""#, &[]);
         pty.wait_for("PAUSED");
-        crate::support::pty::signal(pulse::child(pty.pid), name);
+        crate::support::pty::signal(stats::child(pty.pid), name);
         let end = pty.end();
         assert!(end.shown.contains(&format!("code {code}")), "{}", end.shown);
     }
@@ -100,7 +100,7 @@ fn assert_ended_by(exit: Exit, code: u32) {
 #[test]
 fn closing_the_terminal_ends_the_program() {
     for (situation, open) in SITUATIONS {
-        within(NOTICES_WITHIN, &format!("closed, {situation}"), || {
+        measure(NOTICES_WITHIN, &format!("closed, {situation}"), || {
             let (exit, at) = open().close(|| ());
             assert_ended_by(exit, 129);
             exit.at - at
@@ -118,12 +118,12 @@ fn closing_the_terminal_ends_the_program_if_its_parent_ignores_sighup() {
     ] {
         let row = format!("closed, SIGHUP ignored, {situation}");
         let mut used_most = Duration::ZERO;
-        within(NOTICES_WITHIN, &row, || {
+        measure(NOTICES_WITHIN, &row, || {
             let (took, used) = closed_where_sighup_is_ignored(words, keys);
             used_most = used_most.max(used);
             took
         });
-        super::tell(TIME_USED_MAX, &format!("{row}: time used"), &[used_most]);
+        super::report_durations(TIME_USED_MAX, &format!("{row}: time used"), &[used_most]);
     }
 }
 
@@ -145,9 +145,9 @@ fn closed_where_sighup_is_ignored(words: &str, keys: &str) -> (Duration, Duratio
         "?" => pty.wait_for("Help"),
         _ => {}
     }
-    let child = pulse::child(pty.pid);
+    let child = stats::child(pty.pid);
     let mut used_before = Duration::ZERO;
-    let (exit, at) = pty.close(|| used_before = pulse::used(child));
+    let (exit, at) = pty.close(|| used_before = stats::cpu_time(child));
     let told = std::fs::read_to_string(&file).expect("the shell wrote the code");
     assert_eq!(told.lines().next(), Some("code 129"));
     let children = told.lines().last().expect("the shell tells the times");
@@ -165,7 +165,7 @@ fn seconds(time: &str) -> f64 {
 
 #[test]
 fn closing_the_terminal_ends_the_program_if_it_inherits_an_ignored_sighup() {
-    within(NOTICES_WITHIN, "closed, born to ignore SIGHUP", || {
+    measure(NOTICES_WITHIN, "closed, born to ignore SIGHUP", || {
         let mut pty = Pty::in_a_shell(r#"trap "" HUP; stty eof undef; exec "$0""#, &[]);
         pty.wait_for("PAUSED");
         let (exit, at) = pty.close(|| ());

@@ -1,6 +1,6 @@
 //! Missing terminals and closed pipes: the window refuses to open in one sentence, and headless commands exit quietly.
 
-use super::{shell_in, times};
+use super::{repetitions, shell_in};
 use crate::support::pty::{PROGRAM, Pty};
 use std::collections::BTreeSet;
 use std::process::{Command, Stdio};
@@ -28,7 +28,7 @@ const NO_WINDOW: &[&str] = &[
 
 #[test]
 fn without_a_usable_terminal_the_error_is_one_sentence_without_escapes() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         for line in NO_WINDOW {
             let folder = tempfile::tempdir().expect("there is room for a folder");
             let file = |name: &str| folder.path().join(name).display().to_string();
@@ -118,7 +118,7 @@ const HEADLESS: &[(&str, i32)] = &[
 
 #[test]
 fn every_subcommand_exits_quietly_when_its_output_is_closed() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         for (line, code) in HEADLESS {
             let words: Vec<String> = line
                 .split(" '")

@@ -1,7 +1,7 @@
 //! Interruptions that the program must survive: suspend and resume, resize storms, and a terminal that is not read.
 
-use super::{running, times, unread, wait, within};
-use crate::support::pty::{Pty, Pulse, TIMEOUT, pulse, signal};
+use super::{blocked_on_output, measure, repetitions, running, thorough_or_short};
+use crate::support::pty::{ProcessStats, Pty, TIMEOUT, signal, stats};
 use std::time::{Duration, Instant};
 
 /// Ticks per 1000 seconds at `x1/4` and at `x256`. At the slow rate, even one extra tick after a stop is detected.
@@ -42,7 +42,7 @@ fn assert_stops_and_comes_back(mut pty: Pty, stop: impl Fn(&mut Pty)) {
     pty.wait_for("icanon");
     pty.assert_restored();
     assert!(!pty.shown().contains("-icanon"), "{}", pty.shown());
-    pulse::pause(wait(Duration::from_secs(3), Duration::from_millis(1100)));
+    stats::pause(thorough_or_short(Duration::from_secs(3), Duration::from_millis(1100)));
     let begin = Instant::now();
     pty.press("\r");
     pty.wait_for_frame("RUN");
@@ -60,30 +60,30 @@ fn assert_stops_and_comes_back(mut pty: Pty, stop: impl Fn(&mut Pty)) {
 
 #[test]
 fn ctrl_z_restores_the_terminal_and_stops_the_clock() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         assert_stops_and_comes_back(opened_as_a_job(JOB), |pty| pty.press("\x1a"));
     }
 }
 
 #[test]
 fn ctrl_z_also_stops_a_wrapper_script() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         assert_stops_and_comes_back(opened_as_a_job(SCRIPT_AS_JOB), |pty| pty.press("\x1a"));
     }
 }
 
 #[test]
 fn sigtstp_acts_like_ctrl_z() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         assert_stops_and_comes_back(opened_as_a_job(JOB), |pty| {
-            signal(pulse::child(pty.pid), "TSTP");
+            signal(stats::child(pty.pid), "TSTP");
         });
     }
 }
 
 #[test]
 fn sigstop_stops_the_clock_and_sigcont_redraws_the_screen() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         let mut pty = Pty::opened(&["--speed", "x256"]);
         pty.press(" ");
         let begin = Instant::now();
@@ -91,12 +91,12 @@ fn sigstop_stops_the_clock_and_sigcont_redraws_the_screen() {
         pty.wait_for("RUN");
         for _ in 0..5 {
             pty.signal("STOP");
-            Pulse::stopped(pty.pid);
+            ProcessStats::wait_until_stopped(pty.pid);
             let stopped = Instant::now();
-            pulse::pause(wait(Duration::from_millis(500), Duration::from_millis(100)));
+            stats::pause(thorough_or_short(Duration::from_millis(500), Duration::from_millis(100)));
             stood += stopped.elapsed();
             pty.signal("CONT");
-            pty.wipe();
+            pty.clear_screen();
             pty.wait_for_frame("RUN");
         }
         pty.press(" ");
@@ -113,7 +113,7 @@ fn trimmed(frame: &str) -> Vec<&str> {
 }
 
 /// Resizes the terminal 200 times, including to 0x0.
-fn storm(pty: &mut Pty) {
+fn resize_storm(pty: &mut Pty) {
     for round in 0..200_u16 {
         match round % 20 {
             7 => pty.resize(0, 0),
@@ -129,7 +129,7 @@ fn storm(pty: &mut Pty) {
 
 #[test]
 fn the_frame_is_unchanged_after_a_resize_storm() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         for keys in ["", "?", ":tick"] {
             let mut pty = Pty::opened(&[]);
             pty.press(keys);
@@ -142,9 +142,9 @@ fn the_frame_is_unchanged_after_a_resize_storm() {
             });
             pty.press("\x0c");
             let frame = settled_frame(&mut pty);
-            storm(&mut pty);
+            resize_storm(&mut pty);
             pty.resize(80, 24);
-            pty.wipe();
+            pty.clear_screen();
             pty.wait_until("the frame of before", |screen| {
                 trimmed(&screen.contents()) == trimmed(&frame)
             });
@@ -159,7 +159,7 @@ fn settled_frame(pty: &mut Pty) -> String {
     let begin = Instant::now();
     let mut last = String::new();
     loop {
-        pty.wipe();
+        pty.clear_screen();
         pty.press("\x0c");
         let frame = pty.wait_for_frame("tick");
         if frame == last {
@@ -172,9 +172,9 @@ fn settled_frame(pty: &mut Pty) -> String {
 
 #[test]
 fn a_resize_storm_at_full_speed_ends_in_a_complete_frame() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         let mut pty = running("max");
-        storm(&mut pty);
+        resize_storm(&mut pty);
         pty.resize(80, 24);
         pty.press(" ");
         pty.wait_until("paused at the last size", |screen| {
@@ -194,7 +194,7 @@ fn a_resize_storm_at_full_speed_ends_in_a_complete_frame() {
 
 #[test]
 fn the_program_responds_in_a_terminal_of_size_zero() {
-    for _ in 0..times() {
+    for _ in 0..repetitions() {
         let mut pty = Pty::opened(&[]);
         pty.resize(0, 0);
         pty.press("s");
@@ -207,12 +207,12 @@ fn the_program_responds_in_a_terminal_of_size_zero() {
 #[test]
 fn an_unread_terminal_pauses_the_cluster_and_memory_stays_flat() {
     // All instances share one wait.
-    let unread: Vec<_> = (0..times()).map(|_| unread("x1/4")).collect();
-    let before: Vec<_> = unread.iter().map(|(pty, _)| Pulse::of(pty.pid)).collect();
-    pulse::pause(wait(Duration::from_secs(60), Duration::from_millis(400)));
+    let unread: Vec<_> = (0..repetitions()).map(|_| blocked_on_output("x1/4")).collect();
+    let before: Vec<_> = unread.iter().map(|(pty, _)| ProcessStats::of(pty.pid)).collect();
+    stats::pause(thorough_or_short(Duration::from_secs(60), Duration::from_millis(400)));
     let mut grown = 0;
     for ((mut pty, ran_before), before) in unread.into_iter().zip(before) {
-        let after = Pulse::of(pty.pid);
+        let after = ProcessStats::of(pty.pid);
         assert_eq!(after.switches, before.switches, "it woke");
         grown = grown.max(after.memory.saturating_sub(before.memory));
         assert!(grown <= MEMORY_MORE_MAX, "{before:?} {after:?}");
@@ -233,11 +233,11 @@ fn an_unread_terminal_pauses_the_cluster_and_memory_stays_flat() {
 
 #[test]
 fn keys_pressed_while_the_terminal_is_unread_are_handled_afterwards() {
-    within(TIMEOUT, "keys where nobody reads", || {
-        let (mut pty, _) = unread("max");
-        let before = Pulse::of(pty.pid);
+    measure(TIMEOUT, "keys where nobody reads", || {
+        let (mut pty, _) = blocked_on_output("max");
+        let before = ProcessStats::of(pty.pid);
         pty.press(&"12".repeat(1000));
-        let (after, _) = Pulse::asleep(pty.pid, Duration::from_millis(200));
+        let (after, _) = ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(200));
         assert!(after.memory <= before.memory + MEMORY_MORE_MAX);
         let begin = Instant::now();
         pty.press(" ");

@@ -3,7 +3,7 @@
 
 use crate::support::corpus::corpus;
 use crate::support::effort::short_or_long;
-use crate::support::terminal_emulator::{REPLACEMENT, has_steering, having_read};
+use crate::support::terminal_emulator::{REPLACEMENT, emulate, has_control_characters};
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::blank;
 use granary::cluster::Setup;
@@ -55,7 +55,7 @@ fn check(window: &mut TestWindow, what: &str) {
     let (mut drawn, mut text) = (blank(layout.area), String::new());
     draw(&View::of(&window.app.simulation, &window.app.ui), &layout, &mut drawn);
     write_changes(&blank(layout.area), &drawn, &mut text);
-    let seen = having_read(text.as_bytes(), size);
+    let seen = emulate(text.as_bytes(), size);
     assert!(seen.callbacks().0.is_empty(), "{what}: {:?}", seen.callbacks());
     let mut covered = 0;
     for row in 0..size.1 {
@@ -65,7 +65,7 @@ fn check(window: &mut TestWindow, what: &str) {
                 continue;
             }
             let symbol = drawn[(column, row)].symbol();
-            assert!(!has_steering(symbol), "{what}: {symbol:?}");
+            assert!(!has_control_characters(symbol), "{what}: {symbol:?}");
             covered = columns(symbol).saturating_sub(1);
             let cell = seen.screen().cell(row, column).expect("it is on the screen");
             let wanted = symbol.chars().next();
@@ -84,16 +84,16 @@ fn check(window: &mut TestWindow, what: &str) {
 /// The same check for the frame that `--print` writes.
 fn check_printed(window: &mut TestWindow, what: &str) {
     let lines = frame_lines(&mut window.app, window.size, true);
-    let seen = having_read(lines.join("\r\n").as_bytes(), window.size);
+    let seen = emulate(lines.join("\r\n").as_bytes(), window.size);
     assert!(seen.callbacks().0.is_empty(), "{what}: {:?}", seen.callbacks());
     for line in frame_lines(&mut window.app, window.size, false) {
-        assert!(!has_steering(&line), "{what}: {line:?}");
+        assert!(!has_control_characters(&line), "{what}: {line:?}");
     }
 }
 
 fn paste(window: &mut TestWindow, bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes).into_owned();
-    window.give(&Input::Paste(text));
+    window.send(&Input::Paste(text));
 }
 
 #[test]

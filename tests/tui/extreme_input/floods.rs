@@ -47,7 +47,7 @@ fn feed_bytes(window: &mut TestWindow, bytes: &[u8]) {
     for piece in bytes.chunks(4096) {
         decoder.feed(piece, &mut inputs);
         for input in inputs.drain(..) {
-            if window.give(&input) == LoopRequest::Quit {
+            if window.send(&input) == LoopRequest::Quit {
                 window.app.ui.opened = OpenOverlay::default();
             }
         }
@@ -55,9 +55,9 @@ fn feed_bytes(window: &mut TestWindow, bytes: &[u8]) {
     }
     decoder.settle(&mut inputs);
     for input in inputs {
-        window.give(&input);
+        window.send(&input);
     }
-    window.work_off();
+    window.finish_work();
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn the_frame_is_unchanged_after_a_thousand_resizes() {
     let mut window = first.1;
     for place in 0..1000_u16 {
         let size = (place.wrapping_mul(37) % 300, place.wrapping_mul(91) % 90);
-        window.give(&Input::Resize);
+        window.send(&Input::Resize);
         window.size = size;
         window.shown();
     }

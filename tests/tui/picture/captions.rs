@@ -11,7 +11,7 @@ use granary::tui::theme::Theme;
 fn at_text(play: &str, words: &str) -> TestWindow {
     let mut window = TestWindow::shipped(play).sized(120, 30).without_colors();
     let is_reached =
-        (0..30).any(|_| window.keys("PgDn").column().replace("▌ ", "").contains(words));
+        (0..30).any(|_| window.keys("PgDn").reading_column().replace("▌ ", "").contains(words));
     assert!(is_reached, "{words}");
     window
 }
@@ -21,7 +21,7 @@ fn a_continuous_line_is_joined_to_the_heading_of_each_pane_on_its_right() {
     for (width, height) in SIZES.into_iter().chain([(60, 20), (200, 30)]) {
         for servers in [3, 9] {
             let mut window = after(servers, "tick 30; submit Town=Ulm; tick").sized(width, height);
-            let (logs_x, _) = window.place_of("─ Logs");
+            let (logs_x, _) = window.position_of("─ Logs");
             let mut areas: Vec<_> = window.layout().places.iter().map(|it| it.area).collect();
             areas[0].x = logs_x;
             let frame = window.frame();
@@ -62,14 +62,14 @@ fn a_caption_below_a_log_points_at_its_own_entry() {
     let play = "cluster 3\nelect s1; settle; submit pet=cat city=Rome tree=oak; settle\n\
                 note \"[s2's #3 names a city].\"\ntick\nnote \"End.\"";
     let mut window = TestWindow::playing(play).sized(120, 30);
-    assert_eq!(window.keys("PgDn").place_of("↑ s2's #3").0, window.place_of("#3").0);
+    assert_eq!(window.keys("PgDn").position_of("↑ s2's #3").0, window.position_of("#3").0);
 
     let writes = "submit a=1 b=2 c=3 d=4 e=5 f=6";
     let line = format!("elect s1; settle; crash s3; {writes}; settle; elect s2; until leader s2");
     let mut window = after(3, &format!("{line}; restart s3; tick")).sized(120, 30);
-    let (column, _) = window.place_of("#7      #8");
-    assert_eq!(window.place_of("↑ s3 has no #7").0, column);
-    assert_eq!(window.place_of("too ↑").0 + 4, column);
+    let (column, _) = window.position_of("#7      #8");
+    assert_eq!(window.position_of("↑ s3 has no #7").0, column);
+    assert_eq!(window.position_of("too ↑").0 + 4, column);
 }
 
 #[test]
@@ -84,7 +84,7 @@ fn the_entries_of_a_crashed_server_keep_the_colours_of_their_terms() {
         "elect s1; settle; submit a=1; settle; elect s2; settle; submit b=2; settle; crash s1";
     let mut window = after(3, line).sized(120, 30);
     for (entry, term) in [("a=1", 1), ("b=2", 2)] {
-        let place = window.place_of(entry);
+        let place = window.position_of(entry);
         assert_eq!(Some(window.frame()[place].bg), Theme::default().tint(Term(term)).bg);
     }
 }
@@ -100,7 +100,7 @@ fn a_long_warning_wraps() {
     let mut window = TestWindow::playing(
         "cluster 3; preset s1 log=[1 3]; preset s2 log=[1 2]; preset s3 log=[2]",
     );
-    let warning = window.answer();
+    let warning = window.status_line();
     assert!(warning.contains("cannot occur") && warning.len() > 80, "{warning}");
     let shown = window.shown();
     assert!(shown.split_whitespace().collect::<Vec<_>>().join(" ").ends_with(&warning), "{shown}");

@@ -110,7 +110,7 @@ fn a_card_has_brackets_wherever_it_has_no_background() {
         window.app.ui.preferences.theme = Theme::new(palette, is_ascii);
         assert_eq!(window.shown().contains("[follower  ]"), has_brackets, "{palette:?}");
         if !has_brackets {
-            let (column, row) = window.place_of("● s1");
+            let (column, row) = window.position_of("● s1");
             let frame = window.frame();
             assert_ne!(frame[(column, row + 1)].bg, frame[(column - 2, row + 1)].bg, "{palette:?}");
         }

@@ -28,8 +28,8 @@ fn line_below(window: &mut TestWindow, server: &str) -> String {
 fn deleted_entries_stay_in_their_columns_below_the_log() {
     let mut window = repaired().sized(120, 40);
     assert!(line_below(&mut window, "s1").ends_with("✗1  x=5   ✗1  y=6  ← s1 deleted these"));
-    let (column, row) = window.place_of("✗1  x=5");
-    assert_eq!(window.place_of("#2 ").0, column + 1);
+    let (column, row) = window.position_of("✗1  x=5");
+    assert_eq!(window.position_of("#2 ").0, column + 1);
     let frame = window.frame();
     let is_struck = |x| frame[(x, row)].modifier.contains(Modifier::CROSSED_OUT);
     assert!(!is_struck(column + 1) && is_struck(column + 4));

@@ -16,7 +16,7 @@ fn equal_logs_have_equal_terms_and_a_command_fills_once_its_server_knows_of_the_
             let mut window = after(5, ONLY_THE_LEADER_KNOWS).sized(width, height);
             let theme = Theme::new(palette, false);
             window.app.ui.preferences.theme = theme;
-            let [leader, follower] = ["1✓ x=5", "1  x=5"].map(|cell| window.place_of(cell));
+            let [leader, follower] = ["1✓ x=5", "1  x=5"].map(|cell| window.position_of(cell));
             let is_filled = |window: &mut TestWindow, (column, row): (u16, u16)| {
                 let (cell, solid) = (&window.frame()[(column + 3, row)], theme.solid(Term(1)));
                 solid.bg.map_or(cell.modifier.contains(Modifier::REVERSED), |fill| cell.bg == fill)
@@ -34,7 +34,7 @@ fn the_log_of_a_crashed_server_does_not_look_uncommitted() {
     for (palette, name) in Palette::ALL {
         let mut window = after(3, &format!("{ONLY_THE_LEADER_KNOWS}; crash s3"));
         window.app.ui.preferences.theme = Theme::new(palette, false);
-        let (column, row) = window.place_of("1  x=5");
+        let (column, row) = window.position_of("1  x=5");
         let frame = window.frame();
         assert_ne!(frame[(column, row)].style(), frame[(column, row + 1)].style(), "{name}");
     }
@@ -45,17 +45,17 @@ fn an_entry_without_a_command_is_solid_across_its_column() {
     let mut window = TestWindow::playing("cluster 3\npreset s1 s2 log=[1]\npreset s3 log=[1 1]");
     window.size = (120, 30);
     let (column, row) =
-        window.line("elect s1; deliver s1->s2; deliver s2->s1").place_of("2  no-op");
+        window.line("elect s1; deliver s1->s2; deliver s2->s1").position_of("2  no-op");
     assert_eq!(Some(window.frame()[(column + 5, row + 4)].bg), Theme::default().solid(Term(1)).bg);
 }
 
 #[test]
 fn the_title_shows_both_looks_of_a_command() {
     let mut window = after(5, ONLY_THE_LEADER_KNOWS).sized(120, 30);
-    let [filled, faint] = ["✓ committed", "not known yet"].map(|words| window.place_of(words));
+    let [filled, faint] = ["✓ committed", "not known yet"].map(|words| window.position_of(words));
     let frame = window.frame();
     assert_eq!(Some(frame[filled].bg), Theme::default().solid(Term::ZERO).bg);
-    let (column, row) = window.place_of("1  x=5");
+    let (column, row) = window.position_of("1  x=5");
     assert_eq!(frame[faint].bg, frame[(column + 3, row)].bg);
     window.line("settle").misses("not known yet");
 }
@@ -176,8 +176,8 @@ fn terms_logs_and_the_store_stay_on_the_screen_from_80x24_on() {
 #[test]
 fn an_expanded_entry_has_a_bold_term_then_its_mark_and_then_its_command() {
     let mut window = after(3, "elect s1; settle; submit x=5; settle").sized(120, 40);
-    let (left, row) = window.place_of("▏1✓ no-op ▏1✓ x=5");
-    assert_eq!(window.place_of("#1").0, left + 1);
+    let (left, row) = window.position_of("▏1✓ no-op ▏1✓ x=5");
+    assert_eq!(window.position_of("#1").0, left + 1);
     let frame = window.frame();
     let is_bold = |x| frame[(x, row)].modifier.contains(Modifier::BOLD);
     assert!(is_bold(left + 1) && !is_bold(left + 4));
@@ -200,7 +200,7 @@ fn the_logo_does_not_cover_preset_logs() {
 fn in_colour_the_compared_term_is_highlighted_and_keeps_its_conflict_mark() {
     let line = "elect s1; settle; isolate s1; submit s1 x=1; elect s2; settle; elect s3; settle; heal; tick 4";
     let mut window = after(3, line).sized(120, 40);
-    let (column, row) = window.sees("s1's #2 has term 1, not 2").place_of("!1  x=1");
+    let (column, row) = window.sees("s1's #2 has term 1, not 2").position_of("!1  x=1");
     let frame = window.frame();
     let highlight = Theme::default().ask().bg;
     assert_eq!(frame[(column + 1, row)].style().bg, highlight);

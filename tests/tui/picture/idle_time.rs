@@ -27,8 +27,8 @@ fn click(window: &mut TestWindow, text: &str) -> u64 {
         Some((area.x + u16::try_from(offset).ok()?, y))
     });
     let (column, row) = found.unwrap_or_else(|| panic!("no `{text}` in {rows:#?}"));
-    window.give(&Input::Click { column, row });
-    window.work_off();
+    window.send(&Input::Click { column, row });
+    window.finish_work();
     window.view().now().0
 }
 

@@ -20,7 +20,7 @@ pub fn running(line: &str, keys: &str) -> LiveWindow {
 pub fn slow_ticks(window: &mut LiveWindow) -> u64 {
     let start = window.tick();
     while window.shown().contains("SLOW") {
-        window.watch(SECOND / 10);
+        window.run_for(SECOND / 10);
     }
     window.tick() - start
 }
@@ -29,7 +29,7 @@ pub fn slow_ticks(window: &mut LiveWindow) -> u64 {
 fn a_vote_request_travels_along_its_link_during_one_tick() {
     // Zoomed in, the link is long enough for a new place in most frames.
     let mut window = running("tick 12", "\tz");
-    window.watch(SECOND * 99 / 100);
+    window.run_for(SECOND * 99 / 100);
     assert_eq!(window.tick(), 12);
     let column_on_the_way_to_s5 = |(_, frame): &(u64, _)| {
         let shown = text(frame);
@@ -54,7 +54,7 @@ fn a_vote_request_travels_along_its_link_during_one_tick() {
 #[test]
 fn only_the_ticks_of_an_election_are_slowed_and_the_header_says_so() {
     let mut window = running("", "");
-    window.watch(7 * SECOND);
+    window.run_for(7 * SECOND);
     let mut first_frames = BTreeMap::new();
     for (time, frame) in &window.0.device.frames {
         let shown = text(frame);
@@ -78,9 +78,9 @@ fn other_speeds_and_held_votes_are_not_slowed() {
 fn after_ten_slow_ticks_the_clock_keeps_its_speed_until_there_is_a_leader() {
     let mut window = running("set delay 7; clock all 0.1; elect s1", "");
     assert_eq!(slow_ticks(&mut window), 10);
-    window.watch(2 * SECOND);
+    window.run_for(2 * SECOND);
     assert!(window.shown().contains("s1 leads"), "{}", window.shown());
-    window.press("2t").watch(SECOND / 10);
+    window.press("2t").run_for(SECOND / 10);
     assert_eq!(slow_ticks(&mut window), 10);
 }
 
@@ -88,7 +88,7 @@ fn after_ten_slow_ticks_the_clock_keeps_its_speed_until_there_is_a_leader() {
 fn motion_and_slowing_leave_the_run_as_it_is() {
     for keys in ["", "Z", "++"] {
         let mut window = running("", keys);
-        window.watch(9 * SECOND).press(" ");
+        window.run_for(9 * SECOND).press(" ");
         let mut stepped = TestWindow::of(5);
         stepped.line(&format!("tick {}", window.tick()));
         assert_eq!(window.0.app.simulation.view().trace_hash(), stepped.view().trace_hash());
@@ -100,7 +100,7 @@ fn without_motion_or_at_speed_there_is_one_frame_per_tick() {
     for keys in ["Z", "++"] {
         let mut window = running("elect s1; settle", keys);
         window.0.device.frames.clear();
-        window.watch(2 * SECOND);
+        window.run_for(2 * SECOND);
         assert_eq!(window.0.device.frames.len() as u64, window.tick(), "after {keys}");
     }
 }
@@ -122,14 +122,14 @@ fn a_frame_between_ticks_is_the_same_as_one_that_is_drawn_whole() {
 fn nothing_is_drawn_between_ticks_while_network_is_hidden() {
     let mut window = running("elect s1; settle", "z");
     window.0.device.frames.clear();
-    window.watch(2 * SECOND);
+    window.run_for(2 * SECOND);
     assert_eq!(window.0.device.frames.len() as u64, window.tick());
 }
 
 #[test]
 fn a_paused_window_sleeps_and_shows_the_still_frame() {
     let mut window = running("tick 12", "");
-    window.watch(SECOND * 9 / 10).press(" ");
+    window.run_for(SECOND * 9 / 10).press(" ");
     assert_eq!(window.0.wait(), None);
     assert_eq!(window.shown(), after(5, "tick 12").shown());
 }
@@ -156,7 +156,7 @@ fn a_long_run_looks_the_same_in_the_event_loop_and_in_print() {
     for line in ["load 1; tick 300", "load 1; set loss 30; tick 900", "chaos"] {
         let mut start = if line == "chaos" { chaos(5, 3) } else { after(5, line) };
         if start.app.ui.is_running {
-            start.pass(4000);
+            start.pass_ticks(4000);
             start.keys("space");
         }
         assert!(start.app.simulation.feed().len() > 1200);

@@ -37,10 +37,10 @@ fn follow(window: &mut TestWindow) -> String {
             if window.app.ui.prompt.is_some() {
                 window.keys("Enter");
             }
-            assert_eq!(window.answer(), "", "after {taken}");
+            assert_eq!(window.status_line(), "", "after {taken}");
         }
-        window.pass(1);
-        let column = window.column();
+        window.pass_ticks(1);
+        let column = window.reading_column();
         if column.contains("delete x=") || column.contains("deletes x=") {
             return taken;
         }
@@ -66,9 +66,9 @@ fn it_says_what_a_leader_needs_and_why_it_stays_at_every_size() {
         let mut window = after(5, "tick 12").sized(width, height);
         window.sees("s2 asks for votes. It has 1 vote and needs 3 of 5: a majority.");
         let why = window.layout().inner(Pane::Why);
-        window.pass(2);
+        window.pass_ticks(2);
         for _ in 0..30 {
-            window.sees("Heartbeats restart the timers").pass(1);
+            window.sees("Heartbeats restart the timers").pass_ticks(1);
             assert_eq!(window.layout().inner(Pane::Why), why);
         }
         window.line("submit set x 5").sees("once it knows that 3 of 5 have it.");

@@ -12,7 +12,7 @@ const PGDN: &str = "\x1b[6~";
 
 /// The tenths of a second until these words are on the screen.
 fn tenths_until(window: &mut LiveWindow, words: &str) -> u64 {
-    let shows_them = |_: &u64| window.watch(SECOND / 10).shown().contains(words);
+    let shows_them = |_: &u64| window.run_for(SECOND / 10).shown().contains(words);
     (1..200).find(shows_them).unwrap_or_else(|| panic!("no `{words}`"))
 }
 
@@ -57,7 +57,7 @@ fn the_one_append_of_an_unpipelined_repair_takes_at_least_a_second() {
 fn each_write_takes_two_seconds_however_late_in_a_tick_it_comes() {
     let mut window = running("tick 20", "");
     for value in 5..12 {
-        window.watch(SECOND / 5).press("c\r");
+        window.run_for(SECOND / 5).press("c\r");
         let tenths = tenths_until(&mut window, &format!("x={value} with ok"));
         assert!((20..=21).contains(&tenths), "{tenths}");
     }
@@ -75,14 +75,14 @@ fn routine_and_what_leads_nowhere_are_not_slowed() {
     for line in lines {
         let mut window = running(line, "Z");
         let start = window.tick();
-        assert_eq!(window.watch(5 * SECOND + SECOND / 10).tick() - start, 20, "{line}");
+        assert_eq!(window.run_for(5 * SECOND + SECOND / 10).tick() - start, 20, "{line}");
     }
 }
 
 #[test]
 fn a_repair_that_never_ends_is_slowed_for_ten_ticks_and_a_write_after_it_still_is() {
     let mut window = running("crash s1; tick 20; lose s2->s1 append; restart s1", "Z");
-    assert_eq!(window.watch(20 * SECOND + SECOND / 10).tick(), 20 + 10 + 40);
+    assert_eq!(window.run_for(20 * SECOND + SECOND / 10).tick(), 20 + 10 + 40);
     assert_eq!(slow_ticks(window.press("c\r")), 2);
 }
 
@@ -90,7 +90,7 @@ fn a_repair_that_never_ends_is_slowed_for_ten_ticks_and_a_write_after_it_still_i
 fn after_a_step_by_hand_new_messages_glide_to_the_still_frame_and_the_window_sleeps() {
     let mut window = LiveWindow::of(after(5, "").app);
     assert!(window.press("2t").shown().contains("CANDIDATE"));
-    window.watch(SECOND * 4 / 10);
+    window.run_for(SECOND * 4 / 10);
     let columns = columns_beside_s5(&window, '?');
     assert!(columns.len() >= 2 && columns.is_sorted_by(|a, b| a > b), "{columns:?}");
     assert_eq!(window.0.wait(), None);
@@ -102,7 +102,7 @@ fn nothing_glides_after_the_next_key_a_held_key_a_step_back_or_with_motion_off()
     for keys in ["t3", "tss", "tsb", "Zt"] {
         let mut window = LiveWindow::of(after(5, "").app);
         for key in keys.chars() {
-            window.watch(SECOND / 20).press(&key.to_string());
+            window.run_for(SECOND / 20).press(&key.to_string());
         }
         assert_eq!(window.0.wait(), None, "{keys}");
         assert_eq!(window.shown(), after(5, "").keys(keys).shown(), "{keys}");
@@ -114,7 +114,7 @@ fn on_the_way_to_a_text_messages_travel_in_waves() {
     for way in ["elect s2; flush", "tick 15", "crash s1; back here; elect s2; settle"] {
         let play = format!("tick; mark here; note \"Before.\"; {way}; note \"After.\"");
         let mut window = LiveWindow::of(TestWindow::playing(&play).app);
-        let tenths = tenths_until(window.press(PGDN).watch(SECOND).press(PGDN), "After.");
+        let tenths = tenths_until(window.press(PGDN).run_for(SECOND).press(PGDN), "After.");
         assert!((12..=22).contains(&tenths), "{way}: {tenths}");
         let requests = columns_beside_s5(&window, '?');
         // Between the cards of s2 and s5, `←vote?` has four places, and `yes→` six.
@@ -132,7 +132,7 @@ fn the_way_to_a_text_takes_at_most_four_seconds_and_ends_at_the_same_moment() {
         let mut at_once = TestWindow::shipped(name);
         while at_once.app.simulation.next_of_play().is_some() && at_once.app.ui.played.is_none() {
             at_once.keys("PgDn");
-            window.watch(SECOND).press(PGDN).watch(4 * SECOND).0.device.frames.clear();
+            window.run_for(SECOND).press(PGDN).run_for(4 * SECOND).0.device.frames.clear();
             let simulation = &window.0.app.simulation;
             assert_eq!(simulation.page(), at_once.app.simulation.page(), "{name}");
             assert_eq!(simulation.view().trace_hash(), at_once.view().trace_hash(), "{name}");

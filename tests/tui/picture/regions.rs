@@ -83,7 +83,7 @@ impl Picture {
     }
 
     /// The index of the cell at which a server's card begins, after its bracket.
-    pub fn seat(&self, slot: usize) -> usize {
+    pub fn card_start(&self, slot: usize) -> usize {
         self.index_of(&self.cards()[slot])
     }
 
@@ -177,7 +177,7 @@ fn at_every_size_messages_stay_in_the_region_of_their_group() {
 fn servers_change_places_only_if_their_groups_require_it() {
     let seats = |partition: &[usize]| {
         let picture = Picture::of(&split(partition), AREAS[0], false);
-        (0..partition.len()).map(|slot| picture.seat(slot)).collect::<Vec<_>>()
+        (0..partition.len()).map(|slot| picture.card_start(slot)).collect::<Vec<_>>()
     };
     for partition in partitions(6) {
         assert_eq!(seats(&partition) == seats(&[0; 6]), is_contiguous(&partition), "{partition:?}");
@@ -188,7 +188,7 @@ fn servers_change_places_only_if_their_groups_require_it() {
 fn servers_glide_to_their_group_unless_motion_is_off() {
     for (keys, glides) in [("", true), ("Z", false)] {
         let mut window = LiveWindow::of(after(5, "tick 20").without_colors().app);
-        window.press(keys).press(":split 13|245\r").watch(SECOND);
+        window.press(keys).press(":split 13|245\r").run_for(SECOND);
         let row_of_s3 = |frame| text(frame).lines().position(|line| line.contains("[● s3"));
         let mut rows: Vec<_> =
             window.0.device.frames.iter().filter_map(|(_, it)| row_of_s3(it)).collect();

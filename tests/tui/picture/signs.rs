@@ -39,16 +39,16 @@ fn outside_the_logs_a_check_mark_is_not_used_for_anything_else() {
 #[test]
 fn time_stays_in_its_place_at_the_first_key_and_why_begins_below_its_heading() {
     let mut window = TestWindow::of(5).sized(120, 40);
-    let place = window.place_of("─ Time ─");
-    assert_eq!(window.keys("t").place_of("─ Time ─"), place);
-    assert_eq!(window.place_of("s1 starts an election").1, window.place_of("─ Why ─").1 + 1);
+    let place = window.position_of("─ Time ─");
+    assert_eq!(window.keys("t").position_of("─ Time ─"), place);
+    assert_eq!(window.position_of("s1 starts an election").1, window.position_of("─ Why ─").1 + 1);
 }
 
 #[test]
 fn the_picture_for_a_slide_has_only_the_logs() {
     let mut window = after(3, REPAIR);
     window.keys("W").sees("only the logs");
-    window.keys("Ctrl-U").give(&Input::Paste("a.logs.svg".to_owned()));
+    window.keys("Ctrl-U").send(&Input::Paste("a.logs.svg".to_owned()));
     let LoopRequest::Save { name, text, .. } = window.press(Key::plain(KeyCode::Enter)) else {
         panic!("nothing is saved")
     };

@@ -126,7 +126,7 @@ fn in_a_large_window_network_is_about_as_wide_as_it_is_high() {
 fn in_a_large_window_an_entry_has_its_command_below_its_term() {
     for keys in ["", "V"] {
         let mut window = after(5, "elect s1; settle; submit Town=Ulm; settle").sized(180, 50);
-        let (column, row) = window.keys(keys).place_of("▏ Town=Ulm");
+        let (column, row) = window.keys(keys).position_of("▏ Town=Ulm");
         let above: String =
             (0..3).map(|x| window.frame()[(column + x, row - 1)].symbol().to_owned()).collect();
         assert_eq!(above, "▏1✓", "{}", window.shown());

@@ -25,12 +25,12 @@ fn highlighted(window: &mut TestWindow) -> Vec<u64> {
 #[test]
 fn the_bar_that_runs_out_first_is_highlighted() {
     let mut window = TestWindow::of(5);
-    window.pass(8);
+    window.pass_ticks(8);
     assert_eq!(numbers(&mut window), [7, 4, 6, 7, 8]);
-    let (column, row) = window.sees("s2 will be first, in 4 ticks").place_of("● s2");
+    let (column, row) = window.sees("s2 will be first, in 4 ticks").position_of("● s2");
     assert_eq!(Some(window.frame()[(column, row + 2)].fg), Theme::default().loud().fg);
     assert_eq!(highlighted(&mut window), [2]);
-    window.pass(4);
+    window.pass_ticks(4);
     window.sees("s2 starts an election").misses("Welcome");
     assert_eq!(highlighted(&mut window), [0; 0]);
 }
@@ -39,10 +39,10 @@ fn the_bar_that_runs_out_first_is_highlighted() {
 fn after_a_split_vote_a_candidates_bar_shows_who_tries_again() {
     for (width, height) in [(80, 24), (120, 40), (200, 54)] {
         let mut window = TestWindow::of(5).sized(width, height);
-        window.keys("1 t 3 t 5 t 2 < 3").pass(10);
+        window.keys("1 t 3 t 5 t 2 < 3").pass_ticks(10);
         assert_eq!(numbers(&mut window), [8, 5, 4, 6, 6]);
         assert_eq!(highlighted(&mut window), [3]);
-        window.pass(4);
+        window.pass_ticks(4);
         window.sees("s3 starts an election for term 2");
     }
 }
@@ -54,7 +54,7 @@ fn a_timer_counts_the_clusters_ticks_whatever_its_clock_does() {
         let [ticks] = numbers(&mut window)[..] else { panic!("{}", window.shown()) };
         for left in (1..=ticks).rev() {
             assert_eq!(numbers(&mut window), [left], "at the rate {rate}");
-            window.pass(1);
+            window.pass_ticks(1);
         }
         window.sees("s1 leads");
     }
@@ -64,7 +64,7 @@ fn a_timer_counts_the_clusters_ticks_whatever_its_clock_does() {
 fn a_stopped_timer_is_grey_and_never_first() {
     let mut window = after(5, "pause s2; tick 8");
     assert_eq!(numbers(&mut window), [7, 12, 6, 7, 8]);
-    let (column, row) = window.place_of("‖ s2");
+    let (column, row) = window.position_of("‖ s2");
     assert_eq!(Some(window.frame()[(column, row + 2)].fg), Theme::default().faint().fg);
     assert_eq!(highlighted(&mut window), [3]);
 }
@@ -82,7 +82,7 @@ fn a_bar_is_never_first_while_heartbeats_reach_its_server() {
     ] {
         let mut window = after(5, &format!("{cut_off}; {fault}"));
         for _ in 0..5 {
-            window.pass(1);
+            window.pass_ticks(1);
             assert_eq!(
                 highlighted(&mut window).contains(&2),
                 runs_out,
@@ -139,7 +139,7 @@ fn the_bar_that_is_highlighted_is_the_next_to_run_out() {
                 let left = node.election_timer().expect("it has a bar").left;
                 promises.push((NodeId(id), window.view().now().0 + left));
             }
-            window.pass(1);
+            window.pass_ticks(1);
         }
         for &(id, tick) in &promises {
             let has_run_out = window.view().node(id).expect("it exists").hard_state().term > term;

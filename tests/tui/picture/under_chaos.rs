@@ -125,7 +125,7 @@ fn check_runs(servers: u64) {
         let mut commands = BTreeSet::new();
         let mut has_seen_conflict = false;
         for _ in 0..short_or_long(500, 2500) {
-            window.pass(1);
+            window.pass_ticks(1);
             let newest =
                 window.view().nodes().filter_map(|node| node.log().entry(node.log().last_index()));
             commands.extend(newest.map(command));

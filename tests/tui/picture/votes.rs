@@ -136,7 +136,7 @@ fn a_missing_vote_is_not_called_a_vote_that_was_never_cast() {
     ] {
         let mut window = after(3, "").sized(120, 40);
         window.line(statements).misses("has not voted");
-        let (column, _) = window.place_of("vote commit");
+        let (column, _) = window.position_of("vote commit");
         let vote: String =
             window.row("s2").chars().skip(column.into()).take("vote".len()).collect();
         assert_eq!(vote.trim(), "-", "\n{}", window.shown());

@@ -7,7 +7,7 @@ use granary::ids::NodeId;
 #[test]
 fn the_welcome_offers_four_keys_at_every_size() {
     for (width, height) in [(60, 20), (80, 24), (120, 30), (120, 36), (240, 60)] {
-        let text = TestWindow::of(5).sized(width, height).column();
+        let text = TestWindow::of(5).sized(width, height).reading_column();
         let expected = "There is no leader yet. Each bar is an election timer. When one runs out, an election \
             begins. s2 will be first, in 12 ticks. space watch the election t start one yourself, and step \
             with e L learn Raft, or see a log repaired ? all keys, or ask a question";
@@ -61,7 +61,7 @@ fn a_hint_names_the_digit_only_of_a_server_that_is_not_selected() {
 #[test]
 fn an_offered_write_reaches_its_server_although_another_is_elected_while_it_is_typed() {
     let mut window = after(5, "elect s1; settle; split 12|345").sized(120, 30);
-    window.sees("[c] write to s1").keys("space c").pass(60);
+    window.sees("[c] write to s1").keys("space c").pass_ticks(60);
     window.frame();
     assert_ne!(window.leader(), NodeId(1));
     window.keys("Enter").sees("x=5 at s1");

@@ -138,7 +138,7 @@ fn store(simulation: &Simulation) -> Vec<(Vec<u8>, Vec<u8>)> {
 /// Runs a play that sets one key, reads that key, and checks every line of JSON that has it or its value.
 fn assert_json_has(play: &str, key: &str, value: &str) {
     let folder = Folder::with(&[]);
-    let wal = folder.word("s2.wal");
+    let wal = folder.path_string("s2.wal");
     let play = format!("{play}; submit get {}; settle", print::quoted(key));
     let words = ["run", "--json", "--state", "--requests", "--wal", "s2", &wal, "-"];
     let output = run_with(&words, play.as_bytes()).out + &run(&["wal", "--json", &wal]).out;
@@ -262,7 +262,7 @@ fn any_key_and_value_reach_the_store_and_survive_reopening() {
 
         let mut restored =
             TestWindow::at(Simulation::from_session(&whole_text(simulation)).unwrap());
-        restored.work_off();
+        restored.finish_work();
         assert_eq!(store(&restored.app.simulation), expected, "{line}");
         for text in
             [saved_text(simulation, "saved").unwrap(), replay_statements(simulation).unwrap()]

@@ -138,7 +138,7 @@ fn alt_left_of_rxvt_moves_by_a_word_in_the_prompt_and_in_the_help() {
         let mut window = elected(3);
         window.keys(key);
         for input in &inputs {
-            window.give(input);
+            window.send(input);
         }
         window.sees("an old stale leader");
     }

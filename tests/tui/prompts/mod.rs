@@ -19,7 +19,7 @@ fn elected(nodes: u64) -> TestWindow {
 impl TestWindow {
     /// Opens the prompt of a key and types a line, without Enter.
     fn type_at(&mut self, key: &str, line: &str) -> &mut Self {
-        self.keys(key).give(&Input::Paste(line.to_owned()));
+        self.keys(key).send(&Input::Paste(line.to_owned()));
         self
     }
 

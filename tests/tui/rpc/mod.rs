@@ -110,11 +110,11 @@ fn why_stays_in_place_while_stepping_and_going_back_shows_the_same() {
         let mut window = TestWindow::of(nodes).sized(width, height);
         window.line("set sync 1; tick 200; crash leader; restart all").keys("2 t");
         step_to(&mut window, "lastLogIndex");
-        let why = window.place_of("─ Why");
+        let why = window.position_of("─ Why");
         let mut steps = Vec::new();
         for _ in 0..40 {
             steps.push(now(&mut window));
-            assert_eq!(window.keys("e").place_of("─ Why"), why);
+            assert_eq!(window.keys("e").position_of("─ Why"), why);
         }
         for lines in steps.iter().rev() {
             assert_eq!(&now(window.keys("E")), lines);

@@ -225,7 +225,7 @@ fn check_step(window: &mut TestWindow, seed: usize) -> Vec<&'static str> {
     let before = before.view();
     window.keys("e");
     window.app.ui.alarm = None;
-    window.work_off();
+    window.finish_work();
     let text = now(window).join(" ") + " ";
     let first = EventId(before.last_event().0 + 1);
     let events = window.app.simulation.history().events_from(first, 1000).expect("they happened");

@@ -1,7 +1,7 @@
 //! Clarity of the window: few panes at first, no text cut off without a mark, and task feedback in the author's words.
 
 use crate::support::window::TestWindow;
-use crate::support::window::lessons::{first_task, reads};
+use crate::support::window::lessons::{assert_reads, first_task};
 use crate::support::window::scenarios::after;
 use granary::session::TaskState;
 use granary::tui::panes::Pane;
@@ -75,9 +75,9 @@ fn a_task_reports_its_first_unmet_need() {
     let play = "cluster 3\ngoal leader s1 and s2 role=down \"Go.\"\nneed s1 term>=1 \"s1 has not asked.\"\n\
         need leader s1 \"the votes are on their way\"\nsolve: elect s1\nsolve: flush\nsolve: crash s2";
     let mut window = TestWindow::playing(play);
-    reads(window.keys("PgDn"), "Not yet: s1 has not asked. ");
-    reads(window.line("elect s1"), "Not yet: the votes are on their way.");
-    reads(window.line("flush"), "Not yet: s2 is a follower, not down.");
+    assert_reads(window.keys("PgDn"), "Not yet: s1 has not asked. ");
+    assert_reads(window.line("elect s1"), "Not yet: the votes are on their way.");
+    assert_reads(window.line("flush"), "Not yet: s2 is a follower, not down.");
 }
 
 fn is_done(window: &TestWindow) -> bool {
@@ -87,18 +87,18 @@ fn is_done(window: &TestWindow) -> bool {
 #[test]
 fn the_first_hint_of_the_lesson_on_reads_solves_its_task() {
     let mut window = first_task("lessons/reading-without-the-log");
-    window.keys("?").sees("Cut s3 off (i)").keys("i").pass(60);
+    window.keys("?").sees("Cut s3 off (i)").keys("i").pass_ticks(60);
     assert!(is_done(&window), "{}", window.shown());
 }
 
 #[test]
 fn the_task_on_repeated_commands_needs_the_client_number() {
     let mut window = first_task("lessons/asked-twice");
-    window.pass(30);
+    window.pass_ticks(30);
     assert!(!is_done(&window));
-    window.keys("c y=3 Enter").pass(9);
-    reads(&mut window, "y=4 is lost");
-    window.keys("R c y=3 from c1 2 Enter").pass(9);
+    window.keys("c y=3 Enter").pass_ticks(9);
+    assert_reads(&mut window, "y=4 is lost");
+    window.keys("R c y=3 from c1 2 Enter").pass_ticks(9);
     assert!(is_done(&window), "{}", window.shown());
 }
 
@@ -107,14 +107,14 @@ fn the_task_of_replacing_a_server_is_done_only_once_the_removal_is_committed() {
     let mut window = first_task("lessons/replacing-a-server");
     window.line("promote s5; settle; remove s4").keys("s");
     assert!(!is_done(&window));
-    window.pass(3);
+    window.pass_ticks(3);
     assert!(is_done(&window), "{}", window.shown());
 }
 
 #[test]
 fn every_challenge_names_the_key_for_impossible_and_no_lesson_does() {
     for name in ["challenges/ignorant-leader", "challenges/two-leaders"] {
-        reads(&mut first_task(name), "Think it cannot be done? Press 0.");
+        assert_reads(&mut first_task(name), "Think it cannot be done? Press 0.");
     }
     first_task("lessons/first-election").misses("Press 0");
 }
@@ -122,7 +122,7 @@ fn every_challenge_names_the_key_for_impossible_and_no_lesson_does() {
 #[test]
 fn a_dismissed_task_reappears_when_it_is_solved() {
     let mut window = first_task("lessons/what-a-log-is-for");
-    window.keys("Esc").misses("Your turn").keys("c x=1 y=2 Enter").pass(9);
+    window.keys("Esc").misses("Your turn").keys("c x=1 y=2 Enter").pass_ticks(9);
     window.sees("Done, in");
 }
 
@@ -140,7 +140,7 @@ fn the_lecture_explains_an_entry_lost_in_a_crash_and_shows_that_the_clock_runs()
     while !window.shown().contains("14 of 44") {
         window.keys("PgDn");
     }
-    window.keys("x").pass(2);
+    window.keys("x").pass_ticks(2);
     window.sees("clock running").sees("s3 crashed before entry 3 was on its");
 }
 

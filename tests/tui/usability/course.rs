@@ -1,7 +1,7 @@
 //! Usability regressions from working through the course: tasks, questions, branches and the lesson list.
 
 use crate::support::window::TestWindow;
-use crate::support::window::lessons::{first_task, reads};
+use crate::support::window::lessons::{assert_reads, first_task};
 use granary::explain::why::{Answer, WhyQuestion};
 use granary::ids::{Index, NodeId};
 use granary::play::parse_play;
@@ -14,9 +14,9 @@ use granary::tui::update::{ExportError, LoopRequest};
 #[test]
 fn a_task_says_why_a_server_keeps_the_entry_that_it_should_delete() {
     let mut window = first_task("lessons/log-conflict-repair");
-    reads(&mut window, "Not yet: s3 has not led a new term");
+    assert_reads(&mut window, "Not yet: s3 has not led a new term");
     window.line("elect s3; settle; isolate s3; submit s3 x=7; elect s1; flush; heal; settle");
-    reads(&mut window, "Not yet: s3 keeps its entry 4, since s1 has none to replace it.");
+    assert_reads(&mut window, "Not yet: s3 keeps its entry 4, since s1 has none to replace it.");
     window.line("submit s1 x=8; settle").sees("Done, in ");
 }
 
@@ -113,14 +113,14 @@ fn an_answer_key_pressed_twice_counts_once() {
         window.keys(letter);
         let shown = window.app.simulation.page();
         window.keys(letter);
-        assert_eq!(window.answer(), "your answer is noted: n goes on", "{letter}");
+        assert_eq!(window.status_line(), "your answer is noted: n goes on", "{letter}");
         assert!(window.app.simulation.page() == shown && window.app.ui.prompt.is_none());
         while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
             window.keys("PgUp");
         }
         // After going back, the first key press answers, however soon it comes.
         window.hold(letter, 1, 50);
-        assert!(window.answer().starts_with("your answer is "), "{}", window.answer());
+        assert!(window.status_line().starts_with("your answer is "), "{}", window.status_line());
         while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
             window.keys("PgUp");
         }
@@ -150,9 +150,9 @@ fn a_lesson_can_be_left_for_a_new_cluster() {
 fn load_and_save_work_without_their_usual_arguments() {
     let mut window = TestWindow::of(3);
     window.line("load");
-    assert_eq!(window.answer(), "a client writes every 5 ticks: press a again to stop it");
+    assert_eq!(window.status_line(), "a client writes every 5 ticks: press a again to stop it");
     window.line("load");
-    assert_eq!(window.answer(), "the client has stopped writing");
+    assert_eq!(window.status_line(), "the client has stopped writing");
     window.line("save");
     assert_eq!(window.app.ui.prompt.as_ref().map(Prompt::kind), Some(PromptKind::Save));
     window.keys("Esc : save my run");
@@ -239,23 +239,27 @@ fn tab_after_an_unknown_word_lists_all_commands() {
 fn selecting_a_message_names_it_in_the_status_line() {
     let mut window = TestWindow::of(5);
     window.keys("1 t 2 t Tab");
-    assert!(window.answer().starts_with("vote request from s1 to s2"), "{}", window.answer());
+    assert!(
+        window.status_line().starts_with("vote request from s1 to s2"),
+        "{}",
+        window.status_line()
+    );
     window.keys("Down Down");
-    assert!(window.answer().contains(" to s"), "{}", window.answer());
-    assert!(window.answer().contains("vote request from s"), "{}", window.answer());
+    assert!(window.status_line().contains(" to s"), "{}", window.status_line());
+    assert!(window.status_line().contains("vote request from s"), "{}", window.status_line());
 }
 
 #[test]
 fn acting_in_the_past_announces_a_new_branch() {
     let mut window = TestWindow::of(3);
     window.keys("s s s b b x");
-    assert_eq!(window.answer(), "a new branch begins here: B shows the other one");
+    assert_eq!(window.status_line(), "a new branch begins here: B shows the other one");
     window.keys("u U r").misses("a new branch");
     // Repeating an undone action stays on the same branch.
     let mut window = TestWindow::of(3);
     window.keys("x u x");
     assert_eq!(
-        (window.answer(), window.app.simulation.history().tree().branch_count()),
+        (window.status_line(), window.app.simulation.history().tree().branch_count()),
         (String::new(), 1)
     );
 }
@@ -283,7 +287,7 @@ fn a_solved_task_says_when_its_goal_no_longer_holds() {
         window.line(line.trim_start_matches("solve: "));
     }
     window.sees("Done, in ").misses("Things have changed").line("crash leader");
-    reads(&mut window, "Things have changed since.");
+    assert_reads(&mut window, "Things have changed since.");
 }
 
 #[test]
@@ -341,7 +345,11 @@ fn the_footer_announces_the_actions_that_a_step_forward_will_repeat() {
         window.keys("O").misses("IN PAST").keys("s s s").misses("crashes");
         assert_eq!(window.app.simulation.history().tree().branch_count(), 2);
         window.keys("O");
-        assert!(window.answer().contains("nothing that you did lies ahead"), "{}", window.answer());
+        assert!(
+            window.status_line().contains("nothing that you did lies ahead"),
+            "{}",
+            window.status_line()
+        );
     }
 }
 
@@ -349,10 +357,10 @@ fn the_footer_announces_the_actions_that_a_step_forward_will_repeat() {
 fn a_tick_does_not_repeat_an_undone_action() {
     let mut window = TestWindow::of(5);
     window.keys("s s 4 x s u u");
-    assert_eq!(window.answer(), "undone: crash s4");
+    assert_eq!(window.status_line(), "undone: crash s4");
     window.misses("O without it").keys("s");
-    assert_eq!(window.answer(), "a new branch begins here: B shows the other one");
-    window.sees("5 of 5 connected").keys("space space").pass(3);
+    assert_eq!(window.status_line(), "a new branch begins here: B shows the other one");
+    window.sees("5 of 5 connected").keys("space space").pass_ticks(3);
     window.sees("5 of 5 connected");
     // Redo does repeat it, and so does a tick after stepping back by ticks.
     let mut window = TestWindow::of(5);
@@ -363,9 +371,12 @@ fn a_tick_does_not_repeat_an_undone_action() {
 fn restarting_a_task_returns_to_its_start_and_no_further() {
     let mut window = first_task("lessons/nobody-wins");
     window.keys("PgDn PgDn").sees("12 of 13").keys("PgUp").sees("Your turn").keys("R");
-    assert_eq!(window.answer(), "this is the start of the task; R again goes one further back");
+    assert_eq!(
+        window.status_line(),
+        "this is the start of the task; R again goes one further back"
+    );
     window.sees("Your turn").keys("1 t R").sees("Your turn");
-    assert!(window.answer().starts_with("back at the task, B shows what you tried"));
+    assert!(window.status_line().starts_with("back at the task, B shows what you tried"));
     window.keys("R").misses("Your turn").sees("7 of 13").keys("R").sees("5 of 13");
 }
 
@@ -373,7 +384,7 @@ fn restarting_a_task_returns_to_its_start_and_no_further() {
 fn a_solution_is_shown_only_after_a_second_page_down() {
     let mut window = first_task("lessons/nobody-wins");
     window.keys("PgDn").sees("Your turn").misses("One way to do it");
-    assert_eq!(window.answer(), "your turn: press n again to see how it is done");
+    assert_eq!(window.status_line(), "your turn: press n again to see how it is done");
     window.keys("PgDn").sees("One way to do it");
     // A solved task needs only one.
     let mut window = first_task("lessons/first-election");
@@ -384,7 +395,7 @@ fn a_solution_is_shown_only_after_a_second_page_down() {
 fn a_play_shows_its_first_text_without_narrating_its_setup() {
     for play in ["lessons/what-a-log-is-for", "lecture"] {
         let mut window = TestWindow::shipped(play);
-        window.begin("PgDn", 0).sees("Five servers keep the same data.");
+        window.press_and_step("PgDn", 0).sees("Five servers keep the same data.");
     }
 }
 
@@ -392,10 +403,10 @@ fn a_play_shows_its_first_text_without_narrating_its_setup() {
 fn a_task_that_only_needs_time_says_so() {
     let mut window = first_task("lessons/what-a-log-is-for");
     window.sees("Not yet: x is not 1").keys("c x=1 y=2 Enter");
-    reads(&mut window, "Not yet: this takes time. Press space.");
+    assert_reads(&mut window, "Not yet: this takes time. Press space.");
     window.keys("s s s s s");
     // The next text appears at once, without replaying the solution.
-    window.sees("Done, in 1 action.").begin("PgDn", 0).sees("To remember");
+    window.sees("Done, in 1 action.").press_and_step("PgDn", 0).sees("To remember");
 }
 
 #[test]
@@ -403,9 +414,9 @@ fn a_tasks_refusal_stays_visible_until_the_next_action() {
     let mut window = first_task("challenges/two-leaders");
     let only = "only this is allowed here: i isolate, p split, H heal";
     window.keys("3 t");
-    assert_eq!(window.answer(), only);
+    assert_eq!(window.status_line(), only);
     window.keys("s");
-    reads(&mut window, "Only this is allowed here: i isolate, p split, H heal.");
+    assert_reads(&mut window, "Only this is allowed here: i isolate, p split, H heal.");
     window.keys("i").misses("nly this is allowed");
 }
 
@@ -468,7 +479,7 @@ fn after_a_play_one_key_returns_to_the_users_own_run() {
         window.keys("PgDn");
     }
     window.keys("PgDn");
-    assert!(window.answer().contains("u goes back to your run"), "{}", window.answer());
+    assert!(window.status_line().contains("u goes back to your run"), "{}", window.status_line());
     window.keys("u").sees("tick    3").sees("back in what was open before");
 }
 
@@ -476,24 +487,30 @@ fn after_a_play_one_key_returns_to_the_users_own_run() {
 fn a_student_who_matches_the_solution_is_not_shown_it_again() {
     let mut window = first_task("challenges/two-leaders");
     window.keys("2 i").line("until leaders >= 2").sees("Done, in 1 action.");
-    window.begin("PgDn", 0).misses("Your way works too").sees("The old leader cannot know");
+    window
+        .press_and_step("PgDn", 0)
+        .misses("Your way works too")
+        .sees("The old leader cannot know");
 }
 
 #[test]
 fn a_write_without_a_leader_says_how_to_get_one() {
     let mut window = TestWindow::of(3);
     window.keys("c x=1 Enter");
-    assert_eq!(window.answer(), "refused: there is no leader; space lets the servers elect one");
-    assert_eq!(window.keys("s").answer(), "");
+    assert_eq!(
+        window.status_line(),
+        "refused: there is no leader; space lets the servers elect one"
+    );
+    assert_eq!(window.keys("s").status_line(), "");
 }
 
 #[test]
 fn a_message_key_first_selects_a_message() {
     let mut window = TestWindow::of(3);
     window.keys("d");
-    assert_eq!(window.answer(), "no message is in flight");
+    assert_eq!(window.status_line(), "no message is in flight");
     window.line("elect s1; settle; submit x=5").keys("d");
-    let said = window.answer();
+    let said = window.status_line();
     assert!(said.contains("append from s1 to s") && said.contains("d again"), "{said}");
     let before = window.view().flight_count();
     window.keys("d");
@@ -516,7 +533,7 @@ fn after_an_alarm_the_tick_key_finishes_the_tick() {
     window.sees("✗ VIOLATED");
     let tick = window.view().now();
     window.keys("s").sees("✗ VIOLATED").keys("s").misses("✗ VIOLATED");
-    assert!(!window.answer().contains("still running"), "{}", window.answer());
+    assert!(!window.status_line().contains("still running"), "{}", window.status_line());
     assert_eq!(window.view().now(), tick);
     window.keys("s");
     assert_eq!(window.view().now(), tick.plus(1));
@@ -527,11 +544,11 @@ fn narration_between_texts_uses_no_abbreviations() {
     let play =
         "cluster 3\nelect s1\nsettle\nnote \"first\"\nsubmit set x 1\nsettle\nnote \"second\"\n";
     let mut window = TestWindow::playing(play);
-    window.keys("PgDn").begin("PgDn", 0);
+    window.keys("PgDn").press_and_step("PgDn", 0);
     let mut read = String::new();
     while window.app.simulation.is_telling() {
         window.app.work(1);
-        read += &window.column();
+        read += &window.reading_column();
     }
     assert!(
         read.contains("s2 appends entry 2 from s1.") && read.contains("s1 answers x=1 with ok.")
@@ -590,7 +607,7 @@ fn the_text_after_a_task_keeps_the_students_cluster_if_it_is_true_of_it() {
         assert_eq!(window.view().trace_hash(), made);
         // If the student has changed the cluster since, the play's own solution is used.
         window.keys("PgUp H").line("until leaders = 1").keys("PgDn");
-        reads(
+        assert_reads(
             &mut window,
             "The lesson continues from its own solution: 2 then i (isolate leader), space (wait).",
         );
@@ -619,7 +636,12 @@ fn hint_off_hides_what_an_exercise_still_needs() {
     for (text, tells) in [(PLAY.to_owned(), false), (PLAY.replace("hint off\n", ""), true)] {
         let mut window = TestWindow::playing(&text);
         window.keys("PgDn").sees("Not yet").keys("t");
-        assert_eq!(window.column().contains("Not yet."), !tells, "{}", window.column());
+        assert_eq!(
+            window.reading_column().contains("Not yet."),
+            !tells,
+            "{}",
+            window.reading_column()
+        );
         window
             .keys("?")
             .sees("Hint 1 of 1: Key t.")
@@ -638,13 +660,13 @@ fn after_an_alarm_the_statement_key_finishes_the_statement() {
         window.keys(".");
     }
     window.keys(".");
-    assert!(!window.answer().contains("still running"), "{}", window.answer());
+    assert!(!window.status_line().contains("still running"), "{}", window.status_line());
 }
 
 #[test]
 fn the_delivery_keys_named_by_a_task_work() {
     let mut window = crate::support::window::lessons::first_task("lessons/nobody-wins");
-    crate::support::window::lessons::reads(window.keys("1 t"), "< deliver");
+    crate::support::window::lessons::assert_reads(window.keys("1 t"), "< deliver");
     let last = window.view().last_event();
     window.keys("2 < 1");
     assert!(window.view().last_event() > last, "{}", window.shown());

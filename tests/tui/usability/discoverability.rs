@@ -98,18 +98,18 @@ fn typing_a_header_setting_explains_how_to_apply_it() {
 #[test]
 fn a_server_can_be_replaced_using_only_the_menu() {
     let mut window = with_a_key();
-    choose(&mut window, "add a new server, s4").pass(9);
-    choose(&mut window, "promote s4").pass(9);
-    choose(window.keys("3"), "remove it").pass(9);
+    choose(&mut window, "add a new server, s4").pass_ticks(9);
+    choose(&mut window, "promote s4").pass_ticks(9);
+    choose(window.keys("3"), "remove it").pass_ticks(9);
     window.line("expect s1 voters={s1 s2 s4} learners={} commit=5").sees("holds");
 }
 
 #[test]
 fn the_menu_reads_transfers_and_takes_snapshots() {
     let mut window = with_a_key();
-    choose(&mut window, "read a key").keys("Enter").pass(3);
+    choose(&mut window, "read a key").keys("Enter").pass_ticks(3);
     window.sees("read x at s1  value 5");
-    choose(window.keys("2"), "transfer leadership").pass(9);
+    choose(window.keys("2"), "transfer leadership").pass_ticks(9);
     assert_eq!(window.leader(), NodeId(2));
     choose(&mut window, "take a snapshot").line("expect s2 first=4").sees("holds");
     choose(window.keys("3 Right Left"), "snapshot up to here")
@@ -140,7 +140,7 @@ fn in_a_task_the_menu_lists_only_allowed_actions() {
 fn a_message_can_be_selected_from_the_list_and_delivered() {
     let mut window = first_task("lessons/nobody-wins");
     window.keys("1 t 2 t 3 t Tab").sees("s1▸s2 vote request").sees("s3▸s5 vote request");
-    choose(window.click_on("s2▸s5"), "deliver it now").misses("s2▸s5").pass(2);
+    choose(window.click_on("s2▸s5"), "deliver it now").misses("s2▸s5").pass_ticks(2);
     assert!(matches!(window.app.simulation.task_state(), Some(TaskState::Done { .. })));
 }
 
@@ -175,7 +175,7 @@ fn the_menu_says_when_an_action_is_refused() {
     let mut window = with_a_key();
     choose(&mut window, "add a new server");
     choose(window.keys("3"), "remove it");
-    assert!(window.answer().starts_with("remove s3: refused"), "{}", window.answer());
+    assert!(window.status_line().starts_with("remove s3: refused"), "{}", window.status_line());
 }
 
 #[test]

@@ -130,7 +130,7 @@ fn a_key_without_effect_names_the_server_and_the_key_to_use() {
 fn with_timers_off_the_window_says_why_nothing_happens() {
     let mut window = TestWindow::playing("cluster 5\nset election off\ntick 3");
     window.sees("no leader, timers off").keys("space");
-    assert!(window.answer().contains("only t starts an election"), "{}", window.answer());
+    assert!(window.status_line().contains("only t starts an election"), "{}", window.status_line());
     window.keys("space t").line("settle").misses("timers off");
 }
 
@@ -199,7 +199,7 @@ fn a_comparison_says_which_branch_it_compares_with() {
     window.misses(differs);
     window.keys("Up").sees(differs).keys("Down").misses(differs);
     window.sees("you are at its end").misses("c compare").keys("c");
-    assert!(window.answer().contains("already at the end"), "{}", window.answer());
+    assert!(window.status_line().contains("already at the end"), "{}", window.status_line());
 }
 
 #[test]
@@ -209,8 +209,8 @@ fn a_comparison_names_values_and_can_be_paged_to_its_end() {
     window.line("submit x=2; settle; isolate s5; elect s5; tick 3").keys("B Up c");
     let mut read = String::new();
     for _ in 0..20 {
-        read += &window.column();
-        if !window.column().contains("more line") {
+        read += &window.reading_column();
+        if !window.reading_column().contains("more line") {
             break;
         }
         window.keys("c");
@@ -218,7 +218,7 @@ fn a_comparison_names_values_and_can_be_paged_to_its_end() {
     for words in ["s1: leader here, down there", "x=2 here, x=1 there", "no z here, z=3 there"] {
         assert!(read.contains(words), "no `{words}` in {read}");
     }
-    assert!(!window.column().contains("more line"), "{read}");
+    assert!(!window.reading_column().contains("more line"), "{read}");
 }
 
 #[test]
@@ -239,13 +239,13 @@ fn an_entry_shows_its_command_if_it_fits_and_only_its_term_otherwise() {
 fn undo_says_what_it_undid() {
     let mut window = after(5, "elect s1; settle");
     window.keys("4 x s u");
-    assert_eq!(window.answer(), "undone: tick");
+    assert_eq!(window.status_line(), "undone: tick");
     window.keys("u");
-    assert_eq!(window.answer(), "undone: crash s4");
+    assert_eq!(window.status_line(), "undone: crash s4");
     // Undo also reverts the settings of the detour, but names only the user's action.
     let mut window = TestWindow::shipped("lessons/first-election");
     window.keys("PgDn PgDn 4 x u");
-    assert_eq!(window.answer(), "undone: crash s4");
+    assert_eq!(window.status_line(), "undone: crash s4");
 }
 
 /// The number of keys in s1's store.
@@ -331,7 +331,7 @@ fn the_details_of_a_message_predict_its_effect() {
     let mut window = after(3, "elect s1; settle; isolate s3; submit set x 1; flush; heal s3");
     window.line("elect s3").keys("Tab Enter");
     window.sees("If it arrives now, s1").sees("refuses to vote for s3").keys("Enter");
-    assert!(window.answer().contains("refuses to vote for s3"), "{}", window.answer());
+    assert!(window.status_line().contains("refuses to vote for s3"), "{}", window.status_line());
     let mut window = after(3, "elect s1; settle; submit set x 1");
     window.keys("Tab Enter").sees("If it arrives now, s2 appends #2");
     // There is no prediction for a paused receiver.
@@ -342,7 +342,7 @@ fn the_details_of_a_message_predict_its_effect() {
 fn a_branch_has_the_colours_of_its_terms() {
     let mut window = after(5, "elect s1; settle; tick 10; crash s1; tick 60");
     window.keys("u u").line("heal").keys("B");
-    let (_, row) = window.place_of("leads term 2");
+    let (_, row) = window.position_of("leads term 2");
     let (frame, theme) = (window.frame(), Theme::default());
     let has = |term| {
         (0..80).any(|x| {

@@ -9,7 +9,7 @@ fn after(statements: &str) -> TestWindow {
     window
 }
 
-fn holds(window: &TestWindow) -> usize {
+fn hold_count(window: &TestWindow) -> usize {
     window.view().network().holds().count()
 }
 
@@ -17,17 +17,20 @@ fn holds(window: &TestWindow) -> usize {
 fn releasing_a_message_ends_only_the_hold_that_the_row_names() {
     let mut window = after("hold s3->s1; hold s1->* append; heartbeat s1; flush; submit x=1");
     window.keys("Tab j A").sees("release s1->* append").keys("o");
-    assert_eq!((holds(&window), window.answer().as_str()), (1, "release s1->* append: done"));
+    assert_eq!(
+        (hold_count(&window), window.status_line().as_str()),
+        (1, "release s1->* append: done")
+    );
 
     let mut window = after("hold s1->*; hold s1->s2 append; submit x=1");
     window.keys("Tab o");
     assert!(
-        window.answer().ends_with("another hold still has this message"),
+        window.status_line().ends_with("another hold still has this message"),
         "{}",
-        window.answer()
+        window.status_line()
     );
     window.keys("o");
-    assert_eq!(holds(&window), 0);
+    assert_eq!(hold_count(&window), 0);
 }
 
 #[test]
@@ -45,7 +48,7 @@ fn every_action_keeps_its_row_whatever_is_possible() {
         let mut window = after(statements);
         window.keys("1 A");
         ["take a snapshot", "add a new server", "remove it", "wipe its"]
-            .map(|name| window.place_of(name))
+            .map(|name| window.position_of(name))
     };
     let usual = places("tick");
     for statements in ["snapshot s1", "crash s1", "elect s2; settle", "crash s2 s3; pause s1"] {
@@ -58,7 +61,7 @@ fn an_impossible_action_gives_its_reason_and_does_nothing() {
     let mut window = after("snapshot s1");
     let before = window.view().trace_hash();
     window.keys("1 A j j j j j").sees("Not now: nothing to add.").keys("Enter").sees("Actions");
-    assert_eq!(window.answer(), "not now: nothing to add");
+    assert_eq!(window.status_line(), "not now: nothing to add");
     assert_eq!(window.view().trace_hash(), before);
 }
 
@@ -67,7 +70,7 @@ fn the_menu_stays_with_its_server_when_the_leader_changes() {
     let mut window = after("tick");
     window.keys("A");
     window.app.simulation.queue_line("elect s2; settle").expect("these are statements");
-    window.work_off();
+    window.finish_work();
     window.sees("s2 leads");
     assert_eq!(window.app.ui.selected, NodeId(1));
 }

@@ -33,7 +33,7 @@ fn after_rounds(rounds: usize) -> TestWindow {
 }
 
 /// s1 leads five servers, and x=1 is committed.
-fn led() -> TestWindow {
+fn with_committed_write() -> TestWindow {
     let mut window = TestWindow::playing("cluster 5\nset election off\n").without_colors();
     window.line("elect s1; settle; submit x=1; settle");
     window
@@ -114,7 +114,7 @@ fn the_check_is_readable_in_a_small_window_in_ascii_and_in_the_presenter() {
 
 #[test]
 fn appends_that_follow_each_other_are_not_a_repair() {
-    let mut window = led();
+    let mut window = with_committed_write();
     window.line("submit x=2; submit x=3; submit x=4").misses("»");
     assert_stores_show(&mut window, &["x=1"; 5]);
     // Until the first of them is lost.
@@ -124,7 +124,7 @@ fn appends_that_follow_each_other_are_not_a_repair() {
 
 #[test]
 fn a_rejection_that_the_log_has_overtaken_is_not_marked() {
-    let mut window = led();
+    let mut window = with_committed_write();
     window.line("submit x=2; submit x=3; hold s3->s1");
     let appends = window.view().messages_in_flight().filter(|flight| flight.envelope.to.0 == 3);
     let [first, second] = appends.map(|flight| flight.number).collect::<Vec<_>>()[..] else {
@@ -136,7 +136,7 @@ fn a_rejection_that_the_log_has_overtaken_is_not_marked() {
 
 #[test]
 fn the_check_is_shown_while_the_stale_leader_under_repair_is_selected() {
-    let mut window = led();
+    let mut window = with_committed_write();
     window.line("isolate s1; submit s1 x=2; elect s2; settle; heal; heartbeat s2").keys("1");
     window.sees("stale leader").sees("#3, term 2; s1 will check");
     assert!(window.row("s1").contains("▸#") && !window.row("s2").contains("▸#"));
@@ -174,7 +174,7 @@ fn the_second_line_of_a_refusal_does_not_repeat_the_first() {
 
 #[test]
 fn an_append_that_waits_at_a_paused_server_does_not_hide_the_stores() {
-    let mut window = led();
+    let mut window = with_committed_write();
     window.line("isolate s3; submit x=2; settle; heal; heartbeat s1").sees("s3 will check");
     window.line("pause s3; tick 20").misses("will check");
     assert_stores_show(&mut window, &["x=2", "x=2", "x=1", "x=2", "x=2"]);
@@ -202,7 +202,7 @@ fn routine_stays_only_while_it_is_the_newest_line_and_the_filter_finds_it() {
 
 #[test]
 fn a_second_repair_of_the_same_follower_gets_a_line_of_its_own() {
-    let mut window = led().sized(120, 60);
+    let mut window = with_committed_write().sized(120, 60);
     for _ in 0..2 {
         window.line("isolate s3; submit x=2; settle; heal; settle");
     }
@@ -221,7 +221,7 @@ fn every_kind_of_refusal_has_its_reason_in_its_own_line() {
         ("submit s2 x=5", "s2 refuses x=5: it is not the leader"),
         ("crash s1; submit x=5", "x=5 is refused: there is no leader"),
     ] {
-        let mut window = led().sized(80, 60);
+        let mut window = with_committed_write().sized(80, 60);
         window.line(line).line("crash s4").sees(refusal);
     }
 }
@@ -236,14 +236,14 @@ fn elections_of_one_tick_are_one_line_and_a_win_names_its_votes() {
 
 #[test]
 fn a_write_to_disk_says_what_is_written_and_what_waits_for_it() {
-    let mut window = led();
+    let mut window = with_committed_write();
     window.line("set sync 2; submit x=2; deliver s1->s2 append");
     window.sees("s2 is writing #3 to disk").sees("and will reply when that is done");
 }
 
 #[test]
 fn every_entry_after_a_conflict_is_marked_as_one() {
-    let mut window = led();
+    let mut window = with_committed_write();
     window.line("isolate s1; submit s1 x=2; submit s1 x=3; elect s2; settle");
     assert!(window.row("s1").contains("!1  x=2   !1  x=3"), "{}", window.shown());
     window.keys("1 Right").sees("#4").sees("a conflict");
@@ -251,7 +251,7 @@ fn every_entry_after_a_conflict_is_marked_as_one() {
 
 #[test]
 fn the_headings_name_a_lagging_store_and_the_column_of_next_indexes() {
-    let mut window = led();
+    let mut window = with_committed_write();
     window.misses("lags").misses("term next");
     window.line("isolate s3; submit x=2; settle").sees("◂ lags");
     window.line("heal; until event backed-off s1").sees("term next");

@@ -79,7 +79,7 @@ fn any_part_of_a_path_may_be_quoted_and_an_apostrophe_is_no_quote() {
         (r"Labs/'Ada'\''s run'", "Labs/Ada's run.play"),
     ] {
         let mut window = TestWindow::of(3);
-        window.keys("W").give(&Input::Paste(typed.to_owned()));
+        window.keys("W").send(&Input::Paste(typed.to_owned()));
         assert_eq!(saved(&mut window).expect("it is written").0, file);
     }
 }

@@ -1,7 +1,7 @@
 //! Usability regressions from self-study: comparing branches, tasks, the lesson list, and reasons in the Why pane.
 
 use crate::support::window::TestWindow;
-use crate::support::window::lessons::{first_task, reads};
+use crate::support::window::lessons::{assert_reads, first_task};
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::panes::Pane;
 use granary::tui::update::LoopRequest;
@@ -12,7 +12,7 @@ fn an_action_key_takes_effect_at_once_after_an_alarm() {
     let mut window = TestWindow::of(5);
     window.line("break one-vote-per-term").line("isolate s5").line("elect s1; elect s2");
     window.keys("s").sees("✗ VIOLATED").keys("H");
-    assert!(!window.answer().contains("still running"), "{}", window.answer());
+    assert!(!window.status_line().contains("still running"), "{}", window.status_line());
     assert!(!window.view().network().has_cuts());
 }
 
@@ -47,7 +47,7 @@ fn a_restart_is_not_shown_as_if_a_commit_had_been_undone() {
 fn a_load_without_a_leader_shows_no_refusal() {
     let mut window = TestWindow::of(3);
     window.line("elect s1; settle; load 1").keys("1 x s s s");
-    assert!(!window.answer().contains("refused"), "{}", window.answer());
+    assert!(!window.status_line().contains("refused"), "{}", window.status_line());
 }
 
 #[test]
@@ -65,7 +65,7 @@ fn acting_on_a_heading_in_the_rule_list_says_that_it_is_a_heading() {
     let mut window = TestWindow::of(3);
     for key in ["b", "Enter"] {
         window.keys("!").click_on("Begin with these").keys(key);
-        assert_eq!(window.answer(), "this is a heading: choose a line below it");
+        assert_eq!(window.status_line(), "this is a heading: choose a line below it");
     }
 }
 
@@ -75,8 +75,8 @@ fn a_click_in_the_time_pane_seeks_to_that_moment() {
     window.line("elect s1; settle; tick 40").keys("Tab Tab Tab Up Up Up");
     assert!(!window.app.ui.follows_newest);
     let (before, area) = (window.view().now(), window.layout().inner(Pane::Time));
-    window.give(&Input::Click { column: area.x + 12, row: area.y });
-    window.work_off();
+    window.send(&Input::Click { column: area.x + 12, row: area.y });
+    window.finish_work();
     assert!(window.view().now() < before, "{}", window.shown());
     assert!(window.app.ui.follows_newest);
 }
@@ -106,7 +106,7 @@ fn every_client_left_without_an_answer_is_named() {
 #[test]
 fn the_selection_stays_on_the_server_that_was_acted_on() {
     let mut window = TestWindow::of(5);
-    window.line("elect s2; settle").keys("i space").pass(60);
+    window.line("elect s2; settle").keys("i space").pass_ticks(60);
     assert_ne!(window.leader().0, 2);
     window.keys("space i");
     assert!(!window.view().network().has_cuts(), "s2 is let back in");
@@ -127,9 +127,9 @@ fn the_help_search_ranks_a_match_by_name_first() {
 
 /// All pages of the comparison with the selected branch.
 fn comparison(window: &mut TestWindow) -> Vec<String> {
-    let mut pages = vec![window.keys("c").column()];
-    while window.column().contains("more line") {
-        pages.push(window.keys("c").column());
+    let mut pages = vec![window.keys("c").reading_column()];
+    while window.reading_column().contains("more line") {
+        pages.push(window.keys("c").reading_column());
     }
     pages
 }
@@ -193,12 +193,12 @@ fn the_last_step_of_the_manuals_tour_quits() {
 fn a_task_lists_its_allowed_actions_from_the_start() {
     let mut window = first_task("challenges/shorter-log-wins");
     let keys = "t elect, c write, i isolate, H heal, x crash, < deliver";
-    reads(&mut window, &format!("Keys: {keys}"));
-    reads(window.keys("3 x"), "Press u to undo");
+    assert_reads(&mut window, &format!("Keys: {keys}"));
+    assert_reads(window.keys("3 x"), "Press u to undo");
     window.keys("u").sees("Not yet");
     let mut window = first_task("lessons/more-than-half-of-all");
-    reads(&mut window, "x crash (3 left)");
-    reads(window.keys("2 x"), "x crash (2 left)");
+    assert_reads(&mut window, "x crash (3 left)");
+    assert_reads(window.keys("2 x"), "x crash (2 left)");
 }
 
 const EXERCISE: &str = "title \"Lead\"\ncluster 3\nelect s1\nsettle\nisolate s2\n\
@@ -215,7 +215,7 @@ fn the_footer_offers_no_key_that_the_task_refuses() {
 fn a_solved_task_replaces_its_hint_with_how_to_hand_it_in() {
     let mut window = TestWindow::playing(EXERCISE);
     window.keys("PgDn ?").sees("Hint 1").keys("3 t s s s").misses("Hint 1");
-    reads(&mut window, "Done, in 1 action. W saves your hand-in.");
+    assert_reads(&mut window, "Done, in 1 action. W saves your hand-in.");
 }
 
 #[test]
@@ -223,7 +223,7 @@ fn saving_a_hand_in_that_claims_impossible_confirms_the_claim() {
     let mut window = TestWindow::playing(EXERCISE);
     window.keys("PgDn 0 W Ada").press(Key::plain(KeyCode::Enter));
     window.app.saved("ada.play", Ok(()));
-    assert_eq!(window.answer(), "saved ada.play: you say that it cannot be done");
+    assert_eq!(window.status_line(), "saved ada.play: you say that it cannot be done");
 }
 
 #[test]
@@ -239,7 +239,7 @@ fn the_same_solution_with_a_different_value_is_not_called_an_alternative() {
         solve: submit s1 set y 4\nsolve: flush\nnote \"It is committed.\"\n";
     let mut window = TestWindow::playing(play);
     window.keys("PgDn c y=1 Enter").line("flush").sees("Done").keys("PgDn");
-    reads(&mut window, "Solved. The lesson continues with y=4.");
+    assert_reads(&mut window, "Solved. The lesson continues with y=4.");
 }
 
 #[test]

@@ -33,7 +33,7 @@ fn follow(window: &mut TestWindow, solution: &str) {
         if let Some(tick) = keys.strip_prefix("space at tick ") {
             while window.view().now().0 < tick.parse().expect("a tick") {
                 assert!(window.app.ui.is_running);
-                window.pass(1);
+                window.pass_ticks(1);
             }
             window.keys("space");
         } else if let Some((keys, menu_line)) = keys.split_once(" and choose ") {
@@ -65,7 +65,7 @@ fn follow(window: &mut TestWindow, solution: &str) {
     }
     for _ in 0..PATIENCE {
         if window.app.ui.is_running {
-            window.pass(1);
+            window.pass_ticks(1);
             close_alarms(window);
         }
     }

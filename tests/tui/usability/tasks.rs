@@ -151,7 +151,7 @@ fn every_task_has_a_near_miss_and_none_is_solved_by_waiting() {
 fn a_proposed_message_goes_to_a_server_that_is_up_and_esc_keeps_the_task() {
     let mut window = first_task("lessons/late-messages");
     window.keys("c a=1 Enter 2 D");
-    assert!(window.answer().starts_with("append from s1 to s2"), "{}", window.answer());
+    assert!(window.status_line().starts_with("append from s1 to s2"), "{}", window.status_line());
     window.keys("Esc").sees("Your turn").keys("Esc").misses("Your turn");
 }
 

@@ -45,8 +45,8 @@ fn n_and_capital_n_do_what_the_page_keys_do_and_no_screen_asks_for_those() {
     for simulation in openers.into_iter().chain([saved_run()]) {
         let mut clicker = TestWindow::at(simulation.clone());
         let mut keyboard = TestWindow::at(simulation);
-        clicker.work_off();
-        keyboard.work_off();
+        clicker.finish_work();
+        keyboard.finish_work();
         for key in keys.split(' ') {
             clicker.keys(&key.replace('>', "PgDn").replace('<', "PgUp"));
             keyboard.keys(&key.replace('>', "n").replace('<', "N"));
@@ -121,7 +121,7 @@ fn space_runs_the_clock_in_a_task_on_a_detour_and_in_a_saved_run() {
     window.keys("n").sees("First text.");
 
     let mut window = TestWindow::at(saved_run());
-    window.work_off();
+    window.finish_work();
     assert!(window.keys("space").app.ui.is_running);
 }
 
@@ -196,8 +196,9 @@ fn right_and_left_turn_the_pages_unless_they_have_another_job() {
 fn the_arrows_alone_go_through_the_lecture_and_back() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
-    let has_ended = (0..400).any(|_| window.keys("Right").answer().contains("end of the lecture"));
+    let has_ended =
+        (0..400).any(|_| window.keys("Right").status_line().contains("end of the lecture"));
     assert!(has_ended, "{}", window.shown());
-    let is_back = (0..400).any(|_| window.keys("Left").answer() == "this is the first page");
+    let is_back = (0..400).any(|_| window.keys("Left").status_line() == "this is the first page");
     assert!(is_back, "{}", window.shown());
 }

@@ -66,7 +66,7 @@ fn a_running_clock_stops_at_the_violating_step_and_can_resume() {
     window.line("partition s1 s2 | s3 s4").keys("space");
     let mut rang = Vec::new();
     for _ in 0..60 {
-        window.pass(1);
+        window.pass_ticks(1);
         if overlay(&window) != Some(Pane::Alarm) {
             continue;
         }
@@ -219,7 +219,7 @@ fn the_rulebook_lists_every_rule_and_switches_rules_off_and_on() {
     let mut left: Vec<_> = RULES.iter().collect();
     while !left.is_empty() {
         window.size = (200, 60);
-        let flat = window.column().replace(' ', "");
+        let flat = window.reading_column().replace(' ', "");
         let place = left.iter().position(|rule| {
             let foot = format!("{} ({}): {}", rule.word, rule.source, rule.sentence);
             flat.contains(&foot.replace(' ', ""))

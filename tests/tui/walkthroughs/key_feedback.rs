@@ -113,7 +113,7 @@ fn every_key_in_every_mode_does_something_or_says_why_not() {
                 let mut tried = TestWindow { app: window.app.clone(), size };
                 let request = tried.press(key);
                 if request == LoopRequest::Nothing && tried.frame() == before {
-                    mute.push(format!("{moment} {size:?} {}: {}", name(key), tried.answer()));
+                    mute.push(format!("{moment} {size:?} {}: {}", name(key), tried.status_line()));
                 }
             }
         }
@@ -125,7 +125,7 @@ fn every_key_in_every_mode_does_something_or_says_why_not() {
 fn a_status_message_disappears_with_the_next_input() {
     let mut window = elected();
     window.keys("r");
-    assert_eq!(window.answer(), "s1 is up: x crashes it");
+    assert_eq!(window.status_line(), "s1 is up: x crashes it");
     window.sees("s1 is up: x crashes it").keys("Tab");
     window.misses("s1 is up: x crashes it").keys("r");
     window.sees("s1 is up: x crashes it").click_on("s3  ");
@@ -155,9 +155,9 @@ fn digits_and_movement_keys_select_servers() {
     window.keys("4").sees("▌s4").keys("j").sees("▌s5").keys("j");
     window.sees("this is the end").keys("k k").sees("▌s3");
     window.keys("9");
-    assert_eq!(window.answer(), "there is no s9: the cluster has 5 servers");
+    assert_eq!(window.status_line(), "there is no s9: the cluster has 5 servers");
     window.keys("F").sees("▌s1").keys("F");
-    assert_eq!(window.answer(), "the window already follows the leader and the newest events");
+    assert_eq!(window.status_line(), "the window already follows the leader and the newest events");
 }
 
 #[test]
@@ -167,11 +167,11 @@ fn the_help_can_be_searched_and_its_lines_run() {
     window.misses("from its disk").keys("Enter");
     window.sees("s2  ✗ DOWN").misses("Help");
     window.keys("? / crash Enter");
-    assert_eq!(window.answer(), "s2 is already down: r starts it");
+    assert_eq!(window.status_line(), "s2 is already down: r starts it");
     window.keys("Up Enter");
-    assert_eq!(window.answer(), "this is a heading: choose a line below it");
+    assert_eq!(window.status_line(), "this is a heading: choose a line below it");
     window.keys("Esc Esc");
-    assert_eq!(window.answer(), "nothing is open: q quits");
+    assert_eq!(window.status_line(), "nothing is open: q quits");
 }
 
 #[test]
@@ -226,13 +226,13 @@ fn details_scroll_line_by_line() {
 #[test]
 fn a_paste_goes_only_into_an_open_prompt() {
     let mut window = elected();
-    window.give(&Input::Paste("crash s1".to_owned()));
+    window.send(&Input::Paste("crash s1".to_owned()));
     assert_eq!(
-        window.answer(),
+        window.status_line(),
         "to paste, first press : for a command, c for a write, or I for logs"
     );
     window.keys(":");
-    window.give(&Input::Paste("submit set \u{1b}[31m\u{202e} 5\ncrash s1".to_owned()));
+    window.send(&Input::Paste("submit set \u{1b}[31m\u{202e} 5\ncrash s1".to_owned()));
     window.sees("only the first line was pasted");
     window.keys("Enter");
     assert!(window.view().nodes().all(granary::cluster::NodeView::is_up));

@@ -4,7 +4,7 @@ use crate::support::window::TestWindow;
 use granary::ids::Index;
 
 /// Three servers with `entries` entries from term 1 and a no-op from term 2, scrolled to the start of the log.
-fn long(entries: u64) -> TestWindow {
+fn with_long_logs(entries: u64) -> TestWindow {
     let mut window = TestWindow::playing(&format!(
         "cluster 3\nset election off\npreset all term=1 log=[1x{entries}] commit={entries}\nelect s1\nsettle\n"
     ));
@@ -25,7 +25,7 @@ fn without_numbers(shown: &str) -> String {
 fn the_grid_looks_the_same_in_a_short_and_in_a_long_log() {
     for size in [(80, 24), (120, 40), (200, 60)] {
         let grid = |entries| {
-            let mut window = long(entries).sized(size.0, size.1);
+            let mut window = with_long_logs(entries).sized(size.0, size.1);
             let layout = window.layout();
             let extent = window.app.view().extent(granary::tui::panes::Pane::Logs, &layout);
             (extent.page, window)
@@ -38,7 +38,7 @@ fn the_grid_looks_the_same_in_a_short_and_in_a_long_log() {
 #[test]
 fn nothing_but_numbers_differs_between_a_short_and_a_long_log() {
     // Columns become wider with the highest index: these two have the same number of digits.
-    let (mut short, mut full) = (long(11_000), long(99_000));
+    let (mut short, mut full) = (with_long_logs(11_000), with_long_logs(99_000));
     for keys in ["g", "G", "Tab", "Enter", "Esc Tab", "? j j", "Esc F"] {
         let bare = |window: &mut TestWindow| without_numbers(&window.keys(keys).shown());
         assert_eq!(bare(&mut short), bare(&mut full), "after {keys}");

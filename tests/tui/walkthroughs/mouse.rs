@@ -7,8 +7,8 @@ use granary::tui::input::Input;
 use granary::tui::panes::Pane;
 
 fn turn_wheel(window: &mut TestWindow, words: &str, up: bool) {
-    let (column, row) = window.place_of(words);
-    window.give(&Input::Wheel { up, column, row });
+    let (column, row) = window.position_of(words);
+    window.send(&Input::Wheel { up, column, row });
 }
 
 #[test]
@@ -17,8 +17,8 @@ fn a_click_selects_a_server_an_entry_and_a_pane() {
     window.line("submit set x 5").line("settle");
     window.click_on("s4  ● follower").sees("▌s4");
     assert_eq!(window.app.ui.selected, NodeId(4));
-    let (column, row) = window.place_of("s3  ● follower");
-    window.give(&Input::Click { column: column + 40, row });
+    let (column, row) = window.position_of("s3  ● follower");
+    window.send(&Input::Click { column: column + 40, row });
     assert_eq!(window.app.ui.selected, NodeId(3));
     assert_eq!(window.app.ui.scroll_of(Pane::Logs).cursor, 1);
     window.keys("Enter").sees("entry #2 of s3").keys("Esc");

@@ -155,7 +155,7 @@ fn the_list_opens_lessons_and_plays_and_keeps_the_previous_run() {
         .sees("lost all the same")
         .keys("Enter");
     window.sees("━ Figure 8: a majority").keys("L Enter").sees("━ Figure 8: a majority").keys("u");
-    assert_eq!(window.answer(), "back in what was open before");
+    assert_eq!(window.status_line(), "back in what was open before");
     window.keys("u");
     assert_eq!(window.view().now(), Tick(3));
 }
@@ -183,7 +183,7 @@ fn a_play_announces_its_end_and_can_start_over() {
     let mut window = TestWindow::playing(STORY).sized(120, 40);
     let first = window.shown();
     window.keys(". . . . . . . .");
-    assert_eq!(window.answer(), "this is the end of the play: R goes back, L lists more");
+    assert_eq!(window.status_line(), "this is the end of the play: R goes back, L lists more");
     window.keys("R").sees("started again from the beginning");
     window.app.ui.status = None;
     // Only the footer differs: it offers u to return to the previous run.
@@ -211,7 +211,7 @@ fn every_shipped_play_holds_in_the_window() {
         while window.app.simulation.next_of_play().is_some() {
             window.keys(".");
             let failed = window.app.ui.status.as_ref().is_some_and(|answer| answer.is_alarm);
-            assert!(!failed, "{}: {}", play.name, window.answer());
+            assert!(!failed, "{}: {}", play.name, window.status_line());
             window.shown();
         }
         let end = window.view().trace_hash();

@@ -91,11 +91,11 @@ impl Walk {
                 Input::Paste(line.to_owned()),
                 Input::Key(Key::plain(KeyCode::Enter)),
             ] {
-                self.window.give(&input);
+                self.window.send(&input);
             }
         }
         let input = self.input();
-        let request = self.window.give(&input);
+        let request = self.window.send(&input);
         let may_ask = matches!(input, Input::Key(_) | Input::Click { .. });
         assert!(request == LoopRequest::Nothing || may_ask);
         if self.window.app.ui.is_running {

@@ -27,9 +27,9 @@ fn the_footer_names_the_help_key_at_every_size() {
 fn delivering_or_dropping_a_message_reports_the_result() {
     let mut window = TestWindow::of(5);
     window.keys("t e e e e Tab Enter Enter");
-    assert_eq!(window.answer(), "delivered the vote reply from s2 to s1: s1 has 2 of 5 votes");
+    assert_eq!(window.status_line(), "delivered the vote reply from s2 to s1: s1 has 2 of 5 votes");
     window.keys("d");
-    assert_eq!(window.answer(), "dropped the vote reply from s3 to s1: it will never arrive");
+    assert_eq!(window.status_line(), "dropped the vote reply from s3 to s1: it will never arrive");
 }
 
 #[test]

@@ -79,7 +79,7 @@ fn a_pasted_line_may_have_a_shell_prompt_capitals_and_commas() {
 fn busy() -> TestWindow {
     let mut window = elected();
     window.keys(": tick 1000000");
-    window.give(&ENTER);
+    window.send(&ENTER);
     assert!(window.app.has_work() && window.app.ui.prompt.is_none());
     window
 }
@@ -90,8 +90,8 @@ fn esc_stops_a_running_statement() {
     let begun = window.view().now();
     window.app.work(SLICE);
     assert!(window.view().now() > begun);
-    window.give(&ESC);
-    assert_eq!(window.answer(), "stopped");
+    window.send(&ESC);
+    assert_eq!(window.status_line(), "stopped");
     assert!(!window.app.has_work());
     let stopped = window.view().now();
     assert!(stopped < Tick(900_000));
@@ -102,20 +102,20 @@ fn esc_stops_a_running_statement() {
 #[test]
 fn a_line_entered_during_a_running_statement_is_refused_and_kept() {
     let mut window = busy();
-    window.give(&Input::Key(Key::char('x')));
-    assert!(window.answer().contains("Esc stops it"));
+    window.send(&Input::Key(Key::char('x')));
+    assert!(window.status_line().contains("Esc stops it"));
     for keys in [":crash s2", "p12|345"] {
         for letter in keys.chars() {
-            window.give(&Input::Key(Key::char(letter)));
+            window.send(&Input::Key(Key::char(letter)));
         }
-        window.give(&ENTER);
+        window.send(&ENTER);
         window.sees("the last statement is still running");
         assert_eq!(typed(&window), keys[1..]);
-        window.give(&ESC);
+        window.send(&ESC);
     }
     assert!(window.view().nodes().all(granary::cluster::NodeView::is_up));
-    window.give(&ESC);
-    assert_eq!(window.answer(), "stopped");
+    window.send(&ESC);
+    assert_eq!(window.status_line(), "stopped");
 }
 
 #[test]
@@ -128,9 +128,9 @@ fn a_key_takes_effect_while_ticks_pass() {
         window.app.pass_ticks(1);
         window.app.work(1);
         assert!(window.app.has_work());
-        window.give(&Input::Key(Key::char('x')));
-        assert_eq!(window.answer(), "");
-        window.work_off();
+        window.send(&Input::Key(Key::char('x')));
+        assert_eq!(window.status_line(), "");
+        window.finish_work();
         assert!(!window.view().node(NodeId(node)).expect("it is there").is_up());
     }
     window.app.pass_ticks(1);
@@ -140,20 +140,20 @@ fn a_key_takes_effect_while_ticks_pass() {
     window.sees("split 1│2345");
     window.app.pass_ticks(1);
     window.app.work(1);
-    window.give(&ESC);
-    assert_eq!(window.answer(), "nothing is open: q quits");
+    window.send(&ESC);
+    assert_eq!(window.status_line(), "nothing is open: q quits");
     assert!(window.app.ui.is_running, "Esc does not stop time");
-    window.work_off();
+    window.finish_work();
 }
 
 #[test]
 fn a_running_clock_leaves_the_status_line_alone() {
     let mut window = elected();
     window.line("crash all").keys("4 x");
-    let answer = window.answer();
+    let answer = window.status_line();
     assert_eq!(answer, "s4 is already down: r starts it");
-    window.pass(5);
-    assert_eq!(window.answer(), answer);
+    window.pass_ticks(5);
+    assert_eq!(window.status_line(), answer);
 }
 
 #[test]
@@ -173,9 +173,9 @@ fn search_finds_words_in_the_feed_and_the_store() {
 #[test]
 fn ticks_that_passed_between_two_actions_are_undone_together() {
     let mut window = elected();
-    window.pass(5);
+    window.pass_ticks(5);
     window.keys("2 x");
-    window.pass(7);
+    window.pass_ticks(7);
     assert_eq!(window.view().now(), Tick(12));
     let mut ticks = Vec::new();
     for _ in 0..3 {
@@ -225,7 +225,7 @@ fn typed_text_changes_nothing_but_the_line_in_any_state() {
         window.keys(keys).shown();
         let before = rest(&window);
         for letter in ":submit x=quick".chars() {
-            let request = window.give(&Input::Key(Key::char(letter)));
+            let request = window.send(&Input::Key(Key::char(letter)));
             assert_eq!(request, LoopRequest::Nothing, "{state}");
         }
         assert!(rest(&window) == before, "{state}: {}", window.shown());

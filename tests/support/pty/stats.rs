@@ -10,7 +10,7 @@ const BETWEEN_LOOKS: Duration = Duration::from_millis(10);
 
 /// One sample of a process's statistics.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Pulse {
+pub struct ProcessStats {
     /// All its threads sleep.
     pub is_asleep: bool,
     /// Context switches of all threads, voluntary or not.
@@ -19,7 +19,7 @@ pub struct Pulse {
     pub memory: u64,
 }
 
-impl Pulse {
+impl ProcessStats {
     pub fn of(pid: u32) -> Self {
         let threads = fs::read_dir(format!("/proc/{pid}/task")).expect("the process lives");
         let statuses: Vec<String> = threads
@@ -41,7 +41,7 @@ impl Pulse {
     }
 
     /// Waits until a process has slept for `quiet`, and returns when that sleep began.
-    pub fn asleep(pid: u32, quiet: Duration) -> (Self, Instant) {
+    pub fn wait_until_asleep(pid: u32, quiet: Duration) -> (Self, Instant) {
         let begin = Instant::now();
         let (mut last, mut since) = (Self::of(pid), begin);
         while since.elapsed() < quiet {
@@ -56,7 +56,7 @@ impl Pulse {
     }
 
     /// Waits until a process is stopped.
-    pub fn stopped(pid: u32) {
+    pub fn wait_until_stopped(pid: u32) {
         let begin = Instant::now();
         let is_stopped = || {
             let status = fs::read_to_string(format!("/proc/{pid}/status"));
@@ -70,7 +70,7 @@ impl Pulse {
 }
 
 /// The CPU time of a process, user and system.
-pub fn used(pid: u32) -> Duration {
+pub fn cpu_time(pid: u32) -> Duration {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).expect("the process lives");
     let (_, behind_the_name) = stat.rsplit_once(')').expect("the name is in brackets");
     let fields = behind_the_name.split_whitespace().skip(11).take(2);
