@@ -3,6 +3,7 @@
 //! `tests/browser/same.js` repeats the first test in WebAssembly, and `tests/browser/student.js` uses the built page.
 
 use crate::support::effort::short_or_long;
+use crate::support::loops::LoopGuard;
 use granary::cluster::Setup;
 use granary::session::all_shipped;
 use granary::tui::browser::{Browser, PageOptions, WebPage, open};
@@ -231,14 +232,18 @@ fn a_role_play_question_is_not_skipped_by_a_quick_key() {
 fn the_steps_to_each_text_are_animated() {
     let mut tab = Tab::open("figure-8");
     tab.press(&[PGDN]);
+    let mut guard = LoopGuard::new("the end of the play");
     while tab.window.app.simulation.next_of_play().is_some() {
+        guard.count();
         tab.page.0.borrow_mut().now += 3_000_000;
         let (steps, texts) =
             (tab.window.app.simulation.steps_to_text(), tab.window.app.simulation.texts());
         let mut wait = tab.window.take_turn(PGDN.as_bytes());
         let is_seen = tab.window.app.simulation.shows_way();
         assert!(steps < 5 || is_seen, "{steps} steps after {texts:?}");
+        let mut guard = LoopGuard::new("the page to go idle");
         while let Some(micros) = wait {
+            guard.count();
             tab.page.0.borrow_mut().now += micros;
             wait = tab.window.take_turn(b"");
         }
@@ -252,7 +257,9 @@ fn the_animation_to_a_text_shows_the_ticks_on_the_way_and_is_brief() {
     let began_at = tab.page.0.borrow().now;
     let mut frames = Vec::new();
     let mut wait = tab.window.take_turn(PGDN.as_bytes());
+    let mut guard = LoopGuard::new("the page to go idle");
     while let Some(micros) = wait {
+        guard.count();
         frames.push(tab.page.0.borrow().screen.screen().contents());
         tab.page.0.borrow_mut().now += micros;
         assert!(tab.page.0.borrow().now - began_at < 4_000_000);

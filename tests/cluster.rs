@@ -1,5 +1,6 @@
 //! The `Cluster` API: actions in, events and views out. A clone is a fork, and the same seed gives the same run.
 
+use crate::support::loops::LoopGuard;
 use granary::cluster::action::{
     Action, Damage, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
     NodeSelector, Pick, Request, RequestTarget,
@@ -138,7 +139,9 @@ fn single_steps_produce_the_same_events_as_whole_ticks() {
         (Cluster::new(Setup::default()), Cluster::new(Setup::default()));
     let whole = run(&mut by_ticks, &[Action::Tick(30)]);
     let mut events = Vec::new();
+    let mut guard = LoopGuard::new("the target tick");
     while by_steps.view().now() < Tick(30) {
+        guard.count();
         events.extend(run(&mut by_steps, &[Action::Step(1)]));
     }
     events.extend(run(&mut by_steps, &[Action::Tick(0)]));

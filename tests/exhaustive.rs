@@ -6,6 +6,7 @@
 //! to 3 million states, or as many as `GRANARY_STATES` says.
 
 use crate::support::effort::{is_long, short_or_long};
+use crate::support::loops::finish_search;
 use granary::check::{Checker, Invariant};
 use granary::cluster::{Cluster, ClusterEvent, ClusterView, Setup};
 use granary::ids::NodeSet;
@@ -63,7 +64,7 @@ fn walk(
     let checker = Checker::new(cluster.view());
     let mut walk = BreadthFirstSearch::new(AnyViolation, cluster, checker, moves, states)
         .with_symmetric_nodes(alike);
-    while walk.work(100_000) == SearchStatus::More {}
+    finish_search(&mut walk, 100_000);
     walk
 }
 

@@ -21,6 +21,7 @@ mod cluster;
 mod exhaustive;
 mod explain;
 mod fuzz;
+mod hangs;
 mod history;
 mod invalid_input;
 mod judge;

@@ -1,5 +1,6 @@
 //! `RaftNode` on its own, driven as a user of the library would drive it.
 
+use crate::support::loops::LoopGuard;
 use granary::command::Command;
 use granary::ids::{Index, NodeId, NodeSet};
 use granary::log::wire::encode_command;
@@ -24,7 +25,9 @@ fn leader() -> RaftNode {
     let mut node = RaftNode::start(node_config, Recovered::default(), &mut rng);
     let mut effects = Effects::default();
     node.elect(&mut rng, &mut effects);
+    let mut guard = LoopGuard::new("the last save");
     while let Some((number, _)) = effects.save.take() {
+        guard.count();
         node.persisted(number, &mut effects);
     }
     assert_eq!(node.leader(), Some(NodeId(1)));

@@ -1,6 +1,7 @@
 //! The plays of the rulebook, in `assets/plays/rules`. With its rule off, each play raises an alarm or makes no progress.
 //! With the rule on, the same play passes.
 
+use crate::support::loops::LoopGuard;
 use crate::support::play_files::{package_root, read_play};
 use granary::check::{INVARIANTS, Invariant, Violation};
 use granary::cluster::action::Action;
@@ -148,7 +149,9 @@ fn a_rules_play_shows_only_the_notes_for_the_rules_in_force() {
         let name = "rules/majority".to_owned();
         let mut simulation = Simulation::open(OpenPlay::new(name, play));
         let mut seen = Vec::new();
+        let mut guard = LoopGuard::new("the end of the play");
         while simulation.begin_next_of_play() {
+            guard.count();
             let said = simulation.run_until_idle();
             assert!(!matches!(said, Some(StatementOutcome::Failed { .. })), "{said:?}");
             seen.extend(simulation.note().map(str::to_owned));
@@ -225,9 +228,12 @@ fn is_action(statement: &Statement) -> bool {
 fn run_statement(script: &mut Script, run: &mut Run, statement: &Statement) {
     script.begin(statement, run);
     let mut happened = EventBuffer::default();
+    let mut guard = LoopGuard::for_steps("the end of the action");
     while script
         .advance(run, &mut happened)
         .unwrap_or_else(|failure| panic!("{}: {failure}", statement.place))
         == PlanStatus::More
-    {}
+    {
+        guard.count();
+    }
 }

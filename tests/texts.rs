@@ -1,5 +1,6 @@
 //! The texts of all shipped plays: what they point at is there, and they name no symbol that varies.
 
+use crate::support::loops::LoopGuard;
 use granary::cluster::ClusterView;
 use granary::ids::{Index, NodeId};
 use granary::play::pointing::without_pointing;
@@ -112,7 +113,9 @@ fn faults(play: Play) -> Vec<String> {
         }
     }
     let mut simulation = Simulation::open(OpenPlay::new("", play));
+    let mut guard = LoopGuard::new("the end of the play");
     while simulation.begin_next_of_play() {
+        guard.count();
         simulation.run_until_idle();
         let Some((_, statements_done)) = simulation.play() else { break };
         let Some(text) = simulation.text_at(statements_done - 1) else { continue };

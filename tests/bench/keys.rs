@@ -9,6 +9,9 @@
 #[path = "../support/pty/mod.rs"]
 #[allow(dead_code, unused_imports, reason = "tests need more of it")]
 mod pty;
+#[cfg(unix)]
+#[path = "../support/wait.rs"]
+mod wait;
 
 #[cfg(unix)]
 use pty::Pty;

@@ -14,6 +14,8 @@ function start(program, words, stdio) {
   // A browser may be started by a script, and is several processes: all of them end together.
   browser = spawn(program, words, { stdio, detached: true });
   browser.on('error', fail);
+  // A page that hangs never answers a request.
+  setTimeout(fail, 30 * 60 * 1000, 'the test has not ended after 30 minutes').unref();
   process.on('SIGINT', () => end(130));
   return browser;
 }

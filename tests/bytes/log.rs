@@ -280,6 +280,7 @@ fn a_shared_list_behaves_like_a_vector() {
     random!(40, 250, |input| {
         let mut choices = Choices::of(input);
         let (mut list, mut plain) = (SharedList::default(), Vec::new());
+        // Bounded: each round uses up choices.
         while !choices.is_empty() {
             let (amount, grows) = (choices.below(9000), choices.boolean());
             let copy = (list.clone(), plain.clone());

@@ -45,6 +45,7 @@ fn the_transport_behaves_like_a_map_by_message_number() {
         let mut choices = Choices::of(input);
         let (mut mail, mut plain) = (MemTransport::default(), BTreeMap::new());
         let (mut sent, is_in_turn) = (0, choices.below(2) == 0);
+        // Bounded: each round uses up choices.
         while !choices.is_empty() {
             let act = choices.below(5);
             let (which, mut due) = (choices.within(0, 199), choices.within(0, 49));

@@ -2,6 +2,7 @@
 
 use crate::support::cli::{Folder, commands_below, long_options, run};
 use crate::support::left_out::is_installed;
+use crate::support::process::OutputOrTimeout;
 use std::process::Command;
 
 /// The words after the program's name, and what the last one becomes. The folder has the files of [`folder`].
@@ -151,7 +152,7 @@ fn fish_completes_each_word_by_its_place() {
         for typed in $argv; complete -C \"granary-tui $typed\"; echo '<done>'; end";
     let mut fish = Command::new("fish");
     fish.args(["--no-config", "-c", script, "--"]).args(cases.iter().map(|(typed, _)| typed));
-    let ran = fish.current_dir(folder.path("")).env("HOME", folder.path("")).output();
+    let ran = fish.current_dir(folder.path("")).env("HOME", folder.path("")).output_or_timeout();
     let ran = ran.expect("it is installed");
     assert_eq!(String::from_utf8_lossy(&ran.stderr), "");
     let output = String::from_utf8_lossy(&ran.stdout);

@@ -2,6 +2,7 @@
 
 use crate::support::cli::{Folder, program, run, run_with};
 use crate::support::shell::shell;
+use crate::support::wait::Deadline;
 use serde_json::Value;
 use std::io::Read;
 
@@ -133,7 +134,9 @@ fn an_interrupted_search_prints_its_results_so_far() {
     let mut child = program(&["fuzz", "--seeds", "0..100000", "--jobs", "1"])
         .spawn()
         .expect("the program is built");
+    let deadline = Deadline::start();
     let code = loop {
+        deadline.check("the search to exit");
         assert!(crate::support::pty::signal(child.id(), "INT"));
         if let Some(status) = child.try_wait().expect("it can be asked") {
             break status.code();

@@ -1,6 +1,7 @@
 //! Help, version and list of plays: each is complete, fits the screen, and matches the tables.
 
 use crate::support::cli::{commands_below, help_of, long_options, read_package_file, run};
+use crate::support::process::OutputOrTimeout;
 use granary::cluster::event::EVENTS;
 use granary::fuzz::LivenessGoal;
 use granary::node::RULES;
@@ -205,7 +206,7 @@ fn the_package_has_no_tests_but_portable_file_names_and_complete_metadata() {
     let listed = std::process::Command::new(cargo)
         .args(["package", "--list", "--allow-dirty", "--offline"])
         .current_dir(env!("CARGO_MANIFEST_DIR"))
-        .output()
+        .output_or_timeout()
         .expect("Cargo is there");
     let warned = String::from_utf8_lossy(&listed.stderr);
     assert!(listed.status.success() && !warned.contains("reserved"), "{warned}");

@@ -83,6 +83,7 @@ fn imports(files: &BTreeMap<Module, String>) -> Imports {
             if let Some(name) = path.last().filter(|_| files.contains_key(&path)) {
                 in_scope.insert(name.clone(), path.clone());
             }
+            // Bounded: the path gets shorter.
             while !files.contains_key(&path) && path.pop().is_some() {}
             imported.insert(path);
         }
@@ -144,10 +145,12 @@ fn find_circle(imports: &Imports) -> Option<String> {
     let next = |module: &Module, left: &BTreeSet<&Module>| {
         imports[module].iter().find(|other| left.contains(other))
     };
+    // Bounded: each round removes a module.
     while let Some(leaf) = left.iter().copied().find(|module| next(module, &left).is_none()) {
         left.remove(leaf);
     }
     let mut walk = vec![*left.first()?];
+    // Bounded: the walk ends when a module repeats.
     loop {
         let module = next(walk.last()?, &left)?;
         let start = walk.iter().position(|earlier| *earlier == module);

@@ -2,6 +2,7 @@
 
 use crate::support::cli::{Folder, commands_below, help_of, long_options, read_package_file, run};
 use crate::support::left_out::is_installed;
+use crate::support::process::OutputOrTimeout;
 use granary::tui::keymap::BINDINGS;
 use std::process::Command;
 
@@ -102,7 +103,10 @@ fn mandoc_shows_it_without_an_error() {
     }
     let folder = Folder::with(&[("granary-tui.1", run(&["man"]).out.as_bytes())]);
     let mut mandoc = Command::new("mandoc");
-    let ran = mandoc.args(["-W", "error", "-T", "utf8"]).arg(folder.path("granary-tui.1")).output();
+    let ran = mandoc
+        .args(["-W", "error", "-T", "utf8"])
+        .arg(folder.path("granary-tui.1"))
+        .output_or_timeout();
     let ran = ran.expect("it is installed");
     assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
     assert!(String::from_utf8_lossy(&ran.stdout).contains("Hand leadership to a server."));

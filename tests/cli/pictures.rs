@@ -1,6 +1,7 @@
 //! SVG pictures and asciicast recordings. `GOLDEN=write cargo test cli::pictures` redraws the README's pictures.
 
 use crate::support::cli::{Folder, PROGRAM, program, run, run_command};
+use crate::support::process::OutputOrTimeout;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::cluster::Setup;
 use granary::session::Simulation;
@@ -119,7 +120,7 @@ fn exported_file(name: &str, words: &[&str], change: impl Fn(&mut Command)) -> S
     let mut command =
         program(&[words, &["--size", "80x24", option, &folder.path_string(name)]].concat());
     change(&mut command);
-    let ran = command.output().expect("it runs");
+    let ran = command.output_or_timeout().expect("it runs");
     assert!(ran.status.success(), "{}", String::from_utf8_lossy(&ran.stderr));
     fs::read_to_string(folder.path(name)).expect("it was written")
 }
@@ -194,8 +195,9 @@ fn a_long_play_is_recorded_to_its_end() {
 fn an_existing_picture_survives_when_the_new_one_cannot_be_written() {
     let folder = Folder::with(&[("a.svg", b"an old one")]);
     let script = r#"trap "" XFSZ; ulimit -f 8; exec "$0" --svg "$1" figure-8"#;
-    let ran =
-        Command::new("sh").args(["-c", script, PROGRAM, &folder.path_string("a.svg")]).output();
+    let ran = Command::new("sh")
+        .args(["-c", script, PROGRAM, &folder.path_string("a.svg")])
+        .output_or_timeout();
     assert_eq!(ran.expect("there is a shell").status.code(), Some(2));
     assert_eq!(fs::read(folder.path("a.svg")).ok().as_deref(), Some(b"an old one".as_slice()));
     assert_eq!(fs::read_dir(folder.path("")).expect("it is there").count(), 1, "no draft is left");

@@ -227,6 +227,7 @@ fn pasteable_lines(page: &str) -> Vec<&str> {
     let mut pasteable = Vec::new();
     let mut lines = page.lines();
     let mut is_play = false;
+    // Bounded: each round takes a line.
     while let Some(line) = lines.next() {
         if line.trim_start().starts_with("```") {
             let mut block: Vec<_> =

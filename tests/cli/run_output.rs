@@ -2,6 +2,7 @@
 //! harmless.
 
 use crate::support::cli::{Folder, PASSING_PLAY, program, run, run_with};
+use crate::support::process::{OutputOrTimeout, read_stdout};
 use granary::cluster::ClusterEvent;
 use granary::explain::lines::{SCHEMA_VERSION, json_line, trace_line};
 use granary::play::parse_play;
@@ -141,12 +142,11 @@ fn the_verdict_decides_the_exit_code_even_if_the_output_is_closed() {
         for words in [&["run", &file][..], &["run", "--trace", &file], &["run", "--json", &file]] {
             for bytes_read in [0, 100] {
                 let mut child = program(words).spawn().expect("the program is built");
-                let mut reader = child.stdout.take().expect("its output is a pipe");
                 if words.len() > 2 {
-                    reader.read_exact(&mut vec![0; bytes_read]).expect("it prints");
+                    read_stdout(&mut child, bytes_read);
                 }
-                drop(reader);
-                let output = child.wait_with_output().expect("it ends");
+                drop(child.stdout.take());
+                let output = child.output_or_timeout().expect("it ends");
                 assert_eq!(output.status.code(), Some(code), "{words:?}, {bytes_read} bytes read");
                 assert_eq!(output.stderr, b"");
             }

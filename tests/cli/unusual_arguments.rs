@@ -2,6 +2,8 @@
 
 use crate::support::cli::{Folder, PASSING_PLAY, PROGRAM, RunOutput, program, run, run_with};
 use crate::support::left_out::left_out;
+use crate::support::process::OutputOrTimeout;
+use crate::support::wait::with_timeout;
 use std::fs::File;
 use std::process::Stdio;
 
@@ -74,10 +76,12 @@ fn a_play_can_be_read_from_a_named_pipe() {
     let folder = Folder::with(&[]);
     let made = std::process::Command::new("mkfifo").arg(folder.path("pipe")).status();
     assert!(made.expect("mkfifo is there").success());
-    let child =
+    let mut child =
         program(&["run", &folder.path_string("pipe")]).spawn().expect("the program is built");
-    std::fs::write(folder.path("pipe"), PASSING_PLAY).expect("the program reads");
-    let output = child.wait_with_output().expect("it ends");
+    let pipe = folder.path("pipe");
+    with_timeout("the pipe to be opened", || std::fs::write(pipe, PASSING_PLAY))
+        .expect("the program reads");
+    let output = child.output_or_timeout().expect("it ends");
     assert_eq!(output.status.code(), Some(0));
 }
 
@@ -119,7 +123,8 @@ fn a_full_output_device_is_reported_and_exits_with_2() {
             .stdin(Stdio::null())
             .stdout(full)
             .stderr(Stdio::piped())
-            .output()
+            .spawn()
+            .and_then(|mut child| child.output_or_timeout())
             .expect("the program is built");
         let told = String::from_utf8_lossy(&output.stderr);
         assert_eq!(output.status.code(), Some(2), "{words:?}: {told}");
@@ -137,7 +142,7 @@ fn every_command_exits_quietly_on_a_closed_pipe() {
     for words in PRINTING.into_iter().chain([&wal[..]]) {
         let mut child = program(words).spawn().expect("the program is built");
         drop(child.stdout.take());
-        let output = child.wait_with_output().expect("it ends");
+        let output = child.output_or_timeout().expect("it ends");
         assert_eq!(output.status.code(), Some(0), "{words:?}");
         assert_eq!(output.stderr, b"", "{words:?}");
     }
@@ -147,7 +152,7 @@ fn every_command_exits_quietly_on_a_closed_pipe() {
 fn the_exit_code_reports_an_error_even_if_standard_error_is_closed() {
     let mut child = program(&["run", "/no/such/file"]).spawn().expect("the program is built");
     drop(child.stderr.take());
-    let output = child.wait_with_output().expect("it ends");
+    let output = child.output_or_timeout().expect("it ends");
     assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0));
 }
 
@@ -165,11 +170,11 @@ fn a_log_that_grows_while_it_is_read_is_never_reported_as_damaged() {
     let mut file = File::create(&growing).expect("there is room");
     let mut told = Vec::new();
     for piece in whole.chunks(997) {
-        let reader =
+        let mut reader =
             program(&["wal".as_ref(), growing.as_os_str()]).spawn().expect("the program is built");
         // This write races with the reader.
         file.write_all(piece).expect("there is room");
-        let output = reader.wait_with_output().expect("it ends");
+        let output = reader.output_or_timeout().expect("it ends");
         told.push(RunOutput {
             code: output.status.code().expect("no signal ended it"),
             out: String::from_utf8_lossy(&output.stdout).into_owned(),

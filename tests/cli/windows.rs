@@ -2,6 +2,7 @@
 
 use crate::support::cli::{FAILING_PLAY, Folder, PASSING_PLAY, program, run, run_command};
 use crate::support::left_out::left_out;
+use crate::support::process::OutputOrTimeout;
 use crate::support::shell::{run_in, shell};
 use granary::session::saved::saving::{in_shell_quotes, shell_word};
 use granary::tui::terminal::files;
@@ -106,7 +107,8 @@ fn cmd_passes_a_quoted_text_on_unchanged() {
 
 /// Wine has a `powershell` that does nothing, so finding the program is not enough.
 fn can_run(powershell: &str) -> bool {
-    let output = Command::new(powershell).args(["-NoProfile", "-Command", "6 * 7"]).output();
+    let output =
+        Command::new(powershell).args(["-NoProfile", "-Command", "6 * 7"]).output_or_timeout();
     let has_answered = output.is_ok_and(|output| output.stdout.starts_with(b"42"));
     if !has_answered {
         left_out(&format!("`{powershell}`"));

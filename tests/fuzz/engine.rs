@@ -5,6 +5,7 @@
 use crate::fuzz::actions::World;
 use crate::support::choices::Choices;
 use crate::support::choices::random;
+use crate::support::loops::LoopGuard;
 use granary::cluster::action::{Action, NodeAction};
 use granary::cluster::{ClusterView, EventBuffer, PlanStatus, Setup};
 use granary::play::{Instruction, Run};
@@ -21,6 +22,7 @@ fn random_actions_violate_no_invariant() {
         let mut choices = Choices::of(input);
         let tolerates = choices.below(4) > 0;
         let mut run = Trial::new(&mut choices);
+        // Bounded: each round uses up choices.
         while !choices.is_empty() && run.is_within_limits() {
             let action = run.world().action(&mut choices);
             if tolerates && is_outside_fault_model(&action) {
@@ -77,7 +79,9 @@ impl Trial {
         if self.run.begin(&Instruction::act(action)).is_err() {
             return;
         }
+        let mut guard = LoopGuard::for_steps("the end of the action");
         while self.view().work() < WORK_MAX {
+            guard.count();
             match self.run.advance(&mut self.happened) {
                 Ok(PlanStatus::More) => {}
                 Ok(PlanStatus::Done) | Err(_) => break,

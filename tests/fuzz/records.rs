@@ -2,6 +2,7 @@
 //! bytes are either read or refused with a message.
 
 use crate::support::choices::{Choices, fix_checksums, random};
+use crate::support::loops::LoopGuard;
 use crate::support::servers::cluster::Cluster;
 use granary::follow::record::{HEADER, put_frame, put_item};
 use granary::follow::{Arrival, ClusterFile, Item, Replayer, Start, read_frame};
@@ -158,12 +159,17 @@ fn any_record_replays_or_is_refused_without_a_panic() {
                 fix_checksums(&mut bytes, HEADER.len());
             }
             let (mut at, mut now) = (HEADER.len(), 0_u64);
+            let mut guard = LoopGuard::for_steps("the end of the record");
             while let Some(Ok((frame, end))) = read_frame(&bytes, at) {
+                guard.count();
                 now = now.saturating_add(frame.since_ms);
                 frame.items.into_iter().for_each(|item| replayer.hear(NodeId(server), now, item));
                 at = end;
             }
         }
-        while let Ok(true) = replayer.next(u64::MAX) {}
+        let mut guard = LoopGuard::for_steps("the end of the replay");
+        while let Ok(true) = replayer.next(u64::MAX) {
+            guard.count();
+        }
     },);
 }

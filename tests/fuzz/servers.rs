@@ -10,7 +10,7 @@ use granary::transport::{Envelope, Message, wire};
 use serde_json::{Value, json};
 use std::hash::Hasher;
 use std::io::{Read, Write};
-use std::net::{Shutdown, TcpStream};
+use std::net::Shutdown;
 
 const EXECUTIONS: usize = 1500;
 
@@ -90,7 +90,7 @@ impl Peer {
         change: impl FnOnce(&mut Vec<u8>),
         rest: &[u8],
     ) -> bool {
-        let mut stream = TcpStream::connect(self.cluster.address(1)).expect("it listens");
+        let mut stream = redis::connect(self.cluster.address(1)).expect("it listens");
         let (mut opening, mut nonce) = (b"\0GRAN\x02\0\0".to_vec(), [0; 8]);
         opening.resize(53, 0);
         stream
@@ -106,7 +106,8 @@ impl Peer {
         change(&mut bytes);
         let mut reply = Vec::new();
         let _ = stream.write_all(&[&bytes, rest].concat()).and(stream.shutdown(Shutdown::Write));
-        let _ = stream.read_to_end(&mut reply);
+        let error = stream.read_to_end(&mut reply).err().map(|error| error.kind());
+        assert_ne!(error, Some(std::io::ErrorKind::WouldBlock), "the server never hung up");
         ["{\"peer\":", "{\"admin\":"].iter().any(|it| String::from_utf8_lossy(&reply).contains(it))
     }
 

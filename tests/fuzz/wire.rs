@@ -4,6 +4,7 @@
 use crate::fuzz::corpus;
 use crate::support::choices::random;
 use crate::support::choices::{Choices, fix_checksums};
+use crate::support::loops::LoopGuard;
 use granary::command::Command;
 use granary::ids::{Index, NodeId, NodeSet, Term};
 use granary::log::wire::encode_command;
@@ -153,7 +154,9 @@ fn random_server(choices: &mut Choices<'_>, rng: &mut SeededRng) -> RaftNode {
 
 /// Makes every pending save durable at once.
 fn settle(node: &mut RaftNode, effects: &mut Effects) {
+    let mut guard = LoopGuard::new("the last save");
     while let Some((number, _)) = effects.save.take() {
+        guard.count();
         effects.clear();
         node.persisted(number, effects);
     }

@@ -1,5 +1,6 @@
 //! Time travel: a revisited moment has exactly the same state, and abandoned branches are kept.
 
+use crate::support::loops::LoopGuard;
 use granary::cluster::{EventBuffer, PlanStatus, Setup};
 use granary::history::compare::Difference;
 use granary::history::travel::Stop;
@@ -56,12 +57,14 @@ fn stepping_back_and_forward_again_visits_the_same_states() {
     for stop in [Stop::TickEnd, Stop::Event] {
         let mut simulation = after(&LINES[..7]);
         let mut passed = vec![(simulation.history().here(), state_text(&simulation))];
+        let mut guard = LoopGuard::new("the start of the history");
         while match stop {
             Stop::TickEnd => simulation.tick_back(),
             Stop::Event => simulation.step_back(),
         }
         .expect("the same again")
         {
+            guard.count();
             passed.push((simulation.history().here(), state_text(&simulation)));
         }
         assert!(passed.len() > 20, "{stop:?}: {}", passed.len());
@@ -72,7 +75,9 @@ fn stepping_back_and_forward_again_visits_the_same_states() {
         }
         simulation.go_to(Moment::default()).expect("the start");
         let mut stops = 0;
+        let mut guard = LoopGuard::new("the present");
         while simulation.is_in_past() {
+            guard.count();
             match stop {
                 Stop::TickEnd => simulation.tick(),
                 Stop::Event => simulation.step_forward(),
@@ -208,7 +213,9 @@ fn a_run_that_fills_its_memory_drops_keyframes_and_then_stops() {
     simulation.set_bytes_max(16 << 20);
     simulation.queue_line("tick 1000000").expect("right");
     let mut most = 0;
+    let mut guard = LoopGuard::new("the history to fill up");
     let filled = loop {
+        guard.count();
         simulation.work(1000);
         most = most.max(simulation.history().keyframes().len());
         if let Some(full) = simulation.stop_if_full() {
@@ -300,7 +307,10 @@ fn a_history_can_seek_without_a_simulation() {
     let mut happened = EventBuffer::default();
     for statement in &play.statements {
         history.begin(statement.what.clone(), false).expect("it can begin");
-        while history.work(&mut happened).expect("it goes on") == PlanStatus::More {}
+        let mut guard = LoopGuard::for_steps("the end of the work");
+        while history.work(&mut happened).expect("it goes on") == PlanStatus::More {
+            guard.count();
+        }
     }
     let hash = history.view().trace_hash();
     let end = history.here();

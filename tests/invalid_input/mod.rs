@@ -70,6 +70,7 @@ fn exceeding_the_time_limit_is_detected() {
     let busy = || {
         let begun = Stopwatch::start();
         // This loop ends only if the stopwatch runs.
+        // Bounded: the stopwatch runs.
         while begun.read() < TIME_MAX {
             std::hint::spin_loop();
         }

@@ -1,5 +1,6 @@
 //! Test server for invalid messages: a single Raft node in a chosen role, checked after each message.
 
+use crate::support::loops::LoopGuard;
 use granary::ids::{Index, NodeId, NodeSet, Term};
 use granary::log::{Config, Entries, HardState, LogPosition, RaftLog};
 use granary::node::{Effects, Event, NodeConfig, NodeSettings, RaftNode, Role, Rules};
@@ -89,7 +90,9 @@ impl Server {
 
     /// Makes every pending save durable at once.
     fn settle(&mut self) {
+        let mut guard = LoopGuard::new("the last save");
         while let Some((number, _)) = self.effects.save.take() {
+            guard.count();
             self.effects.clear();
             self.node.persisted(number, &mut self.effects);
         }

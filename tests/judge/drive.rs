@@ -2,10 +2,11 @@
 
 use super::node;
 use crate::support::cli::{Folder, RunOutput, program, run, run_command};
+use crate::support::process::OutputOrTimeout;
+use crate::support::wait::wait_until;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
 
 /// A shell node's first lines: it notes its process, starts another, and answers `init`.
 const GREETS: &str = r#"sleep 600 & echo $$ $! >> pids; read -r line; echo '{"dest":"c0","body":{"type":"init_ok"}}'"#;
@@ -28,19 +29,12 @@ fn pids(folder: &Folder) -> Vec<String> {
     text.split_whitespace().map(str::to_owned).collect()
 }
 
-fn wait_until(what: &str, holds: impl Fn() -> bool) {
-    let began = Instant::now();
-    while !holds() {
-        assert!(began.elapsed() < Duration::from_secs(30), "{what}");
-        std::thread::sleep(Duration::from_millis(20));
-    }
-}
-
 fn assert_all_have_ended(folder: &Folder) {
     assert_eq!(pids(folder).len(), 6);
-    wait_until("a process is left behind", || {
-        let states =
-            Command::new("ps").args(["-o", "stat=", "-p", &pids(folder).join(",")]).output();
+    wait_until("all processes to end", || {
+        let states = Command::new("ps")
+            .args(["-o", "stat=", "-p", &pids(folder).join(",")])
+            .output_or_timeout();
         let by_proc = |pid: &String| {
             std::fs::read_to_string(format!("/proc/{pid}/stat"))
                 .map_or(true, |stat| stat.contains(") Z"))
@@ -92,7 +86,7 @@ fn nodes_are_named_from_n1_or_on_request_from_n0() {
         let options = format!("--seconds 600{options}");
         let _driver = Background::start(&mut driver(&folder, &options, &shell(KEEPS_INPUT)));
         for name in names {
-            wait_until("a node gets no init", || !input_of(&folder, name).is_empty());
+            wait_until("the node's init", || !input_of(&folder, name).is_empty());
             let init = json!({"type": "init", "msg_id": 1, "node_id": name, "node_ids": names});
             assert_eq!(input_of(&folder, name)[0]["body"], init);
         }
@@ -133,7 +127,7 @@ fn a_node_gets_all_requests_of_lin_kv_and_each_message_has_an_id_of_its_own() {
         r#""read": key msg_id type"#,
         r#""write": key msg_id type value"#,
     ];
-    wait_until("a type of message never comes", || shapes().len() >= expected.len());
+    wait_until("every type of message", || shapes().len() >= expected.len());
     assert_eq!(Vec::from_iter(shapes()), expected);
     let input = ["n1", "n2", "n3"].map(|name| input_of(&folder, name)).concat();
     let ids: BTreeSet<_> = input.iter().filter_map(|message| message["id"].as_u64()).collect();
@@ -148,12 +142,12 @@ fn under_nohup_the_run_goes_on_after_a_hangup() {
     nohup.args(shell(KEEPS_INPUT)).current_dir(folder.path(""));
     let mut driver = Background::start(&mut nohup);
     let messages = || input_of(&folder, "n1").len();
-    wait_until("the nodes start", || pids(&folder).len() == 6 && messages() > 0);
+    wait_until("the nodes to start", || pids(&folder).len() == 6 && messages() > 0);
     crate::support::pty::signal(driver.0.id(), "HUP");
     let before = messages();
-    wait_until("the hangup has ended the run", || messages() > before + 5);
+    wait_until("messages after the hangup", || messages() > before + 5);
     crate::support::pty::signal(driver.0.id(), "TERM");
-    assert_eq!(driver.0.wait().expect("it ends").code(), Some(143));
+    assert_eq!(driver.0.output_or_timeout().expect("it ends").status.code(), Some(143));
     assert_all_have_ended(&folder);
 }
 
@@ -241,9 +235,11 @@ fn no_process_is_left_however_the_driver_ends() {
             driver(&folder, "--seconds 600", &shell("read -r write; echo > ready; wait"))
                 .spawn()
                 .expect("it is built");
-        wait_until("the nodes start", || pids(&folder).len() == 6 && folder.path("ready").exists());
+        wait_until("the nodes to start", || {
+            pids(&folder).len() == 6 && folder.path("ready").exists()
+        });
         crate::support::pty::signal(child.id(), signal);
-        assert_eq!(child.wait().expect("it ends").code(), code);
+        assert_eq!(child.output_or_timeout().expect("it ends").status.code(), code);
         assert_all_have_ended(&folder);
     }
 }
@@ -265,6 +261,6 @@ fn a_child_from_before_the_run_is_left_alone() {
     let mut shell = Command::new("sh");
     shell.args(["-c", script, env!("CARGO_BIN_EXE_granary-tui")]).args(node);
     shell.current_dir(folder.path(""));
-    shell.output().expect("the shell starts");
-    wait_until("the earlier child was killed", || folder.path("out").exists());
+    shell.output_or_timeout().expect("the shell starts");
+    wait_until("the earlier child's file", || folder.path("out").exists());
 }

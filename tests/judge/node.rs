@@ -174,6 +174,7 @@ fn serve() {
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(std::process::id().into());
     let mut due = Instant::now();
     println!();
+    // Bounded: this process ends when its driver closes the pipe.
     loop {
         match lines.recv_timeout(Duration::from_millis(5)) {
             Ok(line) => {

@@ -7,6 +7,7 @@ mod habits;
 
 use super::{causes, report_of, verdict_of};
 use crate::support::effort::short_or_long;
+use crate::support::loops::LoopGuard;
 use granary::cluster::{Cluster, EventBuffer, Plan, PlanStatus};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::ids::Index;
@@ -44,7 +45,9 @@ fn watched_trace_of(seed: u64, rules: Rules, mut watch: impl FnMut(usize, &Clust
     for action in &outcome.ending.done {
         let mut plan = Plan::new(action, &cluster).expect("it was possible before");
         let mut progress = Ok(PlanStatus::More);
+        let mut guard = LoopGuard::for_steps("the end of the action");
         while progress == Ok(PlanStatus::More) && lines.len() < 30_000 {
+            guard.count();
             progress = plan.advance(&mut cluster, &mut happened);
             lines.extend(writer.lines(&happened.events, cluster.view()));
             happened.clear();

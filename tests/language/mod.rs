@@ -7,6 +7,7 @@ mod recovery;
 mod round_trip;
 
 use crate::support::lines;
+use crate::support::loops::LoopGuard;
 use granary::cluster::{EventBuffer, PlanStatus, Setup};
 use granary::play::condition::CONDITIONS;
 use granary::play::field::FIELDS;
@@ -139,7 +140,10 @@ fn annotate_failures(text: &str) -> String {
 fn run_statement(run: &mut Run, statement: &Statement) -> Result<(), Failure> {
     let mut script = Script::default();
     script.begin(statement, run);
-    while script.advance(run, &mut EventBuffer::default())? == PlanStatus::More {}
+    let mut guard = LoopGuard::for_steps("the end of the action");
+    while script.advance(run, &mut EventBuffer::default())? == PlanStatus::More {
+        guard.count();
+    }
     Ok(())
 }
 

@@ -1,10 +1,9 @@
 //! `backup` of a running cluster, and `restore`.
 
-use crate::support::servers::cluster::{
-    Cluster, PROGRAM, code_and_output, signal, within_patience,
-};
+use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, signal};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::{self, Answer, Connection};
+use crate::support::wait::{Deadline, wait_for, wait_until};
 use granary::serve::{AdminError, Backup};
 use std::fs;
 use std::net::TcpListener;
@@ -84,7 +83,7 @@ fn a_backup_under_load_has_every_acknowledged_write_through_a_kill_and_a_snapsho
     let acknowledged = thread::scope(|scope| {
         let _end = super::workload::SetOnDrop(&is_over);
         scope.spawn(|| write_in_order(&addresses, &count, &is_over));
-        within_patience(|| (count.load(SeqCst) >= 20).then_some(()));
+        wait_until("20 acknowledged writes", || count.load(SeqCst) >= 20);
         let acknowledged = count.load(SeqCst);
         let top = cluster.data_dir();
         let mut killed = None;
@@ -93,7 +92,9 @@ fn a_backup_under_load_has_every_acknowledged_write_through_a_kill_and_a_snapsho
             if line.contains("writing") && killed.is_none() {
                 let leader = cluster.leader();
                 let base = cluster.info_number(leader, "snapshot_index");
+                let deadline = Deadline::start();
                 while cluster.info_number(leader, "snapshot_index") == base {
+                    deadline.check("a new snapshot");
                     fill_with_large_values(&cluster);
                 }
                 cluster.kill(leader);
@@ -261,15 +262,16 @@ fn a_restored_cluster_has_the_store_and_nothing_else_of_the_old_one() {
 
     // The window follows a founder that starts after it has opened.
     new.start_server(1);
-    let mut recording =
-        within_patience(|| granary::serve::Recording::open(&new.data_dir(), |rules| rules).ok());
+    let mut recording = wait_for("the records to open", || {
+        granary::serve::Recording::open(&new.data_dir(), |rules| rules).ok()
+    });
     recording.simulation("granary", 1 << 30, None);
     (2..=3).for_each(|server| new.start_server(server));
     assert_eq!(new.ask(&["GET", "x"]), Answer::bulk("5"));
     new.add();
     new.write_and_wait_until_applied();
     new.stop();
-    within_patience(|| recording.news().expect("the records fit").is_over.then_some(()));
+    wait_until("the end of the records", || recording.news().expect("the records fit").is_over);
     assert_eq!(new.replay_records(0, &["--state"]).matches("kv={something=new x=5}").count(), 4);
 }
 
@@ -302,7 +304,7 @@ fn a_restored_founder_starts_again_after_later_snapshots() {
     let mut new = restored(&file, 1).start_with("--max-log 8K");
     let first = new.info_number(1, "snapshot_index");
     new.fill(40, 2);
-    within_patience(|| (new.info_number(1, "snapshot_index") > first).then_some(()));
+    wait_until("a new snapshot", || new.info_number(1, "snapshot_index") > first);
     new.kill(1);
     new.start_server(1);
     assert_eq!(new.ask(&["GET", "x"]), Answer::bulk("5"));

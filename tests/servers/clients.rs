@@ -1,7 +1,9 @@
 //! Redis clients: replies byte for byte, the order of commands, redirects and limits.
 
-use crate::support::servers::cluster::{Cluster, signal, within_patience};
+use crate::support::loops::LoopGuard;
+use crate::support::servers::cluster::{Cluster, signal};
 use crate::support::servers::redis::{self, Answer, Connection};
+use crate::support::wait::{wait_for, wait_until};
 use std::fmt::Write as _;
 
 fn bytes_of(lines: &[&str]) -> Vec<u8> {
@@ -78,7 +80,7 @@ fn the_commands_of_a_connection_take_effect_in_their_order() {
         expected.extend([Answer::Nothing, Answer::Number(0)]);
     }
     let lines: Vec<_> = lines.iter().map(String::as_str).collect();
-    let answers = within_patience(|| {
+    let answers = wait_for("a pipeline that one leader answers", || {
         let answers = redis::pipeline(cluster.address(cluster.leader()), &lines);
         // On a busy machine, leadership can change in between.
         (!answers.iter().any(|answer| answer.is_error(""))).then_some(answers)
@@ -145,7 +147,7 @@ fn a_follower_redirects_to_the_leader_and_lists_live_replicas_or_says_clusterdow
     assert!(said.contains("\r\nloading:0\r\n"), "{said}");
     cluster.start_server(2);
     cluster.set("x", "5");
-    within_patience(|| {
+    wait_for("a redirection to s2", || {
         cluster.change_members("lead 2");
         let said = exchange(&cluster, &bytes_of(&["GET x", "CLUSTER SLOTS", "CLUSTER NODES"]));
         let mut expected =
@@ -165,7 +167,9 @@ fn scan_lists_every_key_once() {
     let cluster = Cluster::start(1);
     cluster.fill(100, 100);
     let (mut cursor, mut keys) = ("0".to_owned(), Vec::new());
+    let mut guard = LoopGuard::new("the end of the scan");
     while keys.is_empty() || cursor != "0" {
+        guard.count();
         let Answer::List(page) = cluster.ask(&["SCAN", &cursor, "COUNT", "7"]) else { panic!() };
         let [Answer::Bulk(next), Answer::List(found)] = &page[..] else { panic!("{page:?}") };
         cursor.clone_from(next);
@@ -210,13 +214,17 @@ fn clients_beyond_the_limit_get_an_error_and_leave_descriptors_for_peers() {
         connection.send(&[["PING"]]).expect("it reads");
         (connection.read().expect("it answers"), connection)
     };
-    let served = || within_patience(|| Some(ping()).filter(|it| !it.0.is_error("")).map(|it| it.1));
+    let served = || {
+        wait_for("the server to accept a client", || {
+            Some(ping()).filter(|it| !it.0.is_error("")).map(|it| it.1)
+        })
+    };
     let mut clients: Vec<_> = (0..128).map(|_| served()).collect();
     assert!((0..200).all(|_| ping().0.is_error("ERR max number of clients reached")));
     cluster.start_server(2);
     cluster.wait_for_output(1, " term ");
     clients.pop();
-    within_patience(|| cluster.info(1, "role"));
+    wait_for("a reply to INFO", || cluster.info(1, "role"));
 }
 
 #[test]
@@ -269,7 +277,7 @@ fn many_busy_clients_do_not_hold_up_the_rest_of_the_server() {
 #[cfg(target_os = "linux")]
 fn a_client_that_keeps_writing_finds_real_zeros_ahead_in_the_log() {
     let cluster = Cluster::start(1);
-    let length = within_patience(|| {
+    let length = wait_for("a log file longer than its contents", || {
         (0..5).for_each(|_| cluster.set("x", "5"));
         let length = std::fs::metadata(cluster.folder(1).join("log")).ok()?.len();
         (length > cluster.info_number(1, "log_bytes")).then_some(length)
@@ -295,7 +303,7 @@ fn under_a_low_limit_waiting_clients_leave_descriptors_for_snapshots_and_adminis
         assert_eq!(code, 0, "{said}");
     }
     drop(waiting);
-    within_patience(|| (cluster.info_number(1, "snapshot_index") > 0).then_some(()));
+    wait_until("a snapshot", || cluster.info_number(1, "snapshot_index") > 0);
     assert!(!cluster.output(1).contains("Too many open files"), "{}", cluster.output(1));
 }
 

@@ -1,7 +1,9 @@
 //! What a window says of servers whose clocks disagree, and of servers that have ended.
 
-use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::loops::LoopGuard;
+use crate::support::servers::cluster::Cluster;
 use crate::support::servers::folder_copy::{FolderCopy, edit};
+use crate::support::wait::wait_until;
 use granary::follow::record::{HEADER, put_frame, put_item};
 use granary::follow::{Item, RecordFrame, read_frame};
 use granary::serve::Recording;
@@ -15,7 +17,9 @@ fn edit_frames(cluster: &Cluster, server: usize, change: impl Fn(usize, &mut Rec
     edit(&cluster.folder(server).join("record"), |bytes| {
         let mut edited = HEADER.to_vec();
         let mut offset = HEADER.len();
+        let mut guard = LoopGuard::for_steps("the end of the record");
         for position in 0.. {
+            guard.count();
             let Some(Ok((mut frame, end))) = read_frame(bytes, offset) else { break };
             change(position, &mut frame);
             let mut items = Vec::new();
@@ -71,7 +75,7 @@ fn a_record_from_a_clock_that_is_ahead_or_behind_is_followed_as_it_grows() {
         edit_frames(&cluster, 1, |_, frame| set_start(frame, shift));
         let mut recording = Recording::open(&cluster.data_dir(), |rules| rules).expect("it opens");
         recording.simulation("granary", 1 << 30, None);
-        within_patience(|| {
+        wait_until("the appended frame to be read", || {
             let mut items = Vec::new();
             put_item(&mut items, &Item::Ticks(1));
             let mut frame = Vec::new();
@@ -81,7 +85,7 @@ fn a_record_from_a_clock_that_is_ahead_or_behind_is_followed_as_it_grows() {
                 .and_then(|mut file| std::io::Write::write_all(&mut file, &frame))
                 .expect("it grows");
             let news = recording.news().expect("it fits");
-            (!news.actions.is_empty() && news.silent.is_empty()).then_some(())
+            !news.actions.is_empty() && news.silent.is_empty()
         });
     }
 }
@@ -98,13 +102,13 @@ fn servers_that_have_all_ended_are_shown_as_silent() {
                 crate::support::servers::cluster::code_and_output(window.arg(&top).arg("--print"));
             screen.lines().next().is_some_and(|header| header.contains("0 of 3 connected"))
         };
-        within_patience(|| (!shows_outage()).then_some(()));
+        wait_until("the header to show connected servers", || !shows_outage());
         if is_clean {
             cluster.stop();
             assert!(shows_outage());
         } else {
             (1..=3).for_each(|server| cluster.kill(server));
-            within_patience(|| shows_outage().then_some(()));
+            wait_until("the header to show the outage", shows_outage);
         }
     }
 }
@@ -115,7 +119,7 @@ fn a_server_with_long_ticks_is_not_taken_for_silent() {
     let words = format!("serve 1 --tick 10000 --at {}", cluster.address(1));
     cluster.run(1, cluster.command_in_parent_dir(&words));
     let length = cluster.info_number(1, "record_bytes");
-    within_patience(|| (cluster.info_number(1, "record_bytes") > length).then_some(()));
+    wait_until("the record to grow", || cluster.info_number(1, "record_bytes") > length);
     cluster.kill(1);
     let record = fs::read(cluster.folder(1).join("record")).expect("the record is there");
     let frame = read_frame(&record, usize::try_from(length).expect("it is small"));

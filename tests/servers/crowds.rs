@@ -1,13 +1,14 @@
 //! What clients can cost each other: scans, queues and memory.
 
-use crate::support::servers::cluster::{Cluster, signal, within_patience};
+use crate::support::loops::LoopGuard;
+use crate::support::servers::cluster::{Cluster, signal};
 use crate::support::servers::namespace::in_own_network;
 use crate::support::servers::redis::{self, Answer, Connection};
+use crate::support::wait::{TIMEOUT, wait_for};
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::{Read, Write};
 use std::net::{Shutdown, TcpStream};
-use std::time::Duration;
 
 /// A connection that the server has taken for a client's.
 fn connect(cluster: &Cluster, server: usize) -> Connection {
@@ -49,7 +50,9 @@ fn scan_all(cluster: &Cluster, count: &str, mut between: impl FnMut(&[String])) 
     let mut connection = connect(cluster, 1);
     let mut cursor = "0".to_owned();
     let mut all = BTreeSet::new();
+    let mut guard = LoopGuard::new("the end of the scan");
     loop {
+        guard.count();
         let (next, keys) = scan(&mut connection, &cursor, count);
         assert!(keys.iter().all(|key| all.insert(key.clone())), "the scan has begun again");
         if next == "0" {
@@ -110,7 +113,7 @@ fn no_reply_is_built_for_a_client_that_is_gone_but_one_that_still_reads_gets_it(
                 connection.send(&[words]).expect("it fits into the socket");
             }
             drop(gone);
-            let mut stream = TcpStream::connect(cluster.address(1)).expect("it listens");
+            let mut stream = redis::connect(cluster.address(1)).expect("it listens");
             stream.write_all(&redis::encode(&[["KEYS", "*"]])).expect("it fits into the socket");
             stream.shutdown(Shutdown::Write).expect("it is connected");
             stream
@@ -146,9 +149,7 @@ fn hundreds_of_connections_may_come_at_once() {
     let system_max = fs::read_to_string("/proc/sys/net/core/somaxconn").unwrap_or_default();
     let count = system_max.trim().parse().unwrap_or(100).min(600);
     let cluster = Cluster::start(1);
-    let connect = |_: &usize| {
-        TcpStream::connect_timeout(&cluster.address(1), Duration::from_secs(10)).is_ok()
-    };
+    let connect = |_: &usize| TcpStream::connect_timeout(&cluster.address(1), TIMEOUT).is_ok();
     assert_eq!(while_paused(&cluster, || (0..count).take_while(connect).count()), count);
 }
 
@@ -157,7 +158,7 @@ fn a_slow_reader_of_a_long_reply_holds_up_no_large_write() {
     let cluster = Cluster::start(1);
     let value = "v".repeat(1 << 20);
     cluster.set("x", &value);
-    let mut reader = TcpStream::connect(cluster.address(1)).expect("it listens");
+    let mut reader = redis::connect(cluster.address(1)).expect("it listens");
     let mget = [vec!["MGET"], vec!["x"; 100]].concat();
     reader.write_all(&redis::encode(&[mget])).expect("it reads");
     reader.read_exact(&mut [0; "*100\r\n".len()]).expect("it answers");
@@ -205,7 +206,7 @@ fn unread_replies_that_need_no_other_server_count_against_the_shared_memory() {
             connection
         };
         let _hoarders: Vec<_> = (0..700).map(hoard).collect();
-        within_patience(|| cluster.info(1, "role"));
+        wait_for("a reply to INFO", || cluster.info(1, "role"));
         cluster.assert_peak_memory_below(1, 150 << 20);
     });
 }

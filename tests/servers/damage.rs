@@ -4,9 +4,10 @@
 //! cures it. No peer is harmed, and `run` never takes a part of a record for the whole.
 
 use crate::support::effort::short_or_long;
-use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, within_patience};
+use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output};
 use crate::support::servers::folder_copy::FolderCopy;
 use crate::support::servers::redis::{self, Answer};
+use crate::support::wait::{wait_for, wait_until};
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -204,7 +205,7 @@ impl Subject {
         let mut command = Command::new(PROGRAM);
         command.args(["serve", "1", "--max-log", "2K", "--data"]).arg(self.cluster.data_dir());
         self.cluster.run(1, command);
-        let is_refused = within_patience(|| {
+        let is_refused = wait_for("the server to listen or exit", || {
             let is_up = redis::ask(self.cluster.address(1), &["PING"]).is_ok();
             let has_ended = self.cluster.has_ended(1);
             (is_up || has_ended).then_some(has_ended)
@@ -224,9 +225,9 @@ impl Subject {
 /// Writes to two keys until s1 has a new snapshot, and all servers agree.
 fn write_until_snapshot(cluster: &Cluster) {
     let before = cluster.info_number(1, "snapshot_index");
-    within_patience(|| {
+    wait_until("a new snapshot", || {
         cluster.fill(2, 2);
-        (cluster.info_number(1, "snapshot_index") > before).then_some(())
+        cluster.info_number(1, "snapshot_index") > before
     });
     cluster.wait_until_all_agree();
 }
@@ -234,8 +235,8 @@ fn write_until_snapshot(cluster: &Cluster) {
 fn begin_run(cluster: &Cluster, servers: usize, run: usize) {
     assert_eq!(cluster.admin("new-run").0, 0);
     for server in 1..=servers {
-        within_patience(|| {
-            (cluster.output(server).matches("begins a new run").count() == run).then_some(())
+        wait_until("the server to begin a new run", || {
+            cluster.output(server).matches("begins a new run").count() == run
         });
     }
 }

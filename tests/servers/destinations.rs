@@ -1,9 +1,11 @@
 //! Where a backup goes and comes from: links, odd folders and pipes.
 
 use super::backup::{fill_with_large_values, restored, small_backup};
-use crate::support::servers::cluster::{Cluster, signal, within_patience};
+use crate::support::process::{OutputOrTimeout, read_stdout};
+use crate::support::servers::cluster::{Cluster, signal};
 use crate::support::servers::redis::{Answer, Connection};
 use crate::support::shell::unprivileged;
+use crate::support::wait::{wait_for, wait_until, with_timeout};
 use std::fs;
 use std::io::{Read, Write};
 use std::process::Stdio;
@@ -137,9 +139,9 @@ fn a_stream_that_breaks_off_fails_and_does_not_begin_again() {
     assert_says(&cluster, "(granary-tui backup -; echo code $? >&2) | true", 0, "code 1");
     let mut command = cluster.command_in_parent_dir("backup -");
     let mut child = command.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().expect("it runs");
-    child.stdout.as_mut().expect("it is piped").read_exact(&mut [0; 8]).expect("it has begun");
+    read_stdout(&mut child, 8);
     cluster.running().into_iter().for_each(|server| cluster.kill(server));
-    let output = child.wait_with_output().expect("it ends");
+    let output = child.output_or_timeout().expect("it ends");
     let said = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.code() == Some(1) && said.contains("is incomplete"), "{said}");
 }
@@ -155,13 +157,15 @@ fn one_signal_ends_a_command_that_waits_for_its_pipe() {
         .stdin(Stdio::piped())
         .spawn()
         .expect("it runs");
-    let mut beginning = vec![0; 500_000];
-    backup.stdout.as_mut().expect("it is piped").read_exact(&mut beginning).expect("it writes");
-    restore.stdin.as_mut().expect("it is piped").write_all(&beginning).expect("it reads");
+    let beginning = read_stdout(&mut backup, 500_000);
+    let mut pipe = restore.stdin.take().expect("it is piped");
+    let write = move || pipe.write_all(&beginning).map(|()| pipe);
+    let _open_pipe = with_timeout("`restore` to read", write).expect("it reads");
     for mut child in [backup, restore] {
         signal(child.id(), "TERM");
         assert_eq!(
-            within_patience(|| child.try_wait().expect("it can be waited for")).code(),
+            wait_for("the command to exit", || child.try_wait().expect("it can be waited for"))
+                .code(),
             None
         );
     }
@@ -210,7 +214,7 @@ fn a_server_deletes_only_its_own_files_from_its_folder() {
     }
     let cluster = cluster.start_with("");
     assert_eq!(cluster.admin("new-run").0, 0);
-    within_patience(|| own.iter().all(|name| !folder.join(name).exists()).then_some(()));
+    wait_until("the files to be deleted", || own.iter().all(|name| !folder.join(name).exists()));
     for name in foreign {
         assert!(folder.join(name).exists(), "{name}");
     }

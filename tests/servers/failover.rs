@@ -1,8 +1,10 @@
 //! Cluster clients must find the new leader after a `kill -9`, even if the old one was the only server that they were given.
 
 use crate::support::left_out::left_out;
-use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::process::OutputOrTimeout;
+use crate::support::servers::cluster::Cluster;
 use crate::support::servers::redis::{self, Answer};
+use crate::support::wait::{wait_for, wait_until};
 use std::process::{Child, Command, Stdio};
 
 // Both programs take a port, and write the key `k` until their standard input is closed. They keep printing the port of
@@ -53,7 +55,7 @@ fn ioredis_writes_again_after_the_leader_is_killed() {
 
 /// Whether `import` succeeds. If not, the test is reported as left out.
 fn can_run([interpreter, option]: [&str; 2], import: &str, client: &str) -> bool {
-    let output = Command::new(interpreter).args([option, import]).output();
+    let output = Command::new(interpreter).args([option, import]).output_or_timeout();
     let is_installed = output.is_ok_and(|output| output.status.success());
     if !is_installed {
         left_out(client);
@@ -78,7 +80,7 @@ fn assert_survives_failover([interpreter, option]: [&str; 2], program: &str) {
     cluster.kill(follower);
     cluster.kill(leader);
     let survivor_port = cluster.address(cluster.running()[0]).port().to_string();
-    within_patience(|| {
+    wait_for("the client to name the survivor", || {
         let ports = std::fs::read_to_string(masters.path()).ok()?;
         (ports.lines().last()? == survivor_port).then_some(())
     });
@@ -89,7 +91,7 @@ fn assert_survives_failover([interpreter, option]: [&str; 2], program: &str) {
 /// Waits for a write that the client makes from now on.
 fn wait_for_a_write(cluster: &Cluster) {
     cluster.set("k", "waiting");
-    within_patience(|| (cluster.ask(&["GET", "k"]) == Answer::bulk("written")).then_some(()));
+    wait_until("the client's write", || cluster.ask(&["GET", "k"]) == Answer::bulk("written"));
 }
 
 #[test]
@@ -102,14 +104,14 @@ fn a_server_without_a_leader_names_itself_as_master_but_serves_no_command() {
     }
     let address = cluster.address(server);
     let ask = |words: &[&str]| redis::ask(address, words).expect("the server answers");
-    within_patience(|| ask(&["GET", "something"]).is_error("CLUSTERDOWN").then_some(()));
+    wait_until("CLUSTERDOWN", || ask(&["GET", "something"]).is_error("CLUSTERDOWN"));
     let name = format!("{server:040}");
     let port = Answer::Number(address.port().into());
     let master = Answer::List(vec![Answer::bulk("127.0.0.1"), port, Answer::bulk(&name)]);
     let range = Answer::List(vec![Answer::Number(0), Answer::Number(16383), master]);
     let slots = Answer::List(vec![range]);
     // The other server's connection may take a moment to close.
-    within_patience(|| (ask(&["CLUSTER", "SLOTS"]) == slots).then_some(()));
+    wait_until("a slot map with one server", || ask(&["CLUSTER", "SLOTS"]) == slots);
     let Answer::Bulk(nodes) = ask(&["CLUSTER", "NODES"]) else { panic!("it is a text") };
     let owners: Vec<_> = nodes.lines().filter(|line| line.ends_with(" 0-16383")).collect();
     let start = format!("{name} {address}@{} myself,master - ", address.port());

@@ -2,9 +2,11 @@
 #![cfg(target_os = "linux")]
 
 use crate::support::left_out::left_out;
-use crate::support::servers::cluster::{Cluster, PROGRAM, within_patience};
+use crate::support::process::OutputOrTimeout;
+use crate::support::servers::cluster::{Cluster, PROGRAM};
 use crate::support::servers::folder_copy::edit;
 use crate::support::servers::redis::Answer;
+use crate::support::wait::{wait_for, wait_until};
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::symlink;
@@ -49,6 +51,7 @@ impl SmallDisk {
     /// Takes all the room that is left.
     fn fill(&self) {
         let mut file = File::create(self.path.join("filler")).expect("a file can be made");
+        // Bounded: the disk is small.
         while file.write_all(&[1; 4096]).is_ok() {}
     }
 
@@ -68,7 +71,7 @@ impl Drop for SmallDisk {
 }
 
 fn record_state(cluster: &Cluster, server: usize) -> String {
-    within_patience(|| cluster.info(server, "record"))
+    wait_for("a reply to INFO", || cluster.info(server, "record"))
 }
 
 #[test]
@@ -106,7 +109,7 @@ fn a_log_that_finds_the_disk_full_gets_the_room_of_the_record() {
     cluster.set("z", "1");
     fs::remove_file(disk.path.join("filler")).expect("it can be deleted");
     assert_eq!(cluster.admin("new-run").0, 0);
-    within_patience(|| (record_state(&cluster, 1) == "on").then_some(()));
+    wait_until("recording to resume", || record_state(&cluster, 1) == "on");
 }
 
 #[test]
@@ -203,7 +206,7 @@ fn a_read_only_folder_gets_advice_from_a_start_and_serves_for_a_backup() {
         let script = format!("mount --bind -o ro granary granary && exec \"$0\" {words}");
         let mut command = Command::new("unshare");
         command.args(["--map-root-user", "--mount", "sh", "-c", &script, PROGRAM]);
-        let ran = command.current_dir(cluster.data_dir().join("..")).output().ok()?;
+        let ran = command.current_dir(cluster.data_dir().join("..")).output_or_timeout().ok()?;
         Some((ran.status.code()?, String::from_utf8_lossy(&ran.stderr).into_owned()))
     };
     if read_only("--version").is_none_or(|(code, _)| code != 0) {

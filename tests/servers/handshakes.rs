@@ -1,7 +1,9 @@
 //! The handshake between servers. The tests speak for s2: as each earlier release does, and as a stranger.
 
 use super::upgrade::handshake_1_cluster;
-use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::cluster::Cluster;
+use crate::support::servers::redis;
+use crate::support::wait::{Deadline, TIMEOUT, wait_for};
 use granary::follow::ClusterFile;
 use granary::ids::{Index, NodeId, Term};
 use granary::transport::{
@@ -12,7 +14,6 @@ use std::fs;
 use std::hash::Hasher;
 use std::io::{self, Read, Write};
 use std::net::{TcpListener, TcpStream};
-use std::time::Duration;
 
 const OPENING_BYTES: usize = 53;
 /// The offsets in an opening. Version 1 has a verdict and a checksum where the others have their nonce.
@@ -45,7 +46,8 @@ impl Secret {
 
 /// Starts s1, and listens at the address of s2.
 fn listen_as_s2(cluster: &mut Cluster) -> TcpListener {
-    let listener = within_patience(|| TcpListener::bind(cluster.address(2)).ok());
+    let listener =
+        wait_for("the port of s2 to be free", || TcpListener::bind(cluster.address(2)).ok());
     listener.set_nonblocking(true).expect("it has that option");
     cluster.start_server(1);
     cluster.wait_until_it_listens(1);
@@ -57,10 +59,10 @@ fn take_calls<T>(
     listener: &TcpListener,
     mut answer: impl FnMut(&mut TcpStream, [u8; OPENING_BYTES]) -> io::Result<Option<T>>,
 ) -> T {
-    within_patience(|| {
+    wait_for("a call from s1", || {
         let (mut stream, _) = listener.accept().ok()?;
         stream.set_nonblocking(false).ok()?;
-        stream.set_read_timeout(Some(Duration::from_secs(10))).ok()?;
+        stream.set_read_timeout(Some(TIMEOUT)).ok()?;
         let opening = read(&mut stream).ok()?;
         answer(&mut stream, opening).ok()?
     })
@@ -93,7 +95,7 @@ fn call_in_version_2(cluster: &Cluster, word: u64, call: &Value) -> Value {
 
 fn connect_in_version_2(cluster: &Cluster, word: u64, call: &Value) -> (TcpStream, Value) {
     let attempt = || {
-        let mut stream = TcpStream::connect(cluster.address(1))?;
+        let mut stream = redis::connect(cluster.address(1))?;
         let mut opening = b"\0GRAN\x02".to_vec();
         opening.resize(OPENING_BYTES, 0);
         stream.write_all(&opening)?;
@@ -101,7 +103,7 @@ fn connect_in_version_2(cluster: &Cluster, word: u64, call: &Value) -> (TcpStrea
         write_json(&mut stream, call, word, nonce)?;
         read_json(&mut stream).map(|reply| (stream, reply))
     };
-    within_patience(|| attempt().ok())
+    wait_for("a version 2 handshake", || attempt().ok())
 }
 
 fn hello_in_version_2(checksum: u32) -> Value {
@@ -127,16 +129,19 @@ fn hello_in_version_1(checksum: u32) -> Vec<u8> {
 
 fn call_in_version_1(cluster: &Cluster, checksum: u32) -> [u8; OPENING_BYTES] {
     let attempt = || {
-        let mut stream = TcpStream::connect(cluster.address(1))?;
+        let mut stream = redis::connect(cluster.address(1))?;
         stream.write_all(&hello_in_version_1(checksum))?;
         read(&mut stream)
     };
-    within_patience(|| attempt().ok())
+    wait_for("a version 1 handshake", || attempt().ok())
 }
 
 /// Reads from a link until a message comes, which is not a keepalive.
 fn wait_for_message(stream: &mut TcpStream) -> io::Result<()> {
-    while read::<8>(stream)? == [0; 8] {}
+    let deadline = Deadline::start();
+    while read::<8>(stream)? == [0; 8] {
+        deadline.check("a message other than a keepalive");
+    }
     Ok(())
 }
 
@@ -240,7 +245,7 @@ fn accepts_current_folder_after(message: Message) -> bool {
     let secret = Secret::of(&cluster);
     let mut call = json!({"link": hello_in_version_2(secret.checksum)});
     let frame = wire::encode(&Envelope { from: NodeId(2), to: NodeId(1), term: Term(5), message });
-    within_patience(|| {
+    wait_for("s1 to adopt the term", || {
         let (mut link, _) = connect_in_version_2(&cluster, secret.word, &call);
         link.write_all(&[&1_u64.to_le_bytes()[..], &frame].concat()).ok()?;
         (cluster.info_number(1, "term") == 5).then_some(())

@@ -32,6 +32,7 @@ type State = (Vec<usize>, BTreeMap<usize, u64>);
 pub fn is_linearizable(history: &History) -> bool {
     let mut stack: Vec<State> = vec![(vec![0; history.len()], BTreeMap::new())];
     let mut seen = HashSet::new();
+    // Bounded: each state is visited once.
     while let Some((done, store)) = stack.pop() {
         let left = || history.iter().zip(&done).map(|(all, done)| &all[*done..]);
         let replies = left().filter_map(|left| left.iter().find_map(|next| next.answered));

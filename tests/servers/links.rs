@@ -34,6 +34,7 @@ impl Relay {
 
 fn copy(mut from: &TcpStream, mut to: &TcpStream, is_whole: impl Fn() -> bool) {
     let mut bytes = [0; 4096];
+    // Bounded: no test waits for this thread, which ends with the connection.
     while let Ok(count @ 1..) = from.read(&mut bytes) {
         if is_whole() && to.write_all(&bytes[..count]).is_err() {
             break;

@@ -1,8 +1,9 @@
 //! Servers and clients on several machines, and peers that cannot be reached.
 
-use crate::support::servers::cluster::{Cluster, PROGRAM, within_patience};
+use crate::support::servers::cluster::{Cluster, PROGRAM};
 use crate::support::servers::namespace::{ELSEWHERE, HERE, in_own_network};
 use crate::support::servers::redis::{self, Answer};
+use crate::support::wait::{TIMEOUT, wait_for, wait_until};
 use rustix::net::{self, AddressFamily, SocketType};
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
@@ -37,9 +38,9 @@ fn servers_find_each_other_although_each_machines_own_name_means_loopback() {
             1,
             "listens at db1:7001 (0.0.0.0:7001, all addresses of this machine)",
         );
-        within_patience(|| {
+        wait_until("an acknowledged write", || {
             let set = |port| redis::ask(address("127.0.1.1", port), &["SET", "x", "5"]).ok();
-            [set(7001), set(7002)].contains(&Some(Answer::simple("OK"))).then_some(())
+            [set(7001), set(7002)].contains(&Some(Answer::simple("OK")))
         });
     });
 }
@@ -60,7 +61,7 @@ fn a_client_from_another_machine_is_denied() {
         let mut cluster = Cluster::stopped(1);
         let server = address(HERE, 7001);
         start_on_machine(&mut cluster, 1, &server.to_string(), "");
-        within_patience(|| {
+        wait_for("an acknowledged write", || {
             redis::ask(server, &["SET", "x", "5"]).ok().filter(|it| !it.is_error(""))
         });
 
@@ -69,6 +70,7 @@ fn a_client_from_another_machine_is_denied() {
         net::bind(&socket, &address(ELSEWHERE, 0)).expect("that address is here");
         net::connect(&socket, &server).expect("the server listens");
         let mut stranger = TcpStream::from(socket);
+        stranger.set_read_timeout(Some(TIMEOUT)).expect("a timeout can be set");
         stranger.write_all(&redis::encode(&[["SET", "x", "6"]])).expect("it fits into the socket");
         let mut reply = String::new();
         BufReader::new(stranger).read_line(&mut reply).expect("it answers");

@@ -1,16 +1,16 @@
 //! `granary-tui members`: the steps of the manual, and what is refused.
 
 use super::snapshots::with_a_follower_left_behind;
-use crate::support::servers::cluster::{
-    Cluster, PROGRAM, code_and_output, free_address, signal, within_patience,
-};
+use crate::support::process::OutputOrTimeout;
+use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, free_address};
 use crate::support::servers::redis::{self, Answer};
+use crate::support::wait::{wait_for, wait_until};
 use std::fs;
 use std::process::{Command, Stdio};
 
 #[track_caller]
 fn assert_refused(cluster: &Cluster, words: &str, why: &str) {
-    let said = within_patience(|| {
+    let said = wait_for("the change to be refused", || {
         let (code, said) = cluster.admin(&format!("members {words}"));
         assert_ne!(code, 0, "{words}: {said}");
         (code == 2).then_some(said)
@@ -50,7 +50,7 @@ fn a_server_whose_disk_died_is_replaced_at_its_address() {
 /// The window shows a healthy cluster: a server that is gone for good is not down, and splits no network.
 #[track_caller]
 fn assert_shown_as_removed(cluster: &Cluster, server: &str) {
-    within_patience(|| {
+    wait_for("the window to show the removal", || {
         let mut window = Command::new(PROGRAM);
         let (_, screen) =
             code_and_output(window.arg(cluster.data_dir()).args(["--print", "--size", "120x30"]));
@@ -95,13 +95,15 @@ fn three_become_five_and_the_founders_may_all_leave() {
     // From now on, only snapshots have the addresses.
     cluster.fill(100, 2);
     for server in [named, fifth] {
-        within_patience(|| (cluster.info_number(server, "snapshot_index") > 20).then_some(()));
+        wait_until("a snapshot past index 20", || {
+            cluster.info_number(server, "snapshot_index") > 20
+        });
     }
     for server in [named, fifth] {
         cluster.kill(server);
         cluster.start_server(server);
     }
-    within_patience(|| {
+    wait_for("a redirection to s4", || {
         cluster.change_members("lead 4");
         let moved = redis::ask(cluster.address(fifth), &["GET", "x"]).ok()?;
         moved.is_error(&format!("MOVED 16287 {name}")).then_some(())
@@ -173,7 +175,9 @@ fn listing_the_members_fails_without_a_leader() {
     cluster.start_server(1);
     cluster.wait_until_it_listens(1);
     let is_listed = |(_, said): &(i32, String)| said.contains("No leader answers");
-    let (code, said) = within_patience(|| Some(cluster.admin("members")).filter(is_listed));
+    let (code, said) = wait_for("the expected list of members", || {
+        Some(cluster.admin("members")).filter(is_listed)
+    });
     assert_eq!(code, 1, "{said}");
 }
 
@@ -192,7 +196,7 @@ fn unsafe_and_impossible_changes_of_members_are_refused() {
     assert_refused(&cluster, "lead 4", "s4 is not a member");
     cluster.kill(3);
     cluster.set("x", "5");
-    within_patience(|| cluster.admin("members").1.contains("(unreachable)").then_some(()));
+    wait_until("an unreachable member", || cluster.admin("members").1.contains("(unreachable)"));
     assert_refused(&cluster, "lead 3", "cannot reach s3");
     assert_refused(&cluster, "remove 2", "there would be no majority");
     cluster.change_members("remove 3");
@@ -212,14 +216,15 @@ fn a_follower_that_is_connected_but_stuck_counts_for_no_majority_and_cannot_lead
     let not_confirmed = format!("s{stuck} did not confirm the committed entries");
     for server in &healthy {
         let refused = || cluster.admin(&format!("members remove {server}"));
-        let (code, said) = within_patience(|| Some(refused()).filter(|it| !is_passing(it)));
+        let (code, said) =
+            wait_for("a lasting refusal", || Some(refused()).filter(|it| !is_passing(it)));
         assert!(
             code == 2 && said.contains("no majority") && said.contains(&not_confirmed),
             "{said}"
         );
     }
     let lead = || cluster.admin(&format!("members lead {stuck}"));
-    let (code, said) = within_patience(|| Some(lead()).filter(|it| !is_passing(it)));
+    let (code, said) = wait_for("a lasting answer", || Some(lead()).filter(|it| !is_passing(it)));
     assert!(code == 2 && said.contains(&format!("s{stuck} did not take over in time")), "{said}");
     cluster.set("x", "5");
     cluster.change_members(&format!("remove {stuck}"));
@@ -233,11 +238,11 @@ fn is_passing((code, said): &(i32, String)) -> bool {
 
 #[test]
 fn a_follower_that_was_just_paused_counts_for_no_majority() {
-    let cluster = Cluster::start(3);
+    let mut cluster = Cluster::start(3);
     cluster.write_and_wait_until_applied();
     let leader = cluster.leader();
     let (paused, other) = (leader % 3 + 1, (leader + 1) % 3 + 1);
-    signal(cluster.pid(paused), "STOP");
+    cluster.pause(paused);
     assert_refused(&cluster, &format!("remove {other}"), "there would be no majority");
     cluster.set("x", "5");
 }
@@ -262,9 +267,10 @@ fn the_old_list_of_a_follower_is_no_ground_for_a_refusal() {
     );
     let mut add = Command::new(PROGRAM);
     add.args(["members", "add", "6", &address.to_string(), "--data"]).arg(cluster.data_dir());
-    let add = add.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("the program runs");
+    let mut add =
+        add.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("the program runs");
     cluster.start_server(1);
-    let added = add.wait_with_output().expect("it ends");
+    let added = add.output_or_timeout().expect("it ends");
     assert!(!String::from_utf8_lossy(&added.stderr).contains("has the address"), "{added:?}");
 }
 

@@ -27,7 +27,7 @@ mod stops;
 mod upgrade;
 mod workload;
 
-use crate::support::servers::cluster::{self, Cluster};
+use crate::support::servers::cluster::Cluster;
 use crate::support::servers::redis::Answer;
 use workload::Workload;
 
@@ -71,9 +71,10 @@ fn histories_are_linearizable_through_kills_pauses_snapshots_and_changes_of_memb
                 1 => vec![follower],
                 2 => cluster.running(),
                 3 => {
-                    cluster::signal(cluster.pid(leader), "STOP");
-                    std::thread::sleep(std::time::Duration::from_millis(600));
-                    cluster::signal(cluster.pid(leader), "CONT");
+                    cluster.pause(leader);
+                    // This waits for a successor, so the old leader wakes up stale.
+                    cluster.leader();
+                    cluster.resume();
                     Vec::new()
                 }
                 // A cluster has 101 numbers.

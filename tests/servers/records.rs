@@ -1,8 +1,10 @@
 //! Records: their limit, new runs, and runs that are larger than memory.
 
-use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::loops::LoopGuard;
+use crate::support::servers::cluster::Cluster;
 use crate::support::servers::folder_copy::edit;
 use crate::support::servers::redis::Answer;
+use crate::support::wait::{wait_for, wait_until};
 use granary::cluster::Setup;
 use granary::follow::read_frame;
 use granary::follow::record::HEADER;
@@ -15,16 +17,18 @@ use std::path::PathBuf;
 #[test]
 fn a_record_at_its_limit_says_so_and_one_command_begins_a_new_run() {
     let mut cluster = Cluster::stopped(3).start_with("--max-record 100K --max-log 16K");
-    let mut watching = within_patience(|| Recording::open(&cluster.data_dir(), |rules| rules).ok());
+    let mut watching = wait_for("the records to open", || {
+        Recording::open(&cluster.data_dir(), |rules| rules).ok()
+    });
     assert_eq!(cluster.info(1, "record").as_deref(), Some("on"));
     cluster.change_members("lead 1");
     cluster.fill(400, 3);
     let has_ended = |server| cluster.info(server, "record").is_some_and(|it| it.contains("limit"));
-    let full = within_patience(|| (1..=3).find(|server| has_ended(*server)));
+    let full = wait_for("a server's record to end", || (1..=3).find(|server| has_ended(*server)));
     assert!(
         fs::metadata(cluster.folder(full).join("record")).expect("it exists").len() <= 100 << 10
     );
-    let why = within_patience(|| watching.news().err());
+    let why = wait_for("the reader to report an error", || watching.news().err());
     assert!(why.contains("it has reached its limit; `granary-tui new-run` begins"), "{why}");
     assert!(cluster.replay_records(0, &[]).contains("it has reached its limit"));
 
@@ -57,8 +61,10 @@ fn a_start_does_not_read_its_record() {
     let mut cluster = Cluster::stopped(1).start_with("--max-log 100K");
     let value = "v".repeat(100_000);
     (0..200).for_each(|_| cluster.set("x", &value));
-    within_patience(|| (cluster.info_number(1, "log_bytes") < 1 << 20).then_some(()));
-    within_patience(|| checked_record_bytes(&cluster).filter(|bytes| *bytes > 20_000_000));
+    wait_until("the log to shrink", || cluster.info_number(1, "log_bytes") < 1 << 20);
+    wait_for("20 MB of checked record", || {
+        checked_record_bytes(&cluster).filter(|bytes| *bytes > 20_000_000)
+    });
     cluster.kill(1);
     cluster.start_server(1);
     assert!(cluster.info_number(1, "record_bytes") > 20_000_000);
@@ -152,7 +158,7 @@ fn assert_record_has_ended(cluster: &mut Cluster, why: &str) {
     cluster.wait_for_output(1, &format!("has ended, but the server keeps running: {why}"));
     assert!(cluster.info(1, "record").is_some_and(|state| state.contains(why)));
     let mut watching = Recording::open(&cluster.data_dir(), |rules| rules).expect("it opens");
-    let end = within_patience(|| watching.news().err());
+    let end = wait_for("the reader to report an error", || watching.news().err());
     assert!(end.contains(why), "{end}");
     cluster.stop();
     let said = cluster.replay_records(0, &[]);
@@ -163,7 +169,8 @@ fn assert_record_has_ended(cluster: &mut Cluster, why: &str) {
 fn frame_offsets(record: &[u8]) -> Vec<usize> {
     let next =
         |at: &usize| Some(read_frame(record, *at)?.ok()?.1).filter(|end| *end < record.len());
-    std::iter::successors(Some(HEADER.len()), next).collect()
+    let mut guard = LoopGuard::for_steps("the end of the record");
+    std::iter::successors(Some(HEADER.len()), next).inspect(|_| guard.count()).collect()
 }
 
 #[test]
@@ -280,7 +287,7 @@ fn a_new_run_replaces_an_unreadable_record_and_deletes_that_of_a_server_that_is_
 fn server_in_its_second_run() -> Cluster {
     let mut cluster = Cluster::stopped(1).start_with("--max-log 16K");
     cluster.fill(40, 40);
-    within_patience(|| (cluster.info_number(1, "snapshot_index") > 0).then_some(()));
+    wait_until("a snapshot", || cluster.info_number(1, "snapshot_index") > 0);
     cluster.stop();
     assert_eq!(cluster.admin("new-run").0, 0);
     let cluster = cluster.start_with("");
@@ -289,7 +296,7 @@ fn server_in_its_second_run() -> Cluster {
 }
 
 fn wait_for_first_log(cluster: &Cluster) {
-    within_patience(|| cluster.folder(1).join("record.log").exists().then_some(()));
+    wait_until("record.log to appear", || cluster.folder(1).join("record.log").exists());
 }
 
 /// The files that `record*` matches.
@@ -352,7 +359,7 @@ fn a_first_log_that_was_not_copied_in_time_is_copied_after_the_next_start() {
     let mut cluster = cluster.start_with("--max-log 16K");
     let base = cluster.info_number(1, "snapshot_index");
     cluster.fill(100, 2);
-    within_patience(|| (cluster.info_number(1, "snapshot_index") > base).then_some(()));
+    wait_until("a new snapshot", || cluster.info_number(1, "snapshot_index") > base);
     cluster.stop();
     cluster.replay_records(0, &[]);
 }

@@ -1,9 +1,10 @@
 //! Each dead end, and the way out of it by the manual's own commands.
 
 use super::salvage::damage_value;
-use crate::support::servers::cluster::{Cluster, code_and_output, within_patience};
+use crate::support::servers::cluster::{Cluster, code_and_output};
 use crate::support::servers::folder_copy::edit;
 use crate::support::servers::redis::Answer;
+use crate::support::wait::wait_until;
 use std::fs;
 
 fn manual_section() -> &'static str {
@@ -57,8 +58,8 @@ fn a_lost_majority() {
         fs::remove_dir_all(cluster.folder(server)).expect("a folder can be deleted");
     }
     cluster.wait_for_output(1, "`granary-tui backup --from`");
-    within_patience(|| {
-        cluster.admin("members").1.contains("`granary-tui backup --from`").then_some(())
+    wait_until("the advice to use --from", || {
+        cluster.admin("members").1.contains("`granary-tui backup --from`")
     });
     cluster.stop();
     back_up_as_told(&cluster, "majority");

@@ -1,9 +1,11 @@
 //! Refused starts and the ways back: after a crash, after a peer's refusal, and in folders of earlier releases, whose
 //! file `server` has no checksum.
 
-use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, within_patience};
+use crate::support::loops::LoopGuard;
+use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::Answer;
+use crate::support::wait::{Deadline, wait_for, wait_until};
 use granary::follow::record::HEADER;
 use granary::follow::{Item, read_frame};
 use serde_json::{Value, json};
@@ -29,7 +31,7 @@ fn stopped_after_snapshot() -> Cluster {
         cluster.set("y", &"v".repeat(1000));
     }
     cluster.set("y", &"v".repeat(3000));
-    within_patience(|| (cluster.info_number(1, "snapshot_index") > 0).then_some(()));
+    wait_until("a snapshot", || cluster.info_number(1, "snapshot_index") > 0);
     cluster.stop();
     cluster
 }
@@ -101,7 +103,9 @@ fn lives_heard(cluster: &Cluster, server: usize, peer: u64) -> usize {
     let record = fs::read(cluster.folder(server).join("record")).expect("there is a record");
     let mut lives = BTreeSet::new();
     let mut offset = HEADER.len();
+    let mut guard = LoopGuard::for_steps("the end of the record");
     while let Some(Ok((frame, next))) = read_frame(&record, offset) {
+        guard.count();
         lives.extend(frame.items.iter().filter_map(|item| match item {
             Item::Message(arrival) if arrival.from.0 == peer => Some(arrival.life),
             _ => None,
@@ -120,7 +124,9 @@ fn a_peer_that_has_only_met_an_old_copy_accepts_the_current_folder() {
     for _ in 0..3 {
         let lives_before = lives_heard(&cluster, 3, 2);
         cluster.start_server(2);
-        within_patience(|| (lives_heard(&cluster, 3, 2) > lives_before).then_some(()));
+        wait_until("s3 to hear from the restarted s2", || {
+            lives_heard(&cluster, 3, 2) > lives_before
+        });
         cluster.stop_one(2);
     }
     current.restore(&cluster.folder(2));
@@ -145,7 +151,7 @@ fn a_new_member_that_has_only_met_an_empty_folder_accepts_the_current_one() {
     fs::remove_dir_all(cluster.folder(2)).expect("a folder can be deleted");
     cluster.start_server(added);
     cluster.start_server(2);
-    within_patience(|| {
+    wait_for("the new server to meet s2", || {
         let file = fs::read_to_string(cluster.folder(added).join("server")).ok()?;
         file.contains("\"2\":").then_some(())
     });
@@ -155,9 +161,9 @@ fn a_new_member_that_has_only_met_an_empty_folder_accepts_the_current_one() {
         cluster.start_server(server);
     }
     // Three of four are a majority only if all of them accept each other.
-    within_patience(|| {
+    wait_until("s2 to become leader", || {
         assert!(!cluster.has_ended(2));
-        (cluster.admin("members lead 2").0 == 0).then_some(())
+        cluster.admin("members lead 2").0 == 0
     });
     cluster.write_and_wait_until_applied();
 }
@@ -388,7 +394,9 @@ fn an_old_log_beside_a_later_snapshot_is_refused_even_if_it_is_vouched_for() {
     let log = cluster.folder(1).join("log");
     let old = fs::read(&log).expect("the log is there");
     cluster.set("x", "new");
+    let deadline = Deadline::start();
     while cluster.info_number(1, "snapshot_index") == 0 {
+        deadline.check("a snapshot");
         cluster.fill(4, 1);
     }
     cluster.stop();
@@ -453,7 +461,9 @@ fn the_record_of_an_earlier_release_speaks_against_a_log_only_if_it_has_its_end(
     fs::write(folder.join("log"), &log).expect("it can be written");
     edit(&folder.join("record"), |bytes| {
         let mut end = HEADER.len();
+        let mut guard = LoopGuard::for_steps("the end of the record");
         loop {
+            guard.count();
             let (frame, next) = read_frame(bytes, end).expect("there is one").expect("it is whole");
             end = next;
             if frame.log_bytes > log.len() as u64 {

@@ -6,6 +6,7 @@ use crate::support::left_out::{is_installed, left_out};
 use crate::support::servers::cluster::{Cluster, code_and_output};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::Answer;
+use crate::support::wait::wait_for;
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -114,7 +115,7 @@ fn the_records_copy_of_a_snapshot_stands_in_for_a_damaged_one() {
     new.set("y", "6");
     let name = format!("log.snapshot-{}", new.info_number(1, "snapshot_index"));
     let copy = new.folder(1).join(format!("record.{name}"));
-    crate::support::servers::cluster::within_patience(|| copy.metadata().ok());
+    wait_for("the copy to appear", || copy.metadata().ok());
     new.stop();
     edit(&new.folder(1).join(name), |bytes| bytes[20] ^= 1);
     let (code, said) = new.run_in_parent_dir(SALVAGE);

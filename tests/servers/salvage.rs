@@ -2,9 +2,10 @@
 
 use super::backup::restored;
 use super::upgrade::handshake_1_cluster;
-use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::cluster::Cluster;
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::{Answer, Connection};
+use crate::support::wait::{wait_for, wait_until};
 use std::fs;
 
 const MAJORITY: &str = "no acknowledged write is missing";
@@ -43,7 +44,7 @@ pub fn damage_value(cluster: &Cluster, server: usize, value: &str) {
 
 /// Leaves a leader alone with these writes, which it can never commit, and kills it. Returns its number.
 fn strand_leader_with(cluster: &mut Cluster, keys: &[&str]) -> usize {
-    within_patience(|| {
+    wait_for("a stranded leader", || {
         let leader = cluster.leader();
         let others: Vec<_> = cluster.running().into_iter().filter(|it| *it != leader).collect();
         let mut connection = Connection::open(cluster.address(leader)).expect("it listens");
@@ -194,8 +195,9 @@ fn a_log_that_cannot_be_read_counts_as_damaged() {
 pub fn stopped_with_snapshot() -> (Cluster, u64) {
     let mut cluster = Cluster::stopped(1).start_with("--max-log 16K");
     cluster.fill(20, 20);
-    let base =
-        within_patience(|| Some(cluster.info_number(1, "snapshot_index")).filter(|it| *it > 0));
+    let base = wait_for("a snapshot", || {
+        Some(cluster.info_number(1, "snapshot_index")).filter(|it| *it > 0)
+    });
     cluster.set("last", "write");
     cluster.stop();
     (cluster, base)
@@ -282,7 +284,7 @@ fn a_damaged_snapshot_with_later_writes_is_offered_when_a_whole_store_is_taken()
     (1..=2).for_each(|server| cluster.start_server(server));
     cluster.fill(20, 20);
     cluster.wait_until_all_agree();
-    within_patience(|| (cluster.info_number(1, "snapshot_index") > 0).then_some(()));
+    wait_until("a snapshot", || cluster.info_number(1, "snapshot_index") > 0);
     cluster.stop();
     let files = FolderCopy::of(&cluster.folder(1));
     for name in files.0.keys().filter(|name| name.to_string_lossy().contains("log.snapshot-")) {

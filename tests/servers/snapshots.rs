@@ -1,7 +1,8 @@
 //! Snapshots that servers take by themselves, and the limit of a store.
 
-use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::cluster::Cluster;
 use crate::support::servers::redis::Answer;
+use crate::support::wait::wait_until;
 use std::fs;
 
 fn files_of(cluster: &Cluster, server: usize) -> Vec<String> {
@@ -19,9 +20,9 @@ fn log_and_memory_are_bounded_by_the_store_and_a_snapshot_survives_kill_9() {
     }
     // That is half of all that was written.
     cluster.assert_peak_memory_below(1, 75 << 20);
-    within_patience(|| {
+    wait_until("the log to be compacted", || {
         let others = files_of(&cluster, 1).into_iter().filter(|name| name.starts_with("log."));
-        (cluster.info_number(1, "log_bytes") < 1 << 20 && others.count() == 1).then_some(())
+        cluster.info_number(1, "log_bytes") < 1 << 20 && others.count() == 1
     });
     cluster.kill(1);
     cluster.start_server(1);
@@ -38,8 +39,8 @@ pub fn with_a_follower_left_behind() -> (Cluster, usize) {
     cluster.stop_one(follower);
     cluster.fill(700, 300);
     for server in cluster.running() {
-        within_patience(|| {
-            (cluster.info_number(server, "snapshot_index") > held + 200).then_some(())
+        wait_until("a later snapshot", || {
+            cluster.info_number(server, "snapshot_index") > held + 200
         });
     }
     (cluster, follower)
@@ -67,7 +68,9 @@ fn a_snapshot_that_does_not_fit_on_the_disk_changes_nothing_and_is_sent_again() 
     cluster.start_server(follower);
     cluster.write_and_wait_until_applied();
     let is_left_over = |name: &String| name.rsplit('.').next() == Some("tmp");
-    within_patience(|| (!files_of(&cluster, follower).iter().any(is_left_over)).then_some(()));
+    wait_until("leftover files to be deleted", || {
+        !files_of(&cluster, follower).iter().any(is_left_over)
+    });
     cluster.stop();
     cluster.assert_replay_matches_logs();
 }

@@ -1,13 +1,14 @@
 //! A planned stop: a leader hands over first, for a bounded time.
 
-use crate::support::servers::cluster::{Cluster, signal, within_patience};
+use crate::support::servers::cluster::{Cluster, signal};
+use crate::support::wait::wait_until;
 use std::fs;
 
 /// On a busy machine a hand-over may run out of time, so it is tried until one succeeds.
 #[test]
 fn a_leader_that_is_told_to_stop_hands_over_to_a_voter_that_keeps_up() {
     let mut cluster = Cluster::start(3);
-    within_patience(|| {
+    wait_until("a handover to s2", || {
         cluster.change_members("lead 1");
         cluster.write_and_wait_until_applied();
         // Both followers have the whole log, but only s2 answers.
@@ -18,7 +19,7 @@ fn a_leader_that_is_told_to_stop_hands_over_to_a_voter_that_keeps_up() {
         let said = cluster.output(1).split_off(said_before);
         signal(cluster.pid(3), "CONT");
         cluster.start_server(1);
-        said.contains("s1 follows s2").then_some(())
+        said.contains("s1 follows s2")
     });
     cluster.write_and_wait_until_applied();
     cluster.stop();
@@ -46,6 +47,6 @@ fn tries_to_hand_over(signals: &[&str]) -> bool {
 
 #[test]
 fn a_leader_without_a_successor_gives_up_and_a_second_signal_ends_the_wait() {
-    within_patience(|| tries_to_hand_over(&["TERM"]).then_some(()));
-    within_patience(|| (!tries_to_hand_over(&["TERM", "INT"])).then_some(()));
+    wait_until("an attempt to hand over", || tries_to_hand_over(&["TERM"]));
+    wait_until("an exit without a handover", || !tries_to_hand_over(&["TERM", "INT"]));
 }

@@ -1,8 +1,10 @@
 //! Folders of servers that spoke handshake 1. `handshake-1` holds three servers that set `before`, were stopped, lost
 //! their records, set `during`, and were killed.
 
-use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::loops::ROUNDS_MAX;
+use crate::support::servers::cluster::Cluster;
 use crate::support::servers::redis::Answer;
+use crate::support::wait::wait_until;
 use granary::cluster::Action;
 use granary::cluster::action::NodeAction;
 use granary::follow::{ClusterFile, Item, Replayer, Start};
@@ -50,7 +52,7 @@ fn old_logs_are_compacted_and_their_records_keep_the_state_that_they_began_with(
     cluster.fill(100, 2);
     cluster.wait_until_all_agree();
     for server in 1..=3 {
-        within_patience(|| (cluster.info_number(server, "snapshot_index") > 0).then_some(()));
+        wait_until("a snapshot", || cluster.info_number(server, "snapshot_index") > 0);
     }
     cluster.stop();
     let printed = cluster.replay_records(0, &["--state"]);
@@ -88,7 +90,7 @@ fn each_life_in_a_record_has_its_own_behaviour() {
             replayer.hear(NodeId(1), 0, Item::Statement(mark.into()));
         }
     }
-    let end = std::iter::repeat_with(|| replayer.next(u64::MAX)).find(|next| *next != Ok(true));
+    let end = (0..ROUNDS_MAX).map(|_| replayer.next(u64::MAX)).find(|next| *next != Ok(true));
     let why = end.and_then(Result::err).expect("the last life is from a newer version").why;
     assert!(why.contains("behaviour 99"), "{why}");
     let behaviours = replayer.take_actions().into_iter().filter_map(|action| match action {

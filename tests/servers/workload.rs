@@ -1,8 +1,9 @@
 //! Clients that send pipelines of mixed reads and writes, and keep their history for [`super::history`].
 
 use super::history::{Effect, History, Operation, is_linearizable};
-use crate::support::servers::cluster::{Cluster, within_patience};
+use crate::support::servers::cluster::Cluster;
 use crate::support::servers::redis::{Answer, Connection};
+use crate::support::wait::wait_until;
 use granary::rng::{Purpose, SeededRng};
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
@@ -76,7 +77,7 @@ impl Workload {
 
     fn wait_for_replies(&self) {
         let enough = self.acknowledged.load(SeqCst) + 50;
-        within_patience(|| (self.acknowledged.load(SeqCst) >= enough).then_some(()));
+        wait_until("50 more replies", || self.acknowledged.load(SeqCst) >= enough);
     }
 
     /// Tries one server after the other, and stays as long as it is served.
@@ -86,6 +87,7 @@ impl Workload {
         for address in addresses.iter().cycle().take_while(|_| !is_over.load(SeqCst)) {
             if let Ok(mut connection) = Connection::open(*address) {
                 let mut done = Vec::new();
+                // Bounded: `round` sets the flag, even if it panics.
                 while !is_over.load(SeqCst) && self.pipeline(&mut connection, &mut rng, &mut done) {
                 }
                 history.extend((!done.is_empty()).then_some(done));

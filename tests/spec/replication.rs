@@ -362,6 +362,7 @@ fn agrees_through(s: &Server, append: &Append, through: u64) -> Verdict {
 fn first_of_run(s: &Server, index: u64) -> u64 {
     let term = s.memory.term_at(index);
     let mut first = index;
+    // Bounded: `first` counts down.
     while first > s.memory.covered + 1 && s.memory.term_at(first - 1) == term {
         first -= 1;
     }

@@ -4,6 +4,7 @@
 
 use super::compare;
 use super::state::{Spec, Verdict};
+use crate::support::loops::LoopGuard;
 use granary::cluster::action::{
     Action, Cut, Heal, Link, MessageAction, MessageChoice, MessageFilter, NetworkAction,
     NodeAction, NodeSelector, Pick, Request, RequestTarget, Tear,
@@ -50,7 +51,9 @@ impl CheckedCluster {
         let Ok(mut plan) = Plan::new(action, &self.cluster) else {
             return Ok(());
         };
+        let mut guard = LoopGuard::for_steps("the end of the action");
         while let Ok(PlanStatus::More) = plan.advance(&mut self.cluster, &mut self.buffer) {
+            guard.count();
             let events = &self.buffer.events;
             self.trail.push(self.cluster.trace_hash());
             for word in events.iter().map(|it| it.fact.word()) {

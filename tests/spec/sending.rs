@@ -10,6 +10,7 @@
 //! | a heartbeat | an empty append | one batch, which may be empty |
 
 use super::state::{Body, Follower, Packet, Role, Server, Verdict, place};
+use crate::support::loops::LoopGuard;
 use granary::cluster::Fact;
 use granary::node::Event;
 
@@ -51,7 +52,9 @@ pub fn predict(s: &mut Server) {
         if needs_snapshot(s, peer) {
             queue_snapshot(s, peer);
         } else if s.is_pipelining {
+            let mut guard = LoopGuard::new("the send window to fill");
             while lacks_entries(s, peer) && !is_window_full(s, &s.followers[&peer]) {
+                guard.count();
                 expect_report_if_resent(s, peer);
                 queue_batch(s, peer);
             }

@@ -191,6 +191,7 @@ impl<'a> Choices<'a> {
 
 /// Recomputes the checksum of every frame from `at` on, as far as the length fields are valid.
 pub fn fix_checksums(bytes: &mut [u8], mut at: usize) {
+    // Bounded: each round moves forward in `bytes`.
     while let Some(head) = bytes.get(at..at + 8) {
         let length = u32::from_le_bytes([head[0], head[1], head[2], head[3]]) as usize;
         let Some(payload) = bytes.get(at + 8..).and_then(|rest| rest.get(..length)) else {

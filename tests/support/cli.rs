@@ -1,5 +1,6 @@
 //! Runs the program without a terminal, and makes temporary folders for it.
 
+use crate::support::process::OutputOrTimeout;
 use std::ffi::OsStr;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -20,23 +21,26 @@ pub struct RunOutput {
 }
 
 /// Runs the program with these arguments and empty standard input.
+#[track_caller]
 pub fn run<W: AsRef<OsStr>>(words: &[W]) -> RunOutput {
     run_with(words, b"")
 }
 
 /// Runs the program with these arguments and `input` on standard input.
+#[track_caller]
 pub fn run_with<W: AsRef<OsStr>>(words: &[W], input: &[u8]) -> RunOutput {
     run_command(&mut program(words), input)
 }
 
 /// Runs a command from [`program`] with `input` on standard input.
+#[track_caller]
 pub fn run_command(command: &mut Command, input: &[u8]) -> RunOutput {
     let mut child = command.spawn().expect("the program is built");
     let mut stdin = child.stdin.take().expect("its input is a pipe");
-    // It may exit without reading everything.
-    let _ = stdin.write_all(input);
-    drop(stdin);
-    let output = child.wait_with_output().expect("it ends");
+    let input = input.to_vec();
+    // The program may never read its input, so the write may block or fail.
+    std::thread::spawn(move || stdin.write_all(&input));
+    let output = child.output_or_timeout().expect("it ends");
     RunOutput {
         code: output.status.code().expect("no signal ended it"),
         out: String::from_utf8(output.stdout).expect("it prints UTF-8"),

@@ -25,6 +25,7 @@ pub fn difference(path: &Path, now: &str) -> Option<String> {
     let same = expected.iter().zip(&now).take_while(|(expected, now)| expected == now).count();
     expected.drain(..same);
     now.drain(..same);
+    // Bounded: each round removes a line.
     while !expected.is_empty() && expected.last() == now.last() {
         expected.pop();
         now.pop();

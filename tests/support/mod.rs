@@ -8,11 +8,14 @@ pub mod effort;
 pub mod golden;
 pub mod left_out;
 pub mod lines;
+pub mod loops;
 pub mod play_files;
+pub mod process;
 #[cfg(unix)]
 pub mod pty;
 #[cfg(unix)]
 pub mod servers;
 pub mod shell;
 pub mod terminal_emulator;
+pub mod wait;
 pub mod window;

@@ -9,6 +9,7 @@ pub fn files_below(folders: &[&str], extension: &str) -> Vec<PathBuf> {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
     let mut folders: Vec<_> = folders.iter().map(|folder| package.join(folder)).collect();
     let mut found = Vec::new();
+    // Bounded: each folder is listed once.
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(folder).expect("a folder of plays can be listed") {
             let path = entry.expect("a folder of plays can be listed").path();

@@ -1,6 +1,7 @@
 //! Exporting a run from a terminal: the replay command printed on exit, the clipboard, and saved plays.
 
 use crate::support::cli::Folder;
+use crate::support::process::OutputOrTimeout;
 use crate::support::pty::{PROGRAM, Pty};
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
@@ -30,7 +31,7 @@ fn in_a_shell(line: &str) -> String {
         .args(["-c", line])
         .env("PATH", format!("{}:{path}", folder.display()))
         .env("LC_ALL", "C.UTF-8")
-        .output()
+        .output_or_timeout()
         .expect("there is a shell");
     let complaint = String::from_utf8_lossy(&ran.stderr).into_owned();
     assert!(ran.status.success(), "{line}: {complaint}");

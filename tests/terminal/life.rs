@@ -20,7 +20,8 @@ mod exiting;
 mod headless;
 mod interruptions;
 
-use crate::support::pty::{ProcessStats, Pty, stats};
+use crate::support::process::OutputOrTimeout;
+use crate::support::pty::{ProcessStats, Pty};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -98,7 +99,7 @@ pub fn blocked_on_output(speed: &str) -> (Pty, Duration) {
     // Large frames soon fill the terminal's buffer.
     for round in 0..10 {
         pty.resize(200 + round % 2, 60);
-        stats::pause(Duration::from_millis(40));
+        std::thread::sleep(Duration::from_millis(40));
     }
     // Longer than the slowest tick, so only a blocked write explains the sleep.
     let (_, since) = ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(1100));
@@ -114,7 +115,7 @@ pub fn shell_in(folder: &Path, line: &str) -> (Option<i32>, String) {
         .current_dir(folder)
         .env("PATH", format!("{}:{path}", home.expect("it is in a folder").display()))
         .env("LC_ALL", "C.UTF-8")
-        .output()
+        .output_or_timeout()
         .expect("there is a shell");
     let said = [ran.stdout, ran.stderr].concat();
     let said = String::from_utf8(said).expect("it speaks UTF-8");

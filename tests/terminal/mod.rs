@@ -133,7 +133,7 @@ fn the_window_still_responds_after_invalid_input_bytes() {
         b"\x1b[200~unfinished q",
     ];
     for bytes in corpus {
-        pty.send(bytes);
+        pty.send_large(bytes.to_vec());
         pty.wait_for_silence(Duration::from_millis(1));
     }
     // Unfinished sequences time out.
@@ -168,7 +168,7 @@ fn the_window_still_responds_after_a_paste_of_several_megabytes() {
     let mut text = b"\x1b[200~".to_vec();
     text.resize(4 * 1024 * 1024, b'q');
     text.extend(b"\x1b[201~");
-    pty.send(&text);
+    pty.send_large(text);
     pty.press(" ");
     pty.wait_for("RUN");
     pty.press("q");

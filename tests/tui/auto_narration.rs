@@ -1,5 +1,6 @@
 //! Automatic narration of a saved run: `PgDn` steps from one important event to the next.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::play::parse_play;
@@ -104,7 +105,9 @@ fn the_narration_includes_notes_and_alarms() {
 fn page_up_goes_back_past_several_events_of_one_step() {
     let (mut window, _) = saved("elect s1; settle; fail s1; submit set x 5; elect s2; settle");
     let mut told = vec![window.view().trace_hash()];
+    let mut guard = LoopGuard::new("the end of the play");
     while !window.reading_column().contains("where the run ended") {
+        guard.count();
         told.push(window.keys("PgDn").view().trace_hash());
     }
     for before in told.iter().rev().skip(1) {
@@ -116,7 +119,9 @@ fn page_up_goes_back_past_several_events_of_one_step() {
 #[test]
 fn every_event_of_one_step_is_narrated() {
     let (mut window, _) = saved("elect s1; settle; fail s1; submit set x 5; elect s2; settle");
+    let mut guard = LoopGuard::new("the text");
     while !window.reading_column().contains("s1 stops") {
+        guard.count();
         assert!(!window.reading_column().contains("where the run ended"), "it is not told");
         window.keys("PgDn");
     }

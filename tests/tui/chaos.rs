@@ -1,5 +1,6 @@
 //! Chaos: what it does, at what pace, and how it gets along with the user.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
 use crate::support::window::scenarios::chaos;
@@ -12,7 +13,9 @@ use granary::session::{At, OpenPlay, Simulation};
 
 /// Runs the clock up to a tick, asking for `batch` ticks at a time.
 fn run_to(window: &mut TestWindow, tick: u64, batch: u64) {
+    let mut guard = LoopGuard::new("the target tick");
     while window.view().now().0 < tick {
+        guard.count();
         window.app.pass_ticks(batch.min(tick - window.view().now().0));
         window.finish_work();
     }
@@ -57,6 +60,7 @@ fn a_log_is_repaired_within_a_minute_and_each_action_can_be_read() {
         app.ui.preferences.set_motion(false);
         let mut window = LiveWindow::of(app);
         let mut reports = Vec::new();
+        // Bounded: by the assertion on the window's clock.
         while !window.shown().contains(" deleted ") {
             let shown = window.run_for(SECOND / 2).shown();
             assert!(window.now() < 60 * SECOND, "seed {seed}:\n{shown}");
@@ -106,7 +110,9 @@ fn it_recovers_from_the_faults_of_the_user() {
 #[test]
 fn why_does_not_blame_the_user_for_its_faults() {
     let mut window = chaos(5, 1).sized(120, 40);
+    let mut guard = LoopGuard::new("a crash");
     while window.view().nodes().all(granary::cluster::NodeView::is_up) {
+        guard.count();
         window.pass_ticks(1);
     }
     window.sees("because chaos caused it").keys("u").line("crash all").sees("you asked for it");
@@ -164,7 +170,9 @@ fn the_prompt_and_the_menu_turn_it_on_and_off() {
 #[test]
 fn an_action_that_was_undone_is_no_longer_reported() {
     let mut window = chaos(7, 2).sized(120, 30);
+    let mut guard = LoopGuard::new("chaos to cut off a server");
     while !window.shown().contains("Chaos cut off") {
+        guard.count();
         window.pass_ticks(1);
     }
     window
@@ -211,7 +219,9 @@ fn it_acts_and_says_so_while_the_user_steps() {
     for key in ["s", "e"] {
         let mut window = chaos(3, 1);
         let mut answers = Vec::new();
+        let mut guard = LoopGuard::new("the target tick");
         while window.view().now().0 < 90 {
+            guard.count();
             answers.push(window.keys(key).status_line());
         }
         for report in ["chaos sent", "chaos cut off"] {
@@ -251,7 +261,9 @@ fn a_typed_command_is_undone_together_with_its_faults() {
     window.keys("space").line("tick 40");
     let before = window.view().trace_hash();
     window.keys(": until event crashed").press_and_step("Enter", 1);
+    let mut guard = LoopGuard::for_steps("the end of the work");
     while window.app.has_work() {
+        guard.count();
         window.app.work(50);
         write_session(&mut window, &mut file);
     }

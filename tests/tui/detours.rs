@@ -1,5 +1,6 @@
 //! Detours from a lesson: once the user acts, the servers run on their own, and surprising outcomes are explained.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::sessions::sentences_before_and_after_restore;
 use granary::cluster::event::Outcome;
@@ -18,9 +19,7 @@ const PATIENCE: usize = 200;
 fn pass(window: &mut TestWindow, ticks: usize) {
     for _ in 0..ticks {
         window.pass_ticks(1);
-        while window.app.ui.alarm.is_some() {
-            window.keys("Enter");
-        }
+        window.press_until("Enter", |it| it.app.ui.alarm.is_none());
     }
 }
 
@@ -97,11 +96,12 @@ fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
     let (mut tried, mut wrong) = (0, Vec::new());
     for play in LESSONS.iter().chain(lecture) {
         let mut window = TestWindow::shipped(play.name);
+        let mut guard = LoopGuard::new("the end of the play");
         while window.app.simulation.next_of_play().is_some() {
+            guard.count();
             window.keys("PgDn");
-            while matches!(window.app.ui.top(), Some(Pane::Alarm | Pane::Be)) {
-                window.keys("PgDn");
-            }
+            window
+                .press_until("PgDn", |it| !matches!(it.app.ui.top(), Some(Pane::Alarm | Pane::Be)));
             // Role play would interrupt with questions.
             window.app.ui.played = None;
             let page = window.app.simulation.page();
@@ -125,7 +125,9 @@ fn crashing_the_leader_at_any_text_of_a_lesson_is_explained_truthfully() {
 /// The lecture, at the text that contains `words`.
 fn lecture_at(words: &str) -> TestWindow {
     let mut window = TestWindow::shipped("lecture");
+    let mut guard = LoopGuard::new("the text");
     while !window.app.simulation.note().is_some_and(|text| text.contains(words)) {
+        guard.count();
         assert!(window.app.simulation.next_of_play().is_some(), "no text says `{words}`");
         window.keys("PgDn");
     }
@@ -166,7 +168,9 @@ fn an_election_decided_by_chance_is_explained_with_its_true_alternative() {
     let mut told = 0;
     for name in ["lessons/figure-8", "lessons/figure-7"] {
         let mut window = TestWindow::shipped(name);
+        let mut guard = LoopGuard::new("the end of the play");
         while window.app.simulation.next_of_play().is_some() {
+            guard.count();
             window.keys("PgDn");
             let page = window.app.simulation.page();
             if matches!(page, Some(Page::Task(_))) || window.view().leader().is_none() {

@@ -1,5 +1,6 @@
 //! An election by hand: the key `<`, the footer's advice, the votes in the rows, a split vote, and the state diagram.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{after, pipelined_after};
 use granary::ids::NodeId;
@@ -239,7 +240,9 @@ fn the_footer_offers_e_while_vote_messages_are_in_flight() {
             for mut window in [TestWindow::of(5), TestWindow::playing("set prevote on")] {
                 window.size = (width, height);
                 assert!(has_votes(window.keys(start)));
+                let mut guard = LoopGuard::new("the last vote");
                 while has_votes(&window) {
+                    guard.count();
                     // The response to a key covers the footer until the next key.
                     window.app.ui.status = None;
                     assert!(footer(&mut window).contains("e step"), "{}", window.shown());
@@ -248,9 +251,7 @@ fn the_footer_offers_e_while_vote_messages_are_in_flight() {
             }
         }
         let mut lesson = TestWindow::shipped("lessons/nobody-wins").sized(width, height);
-        while lesson.app.simulation.task().is_none() {
-            lesson.keys("PgDn");
-        }
+        lesson.press_until("PgDn", |it| it.app.simulation.task().is_some());
         assert!(footer(lesson.keys("2 t")).contains("e step"), "{}", lesson.shown());
     }
 }

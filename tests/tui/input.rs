@@ -1,5 +1,6 @@
 //! Input decoding, tick and frame pacing, and detection of the terminal's capabilities.
 
+use crate::support::loops::LoopGuard;
 use granary::tui::decode::{ANSWER_TIMEOUT, Decoder, KEY_TIMEOUT, PASTE_TIMEOUT, REST_TIMEOUT};
 use granary::tui::input::{Input, Key, KeyCode, PASTE_MAX};
 use granary::tui::pace::{
@@ -18,7 +19,9 @@ fn decode(bytes: &[u8]) -> Vec<Input> {
 
 /// Lets `time` microseconds pass without input.
 fn wait(decoder: &mut Decoder, time: u64, inputs: &mut Vec<Input>) {
+    let mut guard = LoopGuard::new("the decoder to settle");
     while decoder.timeout().is_some_and(|timeout| timeout <= time) {
+        guard.count();
         decoder.settle(inputs);
     }
 }

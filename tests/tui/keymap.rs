@@ -1,5 +1,6 @@
 //! Key bindings: no key has two meanings, every binding is described, and an inactive key says why.
 
+use crate::support::loops::LoopGuard;
 use granary::cluster::Setup;
 use granary::play::parse_play;
 use granary::session::simulation::OpenPlay;
@@ -34,7 +35,9 @@ fn after(what: &str, keys: &str) -> App {
         app.prepare_frame(80, 24);
         app.now += 1_000_000;
         app.update(&Input::Key(key));
+        let mut guard = LoopGuard::for_steps("the end of the work");
         while app.has_work() {
+            guard.count();
             app.work(1000);
         }
     }

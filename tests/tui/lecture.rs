@@ -1,5 +1,6 @@
 //! Lecture mode: its clock and chapter plan, and what the audience sees.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::session::saved::journal::whole_text;
@@ -19,7 +20,9 @@ const MINUTE: u64 = 60_000_000;
 
 /// Advances to the text that contains `words`.
 fn go_to(words: &str, window: &mut TestWindow) {
+    let mut guard = LoopGuard::new("the text");
     while !window.app.simulation.note().is_some_and(|text| text.contains(words)) {
+        guard.count();
         assert!(window.app.simulation.next_of_play().is_some(), "no text says `{words}`");
         window.keys("PgDn");
     }
@@ -67,7 +70,9 @@ fn the_animation_between_texts_plays_however_long_the_previous_text_was_shown() 
     for (text, least) in [("first", 0), ("second", 2), ("third", 2)] {
         let begin = live.run_for(MINUTE / 3).now();
         live.press("\x1b[6~");
+        let mut guard = LoopGuard::new("the text");
         while !live.shown().contains(text) {
+            guard.count();
             assert!(live.0.wait().is_some(), "the text is still to come");
             live.run_for(SECOND / 10);
         }
@@ -94,7 +99,9 @@ fn after_each_question_of_the_lecture_all_answers_fit() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     let mut answers = 0;
+    let mut guard = LoopGuard::new("the end of the play");
     while window.app.simulation.next_of_play().is_some() {
+        guard.count();
         window.keys("PgDn");
         let Some(Page::Text(place)) = window.app.simulation.page() else { continue };
         let Some(question) = window.app.simulation.question_of(place).cloned() else { continue };
@@ -174,7 +181,9 @@ fn a_resumed_lecture_shows_the_same_text_in_the_same_view() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     window.keys("PgDn").app.now += 17 * MINUTE;
+    let mut guard = LoopGuard::new("the end of the play");
     while window.app.simulation.next_of_play().is_some() {
+        guard.count();
         window.keys("PgDn").app.ui.status = None;
         let shown = window.shown();
         let mut simulation = window.app.simulation.clone();
@@ -218,7 +227,9 @@ fn the_texts_of_the_lecture_leave_the_last_column_free() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
     let below = u16::try_from(window.view().node_count()).expect("there are few") + 4;
+    let mut guard = LoopGuard::new("the end of the play");
     while window.app.simulation.next_of_play().is_some() {
+        guard.count();
         let frame = window.keys("PgDn").frame();
         let is_free = |y: &u16| frame[(79, *y)].symbol() == " ";
         assert!((below..23).all(|y| is_free(&y)), "{}", window.shown());

@@ -1,6 +1,7 @@
 //! Lessons and challenges from a student's side: right and wrong guesses, hints, model solutions, hand-ins and going
 //! back, and how questions, tasks and alarms interact.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::{
     assert_reads, at_task, first_task, in_one_line, reading_text,
@@ -73,9 +74,9 @@ fn go_through(play: &ShippedPlay, wrong: Option<usize>) -> (TestWindow, Vec<Page
             page => panic!("{}: {page:?}", play.name),
         };
         window.keys(&key);
-        while window.app.ui.alarm.is_some() || window.app.ui.top() == Some(Pane::Be) {
-            window.keys("PgDn");
-        }
+        window.press_until("PgDn", |it| {
+            it.app.ui.alarm.is_none() && it.app.ui.top() != Some(Pane::Be)
+        });
         let is_failed = window.status_line().starts_with("expect");
         assert!(!is_failed, "{}: {}", play.name, window.status_line());
         if window.status_line().contains("the end of th") {
@@ -322,9 +323,7 @@ fn a_shown_solution_is_not_replayed_as_the_students_own() {
 fn pressing_page_down_again_at_the_end_opens_the_next_lesson() {
     let mut window = TestWindow::shipped("lessons/first-election").sized(80, 24);
     let texts = window.app.simulation.texts().expect("it has texts").all;
-    while window.app.simulation.texts().expect("it has texts").told < texts {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.app.simulation.texts().expect("it has texts").told >= texts);
     // Statements may follow the last text.
     window.keys("PgDn");
     assert!(
@@ -347,9 +346,9 @@ fn the_text_stays_in_place_while_the_play_advances() {
         window.keys("PgDn PgDn");
         // To a text, to a question, and to the first text with another pane below it.
         for (number, key) in [(3, "b"), (5, "PgDn"), (11, "PgDn")] {
-            while window.app.simulation.texts().expect("it has texts").told < number {
-                window.keys("PgDn");
-            }
+            window.press_until("PgDn", |it| {
+                it.app.simulation.texts().expect("it has texts").told >= number
+            });
             let before = window.layout();
             window.press_and_step(key, 3).sees(&format!("{number} of 16"));
             assert!(window.app.simulation.is_telling(), "{number}");
@@ -383,7 +382,9 @@ fn a_text_longer_than_its_area_scrolls() {
     for lesson in LESSONS {
         let mut window = TestWindow::shipped(lesson.name).sized(60, 20);
         let statements = lesson.play().expect("it is a play").statements;
+        let mut guard = LoopGuard::new("the end of the play");
         while !window.status_line().contains("the end of th") {
+            guard.count();
             let page = window.app.simulation.page().expect("there is something to read");
             if let Page::Text(place) | Page::Question(place) | Page::Task(place) = page {
                 let what = &statements[place].what;
@@ -394,7 +395,9 @@ fn a_text_longer_than_its_area_scrolls() {
                 let last = without_pointing(last.expect("it has words"));
                 let last = last.split(' ').next_back().unwrap_or_default();
                 let mut all = reading_text(&mut window);
+                let mut guard = LoopGuard::new("the last page");
                 while reading_text(&mut window).ends_with("Down more") {
+                    guard.count();
                     all += &reading_text(window.keys("Down"));
                 }
                 assert!(all.contains(last), "{last}: {all}");
@@ -490,9 +493,7 @@ fn a_claim_that_a_task_is_impossible_is_confirmed_or_refuted() {
     // An alarm covers the text until it is closed.
     window.line("elect s1 s2; deliver s1->s3 vote; deliver s2->s3 vote").sees("vote-once");
     window.keys("Enter").line("deliver s3->s1 vote-reply; deliver s3->s2 vote-reply");
-    while window.app.ui.alarm.is_some() {
-        window.keys("Enter");
-    }
+    window.press_until("Enter", |it| it.app.ui.alarm.is_none());
     window.sees("Done, in 6 actions.").keys("PgDn");
     window.sees("▌ two");
 }
@@ -503,9 +504,7 @@ fn back_in_a_play_restores_the_cluster_its_rules_and_its_invariants() {
         break one-vote-per-term\nelect s1 s2\nflush\nnote \"two\"\nback begin\nnote \"three\"\nelect s3\nflush\nnote \"four\"\n";
     let mut window = TestWindow::playing(text);
     window.keys("PgDn PgDn").sees("vote-once").misses("▌ two").keys("PgDn");
-    while window.app.ui.alarm.is_some() {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.app.ui.alarm.is_none());
     window.sees("▌ two").sees("vote-once");
     let two = window.view().trace_hash();
     window.keys("PgDn").sees("▌ three").sees("checks ok").misses("vote-once").misses("rule off");
@@ -535,7 +534,9 @@ fn the_lesson_list_shows_progress_and_resumes_a_lesson() {
     let line = "▌ 2 First election";
     window.keys("L").misses("Once more").sees(line).keys("Enter").sees("resumed at ");
     let number = window.app.simulation.texts().expect("it has texts").told;
+    let mut guard = LoopGuard::new("the restart");
     while !window.keys("R").status_line().contains("started again") {
+        guard.count();
         window.sees("back at the ");
     }
     window.keys("PgDn PgDn PgDn").sees("3 of 16");
@@ -547,15 +548,15 @@ fn a_wrong_guess_from_an_earlier_session_gets_its_reply_after_resuming() {
     let mut window = TestWindow::of(5);
     // The first question of this lesson is answered only some texts later.
     window.line("open lessons/log-conflict-repair");
+    let mut guard = LoopGuard::new("the text");
     while window.app.simulation.texts().expect("it has texts").told < 9 {
+        guard.count();
         let is_question = matches!(window.app.simulation.page(), Some(Page::Question(_)));
         window.keys(if is_question { "a" } else { "PgDn" });
     }
     window.line("open figure-8").keys("L / conflict Enter Enter");
     window.sees("resumed at 9 of ");
-    while !matches!(window.app.simulation.page(), Some(Page::Reply(_))) {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| matches!(it.app.simulation.page(), Some(Page::Reply(_))));
     assert_reads(
         &mut window,
         "How many times will s2 go back? ✗ You guessed \"Never: a heartbeat is not checked\".",
@@ -586,9 +587,7 @@ fn r_goes_back_to_the_last_question_or_task_before_a_lesson_starts_over() {
         "{QUESTION}goal leader s2 \"Make s2 lead.\"\nsolve: elect s2\nsolve: flush\nnote \"end\"\n"
     );
     let mut window = TestWindow::playing(&text);
-    while window.app.simulation.next_of_play().is_some() {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.is_at_end_of_play());
     window.sees("▌ end").keys("R").sees("Make s2 lead.").sees("Not yet: ");
     assert_eq!(window.status_line(), "back at the task; R again goes one further back");
     window.keys("3 t R").sees("Not yet: ");
@@ -658,14 +657,10 @@ fn a_solution_that_works_in_the_window_also_passes_as_a_hand_in() {
             continue;
         }
         let mut window = TestWindow::shipped(play.name);
-        while !matches!(window.app.simulation.page(), Some(Page::Task(_))) {
-            window.keys("PgDn");
-        }
+        window.press_until("PgDn", |it| matches!(it.app.simulation.page(), Some(Page::Task(_))));
         for statement in &whole.statements[task.solution.clone()] {
             window.line(statement_text(statement).trim_start_matches("solve: "));
-            while window.app.ui.alarm.is_some() {
-                window.keys("PgDn");
-            }
+            window.press_until("PgDn", |it| it.app.ui.alarm.is_none());
         }
         let text = window.app.simulation.hand_in("Ada").expect("there is a task");
         let exercise = Exercise::of(whole.clone()).expect("it has a goal");

@@ -1,5 +1,6 @@
 //! A notice in the bottom line does not outlive what it says.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::live::SECOND;
 use crate::support::window::scenarios::after;
@@ -9,7 +10,9 @@ use granary::tui::input::Input;
 fn the_lack_of_a_leader_is_reported_only_until_there_is_one() {
     let mut window = after(5, "tick 30");
     window.keys("space x c Enter");
+    let mut guard = LoopGuard::new("a leader");
     while window.view().leader().is_none() {
+        guard.count();
         assert_eq!(window.row("refused"), " refused: there is no leader");
         window.pass_ticks(1);
     }

@@ -1,5 +1,6 @@
 //! Presenter view for a projector: readable from the back row, with a layout that does not shift.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::play::pointing::without_pointing;
@@ -19,7 +20,9 @@ fn the_layout_stays_fixed_between_texts_and_every_text_fits() {
     let mut window = TestWindow::shipped("lecture");
     window.keys("V");
     let (mut first_entries, mut longest) = (BTreeSet::new(), 0);
+    let mut guard = LoopGuard::new("the end of the play");
     while window.app.simulation.next_of_play().is_some() {
+        guard.count();
         window.keys("PgDn").misses("PgDn").misses("─ Servers");
         window.app.ui.status = None;
         let (shown, page) = (window.shown(), window.app.simulation.page());
@@ -66,9 +69,9 @@ fn the_first_screen_of_a_lecture_says_how_to_go_on() {
 fn a_slightly_narrow_window_keeps_the_presenter_view_and_its_values() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
-    while !window.app.simulation.note().is_some_and(|text| text.contains("One of the four")) {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| {
+        it.app.simulation.note().is_some_and(|text| text.contains("One of the four"))
+    });
     window.sees("│ x=2").sees("10  ▏1✓ x=1 ▏1✓ x=2");
     for size in [(79, 24), (72, 24)] {
         window.size = size;
@@ -107,9 +110,7 @@ fn a_question_has_its_answers_beside_the_network() {
     for lesson in LESSONS {
         let mut window = TestWindow::shipped(lesson.name);
         window.keys("V");
-        while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
-            window.keys("PgDn");
-        }
+        window.press_until("PgDn", |it| it.is_at_question());
         let Some(Page::Question(place)) = window.app.simulation.page() else { continue };
         let last = window.app.simulation.question(place).and_then(|asked| asked.choices.last());
         let last = last.expect("it has answers").text.to_string();
@@ -146,7 +147,9 @@ fn cards_never_hide_each_other() {
 fn a_small_window_shows_the_last_reply_in_full() {
     let mut window = TestWindow::shipped("lecture").sized(60, 20);
     window.keys("V");
+    let mut guard = LoopGuard::new("the answer to a question");
     let replies = loop {
+        guard.count();
         let simulation = &window.keys("PgDn").app.simulation;
         let Some(Page::Text(place)) = simulation.page() else { continue };
         let Some(question) = simulation.question_of(place) else { continue };

@@ -1,5 +1,6 @@
 //! Line editing at the prompt, scrolling, and focus.
 
+use crate::support::loops::LoopGuard;
 use granary::ids::NodeId;
 use granary::tui::groups::groups;
 use granary::tui::input::{Key, KeyCode};
@@ -341,10 +342,16 @@ fn the_speed_stops_at_its_lowest_and_highest_setting() {
     assert!(ui.preferences.set_speed("x4"));
     assert!(!ui.preferences.set_speed("x5"));
     assert_eq!(ui.preferences.speed().label, "x4");
-    while ui.preferences.change_speed(true) {}
+    let mut guard = LoopGuard::new("the last speed");
+    while ui.preferences.change_speed(true) {
+        guard.count();
+    }
     assert_eq!(ui.preferences.speed().label, "max");
     assert!(!ui.preferences.has_speed(true));
-    while ui.preferences.change_speed(false) {}
+    let mut guard = LoopGuard::new("the last speed");
+    while ui.preferences.change_speed(false) {
+        guard.count();
+    }
     assert_eq!(ui.preferences.speed().label, "x1/4");
     assert!(!ui.preferences.has_speed(false));
 }

@@ -2,6 +2,7 @@
 //! answers must be true, and the wrong ones false.
 
 use crate::support::effort::{is_long, short_or_long};
+use crate::support::loops::LoopGuard;
 use granary::cluster::{Action, EventBuffer, NodeView, PlanStatus, Setup};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
 use granary::history::Moment;
@@ -25,7 +26,9 @@ fn ask(
         if run.begin(&Instruction::act(action.clone())).is_err() {
             continue;
         }
+        let mut guard = LoopGuard::for_steps("the end of the action");
         loop {
+            guard.count();
             let here = Moment { steps, ..Moment::default() };
             let is_before = |moment: Moment| moment.steps < steps;
             let asked = being.look(&run, here, is_before).cloned();

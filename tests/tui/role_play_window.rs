@@ -1,5 +1,6 @@
 //! Role play in the window: its questions, what stays hidden meanwhile, and how the run continues.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::cluster::NodeView;
 use granary::ids::NodeId;
@@ -79,7 +80,9 @@ fn a_running_clock_pauses_at_a_question_and_resumes_after_it() {
     let mut questions = 0;
     for _ in 0..60 {
         window.pass_ticks(1);
+        let mut guard = LoopGuard::new("the last question");
         while stage(&window) == Some(RolePlayStage::Asked) {
+            guard.count();
             questions += 1;
             assert!(!window.app.ui.is_running && !window.app.has_work());
             // A skipped question is not scored. The answer shows for a moment, then the clock resumes.
@@ -149,7 +152,9 @@ fn a_question_is_asked_again_after_undo() {
 fn every_question_of_the_role_play_lesson_can_be_answered() {
     let mut window = TestWindow::shipped("lessons/be-a-server");
     let (mut right, mut before) = (String::new(), None::<ServerQuestion>);
+    let mut guard = LoopGuard::new("the task");
     while window.app.simulation.page().is_none_or(|page| !matches!(page, Page::Task(_))) {
+        guard.count();
         let asked =
             window.app.ui.played.as_ref().filter(|played| played.stage == RolePlayStage::Asked);
         let Some(question) = asked.and_then(|played| played.being.question()).cloned() else {
@@ -183,7 +188,9 @@ fn a_task_does_not_tell_a_server_what_it_cannot_know() {
         .sees("Not yet.")
         .misses("does not lead");
     window.keys("t A PgDn").line("flush");
+    let mut guard = LoopGuard::new("the last question");
     while window.app.ui.top() == Some(granary::tui::panes::Pane::Be) {
+        guard.count();
         window.sees("A-").keys("A PgDn");
     }
     window.sees("Done, in ");
@@ -195,7 +202,9 @@ fn the_lesson_hides_the_other_servers_between_questions_too() {
     let mut window = TestWindow::shipped("lessons/be-a-server");
     window.keys("PgDn");
     let mut texts = 0;
+    let mut guard = LoopGuard::new("the last question");
     while stage(&window).is_some_and(|stage| stage != RolePlayStage::Over) {
+        guard.count();
         for id in ["s1", "s2"] {
             assert!(
                 window.row(id).trim_end_matches([' ', '│']).ends_with("s3 cannot see this log"),
@@ -231,9 +240,7 @@ fn an_answer_key_does_nothing_while_no_question_is_open() {
     }
     // The same holds in any lesson after a wrong answer.
     let mut window = TestWindow::shipped("lessons/first-election");
-    while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.is_at_question());
     window.keys("a").sees("You guessed").keys("b").sees("You guessed");
     assert_eq!(window.status_line(), "your answer is noted: n goes on");
 }

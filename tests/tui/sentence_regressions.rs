@@ -1,6 +1,7 @@
 //! Regression tests for false sentences. Each case has a play, the phrases that must appear after it, and those that must
 //! not.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::explain::explain;
 use granary::tui::window_verbs::{WindowCommand, read};
@@ -533,7 +534,9 @@ fn explanations_give_the_true_phrase_and_omit_the_false_one_in_corner_cases() {
 fn text_at_place(case: &Case) -> String {
     let play = case.play.replace("LED", LED);
     let mut window = TestWindow::playing(&play.replace(';', "\n")).sized(120, 40);
+    let mut guard = LoopGuard::new("the end of the play");
     while window.app.simulation.begin_next_of_play() {
+        guard.count();
         window.app.simulation.run_until_idle();
     }
     let (place, number) = case.place.split_once(' ').unwrap_or((case.place, ""));

@@ -1,5 +1,6 @@
 //! The window attached to server processes: their status in the header, and returning to the live view.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::sessions::sentences_before_and_after_restore;
 use granary::cluster::Action;
@@ -20,7 +21,10 @@ fn following() -> TestWindow {
 fn deliver_news(window: &mut TestWindow, ticks: u64, news: News) -> &mut TestWindow {
     let actions = (0..ticks).map(|_| Action::Tick(1)).collect();
     window.app.hear_servers(News { actions, ..news });
-    while window.app.follow_servers() {}
+    let mut guard = LoopGuard::new("the window to catch up");
+    while window.app.follow_servers() {
+        guard.count();
+    }
     window
 }
 

@@ -124,9 +124,7 @@ fn stepping_through_own_logs_gives_the_rejections_that_explain_predicts() {
         for key in ["e", "s"] {
             let mut window = TestWindow::of(5);
             window.keys(&format!("I {logs} Enter Esc 1 t"));
-            while window.view().now().0 < 25 {
-                window.keys(key);
-            }
+            window.press_until(key, |it| it.view().now().0 >= 25);
             let simulation = &window.app.simulation;
             for follower in answers.repair(NodeId(1)).followers {
                 let count = follower.rejected.len();

@@ -236,9 +236,7 @@ fn a_row_about_several_servers_has_no_singular_reason() {
     let mut several = 0;
     for play in granary::session::LESSONS {
         let mut window = TestWindow::shipped(play.name);
-        while window.app.simulation.next_of_play().is_some() {
-            window.keys("PgDn");
-        }
+        window.press_until("PgDn", |it| it.is_at_end_of_play());
         let view = View::of(&window.app.simulation, &window.app.ui);
         let feed = window.app.simulation.feed();
         for row in view.rows().iter().filter(|row| !row.others.is_empty()) {

@@ -167,6 +167,7 @@ impl DiskAndModel {
 fn random_operations_give_the_same_bytes_as_an_eagerly_written_file() {
     random!(900, 300, |input| {
         let (mut choices, mut twins) = (Choices::of(input), DiskAndModel::new());
+        // Bounded: each round uses up choices.
         while !choices.is_empty() {
             twins.act(&any_act(&mut choices));
         }

@@ -1,5 +1,6 @@
 //! Power cuts with files: the simulator's order of effects also keeps writes durable on the operating system's disks.
 
+use crate::support::loops::LoopGuard;
 use granary::command::Command;
 use granary::ids::{NodeId, NodeSet};
 use granary::log::Config;
@@ -70,7 +71,9 @@ impl Machine {
             .collect();
         let mut wires = Network { sends_left: self.rng.range(50..=500), ..Network::default() };
         let mut lost = Vec::new();
+        let mut guard = LoopGuard::new("the power cut");
         while self.tick(&mut servers, &mut wires).is_ok() {
+            guard.count();
             for (server, ..) in servers.values().filter(|(server, ..)| leads_safely(&server.node)) {
                 let is_lost = |key: &u64| server.store.get(&key.to_be_bytes()).is_none();
                 lost.extend(self.promised.iter().copied().filter(is_lost));

@@ -1,6 +1,7 @@
 //! The answers for known logs, and their words.
 
 use super::{FIGURE_7, analyse, run_all_plays, run_text};
+use crate::support::loops::LoopGuard;
 use granary::explain::logs::{Analysis, Logs, Verdict};
 use granary::ids::{Index, Term};
 
@@ -175,7 +176,9 @@ fn the_answers_do_not_depend_on_the_slices() {
     for text in [FIGURE_7, "1 / 2 / 3", "- / 1 / 1 / 1 / 2"] {
         let mut analysis = Analysis::new(Logs::parse(text).expect("these are logs"));
         let mut slices = 0;
+        let mut guard = LoopGuard::for_steps("the end of the analysis");
         while analysis.advance(1).is_none() {
+            guard.count();
             slices += 1;
         }
         let sliced = analysis.finish();

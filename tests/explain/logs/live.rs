@@ -15,9 +15,7 @@ use std::collections::BTreeSet;
 
 fn act(simulation: &mut Simulation, line: &str) {
     simulation.queue_line(line).unwrap_or_else(|error| panic!("{line}: {error}"));
-    while simulation.is_busy() {
-        simulation.run_until_idle();
-    }
+    simulation.run_until_idle();
 }
 
 fn after(text: &str) -> Simulation {
@@ -259,9 +257,7 @@ fn fuzzed_runs_have_possible_logs_and_lose_no_safe_entry() {
         judge.safe.clear();
         for (done, action) in outcome.ending.done.iter().enumerate() {
             simulation.begin(action.clone());
-            while simulation.is_busy() {
-                simulation.run_until_idle();
-            }
+            simulation.run_until_idle();
             let view = simulation.view();
             if simulation.history().current_run().checker().faults_outside_model()
                 != DiskLosses::default()

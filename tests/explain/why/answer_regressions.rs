@@ -1,5 +1,6 @@
 //! Regression tests for false answers. Each case has a play, a question, and phrases that must and must not appear.
 
+use crate::support::loops::LoopGuard;
 use granary::cluster::RequestId;
 use granary::explain::why::WhyQuestion::{
     self, NotAnswered, NotCommitted, NotLeader, Nothing, Refused, UnderWay, Waits,
@@ -162,7 +163,9 @@ fn answers_give_the_true_phrase_and_omit_the_false_one_in_corner_cases() {
 fn at_end(play: &str) -> Simulation {
     let play = parse_play(&play.replace("; ", "\n")).expect("the play can be read");
     let mut simulation = Simulation::open(OpenPlay::new("case", play));
+    let mut guard = LoopGuard::new("the end of the play");
     while simulation.begin_next_of_play() {
+        guard.count();
         let said = simulation.run_until_idle();
         assert!(!matches!(said, Some(StatementOutcome::Failed { .. })), "{said:?}");
     }

@@ -3,6 +3,7 @@
 //!
 //! The checks parse the rendered text, so that a sentence cannot be right in the code and wrong on the screen.
 
+use crate::support::loops::LoopGuard;
 use granary::cluster::{ClusterEvent, ClusterView, EventBuffer, NodeView, PlanStatus, Setup};
 use granary::explain::explain;
 use granary::explain::facts::{Committed, Facts};
@@ -85,7 +86,9 @@ fn run(seed: u64, rules: Rules) {
             continue;
         }
         let mut happened = EventBuffer::default();
+        let mut guard = LoopGuard::for_steps("the end of the action");
         while let Ok(progress) = run.advance(&mut happened) {
+            guard.count();
             for event in happened.events.drain(..) {
                 check_sentence(&event, run.view(), rules, &place);
             }

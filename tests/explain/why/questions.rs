@@ -1,6 +1,7 @@
 //! Questions at key moments of the shipped plays. The expected answers were derived from the Raft paper.
 
 use crate::support::effort::short_or_long;
+use crate::support::loops::LoopGuard;
 use crate::support::play_files::{package_root, read_play};
 use granary::cluster::event::RequestId;
 use granary::explain::why::WhyQuestion::{
@@ -21,7 +22,9 @@ pub fn run_play_until(name: &str, statement: &str, nth: usize) -> Simulation {
     };
     let mut simulation = Simulation::open(OpenPlay::new(name.to_owned(), play));
     let mut left = nth;
+    let mut guard = LoopGuard::new("the statement");
     while left > 0 {
+        guard.count();
         let next = simulation.next_of_play().expect("the play has such a statement");
         left -= usize::from(statement_text(next).starts_with(statement));
         simulation.begin_next_of_play();
@@ -202,7 +205,9 @@ fn questions() -> Vec<WhyQuestion> {
 fn every_question_has_an_answer_at_every_moment_of_every_play() {
     for shipped in granary::session::SHIPPED.iter().step_by(short_or_long(5, 1)) {
         let mut simulation = run_play_until(shipped.name, "", 1);
+        let mut guard = LoopGuard::new("the end of the play");
         loop {
+            guard.count();
             for question in questions() {
                 assert_complete(&simulation.why(question), shipped.name);
             }

@@ -1,6 +1,7 @@
 //! Partial-order reduction: trying commuting moves in one order finds the same states as trying every order.
 
 use super::{condition, run_to_end};
+use crate::support::loops::finish_search;
 use granary::cluster::event::Setting;
 use granary::cluster::settings::NetworkSettings;
 use granary::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, Setup, StateHash};
@@ -42,7 +43,7 @@ fn moves_made(start: &Cluster, moves: &Moves, what: &str) -> [u64; 2] {
     let [every, one] = [true, false].map(|minds_order| {
         let goal = Everything { minds_order, states: RefCell::default() };
         let mut walk = BreadthFirstSearch::new(goal, start.clone(), (), moves.clone(), 1500);
-        while walk.work(1000) == SearchStatus::More {}
+        finish_search(&mut walk, 1000);
         walk
     });
     assert_eq!((one.states(), one.depth()), (every.states(), every.depth()), "{what}");
@@ -156,7 +157,7 @@ impl Goal for EveryOrder {
 #[test]
 fn the_reduction_finds_the_same_path_to_a_condition() {
     fn search<G: Goal>(mut walk: BreadthFirstSearch<G>) -> (Vec<Move>, u64) {
-        while walk.work(1000) == SearchStatus::More {}
+        finish_search(&mut walk, 1000);
         assert_eq!(walk.status(), SearchStatus::Found);
         (walk.way(), walk.made())
     }

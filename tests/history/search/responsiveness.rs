@@ -1,6 +1,7 @@
 //! Responsiveness of a search: each slice of work stays short, even with long logs.
 
 use crate::bench::figures::cpu_seconds;
+use crate::support::loops::LoopGuard;
 use granary::play::parse_play;
 use granary::session::simulation::OpenPlay;
 use granary::session::{Simulation, StatementOutcome};
@@ -16,7 +17,9 @@ fn with_long_logs(entries: usize, settings: &str) -> Simulation {
     );
     let play = parse_play(&text).expect("it is a play");
     let mut simulation = Simulation::open(OpenPlay::new("long", play));
+    let mut guard = LoopGuard::new("the end of the play");
     while simulation.begin_next_of_play() {
+        guard.count();
         let said = simulation.run_until_idle();
         assert!(!matches!(said, Some(StatementOutcome::Failed { .. })), "{said:?}");
     }
@@ -30,7 +33,9 @@ fn no_slice_of_a_search_reads_whole_logs() {
         let mut simulation = with_long_logs(100_000, settings);
         let (mut longest, mut begin) = (0.0_f64, cpu_seconds());
         simulation.find("leaders >= 3", 300).expect("a condition");
+        let mut guard = LoopGuard::for_steps("the end of the work");
         while simulation.is_busy() {
+            guard.count();
             longest = longest.max(cpu_seconds() - begin);
             begin = cpu_seconds();
             simulation.work(1);

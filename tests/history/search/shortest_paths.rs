@@ -1,6 +1,7 @@
 //! Search for a condition: the path found is shortest and playable, and a failed search says how far it got.
 
 use super::{condition, run_to_end};
+use crate::support::loops::{LoopGuard, finish_search};
 use granary::cluster::EventBuffer;
 use granary::ids::{NodeId, NodeSet};
 use granary::play::parse_play;
@@ -25,7 +26,7 @@ fn walk(
 }
 
 fn finished(mut walk: BreadthFirstSearch<ConditionGoal>) -> BreadthFirstSearch<ConditionGoal> {
-    while walk.work(1000) == SearchStatus::More {}
+    finish_search(&mut walk, 1000);
     walk
 }
 
@@ -92,7 +93,9 @@ fn a_condition_may_name_a_server_that_joins_on_the_path() {
     simulation.finish_opening().expect("it runs");
     simulation.find("s4 commit>=3", 20_000).expect("it may be looked for");
     let mut found = false;
+    let mut guard = LoopGuard::for_steps("the end of the work");
     while simulation.is_busy() {
+        guard.count();
         let said = simulation.work(1000);
         found |= matches!(said, Some(StatementOutcome::SearchEnded(way)) if way.status == SearchStatus::Found);
     }
@@ -101,7 +104,9 @@ fn a_condition_may_name_a_server_that_joins_on_the_path() {
     assert!(simulation.find("leader s8", 100).is_ok());
     assert!(simulation.find("leader s9", 100).is_err(), "four more are taken in at most");
     assert!(simulation.find("same log s1 s8", 100).is_ok());
+    let mut guard = LoopGuard::for_steps("the end of the work");
     while simulation.is_busy() {
+        guard.count();
         let said = simulation.work(1000);
         assert!(
             !matches!(said, Some(StatementOutcome::SearchEnded(way)) if way.way.is_empty() && way.status == SearchStatus::Found)
@@ -125,7 +130,7 @@ fn slicing_caching_and_symmetry_do_not_change_the_result() {
     let wanted = "event truncated s3";
     let whole = finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000));
     let mut sliced = walk("cluster 3", wanted, Moves::by_hand(), 200_000);
-    while sliced.work(1) == SearchStatus::More {}
+    finish_search(&mut sliced, 1);
     for copies in [0, 1, 50] {
         let few = finished(walk("cluster 3", wanted, Moves::by_hand(), 200_000).keeping(copies));
         assert_eq!(

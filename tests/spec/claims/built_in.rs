@@ -3,6 +3,7 @@
 use super::coverage::Coverage;
 use super::follow;
 use crate::support::effort::short_or_long;
+use crate::support::loops::LoopGuard;
 use granary::cluster::{Action, EventBuffer, PlanStatus};
 use granary::play::script::ScriptStep;
 use granary::play::{Instruction, Play, Run, Script};
@@ -23,7 +24,9 @@ impl PlayTrace {
         let mut script = Script::default();
         for statement in &play.statements {
             script.begin(statement, &run);
+            let mut guard = LoopGuard::for_steps("the end of the statement");
             loop {
+                guard.count();
                 match script.next(&run) {
                     Ok(ScriptStep::Do { instruction, .. }) => {
                         execute(&mut run, &instruction);
@@ -48,7 +51,9 @@ impl PlayTrace {
 fn execute(run: &mut Run, instruction: &Instruction) {
     run.begin(instruction).expect("a built-in play's action is possible");
     let mut events = EventBuffer::default();
+    let mut guard = LoopGuard::for_steps("the end of the action");
     while run.advance(&mut events) == Ok(PlanStatus::More) {
+        guard.count();
         events.clear();
     }
 }

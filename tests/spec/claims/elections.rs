@@ -152,9 +152,7 @@ fn deliver(from: NodeId, to: Option<NodeId>, pick: Pick) -> Action {
 
 fn act(simulation: &mut Simulation, action: &Action) {
     simulation.begin(action.clone());
-    while simulation.is_busy() {
-        simulation.run_until_idle();
-    }
+    simulation.run_until_idle();
 }
 
 /// The events of those actions that are possible.

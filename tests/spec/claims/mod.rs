@@ -31,6 +31,7 @@ mod waiting;
 
 use super::state::Verdict;
 use crate::support::effort::short_or_long;
+use crate::support::loops::LoopGuard;
 use coverage::Coverage;
 use granary::cluster::action::Request;
 use granary::cluster::{Action, EventBuffer, PlanStatus, Setup};
@@ -212,7 +213,9 @@ fn follow(
         if run.begin(&Instruction::act(action.clone())).is_err() {
             continue;
         }
+        let mut guard = LoopGuard::for_steps("the end of the action");
         loop {
+            guard.count();
             played.before(&run, &truth, action, done);
             let progress = run.advance(&mut happened);
             truth.step(&happened.events, run.view())?;
@@ -223,9 +226,7 @@ fn follow(
             }
         }
         simulation.begin(action.clone());
-        while simulation.is_busy() {
-            simulation.run_until_idle();
-        }
+        simulation.run_until_idle();
         if is_asked(done) {
             assert_eq!(simulation.view().trace_hash(), run.view().trace_hash());
             truth.look(&run);

@@ -8,6 +8,7 @@ use super::deletions;
 use super::pane_text::numbers;
 use super::truth::{Truth, image};
 use super::waiting;
+use crate::support::loops::LoopGuard;
 use crate::support::window::frame_text::{blank, now_lines};
 use granary::cluster::{
     Action, ClusterView, EventBuffer, NetworkSettings, NodeView, PlanStatus, Setup,
@@ -534,7 +535,9 @@ impl Moment<'_> {
         let mut spec = self.truth.spec.clone();
         for action in actions(self.simulation, line) {
             run.begin(&Instruction::act(action)).expect("it can be done");
+            let mut guard = LoopGuard::for_steps("the end of the action");
             loop {
+                guard.count();
                 let mut buffer = EventBuffer::default();
                 let status = run.advance(&mut buffer);
                 spec.step(&buffer.events, run.view()).expect("the second Raft accepts the step");
@@ -570,6 +573,7 @@ fn write_in(text: &str) -> Option<&str> {
 fn pattern_of(sentence: &str) -> String {
     let mut pattern = sentence.replace(|sign: char| sign.is_ascii_digit(), "N");
     for (several, one) in [("NN", "N"), ("#N-N", "#N"), ("sN, sN", "sN"), ("sN and sN", "sN")] {
+        // Bounded: the pattern gets shorter.
         while pattern.contains(several) {
             pattern = pattern.replace(several, one);
         }

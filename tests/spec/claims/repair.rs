@@ -6,6 +6,7 @@ use super::coverage::Coverage;
 use super::pane_text::{WIDTH, drawn, index_over, numbers, plain_ui};
 use super::truth::{Truth, image};
 use crate::support::effort::short_or_long;
+use crate::support::loops::LoopGuard;
 use granary::cluster::action::{MessageAction, MessageChoice, Pick};
 use granary::cluster::{Action, EventBuffer, Fact, NodeView, PlanStatus, Setup};
 use granary::fuzz::{FuzzOptions, StopCondition, run_seed};
@@ -409,9 +410,7 @@ fn follow(setup: Setup, actions: &[Action], coverage: &mut Coverage) -> Verdict 
         }
         finish(&mut run, &mut truth)?;
         simulation.begin(action);
-        while simulation.is_busy() {
-            simulation.run_until_idle();
-        }
+        simulation.run_until_idle();
         if is_repairing(&truth, run.view().rules()) {
             truth.look(&run);
             check(&simulation, &run, &truth, coverage)
@@ -429,7 +428,9 @@ fn tick_by_tick(action: &Action) -> Vec<Action> {
 }
 
 pub fn finish(run: &mut Run, truth: &mut Truth) -> Verdict {
+    let mut guard = LoopGuard::for_steps("the end of the action");
     loop {
+        guard.count();
         let mut happened = EventBuffer::default();
         let progress = run.advance(&mut happened);
         truth.step(&happened.events, run.view())?;

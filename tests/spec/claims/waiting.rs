@@ -5,6 +5,7 @@ use super::super::state::Verdict;
 use super::coverage::Coverage;
 use super::pane_text::numbers;
 use super::truth::Truth;
+use crate::support::loops::LoopGuard;
 use granary::cluster::action::NodeSelector;
 use granary::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, Fact, NodeView};
 use granary::explain::why::WhyQuestion;
@@ -79,7 +80,9 @@ fn pass(
     mut is_it: impl FnMut(&ClusterEvent) -> bool,
 ) -> Option<u64> {
     let start = cluster.view().now().0;
+    let mut guard = LoopGuard::for_steps("the target tick");
     while cluster.view().now().0 < start + ticks || cluster.is_mid_tick() {
+        guard.count();
         let mut buffer = EventBuffer::default();
         // A tick that has begun is finished first, without being counted.
         let tick = Action::Tick(u64::from(!cluster.is_mid_tick()));

@@ -1,6 +1,7 @@
 //! Exit of a program in a pseudo-terminal: its code, its timing, and whether it restored the terminal.
 
-use super::{INITIAL_SCREEN, Pty, TIMEOUT, modes, pty_size};
+use super::wait::{Deadline, TIMEOUT};
+use super::{INITIAL_SCREEN, Pty, modes, pty_size};
 use portable_pty::{ExitStatus, native_pty_system};
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::RecvTimeoutError;
@@ -63,8 +64,9 @@ impl Pty {
     }
 
     fn read_to_the_end(&mut self) {
+        let deadline = Deadline::start();
         loop {
-            match self.output.recv_timeout(TIMEOUT) {
+            match self.receive(&deadline) {
                 Ok(bytes) => self.process_output(&bytes),
                 Err(RecvTimeoutError::Disconnected) => return,
                 Err(RecvTimeoutError::Timeout) => {
@@ -93,7 +95,8 @@ impl Pty {
     pub fn close(mut self, before: impl FnOnce()) -> (Exit, Instant) {
         self.stop_reader.store(true, Ordering::SeqCst);
         self.press("\x0c");
-        while self.output.recv_timeout(TIMEOUT).is_ok() {}
+        let deadline = Deadline::start();
+        while self.receive(&deadline).is_ok() {}
         self.keys = Box::new(std::io::sink());
         let other = native_pty_system().openpty(pty_size(1, 1));
         let other = other.expect("the machine has pseudo-terminals").master;

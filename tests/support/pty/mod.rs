@@ -1,6 +1,6 @@
 //! Pseudo-terminal driver: runs the binary, sends it keys, and emulates its screen.
 //!
-//! Waits end as soon as their condition holds, or fail at [`TIMEOUT`] and show the screen. `end` has the checks at exit,
+//! Waits end as soon as their condition holds, or fail at [`wait::TIMEOUT`] and show the screen. `end` has the checks at exit,
 //! and `stats` inspects the running process.
 
 mod end;
@@ -9,6 +9,7 @@ pub mod stats;
 pub use end::Exit;
 pub use stats::ProcessStats;
 
+use super::wait::{self, Deadline, with_timeout};
 use portable_pty::{CommandBuilder, ExitStatus, MasterPty, PtySize, native_pty_system};
 use std::ffi::OsStr;
 use std::io::{Read, Write};
@@ -16,12 +17,9 @@ use std::num::NonZeroU16;
 use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::mpsc::{Receiver, SyncSender, channel, sync_channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, channel, sync_channel};
 use std::thread;
 use std::time::{Duration, Instant};
-
-/// The limit for any wait.
-pub const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The number of output chunks buffered for the test. Beyond that, the terminal is not read.
 const CHUNKS_MAX: usize = 8;
@@ -130,6 +128,14 @@ impl Pty {
         let _ = self.keys.write_all(bytes);
     }
 
+    /// Like [`Self::send`], for input that may not fit into the terminal's buffer, and so blocks until the program reads it.
+    #[track_caller]
+    pub fn send_large(&mut self, bytes: Vec<u8>) {
+        let mut keys = std::mem::replace(&mut self.keys, Box::new(std::io::sink()));
+        let write = move || keys.write_all(&bytes).map(|()| keys);
+        self.keys = with_timeout("the program to read its input", write).expect("it is running");
+    }
+
     pub fn resize(&mut self, width: u16, height: u16) {
         self.is_resized = true;
         self.master.resize(pty_size(width, height)).expect("a terminal can be resized");
@@ -168,17 +174,20 @@ impl Pty {
     }
 
     /// Waits until the screen shows this text.
+    #[track_caller]
     pub fn wait_for(&mut self, text: &str) {
         self.wait_until(text, |screen| screen.contents().contains(text));
     }
 
     /// Waits for a complete frame that shows `text`, and returns it.
+    #[track_caller]
     pub fn wait_for_frame(&mut self, text: &str) -> String {
         self.wait(text, |pty| pty.written.ends_with(FRAME_END) && pty.shown().contains(text));
         self.shown()
     }
 
     /// Presses Ctrl-L, and waits for the whole frame that follows. By then, the program has read all earlier input.
+    #[track_caller]
     pub fn redraw(&mut self) {
         let seen = self.written.len();
         self.press("\x0c");
@@ -189,16 +198,17 @@ impl Pty {
     }
 
     /// Waits until the screen satisfies the condition. `name` appears in the failure message.
+    #[track_caller]
     pub fn wait_until(&mut self, name: &str, condition: impl Fn(&vt100::Screen) -> bool) {
         self.wait(name, |pty| condition(pty.screen()));
     }
 
     /// Reads the terminal until the condition holds.
+    #[track_caller]
     fn wait(&mut self, name: &str, condition: impl Fn(&Self) -> bool) {
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = Deadline::start();
         while !condition(self) {
-            let left = deadline.saturating_duration_since(Instant::now());
-            match self.output.recv_timeout(left) {
+            match self.receive(&deadline) {
                 Ok(bytes) => self.process_output(&bytes),
                 Err(why) => panic!("waited for {name:?}: {why}; the screen:\n{}", self.shown()),
             }
@@ -206,20 +216,19 @@ impl Pty {
     }
 
     /// Waits until nothing has been written for `quiet`.
+    #[track_caller]
     pub fn wait_for_silence(&mut self, quiet: Duration) {
-        let deadline = Instant::now() + TIMEOUT;
+        let deadline = Deadline::start();
         while let Ok(bytes) = self.output.recv_timeout(quiet) {
             self.process_output(&bytes);
-            assert!(Instant::now() < deadline, "it keeps writing; the screen:\n{}", self.shown());
+            assert!(!deadline.has_passed(), "it keeps writing; the screen:\n{}", self.shown());
         }
     }
 
     /// Reads the terminal for `time`.
     pub fn read_for(&mut self, time: Duration) {
-        let end = Instant::now() + time;
-        while let Ok(bytes) =
-            self.output.recv_timeout(end.saturating_duration_since(Instant::now()))
-        {
+        let end = Deadline::after(time);
+        while let Ok(bytes) = self.receive(&end) {
             self.process_output(&bytes);
         }
     }
@@ -228,7 +237,8 @@ impl Pty {
     /// killed while it wrote a frame.
     pub fn kill(mut self) -> [String; 2] {
         signal(self.pid, "KILL");
-        while let Ok(bytes) = self.output.recv_timeout(TIMEOUT) {
+        let deadline = Deadline::start();
+        while let Ok(bytes) = self.receive(&deadline) {
             self.process_output(&bytes);
         }
         let ends = |at: &usize| self.written[..*at].ends_with(FRAME_END);
@@ -242,6 +252,14 @@ impl Pty {
     /// Whether the termios modes differ from the initial ones.
     pub fn is_raw(&self) -> bool {
         self.modes_before != modes(&*self.master)
+    }
+
+    /// The next chunk of output. Times out at the deadline even if the program keeps writing.
+    fn receive(&self, deadline: &Deadline) -> Result<Vec<u8>, RecvTimeoutError> {
+        if deadline.has_passed() {
+            return Err(RecvTimeoutError::Timeout);
+        }
+        self.output.recv_timeout(deadline.remaining())
     }
 
     fn process_output(&mut self, bytes: &[u8]) {
@@ -297,6 +315,7 @@ fn forward_output(
     stop: &AtomicBool,
 ) {
     let mut chunk = [0; 4096];
+    // Bounded: no test waits for this thread, which ends when the terminal closes.
     while let Ok(count @ 1..) = reader.read(&mut chunk) {
         if stop.load(Ordering::SeqCst) || sender.send(chunk[..count].to_vec()).is_err() {
             return;

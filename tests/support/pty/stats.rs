@@ -1,12 +1,10 @@
 //! Process statistics from Linux's `/proc`: sleep state, wake-ups, CPU time and memory.
 
-use super::TIMEOUT;
+use super::wait::{Deadline, wait_until};
 use std::fs;
-use std::sync::mpsc::channel;
 use std::time::{Duration, Instant};
 
-/// The polling interval.
-const BETWEEN_LOOKS: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// One sample of a process's statistics.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -42,11 +40,12 @@ impl ProcessStats {
 
     /// Waits until a process has slept for `quiet`, and returns when that sleep began.
     pub fn wait_until_asleep(pid: u32, quiet: Duration) -> (Self, Instant) {
-        let begin = Instant::now();
-        let (mut last, mut since) = (Self::of(pid), begin);
+        let mut last = Self::of(pid);
+        let mut since = Instant::now();
+        let deadline = Deadline::start();
         while since.elapsed() < quiet {
-            assert!(begin.elapsed() < TIMEOUT, "it does not fall asleep");
-            pause(BETWEEN_LOOKS);
+            deadline.check("the process to fall asleep");
+            std::thread::sleep(POLL_INTERVAL);
             let now = Self::of(pid);
             if now.switches != last.switches || !now.is_asleep {
                 (last, since) = (now, Instant::now());
@@ -57,15 +56,10 @@ impl ProcessStats {
 
     /// Waits until a process is stopped.
     pub fn wait_until_stopped(pid: u32) {
-        let begin = Instant::now();
-        let is_stopped = || {
+        wait_until("the process to stop", || {
             let status = fs::read_to_string(format!("/proc/{pid}/status"));
             line(&status.expect("the process lives"), "State:").starts_with('T')
-        };
-        while !is_stopped() {
-            assert!(begin.elapsed() < TIMEOUT, "it does not stop");
-            pause(BETWEEN_LOOKS);
-        }
+        });
     }
 }
 
@@ -84,12 +78,6 @@ pub fn child(pid: u32) -> u32 {
     let children = fs::read_to_string(format!("/proc/{pid}/task/{pid}/children"));
     let children = children.expect("the kernel lists children");
     children.trim().parse().expect("one child")
-}
-
-/// Sleeps, for cases with no condition to wait for.
-pub fn pause(time: Duration) {
-    let (_sender, never) = channel::<()>();
-    let _ = never.recv_timeout(time);
 }
 
 fn number(status: &str, name: &str) -> u64 {

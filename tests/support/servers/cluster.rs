@@ -2,6 +2,9 @@
 
 use super::redis::{self, Answer};
 use crate::support::left_out::left_out;
+use crate::support::loops::LoopGuard;
+use crate::support::process::OutputOrTimeout;
+use crate::support::wait::{wait_for, wait_until};
 use rustix::net::{self, AddressFamily, SocketType};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::fs::{self, File};
@@ -10,13 +13,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread;
-use std::time::{Duration, Instant};
 use tempfile::TempDir;
 
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
-/// How long a test waits for anything.
-const PATIENCE: Duration = Duration::from_secs(60);
-const PAUSE: Duration = Duration::from_millis(20);
 
 pub struct Cluster {
     folder: TempDir,
@@ -26,13 +25,17 @@ pub struct Cluster {
     options: Vec<String>,
     /// The process of server N is at index N - 1, or `None` if it is not running.
     servers: Vec<Option<Child>>,
+    /// The server that [`Self::pause`] has stopped.
+    paused: Option<usize>,
 }
 
 /// An address that no other test has. It is below the ports that the system gives to outgoing connections, so it stays
 /// free while its server is down.
 pub fn free_address() -> SocketAddr {
     static NEXT: AtomicU32 = AtomicU32::new(0);
+    let mut guard = LoopGuard::new("a free port");
     loop {
+        guard.count();
         let port =
             20_000 + (std::process::id() % 24 * 500 + NEXT.fetch_add(1, Ordering::SeqCst)) % 12_000;
         let address =
@@ -67,15 +70,18 @@ impl Cluster {
             founders,
             addresses: (0..founders).map(|_| free_address()).collect(),
             options: Vec::new(),
+            paused: None,
             servers: (0..founders).map(|_| None).collect(),
         }
     }
 
+    #[track_caller]
     pub fn start(servers: usize) -> Self {
         Self::stopped(servers).start_with("")
     }
 
     /// Starts the initial members. `options` also apply to every server that is started later.
+    #[track_caller]
     pub fn start_with(mut self, options: &str) -> Self {
         self.options = options.split_whitespace().map(str::to_owned).collect();
         (1..=self.founders).for_each(|server| self.start_server(server));
@@ -91,6 +97,7 @@ impl Cluster {
     }
 
     /// Adds a server, starts it, and waits until it votes; returns its number.
+    #[track_caller]
     pub fn add(&mut self) -> usize {
         let server = self.reserve_server(free_address());
         self.change_members(&format!("add {server} {}", self.address(server)));
@@ -99,8 +106,9 @@ impl Cluster {
         server
     }
 
+    #[track_caller]
     pub fn wait_until_it_votes(&self, server: usize) {
-        within_patience(|| {
+        wait_for(&format!("s{server} to become a voter"), || {
             let (_, table) = self.admin("members");
             let row = table.lines().find(|row| row.starts_with(&format!("s{server} ")))?;
             (row.contains("follower") || row.contains("leader")).then_some(())
@@ -111,12 +119,12 @@ impl Cluster {
     #[track_caller]
     pub fn change_members(&self, words: &str) {
         let mut may_be_done = false;
-        within_patience(|| {
+        wait_until(&format!("`members {words}` to succeed"), || {
             let (code, output) = self.admin(&format!("members {words}"));
             let is_transient = ["cannot reach", "in time"].iter().any(|it| output.contains(it));
             assert!(code != 2 || may_be_done || is_transient, "{output}");
             may_be_done |= code == 1;
-            (code == 0 || code == 2 && !is_transient).then_some(())
+            code == 0 || code == 2 && !is_transient
         });
     }
 
@@ -158,17 +166,38 @@ impl Cluster {
         (1..=self.servers.len()).filter(|server| self.servers[server - 1].is_some()).collect()
     }
 
+    /// The running servers that are not paused. A request to a paused one would block.
+    fn responsive(&self) -> impl Iterator<Item = usize> {
+        self.running().into_iter().filter(|server| self.paused != Some(*server))
+    }
+
+    /// Sends SIGSTOP to a server. [`Self::ask`] and [`Self::leader`] skip it until [`Self::resume`].
+    pub fn pause(&mut self, server: usize) {
+        signal(self.pid(server), "STOP");
+        self.paused = Some(server);
+    }
+
+    pub fn resume(&mut self) {
+        let server = self.paused.take().expect("a server is paused");
+        signal(self.pid(server), "CONT");
+    }
+
     /// A server that runs and does not lead.
+    #[track_caller]
     pub fn follower(&self) -> usize {
         let leader = self.leader();
         self.running().into_iter().find(|server| *server != leader).expect("there is one")
     }
 
+    #[track_caller]
     pub fn wait_until_it_listens(&self, server: usize) {
-        within_patience(|| redis::ask(self.address(server), &["PING"]).ok());
+        wait_for(&format!("s{server} to listen"), || {
+            redis::ask(self.address(server), &["PING"]).ok()
+        });
     }
 
     /// Waits until each server's `server` file has the current `life` (the count of starts) of every peer.
+    #[track_caller]
     pub fn wait_until_all_have_met(&self) {
         let all = 1..=self.servers.len();
         all.clone().for_each(|server| self.wait_until_it_listens(server));
@@ -178,15 +207,17 @@ impl Cluster {
         for (one, other) in all.clone().flat_map(|one| all.clone().map(move |other| (one, other))) {
             let life = &file(other)["credentials"]["life"];
             let has_met = || file(one)["peers"][other.to_string()]["life"] == *life;
-            within_patience(|| (one == other || has_met()).then_some(()));
+            wait_until(&format!("s{one} to meet s{other}"), || one == other || has_met());
         }
     }
 
+    #[track_caller]
     pub fn set(&self, key: &str, value: &str) {
         assert_eq!(self.ask(&["SET", key, value]), Answer::simple("OK"));
     }
 
     /// Starts a server, and asserts that it prints `words` and exits with code 2.
+    #[track_caller]
     pub fn assert_refused(&mut self, server: usize, words: &str) {
         let _ = fs::remove_file(self.output_path(server));
         let mut command = Command::new(PROGRAM);
@@ -271,14 +302,18 @@ impl Cluster {
     }
 
     /// Waits until a server ends by itself; returns its exit code.
+    #[track_caller]
     pub fn wait_for_exit(&mut self, server: usize) -> Option<i32> {
         let child = self.servers[server - 1].as_mut().expect("it runs");
-        let status = within_patience(|| child.try_wait().expect("it can be waited for"));
+        let status = wait_for(&format!("s{server} to exit"), || {
+            child.try_wait().expect("it can be waited for")
+        });
         self.servers[server - 1] = None;
         status.code()
     }
 
     /// Ends a server as Ctrl-C does.
+    #[track_caller]
     pub fn stop_one(&mut self, server: usize) {
         self.wait_until_it_listens(server);
         signal(self.pid(server), "INT");
@@ -290,14 +325,14 @@ impl Cluster {
     }
 
     /// Asks until a server gives a definite answer.
+    #[track_caller]
     pub fn ask(&self, words: &[&str]) -> Answer {
-        within_patience(|| self.ask_once(words))
+        wait_for("a definite answer", || self.ask_once(words))
     }
 
     /// Asks every server once; `None` if none gave a definite answer.
     pub fn ask_once(&self, words: &[&str]) -> Option<Answer> {
-        let answers =
-            self.running().into_iter().filter_map(|it| redis::ask(self.address(it), words).ok());
+        let answers = self.responsive().filter_map(|it| redis::ask(self.address(it), words).ok());
         let elsewhere = ["MOVED", "CLUSTERDOWN", "UNKNOWN"];
         let mut answers = answers.filter(|answer| match answer {
             Answer::Error(why) => !elsewhere.iter().any(|word| why.starts_with(word)),
@@ -306,10 +341,11 @@ impl Cluster {
         answers.next()
     }
 
+    #[track_caller]
     pub fn leader(&self) -> usize {
         let leads =
             |server: &usize| self.info(*server, "role").is_some_and(|role| role == "master");
-        within_patience(|| self.running().into_iter().find(leads))
+        wait_for("a leader", || self.responsive().find(leads))
     }
 
     /// A field of `INFO`, if the server answers.
@@ -317,8 +353,11 @@ impl Cluster {
         self.info_fields(server, [field]).map(|[value]| value)
     }
 
+    #[track_caller]
     pub fn info_number(&self, server: usize, field: &str) -> u64 {
-        within_patience(|| self.info(server, field)).parse().expect("it is a number")
+        wait_for(&format!("s{server} to report {field}"), || self.info(server, field))
+            .parse()
+            .expect("it is a number")
     }
 
     fn info_fields<const N: usize>(&self, server: usize, fields: [&str; N]) -> Option<[String; N]> {
@@ -331,8 +370,9 @@ impl Cluster {
     }
 
     /// Waits until all running servers have the same log, and have applied all of it.
+    #[track_caller]
     pub fn wait_until_all_agree(&self) {
-        within_patience(|| {
+        wait_for("all servers to apply the same log", || {
             let state = |server| self.info_fields(server, ["last_index", "applied_index", "store"]);
             let states: Vec<_> = self.running().into_iter().map(state).collect::<Option<_>>()?;
             states.iter().all(|it| *it == states[0] && it[0] == it[1]).then_some(())
@@ -340,13 +380,14 @@ impl Cluster {
     }
 
     /// Writes values of 1000 bytes to the keys `k0` and up, in pipelines.
+    #[track_caller]
     pub fn fill(&self, writes: usize, keys: usize) {
         let set = |number| format!("SET k{} {number:01000}", number % keys);
         for lines in (0..writes).map(set).collect::<Vec<_>>().chunks(20) {
             let lines: Vec<_> = lines.iter().map(String::as_str).collect();
-            within_patience(|| {
+            wait_until("the writes to be acknowledged", || {
                 let answers = redis::pipeline(self.address(self.leader()), &lines);
-                answers.iter().all(|it| *it == Answer::simple("OK")).then_some(())
+                answers.iter().all(|it| *it == Answer::simple("OK"))
             });
         }
     }
@@ -371,6 +412,7 @@ impl Cluster {
     }
 
     /// Writes once, and waits until all servers have applied that.
+    #[track_caller]
     pub fn write_and_wait_until_applied(&self) {
         assert_eq!(self.ask(&["SET", "something", "new"]), Answer::simple("OK"));
         self.wait_until_all_agree();
@@ -382,8 +424,11 @@ impl Cluster {
     }
 
     /// Waits until a server has printed `words`. Returns all its output.
+    #[track_caller]
     pub fn wait_for_output(&self, server: usize, words: &str) -> String {
-        within_patience(|| Some(self.output(server)).filter(|output| output.contains(words)))
+        wait_for(&format!("s{server} to print `{words}`"), || {
+            Some(self.output(server)).filter(|output| output.contains(words))
+        })
     }
 
     /// Replays the folder, expecting this exit code; returns its output.
@@ -434,8 +479,9 @@ impl Drop for Cluster {
 }
 
 /// Runs a command; returns its exit code and its output.
+#[track_caller]
 pub fn code_and_output(command: &mut Command) -> (i32, String) {
-    let ran = command.output().expect("the program runs");
+    let ran = command.output_or_timeout().expect("the program runs");
     let output = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
     (ran.status.code().expect("it exits"), output)
 }
@@ -447,16 +493,4 @@ pub fn signal(process: u32, name: &str) {
 
 fn read(path: &Path) -> Vec<u8> {
     fs::read(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
-}
-
-#[track_caller]
-pub fn within_patience<T>(mut look: impl FnMut() -> Option<T>) -> T {
-    let begun = Instant::now();
-    loop {
-        if let Some(found) = look() {
-            return found;
-        }
-        assert!(begun.elapsed() < PATIENCE, "it never came");
-        thread::sleep(PAUSE);
-    }
 }

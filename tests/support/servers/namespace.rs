@@ -2,6 +2,7 @@
 
 use super::cluster::code_and_output;
 use crate::support::left_out::left_out;
+use crate::support::process::OutputOrTimeout;
 use std::process::Command;
 
 const INSIDE: &str = "GRANARY_TEST_IN_NAMESPACE";
@@ -24,7 +25,7 @@ pub fn in_own_network(test: impl FnOnce()) {
         command.args(["--map-root-user", "--net", "--mount", "sh", "-c", &set_up, "sh"]);
         command
     };
-    if !unshare().arg("true").output().is_ok_and(|ran| ran.status.success()) {
+    if !unshare().arg("true").output_or_timeout().is_ok_and(|ran| ran.status.success()) {
         return left_out("`unshare` and `ip`, or no right to use them");
     }
     let program = std::env::current_exe().expect("the tests are a program");

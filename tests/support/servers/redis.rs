@@ -1,11 +1,8 @@
 //! A minimal Redis client.
 
+use crate::support::wait::TIMEOUT;
 use std::io::{BufRead, BufReader, Error, ErrorKind, Read, Result, Write};
 use std::net::{Shutdown, SocketAddr, TcpStream};
-use std::time::Duration;
-
-/// A server that does not answer within this time is taken to hang.
-const PATIENCE: Duration = Duration::from_secs(5);
 
 /// What a server answered.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -32,12 +29,19 @@ impl Answer {
     }
 }
 
+/// Opens a TCP connection whose reads and writes fail after [`TIMEOUT`].
+pub fn connect(address: SocketAddr) -> Result<TcpStream> {
+    let stream = TcpStream::connect_timeout(&address, TIMEOUT)?;
+    stream.set_read_timeout(Some(TIMEOUT))?;
+    stream.set_write_timeout(Some(TIMEOUT))?;
+    Ok(stream)
+}
+
 pub struct Connection(BufReader<TcpStream>);
 
 impl Connection {
     pub fn open(address: SocketAddr) -> Result<Self> {
-        let stream = TcpStream::connect_timeout(&address, PATIENCE)?;
-        stream.set_read_timeout(Some(PATIENCE))?;
+        let stream = connect(address)?;
         stream.set_nodelay(true)?;
         Ok(Self(BufReader::new(stream)))
     }
@@ -84,8 +88,7 @@ pub fn pipeline(address: SocketAddr, lines: &[&str]) -> Vec<Answer> {
 
 /// Sends raw bytes, and returns everything that the server sends until it closes the connection.
 pub fn exchange(address: SocketAddr, bytes: &[u8]) -> Vec<u8> {
-    let mut stream = TcpStream::connect(address).expect("the server listens");
-    stream.set_read_timeout(Some(PATIENCE)).expect("a timeout can be set");
+    let mut stream = connect(address).expect("the server listens");
     stream.write_all(bytes).expect("it takes what is sent");
     let mut back = Vec::new();
     // A server that closes with unread input resets the connection, which also ends the reply.

@@ -43,6 +43,7 @@ impl LiveWindow {
     /// Lets time pass, and wakes the window whenever it asks for that.
     pub fn run_for(&mut self, micros: u64) -> &mut Self {
         let end = self.now() + micros;
+        // Bounded: each round advances the fake clock.
         while self.now() < end {
             let wake_at = self.0.wait().map_or(end, |wait| end.min(self.now() + wait));
             self.0.device.now.set(wake_at);

@@ -16,7 +16,7 @@ use granary::cluster::{ClusterView, Setup};
 use granary::ids::NodeId;
 use granary::play::parse_play;
 use granary::session::simulation::OpenPlay;
-use granary::session::{ShippedPlay, Simulation, shipped_play};
+use granary::session::{Page, ShippedPlay, Simulation, shipped_play};
 use granary::tui::input::{Input, Key, KeyCode};
 use granary::tui::layout::Layout;
 use granary::tui::print;
@@ -28,6 +28,9 @@ use ratatui::buffer::Buffer;
 pub const SLICE: usize = 1000;
 /// More slices than any test needs, except for statements that it cancels.
 const SLICES_MAX: usize = 10_000;
+
+/// Far more presses than the longest play needs.
+const PRESSES_MAX: usize = 2000;
 
 /// The time that passes before each key, in microseconds.
 const KEY_INTERVAL_MICROS: u64 = 1_000_000;
@@ -169,6 +172,35 @@ impl TestWindow {
             }
         }
         self
+    }
+
+    /// Presses `keys` until `condition` holds, or not at all if it already does. Fails after [`PRESSES_MAX`] presses.
+    #[track_caller]
+    pub fn press_until(
+        &mut self,
+        keys: &str,
+        mut condition: impl FnMut(&mut Self) -> bool,
+    ) -> &mut Self {
+        for _ in 0..PRESSES_MAX {
+            if condition(self) {
+                return self;
+            }
+            self.keys(keys);
+        }
+        let shown = self.shown();
+        assert!(
+            condition(self),
+            "the condition is still false after {PRESSES_MAX} presses of `{keys}`:\n{shown}"
+        );
+        self
+    }
+
+    pub fn is_at_question(&self) -> bool {
+        matches!(self.app.simulation.page(), Some(Page::Question(_)))
+    }
+
+    pub fn is_at_end_of_play(&self) -> bool {
+        self.app.simulation.next_of_play().is_none()
     }
 
     /// Enters `line` at the prompt, and runs it.

@@ -70,10 +70,12 @@ fn fill_terminal_of(pid: u32) {
     let mut options = File::options();
     options.write(true).custom_flags(libc::O_NONBLOCK | libc::O_NOCTTY);
     let mut terminal = options.open(format!("/proc/{pid}/fd/1")).expect("the process lives");
+    // Bounded: the test does not read the terminal, so its buffer fills.
     while terminal.write(&[0]).is_ok() {
+        // Bounded: the test does not read the terminal, so its buffer fills.
         while terminal.write(&[0]).is_ok() {}
         // The driver may still read ahead, which makes room again.
-        stats::pause(Duration::from_millis(100));
+        std::thread::sleep(Duration::from_millis(100));
     }
 }
 

@@ -1,6 +1,7 @@
 //! Missing terminals and closed pipes: the window refuses to open in one sentence, and headless commands exit quietly.
 
 use super::{repetitions, shell_in};
+use crate::support::process::OutputOrTimeout;
 use crate::support::pty::{PROGRAM, Pty};
 use std::collections::BTreeSet;
 use std::process::{Command, Stdio};
@@ -137,7 +138,8 @@ fn every_subcommand_exits_quietly_when_its_output_is_closed() {
                     .stdin(Stdio::null())
                     .stdout(pipe(out_is_closed))
                     .stderr(pipe(err_is_closed))
-                    .output()
+                    .spawn()
+                    .and_then(|mut child| child.output_or_timeout())
                     .expect("the program is built");
                 assert_eq!(ran.status.code(), Some(*code), "{line}");
                 // `fuzz` prints its progress to standard error.

@@ -1,7 +1,8 @@
 //! Interruptions that the program must survive: suspend and resume, resize storms, and a terminal that is not read.
 
 use super::{blocked_on_output, measure, repetitions, running, thorough_or_short};
-use crate::support::pty::{ProcessStats, Pty, TIMEOUT, signal, stats};
+use crate::support::pty::{ProcessStats, Pty, signal, stats};
+use crate::support::wait::{Deadline, TIMEOUT};
 use std::time::{Duration, Instant};
 
 /// Ticks per 1000 seconds at `x1/4` and at `x256`. At the slow rate, even one extra tick after a stop is detected.
@@ -42,7 +43,7 @@ fn assert_stops_and_comes_back(mut pty: Pty, stop: impl Fn(&mut Pty)) {
     pty.wait_for("icanon");
     pty.assert_restored();
     assert!(!pty.shown().contains("-icanon"), "{}", pty.shown());
-    stats::pause(thorough_or_short(Duration::from_secs(3), Duration::from_millis(1100)));
+    std::thread::sleep(thorough_or_short(Duration::from_secs(3), Duration::from_millis(1100)));
     let begin = Instant::now();
     pty.press("\r");
     pty.wait_for_frame("RUN");
@@ -93,7 +94,10 @@ fn sigstop_stops_the_clock_and_sigcont_redraws_the_screen() {
             pty.signal("STOP");
             ProcessStats::wait_until_stopped(pty.pid);
             let stopped = Instant::now();
-            stats::pause(thorough_or_short(Duration::from_millis(500), Duration::from_millis(100)));
+            std::thread::sleep(thorough_or_short(
+                Duration::from_millis(500),
+                Duration::from_millis(100),
+            ));
             stood += stopped.elapsed();
             pty.signal("CONT");
             pty.clear_screen();
@@ -156,8 +160,8 @@ fn the_frame_is_unchanged_after_a_resize_storm() {
 
 /// Redraws until two frames in a row are equal, and returns that frame.
 fn settled_frame(pty: &mut Pty) -> String {
-    let begin = Instant::now();
     let mut last = String::new();
+    let deadline = Deadline::start();
     loop {
         pty.clear_screen();
         pty.press("\x0c");
@@ -165,7 +169,7 @@ fn settled_frame(pty: &mut Pty) -> String {
         if frame == last {
             return frame;
         }
-        assert!(begin.elapsed() < TIMEOUT, "no frame stays:\n{frame}");
+        assert!(!deadline.has_passed(), "no frame stays:\n{frame}");
         last = frame;
     }
 }
@@ -209,7 +213,7 @@ fn an_unread_terminal_pauses_the_cluster_and_memory_stays_flat() {
     // All instances share one wait.
     let unread: Vec<_> = (0..repetitions()).map(|_| blocked_on_output("x1/4")).collect();
     let before: Vec<_> = unread.iter().map(|(pty, _)| ProcessStats::of(pty.pid)).collect();
-    stats::pause(thorough_or_short(Duration::from_secs(60), Duration::from_millis(400)));
+    std::thread::sleep(thorough_or_short(Duration::from_secs(60), Duration::from_millis(400)));
     let mut grown = 0;
     for ((mut pty, ran_before), before) in unread.into_iter().zip(before) {
         let after = ProcessStats::of(pty.pid);

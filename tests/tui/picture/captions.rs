@@ -1,5 +1,6 @@
 //! Panes have edges, and a row of the logs has at most one caption.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::text;
 use crate::support::window::scenarios::SIZES;
@@ -43,7 +44,9 @@ fn a_continuous_line_is_joined_to_the_heading_of_each_pane_on_its_right() {
 fn no_built_in_text_gives_a_row_two_captions_or_repeats_one() {
     for shipped in all_shipped().filter(|shipped| shipped.text.contains("[s")) {
         let mut window = TestWindow::shipped(shipped.name).sized(120, 30);
+        let mut guard = LoopGuard::new("the end of the play");
         while window.app.simulation.next_of_play().is_some() {
+            guard.count();
             window.keys(if window.app.ui.alarm.is_some() { "Enter" } else { "PgDn" });
             let bottom = window.layout().places[0].area.bottom();
             let shown = window.shown();

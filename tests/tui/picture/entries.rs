@@ -1,5 +1,6 @@
 //! The fill of a command, a check mark and the title of Logs say what is committed.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::Term;
@@ -161,7 +162,9 @@ fn terms_logs_and_the_store_stay_on_the_screen_from_80x24_on() {
     has_all(TestWindow::of(5).sees("empty").sees("no entries"), "the start");
     for play in all_shipped().filter(|play| play.name.starts_with("figure")) {
         let mut window = TestWindow::shipped(play.name);
+        let mut guard = LoopGuard::new("the end of the play");
         while window.app.simulation.next_of_play().is_some() {
+            guard.count();
             has_all(window.keys("PgDn"), play.name);
         }
     }

@@ -1,5 +1,6 @@
 //! While the clock runs slowly, messages travel between ticks, and an election is slowed.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::text;
 use crate::support::window::live::{LiveWindow, SECOND};
@@ -19,7 +20,9 @@ pub fn running(line: &str, keys: &str) -> LiveWindow {
 /// The ticks that have passed by the time that the header stops saying SLOW for the first time.
 pub fn slow_ticks(window: &mut LiveWindow) -> u64 {
     let start = window.tick();
+    let mut guard = LoopGuard::new("the end of slow motion");
     while window.shown().contains("SLOW") {
+        guard.count();
         window.run_for(SECOND / 10);
     }
     window.tick() - start

@@ -1,5 +1,6 @@
 //! A text points at the servers and entries that it talks about.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::play::pointing::without_pointing;
 use granary::session::Page;
@@ -143,7 +144,9 @@ fn every_entry_that_a_built_in_text_points_at_is_on_the_screen() {
     let mut checked_count = 0;
     for shipped in all_shipped().filter(|shipped| shipped.text.contains("[s")) {
         let mut window = TestWindow::shipped(shipped.name);
+        let mut guard = LoopGuard::new("the end of the play");
         while window.app.simulation.next_of_play().is_some() {
+            guard.count();
             window.keys(if window.app.ui.alarm.is_some() { "Enter" } else { "PgDn" });
             let simulation = &window.app.simulation;
             let Some(Page::Text(index) | Page::Question(index)) = simulation.page() else {

@@ -117,6 +117,7 @@ impl Picture {
             let expected = if is_first { None } else { Some(group) };
             assert_eq!(regions[seats[slot]], expected, "{partition:?}\n{}", text(&self.buffer));
             let mut pending = vec![seats[slot]];
+            // Bounded: each cell is filled once.
             while let Some(cell) = pending.pop() {
                 if regions[cell].is_none() && is_open(cell) {
                     regions[cell] = Some(group);

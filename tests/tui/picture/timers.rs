@@ -1,5 +1,6 @@
 //! Election timers race: bars with their numbers, on one scale.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::network::cards;
 use crate::support::window::scenarios::after;
@@ -133,7 +134,9 @@ fn the_bar_that_is_highlighted_is_the_next_to_run_out() {
         let mut window = after(5, &format!("tick {start}; {fault}"));
         let term = window.app.view().last_term();
         let mut promises = Vec::new();
+        let mut guard = LoopGuard::new("a new term");
         while window.app.view().last_term() == term {
+            guard.count();
             for id in highlighted(&mut window) {
                 let node = window.view().node(NodeId(id)).expect("it exists");
                 let left = node.election_timer().expect("it has a bar").left;

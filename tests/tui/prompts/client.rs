@@ -2,6 +2,7 @@
 
 use super::{assert_refused, assert_runs, elected};
 use crate::support::cli::{Folder, run, run_with};
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::ids::NodeId;
 use granary::play::print;
@@ -268,7 +269,9 @@ fn any_key_and_value_reach_the_store_and_survive_reopening() {
             [saved_text(simulation, "saved").unwrap(), replay_statements(simulation).unwrap()]
         {
             let mut reopened = TestWindow::playing(&text).app.simulation;
+            let mut guard = LoopGuard::new("the end of the play");
             while reopened.begin_next_of_play() {
+                guard.count();
                 let outcome = reopened.run_until_idle();
                 assert!(!matches!(outcome, Some(StatementOutcome::Failed { .. })), "{text}");
             }

@@ -1,5 +1,6 @@
 //! Clarity of the window: few panes at first, no text cut off without a mark, and task feedback in the author's words.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, first_task};
 use crate::support::window::scenarios::after;
@@ -137,9 +138,7 @@ fn ticks_in_quick_succession_do_not_close_an_alarm() {
 fn the_lecture_explains_an_entry_lost_in_a_crash_and_shows_that_the_clock_runs() {
     let mut window = TestWindow::shipped("lecture");
     window.app.present_lecture();
-    while !window.shown().contains("14 of 44") {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.shown().contains("14 of 44"));
     window.keys("x").pass_ticks(2);
     window.sees("clock running").sees("s3 crashed before entry 3 was on its");
 }
@@ -180,7 +179,9 @@ fn a_scrolled_log_is_marked_in_every_row_that_has_hidden_entries() {
 #[test]
 fn the_header_says_that_an_invariant_is_broken_and_still_names_the_leaders() {
     let mut window = TestWindow::shipped("figure-10");
+    let mut guard = LoopGuard::new("the text");
     while !window.shown().contains("s1 s5 lead term 2") {
+        guard.count();
         assert!(window.app.simulation.next_of_play().is_some(), "{}", window.shown());
         window.keys("PgDn");
     }

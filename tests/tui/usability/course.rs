@@ -1,12 +1,13 @@
 //! Usability regressions from working through the course: tasks, questions, branches and the lesson list.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, first_task};
 use granary::explain::why::{Answer, WhyQuestion};
 use granary::ids::{Index, NodeId};
 use granary::play::parse_play;
 use granary::session::simulation::OpenPlay;
-use granary::session::{CHALLENGES, Page, ShippedPlay, Simulation};
+use granary::session::{CHALLENGES, ShippedPlay, Simulation};
 use granary::tui::input::{Key, KeyCode};
 use granary::tui::prompt::{Prompt, PromptKind};
 use granary::tui::update::{ExportError, LoopRequest};
@@ -106,24 +107,18 @@ fn a_dismissed_task_reappears_before_its_solution_is_shown() {
 #[test]
 fn an_answer_key_pressed_twice_counts_once() {
     let mut window = TestWindow::shipped("lessons/more-than-half-of-all");
-    while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.is_at_question());
     for letter in ["a", "b", "c"] {
         window.keys(letter);
         let shown = window.app.simulation.page();
         window.keys(letter);
         assert_eq!(window.status_line(), "your answer is noted: n goes on", "{letter}");
         assert!(window.app.simulation.page() == shown && window.app.ui.prompt.is_none());
-        while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
-            window.keys("PgUp");
-        }
+        window.press_until("PgUp", |it| it.is_at_question());
         // After going back, the first key press answers, however soon it comes.
         window.hold(letter, 1, 50);
         assert!(window.status_line().starts_with("your answer is "), "{}", window.status_line());
-        while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
-            window.keys("PgUp");
-        }
+        window.press_until("PgUp", |it| it.is_at_question());
     }
 }
 
@@ -187,9 +182,7 @@ fn the_rulebook_opens_on_the_rule_that_is_off() {
 #[test]
 fn a_finished_lesson_stays_marked_as_read_after_a_restart() {
     let mut window = TestWindow::shipped("lessons/log-conflict-repair");
-    while window.app.simulation.next_of_play().is_some() {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.is_at_end_of_play());
     window.keys("R R L").sees("✓ read");
 }
 
@@ -293,9 +286,7 @@ fn a_solved_task_says_when_its_goal_no_longer_holds() {
 #[test]
 fn an_answer_is_confirmed_once_and_judged_later() {
     let mut window = TestWindow::shipped("lessons/more-than-half-of-all");
-    while !matches!(window.app.simulation.page(), Some(Page::Question(_))) {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.is_at_question());
     window.keys("b").sees("You chose B.").keys("PgDn").misses("You chose").keys("PgDn");
     window.sees("✗ You guessed").misses("You chose");
 }
@@ -438,9 +429,7 @@ fn why_during_an_alarm_explains_the_violation() {
 #[test]
 fn an_entry_that_is_held_back_repeatedly_takes_one_line() {
     let mut window = TestWindow::shipped("figure-8");
-    while window.app.simulation.texts().is_some_and(|texts| texts.told < 9) {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.app.simulation.texts().is_none_or(|texts| texts.told >= 9));
     window.size = (80, 28);
     let held = "s5 cannot commit #2 yet";
     assert_eq!(window.sees(held).shown().matches(held).count(), 1, "{}", window.shown());
@@ -450,9 +439,7 @@ fn an_entry_that_is_held_back_repeatedly_takes_one_line() {
 fn a_reopened_role_play_lesson_keeps_its_score() {
     let mut window = TestWindow::of(3);
     window.keys("L 2 2 Enter PgDn PgDn a PgDn");
-    while window.app.simulation.texts().is_none_or(|texts| texts.told < 2) {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.app.simulation.texts().is_some_and(|texts| texts.told >= 2));
     window.sees("you are s3: 1 of 1 right").keys("L 2 2 Enter").sees("2 of ");
     window.sees("you are s3: 1 of 1 right").keys("PgUp PgDn").misses("1 of 1 right");
 }
@@ -475,9 +462,7 @@ fn a_file_is_opened_from_within_the_window() {
 fn after_a_play_one_key_returns_to_the_users_own_run() {
     let mut window = TestWindow::of(3);
     window.keys("s s s").line("open rules/majority");
-    while window.app.simulation.next_of_play().is_some() {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.is_at_end_of_play());
     window.keys("PgDn");
     assert!(window.status_line().contains("u goes back to your run"), "{}", window.status_line());
     window.keys("u").sees("tick    3").sees("back in what was open before");
@@ -546,7 +531,9 @@ fn narration_between_texts_uses_no_abbreviations() {
     let mut window = TestWindow::playing(play);
     window.keys("PgDn").press_and_step("PgDn", 0);
     let mut read = String::new();
+    let mut guard = LoopGuard::for_steps("the end of the work");
     while window.app.simulation.is_telling() {
+        guard.count();
         window.app.work(1);
         read += &window.reading_column();
     }
@@ -655,7 +642,9 @@ fn hint_off_hides_what_an_exercise_still_needs() {
 fn after_an_alarm_the_statement_key_finishes_the_statement() {
     let mut window =
         TestWindow::playing("cluster 3\nbreak one-vote-per-term\nelect s1 s2\nflush\n");
+    let mut guard = LoopGuard::new("the violation");
     while !window.shown().contains("✗ VIOLATED") {
+        guard.count();
         assert!(window.app.simulation.next_of_play().is_some(), "{}", window.shown());
         window.keys(".");
     }

@@ -1,5 +1,6 @@
 //! Usability regressions from first use: typing commands, the help, branches, and wording on the screen.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::cluster::settings::Setup;
@@ -25,7 +26,9 @@ impl Driver {
     fn press(&mut self, key: Key) {
         self.app.prepare_frame(80, 24);
         self.app.update(&Input::Key(key));
+        let mut guard = LoopGuard::for_steps("the end of the work");
         while let Some(said) = self.app.simulation.run_until_idle() {
+            guard.count();
             self.app.report(said);
         }
     }
@@ -307,9 +310,7 @@ fn letters_search_the_help() {
 #[test]
 fn a_pending_disk_write_is_shown_beside_the_lesson_text() {
     let mut window = TestWindow::shipped("lessons/when-is-a-write-done");
-    while window.app.simulation.texts().is_some_and(|texts| texts.told < 4) {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.app.simulation.texts().is_none_or(|texts| texts.told >= 4));
     window.sees("must write #1 to disk first").sees("s2 s3 s4 s5 are writing #1 to disk");
 }
 

@@ -1,5 +1,6 @@
 //! Usability regressions from self-study: comparing branches, tasks, the lesson list, and reasons in the Why pane.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, first_task};
 use granary::tui::input::{Input, Key, KeyCode};
@@ -128,7 +129,9 @@ fn the_help_search_ranks_a_match_by_name_first() {
 /// All pages of the comparison with the selected branch.
 fn comparison(window: &mut TestWindow) -> Vec<String> {
     let mut pages = vec![window.keys("c").reading_column()];
+    let mut guard = LoopGuard::new("the last page");
     while window.reading_column().contains("more line") {
+        guard.count();
         pages.push(window.keys("c").reading_column());
     }
     pages

@@ -1,5 +1,6 @@
 //! A task's solution is shown as keys, and pressing those keys solves the task.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::session::{CHALLENGES, LESSONS, Page, TaskState};
 use granary::tui::input::Key;
@@ -11,9 +12,7 @@ const PATIENCE: usize = 300;
 fn ask_for_solution(window: &mut TestWindow) -> String {
     window.keys("PgDn PgDn");
     // A solution that violates an invariant raises alarms on its way.
-    while window.app.ui.alarm.is_some() {
-        window.keys("PgDn");
-    }
+    window.press_until("PgDn", |it| it.app.ui.alarm.is_none());
     window.sees("One way to do it: press");
     let (_, text) = window.app.ui.model.clone().expect("it is shown above the next text");
     let steps = text.strip_prefix("One way to do it: press ").and_then(|it| it.strip_suffix('.'));
@@ -24,14 +23,14 @@ fn ask_for_solution(window: &mut TestWindow) -> String {
 fn follow(window: &mut TestWindow, solution: &str) {
     let steps = solution.strip_suffix(", and Enter at each alarm");
     let close_alarms = |window: &mut TestWindow| {
-        while steps.is_some() && window.app.ui.alarm.is_some() {
-            window.keys("Enter");
-        }
+        window.press_until("Enter", |it| steps.is_none() || it.app.ui.alarm.is_none());
     };
     for step in steps.unwrap_or(solution).split(", ") {
         let keys = &step.split(" (").next().unwrap_or(step).replace(" then ", " ");
         if let Some(tick) = keys.strip_prefix("space at tick ") {
+            let mut guard = LoopGuard::new("the target tick");
             while window.view().now().0 < tick.parse().expect("a tick") {
+                guard.count();
                 assert!(window.app.ui.is_running);
                 window.pass_ticks(1);
             }
@@ -86,7 +85,9 @@ fn the_shown_keys_solve_every_shipped_task() {
         let mut window = TestWindow::shipped(play.name).sized(120, 40);
         let mut task_count = play.text.lines().filter(|line| line.starts_with("goal ")).count();
         assert!(task_count > 0, "{}", play.name);
+        let mut guard = LoopGuard::new("the last task");
         while task_count > 0 {
+            guard.count();
             if !matches!(window.app.simulation.page(), Some(Page::Task(_))) {
                 window.keys("PgDn");
                 continue;
@@ -100,9 +101,7 @@ fn the_shown_keys_solve_every_shipped_task() {
             // A student who has watched the solution goes back, and tries it.
             let task = window.app.simulation.page();
             window.app = reader.app.clone();
-            while reader.app.simulation.page() != task {
-                reader.keys("R");
-            }
+            reader.press_until("R", |it| it.app.simulation.page() == task);
             assert_solves(&mut reader, &solution);
 
             let lines = solution.split(':').skip(1);

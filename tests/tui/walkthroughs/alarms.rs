@@ -1,5 +1,6 @@
 //! Alarms and the rulebook: a violation pauses the run once, is explained, and offers the last good moment.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::check::{INVARIANTS, Invariant};
 use granary::ids::{Index, Term};
@@ -35,7 +36,9 @@ fn one_leader() -> TestWindow {
 /// Flushes again after each alarm, and returns how many there were.
 fn close_alarms(window: &mut TestWindow) -> usize {
     let mut rang = 0;
+    let mut guard = LoopGuard::new("the last alarm");
     while overlay(window) == Some(Pane::Alarm) {
+        guard.count();
         window.keys("Enter").line("flush");
         rang += 1;
     }
@@ -195,12 +198,16 @@ fn a_run_with_violations_is_saved_as_a_play_that_expects_them() {
         text
     };
     assert!(holds(&window).contains("expect violation elected-by-quorum"));
+    let mut guard = LoopGuard::new("the last alarm");
     while overlay(&window).is_some() {
+        guard.count();
         window.keys("Enter").line("flush");
         holds(&window);
     }
     window.line("elect s3").line("flush");
+    let mut guard = LoopGuard::new("the last alarm");
     while overlay(&window).is_some() {
+        guard.count();
         holds(&window);
         window.keys("Enter").line("flush");
     }
@@ -217,6 +224,7 @@ fn the_rulebook_lists_every_rule_and_switches_rules_off_and_on() {
     window.sees("A server has one vote in each term").sees("It takes more than half to elect");
     window.sees("No vote for a log behind").sees("Copies count only for the leader's own term");
     let mut left: Vec<_> = RULES.iter().collect();
+    // Bounded: each round removes a rule.
     while !left.is_empty() {
         window.size = (200, 60);
         let flat = window.reading_column().replace(' ', "");

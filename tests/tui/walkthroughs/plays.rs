@@ -1,5 +1,6 @@
 //! Plays in the window: stepping by statement and by text, notes, marks, and failed expectations.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use granary::ids::Tick;
 use granary::session::SHIPPED;
@@ -208,7 +209,9 @@ fn statements_after_a_note_wait_until_it_is_closed() {
 fn every_shipped_play_holds_in_the_window() {
     for play in SHIPPED {
         let mut window = TestWindow::shipped(play.name);
+        let mut guard = LoopGuard::new("the end of the play");
         while window.app.simulation.next_of_play().is_some() {
+            guard.count();
             window.keys(".");
             let failed = window.app.ui.status.as_ref().is_some_and(|answer| answer.is_alarm);
             assert!(!failed, "{}: {}", play.name, window.status_line());
@@ -216,9 +219,7 @@ fn every_shipped_play_holds_in_the_window() {
         }
         let end = window.view().trace_hash();
         window.keys("Esc R Esc");
-        while window.app.simulation.next_of_play().is_some() {
-            window.keys(".");
-        }
+        window.press_until(".", |it| it.is_at_end_of_play());
         assert_eq!(window.view().trace_hash(), end, "{}: the same again", play.name);
     }
 }
