@@ -9,7 +9,6 @@ use granary::play::parse_play;
 use granary::play::statement::SourcePosition;
 use granary::session::{BUDGET, Observer, run_play};
 use serde_json::Value;
-use std::io::Read;
 
 /// Every source of randomness: loss, duplicates, delays, elections and a load.
 const BUSY: &str = "cluster 5\nseed 9\nset loss 10\nset duplicate 10\nset delay 1..4\nset sync 2\nload 3\ntick 400\n";

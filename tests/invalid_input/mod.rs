@@ -11,12 +11,12 @@ mod wal;
 mod wire;
 
 use crate::support::corpus::corpus;
+use crate::support::cost::{assert_cost_below, in_reference_units, reference_work, seconds_of};
 use crate::support::golden;
 use std::path::Path;
-use std::time::{Duration, Instant};
 
-/// No input of a mebibyte or less may take longer.
-const TIME_MAX: Duration = Duration::from_secs(1);
+/// No input of a mebibyte or less may cost more units of [`reference_work`].
+const COST_MAX: f64 = 800.0;
 
 /// Checks that every case of a corpus finishes quickly, with the result that its line in the golden file gives.
 fn replay(kind: &str, describe: impl Fn(&[u8]) -> String) {
@@ -30,50 +30,21 @@ fn replay(kind: &str, describe: impl Fn(&[u8]) -> String) {
     assert!(difference.is_none(), "{}", difference.unwrap_or_default());
 }
 
-/// Runs `what`, and asserts that it takes less than [`TIME_MAX`].
-fn assert_cheap<T>(name: &str, what: impl FnOnce() -> T) -> T {
-    let begun = Stopwatch::start();
-    let done = what();
-    let took = begun.read();
-    assert!(took < TIME_MAX, "{name} took {took:?}");
-    done
+/// Returns the result of `work`, and asserts that it costs less than [`COST_MAX`].
+#[track_caller]
+fn assert_cheap<T>(name: &str, work: impl Fn() -> T) -> T {
+    assert_cheaper_than(COST_MAX, name, work)
 }
 
-/// Measures this thread's CPU time if the kernel reports it, so that a busy machine does not look like a hang.
-struct Stopwatch {
-    clock: Instant,
-    given: Option<Duration>,
-}
-
-impl Stopwatch {
-    fn start() -> Self {
-        Self { clock: Instant::now(), given: cpu_time() }
-    }
-
-    fn read(&self) -> Duration {
-        match (self.given, cpu_time()) {
-            (Some(before), Some(now)) => now.saturating_sub(before),
-            _ => self.clock.elapsed(),
-        }
-    }
-}
-
-/// This thread's CPU time so far.
-fn cpu_time() -> Option<Duration> {
-    let describe = std::fs::read_to_string("/proc/thread-self/schedstat").ok()?;
-    let nanoseconds = describe.split(' ').next()?.parse().ok()?;
-    Some(Duration::from_nanos(nanoseconds)).filter(|given| !given.is_zero())
+#[track_caller]
+fn assert_cheaper_than<T>(limit: f64, name: &str, work: impl Fn() -> T) -> T {
+    let mut result = None;
+    assert_cost_below(name, limit, || in_reference_units(seconds_of(|| result = Some(work()))));
+    result.expect("the work has run")
 }
 
 #[test]
 fn exceeding_the_time_limit_is_detected() {
-    let busy = || {
-        let begun = Stopwatch::start();
-        // This loop ends only if the stopwatch runs.
-        // Bounded: the stopwatch runs.
-        while begun.read() < TIME_MAX {
-            std::hint::spin_loop();
-        }
-    };
-    assert!(std::panic::catch_unwind(|| assert_cheap("a loop", busy)).is_err());
+    let busy = || (0..200).for_each(|_| reference_work());
+    assert!(std::panic::catch_unwind(|| assert_cheaper_than(2.0, "a loop", busy)).is_err());
 }

@@ -50,11 +50,20 @@ fn assert_all_have_ended(folder: &Folder) {
     });
 }
 
-fn drive_shell(script: &str) -> RunOutput {
-    let folder = Folder::with(&[]);
-    let ran = run_command(&mut driver(&folder, "--seconds 1", &shell(script)), b"");
-    assert_all_have_ended(&folder);
-    ran
+/// Drives shell nodes, and asserts that the result is as expected. On a slow machine, a short run may end before the
+/// script has had its effect, so longer runs follow.
+#[track_caller]
+fn assert_drive(options: &str, script: &str, is_expected: impl Fn(&RunOutput) -> bool) {
+    let mut output = String::new();
+    let is_met = [1, 4, 16, 64].into_iter().any(|seconds| {
+        let folder = Folder::with(&[]);
+        let options = format!("--seconds {seconds} {options}");
+        let ran = run_command(&mut driver(&folder, options.trim(), &shell(script)), b"");
+        assert_all_have_ended(&folder);
+        output = format!("exit code {}\n{}{}", ran.code, ran.out, ran.err);
+        is_expected(&ran)
+    });
+    assert!(is_met, "{output}");
 }
 
 /// The messages that a node with [`KEEPS_INPUT`] has got so far.
@@ -98,12 +107,11 @@ fn a_node_that_expects_n0_is_told_the_option() {
     let indexes = "case $RAFT_DIR in */n3) exit 1;; esac; wait";
     let addresses = r#"echo '{"dest":"n0","body":{"type":"hello"}}'; wait"#;
     for script in [indexes, addresses] {
-        let ran = drive_shell(script);
-        assert!(ran.err.contains("add --from-n0"), "{}", ran.err);
+        assert_drive("", script, |ran| ran.err.contains("add --from-n0"));
     }
-    let folder = Folder::with(&[]);
-    let ran = run_command(&mut driver(&folder, "--seconds 1 --from-n0", &shell("exit 1")), b"");
-    assert!(ran.err.contains("n0 exits") && !ran.err.contains("--from-n0"), "{}", ran.err);
+    assert_drive("--from-n0", "exit 1", |ran| {
+        ran.err.contains("n0 exits") && !ran.err.contains("--from-n0")
+    });
 }
 
 #[test]
@@ -174,7 +182,7 @@ fn a_sound_node_is_not_accused_under_kills_and_its_trace_is_kept() {
             && trace.contains(r#""raft":"crash""#)
             && trace.contains(r#""raft":"apply""#)
     };
-    assert!([5, 10, 20].into_iter().any(has_kill_and_commit));
+    assert!([5, 10, 20, 80].into_iter().any(has_kill_and_commit));
 }
 
 #[test]
@@ -194,37 +202,29 @@ fn a_node_that_truncates_is_caught_and_the_run_ends_there() {
 
 #[test]
 fn the_driver_survives_a_node_that_floods() {
-    assert!(
-        drive_shell("yes noise >&2 & yes noise")
-            .err
-            .contains("n1 prints lines that are not messages, such as noise")
-    );
-    assert_eq!(drive_shell("exec cat /dev/zero").code, 2);
-    let ran = drive_shell(r#"exec yes '{"dest":"n2","body":{"type":"chatter"}}'"#);
-    assert!(
-        ran.code == 2 && ran.out.contains("if they have the type chatter"),
-        "{}{}",
-        ran.out,
-        ran.err
-    );
+    assert_drive("", "yes noise >&2 & yes noise", |ran| {
+        ran.err.contains("n1 prints lines that are not messages, such as noise")
+    });
+    assert_drive("", "exec cat /dev/zero", |ran| ran.code == 2);
+    assert_drive("", r#"exec yes '{"dest":"n2","body":{"type":"chatter"}}'"#, |ran| {
+        ran.code == 2 && ran.out.contains("if they have the type chatter")
+    });
 }
 
 #[test]
 fn the_driver_survives_a_node_that_hangs() {
-    let ran = drive_shell("trap '' TERM INT HUP; wait");
-    assert!(ran.code == 2 && ran.out.contains("cannot be judged"), "{}{}", ran.out, ran.err);
+    assert_drive("", "trap '' TERM INT HUP; wait", |ran| {
+        ran.code == 2 && ran.out.contains("cannot be judged")
+    });
 }
 
 #[test]
 fn a_node_that_dies_is_reported_with_the_end_of_its_stderr() {
-    let ran = drive_shell("echo 'index out of range' >&2; exit 7");
-    assert!(
+    assert_drive("", "echo 'index out of range' >&2; exit 7", |ran| {
         ran.code == 2
             && ran.err.contains("(exit status: 7)")
-            && ran.err.contains("n2: index out of range"),
-        "{}",
-        ran.err
-    );
+            && ran.err.contains("n2: index out of range")
+    });
 }
 
 #[test]
@@ -255,12 +255,14 @@ fn a_program_that_is_not_there_leaves_no_folder() {
 #[test]
 fn a_child_from_before_the_run_is_left_alone() {
     let folder = Folder::with(&[]);
-    let script =
-        r#"(sleep 2; echo alive > out) >/dev/null 2>&1 & exec "$0" drive --seconds 1 -- "$@""#;
+    // The child outlives the driver, since it waits until the test deletes the file `hold`.
+    let script = r#": > hold; (while [ -e hold ]; do sleep 1; done; echo alive > out) >/dev/null 2>&1 &
+        exec "$0" drive --seconds 1 -- "$@""#;
     let node = shell("sleep 600");
     let mut shell = Command::new("sh");
     shell.args(["-c", script, env!("CARGO_BIN_EXE_granary-tui")]).args(node);
     shell.current_dir(folder.path(""));
     shell.output_or_timeout().expect("the shell starts");
+    std::fs::remove_file(folder.path("hold")).expect("the script has made it");
     wait_until("the earlier child's file", || folder.path("out").exists());
 }

@@ -68,6 +68,7 @@ fn write_in_order(addresses: &[std::net::SocketAddr], count: &AtomicUsize, is_ov
         if answer.is_ok_and(|answer| answer == Answer::simple("OK")) {
             count.fetch_add(1, SeqCst);
         }
+        // This only limits the load.
         thread::sleep(std::time::Duration::from_millis(1));
     }
 }

@@ -42,6 +42,7 @@ fn set_start(frame: &mut RecordFrame, change: fn(u64) -> u64) {
 fn a_clock_that_is_wrong_or_jumps_makes_no_server_look_silent() {
     let mut cluster = Cluster::start(3);
     cluster.write_and_wait_until_applied();
+    // The records must span more than the 2.5 s after which a server looks silent. Any longer run works too.
     std::thread::sleep(Duration::from_millis(3500));
     cluster.write_and_wait_until_applied();
     let (leader, follower) = (cluster.leader(), cluster.follower());

@@ -7,7 +7,7 @@ use crate::support::servers::redis::{Answer, Connection};
 use crate::support::shell::unprivileged;
 use crate::support::wait::{wait_for, wait_until, with_timeout};
 use std::fs;
-use std::io::{Read, Write};
+use std::io::Write;
 use std::process::Stdio;
 
 #[track_caller]

@@ -33,6 +33,7 @@ fn a_paused_leader_loses_nothing_and_the_replay_shows_the_pause() {
     assert_eq!(cluster.ask(&["SET", "x", "5"]), Answer::simple("OK"));
     let leader = cluster.pid(cluster.leader());
     signal(leader, "STOP");
+    // The pause is the stimulus. Any longer one works too.
     thread::sleep(SILENCE);
     signal(leader, "CONT");
     assert_eq!(cluster.ask(&["SET", "y", "6"]), Answer::simple("OK"));

@@ -101,6 +101,7 @@ fn histories_are_linearizable_through_kills_pauses_snapshots_and_changes_of_memb
             for server in &victims {
                 cluster.kill(*server);
             }
+            // The downtime is the stimulus: clients keep sending meanwhile. Every length must work.
             std::thread::sleep(std::time::Duration::from_millis(100));
             for server in victims {
                 cluster.start_server(server);

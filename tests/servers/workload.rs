@@ -92,6 +92,7 @@ impl Workload {
                 }
                 history.extend((!done.is_empty()).then_some(done));
             }
+            // Do not spin while all servers are down.
             thread::sleep(Duration::from_millis(5));
         }
         history

@@ -4,6 +4,7 @@ pub mod card_reader;
 pub mod choices;
 pub mod cli;
 pub mod corpus;
+pub mod cost;
 pub mod effort;
 pub mod golden;
 pub mod left_out;

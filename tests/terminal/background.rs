@@ -1,6 +1,7 @@
 //! Background colour detection: the terminal is queried, and its reply is never read as keys.
 
 use crate::support::pty::{PROGRAM, Pty};
+use crate::support::wait::{Deadline, wait_for};
 use std::time::Duration;
 
 const LIGHT: &[u8] = b"\x1b]11;rgb:fdfd/f6f6/e3e3\x1b\\\x1b[?62;22c";
@@ -41,31 +42,50 @@ fn the_theme_follows_the_background_that_the_terminal_reports() {
 
 #[test]
 fn a_late_reply_in_pieces_is_not_read_as_keys() {
-    let mut pty = open_with_reply(b"", &[], &[]);
     let shown =
         |pty: &Pty| pty.shown().lines().map(|line| line.trim_end().to_owned()).collect::<Vec<_>>();
-    let before = shown(&pty);
-    for piece in ["\x1b", "]11;rgb:fdfd/f6", "f6/e3e3", "\x1b", "\\\x1b[", "?62;22c"] {
-        pty.press(piece);
-        pty.wait_for_silence(Duration::from_millis(60));
-    }
-    assert_eq!(shown(&pty), before);
+    // The pauses are the stimulus. The program waits 200 ms for each piece and 10 s in all, so an attempt counts only if
+    // this test was that punctual.
+    let (mut pty, before) = wait_for("an attempt with punctual pieces", || {
+        let reply_deadline = Deadline::after(Duration::from_secs(10));
+        let mut pty = open_with_reply(b"", &[], &[]);
+        let before = shown(&pty);
+        for piece in ["\x1b", "]11;rgb:fdfd/f6", "f6/e3e3", "\x1b", "\\\x1b[", "?62;22c"] {
+            let piece_deadline = Deadline::after(Duration::from_millis(150));
+            pty.press(piece);
+            pty.read_for(Duration::from_millis(60));
+            if piece_deadline.has_passed() || reply_deadline.has_passed() {
+                pty.press("\x03");
+                return None;
+            }
+        }
+        Some((pty, before))
+    });
+
     let light = colours(&open_with_reply(LIGHT, &["--theme", "light"], &[]));
     pty.wait_until("the light theme, without a key", |screen| screen.contents_formatted() == light);
+    assert_eq!(shown(&pty), before);
     pty.press("q");
     assert_eq!(pty.end().code, 0);
 }
 
 #[test]
 fn a_reply_that_arrives_after_q_does_not_reach_the_shell() {
-    let mut pty = Pty::in_a_shell("\"$0\"; echo ended; read -r line; echo \"typed: [$line]\"", &[]);
-    pty.answer = b"";
-    pty.wait_until("a screen of its own", vt100::Screen::alternate_screen);
-    pty.press("q");
-    pty.wait_for_silence(Duration::from_millis(50));
-    pty.send(LIGHT);
-    pty.wait_for("ended");
-    pty.press("\r");
+    // The program waits a second for the reply, so an attempt counts only if this test has sent it by then.
+    let mut pty = wait_for("an attempt with a punctual reply", || {
+        let deadline = Deadline::after(Duration::from_millis(900));
+        let mut pty =
+            Pty::in_a_shell("\"$0\"; echo ended; read -r line; echo \"typed: [$line]\"", &[]);
+        pty.answer = b"";
+        pty.wait_until("a screen of its own", vt100::Screen::alternate_screen);
+        pty.press("q");
+        pty.wait_for_silence(Duration::from_millis(50));
+        pty.send(LIGHT);
+        let is_punctual = !deadline.has_passed();
+        pty.wait_for("ended");
+        pty.press("\r");
+        is_punctual.then_some(pty)
+    });
     pty.wait_for("typed: []");
     assert_eq!(pty.end().code, 0);
 }

@@ -94,6 +94,7 @@ fn a_killed_session_comes_back(seed: u64) {
     for _ in 0..rng.range(1..=40) {
         let key = rng.range(0..=KEYS.len() as u64 - 1);
         pty.press(KEYS[usize::try_from(key).expect("there are few")]);
+        // This varies the moment of the kill. Every moment must work.
         pty.read_for(Duration::from_millis(rng.range(0..=30)));
     }
     // If it was killed while finishing a frame, the journal already covers that frame.
@@ -182,12 +183,13 @@ fn the_journal_resumes_once_the_disk_has_space_again() {
     let room = ["--fsize=unlimited", "--pid", &pid];
     let given = std::process::Command::new("prlimit").args(room).status();
     assert!(given.is_ok_and(|status| status.success()), "the limit can be lifted");
+    // The program retries a second after a failed write. Any longer pause works too.
     pty.read_for(Duration::from_millis(1500));
     pty.press(":tick 30\r");
     pty.wait_for_frame("tick   40");
     let shown = pty.kill().map(|frame| run_dependent_lines(&frame));
     let mut again = open(state.path(), &["--last"]);
-    again.wait_for("tick   40");
+    again.wait_for_frame("tick   40");
     assert!(shown.contains(&run_dependent_lines(&again.shown())));
     again.press("q");
     again.end();
@@ -203,7 +205,7 @@ fn a_run_too_long_for_a_command_line_is_restored_from_a_file() {
     }
     pty.press("sssb");
     pty.wait_for("tick    2");
-    pty.read_for(Duration::from_millis(100));
+    pty.redraw();
     let shown = pty.shown();
     pty.press("q");
     let written = pty.end().written;
@@ -211,6 +213,7 @@ fn a_run_too_long_for_a_command_line_is_restored_from_a_file() {
     let (_, line) = written.trim_end().rsplit_once("granary-tui ").expect("a line is printed");
     let mut again = open(state.path(), &[line]);
     again.wait_for("tick    2");
+    again.redraw();
     assert_eq!(run_dependent_lines(&again.shown()), run_dependent_lines(&shown));
     again.press("q");
     again.end();

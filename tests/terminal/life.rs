@@ -22,6 +22,7 @@ mod interruptions;
 
 use crate::support::process::OutputOrTimeout;
 use crate::support::pty::{ProcessStats, Pty};
+use crate::support::wait::wait_for;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -96,13 +97,19 @@ pub fn blocked_on_output(speed: &str) -> (Pty, Duration) {
     let begin = Instant::now();
     pty.press(" ");
     pty.wait_for("RUN");
-    // Large frames soon fill the terminal's buffer.
-    for round in 0..10 {
-        pty.resize(200 + round % 2, 60);
-        std::thread::sleep(Duration::from_millis(40));
-    }
-    // Longer than the slowest tick, so only a blocked write explains the sleep.
-    let (_, since) = ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(1100));
+    // Large frames soon fill the terminal's buffer. A slow machine draws fewer of them, and needs more attempts.
+    let since = wait_for("the program to block on its output", || {
+        for round in 0..10 {
+            pty.resize(200 + round % 2, 60);
+            std::thread::sleep(Duration::from_millis(40));
+        }
+        let before = ProcessStats::of(pty.pid);
+        let since = Instant::now();
+        // Longer than the slowest tick, so only a blocked write explains the sleep.
+        std::thread::sleep(Duration::from_millis(1100));
+        let after = ProcessStats::of(pty.pid);
+        (before.is_asleep && after.is_asleep && after.switches == before.switches).then_some(since)
+    });
     (pty, since.saturating_duration_since(begin))
 }
 

@@ -11,6 +11,7 @@ mod reload;
 
 use crate::support::pty;
 use crate::support::pty::Pty;
+use crate::support::wait::wait_until;
 use std::time::Duration;
 
 #[test]
@@ -65,7 +66,7 @@ fn running_moves_the_clock_and_pausing_stops_it() {
     let mut pty = Pty::opened(&[]);
     pty.press(" ");
     pty.wait_for("RUN");
-    pty.wait_for("tick    1");
+    pty.wait_for_tick_after(0);
     pty.press(" ");
     pty.wait_for("PAUSED");
     pty.press("q");
@@ -101,8 +102,11 @@ fn assert_sleeps_then_quit(mut pty: Pty) {
     pty.wait_for_silence(Duration::from_millis(300));
     // On a busy machine, the thread that indexes the help may still be at work.
     let switches =
-        pty::ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(300)).0.switches;
+        pty::ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(300)).switches;
+    // Read what it wrote before it fell asleep.
+    pty.wait_for_silence(Duration::from_millis(300));
     let written = pty.written.len();
+    // Nothing may happen during this time, so there is no condition to wait for.
     pty.wait_for_silence(Duration::from_millis(700));
     assert_eq!(pty.written.len(), written);
     assert_eq!(pty::ProcessStats::of(pty.pid).switches, switches);
@@ -136,8 +140,15 @@ fn the_window_still_responds_after_invalid_input_bytes() {
         pty.send_large(bytes.to_vec());
         pty.wait_for_silence(Duration::from_millis(1));
     }
-    // Unfinished sequences time out.
-    pty.wait_for_silence(Duration::from_millis(1500));
+    // An unfinished sequence times out after a second of silence. A slow program starts that second late, and then
+    // takes Ctrl-L for part of the sequence, so try again.
+    let seen = pty.written.len();
+    wait_until("the unfinished paste to time out", || {
+        pty.wait_for_silence(Duration::from_millis(1500));
+        pty.press("\x0c");
+        pty.read_for(Duration::from_millis(100));
+        pty.has_redrawn_since(seen)
+    });
     pty.press(" ");
     pty.wait_for("RUN");
     pty.press("q");
@@ -323,8 +334,10 @@ fn over_ssh_or_without_motion_the_window_writes_under_25_kb_a_second() {
         let size_before = pty.written.len();
         let start = std::time::Instant::now();
         pty.press(" ");
+        // The rate is an average over at least this long.
         pty.read_for(Duration::from_secs(3));
+        pty.wait_for_tick_after(20);
         let size = (pty.written.len() - size_before) as u128;
-        assert!(pty.tick() > 20 && size < 25 * start.elapsed().as_millis(), "{option}: {size}");
+        assert!(size < 25 * start.elapsed().as_millis(), "{option}: {size}");
     }
 }

@@ -117,6 +117,7 @@ fn a_play_from_the_prompt_reloads_in_the_presenter_view_and_spares_a_typed_line(
     let line = format!(":open {}\r", folder.path_string("Größe 2"));
     let mut editor = EditedPlay { pty: start(&folder, &[]), folder };
     editor.press(&line).sees(&["Press n"]).press("nV:cra").sees(&["1 of 3", ":cra"]);
+    // Give the window time to reload, which it must not do yet. Any longer pause works too.
     editor.save(&PLAY.replace("Ash", "Aspen")).pty.read_for(std::time::Duration::from_secs(1));
     editor.press("sh").sees(&[":crash"]).press("\x1b").sees(&["Aspen.", "reloaded"]);
     assert!(!editor.pty.shown().contains("PAUSED"), "{}", editor.pty.shown());
@@ -128,7 +129,7 @@ fn a_question_stays_open_and_a_guess_is_kept() {
     let mut editor = EditedPlay::open(play, &["--at", "line 2"]);
     let play = play.replace("Who leads", "Who rules");
     editor.save(&play).sees(&["Who rules?", "Nobody"]);
-    // A question that has only just appeared ignores answers.
+    // A question that has only just appeared ignores answers. Any longer pause works too.
     editor.pty.read_for(std::time::Duration::from_secs(1));
     editor.press("a").sees(&["No votes."]);
     editor.save(&play.replace("Not yet", "Soon")).sees(&["reloaded", "No votes."]);
@@ -150,6 +151,7 @@ fn saving_onto_the_open_file_does_not_reload_it() {
     let path = editor.folder.path_string(FILE);
     editor.press(&format!(":save {path}\r")).sees(&["already exists"]);
     editor.press(&format!("\x15{path}\r")).sees(&["saved as"]);
+    // Give the window time to reload, which it must not do. Any longer pause works too.
     editor.pty.read_for(std::time::Duration::from_secs(1));
     editor.sees(&["saved as", "2 of 3"]).save(&PLAY.replace("Birch", "Beech")).sees(&["Beech."]);
 }

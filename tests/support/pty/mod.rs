@@ -191,10 +191,19 @@ impl Pty {
     pub fn redraw(&mut self) {
         let seen = self.written.len();
         self.press("\x0c");
-        self.wait("a redraw", |pty| {
-            let new = &pty.written[seen..];
-            new.ends_with(FRAME_END) && new.windows(CLEAR.len()).any(|bytes| bytes == CLEAR)
-        });
+        self.wait("a redraw", |pty| pty.has_redrawn_since(seen));
+    }
+
+    /// Whether the output from `offset` on clears the screen and ends with a complete frame.
+    pub fn has_redrawn_since(&self, offset: usize) -> bool {
+        let new = &self.written[offset..];
+        new.ends_with(FRAME_END) && new.windows(CLEAR.len()).any(|bytes| bytes == CLEAR)
+    }
+
+    /// Waits for a frame with a later tick than `tick`. A slow machine skips frames, so no particular tick need appear.
+    #[track_caller]
+    pub fn wait_for_tick_after(&mut self, tick: u64) {
+        self.wait("a later tick", |pty| pty.written.ends_with(FRAME_END) && pty.tick() > tick);
     }
 
     /// Waits until the screen satisfies the condition. `name` appears in the failure message.

@@ -38,8 +38,8 @@ impl ProcessStats {
         }
     }
 
-    /// Waits until a process has slept for `quiet`, and returns when that sleep began.
-    pub fn wait_until_asleep(pid: u32, quiet: Duration) -> (Self, Instant) {
+    /// Waits until a process has slept for `quiet`.
+    pub fn wait_until_asleep(pid: u32, quiet: Duration) -> Self {
         let mut last = Self::of(pid);
         let mut since = Instant::now();
         let deadline = Deadline::start();
@@ -51,7 +51,7 @@ impl ProcessStats {
                 (last, since) = (now, Instant::now());
             }
         }
-        (last, since)
+        last
     }
 
     /// Waits until a process is stopped.

@@ -191,6 +191,7 @@ fn ctrl_c_after_a_signal_does_not_discard_the_output_that_restores_the_screen() 
     for delay in 0..40 {
         let mut pty = running("max");
         pty.signal("TERM");
+        // This varies the race. Every delay must work.
         std::thread::sleep(Duration::from_micros(200 * delay));
         pty.press("\x03");
         // Either may win. `end` checks that the screen was restored.

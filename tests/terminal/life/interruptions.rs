@@ -26,7 +26,7 @@ fn opened_as_a_job(script: &str) -> Pty {
     pty
 }
 
-/// Asserts that no more ticks passed than fit into `ran`.
+/// Asserts that no more ticks passed than fit into `ran`. A slow machine only makes `ran` longer.
 fn assert_clock(ticks: u64, ran: Duration, ticks_in_1000_s: u128) {
     let most = ran.as_micros() * ticks_in_1000_s / 1_000_000_000;
     assert!(u128::from(ticks) <= most, "{ticks} ticks in {ran:?}, in which {most} fit");
@@ -34,8 +34,8 @@ fn assert_clock(ticks: u64, ran: Duration, ticks_in_1000_s: u128) {
 
 /// Checks the terminal and the clock while the job is stopped, and after it resumes.
 fn assert_stops_and_comes_back(mut pty: Pty, stop: impl Fn(&mut Pty)) {
-    pty.press(" ");
     let begin = Instant::now();
+    pty.press(" ");
     pty.wait_for("RUN");
     stop(&mut pty);
     pty.wait_for("stopped");
@@ -43,6 +43,7 @@ fn assert_stops_and_comes_back(mut pty: Pty, stop: impl Fn(&mut Pty)) {
     pty.wait_for("icanon");
     pty.assert_restored();
     assert!(!pty.shown().contains("-icanon"), "{}", pty.shown());
+    // The stop is the stimulus: it must last longer than a tick.
     std::thread::sleep(thorough_or_short(Duration::from_secs(3), Duration::from_millis(1100)));
     let begin = Instant::now();
     pty.press("\r");
@@ -86,13 +87,14 @@ fn sigtstp_acts_like_ctrl_z() {
 fn sigstop_stops_the_clock_and_sigcont_redraws_the_screen() {
     for _ in 0..repetitions() {
         let mut pty = Pty::opened(&["--speed", "x256"]);
-        pty.press(" ");
         let begin = Instant::now();
+        pty.press(" ");
         let mut stood = Duration::ZERO;
         pty.wait_for("RUN");
         for _ in 0..5 {
             pty.signal("STOP");
             ProcessStats::wait_until_stopped(pty.pid);
+            // The stop is the stimulus, and its real length is measured.
             let stopped = Instant::now();
             std::thread::sleep(thorough_or_short(
                 Duration::from_millis(500),
@@ -210,7 +212,7 @@ fn the_program_responds_in_a_terminal_of_size_zero() {
 
 #[test]
 fn an_unread_terminal_pauses_the_cluster_and_memory_stays_flat() {
-    // All instances share one wait.
+    // All instances share one wait. Nothing may happen during it, however long it takes.
     let unread: Vec<_> = (0..repetitions()).map(|_| blocked_on_output("x1/4")).collect();
     let before: Vec<_> = unread.iter().map(|(pty, _)| ProcessStats::of(pty.pid)).collect();
     std::thread::sleep(thorough_or_short(Duration::from_secs(60), Duration::from_millis(400)));
@@ -241,7 +243,7 @@ fn keys_pressed_while_the_terminal_is_unread_are_handled_afterwards() {
         let (mut pty, _) = blocked_on_output("max");
         let before = ProcessStats::of(pty.pid);
         pty.press(&"12".repeat(1000));
-        let (after, _) = ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(200));
+        let after = ProcessStats::wait_until_asleep(pty.pid, Duration::from_millis(200));
         assert!(after.memory <= before.memory + MEMORY_MORE_MAX);
         let begin = Instant::now();
         pty.press(" ");
