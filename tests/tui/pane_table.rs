@@ -1,13 +1,10 @@
 //! What holds for every pane, including those that the released `Pane` cannot name.
 
 use crate::support::window::frame_text::blank;
-use crate::support::window::scenarios::{TWO_LEADERS, after};
+use crate::support::window::scenarios::{TWO_LEADERS, VIEWS, after};
 use granary::tui::draw::draw;
 use granary::tui::ui::Ui;
 use std::collections::BTreeSet;
-
-/// Keys that together show Now, Time, States, Store, Answers, a zoomed pane and the presenter view.
-const VIEWS: [&str; 8] = ["", "v", "v v", "K", "I Enter", "z", "V", "V z"];
 
 #[test]
 fn a_session_restores_the_focus_of_every_pane() {

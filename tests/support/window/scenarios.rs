@@ -61,3 +61,6 @@ pub const LESSON: &str = "cluster 3\nask \"Who?\" | \"s1\" \"No.\" | *\"s2\"\nan
 
 /// Common sizes of a terminal.
 pub const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (190, 50)];
+
+/// Keys that together show Now, Time, States, Store, Answers, a zoomed pane and the presenter view.
+pub const VIEWS: [&str; 8] = ["", "v", "v v", "K", "I Enter", "z", "V", "V z"];

@@ -1,13 +1,16 @@
 //! Extreme terminal sizes, with every pane in front: no panic, no drawing outside the screen, and a notice if it is too
 //! small.
 
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
+use crate::support::window::scenarios::VIEWS;
 use granary::tui::draw::draw;
 use granary::tui::layout::{SIZE_MAX, SIZE_MIN};
 use granary::tui::panes::{PANES, Pane};
 use granary::tui::view::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use std::collections::BTreeSet;
 
 /// Fills the buffer outside the screen.
 const OUTSIDE: &str = "\u{2592}";
@@ -76,6 +79,26 @@ fn every_pane_stays_inside_the_screen_at_every_size() {
         for row in PANES.iter().filter(|row| row.pane.has_place()) {
             window.app.ui.focus(row.pane);
             shown(&mut window, size);
+        }
+    }
+}
+
+/// [`PANES`] lists only the released panes, so this test reaches the newer ones by their keys.
+#[test]
+fn every_view_stays_inside_the_screen_at_every_size_with_each_focus() {
+    for keys in VIEWS {
+        let mut window = busy().sized(200, 60);
+        window.keys(keys);
+        assert!(window.app.ui.prompt.is_none(), "`{keys}` was refused:\n{}", window.shown());
+        let mut focused = BTreeSet::new();
+        let mut guard = LoopGuard::new("the focus to return");
+        while focused.insert(window.app.ui.focus_words()) {
+            guard.count();
+            // A small screen may move the focus, so each size starts from a copy.
+            for size in sizes() {
+                shown(&mut TestWindow { app: window.app.clone(), size }, size);
+            }
+            window.keys("Tab");
         }
     }
 }

@@ -72,7 +72,7 @@ fn an_entry_in_a_message_can_still_be_committed() {
 #[test]
 fn a_question_in_whole_sentences_is_understood() {
     let mut window = TestWindow::of(3);
-    window.line(LOST).line("why is s2 not leader?").sees("s2");
+    window.line(LOST).line("why is s2 not leader?").sees("why does s2 lead?");
     let titled = |window: &TestWindow| window.app.ui.opened.answers[0].question.clone();
     assert!(titled(&window).contains("s2"), "{}", titled(&window));
     window.keys("Esc").line("why did s1 lose z=6?").sees("no client has asked for z=6");
