@@ -135,3 +135,11 @@ fn a_message_can_be_dropped_before_the_rest_of_the_tick_delivers_it() {
     assert_eq!(window.view().flight_count(), in_flight - 1);
     assert_eq!(window.line("crash s4").status_line(), "");
 }
+
+/// A load retries by itself, and the user has not sent a request.
+#[test]
+fn a_load_without_a_leader_shows_no_refusal() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle; load 1").keys("1 x s s s");
+    assert!(!window.status_line().contains("refused"), "{}", window.status_line());
+}

@@ -8,6 +8,7 @@ pub mod frame_text;
 pub mod lessons;
 pub mod live;
 pub mod network;
+pub mod overlays;
 pub mod scenarios;
 pub mod sessions;
 

@@ -64,3 +64,10 @@ pub const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (190, 50)];
 
 /// Keys that together show Now, Time, States, Store, Answers, a zoomed pane and the presenter view.
 pub const VIEWS: [&str; 8] = ["", "v", "v v", "K", "I Enter", "z", "V", "V z"];
+
+/// Three servers, led by s1, whose stores have `x=5`.
+pub fn with_stored_key() -> TestWindow {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle; submit x=5; settle");
+    window
+}

@@ -1,5 +1,6 @@
-//! Extreme input to the window: escape sequences, extreme sizes, every key in every mode, and floods.
+//! Extreme input to the window: escape sequences, extreme sizes, floods, and random keys.
 
 mod escapes;
-pub mod floods;
+mod floods;
+mod random;
 mod sizes;

@@ -1,0 +1,178 @@
+//! What must hold in every frame, checked in seeded runs of chaos for several sizes of window and cluster.
+
+use crate::support::card_reader::{Card, cards_in};
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::chaos;
+use crate::tui::network::regions::{Picture, is_line, split};
+use granary::cluster::NodeView;
+use granary::log::Entry;
+use granary::log::wire::decode_command;
+use granary::tui::panes::Pane;
+use std::collections::{BTreeMap, BTreeSet};
+
+const SIZES: [(u16, u16); 5] = [(60, 20), (80, 24), (120, 30), (120, 40), (200, 45)];
+
+/// A frame without colours.
+struct Frame {
+    rows: Vec<Vec<char>>,
+}
+
+impl Frame {
+    /// The row of a pane's heading, and the column at which it begins.
+    fn corner(&self, title: &str) -> Option<(usize, usize)> {
+        let title: Vec<_> = format!(" {title} ").chars().collect();
+        let is_heading =
+            |cells: &[char]| matches!(cells[0], '─' | '━' | '┬') && cells[1..] == title;
+        self.rows
+            .iter()
+            .enumerate()
+            .find_map(|(y, row)| Some((y, row.windows(title.len() + 1).position(is_heading)?)))
+    }
+
+    /// The part of a server's row that is in Logs.
+    fn log_of(&self, node: NodeView<'_>) -> String {
+        let name = format!("{} ", node.id());
+        let row = self.rows.iter().find(|row| row.iter().skip(1).take(3).copied().eq(name.chars()));
+        row.expect("each server has a row")
+            .iter()
+            .skip_while(|cell| **cell != '│')
+            .skip(1)
+            .take_while(|cell| **cell != '│')
+            .collect()
+    }
+}
+
+fn command(entry: Entry<'_>) -> String {
+    decode_command(entry.payload.as_bytes()).map_or("no-op".to_owned(), |command| {
+        command.in_brief(|bytes| String::from_utf8_lossy(bytes).into_owned())
+    })
+}
+
+/// Whether the logs show only whole commands.
+fn has_no_fragment(window: &TestWindow, frame: &Frame, commands: &BTreeSet<String>) -> bool {
+    window.view().nodes().all(|node| {
+        let log = frame.log_of(node);
+        // A note may have an equals sign of its own: `ok: 3 = 3`.
+        let log = log.replace(" = ", " ");
+        let mut words = log.split(|cell: char| !cell.is_ascii_lowercase() && !"=…".contains(cell));
+        words.all(|word| {
+            let has_ellipsis = word.contains('…') && word != "…";
+            !has_ellipsis && (!word.contains('=') || commands.contains(word))
+        })
+    })
+}
+
+fn shows_newest_entry(window: &TestWindow, frame: &Frame) -> bool {
+    let last = window.view().nodes().map(|node| node.log().last_index()).max().unwrap_or_default();
+    window.view().nodes().all(|node| {
+        node.log().entry(last).is_none_or(|entry| frame.log_of(node).contains(&command(entry)))
+    })
+}
+
+/// Returns `None` if there is no conflict.
+fn shows_first_conflict(window: &TestWindow, frame: &Frame) -> Option<bool> {
+    let facts = window.app.simulation.facts();
+    let conflicts = window.view().nodes().filter_map(|node| {
+        Some((
+            node,
+            node.log().iter_from(node.log().first_index()).find(|entry| facts.conflicts(*entry))?,
+        ))
+    });
+    let (node, entry) = conflicts.min_by_key(|(_, entry)| entry.index)?;
+    Some(frame.log_of(node).split('!').nth(1).is_some_and(|cell| cell.contains(&command(entry))))
+}
+
+/// Whether a cell still has its piece of a wall. A trail may add dots to it.
+fn shows_wall(wall: char, shown: char) -> bool {
+    let has_all_dots = u32::from(shown) & u32::from(wall) == u32::from(wall);
+    shown == wall || (('⠁'..='⣿').contains(&shown) && has_all_dots)
+}
+
+/// Compares Network with the picture of the same partition in an idle cluster, in which nothing covers the walls.
+fn shows_groups(window: &mut TestWindow, frame: &Frame) -> bool {
+    let area = window.layout().inner(Pane::Network);
+    let cluster = window.view();
+    let first = cluster.nodes().next().expect("a server").id();
+    // Chaos makes at most two groups.
+    let partition: Vec<_> = cluster
+        .nodes()
+        .map(|node| usize::from(cluster.network().is_cut(first, node.id())))
+        .collect();
+    let cell =
+        |x: u16, y: u16| frame.rows[usize::from(y)].get(usize::from(x)).copied().unwrap_or(' ');
+    let cells: Vec<_> = area.positions().map(|position| cell(position.x, position.y)).collect();
+    if !partition.contains(&1) {
+        return !cells.contains(&'╳');
+    }
+    let idle = Picture::of(&split(&partition), (area.width, area.height), false);
+    let regions = idle.regions(&partition);
+    let rows: Vec<_> = cells.chunks(area.width.into()).map(<[_]>::to_vec).collect();
+    let Some(cards) = cards_in(&rows, partition.len()) else { return false };
+    let is_in_own_region = |(card, group): (&Card, &usize)| {
+        regions[usize::from(card.area.y * area.width + card.area.x)] == Some(*group)
+    };
+    let wall: Vec<_> = idle.cells.iter().zip(&cells).filter(|(idle, _)| is_line(**idle)).collect();
+    let visible = wall.iter().filter(|(idle, shown)| shows_wall(**idle, **shown)).count();
+    cards.iter().zip(&partition).all(is_in_own_region) && 2 * visible > wall.len()
+}
+
+fn check_runs(servers: u64) {
+    let mut failures = BTreeMap::new();
+    for (seed, (width, height)) in (servers..).zip(SIZES) {
+        let mut window = chaos(servers, seed).sized(width, height).without_colors();
+        let mut first_corners = None;
+        let mut commands = BTreeSet::new();
+        let mut has_seen_conflict = false;
+        for _ in 0..short_or_long(500, 2500) {
+            window.pass_ticks(1);
+            let newest =
+                window.view().nodes().filter_map(|node| node.log().entry(node.log().last_index()));
+            commands.extend(newest.map(command));
+            let shown = window.shown();
+            let frame = Frame { rows: shown.lines().map(|row| row.chars().collect()).collect() };
+            let corners = (
+                ["Servers", "Logs", "Store"].map(|title| frame.corner(title)),
+                window.layout().inner(Pane::Network),
+            );
+            let conflict = shows_first_conflict(&window, &frame);
+            has_seen_conflict |= conflict.is_some();
+            let is_small = width < 80;
+            let properties = [
+                ("three titles", is_small || !corners.0.contains(&None)),
+                ("fixed edges", is_small || *first_corners.get_or_insert(corners) == corners),
+                ("no fragments", has_no_fragment(&window, &frame, &commands)),
+                // A small window has room for only one command, and the conflict comes first.
+                (
+                    "newest entry",
+                    shows_newest_entry(&window, &frame) || (is_small && conflict.is_some()),
+                ),
+                ("first conflict", conflict != Some(false)),
+                // In a small window, the cards of nine servers overlap.
+                ("groups", (is_small && servers == 9) || shows_groups(&mut window, &frame)),
+            ];
+            for (name, _) in properties.into_iter().filter(|(_, holds)| !holds) {
+                failures
+                    .entry((name, seed))
+                    .or_insert_with(|| format!("{name}, seed {seed}, {width}x{height}:\n{shown}"));
+            }
+        }
+        assert!(has_seen_conflict && commands.len() > 5, "seed {seed} tests too little");
+    }
+    assert!(failures.is_empty(), "{}", failures.into_values().collect::<String>());
+}
+
+#[test]
+fn three_servers_stay_readable() {
+    check_runs(3);
+}
+
+#[test]
+fn five_servers_stay_readable() {
+    check_runs(5);
+}
+
+#[test]
+fn nine_servers_stay_readable() {
+    check_runs(9);
+}

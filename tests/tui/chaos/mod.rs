@@ -1,0 +1,4 @@
+//! Chaos, which injects random faults.
+
+mod faults;
+mod frames;

@@ -1,0 +1,6 @@
+//! The help: its pages, search and answers.
+
+mod pages;
+mod paper;
+mod questions;
+mod search;

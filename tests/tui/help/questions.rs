@@ -1,0 +1,429 @@
+//! Questions in the help: each finds its answer, and no key acts while one is typed.
+
+use crate::support::window::TestWindow;
+use granary::ids::{Index, Term};
+use granary::session::shipped_play;
+use granary::tui::input::{Input, Key, KeyCode};
+use granary::tui::manual::{self, Block};
+use granary::tui::search_help;
+
+const ANSWERS: &str = include_str!("../../../assets/help-answers.txt");
+
+/// The heading of an answer that is not certain.
+const GUESS: &str = "Closest match (a guess)";
+
+/// Questions that `assets/help-answers.txt` does not have in these words, each with a part of the title of its answer.
+const QUESTIONS: [(&str, &str); 69] = [
+    ("what does the next column mean", "columns"),
+    ("what is the red x", "crossed-out"),
+    ("which server can get elected", "Who can be elected"),
+    ("is a committed entry ever deleted", "committed entry be lost"),
+    ("what if two writes are sent at once", "concurrent writes"),
+    ("nodes in separate datacenters", "different data centers"),
+    ("can a replaced leader still commit", "has been replaced"),
+    ("enter the logs from an exam", "Enter the logs from your homework"),
+    ("could these logs occur", "my own logs"),
+    ("use the logs on my slide", "my own logs"),
+    ("how do I get out of this", "How do I quit"),
+    ("how can I reconnect everything", "and heal it"),
+    ("uninstalling granary", "uninstall it"),
+    ("hand leadership to s3", "hand over leadership"),
+    ("does it work in PowerShell", "on Windows"),
+    ("Windows?", "on Windows"),
+    ("WSL", "on Windows"),
+    ("where does it save my sessions", "sessions saved"),
+    ("reset my lesson progress", "my progress"),
+    ("where is my progress stored", "my progress"),
+    ("odd number of nodes", "Why an odd number"),
+    ("how is the leader chosen", "How is a leader elected"),
+    ("run with 3 nodes", "change the number of servers"),
+    ("how do i make logs conflict", "make logs conflict"),
+    ("homework for my students", "grade it"),
+    ("see whats inside a message", "inside a message"),
+    ("follower hears the others but has lost the leader", "only some links fail"),
+    ("screen is garbled", "screen is garbled"),
+    ("how to install", "install it"),
+    ("is there a library", "as a library"),
+    ("what if a message is delayed", "messages are lost, late"),
+    ("delay this message", "How do I drop, delay"),
+    ("what happens after the network heals", "when a partition heals"),
+    ("make node 4 time out", "election by hand"),
+    ("large term", "term keep growing"),
+    ("uncommitted", "uncommitted entries"),
+    ("why does the leader step down", "Why does a leader step down"),
+    ("what is a term", "What is a term"),
+    ("Is it safe? explain", "What does Raft guarantee"),
+    ("what is the point of raft consensus", "What is Raft"),
+    ("what does ★ mean", "a leader"),
+    ("quorum", "majority, or quorum"),
+    ("What happens if the master dies?", "when the leader crashes"),
+    ("my replica died, what now", "when a follower crashes"),
+    ("what if 2 nodes time out at the same time", "split vote"),
+    ("why doesn't the longest log win", "more up-to-date"),
+    ("Why do I need match_index if I have next_index?", "nextIndex and matchIndex"),
+    ("commitIndex vs. lastApplied", "committed and applied"),
+    ("can a node with an empty log get elected", "outdated log"),
+    ("why not just use timestamps", "synchronized clocks"),
+    ("are stale reads possible on a replica", "read from a follower"),
+    ("wich state has to be persistant", "What must be on disk"),
+    ("heartbeet", "What is a heartbeat"),
+    ("what is the check mark", "check mark in a log"),
+    ("why are some entries hidden", "hidden"),
+    ("why do entries have different colors", "colour of an entry"),
+    ("what is the border around the nodes", "bar on a server"),
+    ("why is the border around a server shrinking", "bar on a server"),
+    ("what are the little dots", "dots that move"),
+    ("what is the red exclamation mark", "red ! in a log"),
+    ("what is Fig. 2", "What is Figure 2"),
+    ("grey box in the log", "grey box"),
+    ("why does it say slow", "say SLOW"),
+    ("what is a snaps", "What is a snapshot"),
+    ("I really don't get figure 8, please help", "earlier terms"),
+    ("could an evil peer cheat", "a server lies"),
+    ("how do i kill a node", "crash or restart"),
+    ("how can I slow this down", "change the speed"),
+    ("ｗｈａｔ　ｉｓ　ａ　ｔｅｒｍ？", "What is a term"),
+];
+
+fn help_with_query(question: &str) -> TestWindow {
+    let mut window = TestWindow::of(5);
+    window.keys("?");
+    for character in question.chars() {
+        window.press(Key::char(character));
+    }
+    window
+}
+
+/// The line of the help that has the cursor.
+fn selected_line(window: &mut TestWindow) -> String {
+    window.shown().lines().find(|line| line.starts_with('▌')).unwrap_or_default().to_owned()
+}
+
+fn blocks() -> impl Iterator<Item = &'static str> {
+    ANSWERS.split("\n\n").filter(|block| !block.starts_with('#') && !block.starts_with("manual: "))
+}
+
+fn collapse_whitespace(text: &str) -> String {
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_question_in_other_words_has_its_answer_first() {
+    let mut misses = Vec::new();
+    for (question, title) in QUESTIONS {
+        let line = selected_line(&mut help_with_query(question));
+        if !line.contains(title) {
+            misses.push(format!("{question}: {line}"));
+        }
+    }
+    assert!(misses.is_empty(), "{misses:#?}");
+}
+
+#[test]
+fn every_answer_is_found_by_its_question_and_shown_whole_in_a_small_window() {
+    assert!(blocks().count() > 100);
+    for block in blocks() {
+        let mut lines = block.lines().filter(|line| !line.starts_with("also: "));
+        let question = lines.next().expect("a block begins with its question");
+        let (plays, text): (Vec<_>, Vec<_>) = lines.partition(|line| line.starts_with("play: "));
+        let mut window = TestWindow::of(5).sized(60, 20);
+        window.keys("?").send(&Input::Paste(question.to_owned()));
+        let shown = window.shown();
+        let expected = format!("▌{question} {}", text.join(" ").replace("terminal: ", ""));
+        assert!(collapse_whitespace(&shown).contains(&expected), "{shown}");
+        for play in plays {
+            assert!(shipped_play(&play["play: ".len()..]).is_some(), "{play}");
+        }
+    }
+}
+
+#[test]
+fn a_search_never_ends_with_nothing() {
+    help_with_query("bake sourdough")
+        .sees("No answer matches these words")
+        .click_on("What is Raft")
+        .sees("Raft keeps the same data");
+    help_with_query("что такое кворум").sees("The help is in English").sees("What is Raft");
+    help_with_query("change the colours of my laptop").sees("How do I change the colours?");
+}
+
+#[test]
+fn the_help_says_when_no_answer_fits() {
+    help_with_query("does it work with a screen reader").sees(GUESS);
+    help_with_query("can the leader use a gpu").sees("No answer mentions \"gpu\"");
+    help_with_query("how does a lagging follower catch up")
+        .sees("The leader finds the last entry")
+        .misses(GUESS);
+}
+
+#[test]
+fn the_topic_of_a_question_counts_more_than_its_verb() {
+    assert!(selected_line(&mut help_with_query("can matchIndex decrease")).contains("matchIndex"));
+    assert!(
+        selected_line(&mut help_with_query("what does a heartbeat contain")).contains("heartbeat")
+    );
+}
+
+#[test]
+fn a_fact_that_only_the_manual_has_is_found() {
+    for (question, section, fact) in [
+        ("is there tls or a password", "Not supported (manual: servers)", "encryption"),
+        ("what is the maximum size of a value", "Limits", "1 MiB"),
+        ("how do I stop a server cleanly", "Stopping a server", "SIGTERM"),
+        ("can students cheat on the exercises", "Grade a folder", "own steps"),
+    ] {
+        let mut window = help_with_query(question);
+        assert!(selected_line(&mut window).contains(section), "{}", window.shown());
+        window.click_on(section).sees(fact).keys("Esc").app.ui.preferences.in_browser = true;
+        window.misses("(manual: ");
+    }
+}
+
+#[test]
+fn american_and_british_spellings_find_the_same() {
+    for (american, british) in [
+        ("gray", "grey"),
+        ("colors", "colours"),
+        ("behavior", "behaviour"),
+        ("data center", "data centre"),
+        ("synchronized", "synchronised"),
+    ] {
+        let found = search_help(american, 80);
+        assert!(!found.is_empty(), "{american}");
+        assert_eq!(found, search_help(british, 80));
+    }
+}
+
+#[test]
+fn what_explains_stands_above_what_acts() {
+    let shown = help_with_query("snapshot").shown();
+    let explanation = shown.find("What is a snapshot?").expect("it is explained");
+    assert!(shown[explanation..].contains("snapshot NODES"), "{shown}");
+}
+
+#[test]
+fn no_key_acts_while_the_search_holds_text() {
+    let everything: String = (' '..='~').chain(['？', 'ж']).collect();
+    let mut window = help_with_query(&format!("a{everything}"));
+    window.press(Key::char('x').with_alt());
+    assert_eq!(window.app.ui.opened.typed, format!("a{everything}"));
+    assert!(window.app.ui.prompt.is_none() && window.app.simulation.history().is_at_start());
+    window.keys("Ctrl-U").sees("type to search").keys("?").misses("Help");
+}
+
+#[test]
+fn the_enter_that_ends_a_question_leaves_its_answer_on_the_screen() {
+    let mut window = help_with_query("can there be two leaders?");
+    window.press(Key::plain(KeyCode::Enter));
+    window.sees("never in the same term").sees("Enter opens the play minority-leader");
+    window.keys("Enter").misses("Help");
+    assert!(window.app.simulation.play().is_some());
+}
+
+#[test]
+fn a_certain_answer_can_be_clicked_and_has_choices_below_it() {
+    let mut window = help_with_query("what happens when the leader crashes");
+    let first = selected_line(&mut window);
+    window.keys("Down");
+    assert_ne!(selected_line(&mut window), first);
+    assert_eq!(selected_line(window.click_on("Its heartbeats stop")), first);
+    window
+        .sees("See also")
+        .keys("Down Down Enter")
+        .misses("Its heartbeats stop")
+        .sees("Esc goes back");
+}
+
+#[test]
+fn a_web_page_leaves_out_what_only_a_terminal_has() {
+    for block in blocks() {
+        let for_both = block.lines().filter(|line| !line.starts_with("terminal: "));
+        assert!(!for_both.collect::<String>().contains("granary-tui"), "{block}");
+    }
+    let mut window = help_with_query("how do I change the seed");
+    window.sees("--seed").app.ui.preferences.in_browser = true;
+    window.sees("All chance comes").misses("--seed");
+    let mut window = help_with_query("install");
+    window.sees("cargo install").app.ui.preferences.in_browser = true;
+    window.misses("How do I install it").misses("cargo install");
+}
+
+#[test]
+fn the_steps_in_the_answers_work() {
+    let mut window = TestWindow::of(5);
+    window.line("new seed 7; set heartbeat 5");
+    let setup = window.app.view().cluster.setup().clone();
+    assert_eq!((setup.seed, setup.node.heartbeat_ticks), (7, 5));
+
+    let mut window = TestWindow::of(5);
+    window.keys("1 t s s s s i c x=1 Enter").line("until leader term>=2 max 99");
+    window.keys("F c x=2 Enter H").line("tick 20");
+    for node in window.app.view().cluster.nodes() {
+        assert!(node.log().term_at(Index(2)) > Some(Term(1)));
+    }
+}
+
+#[test]
+fn nearly_every_question_has_its_answer_among_five_and_none_a_certain_wrong_one() {
+    let cases: Vec<_> =
+        include_str!("questions.txt").lines().filter_map(|line| line.split_once(" => ")).collect();
+    let mut misses = Vec::new();
+    for (question, labels) in &cases {
+        let is_right = |title: &&String| {
+            labels.to_lowercase().split('|').any(|label| title.to_lowercase().contains(label))
+        };
+        let lines = search_help(question, 1000);
+        let below_heading = lines.iter().skip_while(|line| *line != "Answer").skip(1);
+        let answers = below_heading.take_while(|line| !line.starts_with(char::is_alphabetic));
+        let certain: Vec<_> =
+            answers.filter(|line| line.starts_with("  ") && !line.starts_with("   ")).collect();
+        let choices: Vec<_> = lines.iter().filter(|line| line.starts_with("  -")).collect();
+        assert!(certain.len() + choices.len() <= 5, "{question}: {lines:#?}");
+        assert!(certain.is_empty() || certain.iter().any(is_right), "{question}: {certain:?}");
+        if certain.is_empty() && !choices.iter().any(is_right) {
+            misses.push(question);
+        }
+    }
+    assert!(cases.len() >= 200 && misses.len() <= cases.len() / 40, "{misses:#?}");
+}
+
+#[test]
+fn an_unsure_help_has_five_choices_that_open_and_close() {
+    for (width, height) in [(60, 20), (80, 24), (200, 60)] {
+        let mut window = help_with_query("can I get the marks of my class as a spreadsheet")
+            .sized(width, height);
+        let shown = window.sees(GUESS).shown();
+        let others = shown.lines().skip_while(|line| !line.contains("Or is it one of these?"));
+        assert_eq!(
+            others
+                .skip(1)
+                .take_while(|line| line.starts_with("   "))
+                .filter(|line| !line.trim().is_empty())
+                .count(),
+            4,
+            "{shown}"
+        );
+        let third = selected_line(window.keys("Down Down Down"));
+        window.keys("Enter").misses(GUESS).sees("Esc goes back to the choices");
+        assert_eq!(selected_line(window.keys("Esc")), third);
+        window.click_on("Grade a folder").sees("granary-tui grade");
+        window.keys("s").sees(GUESS).keys("Esc").misses("Help");
+    }
+}
+
+#[test]
+fn an_unsure_help_shows_the_start_of_its_best_answer_above_the_other_choices() {
+    for (question, start) in [
+        ("how do I enter the logs from my homework", "type or paste them"),
+        ("what if two servers disagree", "Each append names the entry"),
+    ] {
+        for (width, height) in [(60, 20), (80, 24), (120, 30)] {
+            help_with_query(question)
+                .sized(width, height)
+                .sees(GUESS)
+                .sees(start)
+                .sees("Or is it one of");
+        }
+        let printed = search_help(question, 80).join("\n");
+        let places = [GUESS, "  -1  ", start, "  -2  ", "  -5  "].map(|text| printed.find(text));
+        assert!(places[0] == Some(0) && places.is_sorted(), "{printed}");
+        let whole = search_help(&format!("{question} -1"), 80).join("\n");
+        assert!(whole.contains(start) && !whole.contains(GUESS), "{whole}");
+    }
+}
+
+#[test]
+fn a_guess_leaves_room_for_all_choices_in_a_small_window() {
+    for (question, _) in
+        include_str!("questions.txt").lines().filter_map(|it| it.split_once(" => "))
+    {
+        let printed = search_help(question, 1000);
+        if printed.first().is_some_and(|heading| heading.contains(GUESS)) {
+            let last = printed.iter().rev().find_map(|line| line.strip_prefix("  -"));
+            let title: String = last.expect("there is a choice").chars().skip(3).take(40).collect();
+            let mut window = TestWindow::of(5);
+            window.keys("?").send(&Input::Paste(question.to_owned()));
+            window.sees(GUESS).sees(&title);
+        }
+    }
+}
+
+#[test]
+fn an_answer_and_a_section_with_the_same_title_take_one_choice() {
+    let printed = search_help("shut down the leader", 80).join("\n").to_lowercase();
+    assert_eq!(printed.matches("crash or restart a server").count(), 1, "{printed}");
+}
+
+#[test]
+fn an_answer_is_not_certain_if_its_phrasings_lack_a_word() {
+    help_with_query("log is slow").sees(GUESS);
+    help_with_query("no timeout").sees(GUESS);
+}
+
+#[test]
+fn an_unknown_word_stands_for_its_root() {
+    help_with_query("redirection").sees("How does a client find the leader?");
+}
+
+#[test]
+fn every_section_with_phrasings_exists_once_and_is_printed_by_its_heading() {
+    let blocks: Vec<_> = manual::PAGES.iter().flat_map(|(_, page)| manual::blocks(page)).collect();
+    let headings: Vec<_> =
+        ANSWERS.lines().filter_map(|line| line.strip_prefix("manual: ")).collect();
+    assert!(headings.len() > 40);
+    for heading in headings {
+        let is_own = |block: &&Block<'_>| matches!(block, Block::Heading(own) if *own == heading);
+        assert_eq!(blocks.iter().filter(is_own).count(), 1, "{heading}");
+        let printed = search_help(heading, 1000);
+        assert!(printed[0].starts_with(heading), "{printed:#?}");
+    }
+}
+
+#[test]
+fn what_the_answers_predict_happens() {
+    for (claim, statements) in [
+        (
+            "commits as fast as before",
+            "sync s1 off; crash s5; submit x=1 as w; tick 2; expect w = ok",
+        ),
+        ("so it is not replaced", "sync s1 off; submit x=1; tick 200; expect all term=1"),
+        (
+            "writes wait for its disk",
+            "sync s1 off; crash s4 s5; submit x=1 as w; tick 99; expect w = pending; sync s1 on; expect w = ok",
+        ),
+        (
+            "s3 usually asks first",
+            "timeout s3 6; tick 99; expect all term=1; crash s1; until leader; expect leader s3",
+        ),
+        (
+            "an election, which it can lose",
+            "crash s2; submit x=1; settle; restart s2; elect s2; flush; expect no leader",
+        ),
+        (
+            "until the winner is one that all can hear",
+            "cut s1 s2; tick 400; expect s1 role=follower; reset counters; tick 400; expect sent *->* vote = 0",
+        ),
+        (
+            "still has an older value",
+            "submit x=1; settle; isolate s2; submit x=2; settle; expect s1 kv.x=2; expect s2 kv.x=1; heal; settle; expect same kv",
+        ),
+        ("and soon starts elections", "hold *->s2; tick 20; expect s2 role=candidate"),
+        ("Index 1 holds the no-op", "submit x=1; until all commit>=2; expect all len=2"),
+    ] {
+        assert!(collapse_whitespace(ANSWERS).contains(claim), "{claim}");
+        let ran = crate::support::cli::run(&[
+            "run",
+            "--do",
+            &format!("set pipeline off; elect s1; settle; {statements}"),
+        ]);
+        assert_eq!(ran.code, 0, "{claim}: {}{}", ran.out, ran.err);
+    }
+}
+
+#[test]
+fn an_example_of_the_manual_is_printed_as_it_is_written() {
+    let printed = search_help("add notes and questions to a demonstration", 80).join("\n");
+    let example = printed.split("\n\n").find(|part| part.starts_with("    title"));
+    let example = example.expect("the section has a play");
+    assert!(example.contains("|\n        *") && example.contains("\n    answer "), "{printed}");
+}

@@ -1,0 +1,103 @@
+//! Mouse input: a click selects or presses what it hits, and the wheel scrolls the pane under the pointer.
+
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::{after, elected};
+use granary::ids::NodeId;
+use granary::tui::input::Input;
+use granary::tui::panes::Pane;
+use granary::tui::update::LoopRequest;
+
+fn turn_wheel(window: &mut TestWindow, words: &str, up: bool) {
+    let (column, row) = window.position_of(words);
+    window.send(&Input::Wheel { up, column, row });
+}
+
+#[test]
+fn a_click_selects_a_server_an_entry_and_a_pane() {
+    let mut window = elected();
+    window.line("submit set x 5").line("settle");
+    window.click_on("s4  ● follower").sees("▌s4");
+    assert_eq!(window.app.ui.selected, NodeId(4));
+    let (column, row) = window.position_of("s3  ● follower");
+    window.send(&Input::Click { column: column + 40, row });
+    assert_eq!(window.app.ui.selected, NodeId(3));
+    assert_eq!(window.app.ui.scroll_of(Pane::Logs).cursor, 1);
+    window.keys("Enter").sees("entry #2 of s3").keys("Esc");
+    window.click_on("Why");
+    assert_eq!(window.app.ui.focused(), Pane::Why);
+    let mut window = window.sized(200, 60);
+    window.click_on("─ Clients ─");
+    assert_eq!(window.app.ui.focused(), Pane::Store);
+}
+
+#[test]
+fn a_click_selects_a_line_of_the_help() {
+    let mut window = elected();
+    window.keys("?").click_on("s  advance").keys("Enter").misses("Help");
+    assert_eq!(window.view().now().0, 1);
+}
+
+#[test]
+fn the_wheel_scrolls_the_pane_under_the_pointer() {
+    let mut window = elected();
+    window.line("tick 40");
+    let before = window.app.view().rows().len() - 1;
+    turn_wheel(&mut window, "Why", true);
+    assert_eq!(window.app.ui.focused(), Pane::Why);
+    assert_eq!(window.app.ui.scroll_of(Pane::Why).cursor, before - 3);
+    turn_wheel(&mut window, "Why", false);
+    assert_eq!(window.app.ui.scroll_of(Pane::Why).cursor, before);
+    window.keys("3");
+    turn_wheel(&mut window, "s3  ●", false);
+    assert_eq!(window.app.ui.selected, NodeId(4), "one server a notch");
+}
+
+#[test]
+fn a_click_on_a_key_in_the_footer_presses_it() {
+    let mut window = elected();
+    let before = window.view().now().0;
+    window.click_on("s tick").click_on("tick  c set");
+    assert_eq!(window.view().now().0, before + 2, "on the key, and on its label");
+    window.click_on("? help").sees("Help").click_on("Esc close").misses("Help");
+    // A status message covers the keys, so a click there only dismisses it.
+    window.keys("4 4").sees("s4 is selected").click_on("s4 is selected").misses("s4 is selected");
+    assert_eq!(window.view().now().0, before + 2);
+    // Only a wider footer has this key.
+    let mut window = window.sized(120, 30);
+    window.click_on("L lessons").sees("Lessons and plays");
+    window.click_on("Esc close").misses("Lessons and plays");
+}
+
+#[test]
+fn a_click_on_the_keys_of_an_open_prompt_runs_or_closes_it() {
+    let mut window = elected();
+    let before = window.view().now().0;
+    window.keys(":").click_on("Esc closes").misses("Esc closes");
+    window.keys("m here").click_on("Enter runs it").misses("Enter runs it");
+    window.keys(": tic").click_on("Tab accepts it").sees(":tick");
+    assert_eq!(window.view().now().0, before);
+}
+
+#[test]
+fn a_click_on_an_answer_chooses_it() {
+    let mut window = TestWindow::shipped("lessons/first-election");
+    window.press_until("PgDn", |it| it.shown().contains("A-C answer"));
+    // The label names no answer.
+    window.click_on("answer  n skip").sees("A-C  answer");
+    window.click_on("▌  B  ").sees("your answer is B");
+}
+
+#[test]
+fn a_click_on_a_key_in_the_welcome_text_presses_it() {
+    let mut window = TestWindow::of(5);
+    window.click_on("start one yourself").sees("s1 starts an election");
+}
+
+#[test]
+fn m_toggles_mouse_capture() {
+    let mut window = after(5, "tick");
+    let key = granary::tui::input::Key::char('M');
+    assert_eq!(window.press(key), LoopRequest::Mouse(false));
+    assert!(window.status_line().contains("M takes it back"));
+    assert_eq!(window.press(key), LoopRequest::Mouse(true));
+}

@@ -1,0 +1,8 @@
+//! Where panes go, and how text, numbers and signs are drawn in all of them.
+
+mod no_repetition;
+mod numbers;
+mod panes;
+mod signs;
+mod still_panes;
+mod text_drawing;

@@ -1,0 +1,94 @@
+//! The list of lessons: its sections, marks and search, and switching between runs.
+
+use crate::support::window::TestWindow;
+use granary::session::{CHALLENGES, ShippedPlay};
+
+#[test]
+fn the_lesson_list_names_the_current_section_and_those_below() {
+    for (size, below) in
+        [((60, 20), "▾ Challenges, Figures, Plays "), ((80, 24), "▾ Figures, Plays ")]
+    {
+        let mut window = TestWindow::of(5).sized(size.0, size.1);
+        window.keys("L").sees(below).sees("1 What a log is for");
+        window.keys("/ two leaders Enter");
+        window
+            .sees("Challenges")
+            .sees("▌ Two leaders")
+            .sees("▾ Figures, Plays ")
+            .misses("▾ Challenges");
+        window.keys("G").sees("Lessons and plays ━ Plays ━").misses("▾");
+    }
+}
+
+#[test]
+fn a_finished_lesson_stays_marked_as_read_after_a_restart() {
+    let mut window = TestWindow::shipped("lessons/log-conflict-repair");
+    window.press_until("PgDn", |it| it.is_at_end_of_play());
+    window.keys("R R L").sees("✓ read");
+}
+
+#[test]
+fn the_lesson_search_opens_a_matching_play_and_never_a_heading() {
+    let chosen = |words: &str| {
+        let mut window = TestWindow::of(3);
+        window.keys(&format!("L / {words} Enter Enter"));
+        window.app.simulation.play().map(|(open, _)| open.name.clone())
+    };
+    assert_eq!(chosen("two leaders").as_deref(), Some("Two leaders"));
+    let title = chosen("challenge").expect("a challenge is open");
+    let is_it = |play: &ShippedPlay| play.open().is_some_and(|open| open.name == title);
+    assert!(CHALLENGES.iter().any(is_it), "{title}");
+}
+
+#[test]
+fn a_lesson_is_opened_by_its_number_too() {
+    for line in ["open lesson 2", "open 2"] {
+        let mut window = TestWindow::of(3);
+        window.line(line);
+        let name = window.app.simulation.play().map(|(open, _)| open.name.clone());
+        assert!(name.is_some_and(|name| name.starts_with("2 ")), "{line}");
+    }
+}
+
+#[test]
+fn the_list_shows_all_lessons_at_once() {
+    for (width, height) in [(80, 24), (100, 24), (120, 30), (120, 40)] {
+        let mut window = TestWindow::of(9).sized(width, height);
+        window.keys("L");
+        for lesson in granary::session::LESSONS {
+            let play = granary::play::parse_play(lesson.text).expect("it is a play");
+            window.sees(&play.title.expect("it has a title"));
+        }
+        window.keys("Right").misses("▌ 1 What").keys("Left").sees("▌ 1 What");
+        window.click_on("21 Snapshots").sees("▌ 21 Snapshots").keys("G").misses("▾");
+    }
+    TestWindow::of(5).sized(40, 12).keys("L 22").sees("▌ 22 ");
+}
+
+#[test]
+fn the_lesson_list_returns_to_the_users_own_run_from_anywhere_in_a_play() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s2").keys("s s s").sees("s2 leads");
+    window.keys("L 1 Enter PgDn PgDn PgDn L").sees("u go back").keys("u").sees("s2 leads");
+    window.keys("L").misses("u go back").keys("u").sees("nothing was open before this");
+}
+
+#[test]
+fn the_lesson_list_switches_back_to_the_previous_run() {
+    let mut window = TestWindow::of(3);
+    window
+        .line("elect s2")
+        .keys("s s s")
+        .line("new")
+        .line("elect s3")
+        .keys("s s s")
+        .sees("s3 leads");
+    window.keys("L u").sees("s2 leads").keys("L u").sees("s3 leads");
+}
+
+#[test]
+fn the_lesson_search_matches_titles_first_and_mentions_further_matches() {
+    let mut window = TestWindow::of(5);
+    window.keys("L / figure Enter").sees("▌ 10 Figure 7").sees("matches: n goes to the next");
+    window.keys("n").sees("▌ 11 Figure 8");
+}

@@ -1,0 +1,11 @@
+//! Lessons and challenges: questions, tasks, solutions and hand-ins.
+
+mod detours;
+mod giveaways;
+mod hand_ins;
+mod list;
+mod playthrough;
+mod questions;
+mod solutions;
+mod task_conditions;
+mod tasks;

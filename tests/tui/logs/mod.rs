@@ -1,0 +1,12 @@
+//! The table of servers and their logs, and logs that the user enters.
+
+mod captions;
+mod commands;
+mod deletions;
+mod entries;
+mod long_logs;
+mod own_logs;
+mod own_logs_in_class;
+mod repair;
+mod server_table;
+mod with_store;

@@ -1,0 +1,45 @@
+//! How the window shows changes of members and transfers of leadership.
+
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
+use crate::support::window::scenarios::with_stored_key;
+
+#[test]
+fn a_removed_server_that_does_not_know_it_is_marked() {
+    let mut window = with_stored_key();
+    window.line("crash s3; remove s3; settle");
+    assert!(window.row("s3").contains("○ out"), "{}", window.shown());
+}
+
+#[test]
+fn errors_about_new_servers_suggest_the_next_free_name() {
+    let mut window = TestWindow::of(3);
+    window.line("cluster 7").sees("`add s4` adds a server").keys("Esc");
+    window.line("add server").sees("the next new one, `s4`");
+}
+
+#[test]
+fn the_members_pane_shows_both_majorities_until_a_change_completes() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1").line("settle").misses("Members").line("add s1 s4");
+    window.sees("─ Members ─").sees("before 1 of 3, needs 2  s1 s2 s3");
+    window.sees("now    1 of 4, needs 3  s1 s2 s3 s4  ▮▯▯·").sees("▏1 +s4 ");
+    window.line("settle").misses("Members").sees("s4  ● follower");
+    window.line("learner s1 s5").line("settle").sees("s5  ○ learner").sees("1✓ ○s5");
+}
+
+#[test]
+fn a_leadership_transfer_shows_its_target_and_the_missing_entries() {
+    let line = "elect s1; settle; isolate s3; submit x=1; submit y=2; settle; transfer s1 s3";
+    let mut window = after(5, line);
+    window.sees("★ LEADER to s3");
+    window.keys("1 Enter").sees("hands over to").sees("lacks #2-3").sees("in 10 ticks");
+    window.keys("Esc").line("why s1");
+    window.sees("s1 is handing its leadership to s3, which lacks #2-3; it gives up in 10 ticks");
+    window
+        .line("submit z=3")
+        .line("why r4")
+        .sees("refuses r4")
+        .sees("s1 is handing its leadership");
+    window.line("tick 11").misses("LEADER to");
+}

@@ -1,0 +1,12 @@
+//! The Network pane: servers, messages and partitions.
+
+mod arrows;
+mod cards;
+mod delivery;
+mod focus;
+mod follow;
+mod messages;
+mod partitions;
+pub mod regions;
+mod timers;
+mod votes;

@@ -1,0 +1,352 @@
+//! Now: where it stands, and where its keys lead. Its sentences are judged in `spec::claims::now`.
+
+use crate::support::window::TestWindow;
+use crate::support::window::frame_text::now_lines;
+use crate::support::window::scenarios::{after, pipelined_after};
+use granary::cluster::Setup;
+use granary::ids::NodeId;
+use granary::session::Simulation;
+use granary::tui::panes::Pane;
+
+fn with_prevote(nodes: u64) -> TestWindow {
+    let mut setup = Setup { nodes, ..Setup::paper() };
+    setup.node.prevote = true;
+    TestWindow::at(Simulation::new(setup))
+}
+
+fn offers(window: &mut TestWindow) -> String {
+    now_lines(&window.frame()).pop().expect("Now is shown")
+}
+
+/// Takes the first offer of Now, or waits, until a write is deleted. Returns the last key of each offer taken.
+fn follow(window: &mut TestWindow) -> String {
+    let mut taken = String::new();
+    window.keys("space");
+    for _ in 0..300 {
+        let lines = now_lines(&window.frame());
+        let offers = lines.last().cloned().unwrap_or_default();
+        let first = offers.strip_prefix('[').and_then(|rest| rest.split_once(']'));
+        let caps = first.into_iter().flat_map(|(keys, _)| keys.split(" then "));
+        let mut keys: Vec<_> = caps.collect();
+        // These keys would pause the clock.
+        if matches!(keys.last(), Some(&("e" | "J"))) {
+            keys.clear();
+        }
+        if let Some(key) = keys.last() {
+            taken.push_str(key);
+            window.keys(&keys.join(" "));
+            if window.app.ui.prompt.is_some() {
+                window.keys("Enter");
+            }
+            assert_eq!(window.status_line(), "", "after {taken}");
+        }
+        window.pass_ticks(1);
+        let column = window.reading_column();
+        if column.contains("delete x=") || column.contains("deletes x=") {
+            return taken;
+        }
+    }
+    panic!("no repair after {taken}:\n{}", window.shown());
+}
+
+#[test]
+fn its_first_keys_lead_through_a_write_a_crash_a_restart_a_split_and_a_repair() {
+    for seed in 1..=12 {
+        let mut setup = Setup { nodes: 3 + seed % 3, seed, ..Setup::paper() };
+        setup.node.noop = seed % 4 > 0;
+        let mut window = TestWindow::at(Simulation::new(setup));
+        window.size = if seed % 2 == 0 { (80, 24) } else { (60, 20) };
+        let taken = follow(&mut window).replace('t', "");
+        assert_eq!(taken, if seed % 4 > 0 { "cxrpcH" } else { "cxcrpccH" }, "seed {seed}");
+    }
+}
+
+#[test]
+fn it_says_what_a_leader_needs_and_why_it_stays_at_every_size() {
+    for (width, height) in [(60, 20), (80, 24), (120, 40), (190, 50)] {
+        let mut window = after(5, "tick 12").sized(width, height);
+        window.sees("s2 asks for votes. It has 1 vote and needs 3 of 5: a majority.");
+        let why = window.layout().inner(Pane::Why);
+        window.pass_ticks(2);
+        for _ in 0..30 {
+            window.sees("Heartbeats restart the timers").pass_ticks(1);
+            assert_eq!(window.layout().inner(Pane::Why), why);
+        }
+        window.line("submit set x 5").sees("once it knows that 3 of 5 have it.");
+        window.line("tick 5; split s1 s2 | s3 s4 s5; submit set x 6").sees("cannot commit them.");
+        window.line("tick 30; heal").sees("term 2 has begun. It steps down");
+        window.line("tick 4").sees("s1 and s2 deleted x=6 (#3). It was never committed.");
+        pipelined_after(
+            5,
+            "tick 44; submit x=5; tick 5; split 12|345; submit x=6; tick 30; heal; tick 4",
+        )
+        .sized(width, height)
+        .sees("s1's x=6 (#3) was never committed, and must go.");
+    }
+}
+
+#[test]
+fn it_is_absent_where_it_is_not_sure_or_would_be_in_the_way() {
+    for fault in ["break majority", "set election off", "wipe s1", "add s6", "be s1"] {
+        after(5, "tick 20").sees("─ Now ─").line(fault).misses("─ Now ─");
+    }
+    after(5, "tick 20").keys("space +").sees("─ Now ─").keys("+").misses("─ Now ─");
+    after(9, "tick 20").sized(60, 20).misses("─ Now ─");
+    let mut lesson = TestWindow::shipped("lessons/first-election");
+    for _ in 0..15 {
+        lesson.keys("PgDn").misses("─ Now ─");
+    }
+}
+
+#[test]
+fn a_click_on_an_offer_presses_its_keys() {
+    after(5, "tick 20").keys("4").click_on("[2 then x] crash").sees("s2 crashes");
+}
+
+#[test]
+fn within_a_play_it_offers_only_the_next_line() {
+    let mut window = TestWindow::playing("elect s3; settle");
+    window.misses("start election").click_on("the play's next line").sees("s3 asks for votes");
+    window.keys(".").sees("[x] crash s3");
+}
+
+#[test]
+fn a_leader_that_is_about_to_step_down_matters_more_than_a_candidate_that_only_waits() {
+    pipelined_after(5, "elect s1; settle; isolate s2; elect s2; heal")
+        .sees("s1 still acts as leader, but term 2 has begun.");
+}
+
+#[test]
+fn it_promises_no_step_down_of_a_leader_that_ignores_vote_requests() {
+    TestWindow::playing("set checkquorum on\nelect s1; settle; elect s2; crash s2")
+        .keys(". . . .")
+        .sees("s1 still acts as leader, but term 2 has begun.")
+        .misses("It steps down");
+}
+
+#[test]
+fn it_promises_no_step_down_of_a_leader_that_ignores_pre_vote_requests() {
+    let mut window = with_prevote(5);
+    window.line("elect s1; settle; isolate s1; tick 40; crash leader; heal; elect s2");
+    window.line("deliver s2->s1").sees("s1 would not vote for s2").keys("Esc");
+    window.sees("s1 still acts as leader, but term").misses("It steps down");
+}
+
+#[test]
+fn a_term_that_has_been_won_has_no_second_winner() {
+    let rivals = "elect s1; elect s2; elect s3";
+    after(5, rivals).sees("The winner needs").line("tick 2; crash s1").misses("The winner needs");
+    after(5, rivals).line("tick 2; isolate s1").sees("s1 still acts as leader");
+}
+
+#[test]
+fn replies_from_an_earlier_term_are_no_sign_that_a_candidate_asks() {
+    pipelined_after(5, "elect s1; tick; elect s1; drop s1->* all")
+        .sees("s1 cannot get enough votes to win term 2.");
+    after(5, "elect s1; tick; elect s1; drop s1->* all")
+        .sees("s1 will ask again if no reply comes.");
+}
+
+#[test]
+fn after_a_split_vote_a_pre_candidate_needs_no_timer() {
+    let mut window = with_prevote(2);
+    window.line("elect s1; elect s2; flush").sees("needs a timer");
+    window.line("elect s1").sees("The vote is split").misses("needs a timer");
+}
+
+#[test]
+fn it_keeps_its_place_and_names_a_fault_that_it_cannot_describe() {
+    let faults = [
+        ("isolate s4; isolate s3; heal s3", "Some links are cut, but it is not a clean split."),
+        ("cut s1->s2", "s2 acts as leader, and reaches 4 of 5 both ways."),
+        ("hold s2->*", "The network may hold back or lose messages."),
+        ("set loss 5; crash s2", "lose messages. There is no leader."),
+        ("pause s2", "s2 is paused."),
+        ("sync s3 off", "s3's disk does not sync."),
+        ("clock s1 2", "s1's clock does not run at the normal rate."),
+        ("timeout s4 12", "s4 has a fixed election timeout."),
+        ("crash s5 at send 2", "s5 is set to crash."),
+        ("set delay 4", "The election timeout leaves little time for a heartbeat and its reply."),
+    ];
+    for (width, height) in [(60, 20), (80, 24), (120, 40)] {
+        for (fault, sentence) in faults {
+            let mut window = after(5, "tick 20").sized(width, height);
+            let why = window.layout().inner(Pane::Why);
+            window.line(fault).sees(sentence);
+            assert_eq!(window.layout().inner(Pane::Why), why, "{fault}");
+        }
+    }
+    let mut window = after(5, "tick 20");
+    window.keys("4 i 3 i 3 i").click_on("[H] heal the network").sees("s2 won with a majority");
+    window.keys("3 P 1").click_on("[3 then P] resume s3").sees("s2 won with a majority");
+}
+
+#[test]
+fn it_says_that_a_round_trip_is_too_slow_and_offers_to_change_either_setting() {
+    let sentence =
+        "A round trip (up to 28 ticks) can take longer than the election timeout (10-19).";
+    after(5, "set delay 14; tick 300").sized(60, 20).sees(sentence).sees("[:] set delay 1");
+    after(5, "set delay 14; tick 300").sized(120, 40).sees("56..112  [e] step");
+    let cases = [
+        ("set delay 14", "set delay 1"),
+        ("set delay 14", "set election 56..112"),
+        ("set sync 13", "set sync 0"),
+    ];
+    for (cause, remedy) in cases {
+        let mut window = after(5, &format!("{cause}; tick 300"));
+        window.sees(sentence);
+        assert_eq!(window.view().leader(), None);
+        window.click_on(remedy).keys("Enter").line("tick 300").sees("won with a majority");
+    }
+}
+
+#[test]
+fn w_says_that_a_round_trip_is_too_slow_and_how_to_change_either_setting() {
+    for question in ["why leader s1", "why leader s4", "why nothing"] {
+        after(5, "set delay 14; tick 300")
+            .line(question)
+            .sees("round trip (up to 28 ticks) can take longer than the election timeout (10-19)")
+            .sees("`set delay 1` or `set election 56..112`");
+    }
+    for server in 1..=5 {
+        after(5, "set delay 14; tick 300").keys(&format!("{server} w")).sees("round trip");
+    }
+    for line in ["set delay 4; tick", "set delay 14; timeout all 99", "set delay 14; clock all 0.1"]
+    {
+        after(5, line).line("why leader s1").sees("is a follower").misses("round trip");
+    }
+}
+
+#[test]
+fn each_key_of_an_offer_has_its_own_cap() {
+    let mut window = after(5, "tick 20; submit x=1; tick 5");
+    assert_eq!(offers(&mut window), "[space] run  [x] crash s2  [p] split 12|345");
+}
+
+#[test]
+fn it_offers_e_while_vote_messages_are_in_flight() {
+    for (width, height) in [(60, 20), (80, 24), (120, 40)] {
+        let mut window = after(5, "elect s1").sized(width, height);
+        window.click_on("[e] step");
+        // Now shows the RPC from here on, so the footer offers the other three requests and the four replies.
+        for _ in 0..7 {
+            window.click_on("e step");
+        }
+        assert!(window.view().leader().is_some());
+        window.line("settle");
+        assert!(!offers(&mut window).contains("[e]"));
+    }
+}
+
+#[test]
+fn it_offers_an_election_only_once_the_pre_vote_would_succeed() {
+    let mut window = with_prevote(3);
+    window.line("elect s1; settle; crash s1");
+    assert_eq!(offers(&mut window), "[space] run  [s] one tick");
+    window.line("timeout s2 s3 19; tick 10; timeout s2 s3 random");
+    window.click_on("start election").line("flush");
+    assert!(window.view().leader().is_some(), "{}", window.shown());
+}
+
+#[test]
+fn it_offers_no_heal_after_the_last_cut_link_was_healed_by_itself() {
+    let mut window = after(3, "tick 20; isolate s1; heal s1 s2; heal s1 s3; crash s2 s3");
+    assert_eq!(offers(&mut window), "[space] run  [2 then r] restart s2");
+    window.sees("p split");
+}
+
+#[test]
+fn a_pre_candidate_has_pre_votes_so_far() {
+    let mut window = with_prevote(3);
+    window.line("elect s1").sees("s1 asks for pre-votes. It has 1 pre-vote and needs 2 of 3");
+    window.sees("s1 asks who would vote for it and has 1 of 3 pre-votes");
+    window.keys("s").sees("s1 waits for the replies. It has 1 pre-vote");
+}
+
+#[test]
+fn it_predicts_no_defeat_for_a_candidate_that_is_cut_off_with_its_votes_in_flight() {
+    let line = "elect s1; deliver s1->s2; deliver s1->s3; deliver s3->s1; split 12|345; elect s3; \
+                deliver s3->s4; deliver s3->s5; deliver s4->s3; deliver s5->s3";
+    after(5, line)
+        .keys("Esc")
+        .sees("s1 and s2 cannot reach a majority while cut off.")
+        .keys("s")
+        .sees("s1 becomes leader of term 1");
+}
+
+#[test]
+fn it_follows_an_election_to_its_end() {
+    pipelined_after(
+        3,
+        "elect s1; settle; crash s3; submit x=5; settle; crash s1; restart s3; elect s3",
+    )
+    .sees("s3 asks for votes.")
+    .line("tick 2")
+    .sees("s3 cannot get enough votes to win term 2. A new election needs a timer");
+    pipelined_after(5, "elect s1; elect s2")
+        .sees("s1 and s2 compete for votes.")
+        .line("drop s1->* all")
+        .sees("s2 asks for votes.")
+        .line("drop s2->* all")
+        .sees("s1 and s2 cannot get enough votes to win term 1.");
+    pipelined_after(5, "elect s1; elect s2; tick").sees("s1 waits for the replies.");
+    after(
+        3,
+        "elect s1; settle; crash s3; submit x=5; settle; crash s1; restart s3; elect s3; tick 2",
+    )
+    .sees("s3 cannot get enough votes to win term 2 without s1. A new election needs a timer");
+}
+
+#[test]
+fn a_write_that_all_have_is_no_longer_being_copied() {
+    after(3, "elect s1; settle; submit x=5")
+        .sees("s1 copies x=5 to the others.")
+        .keys("s")
+        .sees("s1 has copied x=5 to 2 other servers. It commits the entry once");
+}
+
+#[test]
+fn a_newer_fault_replaces_a_deletion() {
+    let repair = "elect s1; settle; isolate s1; submit s1 x=1; elect s2; settle; heal; tick 6";
+    for (fault, sentence) in [
+        ("pause s2", "s2 is paused."),
+        ("sync s3 off", "s3's disk does not sync."),
+        ("hold s2->s3", "The network may hold back"),
+    ] {
+        after(3, repair).sees("s1 deleted x=1 (#2).").line(fault).sees(sentence);
+    }
+}
+
+#[test]
+fn it_explains_the_store_of_a_restarted_server() {
+    for (before, store) in [("tick", "is empty."), ("snapshot s1", "comes from its snapshot.")] {
+        let line = format!(
+            "elect s1; settle; submit x=1; settle; {before}; crash s1; tick 30; restart s1"
+        );
+        let mut window = after(5, &line);
+        window.sees(&format!("s1 has restarted, and its store {store}"));
+        window.line("tick 10").misses("has restarted");
+    }
+}
+
+#[test]
+fn it_stays_after_a_refused_change_of_members() {
+    after(5, "remove s2; elect s1; tick 30").sees("─ Now ─").line("remove s2").misses("─ Now ─");
+}
+
+#[test]
+fn a_hint_names_the_digit_only_of_a_server_that_is_not_selected() {
+    let mut window = after(7, "elect s6; settle; crash s4").sized(120, 30);
+    window.sees("[4 then r] restart s4").keys("4").sees("[r] restart s4");
+    let mut window = TestWindow::of(5).sized(100, 30);
+    window.keys("1 t 3 t 5 t").sees("press 2 then < then 3").keys("2").sees("press < then 3");
+}
+
+#[test]
+fn an_offered_write_reaches_its_server_although_another_is_elected_while_it_is_typed() {
+    let mut window = after(5, "elect s1; settle; split 12|345").sized(120, 30);
+    window.sees("[c] write to s1").keys("space c").pass_ticks(60);
+    window.frame();
+    assert_ne!(window.leader(), NodeId(1));
+    window.keys("Enter").sees("x=5 at s1");
+}

@@ -1,0 +1,37 @@
+//! A play's texts, and what is shown beside and between them.
+
+use crate::support::loops::LoopGuard;
+use crate::support::window::TestWindow;
+
+#[test]
+fn narration_between_texts_uses_no_abbreviations() {
+    let play =
+        "cluster 3\nelect s1\nsettle\nnote \"first\"\nsubmit set x 1\nsettle\nnote \"second\"\n";
+    let mut window = TestWindow::playing(play);
+    window.keys("PgDn").press_and_step("PgDn", 0);
+    let mut read = String::new();
+    let mut guard = LoopGuard::for_steps("the end of the work");
+    while window.app.simulation.is_telling() {
+        guard.count();
+        window.app.work(1);
+        read += &window.reading_column();
+    }
+    assert!(
+        read.contains("s2 appends entry 2 from s1.") && read.contains("s1 answers x=1 with ok.")
+    );
+}
+
+#[test]
+fn a_pending_disk_write_is_shown_beside_the_lesson_text() {
+    let mut window = TestWindow::shipped("lessons/when-is-a-write-done");
+    window.press_until("PgDn", |it| it.app.simulation.texts().is_none_or(|texts| texts.told >= 4));
+    window.sees("must write #1 to disk first").sees("s2 s3 s4 s5 are writing #1 to disk");
+}
+
+#[test]
+fn a_text_leaves_logs_and_network_in_view() {
+    for size in [(80, 24), (120, 40), (160, 30)] {
+        let mut window = TestWindow::shipped("figure-8").sized(size.0, size.1);
+        window.sees("Figure 8").sees("s5  ● follower").sees("Network").sees("Why");
+    }
+}

@@ -1,0 +1,308 @@
+//! Lecture mode: its clock and chapter plan, and what the audience sees.
+
+use crate::support::loops::LoopGuard;
+use crate::support::window::TestWindow;
+use crate::support::window::live::{LiveWindow, SECOND};
+use granary::session::saved::journal::whole_text;
+use granary::session::{Page, Simulation};
+
+const LECTURE: &str = "title \"A lecture\"
+chapter 0 \"One\"
+note \"first\"
+chapter 5 \"Two\"
+note \"second\"
+note \"third\"
+chapter 9 \"Three\"
+note \"fourth\"
+";
+
+const MINUTE: u64 = 60_000_000;
+
+/// Advances to the text that contains `words`.
+fn go_to(words: &str, window: &mut TestWindow) {
+    let mut guard = LoopGuard::new("the text");
+    while !window.app.simulation.note().is_some_and(|text| text.contains(words)) {
+        guard.count();
+        assert!(window.app.simulation.next_of_play().is_some(), "no text says `{words}`");
+        window.keys("PgDn");
+    }
+}
+
+#[test]
+fn the_clock_starts_with_the_first_key_and_is_compared_with_the_chapter() {
+    let mut window = TestWindow::playing(LECTURE);
+    window.app.present_lecture();
+    window.sees("Enlarge the terminal's font").misses("minute").keys("PgDn");
+    window.sees("first").misses("min, plan").line("plan").sees("1 of 4  0 min, plan 0-5");
+    window.app.now += 6 * MINUTE;
+    window
+        .sees("1 of 4  6 min, plan 0-5")
+        .keys("PgDn")
+        .sees("second")
+        .sees("2 of 4  6 min, plan 5-9");
+    window.app.now += 2 * MINUTE;
+    window.sees("8 min, plan 5-9").keys("PgDn").sees("3 of 4  8 min, plan 5-9");
+    window.app.now += 4 * MINUTE;
+    window.sees("12 min, plan 5-9").keys("PgDn").sees("fourth").sees("12 min, plan 9-");
+    window.line("plan").sees("fourth").misses("min, plan").line("plan off").misses("min, plan");
+    // A presenter's remote has no R or L key.
+    window.keys("PgDn").sees("this is the end of the lecture: N goes back");
+}
+
+#[test]
+fn the_audience_sees_only_decisive_events_between_texts() {
+    let play =
+        "title \"A way\"\nchapter 0 \"One\"\nnote \"first\"\nelect s1\nsettle\nnote \"second\"\n";
+    let mut window = TestWindow::playing(play);
+    window.app.present_lecture();
+    window.keys("PgDn").sees("first").press_and_step("PgDn", 8).sees("votes for s1 in term 1");
+    // The next text gives the reasons.
+    window.misses("enters term 1").misses("because").finish_work();
+    window.sees("second");
+}
+
+#[test]
+fn the_animation_between_texts_plays_however_long_the_previous_text_was_shown() {
+    let play = "chapter 0 \"One\"\nnote \"first\"\nelect s1\nflush\nnote \"second\"\nelect s2\nflush\nnote \"third\"\n";
+    let mut window = TestWindow::playing(play);
+    window.app.present_lecture();
+    let mut live = LiveWindow::of(window.app);
+    for (text, least) in [("first", 0), ("second", 2), ("third", 2)] {
+        let begin = live.run_for(MINUTE / 3).now();
+        live.press("\x1b[6~");
+        let mut guard = LoopGuard::new("the text");
+        while !live.shown().contains(text) {
+            guard.count();
+            assert!(live.0.wait().is_some(), "the text is still to come");
+            live.run_for(SECOND / 10);
+        }
+        let seconds = (live.now() - begin) / SECOND;
+        assert!((least..=8).contains(&seconds), "{text} after {seconds} s");
+    }
+}
+
+#[test]
+fn after_a_poll_the_audience_sees_why_each_other_answer_is_wrong() {
+    let play = "title \"A vote\"\nchapter 0 \"One\"\n\
+        ask \"Who?\" | \"s1\" \"It is down.\" | *\"s2\" | \"s3\" \"It is slow.\"\nanswer \"It was s2.\"\n";
+    let mut window = TestWindow::playing(play);
+    window.app.present_lecture();
+    // Pressing the letter of the most popular answer shows its reply at once.
+    window.keys("PgDn").sees("Who?").misses("It is").keys("c").sees("Who?").sees("It is slow.");
+    window.misses("It was s2.").keys("PgDn").sees("Who?").sees("B  ✓ It was s2.");
+    window.sees("A  s1").sees("It is down.").sees("C  s3").sees("It is slow.");
+    window.keys("V").sees("It was s2.").sees("Not A, \"s1\". It is down.");
+}
+
+#[test]
+fn after_each_question_of_the_lecture_all_answers_fit() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    let mut answers = 0;
+    let mut guard = LoopGuard::new("the end of the play");
+    while window.app.simulation.next_of_play().is_some() {
+        guard.count();
+        window.keys("PgDn");
+        let Some(Page::Text(place)) = window.app.simulation.page() else { continue };
+        let Some(question) = window.app.simulation.question_of(place).cloned() else { continue };
+        let shown = window.shown();
+        for (letter, choice) in ('A'..).zip(&question.choices) {
+            let begin = if choice.reply.is_some() {
+                &choice.text[..8.min(choice.text.len())]
+            } else {
+                "✓"
+            };
+            assert!(shown.contains(&format!(" {letter}  {begin}")), "{letter}:\n{shown}");
+        }
+        assert!(!shown.contains('…'), "{shown}");
+        answers += 1;
+    }
+    assert_eq!(answers, 7);
+}
+
+#[test]
+fn crashing_the_leader_or_dropping_a_message_needs_no_selection_in_a_lecture() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    go_to("s3 sends heartbeats", &mut window);
+    window.keys("x").sees("s3  ✗ DOWN").sees("clock running");
+    assert!(window.app.ui.is_running, "nobody has to start the clock");
+    window.keys("PgDn").sees("s1 is up again");
+    go_to("A client writes x=3", &mut window);
+    // `d` selects the newest message with an entry, and then drops it; PgDn returns to the lecture.
+    window.keys("d").sees("append from s3 to").sees("d again").sees("A client writes x=3");
+    let dropped = window.app.view().message_at_hand().expect("it is chosen").number;
+    window.keys("d");
+    assert!(window.view().message_in_flight(dropped).is_none());
+    window.keys("PgDn").sees("A client writes x=3");
+    // The fate of a write that only the old leader has.
+    window.keys("i");
+    for _ in 0..60 {
+        window.app.pass_ticks(1);
+        window.finish_work();
+    }
+    window.sees("x=3 is lost: a different entry 3 is");
+    window.misses("disk").keys("PgDn").sees("A client writes x=3");
+}
+
+/// In Figure 8 (b) the logs have different entries at one index, and none of them is committed.
+#[test]
+fn no_entry_is_marked_as_a_conflict_until_a_rival_is_committed() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    go_to("(b) s1 crashes", &mut window);
+    window.sees("▏2  x=2").sees("▏3  x=3").misses("!2").misses("▸");
+}
+
+#[test]
+fn the_audience_sees_the_value_of_x_on_each_server() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    let values = |window: &mut TestWindow| {
+        let shown = window.shown();
+        let rows = shown.lines().skip(2).take(6);
+        let heading = shown
+            .lines()
+            .nth(2)
+            .and_then(|row| row.chars().position(|sign| sign == '│'))
+            .expect("a heading");
+        rows.map(|row| row.chars().skip(heading + 1).collect::<String>().trim().to_owned())
+            .collect::<Vec<_>>()
+    };
+    window.keys("PgDn PgDn PgDn").sees("appends them to a list");
+    assert_eq!(values(&mut window), ["store", "empty", "empty", "empty", "empty", "empty"]);
+    window.keys("PgDn PgDn").sees("five: x is 2");
+    assert_eq!(values(&mut window), ["store", "x=2", "x=2", "x=2", "x=2", "x=2"]);
+}
+
+/// The window can be closed at any text, including one after a named request.
+#[test]
+fn a_resumed_lecture_shows_the_same_text_in_the_same_view() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    window.keys("PgDn").app.now += 17 * MINUTE;
+    let mut guard = LoopGuard::new("the end of the play");
+    while window.app.simulation.next_of_play().is_some() {
+        guard.count();
+        window.keys("PgDn").app.ui.status = None;
+        let shown = window.shown();
+        let mut simulation = window.app.simulation.clone();
+        simulation.saved_focus = window.app.ui.focus_words();
+        let mut again = Simulation::from_session(&whole_text(&simulation)).expect("it is a run");
+        assert_eq!(again.finish_opening(), Ok(()), "{shown}");
+        let mut again = TestWindow::at(again);
+        again.app.now = 0;
+        assert_eq!(again.shown(), shown);
+    }
+}
+
+/// The window's own clock must not matter.
+#[test]
+fn the_clock_of_a_reopened_lecture_resumes_from_its_saved_minute() {
+    let mut window = TestWindow::playing(LECTURE);
+    window.app.present_lecture();
+    window.line("plan").keys("PgDn PgDn").app.now += 7 * MINUTE;
+    let mut simulation = window.sees("plan 5-9").app.simulation.clone();
+    simulation.saved_focus = window.app.ui.focus_words();
+    let again = Simulation::from_session(&whole_text(&simulation)).expect("it is a run");
+    let mut window = TestWindow::playing("cluster 3");
+    window.app.now = 60 * MINUTE;
+    window.app.opened("run.play", Ok(again));
+    window.finish_work();
+    window.sees("second").line("plan").sees("7 min, plan 5-9");
+}
+
+#[test]
+fn the_lecture_clock_keeps_running_while_a_different_play_is_open() {
+    let mut window = TestWindow::playing(LECTURE);
+    window.app.present_lecture();
+    window.line("plan").keys("PgDn").app.now += 3 * MINUTE;
+    window.sees("3 min, plan 0-5").line("open figure-8").misses("3 min");
+    window.app.now += MINUTE;
+    window.keys("u").sees("4 min, plan 0-5");
+}
+
+#[test]
+fn the_texts_of_the_lecture_leave_the_last_column_free() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    let below = u16::try_from(window.view().node_count()).expect("there are few") + 4;
+    let mut guard = LoopGuard::new("the end of the play");
+    while window.app.simulation.next_of_play().is_some() {
+        guard.count();
+        let frame = window.keys("PgDn").frame();
+        let is_free = |y: &u16| frame[(79, *y)].symbol() == " ";
+        assert!((below..23).all(|y| is_free(&y)), "{}", window.shown());
+    }
+}
+
+#[test]
+fn a_detour_explains_that_the_lecture_omits_no_ops() {
+    for text in ["All commands go to", "s3's timer ran out", "and yet s1"] {
+        let mut window = TestWindow::shipped("lecture");
+        window.app.present_lecture();
+        go_to(text, &mut window);
+        window.keys("x").pass_ticks(60);
+        let read = window.keys("V").reading_column().replace("▌ ", "");
+        assert!(read.contains("The story leaves it out."), "{}", window.shown());
+    }
+}
+
+/// The lecturer's guide names these keys.
+#[test]
+fn at_figure_8_three_keys_show_how_the_entry_is_lost() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    go_to("and yet s1", &mut window);
+    window.sees("33 of 44").sees("C  ✓ Yes.").keys("x 5 r").pass_ticks(60);
+    window.sees("s5 leads").sees("x=2 is lost");
+    let row = window.row("s2");
+    assert!(!row.replace("✗ x=2 deleted", "").contains("x=2"), "{}", window.shown());
+}
+
+#[test]
+fn a_candidate_whose_vote_is_not_yet_on_disk_is_shown_as_saving_it() {
+    let mut window = TestWindow::of(3);
+    window.line("set sync 2").line("elect s1").sees("s1 saves its vote");
+    window.line("tick 2").sees("s1 has 1 of 3 votes");
+}
+
+#[test]
+fn every_write_that_a_crash_loses_is_named() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    go_to("Nothing. s3 can append", &mut window);
+    window.keys("x").pass_ticks(60);
+    window.sees("x=4, y=4 and z=4 are lost");
+}
+
+#[test]
+fn the_first_line_of_the_lecture_is_never_cut() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    go_to("Nothing. s3 can append", &mut window);
+    let mut has_both = false;
+    for _ in 0..200 {
+        let shown = window.keys("e").shown();
+        let first = shown.lines().next().unwrap_or_default();
+        assert!(!first.contains('…'), "{first}");
+        has_both |= first.contains("votes") && first.contains("s3 reaches 2 of 5");
+    }
+    assert!(has_both, "an election runs while s3 still leads");
+}
+
+#[test]
+fn the_audience_sees_the_title_and_the_chapter() {
+    let mut window = TestWindow::playing(&LECTURE.replacen('\n', "\nabout \"Raft.\"\n", 1));
+    window.app.present_lecture();
+    window.sees("A lecture").keys("PgDn").sees("A lecture: One").keys("PgDn").sees(": Two");
+}
+
+#[test]
+fn the_lecture_explains_an_entry_lost_in_a_crash_and_shows_that_the_clock_runs() {
+    let mut window = TestWindow::shipped("lecture");
+    window.app.present_lecture();
+    window.press_until("PgDn", |it| it.shown().contains("14 of 44"));
+    window.keys("x").pass_ticks(2);
+    window.sees("clock running").sees("s3 crashed before entry 3 was on its");
+}

@@ -1,0 +1,4 @@
+//! The presenter view and the lecture.
+
+mod lecture;
+mod view;

@@ -1,0 +1,4 @@
+//! Role play, in which the user decides for a server.
+
+mod questions;
+mod window;

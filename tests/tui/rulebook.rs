@@ -1,0 +1,26 @@
+//! The list of rules: where it opens, and its headings.
+
+use crate::support::window::TestWindow;
+use crate::support::window::lessons::first_task;
+
+#[test]
+fn the_rulebook_opens_on_the_rule_that_is_off() {
+    let mut window = TestWindow::of(3);
+    window.line("break one-vote-per-term").keys("!").sees("one-vote-per-term (§5.2)");
+}
+
+#[test]
+fn acting_on_a_heading_in_the_rule_list_says_that_it_is_a_heading() {
+    let mut window = TestWindow::of(3);
+    for key in ["b", "Enter"] {
+        window.keys("!").click_on("Begin with these").keys(key);
+        assert_eq!(window.status_line(), "this is a heading: choose a line below it");
+    }
+}
+
+#[test]
+fn the_rule_list_opens_on_the_lessons_rule() {
+    let mut window = first_task("lessons/figure-8");
+    window.keys("!").sees("commit-own-term-only (");
+    first_task("lessons/more-than-half-of-all").keys("!").sees("one-vote-per-term (");
+}

@@ -1,0 +1,154 @@
+//! Saving a run: its formats, the suggested name, and the save list.
+
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
+use granary::tui::input::{Input, Key, KeyCode};
+use granary::tui::prompt::{Prompt, PromptKind};
+use granary::tui::update::{ExportError, LoopRequest};
+
+/// Presses Enter, and returns the name and the contents of the file that is to be written.
+fn saved(window: &mut TestWindow) -> Option<(String, String)> {
+    match window.press(Key::plain(KeyCode::Enter)) {
+        LoopRequest::Save { name, text, .. } => Some((name, text)),
+        _ => None,
+    }
+}
+
+#[test]
+fn up_and_down_move_between_the_formats() {
+    let mut window = TestWindow::of(3);
+    window.keys("s W").sees("save as: 3-servers-tick-1.play").sees("1 of ");
+    window.keys("Down").sees("save as: 3-servers-tick-1.svg").sees("2 of ").misses("newest line");
+    window.keys("Up").sees("save as: 3-servers-tick-1.play").sees("1 of ");
+    window.keys("Up").sees("save as: 3-servers-tick-1.cast").misses("no earlier line");
+    let (name, text) = saved(window.keys("Down Down")).expect("a file is written");
+    assert_eq!(name, "3-servers-tick-1.svg");
+    assert!(text.starts_with("<svg"), "{text}");
+}
+
+#[test]
+fn the_list_keeps_a_typed_name_and_follows_its_extension() {
+    let mut window = TestWindow::of(3);
+    window.keys("W slide").sees("slide.play").sees("slide.cast");
+    window.keys("Down").sees("save as: slide.svg").keys("Esc");
+    window.keys("W slide.svg").sees("2 of ").keys("Up").sees("save as: slide.play").keys("Esc");
+    window.keys("W slide Tab Tab").sees("save as: slide.svg");
+}
+
+#[test]
+fn a_format_that_does_not_exist_is_refused_and_the_right_one_named() {
+    let pictures = ["png", "PNG", "jpg", "jpeg", "pdf", "gif", "webp"].map(|typed| (typed, "svg"));
+    for (typed, existing) in pictures.into_iter().chain([("mp4", "cast")]) {
+        let mut window = TestWindow::of(3);
+        assert_eq!(saved(window.keys(&format!("W slide.{typed}"))), None, "{typed}");
+        window.sees(&format!("type slide.{existing}"));
+        assert_eq!(saved(window.keys(&format!("Esc : save slide.{typed}"))), None, "{typed}");
+        window.sees(&format!("type slide.{existing}"));
+    }
+}
+
+#[test]
+fn an_extension_is_recognised_in_capitals_and_other_dots_belong_to_the_name() {
+    for (typed, file, start) in [
+        ("slide.SVG", "slide.svg", "<svg"),
+        ("run.Play", "run.play", "#"),
+        ("week.2", "week.2.play", "#"),
+        ("png", "png.play", "#"),
+    ] {
+        let (name, text) = saved(TestWindow::of(3).keys("W").keys(typed)).expect("it is written");
+        assert_eq!(name, file);
+        assert!(text.starts_with(start), "{text}");
+    }
+}
+
+#[test]
+fn up_and_down_move_between_the_names_of_moments() {
+    let mut window = TestWindow::of(3);
+    window.keys("s m one Enter s m two Enter s ' Down").sees("a tick): one");
+    window.keys("Down").sees("a tick): two").keys("Up Enter");
+    assert_eq!(window.view().now().0, 1);
+}
+
+#[test]
+fn any_part_of_a_path_may_be_quoted_and_an_apostrophe_is_no_quote() {
+    for (typed, file) in [
+        ("Labs/\"my run\"", "Labs/my run.play"),
+        ("'Week 3'/'my run'.svg", "Week 3/my run.svg"),
+        ("Ada's and Bob's", "Ada's and Bob's.play"),
+        ("'Ada's run'", "Ada's run.play"),
+        ("Labs/'90s", "Labs/'90s.play"),
+        #[cfg(unix)]
+        (r"Labs/'Ada'\''s run'", "Labs/Ada's run.play"),
+    ] {
+        let mut window = TestWindow::of(3);
+        window.keys("W").send(&Input::Paste(typed.to_owned()));
+        assert_eq!(saved(&mut window).expect("it is written").0, file);
+    }
+}
+
+#[test]
+fn load_and_save_work_without_their_usual_arguments() {
+    let mut window = TestWindow::of(3);
+    window.line("load");
+    assert_eq!(window.status_line(), "a client writes every 5 ticks: press a again to stop it");
+    window.line("load");
+    assert_eq!(window.status_line(), "the client has stopped writing");
+    window.line("save");
+    assert_eq!(window.app.ui.prompt.as_ref().map(Prompt::kind), Some(PromptKind::Save));
+    window.keys("Esc : save my run");
+    let asked = window.press(Key::plain(KeyCode::Enter));
+    assert!(matches!(&asked, LoopRequest::Save { name, .. } if name == "my run.play"), "{asked:?}");
+    assert!(window.app.ui.prompt.is_none());
+}
+
+#[test]
+fn the_suggested_file_name_describes_the_run_and_avoids_existing_files() {
+    let mut window = TestWindow::of(5);
+    window.keys("s s s W").sees("save as: 5-servers-tick-3.play");
+    let asked = window.press(Key::plain(KeyCode::Enter));
+    assert!(matches!(&asked, LoopRequest::Save { over: false, .. }), "{asked:?}");
+    window.app.saved("5-servers-tick-3.play", Err(ExportError::Exists));
+    window.sees("already exists").sees("save as: 5-servers-tick-3_2.play");
+    window.app.saved("5-servers-tick-3_2.play", Ok(()));
+    window.keys("Esc W").sees("save as: 5-servers-tick-3_2.play").keys("Esc s W");
+    window.sees("save as: 5-servers-tick-3_3.play").keys("Esc");
+    let mut window = TestWindow::shipped("challenges/two-leaders");
+    window.keys("W").sees("save as: two-leaders-tick-0.play");
+}
+
+#[test]
+fn a_run_is_saved_as_a_play_a_picture_or_a_recording() {
+    let mut window = after(5, "elect s1; settle; tick 12; crash s1; tick 3");
+    window.keys("W").sees("tick-15.svg").sees("tick-15.cast").keys("Esc");
+    let save = |window: &mut crate::support::window::TestWindow, name: &str| {
+        window.keys("W").keys(name);
+        match window.press(granary::tui::input::Key::plain(granary::tui::input::KeyCode::Enter)) {
+            LoopRequest::Save { name: asked, text, over: false } if asked == name => text,
+            other => panic!("{name}: {other:?}"),
+        }
+    };
+    assert!(save(&mut window, "a.svg").starts_with("<svg"));
+    assert!(save(&mut window, "a.play").contains("crash s1"));
+    let recording = save(&mut window, "a.cast");
+    let mut lines = recording.lines();
+    let header: serde_json::Value =
+        serde_json::from_str(lines.next().expect("a header")).expect("it is JSON");
+    assert_eq!(
+        (&header["version"], &header["width"], &header["height"]),
+        (&2.into(), &80.into(), &24.into())
+    );
+    let mut written = String::new();
+    let mut before = -1.0;
+    for line in lines {
+        let event: serde_json::Value = serde_json::from_str(line).expect("each line is JSON");
+        let at = event[0].as_f64().expect("a time");
+        assert!(at > before && event[1] == "o", "{line}");
+        before = at;
+        written.push_str(event[2].as_str().expect("output"));
+    }
+    let shown = crate::support::terminal_emulator::emulate(written.as_bytes(), (80, 24))
+        .screen()
+        .contents();
+    assert!(shown.contains("s1  ✗ DOWN") && shown.contains("tick   15"), "{shown}");
+    assert!(before > 4.0, "a frame a tick: {before}");
+}

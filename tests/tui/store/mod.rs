@@ -1,0 +1,5 @@
+//! The servers' key-value stores.
+
+mod columns;
+mod pane;
+mod positions;

@@ -1,0 +1,173 @@
+//! While the clock runs slowly, messages travel between ticks, and an election is slowed.
+
+use crate::support::loops::LoopGuard;
+use crate::support::window::TestWindow;
+use crate::support::window::frame_text::text;
+use crate::support::window::live::{LiveWindow, SECOND};
+use crate::support::window::scenarios::{after, chaos};
+use granary::tui::input::Input;
+use std::collections::BTreeMap;
+
+pub fn running(line: &str, keys: &str) -> LiveWindow {
+    let app = after(5, line).app;
+    assert!(app.ui.prompt.is_none(), "`{line}` cannot be read");
+    let mut window = LiveWindow::of(app);
+    window.press(keys).press(" ");
+    window
+}
+
+/// The ticks that have passed by the time that the header stops saying SLOW for the first time.
+pub fn slow_ticks(window: &mut LiveWindow) -> u64 {
+    let start = window.tick();
+    let mut guard = LoopGuard::new("the end of slow motion");
+    while window.shown().contains("SLOW") {
+        guard.count();
+        window.run_for(SECOND / 10);
+    }
+    window.tick() - start
+}
+
+#[test]
+fn a_vote_request_travels_along_its_link_during_one_tick() {
+    // Zoomed in, the link is long enough for a new place in most frames.
+    let mut window = running("tick 12", "\tz");
+    window.run_for(SECOND * 99 / 100);
+    assert_eq!(window.tick(), 12);
+    let column_on_the_way_to_s5 = |(_, frame): &(u64, _)| {
+        let shown = text(frame);
+        shown
+            .lines()
+            .skip_while(|line| !line.contains("● s5"))
+            .nth(2)?
+            .chars()
+            .position(|sign| sign == '?')
+    };
+    // The first frames are those of the paused window.
+    let frames = &window.0.device.frames[3..];
+    let mut columns: Vec<_> = frames
+        .iter()
+        .map(|frame| column_on_the_way_to_s5(frame).expect("it never vanishes"))
+        .collect();
+    assert!((28..=31).contains(&columns.len()), "{} frames in a second", columns.len());
+    columns.dedup();
+    assert!(columns.len() >= 10 && columns.is_sorted_by(|a, b| a > b), "{columns:?}");
+}
+
+#[test]
+fn only_the_ticks_of_an_election_are_slowed_and_the_header_says_so() {
+    let mut window = running("", "");
+    window.run_for(7 * SECOND);
+    let mut first_frames = BTreeMap::new();
+    for (time, frame) in &window.0.device.frames {
+        let shown = text(frame);
+        let tick: u64 = shown[14..19].trim().parse().expect("a tick");
+        assert_eq!(shown.contains("SLOW"), matches!(tick, 12 | 13), "{shown}");
+        first_frames.entry(tick).or_insert(*time);
+    }
+    let tenths = |tick| (first_frames[&tick] + SECOND / 20) * 10 / SECOND;
+    assert_eq!([12, 13, 14, 18].map(tenths), [30, 40, 50, 60]);
+}
+
+#[test]
+fn other_speeds_and_held_votes_are_not_slowed() {
+    for (line, keys) in [("tick 12", "+"), ("tick 12", "-"), ("hold s2->*; tick 12", "")] {
+        let window = running(line, keys);
+        assert!(window.shown().contains("RUN x"), "{}", window.shown());
+    }
+}
+
+#[test]
+fn after_ten_slow_ticks_the_clock_keeps_its_speed_until_there_is_a_leader() {
+    let mut window = running("set delay 7; clock all 0.1; elect s1", "");
+    assert_eq!(slow_ticks(&mut window), 10);
+    window.run_for(2 * SECOND);
+    assert!(window.shown().contains("s1 leads"), "{}", window.shown());
+    window.press("2t").run_for(SECOND / 10);
+    assert_eq!(slow_ticks(&mut window), 10);
+}
+
+#[test]
+fn motion_and_slowing_leave_the_run_as_it_is() {
+    for keys in ["", "Z", "++"] {
+        let mut window = running("", keys);
+        window.run_for(9 * SECOND).press(" ");
+        let mut stepped = TestWindow::of(5);
+        stepped.line(&format!("tick {}", window.tick()));
+        assert_eq!(window.0.app.simulation.view().trace_hash(), stepped.view().trace_hash());
+    }
+}
+
+#[test]
+fn without_motion_or_at_speed_there_is_one_frame_per_tick() {
+    for keys in ["Z", "++"] {
+        let mut window = running("elect s1; settle", keys);
+        window.0.device.frames.clear();
+        window.run_for(2 * SECOND);
+        assert_eq!(window.0.device.frames.len() as u64, window.tick(), "after {keys}");
+    }
+}
+
+#[test]
+fn a_frame_between_ticks_is_the_same_as_one_that_is_drawn_whole() {
+    for keys in ["", "V", "\tz"] {
+        let mut window = running("tick 12", keys);
+        for _ in 0..20 {
+            window.0.device.now.set(window.now() + SECOND / 23);
+            let moved = window.press("").shown();
+            window.0.turn(&[Input::Resize]);
+            assert_eq!(window.press("").shown(), moved, "after {keys:?}");
+        }
+    }
+}
+
+#[test]
+fn nothing_is_drawn_between_ticks_while_network_is_hidden() {
+    let mut window = running("elect s1; settle", "z");
+    window.0.device.frames.clear();
+    window.run_for(2 * SECOND);
+    assert_eq!(window.0.device.frames.len() as u64, window.tick());
+}
+
+#[test]
+fn a_paused_window_sleeps_and_shows_the_still_frame() {
+    let mut window = running("tick 12", "");
+    window.run_for(SECOND * 9 / 10).press(" ");
+    assert_eq!(window.0.wait(), None);
+    assert_eq!(window.shown(), after(5, "tick 12").shown());
+}
+
+#[test]
+fn heartbeats_are_named_while_nothing_else_is_in_flight() {
+    let mut window = after(5, "tick 31");
+    window.sees("─ 4 heartbeats ─").line("submit set x 5").misses("4 heartbeats");
+}
+
+#[test]
+fn a_heartbeat_and_its_acceptance_are_dots_and_an_acknowledgement_is_a_chip() {
+    let has_trail =
+        |window: &mut TestWindow| window.shown().contains(|sign| ('⠁'..='⣿').contains(&sign));
+    let mut window = after(3, "elect s1; settle; heartbeat s1");
+    assert!(!has_trail(window.sees("•")));
+    assert!(!has_trail(window.line("deliver s1->* all").misses("•").sees("·").misses("has #1")));
+    assert!(has_trail(window.line("settle; submit set x 1; deliver s1->* all").sees("has #2")));
+}
+
+/// The event loop groups only the end of a long feed, and a printed frame all of it.
+#[test]
+fn a_long_run_looks_the_same_in_the_event_loop_and_in_print() {
+    for line in ["load 1; tick 300", "load 1; set loss 30; tick 900", "chaos"] {
+        let mut start = if line == "chaos" { chaos(5, 3) } else { after(5, line) };
+        if start.app.ui.is_running {
+            start.pass_ticks(4000);
+            start.keys("space");
+        }
+        assert!(start.app.simulation.feed().len() > 1200);
+        let mut window = LiveWindow::of(start.app);
+        window.press("Z");
+        for _ in 0..150 {
+            let shown = window.press("s").shown();
+            let printed = TestWindow { app: window.0.app.clone(), size: start.size }.shown();
+            assert!(shown == printed, "{shown}\n{printed}");
+        }
+    }
+}

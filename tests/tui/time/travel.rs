@@ -1,0 +1,139 @@
+//! Moving back and forth in time: undoing and repeating actions, and that a revisited moment looks the same.
+
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
+use granary::history::Moment;
+use granary::rng::{Purpose, SeededRng};
+use std::collections::BTreeMap;
+
+/// Keys per walk.
+const KEYS: usize = 1000;
+/// Mostly moves in time, with some actions on the cluster.
+const PRESSED: [&str; 24] = [
+    "s", "s", "s", "e", "e", "e", "b", "b", "b", "E", "E", "u", "u", "U", "t", "x", "r", "i", "H",
+    "a", "P", "1", "3", "F",
+];
+/// Sizes that a walk passes through.
+const SIZES: [(u16, u16); 5] = [(80, 24), (60, 20), (120, 40), (40, 12), (200, 60)];
+
+/// The frame without the parts that depend on how the moment was reached: header, footer and network.
+fn path_independent_frame(window: &mut TestWindow) -> String {
+    let size = std::mem::replace(&mut window.size, (80, 24));
+    let ui = window.app.ui.clone();
+    window.app.ui = granary::tui::ui::Ui::default();
+    window.app.ui.follows_leader = false;
+    window.app.ui.focus(granary::tui::panes::Pane::Store);
+    let shown = window.shown();
+    window.app.ui = ui;
+    window.size = size;
+    // The network, at the left below the logs, shows recently lost messages.
+    let without =
+        |(row, line): (usize, &str)| line.chars().skip(if row < 8 { 0 } else { 30 }).collect();
+    let lines: Vec<String> = shown.lines().enumerate().map(without).collect();
+    lines[1..lines.len() - 1].join("\n")
+}
+
+#[test]
+fn a_revisited_moment_looks_the_same() {
+    for seed in 1..=short_or_long(1, 3) {
+        let mut rng = SeededRng::new(seed, Purpose::Network, 0, 0);
+        let mut window = TestWindow::of(5);
+        let mut seen: BTreeMap<Moment, String> = BTreeMap::new();
+        let mut again = 0;
+        for number in 0..KEYS {
+            let key =
+                PRESSED[usize::try_from(rng.range(0..=PRESSED.len() as u64 - 1)).expect("small")];
+            if rng.percent(5) {
+                window.size = SIZES[usize::try_from(rng.range(0..=4)).expect("small")];
+            }
+            window.keys(key);
+            let (moment, now) =
+                (window.app.simulation.history().here(), path_independent_frame(&mut window));
+            if let Some(was) = seen.get(&moment) {
+                assert_eq!(*was, now, "seed {seed}, key {number} ({key}), {moment:?}");
+                again += 1;
+            } else {
+                seen.insert(moment, now);
+            }
+        }
+        assert!(again > KEYS / 10, "seed {seed}: only {again} visits again");
+    }
+}
+
+#[test]
+fn following_the_newest_events_does_not_move_in_time() {
+    let mut window = TestWindow::of(5);
+    window.keys("t e e e s s b b 2");
+    let here = window.app.simulation.history().here();
+    window.keys("F");
+    assert_eq!(window.app.simulation.history().here(), here);
+    assert!(window.app.ui.follows_leader && window.app.ui.follows_newest);
+}
+
+#[test]
+fn an_error_in_a_typed_line_has_no_file_position() {
+    let mut window = TestWindow::of(5);
+    window.keys(": submti Enter");
+    window.sees("did you mean `submit`?").misses("1:1:");
+}
+
+#[test]
+fn undo_returns_to_the_run_before_starting_over() {
+    let mut window = crate::support::window::scenarios::elected();
+    window.keys("s s s b");
+    let left = (window.view().trace_hash(), window.view().now());
+    window.keys("R").sees("started again from the beginning: u goes back to the run before");
+    assert_eq!(window.view().now().0, 0);
+    window.keys("x s s").keys("u u u");
+    assert_eq!(window.view().now().0, 0);
+    window.keys("u").sees("back in the run before it was started over");
+    assert_eq!((window.view().trace_hash(), window.view().now()), left);
+}
+
+#[test]
+fn the_footer_announces_the_actions_that_a_step_forward_will_repeat() {
+    for size in [(60, 20), (80, 24), (120, 40)] {
+        let mut window = TestWindow::of(5).sized(size.0, size.1);
+        window.keys("s s 4 x 5 x s s").misses("repeat").keys("b b b");
+        window.sees("tick (at 2: crash s4; crash s5)").misses("repeat").sees("O without it");
+        window.keys("s").sees("repeat: crash s4").keys("b");
+        // Stepping on repeats them.
+        window.keys("s s").sees("crashes").misses("O without it").keys("b");
+        window.keys("O").misses("IN PAST").keys("s s s").misses("crashes");
+        assert_eq!(window.app.simulation.history().tree().branch_count(), 2);
+        window.keys("O");
+        assert!(
+            window.status_line().contains("nothing that you did lies ahead"),
+            "{}",
+            window.status_line()
+        );
+    }
+}
+
+#[test]
+fn a_tick_does_not_repeat_an_undone_action() {
+    let mut window = TestWindow::of(5);
+    window.keys("s s 4 x s u u");
+    assert_eq!(window.status_line(), "undone: crash s4");
+    window.misses("O without it").keys("s");
+    assert_eq!(window.status_line(), "a new branch begins here: B shows the other one");
+    window.sees("5 of 5 connected").keys("space space").pass_ticks(3);
+    window.sees("5 of 5 connected");
+    // Redo does repeat it, and so does a tick after stepping back by ticks.
+    let mut window = TestWindow::of(5);
+    window.keys("s s 4 x s u u U").sees("4 of 5 connected").keys("b b s s").sees("4 of 5");
+}
+
+#[test]
+fn undo_says_what_it_undid() {
+    let mut window = after(5, "elect s1; settle");
+    window.keys("4 x s u");
+    assert_eq!(window.status_line(), "undone: tick");
+    window.keys("u");
+    assert_eq!(window.status_line(), "undone: crash s4");
+    // Undo also reverts the settings of the detour, but names only the user's action.
+    let mut window = TestWindow::shipped("lessons/first-election");
+    window.keys("PgDn PgDn 4 x u");
+    assert_eq!(window.status_line(), "undone: crash s4");
+}
