@@ -81,7 +81,7 @@ fn a_click_on_the_keys_of_an_open_prompt_runs_or_closes_it() {
 #[test]
 fn a_click_on_an_answer_chooses_it() {
     let mut window = TestWindow::shipped("lessons/first-election");
-    window.press_until("PgDn", |it| it.shown().contains("A-C answer"));
+    window.press_until("PgDn", |it| it.shown().contains("A-C  answer"));
     // The label names no answer.
     window.click_on("answer  n skip").sees("A-C  answer");
     window.click_on("▌  B  ").sees("your answer is B");
