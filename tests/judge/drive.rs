@@ -61,6 +61,7 @@ fn assert_drive(options: &str, script: &str, is_expected: impl Fn(&RunOutput) ->
         let ran = run_command(&mut driver(&folder, options.trim(), &shell(script)), b"");
         assert_all_have_ended(&folder);
         output = format!("exit code {}\n{}{}", ran.code, ran.out, ran.err);
+        assert_ne!(ran.code, 101, "a retry must not hide a panic: {output}");
         is_expected(&ran)
     });
     assert!(is_met, "{output}");

@@ -35,11 +35,16 @@ impl LoopGuard {
     }
 }
 
-/// Runs a search to its end, `slice` units of work at a time.
+/// Runs a search to its end, `slice` units of work at a time. The states are finite, so it must keep finding new ones.
 #[track_caller]
 pub fn finish_search(search: &mut BreadthFirstSearch<impl Goal>, slice: usize) {
-    let mut guard = LoopGuard::for_steps("the end of the search");
+    let mut states = search.states();
+    let mut guard = LoopGuard::new("the search to find a new state or end");
     while search.work(slice) == SearchStatus::More {
         guard.count();
+        if search.states() > states {
+            states = search.states();
+            guard.rounds = 0;
+        }
     }
 }
