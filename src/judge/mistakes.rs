@@ -1,4 +1,4 @@
-//! Mistakes that share a likely cause, but need different changes to the code.
+//! Specific bugs in the traced program. Several can violate the same rule, so each has its own advice.
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Mistake {
@@ -14,7 +14,7 @@ pub enum Mistake {
     OldBatchAfterSnapshot,
     OldSnapshot,
     CommandOfOtherIndex,
-    OtherCommand,
+    CommandOfUnknownOrigin,
     EntriesOutOfPlace,
 }
 
@@ -68,7 +68,7 @@ impl Mistake {
                 "Store each entry at the index that prevLogIndex gives it, so that an append which arrives again adds \
                  nothing. After a snapshot, check the offset into the shortened log."
             }
-            Self::OtherCommand => {
+            Self::CommandOfUnknownOrigin => {
                 "Copy an entry's command and its index together, under the lock, and only once it is committed. After a \
                  snapshot, check the offset into the shortened log."
             }

@@ -30,7 +30,7 @@ impl<V, const CAPACITY: usize> Recent<V, CAPACITY> {
         self.new.get(&key).or_else(|| self.old.get(&key))
     }
 
-    /// If a key was inserted twice with no removal in between, its older value may remain.
+    /// Removes the key's newest value. If `old` also has the key, a lookup then finds that older value.
     pub fn remove(&mut self, key: u64) -> Option<V> {
         self.new.remove(&key).or_else(|| self.old.remove(&key))
     }

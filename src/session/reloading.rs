@@ -250,7 +250,8 @@ impl Bookmark {
 }
 
 /// Maps stop number `reached` of `old` to a stop number of `new`. Starts from the *anchor*: the last reached stop that
-/// survived the edit. Then skips one unfamiliar stop for each later stop that was reached, taking it for a rewording.
+/// survived the edit. If the user was n stops past the anchor, advances over up to n stops that are only in `new`,
+/// assuming that they are rewordings.
 fn find_among_edits(old: &[String], new: &[String], reached: usize) -> usize {
     let mut new_numbers: BTreeMap<_, Vec<usize>> = BTreeMap::new();
     for (stop, number) in new.iter().zip(1..) {

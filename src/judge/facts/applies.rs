@@ -173,7 +173,7 @@ impl TraceFacts {
         match source {
             _ if has_likelier_rule => accusation,
             Some(_) => accusation.caused_by(Mistake::CommandOfOtherIndex),
-            None => accusation.caused_by(Mistake::OtherCommand),
+            None => accusation.caused_by(Mistake::CommandOfUnknownOrigin),
         }
     }
 

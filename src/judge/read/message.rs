@@ -94,10 +94,10 @@ impl TraceReader {
             |wanted: &[TraceField]| wanted.iter().any(|field| fields.get(*field).is_some());
         // Some programs repeat the request's fields in the reply. The request then differs only by its `null` success
         // field.
-        self.has_null_success |=
+        self.has_seen_null_success |=
             fields.has(TraceField::Success) && !has_any(&[TraceField::Success]);
         let looks_like_reply = has_any(&[TraceField::Success, TraceField::Reject])
-            && (self.has_null_success
+            && (self.has_seen_null_success
                 || !has_any(&[TraceField::PrevIndex, TraceField::LastIndex, TraceField::Commit]));
         let is_reply = reply_to.is_some()
             || (message_type.meaning.is_some()

@@ -98,7 +98,7 @@ pub struct TraceReader {
     has_dummy_before_entries: bool,
     /// The highest value seen in the index field of an append's last entry.
     entry_index_max: Option<Index>,
-    has_null_success: bool,
+    has_seen_null_success: bool,
     /// If vote requests have a type field of the program's own beside the trace's, its first value.
     first_program_vote_type: Option<String>,
     /// Advice on fixing the first JSON object that resembles a trace line but is not one.

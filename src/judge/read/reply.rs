@@ -46,7 +46,7 @@ impl TraceReader {
         self.field_names.fill_in(fields, Term, words::REPLY_TERM);
         let mut term = fields.number(Term)?;
         // If a reply repeats its request's fields, the reply's own term is in the same object as the success field.
-        if self.has_null_success
+        if self.has_seen_null_success
             && let Some(answer) = fields.known(Success).and_then(|it| fields.parent_of(it.raw))
         {
             term = answer.value().get("term").and_then(Json::number).or(term);
@@ -62,7 +62,8 @@ impl TraceReader {
         if !is_sent && term.is_none() && success.is_none() {
             return Ok(Body::Other);
         }
-        // Whether the answer is needed depends on the request, which is not known here. So the error is kept for later.
+        // Only some requests need a success flag in their reply. The request is unknown here, so a missing flag is
+        // stored as an error instead of failing now.
         let success = match success {
             Some(success) => success,
             None if is_sent => Err(fields.advice("this reply", &[Success])),
@@ -120,7 +121,8 @@ impl TraceReader {
         {
             fields.assign(Success, flag, Source::Words);
         }
-        // Prefer the success field, unless only the reject field was named with `--field`.
+        // Prefer the success field. The reject field wins if it was guessed or given by `--field`, and the success
+        // field was not.
         let is_custom =
             |field| fields.known(field).is_some_and(|known| known.source != Source::Spelling);
         let by_priority = if is_custom(Reject) && !is_custom(Success) {

@@ -54,7 +54,7 @@ impl RaftNode {
         self.state = RoleState::Candidate(candidacy);
         self.leader = None;
         self.clear_votes();
-        self.restart_timer(TimerCause::Campaign, rng);
+        self.restart_timer_if_required(TimerCause::Campaign, rng);
 
         let last = self.log.last();
         let rule_off = term_rule_off
@@ -123,7 +123,7 @@ impl RaftNode {
         match verdict {
             Ok(()) => {
                 self.hard_state.vote = Some(from);
-                self.restart_timer(TimerCause::VoteGranted, rng);
+                self.restart_timer_if_required(TimerCause::VoteGranted, rng);
                 let event =
                     Event::VoteGranted { to: from, term, mine: facts.mine, theirs: facts.theirs };
                 effects.emit_with(rule_off.or_else(|| self.persistence_rule_off()), event);

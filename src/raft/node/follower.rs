@@ -72,7 +72,7 @@ impl RaftNode {
             unreachable!("it has just become a follower");
         };
         *silent_ticks = 0;
-        self.restart_timer(TimerCause::CurrentLeader, rng);
+        self.restart_timer_if_required(TimerCause::CurrentLeader, rng);
         if self.leader != Some(leader) {
             self.leader = Some(leader);
             effects.emit_with(rule_off, Event::Follows { leader, term: self.hard_state.term });

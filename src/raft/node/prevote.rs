@@ -63,7 +63,7 @@ impl RaftNode {
         self.state = RoleState::PreCandidate;
         self.leader = None;
         self.clear_votes();
-        self.restart_timer(TimerCause::Campaign, rng);
+        self.restart_timer_if_required(TimerCause::Campaign, rng);
         let last = self.log.last();
         let term = self.proposed_term();
         effects.emit_with(self.timeout_rule_off(why), Event::Precampaign { term, why, last });

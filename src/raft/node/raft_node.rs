@@ -352,7 +352,7 @@ impl RaftNode {
         effects.emit(Event::SteppedDown { was: old_role, term: self.hard_state.term, why });
         if old_role == Role::Leader {
             effects.stopped_leading = true;
-            self.restart_timer(TimerCause::StoppedLeading, rng);
+            self.restart_timer_if_required(TimerCause::StoppedLeading, rng);
         }
     }
 

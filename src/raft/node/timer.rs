@@ -20,7 +20,7 @@ impl RaftNode {
 
     /// Restarts the timer if the rules call for that after `cause`. A leader has no timer.
     #[inline(always)]
-    pub(super) fn restart_timer(&mut self, cause: TimerCause, rng: &mut SeededRng) {
+    pub(super) fn restart_timer_if_required(&mut self, cause: TimerCause, rng: &mut SeededRng) {
         if elections::restarts_timer(self.rules, cause) && !self.is_leading() {
             self.reset_timer(rng);
         }

@@ -54,7 +54,7 @@ pub struct Source {
     snapshot: Option<SnapshotPoint>,
     /// The snapshot is damaged or missing, so the store lacks keys.
     pub lacks_keys: bool,
-    /// The snapshot is damaged or missing, but the record began with an intact copy of it.
+    /// The snapshot is damaged or missing, but the copy that was made when recording began is intact.
     pub uses_copy: bool,
     /// How much of the log is intact.
     log_bytes: u64,

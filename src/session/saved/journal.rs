@@ -17,6 +17,7 @@
 //! #: eye s2 newest Servers and logs
 //! ```
 //!
+//! A statement such as `tick` takes several steps.
 //! Steps are numbered through the whole file, and `back step N` returns to the moment after step N. So even an undo
 //! only appends to the file. Only the last lines are overwritten: the newest statement, which can still grow (`tick 7`,
 //! then `tick 8`), the current moment, and the focus. [`super::session_line`] has the format of each line.

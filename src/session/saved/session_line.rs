@@ -13,7 +13,7 @@ pub(super) const FIRST_STATEMENT: &str = "reset counters";
 /// One line of a session. Steps are numbered through the whole text, from its first statement.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum SessionLine<'a> {
-    /// The run is stored in this folder of real servers' records. No other lines follow.
+    /// The path of a folder with the records of server processes, which hold the run.
     Servers(&'a str),
     /// The name of the play that was open.
     PlayName(&'a str),

@@ -15,7 +15,8 @@ impl<'a> Facts<'a> {
         Some(self.claimed(node.raft()?.vote_tally(), Claim::Votes))
     }
 
-    /// The disks that hold an entry, among the voters of `leader`, or else of the latest configuration.
+    /// Counts the voters that have an entry on disk. Uses the configuration of `leader`, or the latest one if that is
+    /// `None`.
     pub fn copies(&self, entry: Entry<'_>, leader: Option<NodeView<'_>>) -> Tally {
         let tally = match leader {
             Some(leader) => self.reach.tally(leader.id()),

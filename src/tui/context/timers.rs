@@ -101,8 +101,8 @@ impl Timer {
     }
 }
 
-/// Returns the longest election timeout of a server, in cluster ticks. Its clock must be running. The current `timeout`
-/// matters only if it exceeds the configured range, so the scale does not change with each random draw.
+/// Returns the longest election timeout of a server, in cluster ticks. Its clock must be running. Uses the configured
+/// maximum, or `timeout` if that is larger, so that random draws do not change the scale.
 fn longest_timeout(node: NodeView<'_>, timeout: u64) -> u64 {
     let range = node.raft().and_then(|raft| raft.settings().election_ticks);
     let longest = range.map_or(timeout, |(_, longest)| longest.max(timeout));

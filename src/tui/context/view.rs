@@ -243,9 +243,9 @@ impl<'a> View<'a> {
         self.playing_as.is_some() || text.is_some_and(|text| !text.split(' ').any(is_mark))
     }
 
-    /// Whether to hide the upcoming consistency check of an append in flight. Only checks during a repair are marked,
-    /// so the mark could give an answer away. A mark that was visible during the preceding text stays, because the
-    /// question may refer to it.
+    /// Whether to hide the upcoming consistency check of an append in flight. Its mark reveals that a log needs repair,
+    /// which a question may be asking. A mark that was visible during the preceding text stays, because the question
+    /// may refer to it.
     pub(crate) fn hides_next_check(&self) -> bool {
         self.playing_as.is_some()
             || (self.hides_answers && self.simulation.text_before_question().is_none())
@@ -256,7 +256,8 @@ impl<'a> View<'a> {
         self.ui.stepping.as_ref()?.report.as_ref().filter(|_| !self.hides_majority())
     }
 
-    /// Whether a pane, a prompt, a view or a role play is open, which `Esc` would leave.
+    /// Whether Esc has something to leave: an overlay, a prompt, a role play, a selection, or a display mode such as
+    /// zoom.
     pub(crate) fn has_something_to_leave(&self) -> bool {
         self.top_pane().is_some()
             || self.is_typing()

@@ -110,7 +110,7 @@ fn start_text(play: &Play, end: usize) -> String {
     text_without_title(&Setup { rules, ..play.setup.clone() }, steps)
 }
 
-/// Prints a setup and statements. In a hand-in from version 0.1.9, the checksum also covers the exercise in this form.
+/// Prints a setup and statements. Keep this format: the checksums of hand-ins from 0.1.9 cover the printed exercise.
 pub(super) fn text_without_title<'a>(
     setup: &Setup,
     statements: impl IntoIterator<Item = &'a Statement>,

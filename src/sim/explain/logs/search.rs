@@ -21,7 +21,7 @@
 //! All logs are empty, so the table is a run, from the bottom up. For `1 / 2`, s2 would find no second vote.
 //!
 //! Time is divided into [stages](Stage). A term that has entries in the given logs is one stage, with exactly one election.
-//! A run of other terms is a *gap*, in which each term may or may not have had a leader. The last gap never ends, and its
+//! Consecutive other terms form a *gap*, in which each term may or may not have had a leader. The last gap never ends, and its
 //! elections are called *late*. A late leader may be needed to copy older entries. Runs with fewer late elections are tried
 //! first, so the first run found ends in the earliest term.
 //!

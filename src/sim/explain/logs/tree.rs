@@ -198,8 +198,8 @@ impl LogTree {
     }
 }
 
-/// Explains why a term cannot begin after different entries in two logs. Both have entries from it up to `last_shared`
-/// or beyond.
+/// Explains why a term cannot begin after different entries in two logs. `last_shared` is the lower of the two indexes
+/// at which `term` ends in these logs.
 fn describe_two_starts(term: Term, starts: [(String, LogEnd); 2], last_shared: Index) -> String {
     let [(left, left_base), (right, right_base)] = starts;
     let first_shared = left_base.index.max(right_base.index).next();

@@ -62,12 +62,12 @@ fn describe_futile_wait(cx: &AnswerContext<'_>) -> Option<String> {
     let view = cx.facts.view;
     let Some(leader) = cx.facts.leader else { return describe_wait_for_leader(view) };
     if leader.commit_index() < leader.log().last_index() {
-        let ticks_searched = wait_for(view, |event, _| {
+        let wait_result = wait_for(view, |event, _| {
             matches!(event.fact, Fact::Node(Event::Commit { by: CommitCause::Counted { .. }, .. }))
         });
         return Some(format!(
             "waiting commits no new entry in the next {}",
-            ticks(ticks_searched.err()?)
+            ticks(wait_result.err()?)
         ));
     }
     let ticks_searched = wait_for(view, |event, _| is_progress(event)).err()?;

@@ -4,7 +4,7 @@ use crate::tui::toolkit::pen::{cells, columns};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::text::{Line, Span};
 
-/// The column after `─ Servers ─`, at which the ruler's line is drawn.
+/// The column at which the returned `Line` starts, right after the title `─ Servers ─`.
 const LINE_COLUMN: u16 = 11;
 
 /// Builds the ruler from `logs_column` up to `end_column`. If `has_more`, more committed entries are out of view.

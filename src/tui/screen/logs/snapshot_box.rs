@@ -18,7 +18,7 @@ const CHARS_MAX: usize = 12;
 
 /// A box that is laid out for its width.
 pub(super) struct SnapshotBox {
-    /// The text on the grey part, and the width of that part after its hairline.
+    /// The text on the grey part, and the width of that part without its left edge.
     body: (String, u16),
     /// The text on the coloured end.
     end: String,
