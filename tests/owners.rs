@@ -15,6 +15,16 @@ fn one_file_sets_the_status_line() {
 }
 
 #[test]
+fn one_file_asks_whether_the_status_line_is_empty() {
+    for path in files_below(&["src/tui"], "rs") {
+        let code = std::fs::read_to_string(&path).expect("source is text");
+        let code: String = code.split_whitespace().collect();
+        let asks = code.contains(".status.is_none()") || code.contains(".status.is_some()");
+        assert_eq!(asks, path.ends_with("state/status.rs"), "{}", path.display());
+    }
+}
+
+#[test]
 fn a_write_is_distinguished_from_a_read() {
     for code in [
         "ui.status = None;",

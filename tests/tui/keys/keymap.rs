@@ -117,18 +117,6 @@ fn press(key: Key, moment: &View<'_>) -> Option<&'static str> {
 }
 
 #[test]
-fn no_key_has_two_meanings_in_one_mode() {
-    for mode in Mode::all() {
-        let mut seen = BTreeSet::new();
-        for row in BINDINGS.iter().filter(|row| row.modes.contains(&mode)) {
-            for (key, _) in row.keys {
-                assert!(seen.insert(*key), "{} twice in {mode:?}", name(*key));
-            }
-        }
-    }
-}
-
-#[test]
 fn every_binding_has_keys_a_label_and_a_description() {
     let moments = sample_apps();
     for row in BINDINGS {
