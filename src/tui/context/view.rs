@@ -196,7 +196,7 @@ impl<'a> View<'a> {
                 Mode::Unanswered => has_question,
                 Mode::Question => has_question && !is_dismissed,
                 Mode::Answered => {
-                    let is_reply = matches!(page, Some(Page::Reply(_)));
+                    let is_reply = matches!(page, Some(Page::Reply(_))) && !is_dismissed;
                     !has_question && (self.playing_as.is_some() || self.ui.has_answered || is_reply)
                 }
                 Mode::Task => matches!(page, Some(Page::Task(_))) && !is_dismissed,

@@ -27,3 +27,13 @@ fn an_answer_is_confirmed_once_and_judged_later() {
     window.keys("b").sees("You chose B.").keys("PgDn").misses("You chose").keys("PgDn");
     window.sees("✗ You guessed").misses("You chose");
 }
+
+#[test]
+fn the_answer_letters_get_their_usual_meaning_after_a_reply_is_closed() {
+    let play = "cluster 3\nask \"Who wins?\" | \"s2\" \"It never asks.\" | *\"s3\"\nelect s3\nsettle\nanswer \"s3 does.\"";
+    let mut window = TestWindow::playing(play).sized(200, 50);
+    window.press_until("n", |window| window.app.view().open_choices().is_some());
+    window.keys("a").sees("It never asks.");
+    window.keys("Esc").sees("c set/get/del").misses("A-D");
+    window.keys("c").sees("client>");
+}
