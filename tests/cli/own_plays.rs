@@ -49,6 +49,22 @@ fn a_failed_expectation_is_quoted() {
 }
 
 #[test]
+fn a_difference_in_a_compacted_log_is_reported_at_its_index() {
+    for (log, difference) in [
+        ("1 2", "entry 4 is from term 1, not 2"),
+        ("1", "there should be no entry 4"),
+        ("1 1 1", "entry 5, from term 1, is missing"),
+        ("1n 1", "entry 3 is a command, not a no-op"),
+    ] {
+        let play = format!(
+            "elect s2; settle; repeat 3: submit City=Oslo\nsettle; snapshot s2 2; expect s2 log=[{log}]"
+        );
+        let output = run_with(&["run", "-"], play.as_bytes()).out;
+        assert!(output.contains(difference), "{output}");
+    }
+}
+
+#[test]
 fn a_teachers_own_questions_get_a_sheet_and_an_answer_key() {
     let questions = "ask \"Who leads?\" | \"s2\" \"It never asked.\" | *\"s1\"\nanswer \"s1 does.\"\n\
                      ask \"Which term?\" | *\"One\" | \"Two\"\nanswer \"The first.\"\ngoal";

@@ -30,3 +30,17 @@ fn the_details_of_a_server_say_which_entries_have_which_term() {
     window.keys("1 Enter").sees("#1-2 term 1, #3-6 term 2, #7 term 4");
     window.keys("Esc 2 Enter").sees("#1-2 from term 1");
 }
+
+#[test]
+fn a_server_that_is_down_restarts_from_its_snapshots_index() {
+    for (statements, index) in [("crash s3", 0), ("snapshot s3; crash s3", 2)] {
+        let mut window = TestWindow::of(4).sized(120, 40);
+        window.line("elect s2; settle; submit City=Oslo; settle; tick 5").line(statements);
+        let details = window.keys("3 Enter").reading_column();
+        assert!(details.contains(&format!("lastApplied start at {index} again")), "{details}");
+        window
+            .keys("Esc")
+            .line(&format!("restart s3; expect s3 commit={index} applied={index}"))
+            .sees("holds");
+    }
+}

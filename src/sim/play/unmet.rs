@@ -252,8 +252,10 @@ fn describe_index(index: u64, comparison: &Comparison, state: &str) -> String {
 /// Describes the first difference from the expected log.
 fn describe_log_difference(log: &RaftLog, expected: &LogLiteral) -> String {
     let actual = LogLiteral::of(log);
-    let index = actual.same_through(expected).next();
-    match (actual.term_at(index), expected.term_at(index)) {
+    // A literal counts from the first entry after the snapshot.
+    let position = actual.same_through(expected).next();
+    let index = log.base().index.0 + position.0;
+    match (actual.term_at(position), expected.term_at(position)) {
         (None, Some(term)) => format!("entry {index}, from term {term}, is missing"),
         (Some(_), None) => format!("there should be no entry {index}"),
         (Some(actual_term), Some(term)) if actual_term != term => {
@@ -261,8 +263,8 @@ fn describe_log_difference(log: &RaftLog, expected: &LogLiteral) -> String {
         }
         _ => format!(
             "entry {index} is {}, not {}",
-            entry_kind_text(&actual, index),
-            entry_kind_text(expected, index)
+            entry_kind_text(&actual, position),
+            entry_kind_text(expected, position)
         ),
     }
 }

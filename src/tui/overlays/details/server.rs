@@ -164,9 +164,10 @@ fn term_runs(node: NodeView<'_>) -> Vec<String> {
 fn add_volatile_state(node: NodeView<'_>, sheet: &mut Sheet) {
     sheet.group("In memory, gone after a crash");
     if !node.is_up() {
-        sheet.text(
-            "it is down, so its memory is gone: commitIndex and lastApplied start at 0 again",
-        );
+        let start = node.log().base().index;
+        sheet.text(format!(
+            "it is down, so its memory is gone: commitIndex and lastApplied start at {start} again"
+        ));
         return;
     }
     let commit_index = node.commit_index();
