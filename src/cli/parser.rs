@@ -74,7 +74,7 @@ pub enum CliCommand {
     Find(FindArgs),
     /// Run a server process of a cluster, for Redis clients
     ///
-    /// It accepts clients from this machine only, and every user of it can be one. The record holds all keys and
+    /// Only local clients can connect, but any local user can. The server's record of its inputs holds all keys and
     /// values. Anyone who has the file `cluster` can speak for any server. On Windows, it needs WSL.
     Serve(ServeArgs),
     /// Search random runs for violated invariants

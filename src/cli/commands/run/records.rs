@@ -47,8 +47,9 @@ records! {
     }
 
     "verdict", "How the play ended: ok, failed or over-budget; where and why, or null. `failed` is what failed: \
-        expectation, invariant (all that the play expects holds), statement (it cannot be done), or nothing-expected; \
-        else null. If the play expects nothing, `why` says so; of records that fit, it says what was checked.",
+        expectation, invariant (all that the play expects holds), statement (it cannot be done), record (the replay \
+        differs from a server's record), or nothing-expected; else null. \
+        If the play expects nothing, `why` says so; of records that fit, it says what was checked.",
     struct VerdictLine {
         verdict: &'static str, line: Option<u64>, column: Option<u64>, why: Option<String>, failed: Option<&'static str>,
     }
