@@ -159,15 +159,11 @@ fn the_manuals_state_example_matches_the_real_output() {
 }
 
 #[test]
-fn the_plays_in_the_readme_and_the_manual_pass() {
+fn the_play_in_the_manual_passes() {
     let in_manual = code_in(&manual("testing"), "play");
     assert!(in_manual.lines().count() >= 5, "{in_manual}");
-    let readme = read_package_file("README.md");
-    let in_readme = readme.split('`').find(|code| code.contains("; expect "));
-    for play in [in_readme.expect("the README has a play"), &in_manual] {
-        let ran = run_with(&["run", "--strict", "-"], play.as_bytes());
-        assert_eq!(ran.code, 0, "{play}: {}{}", ran.out, ran.err);
-    }
+    let ran = run_with(&["run", "--strict", "-"], in_manual.as_bytes());
+    assert_eq!(ran.code, 0, "{}{}", ran.out, ran.err);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The README's four uses. The keys are read from it, and pressed in a new window.
+//! The README's three examples. The keys are read from it, and pressed in a new window.
 
 use crate::cli::manual::example;
 use crate::support::window::TestWindow;
@@ -6,22 +6,41 @@ use granary::ids::{Index, NodeId, Term};
 
 const README: &str = include_str!("../../README.md");
 
-/// The keys in bold in the paragraph with this title.
-fn keys_of<const COUNT: usize>(title: &str) -> [&'static str; COUNT] {
-    let paragraph = README.split("\n\n").find(|text| text.starts_with(&format!("**{title}")));
-    let pieces = paragraph.expect("the README has this use").split("**`").skip(1);
-    let keys: Vec<_> = pieces.filter_map(|piece| piece.split("`**").next()).collect();
-    keys.try_into().expect("the test presses all its keys")
+/// The keys of each numbered step below this heading. They are in bold, and may be followed by a number of presses.
+fn steps_of<const COUNT: usize>(heading: &str) -> [Vec<&'static str>; COUNT] {
+    let section = README.split("\n## ").find(|text| text.starts_with(heading));
+    let lines = section.expect("the README has this example").lines();
+    let steps: Vec<_> =
+        lines.filter(|line| line.starts_with(char::is_numeric)).map(keys_in).collect();
+    steps.try_into().expect("the test follows every step")
+}
+
+fn keys_in(step: &str) -> Vec<&str> {
+    let mut keys = Vec::new();
+    for piece in step.split("**`").skip(1) {
+        let (key, rest) = piece.split_once("`**").expect("the bold text ends");
+        let presses = match rest.split_once(" times") {
+            None => 1,
+            Some((" four", _)) => 4,
+            Some((" five", _)) => 5,
+            Some((number, _)) => panic!("unknown number of presses:{number}"),
+        };
+        keys.extend(std::iter::repeat_n(key, presses));
+    }
+    keys
 }
 
 #[test]
 fn it_is_short() {
     assert!(README.lines().count() <= 85);
+    // About two minutes of reading, after subtracting the markup.
+    assert!(README.split_whitespace().count() <= 550);
 }
 
 #[test]
 fn its_keys_open_a_lesson_and_go_on_in_it() {
-    let [list, open, go_on, go_back] = keys_of("Learn or teach");
+    let steps: [_; 3] = steps_of("Learn or teach");
+    let [list, open, go_on, go_back] = steps.concat()[..] else { panic!("expected four keys") };
     let mut window = TestWindow::of(5);
     window.keys(list).sees("What a log is for").keys(open);
     assert!(window.app.simulation.play().is_some());
@@ -31,39 +50,43 @@ fn its_keys_open_a_lesson_and_go_on_in_it() {
 }
 
 #[test]
-fn its_keys_step_through_an_election_and_split_a_vote() {
-    let [time_out, step, split] = keys_of("Step through an election");
+fn its_keys_step_through_an_election() {
+    let [time_out, first_step, more_steps] = steps_of("Step through an election");
     let mut window = TestWindow::of(5);
-    window.keys(time_out).sees("CANDIDATE");
-    // Four requests and the first vote.
-    for _ in 0..5 {
-        window.keys(step).misses("s1 leads");
+    window.keys(&time_out.join(" ")).sees("CANDIDATE");
+    window.keys(&first_step.join(" ")).sees("s2 votes for s1");
+    for step in more_steps {
+        window.misses("s1 leads").keys(step);
     }
-    window.keys(step).sees("s1 leads term 1");
-    TestWindow::of(5).keys(split).sees("split vote in term 1");
+    window.sees("s1 leads term 1");
+}
+
+#[test]
+fn the_manuals_keys_split_a_vote() {
+    TestWindow::of(5).keys("1 t 3 t 5 t 2 < 3 s").sees("split vote in term 1");
 }
 
 #[test]
 fn its_keys_make_logs_conflict_and_repair_them() {
-    let [elect, isolate, write, elect_another, heal, follow] = keys_of("Watch a log conflict");
+    let [elect, isolate, write, elect_another, heal, follow] =
+        steps_of("Watch a log conflict").map(|keys| keys.join(" "));
     let terms_at_index_2 = |window: &TestWindow| {
         let cluster = window.app.view().cluster;
         [1, 2].map(|id| cluster.node(NodeId(id)).and_then(|node| node.log().term_at(Index(2))))
     };
     let mut window = TestWindow::of(5);
-    window.keys(elect).keys(isolate).keys(write).keys(elect_another);
+    window.keys(&elect).sees("s1 leads").keys(&isolate).keys(&write);
+    window.keys(&elect_another).sees("s2 leads").sees("! conflict");
     assert_eq!(terms_at_index_2(&window), [Some(Term(1)), Some(Term(2))]);
-    window.keys(heal);
-    assert!((0..5).any(|_| window.keys(follow).shown().contains("s1 deletes #2")));
+    window.keys(&heal).keys(&follow).sees("s1 deletes #2");
     assert_eq!(terms_at_index_2(&window), [Some(Term(2)); 2]);
 }
 
 #[test]
-fn its_keys_enter_logs_and_play_an_answer() {
-    let [open, logs, play] = keys_of("Answer exam questions");
+fn typed_logs_get_answers_that_can_be_played() {
     let mut window = TestWindow::of(5);
-    window.keys(&format!("{open}{logs}")).sees("These logs can occur").sees("can be lost");
-    window.keys(play).sees("How these logs came about");
+    window.keys("I112/11/1 Enter").sees("These logs can occur").sees("can be lost");
+    window.keys("Enter").sees("How these logs came about");
 }
 
 #[test]
