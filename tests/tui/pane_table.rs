@@ -26,7 +26,9 @@ fn a_session_restores_the_focus_of_every_pane() {
 
 #[test]
 fn every_view_can_be_drawn_at_every_size() {
-    for (servers, keys) in [1, 5, 9].into_iter().flat_map(|it| VIEWS.map(|keys| (it, keys))) {
+    for (servers, keys) in
+        [1, 5, 9].into_iter().flat_map(|it| VIEWS.iter().map(move |keys| (it, keys)))
+    {
         let mut window = after(servers, "elect s1; settle; submit city=paris; tick");
         window.keys(keys);
         for width in [0, 39, 40, 59, 60, 80, 119, 120, 180] {

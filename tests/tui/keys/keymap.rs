@@ -237,7 +237,7 @@ fn the_prompt_can_be_opened_in_every_mode() {
 
 #[test]
 fn an_unbound_key_has_no_meaning() {
-    assert!(meaning(Key::char('Y'), &after("", "").view()).is_none());
+    assert!(meaning(Key::char('¤'), &after("", "").view()).is_none());
 }
 
 #[test]

@@ -236,8 +236,9 @@ impl Keymap {
                 for mode in key_meanings.iter().flat_map(|(earlier, _)| earlier.key_modes) {
                     assert!(
                         !row.key_modes.contains(mode),
-                        "{} is bound twice in {mode:?}",
-                        name(key)
+                        "{} is bound twice in {mode:?}: see the row \"{}\" in app/bindings",
+                        name(key),
+                        row.sentence
                     );
                 }
                 key_meanings.push((row, handler));
