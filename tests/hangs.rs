@@ -1,5 +1,6 @@
 //! Checks that the tests' own loops and waits fail instead of hanging.
 
+use crate::support::environment::clean_command;
 use crate::support::loops::LoopGuard;
 use crate::support::play_files::{files_below, relative_path};
 use crate::support::window::TestWindow;
@@ -24,7 +25,7 @@ fn a_guard_fails_an_endless_loop() {
 #[should_panic(expected = "timed out waiting for a child process")]
 fn a_child_that_outlives_its_deadline_fails_the_test() {
     use crate::support::{process::output_before, wait::Deadline};
-    let child = std::process::Command::new("sleep").arg("600").spawn();
+    let child = clean_command("sleep").arg("600").spawn();
     let deadline = Deadline::after(std::time::Duration::ZERO);
     child.and_then(|mut child| output_before(&mut child, &deadline)).expect("it runs");
 }

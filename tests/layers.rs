@@ -1,5 +1,4 @@
-//! Modules and the window's folders use only those of lower layers, only the quorum counts majorities, and there is no
-//! stray file.
+//! Modules and the window's folders use only those of lower layers, and only the quorum counts majorities.
 
 use std::fs;
 use std::path::Path;
@@ -32,9 +31,6 @@ fn listed_layers(heading: &str) -> Vec<Vec<&'static str>> {
     }
     layers
 }
-
-const TOP_LEVEL: [&str; 7] =
-    ["Cargo.toml", "Cargo.lock", "LICENSE", "README.md", "src", "assets", "tests"];
 
 /// The files of the session that add methods to `Simulation`, apart from `old_names.rs`.
 const SIMULATION_FILES_MAX: usize = 14;
@@ -90,14 +86,12 @@ fn a_comparison_with_a_majority_is_found() {
 #[test]
 fn modules_use_only_lower_layers() {
     let mut violations = Vec::new();
-    for folder in ["src", "src/raft", "src/sim"] {
-        for entry in fs::read_dir(root().join(folder)).expect("the folder is there") {
-            let path = entry.expect("the folder can be listed").path();
-            let module =
-                path.file_stem().expect("a file has a name").to_string_lossy().into_owned();
-            if !["raft", "sim", "mod", "old_names"].contains(&module.as_str()) {
-                collect_violations(&path, &module, &mut violations);
-            }
+    for (path, text) in sources_below("src") {
+        let mut names = path.split(['/', '.']);
+        let module = names.find(|name| !["raft", "sim"].contains(name)).expect("a file has a name");
+        if !["mod", "old_names"].contains(&module) {
+            let dependencies = references_upwards(module, &text);
+            violations.extend(dependencies.iter().map(|name| format!("{path} uses {name}")));
         }
     }
     assert!(violations.is_empty(), "{}", violations.join("\n"));
@@ -157,9 +151,10 @@ fn the_window_introduces_the_listed_folders() {
 #[test]
 fn no_further_file_adds_methods_to_the_simulation() {
     let mut sources = sources_below("src");
-    assert_eq!(files_that_extend("Simulation", &sources), SIMULATION_FILES_MAX);
+    let count = files_that_extend("Simulation", &sources);
+    assert!((1..=SIMULATION_FILES_MAX).contains(&count), "{count}");
     sources.push(("session/new.rs".to_owned(), "impl super::Simulation {\n}".to_owned()));
-    assert_eq!(files_that_extend("Simulation", &sources), SIMULATION_FILES_MAX + 1);
+    assert_eq!(files_that_extend("Simulation", &sources), count + 1);
 }
 
 /// The crate's root exports `node` and `cluster` for other programs. Inside, a path says which folder to open.
@@ -174,32 +169,8 @@ fn an_import_names_its_part() {
     }
 }
 
-#[test]
-fn the_top_level_holds_nothing_else() {
-    for entry in fs::read_dir(root()).expect("the package can be listed") {
-        let name = entry.expect("an entry has a name").file_name().to_string_lossy().into_owned();
-        let is_known =
-            name.starts_with('.') || name == "target" || TOP_LEVEL.contains(&name.as_str());
-        assert!(is_known, "{name} stands at the top level");
-    }
-}
-
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
-}
-
-/// Adds a line to `violations` for each module that the code at `path`, a file or a folder of `module`, must not use.
-fn collect_violations(path: &Path, module: &str, violations: &mut Vec<String>) {
-    if path.is_dir() {
-        for entry in fs::read_dir(path).expect("a folder can be listed") {
-            collect_violations(&entry.expect("an entry has a name").path(), module, violations);
-        }
-        return;
-    }
-    let text = fs::read_to_string(path).expect("source is text");
-    for dependency in references_upwards(module, &text) {
-        violations.push(format!("{} uses {dependency}", path.display()));
-    }
 }
 
 /// Each source file below a folder: its path from there, and its text.

@@ -320,7 +320,7 @@ fn the_course_file_is_updated_but_left_alone_if_it_is_not_text() {
 /// The plays in a folder of `assets`, with their paths.
 fn of_folder(folder: &str) -> Vec<(String, Play)> {
     let folder = package_root().join("assets").join(folder);
-    let paths = play_files("play").into_iter().filter(|path| path.starts_with(&folder));
+    let paths = play_files().into_iter().filter(|path| path.starts_with(&folder));
     paths.map(|path| (relative_path(&path), read_play(&path))).collect()
 }
 

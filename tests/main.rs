@@ -24,6 +24,7 @@ mod fuzz;
 mod hangs;
 mod history;
 mod invalid_input;
+mod isolation;
 mod judge;
 mod language;
 mod layers;

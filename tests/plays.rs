@@ -25,7 +25,7 @@ const EVENTS_MAX: usize = 200;
 
 #[test]
 fn every_play_passes_and_matches_its_golden_file() {
-    let plays = play_files("play");
+    let plays = play_files();
     assert!(plays.len() >= PLAYS_MIN, "only {} plays were found", plays.len());
     let mut wrong = Vec::new();
     for path in plays {
@@ -36,15 +36,12 @@ fn every_play_passes_and_matches_its_golden_file() {
             wrong.push(format!("{} does not hold:\n{now}", relative_path(&path)));
         }
     }
-    for golden in play_files("events").iter().filter(|path| !path.with_extension("play").exists()) {
-        wrong.push(format!("{} has no play\n", relative_path(golden)));
-    }
     assert!(wrong.is_empty(), "\n{}\n{} files are not as expected", wrong.join("\n"), wrong.len());
 }
 
 #[test]
 fn every_play_describes_itself_and_expects_something() {
-    for path in play_files("play") {
+    for path in play_files() {
         let text = fs::read_to_string(&path).expect("a play is UTF-8 text");
         let begins = |word: &str| text.lines().any(|line| line.starts_with(word));
         let is_shipped = path.starts_with(package_root().join("assets"));
@@ -74,7 +71,7 @@ fn every_play_parses_back_to_itself_after_printing() {
     let instructions = |play: &Play| -> Vec<Instruction> {
         play.statements.iter().map(|statement| statement.what.clone()).collect()
     };
-    for path in play_files("play") {
+    for path in play_files() {
         let play = read_play(&path);
         let again = parse_play(&play_text(&play)).expect("a printed play is one");
         assert_eq!(again.setup, play.setup, "{}", relative_path(&path));

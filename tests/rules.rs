@@ -2,6 +2,7 @@
 //! With the rule on, the same play passes.
 
 use crate::support::loops::LoopGuard;
+use crate::support::play_files::plays_below;
 use crate::support::play_files::{package_root, read_play};
 use granary::check::{INVARIANTS, Invariant, Violation};
 use granary::cluster::action::Action;
@@ -15,8 +16,6 @@ use granary::session::simulation::OpenPlay;
 use granary::session::{
     BUDGET, NoObserver, RULE_PLAYS, Simulation, StatementOutcome, Verdict, run_play,
 };
-use std::fs;
-use std::path::Path;
 
 /// Violations that users can observe: differing stores, a false answer to a client, or a write undone by an older one.
 const DISASTERS: [Invariant; 4] = [
@@ -48,11 +47,7 @@ fn every_rule_has_one_play_which_breaks_it_and_no_other() {
     let names: Vec<_> = RULE_PLAYS.iter().map(|play| play.name).collect();
     let wanted: Vec<_> = RULES.iter().map(|rule| format!("rules/{}", rule.word)).collect();
     assert_eq!(names, wanted);
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/plays/rules");
-    let files = fs::read_dir(folder).expect("the folder of the rules' plays can be read");
-    let is_play = |path: &Path| path.extension().is_some_and(|extension| extension == "play");
-    let paths = files.map(|file| file.expect("the folder can be listed").path());
-    assert_eq!(paths.filter(|path| is_play(path)).count(), RULES.len());
+    assert_eq!(plays_below(&["assets/plays/rules"]).len(), RULES.len());
     for (rule, play) in plays() {
         assert_eq!(broken_by(&play), [rule.name], "{}", rule.word);
         let title = play.title.unwrap_or_default();

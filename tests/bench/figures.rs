@@ -1,17 +1,15 @@
 //! Helpers for the benchmarks: CPU time, and the output format `name value unit  min= max= n=`.
 
-/// This thread's CPU time, in seconds. Yielding makes the kernel update the count, which otherwise lags by a few
-/// milliseconds.
+/// This thread's CPU time, in seconds.
+#[cfg(unix)]
 pub fn cpu_seconds() -> f64 {
-    std::thread::yield_now();
-    let nanoseconds = std::fs::read_to_string("/proc/thread-self/schedstat")
-        .ok()
-        .and_then(|text| text.split_whitespace().next().and_then(|word| word.parse::<f64>().ok()));
-    nanoseconds.map_or_else(wall_seconds, |nanoseconds| nanoseconds / 1e9)
+    let time = rustix::time::clock_gettime(rustix::time::ClockId::ThreadCPUTime);
+    std::time::Duration::try_from(time).expect("CPU time is not negative").as_secs_f64()
 }
 
-/// The fallback for systems without `schedstat`.
-fn wall_seconds() -> f64 {
+/// Real time, in seconds, because reading a thread's CPU time on Windows needs unsafe code.
+#[cfg(not(unix))]
+pub fn cpu_seconds() -> f64 {
     let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     since.map_or(0.0, |since| since.as_secs_f64())
 }

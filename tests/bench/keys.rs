@@ -6,6 +6,9 @@
 #![cfg_attr(windows, allow(dead_code, unused_imports))]
 
 #[cfg(unix)]
+#[path = "../support/environment.rs"]
+mod environment;
+#[cfg(unix)]
 #[path = "../support/pty/mod.rs"]
 #[allow(dead_code, unused_imports, reason = "tests need more of it")]
 mod pty;

@@ -3,6 +3,7 @@
 //! The kernel reports only a process's peak, so each case runs in its own process. The test binary starts itself, and
 //! names the case in [`CASE`].
 
+use crate::support::environment::clean_command;
 use crate::support::process::OutputOrTimeout;
 use granary::ids::{Index, Term};
 use granary::log::codec::Writer;
@@ -14,7 +15,6 @@ use granary::play::statement::TEXT_BYTES_MAX;
 use granary::transport::wire::decode;
 use granary::tui::decode::Decoder;
 use std::fs;
-use std::process::Command;
 
 /// The environment variable that names a child's case.
 const CASE: &str = "GRANARY_MEMORY_CASE";
@@ -150,7 +150,7 @@ fn reading_any_input_stays_within_the_memory_bound() {
 /// Runs a case in a child process. The error is the child's output.
 fn read_in_child(name: &str) -> Result<(), String> {
     let program = std::env::current_exe().expect("this program has a file");
-    let ran = Command::new(program).arg(THIS_TEST).env(CASE, name).output_or_timeout();
+    let ran = clean_command(program).arg(THIS_TEST).env(CASE, name).output_or_timeout();
     let ran = ran.expect("it can be started again");
     let said = String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned();
     if ran.status.success() { Ok(()) } else { Err(said) }

@@ -1,9 +1,9 @@
 //! Completions in real shells: what is typed, and what the line holds after Tab.
 
 use crate::support::cli::{Folder, commands_below, long_options, run};
+use crate::support::environment::clean_command;
 use crate::support::left_out::is_installed;
 use crate::support::process::OutputOrTimeout;
-use std::process::Command;
 
 /// The words after the program's name, and what the last one becomes. The folder has the files of [`folder`].
 const CASES: &[(&str, &str)] = &[
@@ -120,7 +120,9 @@ fn assert_completes(shell: &[&str], set_up: &str) {
 #[cfg(unix)]
 #[test]
 fn bash_completes_each_word_by_its_place() {
-    assert_completes(&["bash", "--norc", "--noprofile"], r#"eval "$(cat _granary-tui)""#);
+    if is_installed("bash") {
+        assert_completes(&["bash", "--norc", "--noprofile"], r#"eval "$(cat _granary-tui)""#);
+    }
 }
 
 #[cfg(unix)]
@@ -150,7 +152,7 @@ fn fish_completes_each_word_by_its_place() {
     let cases = cases();
     let script = "function granary-tui; end; source _granary-tui
         for typed in $argv; complete -C \"granary-tui $typed\"; echo '<done>'; end";
-    let mut fish = Command::new("fish");
+    let mut fish = clean_command("fish");
     fish.args(["--no-config", "-c", script, "--"]).args(cases.iter().map(|(typed, _)| typed));
     let ran = fish.current_dir(folder.path("")).env("HOME", folder.path("")).output_or_timeout();
     let ran = ran.expect("it is installed");

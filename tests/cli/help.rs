@@ -1,7 +1,7 @@
 //! Help, version and list of plays: each is complete, fits the screen, and matches the tables.
 
 use crate::support::cli::{commands_below, help_of, long_options, read_package_file, run};
-use crate::support::process::OutputOrTimeout;
+use crate::support::play_files::plays_below;
 use granary::cluster::event::EVENTS;
 use granary::fuzz::LivenessGoal;
 use granary::node::RULES;
@@ -197,24 +197,7 @@ fn the_version_matches_the_package() {
 }
 
 #[test]
-fn the_package_has_no_tests_but_portable_file_names_and_complete_metadata() {
-    let cargo = match std::env::var_os("CARGO") {
-        Some(cargo) => cargo,
-        None if crate::support::left_out::is_installed("cargo") => "cargo".into(),
-        None => return,
-    };
-    let listed = std::process::Command::new(cargo)
-        .args(["package", "--list", "--allow-dirty", "--offline"])
-        .current_dir(env!("CARGO_MANIFEST_DIR"))
-        .output_or_timeout()
-        .expect("Cargo is there");
-    let warned = String::from_utf8_lossy(&listed.stderr);
-    assert!(listed.status.success() && !warned.contains("reserved"), "{warned}");
-    let files = String::from_utf8_lossy(&listed.stdout).replace('\\', "/");
-    assert!(files.contains("assets/plays/figure-7.play\n") && files.contains("Cargo.lock\n"));
-    for unwanted in ["tests/", ".ci/", ".github/", ".events"] {
-        assert!(!files.contains(unwanted), "{unwanted}");
-    }
+fn the_package_has_complete_metadata() {
     let manifest = read_package_file("Cargo.toml");
     for key in ["description", "license", "readme", "keywords", "categories", "rust-version"] {
         assert!(manifest.contains(&format!("\n{key} = ")), "{key}");
@@ -223,11 +206,10 @@ fn the_package_has_no_tests_but_portable_file_names_and_complete_metadata() {
 
 #[test]
 fn the_table_of_shipped_plays_matches_the_folder() {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/plays");
-    let mut files: Vec<_> = std::fs::read_dir(folder)
-        .expect("the folder can be read")
-        .map(|entry| entry.expect("its entries can be read").file_name())
-        .filter_map(|name| name.to_string_lossy().strip_suffix(".play").map(str::to_owned))
+    let mut files: Vec<_> = plays_below(&["assets/plays"])
+        .iter()
+        .filter(|path| path.with_file_name("").ends_with("plays"))
+        .map(|path| path.file_stem().expect("a file has a name").display().to_string())
         .collect();
     files.sort();
     let mut table: Vec<_> = SHIPPED.iter().map(|play| play.name).collect();

@@ -1,10 +1,10 @@
 //! The man page has all that the help says, and `man` can show it.
 
 use crate::support::cli::{Folder, commands_below, help_of, long_options, read_package_file, run};
+use crate::support::environment::clean_command;
 use crate::support::left_out::is_installed;
 use crate::support::process::OutputOrTimeout;
 use granary::tui::keymap::BINDINGS;
-use std::process::Command;
 
 fn collapse_whitespace(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
@@ -102,7 +102,7 @@ fn mandoc_shows_it_without_an_error() {
         return;
     }
     let folder = Folder::with(&[("granary-tui.1", run(&["man"]).out.as_bytes())]);
-    let mut mandoc = Command::new("mandoc");
+    let mut mandoc = clean_command("mandoc");
     let ran = mandoc
         .args(["-W", "error", "-T", "utf8"])
         .arg(folder.path("granary-tui.1"))

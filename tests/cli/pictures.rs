@@ -1,6 +1,7 @@
 //! SVG pictures and asciicast recordings. `GOLDEN=write cargo test cli::pictures` redraws the README's pictures.
 
 use crate::support::cli::{Folder, PROGRAM, program, run, run_command};
+use crate::support::environment::clean_command;
 use crate::support::process::OutputOrTimeout;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::cluster::Setup;
@@ -24,7 +25,7 @@ const LAST_FRAME_TENTHS: u32 = 30;
 fn check_picture(name: &str, drawn: &str) {
     assert!(drawn.len() < 300_000, "{name} has {} bytes", drawn.len());
     let kept = format!("{}/assets/pictures/{name}", env!("CARGO_MANIFEST_DIR"));
-    if std::env::var_os("GOLDEN").is_some_and(|value| value == "write") {
+    if crate::support::golden::is_writing() {
         fs::write(&kept, drawn).expect("the picture can be kept");
     }
     let known = fs::read_to_string(&kept).unwrap_or_default();
@@ -130,7 +131,7 @@ fn pictures_and_recordings_are_the_same_in_every_terminal_and_locale() {
     for name in ["a.svg", "a.cast"] {
         let words = ["figure-8", "--at", "end"];
         let bare = |command: &mut Command| {
-            command.env_remove("LC_ALL").env_remove("LANG").env_remove("LC_CTYPE");
+            command.env_remove("LC_ALL");
             command.env("TERM", "linux").env("NO_COLOR", "1");
         };
         assert!(exported_file(name, &words, bare) == exported_file(name, &words, |_| ()), "{name}");
@@ -195,7 +196,7 @@ fn a_long_play_is_recorded_to_its_end() {
 fn an_existing_picture_survives_when_the_new_one_cannot_be_written() {
     let folder = Folder::with(&[("a.svg", b"an old one")]);
     let script = r#"trap "" XFSZ; ulimit -f 8; exec "$0" --svg "$1" figure-8"#;
-    let ran = Command::new("sh")
+    let ran = clean_command("sh")
         .args(["-c", script, PROGRAM, &folder.path_string("a.svg")])
         .output_or_timeout();
     assert_eq!(ran.expect("there is a shell").status.code(), Some(2));

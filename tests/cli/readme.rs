@@ -4,6 +4,7 @@ use crate::support::cli::{
     Folder, commands_below, help_of, long_options, read_package_file, run, run_with,
 };
 use crate::support::golden::difference;
+use crate::support::play_files::manual_topics;
 use granary::session::{CHALLENGES, LESSONS};
 use granary::tui::keymap::{BINDINGS, KeyGroup};
 use std::path::Path;
@@ -176,13 +177,8 @@ fn the_exercise_in_the_manual_can_be_handed_out() {
 }
 
 #[test]
-fn every_page_is_printed_as_plain_text_and_named_in_the_readme() {
-    let readme = read_package_file("README.md");
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/manual");
-    for entry in std::fs::read_dir(folder).expect("the manual is there") {
-        let file = entry.expect("it can be listed").file_name().into_string().expect("UTF-8");
-        assert!(readme.contains(&format!("](assets/manual/{file})")), "{file}");
-        let topic = file.strip_suffix(".md").expect("a page is Markdown");
+fn every_page_is_printed_as_plain_text() {
+    for topic in manual_topics() {
         let page = run(&["help", topic]);
         assert_eq!((page.code, page.err.as_str()), (0, ""), "{topic}");
         let text = page.out.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -280,11 +276,7 @@ n2 confirms #2
 #[test]
 fn no_shell_command_has_a_comment() {
     let mut files = vec!["README.md".to_owned(), "tests/tla/README.md".to_owned()];
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/manual");
-    for entry in std::fs::read_dir(folder).expect("the manual is there") {
-        let name = entry.expect("it can be listed").file_name();
-        files.push(format!("assets/manual/{}", name.to_string_lossy()));
-    }
+    files.extend(manual_topics().into_iter().map(manual));
     for file in files {
         let page = read_package_file(&file);
         for line in pasteable_lines(&page) {

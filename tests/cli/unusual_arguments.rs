@@ -1,6 +1,7 @@
 //! Unusual command lines: very many or very long arguments, special files, pipes, and output that cannot be written.
 
 use crate::support::cli::{Folder, PASSING_PLAY, PROGRAM, RunOutput, program, run, run_with};
+use crate::support::environment::clean_command;
 use crate::support::left_out::left_out;
 use crate::support::process::OutputOrTimeout;
 use crate::support::wait::with_timeout;
@@ -39,7 +40,7 @@ fn unreadable_and_special_files_are_refused_without_hanging() {
     symlink(folder.path("two"), folder.path("one")).expect("a link can be made");
     symlink(folder.path("one"), folder.path("two")).expect("a link can be made");
     symlink(folder.path("gone"), folder.path("dangling")).expect("a link can be made");
-    let made = std::process::Command::new("mkfifo").arg(folder.path("pipe")).status();
+    let made = clean_command("mkfifo").arg(folder.path("pipe")).status();
     assert!(made.expect("mkfifo is there").success());
     std::fs::set_permissions(folder.path("secret"), std::fs::Permissions::from_mode(0o000))
         .expect("a file's owner can do that");
@@ -74,7 +75,7 @@ fn unreadable_and_special_files_are_refused_without_hanging() {
 #[test]
 fn a_play_can_be_read_from_a_named_pipe() {
     let folder = Folder::with(&[]);
-    let made = std::process::Command::new("mkfifo").arg(folder.path("pipe")).status();
+    let made = clean_command("mkfifo").arg(folder.path("pipe")).status();
     assert!(made.expect("mkfifo is there").success());
     let mut child =
         program(&["run", &folder.path_string("pipe")]).spawn().expect("the program is built");
@@ -118,7 +119,7 @@ fn a_full_output_device_is_reported_and_exits_with_2() {
     let json = ["wal", "--json", image.as_str()];
     for words in PRINTING.into_iter().chain([&wal[..], &json]) {
         let full = File::options().write(true).open("/dev/full").expect("Linux has it");
-        let output = std::process::Command::new(PROGRAM)
+        let output = clean_command(PROGRAM)
             .args(words)
             .stdin(Stdio::null())
             .stdout(full)

@@ -1,6 +1,7 @@
 //! Keys and values survive in printed commands and on slides. `tui::prompts::client` covers the prompt and JSON.
 
 use crate::support::cli::run;
+use crate::support::environment::clean_command;
 use crate::support::process::OutputOrTimeout;
 
 fn slide(key: &str, value: &str) -> String {
@@ -43,10 +44,7 @@ fn every_shell_reads_a_quoted_word_as_it_was() {
     let script = format!("printf '%s\\n' {}", words.join(" "));
     for shell in ["bash", "zsh", "fish"] {
         if crate::support::left_out::is_installed(shell) {
-            let output = std::process::Command::new(shell)
-                .args(["-c", &script])
-                .output_or_timeout()
-                .unwrap();
+            let output = clean_command(shell).args(["-c", &script]).output_or_timeout().unwrap();
             assert!(String::from_utf8_lossy(&output.stdout).lines().eq(&texts), "{shell}");
         }
     }

@@ -1,6 +1,7 @@
 //! What the program does only on Windows: wildcards, quotes, its own folder, and the commands that need Unix.
 
 use crate::support::cli::{FAILING_PLAY, Folder, PASSING_PLAY, program, run, run_command};
+use crate::support::environment::clean_command;
 use crate::support::left_out::left_out;
 use crate::support::process::OutputOrTimeout;
 use crate::support::shell::{run_in, shell};
@@ -82,7 +83,7 @@ fn a_run_is_not_saved_into_a_hidden_stream() {
 fn sessions_are_looked_for_in_the_local_application_data() {
     let folder = Folder::with(&[]);
     let mut command = program(&["--last", "--print"]);
-    command.env_remove("XDG_STATE_HOME").env("LOCALAPPDATA", folder.path("local"));
+    command.env("LOCALAPPDATA", folder.path("local"));
     let ran = run_command(&mut command, b"");
     assert!(ran.err.contains(&folder.path_string(r"local\granary")), "{}", ran.err);
 }
@@ -108,7 +109,7 @@ fn cmd_passes_a_quoted_text_on_unchanged() {
 /// Wine has a `powershell` that does nothing, so finding the program is not enough.
 fn can_run(powershell: &str) -> bool {
     let output =
-        Command::new(powershell).args(["-NoProfile", "-Command", "6 * 7"]).output_or_timeout();
+        clean_command(powershell).args(["-NoProfile", "-Command", "6 * 7"]).output_or_timeout();
     let has_answered = output.is_ok_and(|output| output.stdout.starts_with(b"42"));
     if !has_answered {
         left_out(&format!("`{powershell}`"));
@@ -121,7 +122,7 @@ fn powershell_passes_a_quoted_text_on_unchanged() {
     let folder = Folder::with(&[]);
     for powershell in ["powershell", "pwsh"].into_iter().filter(|name| can_run(name)) {
         for text in FOR_BOTH.iter().chain(&FOR_POWERSHELL) {
-            let mut command = Command::new(powershell);
+            let mut command = clean_command(powershell);
             command.args(["-NoProfile", "-Command", "Invoke-Expression $env:LINE"]);
             command.env("LINE", format!("{ECHO} {}", in_shell_quotes(text)));
             let ran = run_in(&folder, &mut command);

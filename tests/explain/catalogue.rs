@@ -1,6 +1,6 @@
 //! Catalogue of the events in all plays: for each kind, its fields and one sentence per reason.
 
-use crate::support::play_files::files_below;
+use crate::support::play_files::plays_below;
 use granary::cluster::{ClusterEvent, Fact};
 use granary::explain::fields::{FIELD_NAMES, JsonType};
 use granary::explain::lines::fields;
@@ -35,7 +35,7 @@ pub static SHOWN: LazyLock<Catalogue> = LazyLock::new(Catalogue::by_all_plays);
 impl Catalogue {
     fn by_all_plays() -> Self {
         let mut shown = Self::default();
-        for path in files_below(&["assets/plays", "tests/plays"], "play") {
+        for path in plays_below(&["assets/plays", "tests/plays"]) {
             let text = std::fs::read_to_string(&path).expect("a play is UTF-8 text");
             let play = parse_play(&text).expect("a play can be read");
             run_play(&play, BUDGET, &mut shown);

@@ -18,7 +18,7 @@ use std::path::Path;
 fn the_event_list_matches_the_events_of_all_plays() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("assets/events.txt");
     let (now, shown) = (SHOWN.to_string(), std::fs::read_to_string(&path));
-    if std::env::var("GOLDEN").is_ok_and(|value| value == "write") {
+    if crate::support::golden::is_writing() {
         std::fs::write(&path, now).expect("the list can be written");
         return;
     }

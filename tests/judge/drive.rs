@@ -2,14 +2,16 @@
 
 use super::node;
 use crate::support::cli::{Folder, RunOutput, program, run, run_command};
+use crate::support::environment::clean_command;
 use crate::support::process::OutputOrTimeout;
 use crate::support::wait::wait_until;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::process::{Child, Command, Stdio};
 
-/// A shell node's first lines: it notes its process, starts another, and answers `init`.
-const GREETS: &str = r#"sleep 600 & echo $$ $! >> pids; read -r line; echo '{"dest":"c0","body":{"type":"init_ok"}}'"#;
+/// A shell node's first lines: it notes its process, starts another, and reads `init`.
+const STARTS: &str = "sleep 600 & echo $$ $! >> pids; read -r line";
+const ANSWERS_INIT: &str = r#"echo '{"dest":"c0","body":{"type":"init_ok"}}'"#;
 
 /// The rest of a shell node that keeps all its input.
 const KEEPS_INPUT: &str = r#"echo "$line" > "$RAFT_DIR/input"; cat >> "$RAFT_DIR/input""#;
@@ -20,8 +22,16 @@ fn driver(folder: &Folder, options: &str, node: &[String]) -> Command {
     command
 }
 
+/// A node that answers `init`, and then runs `script`.
 fn shell(script: &str) -> Vec<String> {
-    ["sh", "-c", &format!("{GREETS}; {script}")].map(str::to_owned).into()
+    shell_with_prelude(":", script)
+}
+
+/// Like [`shell`], but runs `prelude` before the answer. The time limit starts only after all answers, so even the
+/// shortest run on a slow machine sees the prelude's effect.
+fn shell_with_prelude(prelude: &str, script: &str) -> Vec<String> {
+    let line = format!("{STARTS}; {prelude}; {ANSWERS_INIT}; {script}");
+    ["sh", "-c", &line].map(str::to_owned).into()
 }
 
 fn pids(folder: &Folder) -> Vec<String> {
@@ -32,7 +42,7 @@ fn pids(folder: &Folder) -> Vec<String> {
 fn assert_all_have_ended(folder: &Folder) {
     assert_eq!(pids(folder).len(), 6);
     wait_until("all processes to end", || {
-        let states = Command::new("ps")
+        let states = clean_command("ps")
             .args(["-o", "stat=", "-p", &pids(folder).join(",")])
             .output_or_timeout();
         let by_proc = |pid: &String| {
@@ -50,21 +60,13 @@ fn assert_all_have_ended(folder: &Folder) {
     });
 }
 
-/// Drives shell nodes, and asserts that the result is as expected. On a slow machine, a short run may end before the
-/// script has had its effect, so longer runs follow.
+/// Drives shell nodes once, and asserts that the result is as expected.
 #[track_caller]
-fn assert_drive(options: &str, script: &str, is_expected: impl Fn(&RunOutput) -> bool) {
-    let mut output = String::new();
-    let is_met = [1, 4, 16, 64].into_iter().any(|seconds| {
-        let folder = Folder::with(&[]);
-        let options = format!("--seconds {seconds} {options}");
-        let ran = run_command(&mut driver(&folder, options.trim(), &shell(script)), b"");
-        assert_all_have_ended(&folder);
-        output = format!("exit code {}\n{}{}", ran.code, ran.out, ran.err);
-        assert_ne!(ran.code, 101, "a retry must not hide a panic: {output}");
-        is_expected(&ran)
-    });
-    assert!(is_met, "{output}");
+fn assert_drive(options: &str, node: &[String], is_expected: impl Fn(&RunOutput) -> bool) {
+    let folder = Folder::with(&[]);
+    let ran = run_command(&mut driver(&folder, options, node), b"");
+    assert_all_have_ended(&folder);
+    assert!(ran.code != 101 && is_expected(&ran), "exit code {}\n{}{}", ran.code, ran.out, ran.err);
 }
 
 /// The messages that a node with [`KEEPS_INPUT`] has got so far.
@@ -105,12 +107,14 @@ fn nodes_are_named_from_n1_or_on_request_from_n0() {
 
 #[test]
 fn a_node_that_expects_n0_is_told_the_option() {
-    let indexes = "case $RAFT_DIR in */n3) exit 1;; esac; wait";
-    let addresses = r#"echo '{"dest":"n0","body":{"type":"hello"}}'; wait"#;
-    for script in [indexes, addresses] {
-        assert_drive("", script, |ran| ran.err.contains("add --from-n0"));
+    let indexes = "case $RAFT_DIR in */n3) exit 1;; esac";
+    let addresses = r#"echo '{"dest":"n0","body":{"type":"hello"}}'"#;
+    for prelude in [indexes, addresses] {
+        assert_drive("--seconds 1", &shell_with_prelude(prelude, "wait"), |ran| {
+            ran.err.contains("add --from-n0")
+        });
     }
-    assert_drive("--from-n0", "exit 1", |ran| {
+    assert_drive("--seconds 600 --from-n0", &shell("exit 1"), |ran| {
         ran.err.contains("n0 exits") && !ran.err.contains("--from-n0")
     });
 }
@@ -146,7 +150,7 @@ fn a_node_gets_all_requests_of_lin_kv_and_each_message_has_an_id_of_its_own() {
 #[test]
 fn under_nohup_the_run_goes_on_after_a_hangup() {
     let folder = Folder::with(&[]);
-    let mut nohup = Command::new("nohup");
+    let mut nohup = clean_command("nohup");
     nohup.args([env!("CARGO_BIN_EXE_granary-tui"), "drive", "--seconds", "600", "--"]);
     nohup.args(shell(KEEPS_INPUT)).current_dir(folder.path(""));
     let mut driver = Background::start(&mut nohup);
@@ -168,7 +172,7 @@ fn a_sound_node_is_not_accused_under_kills_and_its_trace_is_kept() {
         let options = format!("--seconds {seconds} --kill --seed 2");
         let ran = run_command(&mut driver(&folder, &options, &node::command()), b"");
         assert!(
-            ran.code != 1 && ran.err.contains(&format!(" of {seconds} s: ")),
+            matches!(ran.code, 0 | 2) && ran.err.contains(&format!(" of {seconds} s: ")),
             "{}{}",
             ran.out,
             ran.err
@@ -179,9 +183,11 @@ fn a_sound_node_is_not_accused_under_kills_and_its_trace_is_kept() {
         assert_eq!((again.code, &again.out), (ran.code, &ran.out));
         let trace =
             std::fs::read_to_string(folder.path("drive-1/run.log")).expect("the trace is kept");
-        ran.out.starts_with("drive-1/run.log: no broken rule is proved")
-            && trace.contains(r#""raft":"crash""#)
-            && trace.contains(r#""raft":"apply""#)
+        let is_complete =
+            trace.contains(r#""raft":"crash""#) && trace.contains(r#""raft":"apply""#);
+        let is_cleared = ran.out.starts_with("drive-1/run.log: no broken rule is proved");
+        assert!(is_cleared || !is_complete, "{}", ran.out);
+        is_complete
     };
     assert!([5, 10, 20, 80].into_iter().any(has_kill_and_commit));
 }
@@ -203,25 +209,29 @@ fn a_node_that_truncates_is_caught_and_the_run_ends_there() {
 
 #[test]
 fn the_driver_survives_a_node_that_floods() {
-    assert_drive("", "yes noise >&2 & yes noise", |ran| {
-        ran.err.contains("n1 prints lines that are not messages, such as noise")
-    });
-    assert_drive("", "exec cat /dev/zero", |ran| ran.code == 2);
-    assert_drive("", r#"exec yes '{"dest":"n2","body":{"type":"chatter"}}'"#, |ran| {
+    assert_drive(
+        "--seconds 1",
+        &shell_with_prelude("echo noise", "yes noise >&2 & yes noise"),
+        |ran| ran.err.contains("n1 prints lines that are not messages, such as noise"),
+    );
+    assert_drive("--seconds 1", &shell("exec cat /dev/zero"), |ran| ran.code == 2);
+    let message = r#"'{"dest":"n2","body":{"type":"chatter"}}'"#;
+    let node = shell_with_prelude(&format!("echo {message}"), &format!("exec yes {message}"));
+    assert_drive("--seconds 1", &node, |ran| {
         ran.code == 2 && ran.out.contains("if they have the type chatter")
     });
 }
 
 #[test]
 fn the_driver_survives_a_node_that_hangs() {
-    assert_drive("", "trap '' TERM INT HUP; wait", |ran| {
+    assert_drive("--seconds 1", &shell_with_prelude("trap '' TERM INT HUP", "wait"), |ran| {
         ran.code == 2 && ran.out.contains("cannot be judged")
     });
 }
 
 #[test]
 fn a_node_that_dies_is_reported_with_the_end_of_its_stderr() {
-    assert_drive("", "echo 'index out of range' >&2; exit 7", |ran| {
+    assert_drive("--seconds 600", &shell("echo 'index out of range' >&2; exit 7"), |ran| {
         ran.code == 2
             && ran.err.contains("(exit status: 7)")
             && ran.err.contains("n2: index out of range")
@@ -260,7 +270,7 @@ fn a_child_from_before_the_run_is_left_alone() {
     let script = r#": > hold; (while [ -e hold ]; do sleep 1; done; echo alive > out) >/dev/null 2>&1 &
         exec "$0" drive --seconds 1 -- "$@""#;
     let node = shell("sleep 600");
-    let mut shell = Command::new("sh");
+    let mut shell = clean_command("sh");
     shell.args(["-c", script, env!("CARGO_BIN_EXE_granary-tui")]).args(node);
     shell.current_dir(folder.path(""));
     shell.output_or_timeout().expect("the shell starts");

@@ -1,5 +1,6 @@
 //! `backup` of a running cluster, and `restore`.
 
+use crate::support::environment::clean_command;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, signal};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::{self, Answer, Connection};
@@ -10,7 +11,6 @@ use std::net::TcpListener;
 use std::ops::ControlFlow;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 use std::thread;
 
@@ -173,7 +173,7 @@ fn a_backup_that_cannot_be_written_or_is_interrupted_leaves_nothing() {
     let (cluster, file) = small_backup();
     let earlier = fs::read(&file).expect("the file is there");
     cluster.fill(200, 200);
-    let mut limited = Command::new("sh");
+    let mut limited = clean_command("sh");
     limited.args(["-c", "ulimit -f 100; exec \"$0\" backup store.backup", PROGRAM]);
     let (code, said) = code_and_output(limited.current_dir(cluster.data_dir().join("..")));
     assert!(code == 1 && said.contains("cannot write store.backup: File too large"), "{said}");
@@ -213,7 +213,7 @@ fn a_backup_needs_only_the_file_cluster_and_is_private_and_holds_no_secret() {
 #[test]
 fn a_backup_replaces_no_file_of_a_cluster_and_no_device() {
     let (cluster, _) = small_backup();
-    let made = Command::new("mkfifo").arg(cluster.data_dir().with_file_name("pipe")).status();
+    let made = clean_command("mkfifo").arg(cluster.data_dir().with_file_name("pipe")).status();
     assert!(made.expect("`mkfifo` is there").success());
     fs::copy(cluster.folder(1).join("log"), cluster.data_dir().with_file_name("log"))
         .expect("a copy");
@@ -364,7 +364,7 @@ fn a_restore_refuses_a_folder_that_is_not_empty_and_undoes_a_failure() {
     assert!(code == 2 && said.contains("granary is not empty"), "{said}");
     before.assert_unchanged(&cluster.data_dir());
 
-    let mut limited = Command::new("sh");
+    let mut limited = clean_command("sh");
     limited.args(["-c", "ulimit -f 100; exec \"$0\" restore store.backup --data new", PROGRAM]);
     let (code, said) = code_and_output(limited.current_dir(cluster.data_dir().join("..")));
     assert!(code == 1 && said.contains("File too large"), "{said}");

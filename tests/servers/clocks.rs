@@ -1,5 +1,6 @@
 //! What a window says of servers whose clocks disagree, and of servers that have ended.
 
+use crate::support::environment::clean_command;
 use crate::support::loops::LoopGuard;
 use crate::support::servers::cluster::Cluster;
 use crate::support::servers::folder_copy::{FolderCopy, edit};
@@ -98,7 +99,7 @@ fn servers_that_have_all_ended_are_shown_as_silent() {
         cluster.write_and_wait_until_applied();
         let top = cluster.data_dir();
         let shows_outage = || {
-            let mut window = std::process::Command::new(crate::support::servers::cluster::PROGRAM);
+            let mut window = clean_command(crate::support::servers::cluster::PROGRAM);
             let (_, screen) =
                 crate::support::servers::cluster::code_and_output(window.arg(&top).arg("--print"));
             screen.lines().next().is_some_and(|header| header.contains("0 of 3 connected"))

@@ -4,13 +4,13 @@
 //! cures it. No peer is harmed, and `run` never takes a part of a record for the whole.
 
 use crate::support::effort::short_or_long;
+use crate::support::environment::clean_command;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output};
 use crate::support::servers::folder_copy::FolderCopy;
 use crate::support::servers::redis::{self, Answer};
 use crate::support::wait::{wait_for, wait_until};
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::thread;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -202,7 +202,7 @@ impl Subject {
     /// Starts s1. `Some`: it is refused, with these words.
     fn start(&mut self) -> Option<String> {
         let said_before = self.cluster.output(1).len();
-        let mut command = Command::new(PROGRAM);
+        let mut command = clean_command(PROGRAM);
         command.args(["serve", "1", "--max-log", "2K", "--data"]).arg(self.cluster.data_dir());
         self.cluster.run(1, command);
         let is_refused = wait_for("the server to listen or exit", || {
@@ -218,7 +218,7 @@ impl Subject {
     }
 
     fn replay(&self) -> (i32, String) {
-        code_and_output(Command::new(PROGRAM).arg("run").arg(self.cluster.data_dir()))
+        code_and_output(clean_command(PROGRAM).arg("run").arg(self.cluster.data_dir()))
     }
 }
 

@@ -1,11 +1,13 @@
 //! Cluster clients must find the new leader after a `kill -9`, even if the old one was the only server that they were given.
 
+use crate::support::environment::{clean_command, inherited};
 use crate::support::left_out::left_out;
 use crate::support::process::OutputOrTimeout;
 use crate::support::servers::cluster::Cluster;
 use crate::support::servers::redis::{self, Answer};
 use crate::support::wait::{wait_for, wait_until};
-use std::process::{Child, Command, Stdio};
+use std::process::Command;
+use std::process::{Child, Stdio};
 
 // Both programs take a port, and write the key `k` until their standard input is closed. They keep printing the port of
 // the master in their slot map.
@@ -53,9 +55,16 @@ fn ioredis_writes_again_after_the_leader_is_killed() {
     }
 }
 
+/// A command for Python or Node.js that finds the clients that `.ci/run` installs.
+fn interpreter_command(interpreter: &str) -> Command {
+    let mut command = clean_command(interpreter);
+    command.envs(inherited(&["PYTHONPATH", "NODE_PATH"]));
+    command
+}
+
 /// Whether `import` succeeds. If not, the test is reported as left out.
 fn can_run([interpreter, option]: [&str; 2], import: &str, client: &str) -> bool {
-    let output = Command::new(interpreter).args([option, import]).output_or_timeout();
+    let output = interpreter_command(interpreter).args([option, import]).output_or_timeout();
     let is_installed = output.is_ok_and(|output| output.status.success());
     if !is_installed {
         left_out(client);
@@ -68,7 +77,7 @@ fn assert_survives_failover([interpreter, option]: [&str; 2], program: &str) {
     cluster.wait_until_all_have_met();
     cluster.write_and_wait_until_applied();
     let leader = cluster.leader();
-    let mut command = Command::new(interpreter);
+    let mut command = interpreter_command(interpreter);
     command.args([option, program, &cluster.address(leader).port().to_string()]);
     let masters = tempfile::NamedTempFile::new().expect("there is room for a file");
     command.stdout(masters.reopen().expect("the file exists"));

@@ -1,12 +1,12 @@
 //! The start of a server: its options, its port, and the file `cluster` as people edit it.
 
+use crate::support::environment::clean_command;
 use crate::support::left_out::left_out;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, free_address};
 use crate::support::servers::redis::Answer;
 use std::fs;
 use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt;
-use std::process::Command;
 
 #[test]
 fn a_second_process_on_a_folder_and_changed_options_are_refused() {
@@ -37,7 +37,7 @@ fn a_busy_port_or_one_address_twice_leaves_nothing_behind() {
         (format!("{free},localhost:{}", free.port()), "--at: two servers cannot have the same"),
     ];
     for (addresses, why) in wrong {
-        let mut command = Command::new(PROGRAM);
+        let mut command = clean_command(PROGRAM);
         let (code, said) = code_and_output(
             command.args(["serve", "1", "--at", &addresses, "--data"]).arg(cluster.data_dir()),
         );
@@ -89,7 +89,7 @@ fn a_founder_may_have_a_host_name_and_a_rule_that_is_off_gets_a_warning() {
     let text =
         format!("word 1\ntick 20\ns1 localhost:{port}\n\ncluster 1\nbreak vote-survives-crash\n");
     fs::write(cluster.data_dir().join("cluster"), text).expect("it can be written");
-    let mut command = Command::new(PROGRAM);
+    let mut command = clean_command(PROGRAM);
     command.args(["serve", "1", "--data"]).arg(cluster.data_dir());
     cluster.run(1, command);
     cluster.wait_for_output(1, "s1 runs without the rule vote-survives-crash");
@@ -132,13 +132,13 @@ fn a_write_to_the_log_syncs_only_its_data() {
 /// Starts s1 under `strace` with these options; `None` if that is not installed, or may not trace here.
 fn start_traced(cluster: &mut Cluster, options: &[&str]) -> Option<std::path::PathBuf> {
     let trace = cluster.data_dir().with_file_name("trace");
-    let works = Command::new("strace").arg("-o").arg(&trace).arg("true").status();
+    let works = clean_command("strace").arg("-o").arg(&trace).arg("true").status();
     if !works.is_ok_and(|status| status.success()) {
         left_out("`strace`, or no right to use it");
         return None;
     }
     // With -D the server is the child, so signals reach it.
-    let mut command = Command::new("strace");
+    let mut command = clean_command("strace");
     command.args(["-D", "-xx", "-o"]).arg(&trace).args(options);
     command.arg(PROGRAM).args(cluster.command(1).get_args());
     cluster.run(1, command);

@@ -1,10 +1,10 @@
 //! Lost, copied, restored and moved folders, and edited files `cluster`.
 
+use crate::support::environment::clean_command;
 use crate::support::servers::cluster::{Cluster, signal};
 use crate::support::servers::redis::Answer;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 /// Three servers that have met each other, and have `x=old`.
 fn cluster() -> Cluster {
@@ -18,7 +18,7 @@ fn cluster() -> Cluster {
 /// Copies the files of one folder over those of another.
 fn copy_over(from: &Path, to: &Path) {
     fs::create_dir_all(to).expect("a folder can be made");
-    let copied = Command::new("cp").arg("-a").arg(from.join(".")).arg(to).status();
+    let copied = clean_command("cp").arg("-a").arg(from.join(".")).arg(to).status();
     assert!(copied.expect("`cp` is there").success());
 }
 

@@ -1,6 +1,7 @@
 //! A full disk: the record gives way before the log does, and a server can start.
 #![cfg(target_os = "linux")]
 
+use crate::support::environment::clean_command;
 use crate::support::left_out::left_out;
 use crate::support::process::OutputOrTimeout;
 use crate::support::servers::cluster::{Cluster, PROGRAM};
@@ -11,7 +12,7 @@ use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::symlink;
 use std::path::PathBuf;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 use tempfile::TempDir;
 
 const NO_UNSHARE: &str = "`unshare`, or no right to mount with it";
@@ -30,7 +31,7 @@ impl SmallDisk {
         let mount_point = TempDir::new().expect("a folder can be made");
         let script =
             format!("mount -t tmpfs -o size={size} tmpfs \"$0\" && echo mounted && exec cat");
-        let mut command = Command::new("unshare");
+        let mut command = clean_command("unshare");
         command.args(["--map-root-user", "--mount", "sh", "-c", &script]).arg(mount_point.path());
         let Ok(holder) = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn() else {
             left_out(NO_UNSHARE);
@@ -204,7 +205,7 @@ fn a_read_only_folder_gets_advice_from_a_start_and_serves_for_a_backup() {
     cluster.stop();
     let read_only = |words: &str| {
         let script = format!("mount --bind -o ro granary granary && exec \"$0\" {words}");
-        let mut command = Command::new("unshare");
+        let mut command = clean_command("unshare");
         command.args(["--map-root-user", "--mount", "sh", "-c", &script, PROGRAM]);
         let ran = command.current_dir(cluster.data_dir().join("..")).output_or_timeout().ok()?;
         Some((ran.status.code()?, String::from_utf8_lossy(&ran.stderr).into_owned()))

@@ -1,5 +1,6 @@
 //! Servers and clients on several machines, and peers that cannot be reached.
 
+use crate::support::environment::clean_command;
 use crate::support::servers::cluster::{Cluster, PROGRAM};
 use crate::support::servers::namespace::{ELSEWHERE, HERE, in_own_network};
 use crate::support::servers::redis::{self, Answer};
@@ -8,13 +9,12 @@ use rustix::net::{self, AddressFamily, SocketType};
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpStream};
-use std::process::Command;
 
 /// Starts a server as if on a machine with this file `/etc/hosts`.
 fn start_on_machine(cluster: &mut Cluster, server: usize, at: &str, hosts: &str) {
     let file = cluster.data_dir().with_file_name(format!("hosts-{server}"));
     fs::write(&file, hosts).expect("it can be written");
-    let mut command = Command::new("unshare");
+    let mut command = clean_command("unshare");
     command
         .args(["--mount", "sh", "-c", "mount --bind \"$0\" /etc/hosts && exec \"$@\""])
         .arg(file);

@@ -1,12 +1,13 @@
 //! `granary-tui members`: the steps of the manual, and what is refused.
 
 use super::snapshots::with_a_follower_left_behind;
+use crate::support::environment::clean_command;
 use crate::support::process::OutputOrTimeout;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, free_address};
 use crate::support::servers::redis::{self, Answer};
 use crate::support::wait::{wait_for, wait_until};
 use std::fs;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 #[track_caller]
 fn assert_refused(cluster: &Cluster, words: &str, why: &str) {
@@ -51,7 +52,7 @@ fn a_server_whose_disk_died_is_replaced_at_its_address() {
 #[track_caller]
 fn assert_shown_as_removed(cluster: &Cluster, server: &str) {
     wait_for("the window to show the removal", || {
-        let mut window = Command::new(PROGRAM);
+        let mut window = clean_command(PROGRAM);
         let (_, screen) =
             code_and_output(window.arg(cluster.data_dir()).args(["--print", "--size", "120x30"]));
         let is_removed = |line: &str| line.contains(&format!("{server}  ○ removed"));
@@ -265,7 +266,7 @@ fn the_old_list_of_a_follower_is_no_ground_for_a_refusal() {
         said.contains("try again later: s3 knows of no leader and cannot reach s1 s2"),
         "{said}"
     );
-    let mut add = Command::new(PROGRAM);
+    let mut add = clean_command(PROGRAM);
     add.args(["members", "add", "6", &address.to_string(), "--data"]).arg(cluster.data_dir());
     let mut add =
         add.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().expect("the program runs");
@@ -294,7 +295,7 @@ fn two_spellings_of_an_address_are_one_address() {
         assert_refused(&cluster, &format!("add 2 {host}:{port}"), "s1 has the address");
     }
     cluster.stop();
-    let mut command = Command::new(PROGRAM);
+    let mut command = clean_command(PROGRAM);
     command
         .args(["serve", "1", "--at", &format!("localhost:{port}"), "--data"])
         .arg(cluster.data_dir());
@@ -314,7 +315,7 @@ fn only_somebody_with_the_clusters_file_can_list_or_change_members() {
         ["members".to_owned(), format!("members add 2 {}", free_address()), "new-run".into()]
     {
         let (code, said) = code_and_output(
-            Command::new(PROGRAM).args(words.split(' ')).arg("--data").arg(&elsewhere),
+            clean_command(PROGRAM).args(words.split(' ')).arg("--data").arg(&elsewhere),
         );
         assert!(said.contains("has a different file `cluster`"), "{said}");
         assert_eq!(code, 2, "{words}: {said}");

@@ -1,6 +1,7 @@
 //! Refused starts and the ways back: after a crash, after a peer's refusal, and in folders of earlier releases, whose
 //! file `server` has no checksum.
 
+use crate::support::environment::clean_command;
 use crate::support::loops::LoopGuard;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
@@ -11,7 +12,6 @@ use granary::follow::{Item, read_frame};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs;
-use std::process::Command;
 
 /// Servers that have met each other, have `x=5`, and were stopped.
 fn stopped_cluster(servers: usize) -> Cluster {
@@ -382,7 +382,7 @@ fn a_lone_server_starts_with_a_shortened_log_and_warns_of_the_loss() {
     cluster.wait_for_output(1, "s1 starts anyway, but acknowledged writes may be lost");
     assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("old"));
     cluster.stop();
-    let (code, said) = code_and_output(Command::new(PROGRAM).arg("run").arg(cluster.data_dir()));
+    let (code, said) = code_and_output(clean_command(PROGRAM).arg("run").arg(cluster.data_dir()));
     assert!(code == 1 && said.contains("does not fit"), "{said}");
     assert!(said.contains("`granary-tui new-run`"), "{said}");
 }
@@ -484,7 +484,7 @@ fn wal_does_not_promise_a_restart_that_the_server_refuses() {
     for length in [whole.len() - 2, 0] {
         fs::write(&log, &whole[..length]).expect("it can be written");
         cluster.assert_refused(1, "Put the current file back");
-        let (_, said) = code_and_output(Command::new(PROGRAM).arg("wal").arg(&log));
+        let (_, said) = code_and_output(clean_command(PROGRAM).arg("wal").arg(&log));
         assert!(said.contains("refuses to start") && !said.contains("a restart"), "{said}");
     }
 }

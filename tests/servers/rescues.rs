@@ -2,7 +2,7 @@
 
 use super::backup::{back_up, restored, small_backup};
 use super::salvage::{damage_value, stopped_with_snapshot};
-use crate::support::left_out::{is_installed, left_out};
+use crate::support::preload::Preload;
 use crate::support::servers::cluster::{Cluster, code_and_output};
 use crate::support::servers::folder_copy::{FolderCopy, edit};
 use crate::support::servers::redis::Answer;
@@ -10,29 +10,17 @@ use crate::support::wait::wait_for;
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
-use std::process::Command;
 
 const SALVAGE: &str = "backup --salvage --from granary/s1 rescued.backup";
 const RESTORE_AGAIN: &str = "restore again, once, into an empty folder, and copy";
 
 /// Salvages s1 while a sector of a file cannot be read; `None` if this machine cannot pretend that.
 fn salvage_with_bad_sector(cluster: &Cluster, file: &Path, offset: usize) -> Option<String> {
-    if !cfg!(all(target_os = "linux", not(target_feature = "crt-static"))) {
-        left_out("LD_PRELOAD");
-        return None;
-    }
-    if !is_installed("cc") {
-        return None;
-    }
-    let library = cluster.data_dir().with_file_name("bad_sector.so");
-    let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/servers/bad_sector.c");
-    let (code, said) =
-        code_and_output(Command::new("cc").args(["-shared", "-fPIC", source, "-o"]).arg(&library));
-    assert_eq!(code, 0, "{said}");
+    let library = Preload::build(include_str!("bad_sector.c"))?;
     let mut command = cluster.command_in_parent_dir(SALVAGE);
     command.env("BAD_INODE", file.metadata().expect("it is there").ino().to_string());
     let (code, said) =
-        code_and_output(command.env("LD_PRELOAD", library).env("BAD_OFFSET", offset.to_string()));
+        code_and_output(command.envs(library.variables()).env("BAD_OFFSET", offset.to_string()));
     assert!(code == 0 && said.contains("Input/output error"), "{said}");
     Some(said)
 }

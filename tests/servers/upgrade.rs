@@ -1,6 +1,7 @@
 //! Folders of servers that spoke handshake 1. `handshake-1` holds three servers that set `before`, were stopped, lost
 //! their records, set `during`, and were killed.
 
+use crate::support::environment::clean_command;
 use crate::support::loops::ROUNDS_MAX;
 use crate::support::servers::cluster::Cluster;
 use crate::support::servers::redis::Answer;
@@ -14,13 +15,12 @@ use granary::log::wal::NEW_FILE_BYTES;
 use granary::node::Behaviour;
 use std::fs;
 use std::path::Path;
-use std::process::Command;
 
 /// A copy of the folder, with ports that are free.
 pub fn handshake_1_cluster() -> Cluster {
     let cluster = Cluster::stopped(3);
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/servers/handshake-1");
-    let copied = Command::new("cp").arg("-R").arg(folder).arg(cluster.data_dir()).status();
+    let copied = clean_command("cp").arg("-R").arg(folder).arg(cluster.data_dir()).status();
     assert!(copied.expect("`cp` is there").success());
     let path = cluster.data_dir().join("cluster");
     let mut text = fs::read_to_string(&path).expect("the file is there");

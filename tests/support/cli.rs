@@ -1,5 +1,6 @@
 //! Runs the program without a terminal, and makes temporary folders for it.
 
+use crate::support::environment::clean_command;
 use crate::support::process::OutputOrTimeout;
 use std::ffi::OsStr;
 use std::io::Write;
@@ -7,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use tempfile::TempDir;
 
-pub const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
+pub use super::environment::PROGRAM;
 
 /// A play that passes, and one that fails at its second line.
 pub const PASSING_PLAY: &str = "cluster 3\nelect s1\nsettle\nexpect leader s1\n";
@@ -50,15 +51,8 @@ pub fn run_command(command: &mut Command, input: &[u8]) -> RunOutput {
 
 /// A command for the program, with all three streams piped.
 pub fn program<W: AsRef<OsStr>>(words: &[W]) -> Command {
-    let mut command = Command::new(PROGRAM);
-    command
-        .args(words)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
-        .env("TERM", "xterm-256color")
-        .env("LC_ALL", "C.UTF-8")
-        .env_remove("COLUMNS");
+    let mut command = clean_command(PROGRAM);
+    command.args(words).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command
 }
 

@@ -3,7 +3,7 @@
 //! The expected results are in the golden files of `tests/invalid_input`. Add each case that fuzzing finds as a new file.
 //! Larger cases, and large families of cases, are generated in the tests.
 
-use std::path::Path;
+use super::play_files::files_below;
 
 const CASE_BYTES_MAX: usize = 4096;
 
@@ -15,10 +15,9 @@ pub struct Case {
 
 /// All cases of a kind, sorted by name.
 pub fn corpus(kind: &str) -> Vec<Case> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/corpus").join(kind);
-    let entries = std::fs::read_dir(&folder).expect("the corpus is there");
-    let mut cases: Vec<_> = entries
-        .map(|entry| entry.expect("its entries can be read").path())
+    let extension = if kind == "plays" { "play" } else { "bin" };
+    let mut cases: Vec<_> = files_below(&[&format!("tests/corpus/{kind}")], extension)
+        .into_iter()
         .map(|path| {
             let name = path.file_stem().expect("a file has a name");
             let bytes = std::fs::read(&path).expect("a case can be read");

@@ -14,7 +14,7 @@ pub fn difference(path: &Path, now: &str) -> Option<String> {
     if expected == now {
         return None;
     }
-    if std::env::var("GOLDEN").is_ok_and(|value| value == "write") {
+    if is_writing() {
         fs::write(path, now).expect("a golden file can be written");
         return None;
     }
@@ -35,6 +35,11 @@ pub fn difference(path: &Path, now: &str) -> Option<String> {
         "{name}:{}: - expected, + now; if this is meant: GOLDEN=write\n{expected}{now}",
         same + 1
     ))
+}
+
+/// Whether the golden files are to be rewritten.
+pub fn is_writing() -> bool {
+    std::env::var("GOLDEN").is_ok_and(|value| value == "write")
 }
 
 fn diff_lines(sign: char, lines: &[&str]) -> String {

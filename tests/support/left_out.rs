@@ -1,5 +1,6 @@
 //! A test that cannot run on this machine passes, but says so. `.ci/run` ends with a list of these lines.
 
+use super::environment::program_folders;
 use std::fs::OpenOptions;
 use std::io::Write;
 
@@ -19,8 +20,7 @@ pub fn left_out(missing: &str) {
 /// Whether `program` is on the path. If not, the calling test is reported as left out.
 pub fn is_installed(program: &str) -> bool {
     let name = format!("{program}{}", std::env::consts::EXE_SUFFIX);
-    let path = std::env::var_os("PATH").unwrap_or_default();
-    let is_found = std::env::split_paths(&path).any(|folder| folder.join(&name).is_file());
+    let is_found = program_folders().iter().any(|folder| folder.join(&name).is_file());
     if !is_found {
         left_out(&format!("`{program}`"));
     }

@@ -6,11 +6,14 @@ pub mod cli;
 pub mod corpus;
 pub mod cost;
 pub mod effort;
+pub mod environment;
 pub mod golden;
 pub mod left_out;
 pub mod lines;
 pub mod loops;
 pub mod play_files;
+#[cfg(unix)]
+pub mod preload;
 pub mod process;
 #[cfg(unix)]
 pub mod pty;

@@ -1,6 +1,10 @@
-//! Discovery of the package's play files and their golden files.
+//! Finds the package's plays, pages and sources, and skips the files that users, editors and file managers leave among them.
+//!
+//! `.ci/files` checks that no tracked file is skipped.
 
+use super::golden;
 use granary::play::{Play, parse_play};
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -13,6 +17,9 @@ pub fn files_below(folders: &[&str], extension: &str) -> Vec<PathBuf> {
     while let Some(folder) = folders.pop() {
         for entry in fs::read_dir(folder).expect("a folder of plays can be listed") {
             let path = entry.expect("a folder of plays can be listed").path();
+            if !has_plain_name(&path) {
+                continue;
+            }
             if path.is_dir() {
                 folders.push(path);
             } else if path.extension().is_some_and(|other| other == extension) {
@@ -22,6 +29,26 @@ pub fn files_below(folders: &[&str], extension: &str) -> Vec<PathBuf> {
     }
     found.sort();
     found
+}
+
+/// Rules out names such as `._a.play`, `.#a.rs` and `a copy.rs`.
+fn has_plain_name(path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().as_encoded_bytes();
+    let is_plain = |byte: &u8| byte.is_ascii_alphanumeric() || b"._-".contains(byte);
+    !name.starts_with(b".") && name.iter().all(is_plain)
+}
+
+/// The plays below `folders` that have a golden file, or are about to get one.
+pub fn plays_below(folders: &[&str]) -> Vec<PathBuf> {
+    let mut plays = files_below(folders, "play");
+    plays.retain(|play| golden::is_writing() || play.with_extension("events").exists());
+    plays
+}
+
+/// The names of the manual's pages that the README links to, such as `window`.
+pub fn manual_topics() -> BTreeSet<&'static str> {
+    let links = include_str!("../../README.md").split("](assets/manual/").skip(1);
+    links.filter_map(|link| link.split('.').next()).collect()
 }
 
 pub fn read_play(path: &Path) -> Play {
@@ -37,8 +64,7 @@ pub fn relative_path(path: &Path) -> String {
     path.strip_prefix(package_root()).unwrap_or(path).to_string_lossy().replace('\\', "/")
 }
 
-/// All files of the plays' folders with this extension, in the order of their names.
-pub fn play_files(extension: &str) -> Vec<PathBuf> {
-    let folders = ["assets/lessons", "assets/challenges", "assets/plays", "tests/plays"];
-    files_below(&folders, extension)
+/// All plays that have golden files, in the order of their names.
+pub fn play_files() -> Vec<PathBuf> {
+    plays_below(&["assets/lessons", "assets/challenges", "assets/plays", "tests/plays"])
 }

@@ -1,9 +1,8 @@
 //! The system's shell, for tests of the commands that the program prints: `sh`, or cmd on Windows.
 
-use crate::support::cli::{Folder, PROGRAM, RunOutput, run_command};
-use std::path::Path;
+use crate::support::cli::{Folder, RunOutput, run_command};
+use crate::support::environment::clean_command;
 use std::process::{Command, Stdio};
-use std::{env, iter};
 
 /// Runs a line in a folder, with the program on the path.
 pub fn shell(folder: &Folder, line: &str) -> RunOutput {
@@ -11,12 +10,8 @@ pub fn shell(folder: &Folder, line: &str) -> RunOutput {
 }
 
 pub fn run_in(folder: &Folder, command: &mut Command) -> RunOutput {
-    let programs = Path::new(PROGRAM).parent().expect("it is in a folder");
-    let others = env::var_os("PATH").unwrap_or_default();
-    let path = env::join_paths(iter::once(programs.to_owned()).chain(env::split_paths(&others)));
     command
         .current_dir(folder.path(""))
-        .env("PATH", path.expect("no folder has a separator in its name"))
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped());
@@ -25,7 +20,7 @@ pub fn run_in(folder: &Folder, command: &mut Command) -> RunOutput {
 
 #[cfg(unix)]
 fn command(line: &str) -> Command {
-    let mut command = Command::new("sh");
+    let mut command = clean_command("sh");
     command.args(["-c", line]);
     command
 }
@@ -33,7 +28,7 @@ fn command(line: &str) -> Command {
 #[cfg(windows)]
 fn command(line: &str) -> Command {
     use std::os::windows::process::CommandExt;
-    let mut command = Command::new("cmd");
+    let mut command = clean_command("cmd");
     command.args(["/d", "/c"]).raw_arg(line);
     command
 }

@@ -1,11 +1,12 @@
 //! Exporting a run from a terminal: the replay command printed on exit, the clipboard, and saved plays.
 
 use crate::support::cli::Folder;
+use crate::support::environment::clean_command;
+use crate::support::preload::Preload;
 use crate::support::process::OutputOrTimeout;
 use crate::support::pty::{PROGRAM, Pty};
 use std::fs::Permissions;
 use std::os::unix::fs::PermissionsExt;
-use std::process::Command;
 
 /// All that was printed after the window closed.
 fn printed_with_headings(written: &[u8]) -> String {
@@ -25,14 +26,7 @@ fn printed(written: &[u8]) -> String {
 
 /// The output of a shell command, with the program on the path.
 fn in_a_shell(line: &str) -> String {
-    let folder = std::path::Path::new(PROGRAM).parent().expect("it is in a folder");
-    let path = std::env::var("PATH").expect("there is a path");
-    let ran = Command::new("sh")
-        .args(["-c", line])
-        .env("PATH", format!("{}:{path}", folder.display()))
-        .env("LC_ALL", "C.UTF-8")
-        .output_or_timeout()
-        .expect("there is a shell");
+    let ran = clean_command("sh").args(["-c", line]).output_or_timeout().expect("there is a shell");
     let complaint = String::from_utf8_lossy(&ran.stderr).into_owned();
     assert!(ran.status.success(), "{line}: {complaint}");
     String::from_utf8(ran.stdout).expect("it prints UTF-8")
@@ -222,28 +216,18 @@ fn a_saved_run_is_a_passing_play_and_overwriting_needs_confirmation() {
     assert_eq!(pty.end().code, 0);
 }
 
-/// Builds a preload library that makes `fchmod` fail, as it does on Windows drives under Linux.
-#[cfg(target_os = "linux")]
-fn failing_fchmod_library(folder: &std::path::Path) -> String {
-    let code =
-        "#include <errno.h>\nint fchmod(int file, unsigned mode) { errno = EPERM; return -1; }\n";
-    let [source, library] = ["refuse.c", "refuse.so"].map(|name| folder.join(name));
-    std::fs::write(&source, code).expect("there is room for a file");
-    let built =
-        Command::new("cc").args(["-shared", "-fPIC", "-o"]).args([&library, &source]).status();
-    assert!(built.is_ok_and(|status| status.success()), "Rust itself needs a linker");
-    library.display().to_string()
-}
+/// Makes `fchmod` fail, as it does on Windows drives under Linux.
+const FAILING_FCHMOD: &str =
+    "#include <errno.h>\nint fchmod(int file, unsigned mode) { errno = EPERM; return -1; }\n";
 
-#[cfg(target_os = "linux")]
 #[test]
 fn a_play_can_be_overwritten_on_a_file_system_without_permissions() {
     let folder = tempfile::tempdir().expect("there is room for a folder");
     let file = folder.path().join("mine.play");
     std::fs::write(&file, "an old one").expect("there is room for a file");
     let name = file.display().to_string();
-    let library = failing_fchmod_library(folder.path());
-    let mut pty = Pty::open_with(160, 40, &[PROGRAM], &[("LD_PRELOAD", &library)]);
+    let Some(library) = Preload::build(FAILING_FCHMOD) else { return };
+    let mut pty = Pty::open_with(160, 40, &[PROGRAM], &library.variables());
     pty.wait_for("PAUSED");
     pty.press("sW");
     pty.wait_for("save as:");

@@ -174,15 +174,14 @@ fn open_on_a_full_disk(state: &Path) -> Pty {
 #[cfg(target_os = "linux")]
 #[test]
 fn the_journal_resumes_once_the_disk_has_space_again() {
+    use rustix::process::{Pid, Resource, getrlimit, prlimit};
     let state = tempfile::tempdir().expect("there is room for a folder");
     let mut pty = open_on_a_full_disk(state.path());
     pty.wait_for("this run is not saved for --last");
     pty.press(":tick 10\r");
     pty.wait_for("tick   10");
-    let pid = pty.pid.to_string();
-    let room = ["--fsize=unlimited", "--pid", &pid];
-    let given = std::process::Command::new("prlimit").args(room).status();
-    assert!(given.is_ok_and(|status| status.success()), "the limit can be lifted");
+    let pid = Pid::from_raw(pty.pid.cast_signed());
+    prlimit(pid, Resource::Fsize, getrlimit(Resource::Fsize)).expect("the limit can be lifted");
     // The program retries a second after a failed write. Any longer pause works too.
     pty.read_for(Duration::from_millis(1500));
     pty.press(":tick 30\r");

@@ -20,6 +20,7 @@ mod exiting;
 mod headless;
 mod interruptions;
 
+use crate::support::environment::clean_command;
 use crate::support::process::OutputOrTimeout;
 use crate::support::pty::{ProcessStats, Pty};
 use crate::support::wait::wait_for;
@@ -115,13 +116,9 @@ pub fn blocked_on_output(speed: &str) -> (Pty, Duration) {
 
 /// Runs a shell command in `folder`, with the program on the path. Returns the exit code and all output.
 pub fn shell_in(folder: &Path, line: &str) -> (Option<i32>, String) {
-    let home = Path::new(crate::support::pty::PROGRAM).parent();
-    let path = std::env::var("PATH").expect("there is a path");
-    let ran = std::process::Command::new("sh")
+    let ran = clean_command("sh")
         .args(["-c", line])
         .current_dir(folder)
-        .env("PATH", format!("{}:{path}", home.expect("it is in a folder").display()))
-        .env("LC_ALL", "C.UTF-8")
         .output_or_timeout()
         .expect("there is a shell");
     let said = [ran.stdout, ran.stderr].concat();

@@ -1,5 +1,6 @@
 //! The pager, for output that is longer than the terminal.
 
+use crate::support::environment::path_beginning_with;
 use crate::support::pty::Pty;
 use std::os::unix::fs::PermissionsExt as _;
 
@@ -51,8 +52,8 @@ fn the_default_pager_is_less() {
     std::fs::write(&less, "#!/bin/sh\necho \"less has $(wc -l) lines and $LESS\"\n")
         .expect("it is written");
     std::fs::set_permissions(&less, std::fs::Permissions::from_mode(0o755)).expect("it is ours");
-    let path = format!("{}:{}", folder.path().display(), std::env::var("PATH").unwrap_or_default());
-    let line = "unset PAGER LESS; \"$0\" help window";
+    let path = path_beginning_with(folder.path()).display().to_string();
+    let line = "\"$0\" help window";
     let shown = shown_after(line, &[("PATH", &path)]);
     assert!(shown.starts_with("less has ") && shown.contains("lines and FRX"), "{shown}");
 }
@@ -63,7 +64,7 @@ fn paging_does_not_ask_for_the_character_set() {
     let locale = folder.path().join("locale");
     std::fs::write(&locale, "#!/bin/sh\n: > \"$0.ran\"\n").expect("it is written");
     std::fs::set_permissions(&locale, std::fs::Permissions::from_mode(0o755)).expect("it is ours");
-    let path = format!("{}:{}", folder.path().display(), std::env::var("PATH").unwrap_or_default());
+    let path = path_beginning_with(folder.path()).display().to_string();
     let shown = shown_after("env LC_ALL=en_IN \"$0\" help window", &[FIRST_LINE, ("PATH", &path)]);
     assert!(shown.contains("PAGED ") && !locale.with_extension("ran").exists(), "{shown}");
 }

@@ -169,10 +169,8 @@ impl Judge<'_> {
     }
 
     fn is_majority(&self, tally: Tally, voters: usize) -> Judgement {
-        let holds = |rule| self.truth.rules.is_on(rule);
-        let is_usual = holds(RuleName::Majority) && holds(RuleName::AliveOrNot);
         let least = voters / 2 + 1;
-        if tally.needed() < least && !is_usual {
+        if tally.needed() < least && !self.truth.has_usual_majorities() {
             return Ok(Waived("a rule of counting is off"));
         }
         demand!(tally.needed() == least, "{least} are needed");
@@ -359,7 +357,7 @@ impl Judge<'_> {
         let is_true = match timer {
             TimerStatus::RunsOut { after, exact } => {
                 demand!(exact == (rate == 1000), "its clock runs at {rate}");
-                return predictions::runs_out(self.run, NodeId(s.id), after);
+                return predictions::runs_out(self.run, self.truth, NodeId(s.id), after);
             }
             TimerStatus::Paused => s.paused && s.timer.is_some(),
             TimerStatus::ClockStopped => rate == 0 && s.timer.is_some(),

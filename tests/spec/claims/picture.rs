@@ -163,7 +163,8 @@ impl<'a> Judge<'a> {
             demand!(ticks == own_ticks, "s{}'s timer has stopped at {own_ticks}", s.id);
             return Ok(None);
         }
-        self.coverage.count(TIMER_NUMBER, predictions::runs_out(self.run, node.id(), ticks)?);
+        self.coverage
+            .count(TIMER_NUMBER, predictions::runs_out(self.run, self.truth, node.id(), ticks)?);
         Ok(Some(ticks))
     }
 

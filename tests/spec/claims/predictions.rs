@@ -3,6 +3,7 @@
 use super::super::ids::Ids;
 use super::coverage::Judgement;
 use super::coverage::Ruling::{Judged, Waived};
+use super::truth::Truth;
 use super::waiting::is_win;
 use granary::cluster::action::{
     Action, Cut, MessageAction, MessageChoice, MessageFilter, NetworkAction, NodeAction,
@@ -110,7 +111,14 @@ pub fn steps_down(run: &Run, leader: NodeId, after: u64) -> Judgement {
     Ok(Judged)
 }
 
-pub fn runs_out(run: &Run, node: NodeId, after: u64) -> Judgement {
+/// Whether a server's own vote, which counts only once it is on disk, would complete a majority.
+fn needs_only_its_own_vote(truth: &Truth, node: NodeId) -> bool {
+    let server = truth.server(node);
+    let votes: Ids = server.votes.iter().copied().chain([node.0]).collect();
+    votes.len() > server.voters.len() / 2
+}
+
+pub fn runs_out(run: &Run, truth: &Truth, node: NodeId, after: u64) -> Judgement {
     let seen = run.view().node(node).expect("it has a timer");
     let is_election =
         |event: &Event| matches!(event, Event::Campaign { .. } | Event::Precampaign { .. });
@@ -126,6 +134,10 @@ pub fn runs_out(run: &Run, node: NodeId, after: u64) -> Judgement {
     }
     let has_won = |event: &Event| matches!(event, Event::Leader { .. });
     if found.is_none() && first_tick_with(run, node, after, &Action::Tick(1), has_won).is_some() {
+        if !truth.has_usual_majorities() {
+            return Ok(Waived("a rule of counting is off"));
+        }
+        demand!(needs_only_its_own_vote(truth, node), "it wins without a majority");
         return Ok(Waived("it needs only its own vote, and wins first"));
     }
     demand!(found == Some(after), "it runs out after {found:?} ticks");

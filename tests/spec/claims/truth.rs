@@ -219,6 +219,11 @@ impl Truth {
         voters.iter().chain(learners.iter()).chain([&id]).copied().collect()
     }
 
+    /// Whether a majority is more than half of all voters, which a rule that is off can change.
+    pub fn has_usual_majorities(&self) -> bool {
+        self.rules.is_on(RuleName::Majority) && self.rules.is_on(RuleName::AliveOrNot)
+    }
+
     /// The highest index that a leader has committed.
     pub fn committed_index(&self) -> u64 {
         self.top.0

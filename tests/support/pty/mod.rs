@@ -6,15 +6,16 @@
 mod end;
 pub mod stats;
 
+pub use super::environment::PROGRAM;
 pub use end::Exit;
 pub use stats::ProcessStats;
 
+use super::environment::{self, clean_command};
 use super::wait::{self, Deadline, with_timeout};
 use portable_pty::{CommandBuilder, ExitStatus, MasterPty, PtySize, native_pty_system};
 use std::ffi::OsStr;
 use std::io::{Read, Write};
 use std::num::NonZeroU16;
-use std::process::Command;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, channel, sync_channel};
@@ -38,8 +39,6 @@ const ATTRIBUTES_QUERY: &[u8] = b"\x1b[c";
 
 /// The reply of a colour terminal that reports nothing else.
 pub const ATTRIBUTES: &[u8] = b"\x1b[?62;22c";
-
-pub const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
 
 /// A program in a pseudo-terminal.
 pub struct Pty {
@@ -295,23 +294,19 @@ impl Drop for Pty {
 /// Sends a signal, named without SIG. Returns whether the process was still there.
 pub fn signal(pid: u32, name: &str) -> bool {
     // A small system has `kill` only as a part of its shell.
-    let sent = Command::new("sh").args(["-c", &format!("kill -s {name} {pid}")]).output();
+    let sent = clean_command("sh").args(["-c", &format!("kill -s {name} {pid}")]).output();
     sent.expect("there is a shell").status.success()
 }
 
 fn builder(command: &[&str], env: &[(&str, &str)]) -> CommandBuilder {
     let mut builder = CommandBuilder::new(command[0]);
     builder.args(&command[1..]);
-    builder.env_remove("NO_COLOR");
+    builder.env_clear();
+    for (name, value) in environment::variables() {
+        builder.env(name, value);
+    }
     // As in a remote session, the clipboard of whoever runs the tests is left alone.
     builder.env("SSH_CONNECTION", "192.0.2.1 50000 192.0.2.2 22");
-    builder.env_remove("SSH_CLIENT");
-    builder.env_remove("SSH_TTY");
-    builder.env("TERM", "xterm-256color");
-    builder.env("LC_ALL", "C.UTF-8");
-    // Keep the tests' sessions and progress out of the user's own folders.
-    builder.env("XDG_STATE_HOME", concat!(env!("CARGO_TARGET_TMPDIR"), "/state"));
-    builder.env("XDG_DATA_HOME", concat!(env!("CARGO_TARGET_TMPDIR"), "/data"));
     for (name, value) in env {
         builder.env(name, OsStr::new(value));
     }

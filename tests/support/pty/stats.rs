@@ -73,11 +73,16 @@ pub fn cpu_time(pid: u32) -> Duration {
     Duration::from_millis(hundredths * 10)
 }
 
-/// The only child of a process.
+/// The only child of a process. Not every kernel lists a process's children, so this looks at the parent of each process.
 pub fn child(pid: u32) -> u32 {
-    let children = fs::read_to_string(format!("/proc/{pid}/task/{pid}/children"));
-    let children = children.expect("the kernel lists children");
-    children.trim().parse().expect("one child")
+    let processes = fs::read_dir("/proc").expect("Linux lists its processes").flatten();
+    let children: Vec<u32> = processes
+        .filter_map(|process| fs::read_to_string(process.path().join("status")).ok())
+        .filter(|status| number(status, "PPid:") == u64::from(pid))
+        .map(|status| line(&status, "Pid:").parse().expect("a process has a number"))
+        .collect();
+    assert_eq!(children.len(), 1, "{children:?}");
+    children[0]
 }
 
 fn number(status: &str, name: &str) -> u64 {

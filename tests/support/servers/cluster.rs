@@ -1,6 +1,7 @@
 //! Runs a cluster of server processes in a temporary folder.
 
 use super::redis::{self, Answer};
+use crate::support::environment::clean_command;
 use crate::support::left_out::left_out;
 use crate::support::loops::LoopGuard;
 use crate::support::process::OutputOrTimeout;
@@ -15,7 +16,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::thread;
 use tempfile::TempDir;
 
-pub const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
+pub use crate::support::environment::PROGRAM;
 
 pub struct Cluster {
     folder: TempDir,
@@ -131,13 +132,13 @@ impl Cluster {
     /// Runs the program on the cluster's folder; returns its exit code and its output.
     pub fn admin(&self, words: &str) -> (i32, String) {
         code_and_output(
-            Command::new(PROGRAM).args(words.split(' ')).arg("--data").arg(self.data_dir()),
+            clean_command(PROGRAM).args(words.split(' ')).arg("--data").arg(self.data_dir()),
         )
     }
 
     /// Builds a command that runs in the parent of the data directory, where the default `--data granary` finds it.
     pub fn command_in_parent_dir(&self, words: &str) -> Command {
-        let mut command = Command::new(PROGRAM);
+        let mut command = clean_command(PROGRAM);
         command.args(words.split(' ')).current_dir(self.folder.path()).stdin(Stdio::null());
         command
     }
@@ -149,9 +150,8 @@ impl Cluster {
 
     /// Like [`Self::run_in_parent_dir`], for a shell script that finds `granary-tui` on its path.
     pub fn shell(&self, script: &str) -> (i32, String) {
-        let script = format!("PATH=${{0%/*}}:$PATH; {script}");
         code_and_output(
-            Command::new("sh").args(["-c", &script, PROGRAM]).current_dir(self.folder.path()),
+            clean_command("sh").args(["-c", script, PROGRAM]).current_dir(self.folder.path()),
         )
     }
 
@@ -220,7 +220,7 @@ impl Cluster {
     #[track_caller]
     pub fn assert_refused(&mut self, server: usize, words: &str) {
         let _ = fs::remove_file(self.output_path(server));
-        let mut command = Command::new(PROGRAM);
+        let mut command = clean_command(PROGRAM);
         command.args(["serve", &server.to_string(), "--data"]).arg(self.data_dir());
         self.run(server, command);
         let (code, output) = (self.wait_for_exit(server), self.output(server));
@@ -250,7 +250,7 @@ impl Cluster {
 
     /// Like [`Self::command`], with `folder` as the data directory.
     pub fn command_in(&self, server: usize, folder: &Path) -> Command {
-        let mut command = Command::new(PROGRAM);
+        let mut command = clean_command(PROGRAM);
         command.args([
             "serve",
             &server.to_string(),
@@ -270,7 +270,7 @@ impl Cluster {
     /// Starts a server after a shell command such as `ulimit`.
     pub fn start_after(&mut self, server: usize, words: &str) {
         let command = self.command(server);
-        let mut shell = Command::new("sh");
+        let mut shell = clean_command("sh");
         shell.args(["-c", &format!("{words}; exec \"$@\""), "sh", PROGRAM]);
         shell.args(command.get_args()).stdin(Stdio::null());
         self.run(server, shell);
@@ -439,7 +439,7 @@ impl Cluster {
     /// Like [`Self::replay_records`], for any file.
     pub fn run_file(code: i32, options: &[&str], file: &Path) -> String {
         let (ended, output) =
-            code_and_output(Command::new(PROGRAM).arg("run").args(options).arg(file));
+            code_and_output(clean_command(PROGRAM).arg("run").args(options).arg(file));
         assert_eq!(ended, code, "{output}");
         output
     }
@@ -447,7 +447,7 @@ impl Cluster {
     /// Replays the folder, and compares each replayed log with the server's own.
     pub fn assert_replay_matches_logs(&self) {
         let logs: Vec<_> = (1..=self.servers.len()).map(|server| self.folder(server)).collect();
-        let mut command = Command::new(PROGRAM);
+        let mut command = clean_command(PROGRAM);
         command.arg("run").arg("--quiet").arg(self.data_dir());
         for (number, _) in (1..).zip(&logs) {
             command.arg("--wal").arg(format!("s{number}")).arg(self.replayed_log_path(number));

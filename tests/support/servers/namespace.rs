@@ -1,9 +1,9 @@
 //! Runs a test in a private network namespace, where several addresses simulate several machines.
 
 use super::cluster::code_and_output;
+use crate::support::environment::{clean_command, inherited};
 use crate::support::left_out::left_out;
 use crate::support::process::OutputOrTimeout;
-use std::process::Command;
 
 const INSIDE: &str = "GRANARY_TEST_IN_NAMESPACE";
 /// Both are addresses of the loopback device inside the namespace.
@@ -21,8 +21,9 @@ pub fn in_own_network(test: impl FnOnce()) {
          ip address add {ELSEWHERE}/32 dev lo && mount --bind /etc/hosts /etc/hosts && exec \"$@\""
     );
     let unshare = || {
-        let mut command = Command::new("unshare");
+        let mut command = clean_command("unshare");
         command.args(["--map-root-user", "--net", "--mount", "sh", "-c", &set_up, "sh"]);
+        command.envs(inherited(&["GRANARY_LEFT_OUT", "GRANARY_LONG"]));
         command
     };
     if !unshare().arg("true").output_or_timeout().is_ok_and(|ran| ran.status.success()) {

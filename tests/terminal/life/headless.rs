@@ -1,10 +1,11 @@
 //! Missing terminals and closed pipes: the window refuses to open in one sentence, and headless commands exit quietly.
 
 use super::{repetitions, shell_in};
+use crate::support::environment::clean_command;
 use crate::support::process::OutputOrTimeout;
 use crate::support::pty::{PROGRAM, Pty};
 use std::collections::BTreeSet;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 /// Shell commands under which no window can open. `run` is the program.
 const NO_WINDOW: &[&str] = &[
@@ -133,7 +134,7 @@ fn every_subcommand_exits_quietly_when_its_output_is_closed() {
                 let pipe = |is_closed| {
                     if is_closed { closed_pipe() } else { Stdio::piped() }
                 };
-                let ran = Command::new(PROGRAM)
+                let ran = clean_command(PROGRAM)
                     .args(&words)
                     .stdin(Stdio::null())
                     .stdout(pipe(out_is_closed))
