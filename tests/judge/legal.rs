@@ -421,3 +421,27 @@ fn a_server_that_is_late_for_the_first_election_begins_no_second_run() {
     script.elect(3, 1, (0, 0), &[]);
     assert!(passes(&script).notes.is_empty());
 }
+
+#[test]
+fn a_winning_vote_may_arrive_after_later_elections() {
+    let report = super::report_of(include_str!("late-vote.jsonl"));
+    assert_eq!(super::verdict_of(report), None);
+}
+
+#[test]
+fn an_unknown_flag_excuses_a_second_vote_however_many_other_flags_there_are() {
+    for other_flags in [0, 99, 100, 500, 10_001] {
+        let mut script = Script::of(3);
+        for (candidate, is_marked) in [(0, false), (2, true)] {
+            let (mut request, mut reply) = (vote(1, (0, 0)), granted(1));
+            for number in 0..other_flags {
+                request[format!("f{number}")] = false.into();
+                reply[format!("f{number}")] = false.into();
+            }
+            request["zebra"] = is_marked.into();
+            script.call(candidate, 1, request, reply);
+        }
+        let doubt = super::doubt(&script.text());
+        assert!(doubt.contains("unknown flag"), "{other_flags}: {doubt}");
+    }
+}

@@ -45,7 +45,8 @@ struct TermBase {
     /// A jump pointer to the base of an ancestor term. The jumps are spaced as in a skew binary list, so a search takes
     /// logarithmic time.
     jump: Position,
-    depth: u64,
+    /// How many terms the jump passes. Unlike a depth in the tree, this stays valid if an ancestor's base is learned later.
+    jump_length: u64,
 }
 
 #[derive(Debug, Default)]
@@ -61,24 +62,17 @@ impl Logs {
     /// Does nothing unless the base is from a lower term.
     pub fn set_base(&mut self, term: Term, base: Position) {
         if base.term < term {
-            let jump = self.double_jump(base).unwrap_or(base);
-            self.bases.insert(term, TermBase { base, jump, depth: self.depth(base) + 1 });
+            let (jump, jump_length) = self.double_jump(base).unwrap_or((base, 1));
+            self.bases.insert(term, TermBase { base, jump, jump_length });
         }
     }
 
-    /// If the parent's jump and the jump after it are equally long, returns the target of the second, so that a new
-    /// term jumps over both.
-    fn double_jump(&self, base: Position) -> Option<Position> {
+    /// If the parent's jump and the jump after it are equally long, returns the target and length of a jump over both.
+    fn double_jump(&self, base: Position) -> Option<(Position, u64)> {
         let parent = self.bases.get(&base.term)?;
         let ancestor = self.bases.get(&parent.jump.term)?;
-        let first_length = parent.depth - ancestor.depth;
-        let second_length = ancestor.depth - self.depth(ancestor.jump);
-        if first_length == second_length { Some(ancestor.jump) } else { None }
-    }
-
-    /// The depth of a log's last term in the tree; 0 if its base is not known.
-    fn depth(&self, log: Position) -> u64 {
-        self.bases.get(&log.term).map_or(0, |term_base| term_base.depth)
+        let length = 1 + parent.jump_length + ancestor.jump_length;
+        (parent.jump_length == ancestor.jump_length).then_some((ancestor.jump, length))
     }
 
     pub fn forget_base(&mut self, term: Term) {

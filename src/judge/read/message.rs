@@ -13,7 +13,7 @@ use std::borrow::Cow;
 
 const CACHED_TYPES_MAX: usize = 32;
 /// How many unknown boolean fields are watched for a change of value.
-const WATCHED_FLAGS_MAX: usize = 100;
+const WATCHED_FLAGS_MAX: usize = 10_000;
 
 /// An `AppendEntries` request has at least this many numeric fields, whatever they are called.
 const APPEND_NUMBERS_MIN: usize = 3;
@@ -271,13 +271,16 @@ impl TraceReader {
             if unknown.parent.is_some() && self.field_names.words(fields, *unknown).last == COMMIT {
                 continue;
             }
-            if self.watched_flags.len() >= WATCHED_FLAGS_MAX {
-                continue;
+            let key = (subject, unknown.key);
+            if self.watched_flags.len() >= WATCHED_FLAGS_MAX
+                && !self.watched_flags.contains_key(&key)
+            {
+                self.report_unclear(format!(
+                    "the messages have more than {WATCHED_FLAGS_MAX} different unknown flags; leave them out of the trace"
+                ));
+                return;
             }
-            let expected = *self
-                .watched_flags
-                .entry((subject, unknown.key))
-                .or_insert(usual_value.unwrap_or(flag));
+            let expected = *self.watched_flags.entry(key).or_insert(usual_value.unwrap_or(flag));
             if flag != expected {
                 let name = fields.path(*unknown);
                 let meaning = if usual_value.is_some() { "prevote" } else { "success" };
