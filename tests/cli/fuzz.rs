@@ -231,3 +231,9 @@ fn missing_coverage_is_reported_on_standard_error_in_json_mode() {
     assert!(ran.err.contains("--profile long fails unless every mark is seen"), "{}", ran.err);
     assert!(folder.path("new/folder").is_dir());
 }
+
+#[test]
+fn a_compacted_entry_is_counted_as_committed() {
+    let out = run(&["fuzz", "--json", "--seeds", "12..13"]).out;
+    assert!(out.contains(r#""unknown-committed":18,"unknown-lost":3,"#), "{out}");
+}

@@ -335,8 +335,8 @@ impl<'t, 'a> LivenessMonitor<'t, 'a> {
         }
         let has_agreed_long_enough = self.agreed_ticks > GRACE_TICKS + self.election_ticks_max;
         if has_agreed_long_enough && !self.has_waiting_clients() {
-            let view = self.trial.cluster.view();
-            self.trial.coverage.classify_unknown_outcomes(view, leader);
+            let commit_index = self.leader_view(leader).commit_index();
+            self.trial.coverage.classify_unknown_outcomes(&self.trial.checker, commit_index);
             return NextStep::Reached;
         }
         NextStep::Wait

@@ -9,7 +9,7 @@ use crate::raft::log::LogPosition;
 use crate::raft::node::event::{AppendDenial, CommitCause, CommitHold, VoteIgnoreReason};
 use crate::raft::node::{Event, Role};
 use crate::raft::transport::MessageKind;
-use crate::sim::cluster::ClusterView;
+use crate::sim::check::Checker;
 use crate::sim::cluster::event::{
     Cause, ClusterEvent, CrashKind, Fact, Loss, Outcome, Refusal, RequestId,
 };
@@ -258,16 +258,13 @@ impl Coverage {
 
     /// Counts whether each request with an unknown outcome was committed or lost. Call this after the logs have
     /// converged.
-    pub(super) fn classify_unknown_outcomes(&mut self, view: ClusterView<'_>, leader: NodeId) {
-        let Some(node) = view.node(leader) else {
-            return;
-        };
+    pub(super) fn classify_unknown_outcomes(&mut self, checker: &Checker, commit_index: Index) {
         for entry in std::mem::take(&mut self.unknown_entries) {
-            if entry.index > node.commit_index() {
+            if entry.index > commit_index {
                 continue;
             }
-            let is_in_log = node.log().term_at(entry.index) == Some(entry.term);
-            self.marks.hit(if is_in_log {
+            // The checker also knows the entries that the servers have compacted.
+            self.marks.hit(if checker.is_committed(entry) == Some(true) {
                 CoverageMark::UnknownCommitted
             } else {
                 CoverageMark::UnknownLost
