@@ -105,3 +105,11 @@ fn a_hand_out_omits_the_comments_above_the_solution_and_its_command_is_named() {
     let sheet = run(&[&folder.path_string("ex.play"), "--hand-out"]);
     assert!(sheet.err.contains("`granary-tui plays --hand-out "), "{}", sheet.err);
 }
+
+#[test]
+fn a_play_that_exceeds_its_budget_is_not_handed_out() {
+    let play = b"cluster 101; set election off; tick 1000000; expect leader s1";
+    let ran = run_with(&["plays", "--hand-out", "-"], play);
+    assert_eq!((ran.code, ran.out.as_str()), (2, ""));
+    assert!(ran.err.contains("takes too long"), "{}", ran.err);
+}

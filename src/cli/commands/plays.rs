@@ -1,6 +1,6 @@
 //! The `plays` command: lists the built-in plays, prints one, or prints an exercise without its solution.
 
-use super::lessons::parse_shipped;
+use super::lessons::{check_passes, parse_shipped};
 use crate::cli::exit::SUCCESS;
 use crate::cli::output::Output;
 use crate::cli::sources::{self, NamedPlay};
@@ -8,9 +8,9 @@ use crate::cli::wrap::paragraph;
 use anyhow::{Context, Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use granary::node::RULES;
-use granary::play::{Instruction, Play, parse_play, run_play_quoting};
+use granary::play::{Instruction, Play, parse_play};
 use granary::session::course::grading::Exercise;
-use granary::session::{BUDGET, CHALLENGES, LESSONS, NoObserver, SHIPPED, Verdict};
+use granary::session::{CHALLENGES, LESSONS, SHIPPED};
 use granary::text::visible;
 use std::ffi::{OsStr, OsString};
 
@@ -76,10 +76,7 @@ fn print_exercise(file: &OsStr) -> Result<u8> {
     let text = sources::read_bytes(file).with_context(|| name.clone())?;
     let NamedPlay { name, play, .. } = sources::parse(name, &text)?;
     let text = granary::play::with_lf_line_ends(str::from_utf8(&text)?);
-    let (_, verdict) = run_play_quoting(&play, BUDGET, &mut NoObserver);
-    if let Verdict::Failed { place: position, failure } = verdict {
-        bail!("{name}:{position}: {failure}");
-    }
+    check_passes(&name, &play)?;
     if play.statements.iter().any(|statement| statement.what.is_goal()) {
         Exercise::of(play.clone()).map_err(|reason| anyhow!("{name}: {reason}"))?;
     }

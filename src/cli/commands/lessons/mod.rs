@@ -123,10 +123,16 @@ fn read_user_play(name: &str) -> Result<Option<NamedPlay>> {
         return Ok(None);
     }
     let user_play = sources::read(arg)?;
-    match run_play_quoting(&user_play.play, BUDGET, &mut NoObserver).1 {
-        Verdict::Held => Ok(Some(user_play)),
-        Verdict::Failed { place, failure } => bail!("{}:{place}: {failure}", user_play.name),
-        Verdict::OverBudget { place, .. } => bail!("{}:{place}: it takes too long", user_play.name),
+    check_passes(&user_play.name, &user_play.play)?;
+    Ok(Some(user_play))
+}
+
+/// Runs a play, and fails unless it passes within the default budget.
+pub(super) fn check_passes(name: &str, play: &Play) -> Result<()> {
+    match run_play_quoting(play, BUDGET, &mut NoObserver).1 {
+        Verdict::Held => Ok(()),
+        Verdict::Failed { place, failure } => bail!("{name}:{place}: {failure}"),
+        Verdict::OverBudget { place, .. } => bail!("{name}:{place}: it takes too long"),
     }
 }
 
