@@ -183,6 +183,16 @@ impl Simulation {
         Ok(())
     }
 
+    /// Continues the opening for [`Self::work`], which can report a failed statement but no other [`OpenError`].
+    pub(super) fn work_on_opening(&mut self, steps: usize) -> Option<StatementOutcome> {
+        self.player.opening_failure = None;
+        if self.continue_opening(steps.min(MEMORY_CHECK_STEPS))?.is_ok() {
+            return Some(StatementOutcome::Done);
+        }
+        let (statement, failure) = self.player.opening_failure.take()?;
+        Some(StatementOutcome::Failed { statement, failure })
+    }
+
     /// Continues the current statement by at most `steps_max` steps, and subtracts them from the budget.
     pub(super) fn work_within_budget(
         &mut self,
@@ -193,8 +203,10 @@ impl Simulation {
         *budget -= steps;
         match self.work(steps) {
             Some(StatementOutcome::Failed { statement, failure }) => {
-                let why = failure.quoting(&statement).to_string();
-                Err(OpenError::Failed { place: statement.place, why })
+                let why = failure.clone().quoting(&statement).to_string();
+                let place = statement.place;
+                self.player.opening_failure = Some((statement, failure));
+                Err(OpenError::Failed { place, why })
             }
             _ => Ok(()),
         }

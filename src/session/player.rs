@@ -5,7 +5,7 @@ use super::chaos::Interruption;
 use super::finding::PathSearch;
 use super::opening::Opening;
 use crate::sim::cluster::{Action, EventBuffer};
-use crate::sim::play::script::Script;
+use crate::sim::play::script::{Failure, Script};
 use crate::sim::play::statement::{Instruction, Statement};
 use std::collections::VecDeque;
 
@@ -26,6 +26,8 @@ pub(super) struct Player {
     was_auto_tick: bool,
     pub(super) search: Option<Box<PathSearch>>,
     pub(super) opening: Option<Box<Opening>>,
+    /// The failed statement that ended the opening, if any.
+    pub(super) opening_failure: Option<(Statement, Failure)>,
     /// Set while a saved session is replayed. Acting in the past then always forks, even if it repeats a known step.
     pub(super) is_replaying: bool,
     /// Whether any statement from outside the open play has ever been queued.

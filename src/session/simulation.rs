@@ -321,6 +321,9 @@ impl Simulation {
     /// Runs at most `steps` steps of the pending work, and returns at the first outcome: a statement has ended, an
     /// invariant is violated, a goal is reached. Returns `None` if the steps run out or no work is pending.
     pub fn work(&mut self, steps: usize) -> Option<StatementOutcome> {
+        if self.is_opening() {
+            return self.work_on_opening(steps);
+        }
         if self.player.search.is_some() && !self.player.is_running() {
             return self.continue_search(steps);
         }

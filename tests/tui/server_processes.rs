@@ -111,3 +111,13 @@ fn find_searches_a_simulated_branch_of_the_real_servers() {
     window.sees("SIMULATED from tick 25").misses(" LIVE ");
     assert_eq!(window.app.simulation.view().leader(), Some(NodeId(2)));
 }
+
+#[test]
+fn one_undo_takes_back_an_action_together_with_its_takeover() {
+    for keys in [": crash s1 Enter", "x", "2 t", "i", ": tick 3 Enter"] {
+        let mut window = following();
+        deliver_news(&mut window, 5, News::default()).keys(keys).sees("SIMULATED");
+        window.keys("u").misses("SIMULATED");
+        assert!(window.app.simulation.is_live(), "{keys}");
+    }
+}

@@ -178,10 +178,11 @@ impl Simulation {
         if follow::is_replay(self.view()) { None } else { Some(last) }
     }
 
-    /// If the run is a replay of processes, lets the simulated servers act on their own from now on.
-    pub(super) fn take_over_from_processes(&mut self) {
+    /// If the run is a replay of processes, lets the simulated servers act on their own from now on. Returns whether
+    /// that takes any actions.
+    pub(super) fn take_over_from_processes(&mut self) -> bool {
         if self.player.is_running() || !follow::is_replay(self.view()) {
-            return;
+            return false;
         }
         let view = self.view();
         let takeover = Takeover {
@@ -202,6 +203,7 @@ impl Simulation {
                 ..QueuedStatement::act(action)
             });
         }
+        self.player.is_running()
     }
 
     /// The actions that turn a replay of processes into a simulation.

@@ -95,10 +95,11 @@ impl Simulation {
     }
 
     /// Leaves the story or the replay of real servers, ahead of a user's action. Returns whether actions were inserted
-    /// to wake a play's servers. The user's action must be undone together with those.
+    /// to wake the servers. The user's action must be undone together with those.
     pub(in crate::session) fn prepare_user_action(&mut self) -> bool {
-        self.take_over_from_processes();
-        self.leave_story()
+        let has_taken_over = self.take_over_from_processes();
+        let has_left_story = self.leave_story();
+        has_taken_over || has_left_story
     }
 
     /// Wakes the servers if the user's next action leaves the story, and returns whether that took any actions. If an

@@ -273,7 +273,11 @@ impl History {
         self.stop();
         let branch = self.here.branch;
         let boundary = Moment { branch, steps: self.tree.last_boundary_by_tick(branch, tick) };
-        if self.tree.before(boundary).is_some_and(|record| record.to.tick == tick) {
+        let boundary_tick = match self.tree.before(boundary) {
+            Some(record) => record.to.tick,
+            None => self.replay_from_keyframe(boundary)?.run.view().now(),
+        };
+        if boundary_tick == tick {
             return self.go_to(boundary);
         }
         let Some(next) = self.tree.after(branch, boundary.steps) else {

@@ -72,3 +72,19 @@ fn a_play_without_texts_names_the_key_for_its_next_line() {
     // A play with texts needs no such hint.
     TestWindow::shipped("figure-8").misses("press . for its next line");
 }
+
+#[test]
+fn work_continues_an_opening_and_reports_its_failure() {
+    use granary::session::opening::At;
+    use granary::session::simulation::StatementOutcome;
+    let opening = |play: &str| {
+        let mut simulation = TestWindow::playing(play).app.simulation;
+        simulation.open_at(At::End);
+        simulation
+    };
+    let mut simulation = opening("cluster 4\ntick 7\n");
+    simulation.work(usize::MAX);
+    assert_eq!((simulation.is_busy(), simulation.view().now().0), (false, 7));
+    let outcome = opening("cluster 4\ntick 2\nexpect leader\n").run_until_idle();
+    assert!(matches!(outcome, Some(StatementOutcome::Failed { .. })), "{outcome:?}");
+}

@@ -137,3 +137,12 @@ fn undo_says_what_it_undid() {
     window.keys("PgDn PgDn 4 x u");
     assert_eq!(window.status_line(), "undone: crash s4");
 }
+
+#[test]
+fn tick_0_can_be_reached_if_the_run_begins_by_passing_time() {
+    for keys in ["s s s s s", ": tick 40 Enter", "e e", "s s b b s x s"] {
+        let mut window = TestWindow::of(4);
+        window.keys(keys).keys("' 0 Enter").misses("no such moment");
+        assert_eq!(window.view().now().0, 0, "{keys}");
+    }
+}
