@@ -396,3 +396,18 @@ fn without_a_file_the_two_commands_still_open_a_play_or_a_folder_of_that_name() 
         assert!(code == expected_code && said.contains(text), "{words}: {code}: {said}");
     }
 }
+
+/// On macOS, `poll` does not report that a named pipe was closed. Here it reports nothing at all.
+#[test]
+fn restoring_from_a_named_pipe_does_not_depend_on_poll() {
+    const WITHOUT_POLL: &str = "strace -f -o /dev/null -e inject=?poll,ppoll:retval=0";
+    let (cluster, file) = small_backup();
+    if cluster.shell(&format!("{WITHOUT_POLL} true")).0 != 0 {
+        return crate::support::left_out::left_out("`strace`, or no right to use it");
+    }
+    fs::copy(file, cluster.data_dir().with_file_name("source")).expect("there is room for a file");
+    let (code, said) = cluster.shell(&format!(
+        "mkfifo pipe; cat source > pipe & timeout 120 {WITHOUT_POLL} granary-tui restore pipe --data new"
+    ));
+    assert_eq!(code, 0, "{said}");
+}

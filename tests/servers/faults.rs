@@ -1,7 +1,9 @@
 //! Faults of a server process: a write that fails halfway, a pause, and a terminal that closes.
 
+use crate::support::preload::Preload;
 use crate::support::servers::cluster::{Cluster, signal};
 use crate::support::servers::redis::Answer;
+use granary::session::saved::saving::in_shell_quotes;
 use std::thread;
 use std::time::Duration;
 
@@ -48,16 +50,19 @@ fn a_paused_leader_loses_nothing_and_the_replay_shows_the_pause() {
 #[test]
 #[cfg(target_os = "linux")]
 fn a_server_that_is_started_under_nohup_ignores_a_hangup() {
-    let mut cluster = Cluster::stopped(1);
-    cluster.start_after(1, "trap '' HUP");
-    cluster.set("x", "5");
-    // A server that catches the signal may still answer for a moment, so ask the kernel. The lowest bit is SIGHUP.
-    let status = std::fs::read_to_string(format!("/proc/{}/status", cluster.pid(1)));
-    let status = status.expect("the server runs");
-    let mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:")).expect("it is listed");
-    assert_eq!(u64::from_str_radix(mask.trim(), 16).map(|ignored| ignored & 1), Ok(1));
-    signal(cluster.pid(1), "HUP");
-    assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
+    with_and_without_proc(|set_up| {
+        let mut cluster = Cluster::stopped(1);
+        cluster.start_after(1, &format!("{set_up}; trap '' HUP"));
+        cluster.set("x", "5");
+        // A server that catches the signal may still answer for a moment, so ask the kernel. The lowest bit is SIGHUP.
+        let status = std::fs::read_to_string(format!("/proc/{}/status", cluster.pid(1)));
+        let status = status.expect("the server runs");
+        let mask =
+            status.lines().find_map(|line| line.strip_prefix("SigIgn:")).expect("it is listed");
+        assert_eq!(u64::from_str_radix(mask.trim(), 16).map(|ignored| ignored & 1), Ok(1));
+        signal(cluster.pid(1), "HUP");
+        assert_eq!(cluster.ask(&["GET", "x"]), Answer::bulk("5"));
+    });
 }
 
 #[test]
@@ -65,14 +70,37 @@ fn a_server_that_is_started_under_nohup_ignores_a_hangup() {
 fn a_hangup_stops_a_server_cleanly() {
     // The tests may run under `nohup` themselves, and a shell cannot restore a signal that it found ignored.
     const RESTORE_HANGUP: &str = "env --default-signal=HUP";
-    let mut cluster = Cluster::stopped(1);
-    if cluster.shell(&format!("{RESTORE_HANGUP} true")).0 != 0 {
-        crate::support::left_out::left_out(&format!("`{RESTORE_HANGUP}`"));
-        return;
+    with_and_without_proc(|set_up| {
+        let mut cluster = Cluster::stopped(1);
+        if cluster.shell(&format!("{RESTORE_HANGUP} true")).0 != 0 {
+            crate::support::left_out::left_out(&format!("`{RESTORE_HANGUP}`"));
+            return;
+        }
+        cluster.start_after(1, &format!("{set_up}; set -- {RESTORE_HANGUP} \"$@\""));
+        cluster.set("x", "5");
+        signal(cluster.pid(1), "HUP");
+        assert_eq!(cluster.wait_for_exit(1), Some(0));
+        assert!(cluster.output(1).contains("s1 has stopped"));
+    });
+}
+
+/// Hides `/proc` from the standard library, as on macOS.
+const WITHOUT_PROC: &str = r#"
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+int open64(const char *path, int flags, int mode) {
+    if (strncmp(path, "/proc/", 6) != 0) return openat(AT_FDCWD, path, flags, mode);
+    errno = ENOENT;
+    return -1;
+}
+"#;
+
+/// Runs `test` with a shell command that changes nothing, and then with one that hides `/proc`.
+fn with_and_without_proc(test: fn(&str)) {
+    test(":");
+    if let Some(library) = Preload::build(WITHOUT_PROC) {
+        let export = |(name, value)| format!("export {name}={}", in_shell_quotes(value));
+        test(&library.variables().map(export).join("; "));
     }
-    cluster.start_after(1, &format!("set -- {RESTORE_HANGUP} \"$@\""));
-    cluster.set("x", "5");
-    signal(cluster.pid(1), "HUP");
-    assert_eq!(cluster.wait_for_exit(1), Some(0));
-    assert!(cluster.output(1).contains("s1 has stopped"));
 }

@@ -11,6 +11,7 @@ use signal_hook::consts::{SIGHUP, SIGINT, SIGTERM, SIGXFSZ};
 use signal_hook::iterator::Signals;
 use std::io::Write;
 use std::path::Path;
+use std::process::Command;
 use std::thread;
 
 /// Runs a server until a signal stops it, and returns the exit code.
@@ -62,15 +63,22 @@ fn options(args: &ServeArgs) -> Options {
     options
 }
 
-/// Returns `signals` plus SIGHUP, unless SIGHUP is being ignored, as under `nohup`. The check needs Linux's `/proc`, so
-/// other systems never add SIGHUP.
+/// Returns `signals` plus SIGHUP, unless SIGHUP is being ignored, as under `nohup`.
 pub(super) fn with_sighup(signals: &[i32]) -> Vec<i32> {
+    if is_sighup_ignored() { signals.to_vec() } else { [signals, &[SIGHUP]].concat() }
+}
+
+/// Avoids `sigaction`, which needs unsafe code. Returns true if the answer is unknown.
+fn is_sighup_ignored() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let hex_mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));
-    let ignored = hex_mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok());
-    // The lowest bit stands for signal 1.
-    let should_catch = ignored.is_some_and(|ignored| ignored & (1 << (SIGHUP - 1)) == 0);
-    if should_catch { [signals, &[SIGHUP]].concat() } else { signals.to_vec() }
+    if let Some(mask) = hex_mask.and_then(|mask| u64::from_str_radix(mask.trim(), 16).ok()) {
+        // The lowest bit stands for signal 1.
+        return mask & (1 << (SIGHUP - 1)) != 0;
+    }
+    // Without `/proc`, see whether a child survives the signal. It inherits the ignored signals.
+    let output = Command::new("/bin/sh").args(["-c", "kill -s HUP $$"]).output();
+    output.map_or(true, |output| output.status.success())
 }
 
 pub(super) fn print_notice(notice: Notice) {

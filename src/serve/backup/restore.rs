@@ -122,7 +122,7 @@ fn read(path: &Path, progress: &mut Progress<'_>) -> Result<Contents> {
     let on_wait = || progress.borrow_mut().show(&format!("waiting for {name}"));
     let prefix_name = |error| anyhow!("{name} {error:#}");
     let (mut decoder, head) =
-        Decoder::open(Interruptible { source, on_wait }).map_err(prefix_name)?;
+        Decoder::open(Interruptible::new(source, on_wait)?).map_err(prefix_name)?;
     let activity = format!("reading {name}");
     let mut reader = SnapshotReader::default();
     let mut done = 0;
