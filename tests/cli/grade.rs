@@ -468,6 +468,20 @@ fn a_spreadsheet_takes_no_name_for_a_formula_or_a_number() {
         ("\t=A1", "\\t=A1"),
         ("007", "'007"),
         ("3-4", "'3-4"),
+        (".5", "'.5"),
+        ("(12)", "'(12)"),
+        ("$5", "'$5"),
+        ("TRUE", "'TRUE"),
+        ("falsch", "'falsch"),
+        ("#N/A", "'#N/A"),
+        ("Jan 5", "'Jan 5"),
+        ("3:15 PM", "'3:15 PM"),
+        ("2026-01-02T10:00:00", "'2026-01-02T10:00:00"),
+        ("Kim;=6*7;", "\"Kim;'=6*7;\""),
+        (r#"Kim; \"+6;@A"#, r#""Kim;' ""+6;'@A""#),
+        ("Jan", "Jan"),
+        ("s1234567", "s1234567"),
+        ("e1234567", "e1234567"),
         ("Ada-Lou 2", "Ada-Lou 2"),
     ] {
         let class = Folder::with(&[("=a.play", hand_in(name, SOLVED).as_bytes())]);
@@ -504,4 +518,27 @@ fn a_stored_hand_in_is_recognized_by_the_fingerprint_of_its_task() {
         grade_line(&EXERCISE.replace(" and s3 commit>=3", ""), &stored),
         "reached Ada a.play 2 actions; it was handed in for \"Week 3\""
     );
+}
+
+#[test]
+fn with_another_separator_no_text_after_a_comma_is_a_formula() {
+    let class = Folder::with(&[("a,=b.play", hand_in("Kim,=6*7; Lee", SOLVED).as_bytes())]);
+    for (option, separator) in [(";", ";"), ("semicolon", ";"), ("tab", "\t")] {
+        let out = grade(&["--csv", "--separator", option, &class.path_string("")]).out;
+        let cells =
+            ["file", "path\r\n\"Kim,'=6*7; Lee\"", "reached", "2", "", "", "", "\"a,'=b.play\""];
+        assert!(out.contains(&cells.join(separator)), "{out}");
+    }
+    assert_eq!(grade(&["--separator", ";", &class.path_string("")]).code, 2);
+}
+
+#[test]
+fn a_cell_is_cut_to_the_length_that_excel_allows() {
+    let names: Vec<_> =
+        (0..400).map(|number| format!("Kim/{number}{}.pdf", "🙂".repeat(40))).collect();
+    let files: Vec<_> = names.iter().map(|name| (name.as_str(), &b"%PDF"[..])).collect();
+    let out = grade(&["--csv", &Folder::with(&files).path_string("")]).out;
+    let longest = out.split(',').max_by_key(|cell| cell.len()).expect("there are cells");
+    let length = longest.encode_utf16().count();
+    assert!((32_000..=32_767).contains(&length) && longest.ends_with('…'), "{length}");
 }

@@ -7,11 +7,11 @@ use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, NamedPlay};
+use crate::cli::values::one_of;
 use crate::cli::wrap::padded;
 use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueHint};
 use class::{Class, Entry, Kind};
-use csv::text_cell;
 use granary::session::course::grading::{Exercise, Grade, Judgement};
 use granary::text::visible;
 use std::collections::{BTreeMap, BTreeSet};
@@ -55,6 +55,16 @@ pub struct GradeArgs {
     /// Print the grades as CSV, for a spreadsheet
     #[arg(long, conflicts_with = "json")]
     pub csv: bool,
+    /// Separate CSV cells by comma (default), semicolon or tab
+    #[arg(long, value_name = "NAME", requires = "csv", conflicts_with = "json", hide_possible_values = true, value_parser = one_of([
+        ("comma", ','), ("semicolon", ';'), ("tab", '\t'), (",", ','), (";", ';')]))]
+    separator: Option<char>,
+}
+
+impl GradeArgs {
+    fn separator(&self) -> char {
+        self.separator.unwrap_or(',')
+    }
 }
 
 pub fn run(args: &GradeArgs) -> Result<u8> {
@@ -85,7 +95,7 @@ pub fn run(args: &GradeArgs) -> Result<u8> {
     let file_width = column_width(hand_ins.iter().map(|hand_in| &hand_in.name));
     let mut out = Output::open();
     if args.csv {
-        out.write_raw(CSV_HEADER.as_bytes());
+        out.write_raw(CSV_HEADER.replace(',', &args.separator().to_string()).as_bytes());
     }
     let mut first_file_by_steps = BTreeMap::new();
     for entry @ Entry { name: file_name, grade, .. } in &hand_ins {
@@ -134,7 +144,8 @@ fn column_width(names: impl Iterator<Item = impl AsRef<str>>) -> usize {
     widths.filter(|width| *width <= NAME_COLUMNS_MAX).max().unwrap_or(0)
 }
 
-fn csv_row(line: &GradeLine<'_>) -> String {
+fn csv_row(line: &GradeLine<'_>, separator: char) -> String {
+    let text_cell = |text| csv::text_cell(text, separator);
     let cells = [
         text_cell(line.student.unwrap_or_default()),
         text_cell(line.verdict),
@@ -145,12 +156,12 @@ fn csv_row(line: &GradeLine<'_>) -> String {
         text_cell(line.file),
         text_cell(&line.path),
     ];
-    cells.join(",") + "\r\n"
+    cells.join(&separator.to_string()) + "\r\n"
 }
 
 fn print_record(line: &GradeLine<'_>, args: &GradeArgs, out: &mut Output) {
     if args.csv {
-        out.write_raw(csv_row(line).as_bytes());
+        out.write_raw(csv_row(line, args.separator()).as_bytes());
     } else {
         out.json(&line.to_json(None));
     }
