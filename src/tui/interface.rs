@@ -302,7 +302,7 @@ pub mod terminal {
         pub use crate::tui::frontends::terminal::files::{
             replace, write, write_beside_others, write_output,
         };
-        pub use crate::user_files::{check_folder, is_stdout};
+        pub use crate::user_files::{check_folder, is_stdout, sync_if_supported};
     }
 
     pub mod guard {

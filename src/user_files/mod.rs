@@ -121,7 +121,7 @@ fn move_to_backup(path: &Path, base_path: &Path) -> io::Result<PathBuf> {
     let (mut copy, backup) = create_unused(name, is_private)?;
     if fs::rename(path, &backup).is_err() {
         let copied = File::open(path).and_then(|mut file| io::copy(&mut file, &mut copy));
-        copied.and_then(|_| copy.sync_all()).inspect_err(|_| {
+        copied.and_then(|_| sync_if_supported(&copy)).inspect_err(|_| {
             let _ = fs::remove_file(&backup);
         })?;
         sync_parent_folder(&backup);
@@ -141,9 +141,37 @@ pub(crate) fn copy_owner(file: &File, replaced: &Metadata) {
 #[cfg(not(unix))]
 pub(crate) fn copy_owner(_: &File, _: &Metadata) {}
 
+/// Syncs a file with `method`. Falls back to `fsync`, because some file systems on macOS lack `F_FULLFSYNC`.
+pub(crate) fn sync_with(file: &File, method: fn(&File) -> io::Result<()>) -> io::Result<()> {
+    match method(file) {
+        #[cfg(unix)]
+        Err(error) if is_unsupported(&error) => Ok(rustix::fs::fsync(file)?),
+        result => result,
+    }
+}
+
+/// Makes a file durable, unless its file system has no way to do that. Any other failure is an error.
+pub fn sync_if_supported(file: &File) -> io::Result<()> {
+    match sync_with(file, File::sync_all) {
+        Err(error) if is_unsupported(&error) => Ok(()),
+        result => result,
+    }
+}
+
+/// Whether a sync has failed because the file system does not offer it.
+fn is_unsupported(error: &io::Error) -> bool {
+    #[cfg(unix)]
+    let codes = [rustix::io::Errno::NOTSUP.raw_os_error(), rustix::io::Errno::NOTTY.raw_os_error()];
+    // `ERROR_INVALID_FUNCTION` and `ERROR_NOT_SUPPORTED` of Windows.
+    #[cfg(not(unix))]
+    let codes = [1, 50];
+    matches!(error.kind(), ErrorKind::Unsupported | ErrorKind::InvalidInput)
+        || error.raw_os_error().is_some_and(|code| codes.contains(&code))
+}
+
 /// Makes a file's new name survive a power cut, where the system lets the user open and sync its folder.
 pub(crate) fn sync_parent_folder(path: &Path) {
-    let _ = File::open(folder_of(path)).and_then(|folder| folder.sync_all());
+    let _ = File::open(folder_of(path)).and_then(|folder| sync_if_supported(&folder));
 }
 
 /// The folder that holds a file, which is `.` for a bare name.

@@ -149,13 +149,13 @@ fn a_replaced_file_keeps_its_owner_and_group_and_its_folder_is_synced() {
     let logging_sync = "#include <sys/stat.h>\n#include <unistd.h>\n\
         int fsync(int file) { struct stat status; fstat(file, &status);\n\
         return write(2, S_ISDIR(status.st_mode) ? \"D\" : \"F\", 1) - 1; }\n";
-    let folder = Folder::with(&[("sync.c", logging_sync.as_bytes()), ("a.svg", b"")]);
+    let Some(library) = crate::support::preload::Preload::build(logging_sync) else { return };
+    let folder = Folder::with(&[("a.svg", b"")]);
     let owner = || folder.path("a.svg").metadata().map(|file| (file.uid(), file.gid())).ok();
     // Only root may give a file away.
     let _ = chown(folder.path("a.svg"), Some(1234), Some(5678));
     let before = owner();
-    let script =
-        "cc -shared -fPIC -o sync.so sync.c && LD_PRELOAD=./sync.so granary-tui --svg a.svg";
-    assert_eq!(shell(&folder, script).err, "FD");
+    let mut command = crate::support::cli::program(&["--svg", "a.svg"]);
+    assert_eq!(crate::support::shell::run_in(&folder, command.envs(library.variables())).err, "FD");
     assert_eq!(owner(), before);
 }

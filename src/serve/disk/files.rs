@@ -1,6 +1,6 @@
 //! File helpers for a server. Only the owner can read new files, and errors name the file.
 
-use crate::user_files::{TempPath, folder_of};
+use crate::user_files::{TempPath, folder_of, sync_if_supported, sync_with};
 use anyhow::{Context, Result};
 use rustix::fs::{FlockOperation, flock};
 use rustix::io::Errno;
@@ -65,16 +65,13 @@ pub fn readable_length(path: &Path) -> u64 {
     length
 }
 
-/// Makes a file's data durable. Falls back to `fsync`, because some file systems on macOS lack `F_FULLFSYNC`.
+/// Makes a file's data durable. Fails if the file system cannot do that, because Raft depends on it.
 pub fn sync(file: &File) -> io::Result<()> {
-    file.sync_data().or_else(|error| match Errno::from_io_error(&error) {
-        Some(Errno::NOTSUP | Errno::NOTTY | Errno::INVAL) => Ok(rustix::fs::fsync(file)?),
-        _ => Err(error),
-    })
+    sync_with(file, File::sync_data)
 }
 
-/// Makes a file's name durable, by syncing its directory. Some file systems, such as SMB, cannot sync a directory and
-/// say so with `EINVAL`. Nothing more can be done there.
+/// Makes a file's name durable, by syncing its directory. Some file systems, such as SMB, cannot sync a directory.
+/// Nothing more can be done there.
 pub fn sync_parent_dir(path: &Path) -> Result<()> {
     let directory = folder_of(path);
     let handle = match File::open(directory) {
@@ -85,10 +82,7 @@ pub fn sync_parent_dir(path: &Path) -> Result<()> {
         }
         handle => handle.with_context(cannot("sync", directory))?,
     };
-    match sync(&handle) {
-        Err(error) if Errno::from_io_error(&error) == Some(Errno::INVAL) => Ok(()),
-        result => result.with_context(cannot("sync", directory)),
-    }
+    sync_if_supported(&handle).with_context(cannot("sync", directory))
 }
 
 /// Creates a directory and its parents, durably.

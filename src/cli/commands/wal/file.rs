@@ -4,6 +4,7 @@ use crate::cli::os;
 use crate::cli::sources::{STDIN, display_name};
 use anyhow::{Context, Result, bail};
 use granary::ids::Index;
+use granary::tui::terminal::files::sync_if_supported;
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, Read, Write};
@@ -98,7 +99,7 @@ pub fn check_can_create(name: &OsStr) -> Result<()> {
 /// Creates a file that only its owner can read. If writing fails, the file is removed.
 pub fn write_new(name: &OsStr, bytes: &[u8]) -> Result<()> {
     let mut file = os::create_private_file(name).context("cannot be created")?;
-    let result = file.write_all(bytes).and_then(|()| file.sync_all());
+    let result = file.write_all(bytes).and_then(|()| sync_if_supported(&file));
     if result.is_err() {
         // We have just created this file, so it is safe to remove. If that fails too, report only the write error.
         let _ = std::fs::remove_file(name);
