@@ -135,6 +135,17 @@ pub extern "C" fn turn() -> f64 {
     milliseconds(wait)
 }
 
+/// Shows the text in the buffer as a warning, with the next [`turn`].
+#[unsafe(no_mangle)]
+pub extern "C" fn warn() {
+    let message = String::from_utf8_lossy(&INBOX.take()).into_owned();
+    WINDOW.with_borrow_mut(|window| {
+        if let Some(window) = window {
+            window.warn(message);
+        }
+    });
+}
+
 /// Resizes the window, in cells. Returns the same as [`turn`].
 #[unsafe(no_mangle)]
 pub extern "C" fn resize(columns: u16, rows: u16) -> f64 {

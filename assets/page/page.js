@@ -2,8 +2,9 @@
 function read(storage, name) {
   try { return window[storage].getItem(name) ?? ''; } catch { return ''; }
 }
+/** Returns whether the browser has stored the text. */
 function keep(storage, name, text) {
-  try { window[storage].setItem(name, text); } catch { forget(storage, name); }
+  try { window[storage].setItem(name, text); return true; } catch { return false; }
 }
 function forget(storage, name) {
   try { window[storage].removeItem(name); } catch { /* Nothing was kept. */ }
@@ -93,7 +94,8 @@ async function granary(packed) {
       return Date.now() - (Number(read('localStorage', 'granary/course-kept')) || Date.now());
     },
     keep_course(...course) {
-      keep('localStorage', 'granary/course', text(...course));
+      // The module is running, so it can be called only later.
+      if (!keep('localStorage', 'granary/course', text(...course))) setTimeout(warnUnsaved, 0, 'your lesson progress');
       keep('localStorage', 'granary/course-kept', Date.now());
     },
     prefers_reduced_motion: () => reducedMotion.matches,
@@ -168,6 +170,15 @@ async function granary(packed) {
       isDue = true;
     }
   }
+  const reportedUnsaved = new Set();
+  /** Says once that something could not be stored. */
+  function warnUnsaved(subject) {
+    if (reportedUnsaved.has(subject)) return;
+    reportedUnsaved.add(subject);
+    hand(`${subject} is not saved: the browser's storage is blocked or full`);
+    call('warn');
+    go('');
+  }
   let writing;
   function writeSoon() {
     writing ??= setTimeout(() => { writing = undefined; screen.write(); }, 200);
@@ -191,7 +202,12 @@ async function granary(packed) {
     if (isJudge) judgeDialog.show();
     else judgeDialog.close();
   }
-  const keepRun = () => isBroken || keep('sessionStorage', 'granary/run', `${location.hash}\n${decoder.decode(run)}`);
+  function keepRun() {
+    if (isBroken || keep('sessionStorage', 'granary/run', `${location.hash}\n${decoder.decode(run)}`)) return;
+    // A reload must not bring back an older run.
+    forget('sessionStorage', 'granary/run');
+    warnUnsaved('this run');
+  }
 
   // Files that are dropped or chosen.
   const bytesOfFile = async file => new Uint8Array(await file.arrayBuffer());

@@ -116,6 +116,11 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
   await sees('they get their answers', 'These logs can occur');
   for (const key of ['2', 'Enter', 's', 's', 's', 's', 's']) await press(key);
   await sees('the winner repairs the logs', 's1 deleted #2-3');
+  await evaluate(`(window.setItem = Storage.prototype.setItem, Storage.prototype.setItem = () => { throw new Error('full'); }, 0)`);
+  for (const key of ['Escape', 'L', 'Home', 'Enter', 'n']) await press(key);
+  await sees('progress that cannot be stored is reported', 'your lesson progress is not saved');
+  await until('the earlier progress is kept', () => evaluate(`localStorage.getItem('granary/course') !== null`));
+  await evaluate(`(Storage.prototype.setItem = window.setItem, 0)`);
   if (drop) {
     await judgeTraces({ url, folder, open, evaluate, press, drop, until, sees });
     await dropOverHttp({ page: process.argv[2], plainHost, folder, open, evaluate, drop, until });
