@@ -4,14 +4,14 @@ mod command;
 #[cfg(unix)]
 mod drive;
 mod legal;
-mod mistakes;
+pub mod mistakes;
 mod node;
 mod plays;
 mod random;
 mod reading;
 pub mod script;
 mod stalls;
-mod window;
+pub mod window;
 
 use granary::judge::{TraceOutcome, TraceReport, TraceVerdict, judge};
 

@@ -11,7 +11,7 @@ use ratatui::layout::Rect;
 use serde_json::json;
 use std::path::Path;
 
-fn window(script: &Script) -> TraceWindow {
+pub fn window(script: &Script) -> TraceWindow {
     TraceWindow::new(
         TraceReplay::of(vec![script.text().as_bytes()], &[]),
         vec!["run.log".to_owned()],
@@ -19,7 +19,7 @@ fn window(script: &Script) -> TraceWindow {
 }
 
 /// The frame after these keys; `\n` is Enter.
-fn after(window: &mut TraceWindow, keys: &str) -> String {
+pub fn after(window: &mut TraceWindow, keys: &str) -> String {
     for key in keys.chars() {
         let key = if key == '\n' { Key::plain(KeyCode::Enter) } else { Key::char(key) };
         window.update(&Input::Key(key), Rect::new(0, 0, 80, 24));
@@ -208,5 +208,20 @@ fn n_and_capital_n_do_what_the_page_keys_do() {
         let before = std::mem::replace(&mut frame, after(&mut keyboard, letter));
         assert_ne!(frame, before);
         assert_eq!(frame, after(&mut clicker, ""));
+    }
+}
+
+#[test]
+fn a_key_right_after_esc_is_a_second_key() {
+    for code in [KeyCode::Enter, KeyCode::Char('?')] {
+        let frame_after = |keys: &[Key]| {
+            let mut window = window(&truncating());
+            for key in keys {
+                window.update(&Input::Key(*key), Rect::new(0, 0, 80, 24));
+            }
+            after(&mut window, "")
+        };
+        let key = Key::plain(code);
+        assert_eq!(frame_after(&[key.with_alt()]), frame_after(&[Key::plain(KeyCode::Esc), key]));
     }
 }

@@ -3,6 +3,7 @@
 pub mod card_reader;
 pub mod choices;
 pub mod cli;
+pub mod colors;
 pub mod corpus;
 pub mod cost;
 pub mod effort;

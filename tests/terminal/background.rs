@@ -5,7 +5,7 @@ use crate::support::wait::{Deadline, wait_for};
 use std::time::Duration;
 
 const LIGHT: &[u8] = b"\x1b]11;rgb:fdfd/f6f6/e3e3\x1b\\\x1b[?62;22c";
-const DARK: &[u8] = b"\x1b]11;rgb:0000/2b2b/3636\x07\x1b[?62;22c";
+const DARK: &[u8] = b"\x1b]11;rgb:0000/1414/1b1b\x07\x1b[?62;22c";
 
 /// The query for the background colour.
 const QUESTION: &[u8] = b"\x1b]11;?";
@@ -126,4 +126,14 @@ fn a_theme_that_does_not_match_the_terminal_paints_its_own_background() {
     pty.wait_for_frame("colours: dark");
     assert!(!has_own_background(&pty), "these are for its background");
     assert!(has_own_background(&open_with_reply(DARK, &["--theme", "light"], &[])));
+}
+
+#[test]
+fn no_fill_has_the_grey_of_the_reported_background() {
+    let uses_fill = |reply, index| {
+        colours(&open_with_reply(reply, &[], &[])).contains(&format!("48;5;{index}"))
+    };
+    assert!(uses_fill(b"\x1b]11;rgb:00/00/00\x07\x1b[?62;22c", 235));
+    assert!(!uses_fill(b"\x1b]11;rgb:2323/2626/2727\x07\x1b[?62;22c", 235));
+    assert!(!uses_fill(b"\x1b]11;rgb:e4/e4/e4\x07\x1b[?62;22c", 254));
 }

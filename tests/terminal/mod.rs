@@ -1,6 +1,7 @@
 //! End-to-end tests of the binary in a pseudo-terminal. Exits, signals and crashes are in `life`.
 
 mod background;
+mod defaults;
 mod export;
 mod hand_ins;
 mod journal;
@@ -8,6 +9,7 @@ mod journal;
 mod life;
 mod pager;
 mod reload;
+mod saving;
 
 use crate::support::pty;
 use crate::support::pty::Pty;

@@ -18,8 +18,12 @@ fn colours_follow_the_option_then_no_color_then_the_terminal() {
     use ColorDepth::{Many, Never, Sixteen};
     let table = [
         (Auto, "-", "-", "xterm-256color", Many),
-        (Auto, "-", "-", "xterm", Sixteen),
-        (Auto, "-", "truecolor", "xterm", Many),
+        (Auto, "-", "-", "xterm", Many),
+        (Auto, "-", "-", "putty", Many),
+        (Auto, "-", "-", "putty-sco", Many),
+        (Auto, "-", "-", "xterm-16color", Sixteen),
+        (Auto, "-", "-", "screen", Sixteen),
+        (Auto, "-", "truecolor", "ansi", Many),
         (Auto, "-", "24bit", "screen", Many),
         (Auto, "-", "-", "xterm-kitty", Many),
         (Auto, "-", "-", "alacritty", Many),

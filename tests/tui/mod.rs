@@ -4,6 +4,7 @@ mod alarms;
 mod basic_raft;
 mod capabilities;
 mod chaos;
+mod contrast;
 mod details;
 mod elections;
 mod extreme_input;

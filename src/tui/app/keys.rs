@@ -219,18 +219,16 @@ impl App {
         if has_run_action {
             return Ok(());
         }
-        if let Some(prompt) = &mut self.ui.prompt {
+        let is_typing = self.ui.prompt.is_some() || self.view().has_help_search();
+        if is_typing && key == ENTER.with_alt() {
+            self.press(ENTER);
+        } else if let Some(prompt) = &mut self.ui.prompt {
             prompt.fail(format!("{} does nothing while you type", input::name(key)));
         } else if self.view().has_help_search() {
             return Err(format!("{} does nothing while you type", input::name(key)).into());
         } else if script::is_non_latin_key(key) {
             return Err(script::NEEDS_LATIN.into());
-        } else if key.alt
-            && matches!(
-                key.code,
-                KeyCode::Char(_) | KeyCode::Backspace | KeyCode::Left | KeyCode::Right
-            )
-        {
+        } else if key.alt {
             // Outside a text field, no Alt key is bound. So this must be Esc and another key, pressed so quickly that
             // the terminal sent them together.
             self.press(ESC);

@@ -6,14 +6,12 @@ use crate::tui::context::View;
 use crate::tui::state::Pane;
 use crate::tui::state::layout::{Layout, SizeClass};
 use crate::tui::toolkit::pen::wipe;
-use crate::tui::toolkit::theme::Theme;
 use ratatui::buffer::Buffer;
-use ratatui::style::Color;
 
 /// Draws a frame into a blank buffer. Anything outside the layout's area stays blank.
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     draw_parts(view, layout, buffer);
-    fill_default_colors(view.theme, buffer);
+    view.ui.preferences.adapt_colors(buffer.area, buffer);
 }
 
 /// Updates a frame between two ticks. Only the Network pane is animated, so the rest is kept. This avoids reading the
@@ -29,7 +27,7 @@ pub(crate) fn redraw_animation(view: &View<'_>, layout: &Layout, frame: &mut Buf
     let area = layout.inner(Pane::Network);
     wipe(area, frame);
     (network::PANE.draw)(view, area, frame);
-    fill_default_colors(view.theme, frame);
+    view.ui.preferences.adapt_colors(area, frame);
 }
 
 /// Whether a frame shows anything that moves between ticks.
@@ -39,19 +37,6 @@ pub(crate) fn has_motion(view: &View<'_>, layout: &Layout) -> bool {
     let is_gliding = view.reseating.is_some()
         || view.glide.is_some_and(|(glide, now)| glide.is_moving(now, view.cluster));
     shows_network && (is_gliding || (view.clock.elapsed.is_some() && has_moving_parts))
-}
-
-/// Fills in the theme's default colours, if it has its own, wherever a cell has none.
-pub(crate) fn fill_default_colors(theme: &Theme, buffer: &mut Buffer) {
-    let Some((foreground, background)) = theme.paper() else { return };
-    for cell in &mut buffer.content {
-        if cell.fg == Color::Reset {
-            cell.fg = foreground;
-        }
-        if cell.bg == Color::Reset {
-            cell.bg = background;
-        }
-    }
 }
 
 fn draw_parts(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {

@@ -2,8 +2,11 @@
 
 use super::prompt::{LineKind, PromptKind, TypedLines};
 use crate::session::course::progress::{CourseProgress, OldQuestion};
+use crate::tui::toolkit::colors;
 use crate::tui::toolkit::pace::{SPEED_DEFAULT, SPEEDS, Speed};
 use crate::tui::toolkit::theme::{Palette, Theme};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
 
 /// The user's progress through the course.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -26,6 +29,7 @@ pub struct Preferences {
     /// The Answers pane hides each answer until the user reveals it.
     pub(crate) hides_log_answers: bool,
     pub theme: Theme,
+    background_color: Option<[u8; 3]>,
     /// The user has not chosen a palette, so it follows the terminal's background once that is reported.
     pub follows_background: bool,
     /// The window runs in a web page, where some keys and messages do not apply.
@@ -56,6 +60,7 @@ impl Default for Preferences {
             has_motion: true,
             hides_log_answers: false,
             theme: Theme::default(),
+            background_color: None,
             follows_background: false,
             in_browser: false,
             gives_mouse: false,
@@ -130,6 +135,16 @@ impl Preferences {
         if self.follows_background {
             self.theme.palette = if is_light { Palette::Light } else { Palette::Dark };
         }
+    }
+
+    /// Sets the red, green and blue of the terminal's background, if known, so that the theme's greys stay visible on it.
+    pub fn set_background_color(&mut self, color: Option<[u8; 3]>) {
+        self.background_color = color;
+    }
+
+    /// Adapts the cells of `area`, which must have just been drawn, to the terminal.
+    pub(crate) fn adapt_colors(&self, area: Rect, buffer: &mut Buffer) {
+        colors::adapt(&self.theme, self.background_color, area, buffer);
     }
 
     /// The history of a kind of prompt, if it keeps one.

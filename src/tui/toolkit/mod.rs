@@ -4,6 +4,7 @@
 //! [`walls`], [`heading`], [`edges`] and [`logo`] draw or place particular shapes. [`print`](mod@print) and [`svg`] turn finished cells into
 //! output.
 
+pub(crate) mod colors;
 pub(crate) mod dots;
 pub(crate) mod edges;
 pub(crate) mod glyphs;

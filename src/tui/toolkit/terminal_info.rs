@@ -42,7 +42,7 @@ pub struct TerminalInfo {
     pub lc_ctype: Option<String>,
     /// `LANG`: the default locale.
     pub lang: Option<String>,
-    /// The output of `locale charmap`, which is run only if [`Self::hides_charset`].
+    /// The terminal's character set, if the locale's name does not give it: see [`Self::hides_charset`].
     pub charmap: Option<String>,
     /// `STY`: the GNU screen session.
     pub sty: Option<String>,
@@ -126,6 +126,13 @@ impl TerminalInfo {
         self.locale().is_some_and(|name| !name.contains('.') && !["C", "POSIX"].contains(&name))
     }
 
+    /// Whether no locale is set, as in a container, but the terminal is of a kind that nearly always uses UTF-8.
+    #[cfg(unix)]
+    pub(crate) fn suggests_utf_8(&self) -> bool {
+        let term = self.term.as_deref().unwrap_or("");
+        self.locale().is_none() && (term.starts_with("xterm") || term.starts_with("putty"))
+    }
+
     fn locale(&self) -> Option<&str> {
         let variables = [&self.lc_all, &self.lc_ctype, &self.lang].into_iter().flatten();
         variables.map(String::as_str).find(|name| !name.is_empty())
@@ -135,6 +142,8 @@ impl TerminalInfo {
         let term = self.term.as_deref().unwrap_or("");
         let colorterm = self.colorterm.as_deref().unwrap_or("");
         let has_256_colors = matches!(colorterm, "truecolor" | "24bit")
+            // Containers and SSH clients set these names, whatever the real terminal is.
+ || term == "xterm" || term.starts_with("putty")
             || term.contains("256")
             || term.contains("direct")
             || TERMS_WITH_256_COLORS.iter().any(|name| term.contains(name));

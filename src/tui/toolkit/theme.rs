@@ -2,9 +2,10 @@
 //!
 //! A colour always stands for a term, except that red means lost, cut, down or violated. Anything that a colour conveys is
 //! also shown by a symbol, a word or a number. Each named style is defined here once, for all palettes.
+//! [`super::colors`] then adapts the greys to the terminal's background.
 
 use crate::raft::ids::Term;
-use ratatui::style::Color::{self, Blue, Cyan, DarkGray, Gray, Green, Magenta, Yellow};
+use ratatui::style::Color::{self, Cyan, DarkGray, Gray, Green, LightYellow, Magenta, Yellow};
 use ratatui::style::{Modifier, Style};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -138,7 +139,7 @@ const SOLID: [u8; 9] = [250, 74, 215, 141, 151, 169, 229, 65, 218];
 /// Pairs of a tint (a weaker background than the solid colour) and its text colour, in the same order.
 #[rustfmt::skip]
 const TINT_DARK: [(u8, u8); 9] =
-    [(238, 252), (24, 195), (130, 230), (54, 189), (29, 231), (89, 225), (58, 230), (236, 151), (96, 231)];
+    [(238, 252), (24, 195), (130, 230), (54, 189), (29, 231), (89, 225), (58, 230), (22, 194), (96, 231)];
 #[rustfmt::skip]
 const TINT_LIGHT: [(u8, u8); 9] =
     [(254, 238), (117, 17), (223, 94), (147, 54), (194, 22), (175, 16), (229, 58), (108, 16), (225, 89)];
@@ -147,9 +148,9 @@ const SOLID_LIGHT: [u8; 9] = [245, 74, 215, 141, 151, 169, 185, 65, 218];
 /// Line colours that are visible on a light background.
 const LINE_LIGHT: [u8; 9] = [240, 25, 94, 55, 22, 90, 58, 23, 89];
 /// Line colours that are visible on any background.
-const LINE_ANY: [u8; 9] = [245, 32, 172, 99, 71, 169, 143, 65, 175];
-/// Without red, sixteen colours are enough for only seven terms.
-const SOLID_SIXTEEN: [Color; 8] = [Gray, Cyan, Yellow, Magenta, Green, Gray, Blue, DarkGray];
+const LINE_ANY: [u8; 9] = [244, 32, 166, 99, 65, 168, 100, 66, 133];
+/// Sixteen colours are enough for only seven terms. Red is reserved, and no text can be read on every terminal's blue.
+const SOLID_SIXTEEN: [Color; 8] = [Gray, Cyan, Yellow, Magenta, Green, Gray, LightYellow, DarkGray];
 
 /// Defines styles that differ only in shade. The arguments are the colour for a dark background, the colour for a light one
 /// and, for a `foreground`, the style for other palettes.
@@ -273,7 +274,7 @@ impl Theme {
         text = foreground(252, 236, PLAIN); // sentences and names
         loud = foreground(231, 16, BOLD);   // values, notes, reasons, anything notable
         label = foreground(246, 240, DIM);  // headings, units, ticks
-        faint = foreground(241, 243, DIM);  // the next index, future ticks, stopped timers
+        faint = foreground(243, 243, DIM);  // the next index, future ticks, stopped timers
         rule = foreground(239, 248, DIM);   // lines above panes
         link = foreground(238, 248, DIM);   // links of the network
         track = background(236, 253);       // key caps, and the names of servers that take no part
@@ -293,9 +294,10 @@ impl Theme {
     pub fn lost(&self) -> Style {
         match self.palette {
             Palette::Never => PLAIN,
-            Palette::Sixteen => Style::new().fg(Color::Red),
+            Palette::Sixteen => Style::new().fg(Color::LightRed),
             Palette::Light => Style::new().fg(Color::Indexed(160)),
-            Palette::Dark | Palette::Any => Style::new().fg(Color::Indexed(203)),
+            Palette::Dark => Style::new().fg(Color::Indexed(203)),
+            Palette::Any => Style::new().fg(Color::Indexed(167)),
         }
     }
 
@@ -314,7 +316,7 @@ impl Theme {
             Palette::Never => REVERSED,
             Palette::Sixteen => {
                 let background = for_term(&SOLID_SIXTEEN, term);
-                let is_dark = matches!(background, Blue | DarkGray);
+                let is_dark = background == DarkGray;
                 Style::new().fg(if is_dark { Color::White } else { Color::Black }).bg(background)
             }
             Palette::Light => filled(for_term(&SOLID_LIGHT, term), 16),
@@ -329,19 +331,15 @@ impl Theme {
 
     /// For an entry's command. It is filled once the entry's server knows that the entry is committed.
     pub(crate) fn command(&self, term: Term, is_committed: bool) -> Style {
-        match self.palette {
-            _ if is_committed => self.solid(term),
-            Palette::Sixteen => self.dimmed_entry(term),
-            _ => self.on_fill().line(term).patch(self.on_fill().card()),
-        }
+        if is_committed { self.solid(term) } else { self.line(term).patch(self.card()) }
     }
 
     /// For an entry of a server that is down.
     pub(crate) fn dimmed_entry(&self, term: Term) -> Style {
         match self.palette {
-            Palette::Never => self.on_disk(),
-            // These colours have no weaker shades, so the text takes the colour instead of the fill.
-            Palette::Sixteen => PLAIN.fg(for_term(&SOLID_SIXTEEN, term)),
+            Palette::Never | Palette::Sixteen => self.on_disk(),
+            // On a light background, the dark tints would stand out more than the solid colours.
+            Palette::Any => self.line(term),
             _ => self.tint(term),
         }
     }

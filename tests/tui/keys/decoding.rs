@@ -1,6 +1,7 @@
 //! Decoding of the terminal's bytes into keys, pastes and replies.
 
 use crate::support::loops::LoopGuard;
+use crate::support::window::TestWindow;
 use granary::tui::decode::{ANSWER_TIMEOUT, Decoder, KEY_TIMEOUT, PASTE_TIMEOUT, REST_TIMEOUT};
 use granary::tui::input::{Input, Key, KeyCode, PASTE_MAX};
 
@@ -9,6 +10,8 @@ fn decode(bytes: &[u8]) -> Vec<Input> {
     let mut inputs = Vec::new();
     decoder.feed(bytes, &mut inputs);
     wait(&mut decoder, u64::MAX, &mut inputs);
+    let has_background = inputs.iter().any(|input| matches!(input, Input::Background { .. }));
+    assert_eq!(decoder.take_background_color().is_some(), has_background);
     assert_eq!(decoder, Decoder::default(), "after a silence nothing is left");
     inputs
 }
@@ -72,6 +75,7 @@ fn sequences() -> Vec<(&'static [u8], Input)> {
         (b"\x1b[H", plain(KeyCode::Home)),
         (b"\x1b[1~", plain(KeyCode::Home)),
         (b"\x1bOF", plain(KeyCode::End)),
+        (b"\x1bOw", plain(KeyCode::End)),
         (b"\x1b[3~", plain(KeyCode::Delete)),
         (b"\x1b[5~", plain(KeyCode::PageUp)),
         (b"\x1b[6~", plain(KeyCode::PageDown)),
@@ -131,7 +135,7 @@ fn no_sequence_swallows_the_key_after_it() {
 
 #[test]
 fn the_keypad_and_the_arrows_work_in_application_mode() {
-    let characters = "pqrstuvwxyjklmnoX".bytes().zip("0123456789*+,-./=".chars().map(letter));
+    let characters = "pqrstuvxyjklmnoX".bytes().zip("012345689*+,-./=".chars().map(letter));
     let named = [KeyCode::Enter, KeyCode::Up, KeyCode::Down, KeyCode::Right, KeyCode::Left];
     for (final_byte, input) in characters.chain("MABCD".bytes().zip(named.map(plain))) {
         assert_eq!(decode(&[0x1b, b'O', final_byte]), [input]);
@@ -291,7 +295,7 @@ fn a_partial_key_times_out_sooner_than_a_partial_paste() {
 fn control_keys_right_after_esc_are_separate_keys() {
     let esc = plain(KeyCode::Esc);
     assert_eq!(decode(b"\x1b\x03"), [esc.clone(), ctrl('c')]);
-    assert_eq!(decode(b"\x1b\r"), [esc, plain(KeyCode::Enter)]);
+    assert_eq!(decode(b"\x1b\x1b[\x03"), [esc, ctrl('c')]);
     let word = Input::Key(Key::plain(KeyCode::Backspace).with_alt());
     assert_eq!(decode(b"\x1b\x7f\x1b\x08"), [word.clone(), word]);
 }
@@ -313,4 +317,42 @@ fn ctrl_c_ends_a_paste_whose_end_mark_was_lost() {
 fn a_paste_is_cut_at_its_limit() {
     let bytes = [b"\x1b[200~".as_slice(), &vec![b'x'; PASTE_MAX * 3], b"\x1b[201~q"].concat();
     assert_eq!(decode(&bytes), [Input::Paste("x".repeat(PASTE_MAX)), letter('q')]);
+}
+
+fn send_bytes<'a>(window: &'a mut TestWindow, bytes: &[u8]) -> &'a mut TestWindow {
+    for input in decode(bytes) {
+        window.send(&input);
+    }
+    window
+}
+
+#[test]
+fn a_key_with_alt_does_not_discard_the_typed_line() {
+    for enter in ["\x1b\r", "\x1b\n", "\x1b[13;3u"] {
+        let mut window = TestWindow::of(3);
+        send_bytes(window.keys(": tick 17"), enter.as_bytes());
+        assert_eq!(window.view().now().0, 17, "{enter:?}");
+    }
+    // Tab, and then Up, Delete and End as PuTTY and rxvt send them.
+    for key in ["\x1b\t", "\x1b\x1b[A", "\x1b\x1b[3~", "\x1b\x1bOw"] {
+        let mut window = TestWindow::of(3);
+        send_bytes(window.keys(": tick 17"), key.as_bytes()).sees("tick 17");
+        assert!(window.app.ui.prompt.is_some(), "{key:?}");
+    }
+}
+
+#[test]
+fn outside_a_text_field_a_key_right_after_esc_is_a_second_key() {
+    for key in ["s", "\r", "\t", "\x1b[B"] {
+        let frame_after = |chunks: &[&str]| {
+            let mut window = TestWindow::of(3);
+            window.keys("L").layout();
+            for input in chunks.iter().flat_map(|chunk| decode(chunk.as_bytes())) {
+                window.app.update(&input);
+            }
+            window.finish_work();
+            window.shown()
+        };
+        assert_eq!(frame_after(&[&format!("\x1b{key}")]), frame_after(&["\x1b", key]));
+    }
 }

@@ -1,13 +1,12 @@
 //! Signs explain themselves, stay where they are, and can be seen on a light background.
 
+use crate::support::colors::XTERM;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use granary::ids::Term;
 use granary::tui::input::{Input, Key, KeyCode};
-use granary::tui::svg::indexed_colors;
 use granary::tui::theme::{Palette, Theme};
 use granary::tui::update::{ExportError, LoopRequest};
-use ratatui::style::{Color, Style};
 
 const REPAIR: &str = "elect s1; settle; isolate s1; submit s1 x=5; elect s2; settle; heal; settle";
 
@@ -67,24 +66,12 @@ fn a_second_slide_is_offered_under_a_name_for_a_slide() {
     window.sees("a_2.logs.svg");
 }
 
-/// The contrast ratio of a style's text colour on white, as WCAG defines it.
-fn contrast_on_white(style: Style) -> f64 {
-    let Some(Color::Indexed(index)) = style.fg else { panic!("{style:?} has no indexed colour") };
-    let colors = indexed_colors();
-    let hex = colors.split('#').nth(usize::from(index) + 1).expect("there are 256 colours");
-    let channel = |at: usize| {
-        let value = f64::from(u8::from_str_radix(&hex[at..at + 2], 16).expect("hex")) / 255.0;
-        if value <= 0.04045 { value / 12.92 } else { ((value + 0.055) / 1.055).powf(2.4) }
-    };
-    1.05 / (0.2126 * channel(0) + 0.7152 * channel(2) + 0.0722 * channel(4) + 0.05)
-}
-
 #[test]
 fn labels_and_trails_have_enough_contrast_on_a_light_background() {
     let theme = Theme::new(Palette::Light, false);
-    assert!(contrast_on_white(theme.label()) >= 7.0);
-    assert!(contrast_on_white(theme.faint()) >= 4.5);
+    assert!(XTERM.text_contrast(theme.label()) >= 7.0);
+    assert!(XTERM.text_contrast(theme.faint()) >= 4.5);
     for term in 0..=8 {
-        assert!(contrast_on_white(theme.line(Term(term))) >= 5.5, "term {term}");
+        assert!(XTERM.text_contrast(theme.line(Term(term))) >= 5.5, "term {term}");
     }
 }

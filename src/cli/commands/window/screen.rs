@@ -15,18 +15,27 @@ pub fn open_screen(
     terminal_info: &TerminalInfo,
     preferences: &mut Preferences,
 ) -> Result<Screen> {
-    preferences.gives_mouse = args.no_mouse;
+    // While it reports the mouse, GNU screen holds back Esc until the next key.
+    preferences.gives_mouse = args.no_mouse || may_be_in_gnu_screen(terminal_info);
     preferences.set_motion(!args.no_motion);
     let palette = terminal_info.palette(args.color, args.theme);
     preferences.theme = theme(palette, args, terminal_info);
     preferences.theme.is_on_light = terminal_info.is_light();
-    let captures_mouse = !args.no_mouse;
+    let captures_mouse = !preferences.gives_mouse;
     let mut screen = Screen::open(captures_mouse).context("cannot open the terminal")?;
     if terminal_info.asks_for_background(args.color, args.theme) {
         preferences.follows_background = args.theme.is_none();
         screen.ask_background().context("cannot write to the terminal")?;
     }
     Ok(screen)
+}
+
+/// `STY` is lost over SSH and with `sudo`, so `TERM` counts too, unless tmux has set it.
+fn may_be_in_gnu_screen(terminal_info: &TerminalInfo) -> bool {
+    let has_session = terminal_info.sty.as_ref().is_some_and(|session| !session.is_empty());
+    let has_screen_term =
+        terminal_info.term.as_ref().is_some_and(|term| term.starts_with("screen"));
+    has_session || (has_screen_term && std::env::var_os("TMUX").is_none())
 }
 
 /// The theme for `--print`.

@@ -129,6 +129,7 @@ impl App {
         // Ignore this terminal's limits, because the file will be viewed elsewhere.
         let is_ascii = false;
         app.ui.preferences.theme = Theme::new(palette, is_ascii);
+        app.ui.preferences.set_background_color(None);
         if name.ends_with(LOGS_PICTURE_EXTENSION) {
             Some(app.into_slide(Palette::Light))
         } else if name.ends_with(RECORDING_EXTENSION) {

@@ -19,6 +19,7 @@ use crate::tui::state::App;
 use crate::tui::state::Pane;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
+use std::io::{self, Write};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Once;
 
@@ -35,6 +36,8 @@ struct Terminal<'a> {
     watcher: Watcher,
     /// The contents that this window wrote last. If the watched file changes to these, it is not reloaded.
     last_written: Option<Version>,
+    /// The message for the user, if the last attempt to save lesson progress has failed.
+    progress_failure: Option<String>,
 }
 
 /// The files that a window works with.
@@ -70,6 +73,7 @@ pub fn run(
         clock: Clock::start(),
         watcher: Watcher::default(),
         last_written: None,
+        progress_failure: None,
     };
     let mut window = Window::new(app, terminal);
     window.app.ui.preferences.home = environment::home_folder();
@@ -85,6 +89,11 @@ pub fn run(
     for run in open_runs(&window.app) {
         window.device.files.run_files.make_newest(run);
     }
+    drop(window.device.screen);
+    if let Some(message) = window.device.progress_failure {
+        // The terminal may be gone.
+        let _ = writeln!(io::stderr(), "granary-tui: {message}");
+    }
     (window.app, reason)
 }
 
@@ -98,17 +107,24 @@ fn event_loop(
     mut fetch_news: Option<FetchNews<'_>>,
 ) -> Result<(), Termination> {
     let is_remote = environment::is_remote();
+    let mut reported_progress_failure = None;
     loop {
+        window.device.screen.update_background_color(&mut window.app.ui.preferences);
         window.draw_if_due()?;
         let written = window.device.screen.take_written_byte_count();
         if is_remote || !window.app.ui.preferences.has_motion() {
             window.delay_next_frame(written * 1_000_000 / SLOW_LINK_RATE);
         }
         // A failure to save is reported only once, so wait until no key is pending: it would clear the warning.
-        if !window.device.has_input()
-            && let Some(reason) = window.device.files.run_files.first_failure()
-        {
-            window.warn(format!("this run is not saved for --last: {reason}"));
+        if !window.device.has_input() {
+            if let Some(reason) = window.device.files.run_files.first_failure() {
+                window.warn(format!("this run is not saved for --last: {reason}"));
+            } else if reported_progress_failure != window.device.progress_failure {
+                reported_progress_failure.clone_from(&window.device.progress_failure);
+                if let Some(message) = &reported_progress_failure {
+                    window.warn(message.clone());
+                }
+            }
         }
         let mut timeout = window.wait();
         if fetch_news.is_some() {
@@ -232,7 +248,7 @@ impl Device for Terminal<'_> {
     }
 
     fn note(&mut self, lesson: &str, progress: LessonProgress) {
-        self.files.course.note(lesson, progress);
+        self.progress_failure = self.files.course.save(lesson, progress).err();
     }
 }
 

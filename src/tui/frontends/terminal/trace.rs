@@ -22,6 +22,7 @@ fn event_loop(window: &mut TraceWindow, screen: &mut Screen) -> Result<(), Termi
     let mut pacer = TickPacer::start(clock.now());
     loop {
         let area = screen.area();
+        screen.update_background_color(&mut window.preferences);
         screen.paint(|buffer| window.draw(area, buffer));
         screen.put_cursor(window.caret(area));
         screen.show(|| {})?;

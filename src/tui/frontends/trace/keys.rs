@@ -147,10 +147,6 @@ static BINDINGS: &[Binding] = &[
 
 /// A key's command in this mode, or `None` if it has none.
 pub(super) fn command(key: Key, mode: Mode) -> Option<Command> {
-    // Ctrl-Alt counts as Ctrl. No binding uses Alt alone.
-    if key.alt && !key.ctrl {
-        return None;
-    }
     let bindings = bindings_in(mode).filter(|binding| binding.needs_ctrl == key.ctrl);
     let mut commands = bindings.flat_map(|binding| binding.commands);
     commands.find(|(codes, _)| codes.contains(&key.code)).map(|(_, command)| *command)

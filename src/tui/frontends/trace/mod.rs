@@ -175,11 +175,14 @@ impl TraceWindow {
 
     fn press(&mut self, key: Key, area: Rect) -> TraceLoopRequest {
         let key = script::to_ascii_key(key);
-        let has_modifier = key.ctrl || key.alt;
+        // No binding uses Alt. Outside the text field, this must be Esc and another key, which the terminal sent together.
+        if key.alt && self.line_input.is_none() {
+            self.press(Key::plain(KeyCode::Esc), area);
+        }
         match keys::command(key, self.mode()) {
             // With Ctrl, these work even while a line number is being typed.
             Some(command @ Command::AskLoop(_)) if key.ctrl => return self.execute(command, area),
-            _ if has_modifier => {}
+            _ if key.ctrl => {}
             _ if self.line_input.is_some() => self.edit_line_number(key.code),
             Some(command) => return self.execute(command, area),
             // Any key without a meaning in an overlay closes it.
@@ -342,7 +345,7 @@ impl TraceWindow {
     /// Draws a frame into a blank buffer.
     pub fn draw(&self, area: Rect, buffer: &mut Buffer) {
         draw::frame(self, area, buffer);
-        crate::tui::screen::draw::fill_default_colors(&self.preferences.theme, buffer);
+        self.preferences.adapt_colors(area, buffer);
     }
 
     /// A frame as lines of text, with its colours if `styled`.

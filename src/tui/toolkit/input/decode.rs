@@ -71,10 +71,12 @@ enum State {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Decoder {
     state: State,
-    /// Another ESC came right before the current sequence. That is how rxvt sends Alt with an arrow.
+    /// Another ESC came right before the current sequence. That is how rxvt and PuTTY send Alt with a key such as an arrow.
     has_leading_esc: bool,
     /// Queries to the terminal are outstanding. The last one asks for the device attributes, so its reply clears this.
     pub awaits_answer: bool,
+    /// The background colour that the terminal reported last, until it is taken.
+    background_color: Option<[u8; 3]>,
 }
 
 impl Decoder {
@@ -100,9 +102,15 @@ impl Decoder {
                 State::Paste { text, matched: 0 } if byte != PASTE_END[0] => {
                     push_pasted(text, byte);
                 }
+                _ if self.has_leading_esc => self.feed_byte_after_leading_esc(byte, out),
                 _ => self.feed_byte(byte, out),
             }
         }
+    }
+
+    /// Takes the red, green and blue of the latest [`Input::Background`], which itself says only whether the colour is light.
+    pub fn take_background_color(&mut self) -> Option<[u8; 3]> {
+        self.background_color.take()
     }
 
     /// Whether a paste or a control string is waiting for its terminator.
@@ -153,27 +161,21 @@ impl Decoder {
         out.extend(key.map(Input::Key));
     }
 
-    fn feed_byte(&mut self, byte: u8, out: &mut Vec<Input>) {
-        if self.has_leading_esc {
-            let is_right_after_opener = match &self.state {
-                State::Csi { parameters, .. } => parameters.is_empty(),
-                state => *state == State::Ss3,
-            };
-            match byte {
-                b'[' | b'O' if self.state == State::Escape => {}
-                b'C' | b'D' if is_right_after_opener => {
-                    let code = if byte == b'D' { KeyCode::Left } else { KeyCode::Right };
-                    out.push(Input::Key(Key::plain(code).with_alt()));
-                    self.has_leading_esc = false;
-                    self.state = State::Ground;
-                    return;
-                }
-                _ => {
-                    out.push(Input::Key(Key::plain(KeyCode::Esc)));
-                    self.has_leading_esc = false;
-                }
-            }
+    /// Handles a byte after two ESCs. If the second begins a key's sequence, the first means Alt. Otherwise it is the Esc key.
+    fn feed_byte_after_leading_esc(&mut self, byte: u8, out: &mut Vec<Input>) {
+        let is_in_sequence = |state: &State| matches!(state, State::Csi { .. } | State::Ss3);
+        let may_end_sequence = is_in_sequence(&self.state) && byte.is_ascii_graphic();
+        let start = out.len();
+        self.has_leading_esc = false;
+        self.feed_byte(byte, out);
+        match &mut out[start..] {
+            [] if is_in_sequence(&self.state) => self.has_leading_esc = true,
+            [Input::Key(key)] if may_end_sequence => key.alt = true,
+            _ => out.insert(start, Input::Key(Key::plain(KeyCode::Esc))),
         }
+    }
+
+    fn feed_byte(&mut self, byte: u8, out: &mut Vec<Input>) {
         self.state = match std::mem::take(&mut self.state) {
             State::Ground => on_ground(byte, out),
             State::Character { alt, bytes, count } => on_character(alt, bytes, count, byte, out),
@@ -202,9 +204,15 @@ impl Decoder {
             }
             State::X10Mouse { remaining: 1 } => State::Ground,
             State::X10Mouse { remaining } => State::X10Mouse { remaining: remaining - 1 },
-            State::ControlString { opener, text, after_esc } => {
-                on_control_string(opener, text, after_esc, byte, out)
+            State::ControlString { opener, text, after_esc }
+                if byte == BEL || (after_esc && byte == b'\\') =>
+            {
+                self.background_color =
+                    sequence::background_color(opener, &text).or(self.background_color);
+                out.extend(sequence::control_string(opener, &text));
+                State::Ground
             }
+            State::ControlString { opener, text, .. } => on_control_string(opener, text, byte),
             State::Paste { text, matched } => on_paste(text, matched, byte, out),
         };
     }
@@ -298,8 +306,8 @@ fn on_escape(byte: u8, out: &mut Vec<Input>) -> State {
         b']' | b'P' | b'_' | b'^' | b'X' => {
             State::ControlString { opener: byte, text: Vec::new(), after_esc: false }
         }
-        // Of the control keys, only Backspace is used with Alt. Any other was pressed right after Esc.
-        0x00..=0x1a if byte != BACKSPACE => {
+        // No Ctrl key is used with Alt, so it was pressed right after Esc.
+        0x00..=0x1a if !matches!(byte, BACKSPACE | b'\t' | b'\n' | b'\r') => {
             out.push(Input::Key(Key::plain(KeyCode::Esc)));
             on_ground(byte, out)
         }
@@ -344,28 +352,15 @@ fn on_csi(mut parameters: Vec<u8>, too_long: bool, byte: u8, out: &mut Vec<Input
     }
 }
 
-fn on_control_string(
-    opener: u8,
-    mut text: Vec<u8>,
-    after_esc: bool,
-    byte: u8,
-    out: &mut Vec<Input>,
-) -> State {
-    let is_terminator = byte == BEL || (after_esc && byte == b'\\');
-    match byte {
-        CAN | SUB => State::Ground,
-        _ if is_terminator => {
-            out.extend(sequence::control_string(opener, &text));
-            State::Ground
-        }
-        _ => {
-            // ESC is not part of the text, but a leading one is kept to show that the string has started.
-            if text.len() < CONTROL_STRING_MAX && (byte != ESC || text.is_empty()) {
-                text.push(byte);
-            }
-            State::ControlString { opener, text, after_esc: byte == ESC }
-        }
+fn on_control_string(opener: u8, mut text: Vec<u8>, byte: u8) -> State {
+    if matches!(byte, CAN | SUB) {
+        return State::Ground;
     }
+    // ESC is not part of the text, but a leading one is kept to show that the string has started.
+    if text.len() < CONTROL_STRING_MAX && (byte != ESC || text.is_empty()) {
+        text.push(byte);
+    }
+    State::ControlString { opener, text, after_esc: byte == ESC }
 }
 
 fn on_paste(mut text: Vec<u8>, matched: usize, byte: u8, out: &mut Vec<Input>) -> State {

@@ -3,12 +3,15 @@
 //! [`super::decode`] finds the sequences; this module interprets them.
 
 use super::{Input, Key, KeyCode};
+use crate::tui::toolkit::colors::brightness;
 
 /// Interprets `ESC O X`.
 pub fn ss3(final_byte: u8) -> Option<Input> {
     let (code, modifiers) = match final_byte {
         // rxvt's arrows with Ctrl.
         b'a'..=b'd' => (key_by_final_byte(final_byte.to_ascii_uppercase())?, NO_MODIFIERS + CTRL),
+        // End in PuTTY's rxvt mode. It could also be the keypad's 7, but the window makes the keypad numeric.
+        b'w' => (KeyCode::End, NO_MODIFIERS),
         // The keypad in application mode: `*+,-./` and the digits, in the order of ASCII, and `=`.
         b'j'..=b'y' => (KeyCode::Char(char::from(final_byte - b'j' + b'*')), NO_MODIFIERS),
         b'X' => (KeyCode::Char('='), NO_MODIFIERS),
@@ -53,8 +56,14 @@ pub fn csi(parameters: &[u8], final_byte: u8) -> Option<Input> {
     }
 }
 
-/// Interprets a control string. `ESC ] 11 ; rgb:1e1e/1e1e/1e1e` reports the background colour.
+/// Interprets a control string. Only a report of the background colour gives an input.
 pub fn control_string(opener: u8, text: &[u8]) -> Option<Input> {
+    let is_light = brightness(background_color(opener, text)?) > u8::MAX / 2;
+    Some(Input::Background { is_light })
+}
+
+/// The colour in a report such as `ESC ] 11 ; rgb:1e1e/1e1e/1e1e`.
+pub(super) fn background_color(opener: u8, text: &[u8]) -> Option<[u8; 3]> {
     if opener != b']' {
         return None;
     }
@@ -65,16 +74,11 @@ pub fn control_string(opener: u8, text: &[u8]) -> Option<Input> {
     else {
         return None;
     };
-    // Light means more than half of full brightness, by the luma weights of ITU-R BT.601 in thousandths.
-    let is_light = 299 * red + 587 * green + 114 * blue > 500 * CHANNEL_MAX;
-    Some(Input::Background { is_light })
+    Some([red, green, blue])
 }
 
-/// The largest result of [`parse_channel`].
-const CHANNEL_MAX: u32 = 0xffff;
-
-/// Scales a channel of one to four hex digits to 16 bits.
-fn parse_channel(digits: &str) -> Option<u32> {
+/// Scales a channel of one to four hex digits to 8 bits.
+fn parse_channel(digits: &str) -> Option<u8> {
     let max = match digits.len() {
         1 => 0xf,
         2 => 0xff,
@@ -82,7 +86,8 @@ fn parse_channel(digits: &str) -> Option<u32> {
         4 => 0xffff,
         _ => return None,
     };
-    u32::from_str_radix(digits, 16).ok().map(|value| value * CHANNEL_MAX / max)
+    let value = u32::from_str_radix(digits, 16).ok()?;
+    u8::try_from((value * 0xff + max / 2) / max).ok()
 }
 
 /// The bits for Shift, Alt and Ctrl in the button number of a mouse report.

@@ -14,7 +14,7 @@ use signal_hook::consts::{SIGCONT, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGWINCH};
 use signal_hook::iterator::Signals;
 use std::fmt::Display;
 use std::fs::{self, DirBuilder, File};
-use std::io;
+use std::io::{self, IsTerminal};
 use std::os::fd::AsFd;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::os::unix::process::CommandExt;
@@ -123,6 +123,9 @@ pub(crate) fn complete_info(info: &mut TerminalInfo) {
     if info.hides_charset() {
         let output = Command::new("locale").arg("charmap").stderr(Stdio::null()).output();
         info.charmap = output.ok().and_then(|output| String::from_utf8(output.stdout).ok());
+    } else if info.suggests_utf_8() && io::stdout().is_terminal() {
+        // The real xterm does not use UTF-8 if it was itself started without a locale.
+        info.charmap = Some(std::env::var("XTERM_LOCALE").unwrap_or_else(|_| "UTF-8".to_owned()));
     }
 }
 
