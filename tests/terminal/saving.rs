@@ -27,7 +27,7 @@ fn commands_save_if_syncing_is_unsupported_but_not_if_it_fails() {
         let Some(library) = failing_sync(error) else { return };
         for (words, name) in [("--svg a.svg", "a.svg"), ("run figure-7 --wal s1 a.wal", "a.wal")] {
             let folder = Folder::with(&[]);
-            let mut command = program(&Vec::from_iter(words.split(' ')));
+            let mut command = program(&words.split(' ').collect::<Vec<_>>());
             let ran =
                 run_command(command.envs(library.variables()).current_dir(folder.path("")), b"");
             assert_eq!(ran.code, code, "{error}, {words}: {}", ran.err);
