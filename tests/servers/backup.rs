@@ -411,3 +411,18 @@ fn restoring_from_a_named_pipe_does_not_depend_on_poll() {
     ));
     assert_eq!(code, 0, "{said}");
 }
+
+#[test]
+fn a_backup_can_go_to_a_file_system_that_cannot_sync_but_a_server_folder_cannot() {
+    const WITHOUT_SYNC: &str = "strace -f -o /dev/null -e inject=fsync,fdatasync:error=EOPNOTSUPP";
+    let (cluster, _) = small_backup();
+    if cluster.shell(&format!("{WITHOUT_SYNC} true")).0 != 0 {
+        return crate::support::left_out::left_out("`strace`, or no right to use it");
+    }
+    for (words, succeeds) in
+        [("backup a", true), ("backup - > b", true), ("restore a --data new", false)]
+    {
+        let (code, said) = cluster.shell(&format!("{WITHOUT_SYNC} granary-tui {words}"));
+        assert_eq!(code == 0, succeeds, "{words}: {said}");
+    }
+}

@@ -108,7 +108,9 @@ impl Destination {
 
     fn open(&self) -> Result<Sink<'_>> {
         Ok(match &self.path {
-            Some(path) => Sink::File(self.relabel_error(TempFile::beside(path))?, path),
+            Some(path) => {
+                Sink::File(self.relabel_error(TempFile::beside(path))?.with_optional_sync(), path)
+            }
             None => Sink::Stream(streams::open_stdout()?),
         })
     }
@@ -178,7 +180,9 @@ impl Sink<'_> {
                     None => error,
                 })?;
             }
-            Self::Stream(stream) if stream.metadata()?.is_file() => files::sync(&stream)?,
+            Self::Stream(stream) if stream.metadata()?.is_file() => {
+                user_files::sync_if_supported(&stream)?;
+            }
             Self::Stream(_) => {}
         }
         Ok(moved_message)

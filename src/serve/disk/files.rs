@@ -219,6 +219,7 @@ pub struct TempFile {
     pub file: File,
     path: TempPath,
     unsynced_bytes: usize,
+    sync: fn(&File) -> io::Result<()>,
 }
 
 impl TempFile {
@@ -235,6 +236,11 @@ impl TempFile {
         Self::at(path.into())
     }
 
+    /// Allows a file system that cannot sync. This is only for files that no server relies on, such as a backup.
+    pub fn with_optional_sync(self) -> Self {
+        Self { sync: sync_if_supported, ..self }
+    }
+
     /// The inverse of [`Self::beside`]: returns `log` for `log.0123abcd.tmp`, and `None` for a name of another form.
     pub fn sibling_of(name: &str) -> Option<&str> {
         let (sibling, random) = name.strip_suffix(Self::SUFFIX)?.rsplit_once('.')?;
@@ -244,7 +250,7 @@ impl TempFile {
     fn at(path: PathBuf) -> Result<Self> {
         let file =
             private_options().truncate(true).open(&path).with_context(cannot("open", &path))?;
-        Ok(Self { file, path: TempPath::new(path), unsynced_bytes: 0 })
+        Ok(Self { file, path: TempPath::new(path), unsynced_bytes: 0, sync })
     }
 
     pub fn path(&self) -> &Path {
@@ -259,7 +265,7 @@ impl TempFile {
 
     pub fn sync(&mut self) -> Result<()> {
         self.unsynced_bytes = 0;
-        sync(&self.file).with_context(cannot("sync", self.path()))
+        (self.sync)(&self.file).with_context(cannot("sync", self.path()))
     }
 
     /// Gives the file its final name, and syncs the directory. Call [`Self::sync`] first.
