@@ -16,6 +16,15 @@ const MONTHS: &str = "january february march april may june july august septembe
     janvier février mars avril juin juillet août septembre octobre novembre décembre \
     enero febrero marzo abril mayo junio julio agosto septiembre octubre noviembre diciembre";
 
+pub fn parse_separator(text: &str) -> Result<char, &'static str> {
+    match text.to_lowercase().as_str() {
+        "comma" | "," => Ok(','),
+        "semicolon" | ";" => Ok(';'),
+        "tab" | "\t" | "\\t" => Ok('\t'),
+        _ => Err("use comma, semicolon or tab"),
+    }
+}
+
 /// Line breaks and tabs become escapes. Text that looks like a formula or a value gets an apostrophe.
 pub fn text_cell(text: &str, separator: char) -> String {
     let text = visible(text);
@@ -53,7 +62,7 @@ fn is_value(text: &str) -> bool {
     let is_month =
         |word: &str| word.len() >= 3 && MONTHS.split(' ').any(|month| month.starts_with(word));
     // As in `1e5`, `2026-01-02T10:00` and `3 pm`.
-    let can_follow_digits = |word: &str| ["e", "t", "a", "p", "am", "pm"].contains(&word);
+    let can_follow_digits = |word: &str| ["e", "t", "am", "pm"].contains(&word);
     let Some(first_digit) = text.find(char::is_numeric) else { return false };
     let (before, after) = text.split_at(first_digit);
     words(before).all(is_month)

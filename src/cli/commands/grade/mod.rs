@@ -7,7 +7,6 @@ use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
 use crate::cli::sources::{self, NamedPlay};
-use crate::cli::values::one_of;
 use crate::cli::wrap::padded;
 use anyhow::{Result, anyhow, bail};
 use clap::{Args, ValueHint};
@@ -56,8 +55,7 @@ pub struct GradeArgs {
     #[arg(long, conflicts_with = "json")]
     pub csv: bool,
     /// Separate CSV cells by comma (default), semicolon or tab
-    #[arg(long, value_name = "NAME", requires = "csv", conflicts_with = "json", hide_possible_values = true, value_parser = one_of([
-        ("comma", ','), ("semicolon", ';'), ("tab", '\t'), (",", ','), (";", ';')]))]
+    #[arg(long, value_name = "NAME", requires = "csv", conflicts_with = "json", alias = "delimiter", value_parser = csv::parse_separator)]
     separator: Option<char>,
 }
 
