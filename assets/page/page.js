@@ -88,13 +88,15 @@ async function granary(packed) {
       whole.set(run.subarray(0, from));
       whole.set(tail, from);
       run = whole;
+      // The run is stored when the page is left, which is too late for a warning.
+      if (!keep('sessionStorage', 'granary/probe', '')) setTimeout(warnUnsaved, 0, 'this run');
     },
     course() {
       hand(read('localStorage', 'granary/course'));
       return Date.now() - (Number(read('localStorage', 'granary/course-kept')) || Date.now());
     },
     keep_course(...course) {
-      // The module is running, so it can be called only later.
+      // Defer the warning, because the module is not re-entrant.
       if (!keep('localStorage', 'granary/course', text(...course))) setTimeout(warnUnsaved, 0, 'your lesson progress');
       keep('localStorage', 'granary/course-kept', Date.now());
     },

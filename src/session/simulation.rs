@@ -372,7 +372,8 @@ impl Simulation {
         should_stop
     }
 
-    /// Runs all pending work, and returns the last outcome.
+    /// Runs all pending work, and returns the last outcome. This includes an opening, but only [`Self::finish_opening`]
+    /// reports all of its errors.
     pub fn run_until_idle(&mut self) -> Option<StatementOutcome> {
         let mut last = None;
         while self.is_busy() {

@@ -68,7 +68,7 @@ pub(super) fn with_sighup(signals: &[i32]) -> Vec<i32> {
     if is_sighup_ignored() { signals.to_vec() } else { [signals, &[SIGHUP]].concat() }
 }
 
-/// Avoids `sigaction`, which needs unsafe code. Returns true if the answer is unknown.
+/// Whether SIGHUP is ignored; true if that is unknown. `sigaction` would need unsafe code.
 fn is_sighup_ignored() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let hex_mask = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));

@@ -179,7 +179,7 @@ impl Simulation {
     }
 
     /// If the run is a replay of processes, lets the simulated servers act on their own from now on. Returns whether
-    /// that takes any actions.
+    /// it has queued any actions.
     pub(super) fn take_over_from_processes(&mut self) -> bool {
         if self.player.is_running() || !follow::is_replay(self.view()) {
             return false;

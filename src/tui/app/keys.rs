@@ -219,17 +219,14 @@ impl App {
         if has_run_action {
             return Ok(());
         }
-        let is_typing = self.ui.prompt.is_some() || self.view().has_help_search();
-        if is_typing && key == ENTER.with_alt() {
-            self.press(ENTER);
-        } else if let Some(prompt) = &mut self.ui.prompt {
+        if let Some(prompt) = &mut self.ui.prompt {
             prompt.fail(format!("{} does nothing while you type", input::name(key)));
         } else if self.view().has_help_search() {
             return Err(format!("{} does nothing while you type", input::name(key)).into());
         } else if script::is_non_latin_key(key) {
             return Err(script::NEEDS_LATIN.into());
         } else if key.alt {
-            // Outside a text field, no Alt key is bound. So this must be Esc and another key, pressed so quickly that
+            // Outside a text field, no Alt key is bound. So treat this as Esc and another key, pressed so quickly that
             // the terminal sent them together.
             self.press(ESC);
             self.press(Key { alt: false, ..key });

@@ -141,9 +141,10 @@ impl TerminalInfo {
     fn detected_depth(&self) -> ColorDepth {
         let term = self.term.as_deref().unwrap_or("");
         let colorterm = self.colorterm.as_deref().unwrap_or("");
+        // Docker and PuTTY use these names for terminals with 256 colours.
+        let has_generic_name = term == "xterm" || term.starts_with("putty");
         let has_256_colors = matches!(colorterm, "truecolor" | "24bit")
-            // Containers and SSH clients set these names, whatever the real terminal is.
- || term == "xterm" || term.starts_with("putty")
+            || has_generic_name
             || term.contains("256")
             || term.contains("direct")
             || TERMS_WITH_256_COLORS.iter().any(|name| term.contains(name));

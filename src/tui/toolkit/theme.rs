@@ -149,8 +149,15 @@ const SOLID_LIGHT: [u8; 9] = [245, 74, 215, 141, 151, 169, 185, 65, 218];
 const LINE_LIGHT: [u8; 9] = [240, 25, 94, 55, 22, 90, 58, 23, 89];
 /// Line colours that are visible on any background.
 const LINE_ANY: [u8; 9] = [244, 32, 166, 99, 65, 168, 100, 66, 133];
-/// Sixteen colours are enough for only seven terms. Red is reserved, and no text can be read on every terminal's blue.
+/// Sixteen colours are enough for only seven terms. Red is reserved, and blue varies too much between terminals.
 const SOLID_SIXTEEN: [Color; 8] = [Gray, Cyan, Yellow, Magenta, Green, Gray, LightYellow, DarkGray];
+
+// The greys that `super::colors` refers to.
+pub(super) const PAPER_DARK: u8 = 233;
+pub(super) const CARD_DARK: u8 = 235;
+pub(super) const TRACK_DARK: u8 = 236;
+pub(super) const LABEL_DARK: u8 = 246;
+pub(super) const LABEL_LIGHT: u8 = 240;
 
 /// Defines styles that differ only in shade. The arguments are the colour for a dark background, the colour for a light one
 /// and, for a `foreground`, the style for other palettes.
@@ -171,7 +178,7 @@ impl Theme {
     /// terminal is known to match, because they are unreadable on the wrong background.
     pub fn paper(&self) -> Option<(Color, Color)> {
         let (foreground, background) = match self.palette {
-            Palette::Dark => (188, 233),
+            Palette::Dark => (188, PAPER_DARK),
             Palette::Light => (234, 231),
             _ => return None,
         };
@@ -262,7 +269,7 @@ impl Theme {
 
     /// The faint background of a server's card, and of a command that is not committed.
     pub(crate) fn card(&self) -> Style {
-        self.background(235, 254)
+        self.background(CARD_DARK, 254)
     }
 
     /// For the name on a follower's card. The 16-colour palette has no tints.
@@ -271,14 +278,14 @@ impl Theme {
     }
 
     shades! {
-        text = foreground(252, 236, PLAIN); // sentences and names
-        loud = foreground(231, 16, BOLD);   // values, notes, reasons, anything notable
-        label = foreground(246, 240, DIM);  // headings, units, ticks
-        faint = foreground(243, 243, DIM);  // the next index, future ticks, stopped timers
-        rule = foreground(239, 248, DIM);   // lines above panes
-        link = foreground(238, 248, DIM);   // links of the network
-        track = background(236, 253);       // key caps, and the names of servers that take no part
-        row = background(235, 255);         // the row of the cursor
+        text = foreground(252, 236, PLAIN);               // sentences and names
+        loud = foreground(231, 16, BOLD);                 // values, notes, reasons, anything notable
+        label = foreground(LABEL_DARK, LABEL_LIGHT, DIM); // headings, units, ticks
+        faint = foreground(243, 243, DIM);                // the next index, future ticks, stopped timers
+        rule = foreground(239, 248, DIM);                 // lines above panes
+        link = foreground(238, 248, DIM);                 // links of the network
+        track = background(TRACK_DARK, 253);              // key caps, and the names of servers that take no part
+        row = background(CARD_DARK, 255);                 // the row of the cursor
     }
 
     /// For things that need attention: PAUSED, a candidate, the current tick, the next key.
@@ -386,7 +393,7 @@ impl Theme {
 
     /// For the data on the disk of a server that is down.
     pub fn on_disk(&self) -> Style {
-        self.label().patch(self.background(235, 254))
+        self.label().patch(self.card())
     }
 
     /// The symbol and style of the rule above a pane.

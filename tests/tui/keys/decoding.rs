@@ -331,7 +331,9 @@ fn a_key_with_alt_does_not_discard_the_typed_line() {
     for enter in ["\x1b\r", "\x1b\n", "\x1b[13;3u"] {
         let mut window = TestWindow::of(3);
         send_bytes(window.keys(": tick 17"), enter.as_bytes());
-        assert_eq!(window.view().now().0, 17, "{enter:?}");
+        // The same bytes may mean Esc and then Enter, so the line must not run yet.
+        assert_eq!(window.view().now().0, 0, "{enter:?}");
+        assert_eq!(window.keys("Enter").view().now().0, 17, "{enter:?}");
     }
     // Tab, and then Up, Delete and End as PuTTY and rxvt send them.
     for key in ["\x1b\t", "\x1b\x1b[A", "\x1b\x1b[3~", "\x1b\x1bOw"] {

@@ -132,7 +132,9 @@ pub(super) fn check_passes(name: &str, play: &Play) -> Result<()> {
     match run_play_quoting(play, BUDGET, &mut NoObserver).1 {
         Verdict::Held => Ok(()),
         Verdict::Failed { place, failure } => bail!("{name}:{place}: {failure}"),
-        Verdict::OverBudget { place, .. } => bail!("{name}:{place}: it takes too long"),
+        Verdict::OverBudget { place, budget } => bail!(
+            "{name}:{place}: it takes too long: the limit is {budget} server ticks and deliveries"
+        ),
     }
 }
 

@@ -53,6 +53,12 @@ pub fn print(app: App, run_files: &mut RunFiles) {
         for line in command.lines() {
             out.line(line);
         }
+        if run_files.failure.is_some() && needs_session_file(&simulation) {
+            out.flush();
+            output::print_error(
+                "granary-tui: that command restores the cluster, but not your task",
+            );
+        }
     }
     out.flush();
     if let Some(error) = &run_files.failure {
@@ -71,8 +77,7 @@ fn command(
     run_files: &mut RunFiles,
 ) -> Option<String> {
     let open = |path: &str| format!("granary-tui {}", shell_word(path));
-    if has_task(simulation)
-        && line_in_play(simulation).is_none()
+    if needs_session_file(simulation)
         && let Some(path) = run_files.file_of(simulation).and_then(Path::to_str)
     {
         return Some(open(path));
@@ -84,4 +89,9 @@ fn command(
         .or_else(|| line_in_play(simulation))
         .or_else(|| replay_lines(simulation, columns))
         .or_else(|| run_files.file_of(simulation)?.to_str().map(open))
+}
+
+/// Whether the user has worked on a task, which only a session file can restore.
+fn needs_session_file(simulation: &Simulation) -> bool {
+    has_task(simulation) && line_in_play(simulation).is_none()
 }

@@ -30,7 +30,7 @@ pub fn open_screen(
     Ok(screen)
 }
 
-/// `STY` is lost over SSH and with `sudo`, so `TERM` counts too, unless tmux has set it.
+/// SSH and `sudo` drop `STY`, so this also accepts `TERM=screen*` outside tmux.
 fn may_be_in_gnu_screen(terminal_info: &TerminalInfo) -> bool {
     let has_session = terminal_info.sty.as_ref().is_some_and(|session| !session.is_empty());
     let has_screen_term =

@@ -205,7 +205,8 @@ impl App {
             Err(ExportError::Exists) => self.ask_to_overwrite(name, "already exists"),
             Err(ExportError::Failed(error)) => {
                 let input = self.ui.hand_in.take().map_or(name.to_owned(), |hand_in| hand_in.input);
-                self.open_save_prompt(&input).fail(format!("cannot write {name}: {error}"));
+                self.open_save_prompt(&input)
+                    .fail(format!("cannot write {name}: {error}; you can type another path"));
             }
         }
     }

@@ -38,6 +38,8 @@ struct Terminal<'a> {
     last_written: Option<Version>,
     /// The message for the user, if the last attempt to save lesson progress has failed.
     progress_failure: Option<String>,
+    /// The progress that could not be saved, by lesson. It is retried with the next change.
+    unsaved_progress: Vec<(String, LessonProgress)>,
 }
 
 /// The files that a window works with.
@@ -74,6 +76,7 @@ pub fn run(
         watcher: Watcher::default(),
         last_written: None,
         progress_failure: None,
+        unsaved_progress: Vec::new(),
     };
     let mut window = Window::new(app, terminal);
     window.app.ui.preferences.home = environment::home_folder();
@@ -248,7 +251,11 @@ impl Device for Terminal<'_> {
     }
 
     fn note(&mut self, lesson: &str, progress: LessonProgress) {
-        self.progress_failure = self.files.course.save(lesson, progress).err();
+        self.unsaved_progress.push((lesson.to_owned(), progress));
+        self.progress_failure = self.files.course.save(&self.unsaved_progress).err();
+        if self.progress_failure.is_none() {
+            self.unsaved_progress.clear();
+        }
     }
 }
 

@@ -175,7 +175,7 @@ impl TraceWindow {
 
     fn press(&mut self, key: Key, area: Rect) -> TraceLoopRequest {
         let key = script::to_ascii_key(key);
-        // No binding uses Alt. Outside the text field, this must be Esc and another key, which the terminal sent together.
+        // No binding uses Alt. Outside the text field, treat this as Esc and another key, which the terminal sent together.
         if key.alt && self.line_input.is_none() {
             self.press(Key::plain(KeyCode::Esc), area);
         }

@@ -124,7 +124,7 @@ pub(crate) fn complete_info(info: &mut TerminalInfo) {
         let output = Command::new("locale").arg("charmap").stderr(Stdio::null()).output();
         info.charmap = output.ok().and_then(|output| String::from_utf8(output.stdout).ok());
     } else if info.suggests_utf_8() && io::stdout().is_terminal() {
-        // The real xterm does not use UTF-8 if it was itself started without a locale.
+        // xterm exports its own locale, which may not be UTF-8. Assume UTF-8 for other terminals.
         info.charmap = Some(std::env::var("XTERM_LOCALE").unwrap_or_else(|_| "UTF-8".to_owned()));
     }
 }
