@@ -1,6 +1,7 @@
 //! Authoring rules for lessons: enough texts, none too long, a reply to each wrong answer, and an `expect` after each
 //! claim about the run. Also covers the file of course progress.
 
+use crate::support::environment::temp_folder;
 use crate::support::play_files::{package_root, play_files, read_play, relative_path};
 use granary::cluster::Setup;
 use granary::play::condition::Condition;
@@ -291,7 +292,7 @@ fn questions_that_were_answered_wrongly_are_asked_once_more() {
 
 #[test]
 fn the_course_file_is_updated_but_left_alone_if_it_is_not_text() {
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let folder = temp_folder();
     let path = folder.path().join("granary/course");
     let file = CourseFile::at(path.clone());
     assert_eq!(file.read(), (CourseProgress::default(), false));

@@ -7,6 +7,7 @@
 
 #[cfg(unix)]
 #[path = "../support/environment.rs"]
+#[allow(dead_code, reason = "tests need more of it")]
 mod environment;
 #[cfg(unix)]
 #[path = "../support/pty/mod.rs"]

@@ -117,6 +117,8 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
   for (const key of ['2', 'Enter', 's', 's', 's', 's', 's']) await press(key);
   await sees('the winner repairs the logs', 's1 deleted #2-3');
   await evaluate(`(window.setItem = Storage.prototype.setItem, Storage.prototype.setItem = () => { throw new Error('full'); }, 0)`);
+  await press('s');
+  await sees('a run that cannot be stored is reported', 'this run is not saved');
   for (const key of ['Escape', 'L', 'Home', 'Enter', 'n']) await press(key);
   await sees('progress that cannot be stored is reported', 'your lesson progress is not saved');
   await until('the earlier progress is kept', () => evaluate(`localStorage.getItem('granary/course') !== null`));

@@ -203,8 +203,11 @@ fn hand_ins_from_lessons_with_pipelining_keep_their_grades() {
 fn hand_ins_from_challenges_with_pipelining_keep_their_grades() {
     let mut grades = Vec::new();
     for challenge in granary::session::CHALLENGES {
-        let folder = package_root().join("tests/cli/hand-ins").join(challenge.name);
-        let ran = run(&["grade", challenge.name, folder.to_str().expect("the path is text")]);
+        let files = crate::support::play_files::files_below(
+            &[&format!("tests/cli/hand-ins/{}", challenge.name)],
+            "play",
+        );
+        let ran = run(&[vec!["grade".into(), challenge.name.into()], files].concat());
         grades.push(format!("{}: exit code {}", challenge.name, ran.code));
         grades.extend(squeezed_lines(&ran.out));
     }

@@ -1,7 +1,7 @@
 //! SVG pictures and asciicast recordings. `GOLDEN=write cargo test cli::pictures` redraws the README's pictures.
 
 use crate::support::cli::{Folder, PROGRAM, program, run, run_command};
-use crate::support::environment::clean_command;
+use crate::support::environment::{clean_command, temp_folder};
 use crate::support::process::OutputOrTimeout;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::cluster::Setup;
@@ -92,7 +92,7 @@ fn play_recording(recording: &str) -> vt100::Parser {
 
 #[test]
 fn a_recording_ends_with_the_frame_that_is_printed() {
-    let folder = tempfile::tempdir().expect("a temporary folder");
+    let folder = temp_folder();
     let file = folder.path().join("election.cast");
     let file = file.to_str().expect("a path of letters");
     let look = ["first-election", "--size", "80x24", "--theme", "dark"];

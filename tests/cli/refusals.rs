@@ -28,7 +28,11 @@ fn invalid_arguments_are_refused_with_a_reason_and_no_output() {
 
 /// The exit code, and the first paragraph on standard error.
 fn refusal(line: &str) -> String {
-    let ran = run(&split_arguments(line));
+    let folder = Folder::with(&[("Cargo.toml", b"[package]\n")]);
+    let ran = crate::support::shell::run_in(
+        &folder,
+        &mut crate::support::cli::program(&split_arguments(line)),
+    );
     assert_eq!(ran.out, "", "{line}");
     assert!(!ran.err.contains(['\u{1b}', '\u{7}']) && !ran.err.contains("panicked"), "{}", ran.err);
     let paragraph = ran.err.lines().map(str::trim).take_while(|line| !line.is_empty());

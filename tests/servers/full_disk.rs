@@ -1,7 +1,7 @@
 //! A full disk: the record gives way before the log does, and a server can start.
 #![cfg(target_os = "linux")]
 
-use crate::support::environment::clean_command;
+use crate::support::environment::{clean_command, temp_folder};
 use crate::support::left_out::left_out;
 use crate::support::process::OutputOrTimeout;
 use crate::support::servers::cluster::{Cluster, PROGRAM};
@@ -28,7 +28,7 @@ struct SmallDisk {
 impl SmallDisk {
     /// Puts a server's folder on a new disk. `None`: this system allows no such namespaces.
     fn under(cluster: &Cluster, server: usize, size: &str) -> Option<Self> {
-        let mount_point = TempDir::new().expect("a folder can be made");
+        let mount_point = temp_folder();
         let script =
             format!("mount -t tmpfs -o size={size} tmpfs \"$0\" && echo mounted && exec cat");
         let mut command = clean_command("unshare");

@@ -1,6 +1,6 @@
 //! Runs the program without a terminal, and makes temporary folders for it.
 
-use crate::support::environment::clean_command;
+use crate::support::environment::{clean_command, temp_folder};
 use crate::support::process::OutputOrTimeout;
 use std::ffi::OsStr;
 use std::io::Write;
@@ -86,7 +86,7 @@ pub struct Folder(TempDir);
 
 impl Folder {
     pub fn with(files: &[(&str, &[u8])]) -> Self {
-        let folder = Self(tempfile::tempdir().expect("there is room for a folder"));
+        let folder = Self(temp_folder());
         for (name, bytes) in files {
             let path = folder.path(name);
             std::fs::create_dir_all(path.with_file_name("")).expect("there is room for a folder");

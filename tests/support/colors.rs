@@ -96,7 +96,9 @@ impl Terminal {
                 std::mem::swap(&mut text, &mut fill);
             }
             if has(Modifier::DIM) {
-                text = text.map(|channel| channel - channel / 3);
+                // A third of the way to the background.
+                text =
+                    [0, 1, 2].map(|channel| text[channel] - text[channel] / 3 + fill[channel] / 3);
             }
             contrast(text, fill)
         });

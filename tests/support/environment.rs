@@ -15,21 +15,20 @@ const INHERITED: &[&str] = if cfg!(windows) {
     &["LD_LIBRARY_PATH", "TMPDIR"]
 };
 
-/// A command that has only the [`variables`].
+/// A command that has only the [`variables`]. It starts outside the checkout's top level, where a play of the user could
+/// take the place of a built-in one.
 pub fn clean_command(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(program);
-    command.env_clear().envs(variables());
+    command.env_clear().envs(variables()).current_dir(home_folder());
     command
 }
 
 /// Describes a terminal with 256 colours and UTF-8, a home folder for the tests, and a path that begins with the program.
 pub fn variables() -> Vec<(&'static str, OsString)> {
-    let home = Path::new(env!("CARGO_TARGET_TMPDIR")).join("home");
-    fs::create_dir_all(&home).expect("there is room for a folder");
     let program_folder = Path::new(PROGRAM).parent().expect("it is in a folder");
     let mut variables = vec![
         ("PATH", path_beginning_with(program_folder)),
-        (if cfg!(windows) { "LOCALAPPDATA" } else { "HOME" }, home.into()),
+        (if cfg!(windows) { "LOCALAPPDATA" } else { "HOME" }, home_folder().into()),
         ("TERM", "xterm-256color".into()),
         ("LC_ALL", "C.UTF-8".into()),
     ];
@@ -37,7 +36,24 @@ pub fn variables() -> Vec<(&'static str, OsString)> {
     variables
 }
 
-/// The user's values of those of these variables that are set.
+/// A folder that is deleted on drop. Tests put its path into commands without quotes, and look for it on the screen. So on
+/// Unix, `TMPDIR` is used only if it is short and plain.
+pub fn temp_folder() -> tempfile::TempDir {
+    let parent = env::temp_dir();
+    let bytes = parent.as_os_str().as_encoded_bytes();
+    let is_plain = bytes.len() <= 20
+        && bytes.iter().all(|byte| byte.is_ascii_alphanumeric() || b"/._-".contains(byte));
+    let parent = if is_plain || cfg!(windows) { &parent } else { Path::new("/tmp") };
+    tempfile::tempdir_in(parent).expect("there is room for a folder")
+}
+
+fn home_folder() -> PathBuf {
+    let home = Path::new(env!("CARGO_TARGET_TMPDIR")).join("home");
+    fs::create_dir_all(&home).expect("there is room for a folder");
+    home
+}
+
+/// The user's values of these variables, skipping unset ones.
 pub fn inherited(names: &[&'static str]) -> impl Iterator<Item = (&'static str, OsString)> {
     names.iter().filter_map(|name| Some((*name, env::var_os(name)?)))
 }

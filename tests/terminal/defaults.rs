@@ -19,6 +19,7 @@ fn without_a_locale_the_window_assumes_that_an_xterm_shows_unicode() {
         ("TERM=xterm-256color LANG=", "", false),
         ("TERM=putty", "", false),
         ("TERM=xterm XTERM_LOCALE=en_GB.UTF-8", "", false),
+        ("TERM=tmux-256color", "", true),
         ("TERM=xterm XTERM_LOCALE=C", "", true),
         ("TERM=xterm", "--ascii", true),
         ("TERM=xterm LANG=C", "", true),

@@ -1,7 +1,7 @@
 //! Exporting a run from a terminal: the replay command printed on exit, the clipboard, and saved plays.
 
 use crate::support::cli::Folder;
-use crate::support::environment::clean_command;
+use crate::support::environment::{clean_command, temp_folder};
 use crate::support::preload::Preload;
 use crate::support::process::OutputOrTimeout;
 use crate::support::pty::{PROGRAM, Pty};
@@ -89,7 +89,7 @@ fn quitting_prints_nothing_if_nothing_was_done() {
 
 #[test]
 fn the_commands_printed_on_exit_refer_to_a_saved_run_and_a_lesson_by_name() {
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let folder = temp_folder();
     let name = folder.path().join("mine.play").to_str().expect("its name is text").to_owned();
     let mut pty = Pty::open(160, 40);
     pty.wait_for("PAUSED");
@@ -134,7 +134,7 @@ fn y_sends_the_replay_command_to_the_terminal_and_promises_nothing() {
 #[test]
 fn y_uses_the_desktops_program_only_in_a_local_session() {
     for (connection, is_local) in [("", true), ("192.0.2.1 50000 192.0.2.2 22", false)] {
-        let folder = tempfile::tempdir().expect("there is room for a folder");
+        let folder = temp_folder();
         let clipboard = folder.path().join("clipboard");
         let takes_it = format!("read -r line; echo \"$line\" > '{}'", clipboard.display());
         for (name, script) in [("wl-copy", "exit 1"), ("xclip", &takes_it)] {
@@ -174,7 +174,7 @@ fn a_copy_under_gnu_screen_is_passed_through_to_the_outer_terminal() {
 
 #[test]
 fn a_saved_run_is_a_passing_play_and_overwriting_needs_confirmation() {
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let folder = temp_folder();
     let file = folder.path().join("mine.play");
     let name = file.to_str().expect("its name is text").to_owned();
     let mut pty = Pty::open(160, 40);
@@ -222,7 +222,7 @@ const FAILING_FCHMOD: &str =
 
 #[test]
 fn a_play_can_be_overwritten_on_a_file_system_without_permissions() {
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let folder = temp_folder();
     let file = folder.path().join("mine.play");
     std::fs::write(&file, "an old one").expect("there is room for a file");
     let name = file.display().to_string();
@@ -269,7 +269,7 @@ fn quitting_after_starting_over_or_opening_a_rules_play_prints_the_earlier_run()
 
 #[test]
 fn a_path_may_be_in_double_quotes() {
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let folder = temp_folder();
     let path = folder.path().join("a b.play");
     let mut pty = Pty::open(160, 40);
     pty.wait_for("PAUSED");
@@ -381,7 +381,7 @@ fn a_run_is_saved_in_a_folder_whose_parent_is_closed() {
 
 #[test]
 fn a_tilde_stands_for_the_home_folder_when_saving_and_opening() {
-    let home = tempfile::tempdir().expect("there is room for a folder");
+    let home = temp_folder();
     let env = [("HOME", home.path().to_str().expect("a temporary name is text"))];
     let mut pty = Pty::in_a_shell(r#"exec "$0" --do 'set pipeline off; tick 3'"#, &env);
     pty.wait_for("PAUSED");

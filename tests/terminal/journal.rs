@@ -1,5 +1,6 @@
 //! The session journal: `--last` restores a session, whenever and however it ended.
 
+use crate::support::environment::temp_folder;
 use crate::support::pty::{PROGRAM, Pty};
 use granary::rng::{Purpose, SeededRng};
 use std::fs;
@@ -87,7 +88,7 @@ fn header_and_servers(frame: &str) -> Vec<String> {
 
 /// Presses random keys, kills the program, and checks that `--last` restores the last frame.
 fn a_killed_session_comes_back(seed: u64) {
-    let state = tempfile::tempdir().expect("there is room for a folder");
+    let state = temp_folder();
     let mut rng = SeededRng::new(seed, Purpose::Network, 0, 0);
     // A frame between two ticks depends on the wall clock too.
     let mut pty = open(state.path(), &["--no-motion"]);
@@ -123,7 +124,7 @@ fn a_killed_session_is_restored_as_it_was_last_shown() {
 
 #[test]
 fn each_session_is_kept_in_a_file_that_only_its_owner_can_read() {
-    let state = tempfile::tempdir().expect("there is room for a folder");
+    let state = temp_folder();
     let folder = state.path().join("granary");
     for _ in 0..3 {
         let mut pty = open(state.path(), &[]);
@@ -146,7 +147,7 @@ fn each_session_is_kept_in_a_file_that_only_its_owner_can_read() {
 
 #[test]
 fn a_window_that_cannot_write_its_journal_works_and_says_so_on_exit() {
-    let state = tempfile::tempdir().expect("there is room for a folder");
+    let state = temp_folder();
     let file = state.path().join("no-folder");
     fs::write(&file, "").expect("there is room for a file");
     let mut pty = open(&file, &[]);
@@ -175,7 +176,7 @@ fn open_on_a_full_disk(state: &Path) -> Pty {
 #[test]
 fn the_journal_resumes_once_the_disk_has_space_again() {
     use rustix::process::{Pid, Resource, getrlimit, prlimit};
-    let state = tempfile::tempdir().expect("there is room for a folder");
+    let state = temp_folder();
     let mut pty = open_on_a_full_disk(state.path());
     pty.wait_for("this run is not saved for --last");
     pty.press(":tick 10\r");
@@ -196,7 +197,7 @@ fn the_journal_resumes_once_the_disk_has_space_again() {
 
 #[test]
 fn a_run_too_long_for_a_command_line_is_restored_from_a_file() {
-    let state = tempfile::tempdir().expect("there is room for a folder");
+    let state = temp_folder();
     let mut pty = open(state.path(), &[]);
     for number in 0..40 {
         let text = "long ".repeat(20);
@@ -220,7 +221,7 @@ fn a_run_too_long_for_a_command_line_is_restored_from_a_file() {
 
 #[test]
 fn only_old_sessions_are_deleted_from_their_folder() {
-    let state = tempfile::tempdir().expect("there is room for a folder");
+    let state = temp_folder();
     let folder = state.path().join("granary");
     fs::create_dir(&folder).expect("there is room for a folder");
     let session = granary::session::saved::journal::MAGIC;
@@ -256,7 +257,7 @@ fn make_sessions(state: &Path, count: usize) {
 
 #[test]
 fn the_sessions_of_open_windows_are_kept_and_those_of_killed_ones_grow_old() {
-    let state = tempfile::tempdir().expect("there is room for a folder");
+    let state = temp_folder();
     let is_kept = |ticks: u64| {
         let files = fs::read_dir(state.path().join("granary")).expect("it is there").flatten();
         let mut texts = files.filter_map(|file| fs::read_to_string(file.path()).ok());

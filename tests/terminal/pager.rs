@@ -1,6 +1,7 @@
 //! The pager, for output that is longer than the terminal.
 
 use crate::support::environment::path_beginning_with;
+use crate::support::environment::temp_folder;
 use crate::support::pty::Pty;
 use std::os::unix::fs::PermissionsExt as _;
 
@@ -47,7 +48,7 @@ fn without_a_pager_the_page_is_printed() {
 
 #[test]
 fn the_default_pager_is_less() {
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let folder = temp_folder();
     let less = folder.path().join("less");
     std::fs::write(&less, "#!/bin/sh\necho \"less has $(wc -l) lines and $LESS\"\n")
         .expect("it is written");
@@ -60,7 +61,7 @@ fn the_default_pager_is_less() {
 
 #[test]
 fn paging_does_not_ask_for_the_character_set() {
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let folder = temp_folder();
     let locale = folder.path().join("locale");
     std::fs::write(&locale, "#!/bin/sh\n: > \"$0.ran\"\n").expect("it is written");
     std::fs::set_permissions(&locale, std::fs::Permissions::from_mode(0o755)).expect("it is ours");

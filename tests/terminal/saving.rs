@@ -59,3 +59,36 @@ fn progress_that_cannot_be_saved_is_reported_at_once_and_on_exit() {
         assert!(shown.contains(WARNING), "{shown}");
     }
 }
+
+#[test]
+fn progress_that_could_not_be_saved_is_saved_with_the_next_lesson() {
+    let folder = Folder::with(&[("granary", b"")]);
+    let mut pty = open_lesson(&folder.path_string(""), &[]);
+    pty.wait_for("is not saved");
+    std::fs::remove_file(folder.path("granary")).expect("it is there");
+    pty.press(":open lessons/first-election\rn");
+    pty.wait_for_frame("Five servers have just started");
+    pty.press("q");
+    assert!(!pty.end().shown.contains("is not saved"));
+    let progress = std::fs::read_to_string(folder.path("granary/course")).expect("it is saved");
+    assert!(
+        progress.contains("what-a-log-is-for") && progress.contains("first-election"),
+        "{progress}"
+    );
+}
+
+#[test]
+fn a_task_that_cannot_be_restored_is_reported_on_exit() {
+    let folder = Folder::with(&[
+        ("granary", b""),
+        ("task.play", b"cluster 3\ngoal leader \"Elect one.\"\n"),
+    ]);
+    let command = [PROGRAM, &folder.path_string("task.play"), "--at", "end"];
+    let mut pty = Pty::open_with(160, 40, &command, &[("XDG_STATE_HOME", &folder.path_string(""))]);
+    pty.wait_for_frame("PAUSED");
+    pty.press(":isolate s2; tick 1\r");
+    pty.wait_for_frame("tick    1");
+    pty.press("\x03");
+    let shown = pty.end().shown;
+    assert!(shown.contains("but not your task"), "{shown}");
+}

@@ -5,8 +5,10 @@ use crate::support::window::TestWindow;
 use crate::support::window::scenarios::{CONFLICT, SAME_MOMENT, VIEWS, after};
 use granary::ids::Term;
 use granary::session::LESSONS;
+use granary::tui::input::{Key, KeyCode};
 use granary::tui::preferences::Preferences;
 use granary::tui::theme::{Palette, Theme};
+use granary::tui::update::LoopRequest;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::{Color, Style};
@@ -22,9 +24,15 @@ fn terminals(palette: Palette) -> Vec<Terminal> {
             XTERM.with_colors("VS Code", "cccccc", "181818"),
             XTERM.with_colors("Ubuntu", "ffffff", "300a24"),
             XTERM.with_colors("Nord", "d8dee9", "2e3440"),
+            XTERM.with_colors("dark teal", "eee8d5", "002b36"),
             XTERM.with_colors("cream", "000000", "fdf6e3"),
             XTERM.with_colors("light grey", "000000", "eeeeee"),
         ]);
+    }
+    // Only these two palettes know the background.
+    if matches!(palette, Palette::Dark | Palette::Light) {
+        terminals.push(XTERM.with_colors("silver", "000000", "c0c0c0"));
+        terminals.push(XTERM.with_colors("slate", "ffffff", "505860"));
     }
     terminals
 }
@@ -64,7 +72,7 @@ impl Survey {
             for terminal in terminals(palette) {
                 let frame = draw(palette, &terminal);
                 for cell in new_cells.iter().map(|index| &frame.content[*index]) {
-                    // No ANSI red suits both Konsole and the Linux console. Konsole gets 256 colours by default.
+                    // No ANSI red suits both Konsole and Xfce. Konsole gets 256 colours by default.
                     let is_konsole_red = terminal.name == "Konsole" && cell.fg == Color::LightRed;
                     let minimum = if is_konsole_red { 2.75 } else { TEXT_CONTRAST_MIN };
                     let contrast = terminal.text_contrast(cell.style());
@@ -180,6 +188,11 @@ fn cards_and_the_selected_row_stand_out_from_every_background() {
             set_up(&mut window.app.ui.preferences, palette, &terminal);
             let fills: HashSet<_> =
                 window.keys(keys).frame().content.iter().map(|cell| cell.bg).collect();
+            // Where the theme paints its own background, the terminal's cannot be seen.
+            if !fills.contains(&Color::Reset) {
+                assert!(["silver", "slate"].contains(&terminal.name), "{}", terminal.name);
+                continue;
+            }
             for fill in fills.into_iter().filter(|fill| *fill != Color::Reset) {
                 assert!(terminal.fill_contrast(fill) > 1.1, "{fill} in {}", terminal.name);
             }
@@ -203,8 +216,19 @@ fn on_an_unknown_background_an_uncommitted_command_has_no_fill() {
 fn no_term_has_the_grey_of_a_crashed_server() {
     for palette in [Palette::Dark, Palette::Light] {
         for term in 1..=9 {
-            let fill = Theme::new(palette, false).tint(Term(term)).bg;
-            assert!(matches!(fill, Some(Color::Indexed(17..231))), "term {term} has {fill:?}");
+            let theme = Theme::new(palette, false);
+            let greys = [theme.track().bg, theme.on_disk().bg];
+            assert!(!greys.contains(&theme.tint(Term(term)).bg), "term {term}");
         }
     }
+}
+
+#[test]
+fn a_saved_picture_does_not_depend_on_the_background() {
+    let [on_black, on_grey] = [[0; 3], [38; 3]].map(|background| {
+        let mut window = TestWindow::of(3);
+        window.app.ui.preferences.set_background_color(Some(background));
+        window.keys("t W Ctrl-U a.svg").press(Key::plain(KeyCode::Enter))
+    });
+    assert!(matches!(on_black, LoopRequest::Save { .. }) && on_black == on_grey);
 }

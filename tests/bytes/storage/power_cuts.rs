@@ -1,5 +1,6 @@
 //! Power cuts with files: the simulator's order of effects also keeps writes durable on the operating system's disks.
 
+use crate::support::environment::temp_folder;
 use crate::support::loops::LoopGuard;
 use granary::command::Command;
 use granary::ids::{NodeId, NodeSet};
@@ -45,7 +46,7 @@ struct Machine {
 
 impl Machine {
     fn new(rules: Rules) -> Self {
-        let folder = tempfile::tempdir().unwrap();
+        let folder = temp_folder();
         let rng = SeededRng::new(1, Purpose::Disk, 0, 0);
         Self { folder, rules, rng, requests: 0, promised: Vec::new() }
     }

@@ -1,7 +1,7 @@
 //! Runs a cluster of server processes in a temporary folder.
 
 use super::redis::{self, Answer};
-use crate::support::environment::clean_command;
+use crate::support::environment::{clean_command, temp_folder};
 use crate::support::left_out::left_out;
 use crate::support::loops::LoopGuard;
 use crate::support::process::OutputOrTimeout;
@@ -67,7 +67,7 @@ impl Cluster {
     pub fn stopped(founders: usize) -> Self {
         allow_many_connections();
         Self {
-            folder: TempDir::new().expect("a folder can be made"),
+            folder: temp_folder(),
             founders,
             addresses: (0..founders).map(|_| free_address()).collect(),
             options: Vec::new(),

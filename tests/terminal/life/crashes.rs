@@ -1,6 +1,7 @@
 //! Panics and SIGKILL: the terminal is restored, the run is saved, and no file is left half written.
 
 use super::{repetitions, shell_in};
+use crate::support::environment::temp_folder;
 use crate::support::pty::{Pty, signal, stats};
 use granary::play::parse_play;
 use std::fs::File;
@@ -39,7 +40,7 @@ fn a_panic_in_any_thread_restores_the_terminal_reports_the_bug_and_saves_the_run
     for _ in 0..repetitions() {
         for place in ["loop", "frame", "reader", "signals"] {
             for is_running in [false, true] {
-                let folder = tempfile::tempdir().expect("there is room for a folder");
+                let folder = temp_folder();
                 let mut pty = opened_to_panic(folder.path(), place, is_running);
                 pty.press("Y");
                 if place == "signals" {
@@ -55,7 +56,7 @@ fn a_panic_in_any_thread_restores_the_terminal_reports_the_bug_and_saves_the_run
 /// Here the write that blocks is not the main thread's, so a signal does not wake it.
 #[test]
 fn a_panic_restores_a_terminal_whose_buffer_is_full() {
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let folder = temp_folder();
     let mut pty = opened_to_panic(folder.path(), "loop", false);
     // This ends the glide of the last step, whose frames would wait for the full terminal.
     pty.redraw();
@@ -118,7 +119,7 @@ fn nodes_of(frame: &str) -> Vec<&str> {
 
 #[test]
 fn a_second_panic_does_not_overwrite_the_first_saved_run() {
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let folder = temp_folder();
     for count in 1..=3 {
         let mut pty = opened_to_panic(folder.path(), "loop", false);
         pty.press("Y");
@@ -183,7 +184,7 @@ fn save(script: &str, folder: &Path, keys: &str) -> Pty {
 #[test]
 fn a_kill_in_the_middle_of_a_save_leaves_what_was_there() {
     for _ in 0..repetitions() {
-        let folder = tempfile::tempdir().expect("there is room for a folder");
+        let folder = temp_folder();
         let file = folder.path().join("mine.play");
         let mut cut_short = save(CUT_SHORT, folder.path(), "");
         assert_eq!(cut_short.wait_for_exit_unread().code, 128 + 25);
@@ -208,7 +209,7 @@ fn a_kill_in_the_middle_of_a_save_leaves_what_was_there() {
 
 #[test]
 fn a_kill_during_repeated_saves_leaves_a_complete_play() {
-    let folder = tempfile::tempdir().expect("there is room for a folder");
+    let folder = temp_folder();
     let file = folder.path().join("mine.play");
     let mut whole = save(WHOLE, folder.path(), "");
     whole.wait_for("saved as");
@@ -226,4 +227,20 @@ fn a_kill_during_repeated_saves_leaves_a_complete_play() {
     }
     whole.press("\x03");
     assert_eq!(whole.end().code, 0);
+}
+
+/// Restoring pauses briefly. If that takes too long, as on a busy machine, the restore sequence is written again.
+#[test]
+fn a_slow_restore_does_not_clear_the_main_screen() {
+    const SLOW_SLEEP: &str = "#include <poll.h>\n\
+        int nanosleep(void) { return poll(0, 0, 200); }\n\
+        int clock_nanosleep(void) { return poll(0, 0, 200); }\n";
+    let Some(library) = crate::support::preload::Preload::build(SLOW_SLEEP) else { return };
+    let folder = temp_folder();
+    let name = folder.path().to_str().expect("a temporary name is text");
+    let env = [library.variables(), [("GRANARY_PANIC_ON_KEY", "Y"), ("FOLDER", name)]].concat();
+    let mut pty = Pty::in_a_shell(r#"cd "$FOLDER"; exec "$0""#, &env);
+    pty.wait_for_frame("PAUSED");
+    pty.press("Y");
+    assert_eq!(pty.end().code, 101);
 }

@@ -2,6 +2,7 @@
 
 use super::{SITUATIONS, blocked_on_output, measure, running};
 use crate::support::effort::short_or_long;
+use crate::support::environment::temp_folder;
 use crate::support::pty::{Exit, Pty, stats};
 use std::time::{Duration, Instant};
 
@@ -129,7 +130,7 @@ fn closing_the_terminal_ends_the_program_if_its_parent_ignores_sighup() {
 
 /// The wall time and the CPU time that the program took to exit.
 fn closed_where_sighup_is_ignored(words: &str, keys: &str) -> (Duration, Duration) {
-    let place = tempfile::tempdir().expect("there is room for a file");
+    let place = temp_folder();
     let file = place.path().join("code");
     // SIGHUP goes to the shell, which ignores it. With no EOF character, closing the terminal sends no input, so nothing
     // else wakes the program.

@@ -1,7 +1,7 @@
 //! Missing terminals and closed pipes: the window refuses to open in one sentence, and headless commands exit quietly.
 
 use super::{repetitions, shell_in};
-use crate::support::environment::clean_command;
+use crate::support::environment::{clean_command, temp_folder};
 use crate::support::process::OutputOrTimeout;
 use crate::support::pty::{PROGRAM, Pty};
 use std::collections::BTreeSet;
@@ -32,7 +32,7 @@ const NO_WINDOW: &[&str] = &[
 fn without_a_usable_terminal_the_error_is_one_sentence_without_escapes() {
     for _ in 0..repetitions() {
         for line in NO_WINDOW {
-            let folder = tempfile::tempdir().expect("there is room for a folder");
+            let folder = temp_folder();
             let file = |name: &str| folder.path().join(name).display().to_string();
             let read = |name: &str| std::fs::read_to_string(folder.path().join(name));
             std::fs::write(file("input"), "q").expect("there is room for a file");
