@@ -225,3 +225,13 @@ fn a_key_right_after_esc_is_a_second_key() {
         assert_eq!(frame_after(&[key.with_alt()]), frame_after(&[Key::plain(KeyCode::Esc), key]));
     }
 }
+
+#[test]
+fn a_key_with_alt_leaves_a_typed_line_number_alone() {
+    for code in [KeyCode::Enter, KeyCode::Char('2')] {
+        let mut window = window(&truncating());
+        let before = after(&mut window, "'1");
+        window.update(&Input::Key(Key::plain(code).with_alt()), Rect::new(0, 0, 80, 24));
+        assert_eq!(after(&mut window, ""), before);
+    }
+}

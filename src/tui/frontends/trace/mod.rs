@@ -182,7 +182,7 @@ impl TraceWindow {
         match keys::command(key, self.mode()) {
             // With Ctrl, these work even while a line number is being typed.
             Some(command @ Command::AskLoop(_)) if key.ctrl => return self.execute(command, area),
-            _ if key.ctrl => {}
+            _ if key.ctrl || (key.alt && self.line_input.is_some()) => {}
             _ if self.line_input.is_some() => self.edit_line_number(key.code),
             Some(command) => return self.execute(command, area),
             // Any key without a meaning in an overlay closes it.
