@@ -1,4 +1,5 @@
 //! Reads the servers' cards in the Network pane. The frame must have no colours, so that each row of a card is in brackets.
+//! The mark of the selection replaces the first bracket.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -46,7 +47,10 @@ pub fn cards_in(rows: &[Vec<char>], count: usize) -> Option<Vec<Card>> {
 fn card_of(rows: &[Vec<char>], server: usize) -> Option<Card> {
     let between_brackets = |x: usize, y: usize| {
         let (first, rest) = rows.get(y)?[x..].split_first()?;
-        let length = rest.iter().position(|sign| *sign == ']').filter(|_| *first == '[')?;
+        let length = rest.iter().position(|sign| "[]".contains(*sign))?;
+        if !"[▌>".contains(*first) || rest[length] != ']' {
+            return None;
+        }
         Some(String::from_iter(&rest[..length]))
     };
     // A name follows the symbol of its role, with or without a space.

@@ -7,7 +7,8 @@
 //!  ━━━━── 15
 //! ```
 //!
-//! All cards have the same size. It depends on the area and the number of servers, never on a server's state.
+//! The selected server's card has a mark before its name. All cards have the same size. It depends on the area and the
+//! number of servers, never on a server's state.
 
 use super::card_text::{election_wordings, followed_leader, mixes_terms, role_wordings};
 use super::regions::Regions;
@@ -92,7 +93,12 @@ pub(super) fn draw(view: &View<'_>, ring: &Ring, buffer: &mut Buffer) {
     let mixes_terms = mixes_terms(view);
     for (node, area) in view.cluster.nodes().zip(&ring.cards) {
         if ring.is_legible(node.id()) {
-            Card::new(view, node, *area, mixes_terms).draw(buffer);
+            let card = Card::new(view, node, *area, mixes_terms);
+            if view.is_selected(node.id()) {
+                card.draw_selected(ring.area, buffer);
+            } else {
+                card.draw(buffer);
+            }
         }
     }
 }
@@ -132,6 +138,26 @@ impl<'v, 'a> Card<'v, 'a> {
         Self { view, node, area, theme, status, title_style, body_style, votes, mixes_terms }
     }
 
+    /// Draws the card with the mark of the selection in its first column, or before it if that column has text.
+    fn draw_selected(mut self, pane: Rect, buffer: &mut Buffer) {
+        let mut mark = Rect { width: 1, height: 1, ..self.area };
+        if self.left_margin() == 0 {
+            // The smallest cards may touch, but end in a blank column.
+            if self.area.width == SIZE_MIN.width {
+                self.area.x += 1;
+                self.area.width -= 1;
+            } else if self.area.x == pane.x {
+                self.area.x += 1;
+            } else {
+                mark.x -= 1;
+            }
+        }
+        self.draw(buffer);
+        let theme = self.view.theme;
+        wipe(mark, buffer);
+        Pen::on(buffer, mark, 0, theme).symbol(theme.signs.selected, theme.loud());
+    }
+
     fn draw(&self, buffer: &mut Buffer) {
         wipe(self.area, buffer);
         let (open, close) = if self.theme.needs_brackets() { ('[', ']') } else { (' ', ' ') };
@@ -168,9 +194,13 @@ impl<'v, 'a> Card<'v, 'a> {
     /// first and the last column.
     fn pen<'b>(&self, row: u16, buffer: &'b mut Buffer) -> Pen<'b> {
         let has_brackets = self.theme.needs_brackets();
-        let left = u16::from(has_brackets || self.area.height > 1);
+        let left = self.left_margin();
         let width = self.area.width.saturating_sub(left + u16::from(has_brackets));
         Pen::on(buffer, Rect { x: self.area.x + left, width, ..self.area }, row, &self.theme)
+    }
+
+    fn left_margin(&self) -> u16 {
+        u16::from(self.area.height > 1 || self.theme.needs_brackets())
     }
 
     /// The blank columns after a text that is aligned to the right.
