@@ -44,9 +44,9 @@ fn follow(window: &mut TestWindow, solution: &str) {
                 false
             }));
             window.keys("Enter");
-        } else if let Some(count) = keys.strip_prefix("s ").and_then(|it| it.strip_suffix(" times"))
-        {
-            for _ in 0..count.parse().expect("a count") {
+        } else if let Some(count) = keys.strip_prefix("s ") {
+            let counts = ["twice", "three times", "four times", "five times", "six times"];
+            for _ in 0..2 + counts.iter().position(|it| *it == count).expect("a count") {
                 close_alarms(window.keys("s"));
             }
         } else if let Some(line) = keys.strip_prefix(':') {
@@ -121,7 +121,7 @@ fn a_teachers_solution_is_shown_as_keys_too() {
     for (task, solution) in [
         (
             "goal s2 role=down and s1 kv.x=1 \"Go.\"\nsolve: submit set x 1\nsolve: settle\nsolve: crash s2",
-            "c then x=1 then Enter (write), s 2 times (wait), 2 then x (crash s2)",
+            "c then x=1 then Enter (write), s twice (wait), 2 then x (crash s2)",
         ),
         (
             "goal leaders >= 2 \"Go.\"\nsolve: partition s1 | s2 s3\nsolve: elect s3\nsolve: flush",

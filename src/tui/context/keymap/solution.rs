@@ -23,6 +23,9 @@ use crate::sim::play::statement::{Instruction, Statement};
 const WAIT_TICKS_MAX: u64 = 500;
 /// The most presses of `s` to suggest. For a longer wait, the student is told to run the clock.
 const TICK_KEYS_MAX: usize = 6;
+/// The numbers of presses from two on. With a digit, `s 2 times` would look like the server s2.
+const REPETITIONS: [&str; TICK_KEYS_MAX - 1] =
+    ["twice", "three times", "four times", "five times", "six times"];
 
 /// The keys that solve the current task from its start: `3 then x (crash s3), space (wait)`. They always select a
 /// server, because the selection may be different by the time that the student tries them.
@@ -132,7 +135,7 @@ fn wait_keys(from: u64, to: u64) -> Option<String> {
     match usize::try_from(to - from).ok()? {
         0 => None,
         1 => Some("s (wait)".to_owned()),
-        count @ 2..=TICK_KEYS_MAX => Some(format!("s {count} times (wait)")),
+        count @ 2..=TICK_KEYS_MAX => Some(format!("s {} (wait)", REPETITIONS[count - 2])),
         _ => Some(format!("space (wait), space at tick {to} (pause)")),
     }
 }
