@@ -38,6 +38,7 @@ impl App {
         self.ui.logs_only &= self.ui.presents;
         self.apply_be_statements();
         self.follow_leader();
+        self.track_selected_message();
         self.update_completions();
         self.sync_text();
         self.update_preview();

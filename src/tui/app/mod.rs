@@ -98,6 +98,7 @@ impl App {
     pub fn update(&mut self, input: &Input) -> LoopRequest {
         // Several keys can arrive between two frames.
         self.refresh_stepping();
+        self.track_selected_message();
         match input {
             Input::Key(key) => self.press(*key),
             Input::Paste(text) => self.run_handler(|app| app.paste_text(text)),
@@ -108,6 +109,7 @@ impl App {
             Input::Background { is_light } => self.ui.preferences.heed_background(*is_light),
             Input::Resize | Input::Resumed => {}
         }
+        self.track_selected_message();
         self.discard_unused_message_report();
         self.ui.resume_if_menu_closed();
         self.update_log_answers();
@@ -137,6 +139,7 @@ impl App {
         if self.has_work() {
             let start = self.simulation.history().here();
             let outcome = self.work_until_question(steps);
+            self.track_selected_message();
             self.report_chaos_since(start);
             if let Some(outcome) = outcome {
                 self.report(outcome);

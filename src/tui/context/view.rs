@@ -10,11 +10,11 @@ use super::timers::TimerRace;
 use super::{PaneRow, deletions, words};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
-use crate::raft::transport::InFlight;
+use crate::raft::transport::{InFlight, MessageKind};
 use crate::session::course::role_play::RolePlay;
 use crate::session::feed::LostMessage;
 use crate::session::{Page, Simulation};
-use crate::sim::cluster::event::EventId;
+use crate::sim::cluster::event::{EventId, MessageSummary};
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
 use crate::sim::explain::rpc::RpcReport;
@@ -243,6 +243,22 @@ impl<'a> View<'a> {
         self.playing_as.is_some() || text.is_some_and(|text| !text.split(' ').any(is_mark))
     }
 
+    /// Whether to hide the yes or no of a vote reply, or the no of another reply. It could answer the open question, unless
+    /// the text already speaks of a refusal.
+    pub(crate) fn hides_verdict(&self, flight: &InFlight) -> bool {
+        let envelope = &flight.envelope;
+        let is_verdict =
+            matches!(envelope.message.kind(), MessageKind::VoteReply | MessageKind::PreVoteReply)
+                || MessageSummary::of(envelope).is_yes() == Some(false);
+        let names_refusal =
+            |text: &str| ["refus", "reject", "split vote"].iter().any(|it| text.contains(it));
+        is_verdict
+            && self.hides_answers
+            && self.playing_as.is_none()
+            && !self.simulation.text_around_question().is_some_and(names_refusal)
+            && !self.simulation.text_before_question().is_some_and(names_refusal)
+    }
+
     /// Whether to hide the upcoming consistency check of an append in flight. Its mark reveals that a log needs repair,
     /// which a question may be asking. A mark that was visible during the preceding text stays, because the question
     /// may refer to it.
@@ -262,7 +278,15 @@ impl<'a> View<'a> {
         self.top_pane().is_some()
             || self.is_typing()
             || self.ui.has_view_to_leave()
+            || self.is_in_message_list()
             || self.ui.played.is_some()
+    }
+
+    /// Whether keys go to the Network pane's list. A role play has no such list.
+    pub(crate) fn is_in_message_list(&self) -> bool {
+        self.ui.focused_pane() == Pane::Network
+            && !self.ui.is_on_text()
+            && self.playing_as.is_none()
     }
 
     /// Whether a server may be shown.

@@ -34,4 +34,4 @@ pub(crate) use status::StatusTopic;
 pub use ui::{
     AlarmOverlay, BranchEnd, CauseWalk, OpenOverlay, SERVERS_MAX, Subject, TextState, Ui, WarnedKey,
 };
-pub(crate) use ui::{DiagramChoice, PendingHandIn};
+pub(crate) use ui::{DiagramChoice, MessageAnchor, PendingHandIn};

@@ -12,6 +12,7 @@ use super::rpc::{PastDelivery, Stepping};
 use super::status::{StatusDetails, StatusLine};
 use super::{HelpPage, LogSpace, Pane, released};
 use crate::raft::ids::{NodeId, Term};
+use crate::raft::transport::MessageNumber;
 use crate::session::Page;
 use crate::session::course::grading::Judgement;
 use crate::sim::check::Violation;
@@ -125,6 +126,13 @@ pub(crate) enum DiagramChoice {
     Shown(Pane),
 }
 
+/// The message that the Network pane's cursor was last seen on, and its row then.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct MessageAnchor {
+    pub(crate) number: MessageNumber,
+    pub(crate) row: usize,
+}
+
 /// The window's state, apart from the simulation.
 ///
 /// Logs, Network, Time and Why are the names of panes. A text is a page of the open play, such as a note or a question.
@@ -136,6 +144,7 @@ pub struct Ui {
     focus: Pane,
     /// Each pane's scroll state, in the order of [`Pane`]. The Logs pane scrolls horizontally.
     scrolls: [Scroll; Pane::COUNT],
+    pub(crate) message_anchor: Option<MessageAnchor>,
     /// The text has the focus, if there is one.
     pub is_text_focused: bool,
     /// The cursor of the logs is on an entry, not on the whole server.
@@ -242,6 +251,7 @@ impl Default for Ui {
             selected: NodeId(1),
             focus: Pane::default(),
             scrolls: [Scroll::default(); Pane::COUNT],
+            message_anchor: None,
             is_text_focused: true,
             on_entry: false,
             zoom: false,

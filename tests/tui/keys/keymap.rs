@@ -184,7 +184,10 @@ fn ctrl_c_and_ctrl_z_work_everywhere_and_esc_never_quits() {
         assert_eq!(press(Key::ctrl('c'), &moment), Some("quit"));
         assert_eq!(press(Key::ctrl('z'), &moment), Some("suspend"));
         let esc = meaning(Key::plain(KeyCode::Esc), &moment).expect("Esc has a meaning");
-        let is_open = moment.top().is_some() || moment.is_typing() || moment.playing_as.is_some();
+        let is_open = moment.top().is_some()
+            || moment.is_typing()
+            || moment.playing_as.is_some()
+            || app.ui.focus() == Pane::Network;
         assert_eq!(esc.map(|(row, _)| row.label.usual()).ok(), is_open.then_some("close"));
     }
 }

@@ -1,6 +1,7 @@
 //! What stands around a question or a task must neither answer it nor lead astray.
 
 use crate::support::window::TestWindow;
+use crate::support::window::network::network_lines;
 use granary::play::statement::Instruction;
 use granary::session::{Page, all_shipped};
 
@@ -138,4 +139,27 @@ fn a_split_vote_is_not_announced_on_the_page_before_the_question() {
 fn the_lecture_draws_heartbeats_where_it_speaks_of_them() {
     let mut window = at_text("lecture", 13).sized(120, 30);
     window.sees("s3 sends heartbeats").keys("V").sees("4 heartbeats in flight");
+}
+
+#[test]
+fn replies_in_flight_do_not_answer_a_question() {
+    let mut window = at_text("lessons/nobody-wins", 5).sized(120, 30);
+    window.sees("8 replies in flight").keys("PgDn PgDn").sees("8 refusals in flight");
+    for (question, is_shown) in [("Who wins?", false), ("Why did s3 refuse?", true)] {
+        let play = format!(
+            "cluster 3; elect s1 s3; tick\nask \"{question}\" | *\"A\" | \"B\"\nanswer \"A\""
+        );
+        let mut window = TestWindow::playing(&play).sized(160, 45);
+        for keys in ["PgDn", "d"] {
+            let picture = network_lines(window.keys(keys)).concat();
+            assert_eq!(["yes", "no"].map(|it| picture.contains(it)), [is_shown; 2], "{picture}");
+            assert_eq!(window.shown().contains("refusals"), is_shown);
+        }
+    }
+}
+
+#[test]
+fn a_heartbeat_is_not_said_to_refill_a_timer_that_it_may_shorten() {
+    at_text("lessons/first-election", 11).sees("restarts").sees("random").misses("refills");
+    at_text("lecture", 13).sees("restarts").misses("refills");
 }

@@ -30,7 +30,9 @@ fn messages_of_one_kind_share_a_label_while_they_are_close_together() {
         let picture = labels("submit fig=1; submit yam=2; deliver s1->* all");
         assert_eq!(picture.matches("has #2-3").count(), 2, "{picture}");
         let picture = labels("elect s2; dup s2->s3");
-        assert_eq!(picture.matches("vote?×2").count(), 1, "{picture}");
+        assert_eq!(picture.matches("2× vote?").count(), 1, "{picture}");
+        let picture = labels("submit x=2; dup s1->s2 append");
+        assert!(picture.contains("2× #2") && !picture.contains("×2"), "{picture}");
         let picture = labels("set delay 10; submit fig=1; tick 5; submit yam=2");
         assert!(
             picture.contains("#2") && picture.contains("#3") && !picture.contains("#2-3"),

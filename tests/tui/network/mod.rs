@@ -8,5 +8,6 @@ mod follow;
 mod messages;
 mod partitions;
 pub mod regions;
+mod selection;
 mod timers;
 mod votes;

@@ -29,8 +29,8 @@ impl App {
         }
     }
 
-    /// Does the first of these that has an effect: close an overlay, stop the work, return to the newest event, close the
-    /// RPC or end the role play.
+    /// Does the first of these that has an effect: close an overlay, stop the work, return to the newest event, leave the
+    /// list of messages, close the RPC or end the role play.
     fn cancel_topmost(&mut self) {
         let has_closed = self.ui.close();
         if has_closed {
@@ -42,6 +42,10 @@ impl App {
         }
         let has_moved = self.ui.follow_newest();
         if has_moved {
+            return;
+        }
+        if self.view().is_in_message_list() {
+            self.ui.focus_pane(Pane::Logs);
             return;
         }
         self.close_rpc();
@@ -64,8 +68,8 @@ impl App {
                 }
             }
             match self.ui.text.page {
-                // In a task, Esc first deselects the message, which a key may have selected automatically.
-                Some(Page::Task(_)) if self.ui.focused_pane() == Pane::Network => {
+                // Esc first deselects the message, which a key may have selected automatically.
+                _ if self.ui.focused_pane() == Pane::Network => {
                     self.ui.focus_pane(Pane::Logs);
                     self.ui.is_text_focused = true;
                     return;

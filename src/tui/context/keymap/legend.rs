@@ -26,7 +26,7 @@ const SIGNS: [(&str, &str, &[&str]); 26] = [
     ("▸s3", "beside a role, or on a card in Network: it voted for s3", &["▸s9 ", "voted s9", "CANDIDATE"]),
     ("• ·", "on a link: a heartbeat (an append without entries); its reply", &["•", "heartbeat"]),
     ("? #7-8", "on a link: a vote request; entries 7 and 8; #6? checks entry 6", &["vote?", "RequestVote", "AppendEntries", "#9↓", "↙#9", "#9↘", "↑#9", "←#9", "#9→", "↖#9", "#9↗"]),
-    ("yes no", "replies (short: y, n or a red arrow); ok7: has #7; ✗: lost; ×2: twice", &["yes", "has #9", "refusal", "rejection", "repl", " lost"]),
+    ("yes no", "replies (short: y, n or a red arrow); ok7: has #7; ✗: lost; 2×: twice", &["yes", "has #9", "refusal", "rejection", "repl", " lost"]),
     ("◇ 3?", "a pre-candidate; on a link: would you vote for me in term 3?", &["PRE", "PreVote"]),
     ("★ ▸ ✗", "in the lanes of Why: the sender; who acts on it; who never got it", &["─▸", "◂─"]),
     ("▪ ▴ //", "in Time: a commit; a restart; compressed idle ticks; ◇: a timeout", &["─ Time ", "━ Time "]),

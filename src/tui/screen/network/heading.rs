@@ -42,6 +42,7 @@ impl Kind {
     fn of(view: &View<'_>, flight: &InFlight) -> Self {
         let is_no = MessageSummary::of(&flight.envelope).is_yes() == Some(false);
         match flight.envelope.message.kind() {
+            _ if view.hides_verdict(flight) => Self::Reply,
             MessageKind::VoteReply | MessageKind::PreVoteReply if is_no => Self::Refusal,
             _ if is_no => Self::Rejection,
             MessageKind::Heartbeat if is_routine(view, flight) => Self::Heartbeat,

@@ -72,7 +72,7 @@ pub(super) fn draw_list(view: &View<'_>, receiver: NodeId, list: Rect, buffer: &
             pen.text(&format!("{sender}{}{receiver} ", theme.signs.next), theme.text());
         }
         let width = pen.room().saturating_sub(columns(&counter));
-        pen.cut(&describe(oldest), width, theme.loud()).text(&counter, theme.label());
+        pen.cut(&describe(view, oldest), width, theme.loud()).text(&counter, theme.label());
     }
 }
 

@@ -153,7 +153,9 @@ impl MessageSign {
             let look = if view.ui.is_running { SignLook::MovingDot } else { SignLook::Dot };
             return Self::with(Content::symbol(symbol), look);
         }
-        let sign = if MessageSummary::of(&flight.envelope).is_yes() == Some(false) {
+        let sign = if view.hides_verdict(flight) {
+            Self::with(Content::fixed("reply", "reply", signs.free), SignLook::Symbol(term))
+        } else if MessageSummary::of(&flight.envelope).is_yes() == Some(false) {
             Self::reply(false, term)
         } else {
             Self::with(Content::of(view, flight), SignLook::Chip(term))
@@ -229,13 +231,14 @@ impl MessageSign {
             ],
             Content::Fixed(wordings) => wordings.clone(),
         };
-        for wording in &mut wordings[..2] {
+        for (wording, gap) in wordings.iter_mut().zip([" ", ""]) {
             if self.is_held {
                 wording.insert(0, theme.signs.held);
             }
             if self.copies > 1 {
-                *wording =
-                    format!("{wording}{}{}", if theme.is_ascii() { '*' } else { '×' }, self.copies);
+                // After a command, the count would look like a part of its value.
+                let times = if theme.is_ascii() { '*' } else { '×' };
+                *wording = format!("{}{times}{gap}{wording}", self.copies);
             }
         }
         if self.is_held {

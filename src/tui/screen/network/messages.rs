@@ -21,7 +21,7 @@ use ratatui::layout::{Position, Rect};
 const RING_HEIGHT_MIN: u16 = 7;
 /// A ring with fewer rows is hidden if the list overflows.
 const RING_HEIGHT_LARGE: u16 = 11;
-/// From this width on, a message shows its number and its time to arrival.
+/// From this width on, a message shows its number.
 const WIDTH_WITH_DETAILS: u16 = 44;
 const NUMBER_WIDTH: u16 = 6;
 
@@ -41,12 +41,12 @@ struct Row<'a> {
 }
 
 impl<'a> Row<'a> {
-    fn in_flight(flight: &'a InFlight) -> Self {
+    fn in_flight(view: &View<'_>, flight: &'a InFlight) -> Self {
         Self {
             number: flight.number,
             from: flight.envelope.from,
             to: flight.envelope.to,
-            description: describe(flight),
+            description: describe(view, flight),
             flight: Some(flight),
         }
     }
@@ -73,9 +73,7 @@ fn ring_height(view: &View<'_>, pane_height: u16) -> u16 {
         let height = pane_height.saturating_sub(inbox::height(view, receiver));
         return if height < RING_HEIGHT_MIN { 0 } else { height };
     }
-    let has_focus = view.ui.focused_pane() == Pane::Network && !view.ui.is_on_text();
-    let shows_list =
-        has_focus && !view.ui.is_running && view.playing_as.is_none() && view.message_count() > 0;
+    let shows_list = view.is_in_message_list() && !view.ui.is_running && view.message_count() > 0;
     if !shows_list {
         return pane_height;
     }
@@ -119,7 +117,7 @@ pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
     let extent = extent(view, list);
     let scroll = view.ui.visible_scroll(Pane::Network, extent);
     // The lost messages follow those in flight.
-    let in_flight = view.cluster.flights_by_arrival(scroll.top).map(Row::in_flight);
+    let in_flight = view.cluster.flights_by_arrival(scroll.top).map(|it| Row::in_flight(view, it));
     let lost_above = scroll.top.saturating_sub(view.cluster.flight_count());
     let lost = view.simulation.feed().lost().skip(lost_above).map(Row::lost);
     for (line, row) in (0..list.height).zip(in_flight.chain(lost).take(extent.page)) {
@@ -150,8 +148,10 @@ fn draw_row(view: &View<'_>, row: &Row<'_>, is_selected: bool, is_wide: bool, pe
         None => "lost".to_owned(),
         Some(_) if view.is_replay() => String::new(),
         Some(flight) if !flight.is_deliverable() => "held".to_owned(),
-        Some(flight) if is_wide => arrival(view, flight),
-        Some(_) => String::new(),
+        Some(flight) => {
+            let width = pen.room().saturating_sub(columns(&row.description) + 1);
+            words::first_that_fits(arrival_wordings(view, flight), width)
+        }
     };
     let status_style = if row.flight.is_some() { theme.label() } else { theme.lost() };
     let reserved = if status.is_empty() { 0 } else { columns(&status) + 1 };
@@ -174,7 +174,7 @@ fn overflow_text(view: &View<'_>, above: usize, below: usize) -> String {
 }
 
 /// `vote request`, `append #4-5`, `vote reply: no`.
-pub(super) fn describe(flight: &InFlight) -> String {
+pub(super) fn describe(view: &View<'_>, flight: &InFlight) -> String {
     let envelope = &flight.envelope;
     let kind = envelope.message.kind();
     if let Message::AppendEntries(append) = &envelope.message
@@ -184,16 +184,22 @@ pub(super) fn describe(flight: &InFlight) -> String {
         let last = append.prev.index.plus(append.entries.len() as u64);
         return format!("append {}", words::entries(first, last));
     }
-    match MessageSummary::of(envelope).is_yes() {
+    match MessageSummary::of(envelope).is_yes().filter(|_| !view.hides_verdict(flight)) {
         Some(true) => format!("{}: yes", kind.name()),
         Some(false) => format!("{}: no", kind.name()),
         None => kind.name(),
     }
 }
 
-fn arrival(view: &View<'_>, flight: &InFlight) -> String {
+/// When a message is due, longest wording first. The last is empty, because what a message says matters more.
+fn arrival_wordings(view: &View<'_>, flight: &InFlight) -> [String; 4] {
     match flight.due.0.saturating_sub(view.cluster.now().0) {
-        0 => "due now".to_owned(),
-        ticks => format!("in {}", words::count(ticks, "tick", "ticks")),
+        0 => ["due now", "now", "+0", ""].map(str::to_owned),
+        ticks => [
+            format!("in {}", words::count(ticks, "tick", "ticks")),
+            format!("in {ticks}"),
+            format!("+{ticks}"),
+            String::new(),
+        ],
     }
 }
