@@ -56,3 +56,37 @@ fn the_help_search_ranks_a_match_by_name_first() {
     let mut window = TestWindow::of(3);
     window.keys("? r u l e Enter").sees("Begin with these");
 }
+
+#[test]
+fn a_word_for_an_action_finds_its_key_first() {
+    let table = [
+        ("x", "kill,Crash,shut down,kill a node"),
+        ("r", "restart,reboot,revive,restart the server"),
+        ("P", "freeze,suspend,pause a server"),
+        ("space", "run,pause"),
+        ("t", "elect,campaign"),
+        ("p", "split,partition,split the network"),
+        ("i", "isolate,disconnect,cut off"),
+        ("H", "heal,reconnect"),
+        ("d", "drop,lose a message"),
+        ("D", "duplicate"),
+        (">", "delay,postpone"),
+        ("<", "deliver"),
+        ("o", "hold,release"),
+        ("c", "write,put,get,delete,submit"),
+        ("b", "rewind"),
+        ("u", "undo"),
+        ("U", "redo"),
+        ("R", "reset,start over"),
+        ("W", "save,export"),
+        ("q", "quit,exit"),
+    ];
+    for (key, searches) in table {
+        for search in searches.split(',') {
+            let shown = with_stored_key().keys("?").keys(&search.replace(' ', " space ")).shown();
+            let first = shown.lines().skip_while(|line| !line.contains("Keys for")).nth(1);
+            let selected = first.and_then(|line| line.strip_prefix('▌')?.split_whitespace().next());
+            assert_eq!(selected, Some(key), "{search}:\n{shown}");
+        }
+    }
+}

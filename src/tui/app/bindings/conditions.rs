@@ -8,7 +8,6 @@ use crate::tui::context::View;
 use crate::tui::state::Pane;
 use crate::tui::state::played_server::PlayedServer;
 
-pub(super) const DOWN: &str = "NODE is down: r starts it";
 /// The message at the end of a play.
 pub const AT_END: &str = "this is the end of the play: R goes back, L lists more";
 const PAUSED: &str = "NODE is paused: P resumes it";
@@ -60,6 +59,17 @@ pub(super) fn hidden_in_role_play(view: &View<'_>) -> Option<&'static str> {
     refuse_if(view.playing_as.is_some(), ONLY_OWN)
 }
 
+pub(super) fn down(view: &View<'_>) -> Option<&'static str> {
+    damaged(view).or(refuse_if(!view.selected().is_up(), "NODE is down: r starts it"))
+}
+
+pub(super) fn damaged(view: &View<'_>) -> Option<&'static str> {
+    refuse_if(
+        view.selected().damage().is_some(),
+        "NODE is down, and its disk is damaged: w says more",
+    )
+}
+
 pub(super) fn no_message(view: &View<'_>) -> Option<&'static str> {
     refuse_if(view.focused_message().is_none(), NO_MESSAGE)
 }
@@ -69,7 +79,7 @@ pub(super) fn nothing_to_deliver(view: &View<'_>) -> Option<&'static str> {
     if view.playing_as.is_some() {
         Some(ONLY_OWN)
     } else if !receiver.is_up() {
-        Some(DOWN)
+        down(view)
     } else if receiver.is_paused() {
         Some(PAUSED)
     } else if view.cluster.flight_count() == 0 {
@@ -84,7 +94,7 @@ pub(super) fn nothing_to_deliver(view: &View<'_>) -> Option<&'static str> {
 pub(super) fn no_election_timer(view: &View<'_>) -> Option<&'static str> {
     let node = view.selected();
     if !node.is_up() {
-        Some(DOWN)
+        down(view)
     } else if node.is_paused() {
         Some(PAUSED)
     } else if node.role() == Some(Role::Leader) {

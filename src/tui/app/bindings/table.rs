@@ -19,7 +19,7 @@
 
 use super::answers;
 use super::conditions::{
-    AT_START, DOWN, ends_role_play, hidden_in_role_play, is_task_done, no_details_to_open,
+    AT_START, damaged, down, ends_role_play, hidden_in_role_play, is_task_done, no_details_to_open,
     no_election_timer, no_message, no_next_statement, no_question_open, nothing_to_close,
     nothing_to_deliver, refuse_if, shows_choices, shows_story_page,
 };
@@ -138,6 +138,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     })
     .footer(11),
     row(KeyGroup::Time, &[char_key('U', |app| app.run_handler(App::redo))], Always("redo"))
+        .id(BindingId::Redo)
         .help("redo the action that was undone")
         .refusal(|view| {
             refuse_if(
@@ -204,6 +205,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(1)
     .not_in_browser(),
     row(KeyGroup::Time, &[char_key('R', App::start_over)], Always("start over"))
+        .id(BindingId::StartOver)
         .help("reset the run; in a lesson, restart its last question or task"),
     row(KeyGroup::Lesson, ANSWERS, Always("answer"))
         .spelled("A-D")
@@ -356,7 +358,9 @@ pub static BINDINGS: &[KeyBinding] = &[
     .id(BindingId::Crash)
     .help("crash the selected server: it loses its memory and keeps its disk")
     .verb("crash s1")
-    .refusal(|view| refuse_if(!view.selected().is_up(), "NODE is already down: r starts it"))
+    .refusal(|view| {
+        damaged(view).or(refuse_if(!view.selected().is_up(), "NODE is already down: r starts it"))
+    })
     .footer(8),
     row(
         KeyGroup::Nodes,
@@ -376,7 +380,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .id(BindingId::PauseServer)
     .help("pause the selected server's process, or resume it")
     .verb("pause s1, resume s1")
-    .refusal(|view| refuse_if(!view.selected().is_up(), DOWN)),
+    .refusal(down),
     row(
         KeyGroup::Nodes,
         &[char_key('t', |app| app.act_on_server(NodeAction::Elect))],

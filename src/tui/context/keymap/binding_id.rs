@@ -11,6 +11,8 @@ pub(crate) enum BindingId {
     FollowServer,
     Back,
     Undo,
+    Redo,
+    StartOver,
     Fork,
     Faster,
     Slower,

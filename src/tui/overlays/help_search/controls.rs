@@ -6,8 +6,8 @@ use crate::session::ShippedPlay;
 use crate::session::course::figures;
 use crate::sim::play::settings::{SETTINGS, SettingRow};
 use crate::sim::play::verbs::verbs;
-use crate::tui::context::keymap::BindingId;
 use crate::tui::context::keymap::help::{self, HelpLine};
+use crate::tui::context::keymap::{BindingId, KeyGroup};
 use crate::tui::context::window_verbs::all_window_verbs;
 use crate::tui::context::{View, play_titles};
 use crate::tui::overlays::lists::actions::{self, MenuAction};
@@ -70,6 +70,47 @@ const ESSENTIAL_KEYS: [(&str, &[(Control, &str)]); 4] = [
     ),
 ];
 
+/// The words for each key's action. If keys share a word, the likeliest comes first.
+const ACTION_WORDS: &[(BindingId, &str)] = &[
+    (BindingId::RunOrPause, "run, pause, resume, start, stop, continue, unpause"),
+    (BindingId::Tick, "tick, advance, wait"),
+    (BindingId::Step, "step"),
+    (BindingId::FollowServer, "follow"),
+    (BindingId::Back, "back, go back, rewind"),
+    (BindingId::Undo, "undo, revert"),
+    (BindingId::Redo, "redo"),
+    (BindingId::Fork, "fork, branch off"),
+    (BindingId::Faster, "faster, speed up"),
+    (BindingId::Slower, "slower, slow down"),
+    (BindingId::SelectServer, "select"),
+    (
+        BindingId::Crash,
+        "crash, kill, stop, fail, terminate, shut down, shutdown, take down, power off",
+    ),
+    (
+        BindingId::Restart,
+        "restart, start, reboot, revive, recover, resurrect, bring back, power on",
+    ),
+    (BindingId::StartOver, "reset, start over, start again, restart"),
+    (BindingId::PauseServer, "pause, resume, unpause, freeze, unfreeze, suspend"),
+    (BindingId::Elect, "elect, campaign, time out, start election"),
+    (BindingId::Deliver, "deliver"),
+    (BindingId::Split, "split, partition, netsplit"),
+    (BindingId::Heal, "heal, reconnect, connect, unpartition"),
+    (BindingId::Isolate, "isolate, disconnect, cut off, unplug, rejoin, reconnect"),
+    (BindingId::DropMessage, "drop, lose, discard"),
+    (BindingId::DuplicateMessage, "dup, duplicate"),
+    (BindingId::HoldMessages, "hold, release, block"),
+    (BindingId::DelayMessage, "delay, postpone, reorder"),
+    (BindingId::Write, "write, set, put, get, read, delete, del, submit, propose"),
+    (BindingId::Load, "load"),
+    (BindingId::Explain, "explain"),
+    (BindingId::Details, "inspect"),
+    (BindingId::Save, "save, export"),
+    (BindingId::Zoom, "zoom, maximize, maximise"),
+    (BindingId::Quit, "quit, exit"),
+];
+
 /// The lines that do not depend on the window's state. They are cached, because the search runs after every keystroke.
 static FIXED_LINES: LazyLock<Vec<(HelpItem, String)>> = LazyLock::new(|| {
     let mut lines = titled("Statements", statement_lines());
@@ -99,11 +140,46 @@ pub(super) fn all_keys(beneath: &View<'_>) -> Vec<HelpItem> {
     help::help("", beneath).into_iter().map(HelpItem::from).collect()
 }
 
-/// The lines that contain every keyword, grouped under their headings. The keywords must be in lower case.
-pub(super) fn matching(keywords: &[&str], beneath: &View<'_>) -> Vec<HelpItem> {
+/// The keys for a search that only names an action, perhaps with its object: `kill`, `pause a server`.
+pub(super) fn keys_for_action(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
+    let mut words: Vec<_> = search.split_whitespace().collect();
+    words.retain(|word| !["a", "an", "the"].contains(word));
+    let groups: &[_] = match words.last().copied() {
+        Some("server" | "node") => &[KeyGroup::Nodes, KeyGroup::Network],
+        Some("network") => &[KeyGroup::Network],
+        Some("message" | "packet") => &[KeyGroup::Messages],
+        Some("key" | "value") => &[KeyGroup::Clients],
+        _ => &[],
+    };
+    if !groups.is_empty() {
+        words.pop();
+    }
+    let action = words.join(" ");
+    let mut lines = Vec::new();
+    for &(id, names) in ACTION_WORDS {
+        if names.split(", ").any(|name| name == action) {
+            let binding = beneath.keymap.binding(id);
+            if groups.is_empty() || groups.contains(&binding.group) {
+                lines.extend(
+                    help::row_for_binding(id, binding.sentence, beneath).map(HelpItem::from),
+                );
+            }
+        }
+    }
+    lines
+}
+
+/// The lines that contain every keyword, grouped under their headings. The keywords must be in lower case. The
+/// keys in `listed` are left out.
+pub(super) fn matching(
+    keywords: &[&str],
+    listed: &[HelpItem],
+    beneath: &View<'_>,
+) -> Vec<HelpItem> {
     let (subject, action_lines) = menu_lines(beneath);
     let mut lines = titled(&format!("Actions: {subject}"), action_lines);
     lines.extend(all_keys(beneath));
+    lines.retain(|item| listed.iter().all(|key| key.line != item.line));
     let current_lines = with_search_texts(lines);
 
     let keywords: Vec<_> = keywords.iter().map(|&word| (word, usual_spelling(word))).collect();

@@ -1,4 +1,5 @@
 //! Help contents and search. The help starts with the essential keys. A search lists explanations first, and then controls.
+//! Only a word for an action has its key above the explanations.
 //!
 //! [`ranking`] chooses among the [`answers`] and the manual's [`sections`], by an [`index`] of their [`words`] and by
 //! the question's [`intent`]. A *certain* (high-confidence) match is shown in full. If there is none, the start of the
@@ -115,17 +116,20 @@ pub(crate) fn matching_lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> 
     if let Some(number) = figures::number_in(search.trim_end_matches('?')) {
         return controls::figure_lines(number);
     }
-    let mut lines = section_lines(&search);
+    let keys = controls::keys_for_action(&search, beneath);
     let Results { certain, choices } = ranking::find(&search, beneath.ui.preferences.in_browser);
-    let mut controls = controls::matching(&words::keywords(&search), beneath);
+    let mut controls = controls::matching(&words::keywords(&search), &keys, beneath);
     if is_question(&search) && !choices.is_empty() && controls.len() > QUESTION_CONTROLS_MAX {
-        controls = controls::matching(&[&search], beneath);
+        controls = controls::matching(&[&search], &keys, beneath);
     }
-    if lines.is_empty() && certain.is_empty() {
+    let mut lines = titled("Keys for this action", keys);
+    let sections = section_lines(&search);
+    if sections.is_empty() && certain.is_empty() {
         lines.extend(guess_lines(&search, &choices, beneath));
         lines.extend(controls);
         return lines;
     }
+    lines.extend(sections);
     lines.extend(full_lines(&certain, beneath));
     let related = titled("See also", choice_lines(&choices));
     // A word or two may well be the name of a key or a statement, which must be visible too.
@@ -231,7 +235,8 @@ pub(crate) fn is_question(search: &str) -> bool {
 /// Returns the line that the cursor starts on. Prefers a key or a statement whose name was typed. Next, if the top
 /// result is only a guess, prefers a line that contains the typed phrase. Falls back to the first line.
 pub(crate) fn best_line(search: &str, beneath: &View<'_>) -> usize {
-    if search.trim().is_empty() || is_question(search) {
+    let names_action = !controls::keys_for_action(&normalized(search), beneath).is_empty();
+    if search.trim().is_empty() || is_question(search) || names_action {
         return FIRST_LINE;
     }
     let lines = lines(search, beneath);
