@@ -131,6 +131,11 @@ impl Chaos {
         }
     }
 
+    /// Whether the cluster has settled, so that the next action is at most [`REST_TICKS`] away.
+    pub(crate) fn is_about_to_act(&self) -> bool {
+        self.is_resting
+    }
+
     /// Returns the action to perform now, if it is time for one.
     pub(crate) fn next_action(&mut self, facts: &Facts<'_>) -> Option<Choice> {
         let now = facts.view.now();

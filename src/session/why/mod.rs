@@ -9,7 +9,7 @@ pub mod lost_writes;
 
 use super::feed::Feed;
 use super::simulation::Simulation;
-use crate::raft::ids::{Index, Term};
+use crate::raft::ids::{Index, Term, Tick};
 use crate::raft::node::Event;
 use crate::raft::node::event::{CommitCause, words};
 use crate::raft::transport::MessageNumber;
@@ -25,6 +25,7 @@ use crate::sim::play::print::statement_text;
 use crate::sim::play::run::Run;
 use crate::sim::play::script::{Failure, Script};
 use crate::sim::play::statement::{Instruction, Statement};
+use crate::sim::play::verbs::instruction_text;
 use lost_writes::WriteHistory;
 
 /// How many ticks a possible future runs.
@@ -62,6 +63,20 @@ impl Simulation {
     pub(crate) fn writes(&self) -> WriteHistory<'_> {
         let has_replies = self.following.is_none();
         WriteHistory { history: &self.history, feed: self.feed(), has_replies }
+    }
+
+    /// The first recorded action that going forward repeats, and its tick. Predictions do not know of it.
+    pub(crate) fn repeated_action(&self) -> Option<(String, Tick)> {
+        if !self.replays_known_path() {
+            return None;
+        }
+        let mut records = self.history.actions_ahead();
+        records.find_map(|record| Some((instruction_text(&record.what()?), record.from.tick)))
+    }
+
+    /// Whether going forward repeats an action at this tick or earlier, and so may contradict a prediction for it.
+    pub(crate) fn repeats_action_by(&self, tick: Tick) -> bool {
+        self.repeated_action().is_some_and(|(_, action_tick)| action_tick <= tick)
     }
 
     /// Answers a question about the present.

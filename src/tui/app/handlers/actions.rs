@@ -1,5 +1,6 @@
 //! Handlers for the keys that act on the cluster. Each key performs one action of the play language.
 
+use crate::raft::node::event::EventKind;
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{
@@ -7,6 +8,7 @@ use crate::sim::cluster::action::{
     NodeSelector, Pick,
 };
 use crate::sim::cluster::event::{Fact, Outcome, Refusal};
+use crate::sim::explain::why::ahead::{is_event, wait_for};
 use crate::sim::play::print::action_text;
 use crate::sim::play::statement::Instruction;
 use crate::tui::app::refusal::KeyResult;
@@ -117,6 +119,8 @@ impl App {
         let is_stuck = view.leader().is_none()
             && view.flight_count() == 0
             && view.setup().node.election_ticks.is_none()
+            && self.simulation.chaos.is_none()
+            && self.simulation.repeated_action().is_none()
             && !self.simulation.would_leave_story();
         if self.ui.is_running && is_stuck {
             self.ui.say(NO_TIMERS);
@@ -169,13 +173,23 @@ impl App {
         );
         // The client started by `load` keeps writing, so its refusals are not reported.
         if is_current && is_refusal && view.load().is_none() {
-            let advice = match view.setup().node.election_ticks {
-                None => "; t makes a server ask for votes",
-                Some(_) if self.ui.is_running => "",
-                Some(_) => "; space lets the servers elect one",
-            };
+            let advice = self.advice_without_leader();
             self.ui.say_as_fallback(format!("refused: there is no leader{advice}"));
         }
+    }
+
+    fn advice_without_leader(&self) -> &'static str {
+        let view = self.view();
+        if view.playing_as.is_none() && view.facts.has_no_quorum() {
+            return ", and no server reaches a majority";
+        }
+        if !view.has_timers() {
+            return "; t makes a server ask for votes";
+        }
+        let should_wait = !self.ui.is_running
+            && wait_for(view.cluster, is_event(None, EventKind::Leader))
+                .is_ok_and(|win| !self.simulation.repeats_action_by(win.event.tick));
+        if should_wait { "; space lets the servers elect one" } else { "" }
     }
 
     pub fn selected_message(&self) -> Option<MessageNumber> {

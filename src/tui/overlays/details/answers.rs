@@ -9,10 +9,12 @@ use crate::session::why::lost_writes::Deletion;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::why::{Answer, Reason, WhyQuestion};
 use crate::sim::play::names::node_word;
-use crate::tui::context::keymap::KeyBinding;
+use crate::tui::context::keymap::{BindingId, KeyBinding};
 use crate::tui::context::sheet::{Sheet, SheetRow};
 use crate::tui::context::{View, words};
 use crate::tui::state::{Mode, Subject};
+
+const ACTION_CHARS_MAX: usize = 40;
 
 impl Subject {
     /// The answers for the current moment.
@@ -53,6 +55,9 @@ fn answers_about(simulation: &Simulation, node: NodeId) -> Vec<Answer> {
 pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
     let (first, others) = view.ui.opened.answers.split_first()?;
     let mut sheet = Sheet::titled(first.question.clone());
+    if matches!(view.ui.opened.asked, Some(Subject::About(_) | Subject::Question(_))) {
+        add_caveat(view, &mut sheet);
+    }
     // `Answer` is a released type and cannot get a field for the kind of question, so look at its text.
     if first.question.starts_with("why") {
         sheet.group("because");
@@ -77,6 +82,18 @@ pub(super) fn sheet(view: &View<'_>) -> Option<Sheet> {
         ));
     }
     Some(sheet)
+}
+
+/// Predictions assume that only time passes. Says so if the clock would also bring an action.
+pub(super) fn add_caveat(view: &View<'_>, sheet: &mut Sheet) {
+    if let Some((action, tick)) = view.simulation.repeated_action() {
+        let action = words::clipped(action.as_bytes(), ACTION_CHARS_MAX);
+        sheet.text(format!(
+            "(predictions leave out the recorded `{action}` at tick {tick}, which s repeats)"
+        ));
+    } else if view.simulation.chaos.is_some() {
+        sheet.text("(predictions leave out what chaos will do)");
+    }
 }
 
 fn add_answer(view: &View<'_>, answer: &Answer, sheet: &mut Sheet) {
@@ -111,6 +128,12 @@ fn rule_citation(view: &View<'_>, reason: &Reason) -> String {
 fn keys_for(statement: &str, view: &View<'_>) -> Option<String> {
     let words: Vec<_> = statement.split(' ').collect();
     let binding = view.keymap.bindings.iter().find(|binding| is_binding_for(binding, &words))?;
+    if binding.is(BindingId::Tick) && view.simulation.repeated_action().is_some() {
+        // The key alone would repeat that action. The typed statement does not.
+        let fork = view.keymap.binding(BindingId::Fork);
+        let can_fork = (fork.refusal)(view).is_none();
+        return can_fork.then(|| words::key_sequence([fork.shown(), binding.shown()]));
+    }
     match server_to_select(&words, view) {
         None => Some(binding.shown()),
         Some(server @ NodeId(1..=9)) => Some(words::keys_for_server(view, server, binding)),

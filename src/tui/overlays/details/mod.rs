@@ -133,6 +133,9 @@ fn in_flight_sheet(view: &View<'_>, flight: &InFlight) -> Sheet {
     sheet.group("on the way");
     sheet.fact("sent", format!("tick {}", flight.sent));
     sheet.fact_with("arrives", format!("tick {}", flight.due), arrival_remark(view, flight));
+    if view.simulation.repeats_action_by(flight.due) || view.simulation.chaos.is_some() {
+        answers::add_caveat(view, &mut sheet);
+    }
     add_prediction(view, flight, &mut sheet);
     // The paper has no pre-votes, transfers or rounds, and its append replies have fewer fields.
     sheet.group(match envelope.message {
@@ -160,6 +163,8 @@ fn arrival_remark(view: &View<'_>, flight: &InFlight) -> String {
         "held until it is released".to_owned()
     } else if flight.waiting {
         format!("waits: {} is {}", flight.envelope.to, view.cluster.paused_word())
+    } else if view.cluster.node(flight.envelope.to).is_some_and(|receiver| !receiver.is_up()) {
+        format!("lost if {} is still down", flight.envelope.to)
     } else {
         let ticks_left = flight.due.0.saturating_sub(view.cluster.now().0);
         format!("in {}", words::count(ticks_left, "tick", "ticks"))

@@ -1,6 +1,7 @@
 //! The footer's advice in a contested election: which candidate reaches a voter first, and the keys to change that.
 
 use crate::raft::ids::NodeId;
+use crate::session::chaos::Chaos;
 use crate::sim::explain::election::{self, Advice, Choice, Election};
 use crate::tui::context::View;
 use crate::tui::context::keymap::BindingId;
@@ -23,10 +24,11 @@ pub(crate) fn advice(view: &View<'_>) -> Option<Advice> {
 fn can_follow_advice(view: &View<'_>) -> bool {
     let simulation = view.simulation;
     // Advice would contradict a play or a task. After going back in time, `s` repeats recorded actions, so predictions
-    // would be wrong.
+    // would be wrong. Chaos can spoil them too.
     let has_script = simulation.narrator().can_continue()
         || simulation.attempt().is_some()
-        || simulation.known_next_actions().is_some();
+        || simulation.repeated_action().is_some()
+        || simulation.chaos.as_ref().is_some_and(Chaos::is_about_to_act);
     // With a client that writes all the time, looking ahead would make each key slow.
     let is_busy = view.ui.is_running || simulation.is_busy() || view.cluster.load().is_some();
     let needs_other_keys = view.top_pane().is_some() || view.ui.focused_pane() == Pane::Network;
