@@ -84,7 +84,7 @@ fn events_of_real_servers_are_not_attributed_to_the_user() {
     window.app.follow_servers();
     window.sees("silent").sees("it has recorded nothing for some time").misses("you or the play");
     // This pause is the user's.
-    window.keys("1 P").sees("you or the play asked for it");
+    window.keys("1 P / s1 is paused Enter Enter").sees("you or the play asked for it");
 }
 
 #[test]

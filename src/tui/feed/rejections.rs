@@ -8,7 +8,7 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use std::collections::BTreeSet;
 
-/// A follower's rejections of one leader's appends, until it accepts entries or enters another term.
+/// A follower's rejections of one leader's appends, until it accepts entries, enters another term or restarts.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) struct RejectionSeries {
     follower: Option<NodeId>,
@@ -29,12 +29,13 @@ impl RejectionSeries {
         event.node == self.follower
             && matches!(
                 event.fact,
-                Fact::Node(
-                    Event::Taken { .. }
-                        | Event::Installed { .. }
-                        | Event::TermAdopted { .. }
-                        | Event::Campaign { .. }
-                )
+                Fact::Restarted { .. }
+                    | Fact::Node(
+                        Event::Taken { .. }
+                            | Event::Installed { .. }
+                            | Event::TermAdopted { .. }
+                            | Event::Campaign { .. }
+                    )
             )
     }
 }

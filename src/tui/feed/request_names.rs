@@ -31,7 +31,11 @@ pub(crate) fn explain_with_request_names(
 }
 
 /// Names a request by its content: `x=5`, `the read of x`. Falls back to its number, `r1`, if it is no longer on record.
-fn request_name(simulation: &Simulation, request: RequestId, display: FormatBytes) -> String {
+pub(crate) fn request_name(
+    simulation: &Simulation,
+    request: RequestId,
+    display: FormatBytes,
+) -> String {
     match simulation.requests().iter().rfind(|record| record.id == request) {
         Some(record) => request_as_noun(&record.what, display),
         None => request.to_string(),

@@ -1,9 +1,10 @@
 //! Rows of the Why pane, grouped from the event feed.
 //!
 //! A row is a step: everything one server did because of one message, timeout or request. Identical steps within a tick
-//! share a row, and so do repetitions. Without a filter, [`super::digest`] then removes routine rows.
+//! share a row, and so do repetitions, but no step moves above one that it may depend on.
+//! Without a filter, [`super::digest`] then removes routine rows.
 
-use super::digest::{condense, has_event, is_rejection, is_scene_setup};
+use super::digest::{condense, has_event, is_rejection, is_routine, is_scene_setup};
 use super::filter::FeedFilter;
 use super::recurrence::{Extension, is_repeat};
 use super::rejections::RejectionSeries;
@@ -18,6 +19,7 @@ use crate::sim::check::Invariant;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::ClusterView;
 use crate::sim::cluster::event::{Cause, EventId, Fact, Loss, Outcome};
+use crate::sim::explain::mentions::sender;
 use std::mem::discriminant;
 
 /// The most rows that may separate similar events that are folded into one row.
@@ -234,8 +236,8 @@ impl RowBuilder<'_> {
         if self.rows.last().is_some_and(|last| last.is_superseded_by(event, self.feed)) {
             self.rows.pop();
         }
-        if matches!(event.fact, Fact::Node(Event::Campaign { .. })) {
-            // Messages lost from here on belong to this election.
+        if matches!(event.fact, Fact::Node(Event::Campaign { .. })) || is_intervention(event) {
+            // Messages lost from here on belong to this election, or to this fault.
             self.folds.clear();
         }
         self.series.retain(|(series, _)| !series.is_ended_by(event));
@@ -419,6 +421,9 @@ impl FeedRow {
         let (Some(last), Some(next)) = (feed.get(self.newest), feed.get(position)) else {
             return false;
         };
+        if leaves_client(last) && leaves_client(next) {
+            return are_in_same_step(last, next);
+        }
         last.node.is_some()
             && can_share_row(last)
             && can_share_row(next)
@@ -454,10 +459,38 @@ fn can_share_row(event: &ClusterEvent) -> bool {
     }
 }
 
-/// Whether the event leaves a client without an answer. It gets its own row, because it would not fit next to what the
-/// server does.
+/// Whether the event leaves a client without an answer. Such events share a row of their own, because they would not fit
+/// next to what the server does.
 pub fn leaves_client(event: &ClusterEvent) -> bool {
     matches!(event.fact, Fact::Answered { outcome: Outcome::Unknown(_), .. })
+}
+
+/// Whether an event changes the cluster from outside, as a crash, a heal or a setting does.
+fn is_intervention(event: &ClusterEvent) -> bool {
+    !matches!(
+        event.fact,
+        Fact::Node(_)
+            | Fact::Lost { .. }
+            | Fact::Written { .. }
+            | Fact::Asked { .. }
+            | Fact::Answered { .. }
+    )
+}
+
+/// Whether a step has to stay below an earlier event: an intervention, a request, or a step of its own server or of the
+/// sender of its message.
+fn must_follow(step: &FeedRow, earlier: &ClusterEvent, feed: &FeedEvents<'_>) -> bool {
+    let server = match earlier.fact {
+        Fact::Asked { .. } => return true,
+        Fact::Lost { to, .. } => Some(to),
+        _ if is_intervention(earlier) => return true,
+        // Of the routine events, only this kind can remain on the screen.
+        Fact::Node(Event::BackedOff { .. }) => earlier.node,
+        _ if is_routine(earlier) => None,
+        _ => earlier.node,
+    };
+    server.is_some()
+        && step.step_events(feed).any(|event| event.node == server || sender(event) == server)
 }
 
 /// Merges the last row into an earlier one of the same tick in which another server did the same.
@@ -481,8 +514,17 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &FeedEvents<'_>) {
                 is_same_decision(a, b) && feed.last_removed(a) == feed.last_removed(b)
             });
         if is_same && !row.has_other_server(first_event.node, feed) {
-            row.others.push(position);
-            rows.pop();
+            // A series of rejections may have begun further up, but is shown at its newest one.
+            let mut between = feed.events[row.newest..position].iter();
+            if !between.any(|event| is_rejection(event) && must_follow(last, event, feed)) {
+                row.others.push(position);
+                rows.pop();
+            }
+            return;
+        }
+        let step_starts = row.place.iter().chain(&row.others);
+        let mut events = step_starts.flat_map(|start| &feed.events[*start..start + row.events]);
+        if events.any(|event| must_follow(last, event, feed)) {
             return;
         }
     }
@@ -499,7 +541,7 @@ fn is_same_decision(a: &ClusterEvent, b: &ClusterEvent) -> bool {
     }
     match (decision_a, decision_b) {
         (Event::Taken { first, last, .. }, Event::Taken { first: first_b, last: last_b, .. }) => {
-            first == first_b && last == last_b
+            first == first_b && last == last_b && sender(a) == sender(b)
         }
         (Event::Commit { from, to, by }, Event::Commit { from: from_b, to: to_b, by: by_b }) => {
             from == from_b && to == to_b && discriminant(by) == discriminant(by_b)

@@ -115,7 +115,8 @@ fn why_does_not_blame_the_user_for_its_faults() {
         guard.count();
         window.pass_ticks(1);
     }
-    window.sees("because chaos caused it").keys("u").line("crash all").sees("you asked for it");
+    window.sees("because chaos caused it").keys("u").line("crash all").misses("chaos caused it");
+    window.keys("/ s5 crashes Enter Enter").sees("you asked for it");
 }
 
 #[test]

@@ -173,8 +173,10 @@ fn actions_of_a_saved_run_are_not_attributed_to_the_viewer() {
     window.keys("' end Enter / THE RULE Enter").sees("the saved run asked for it");
     window.keys("w").misses("you or the play").keys("Esc");
     // Actions after its end, or on a different branch, are the viewer's.
-    window.keys("3 P").sees("because you or the play asked for it");
-    window.keys("PgUp PgUp PgUp 4 P").sees("because you or the play asked for it");
+    for keys in ["3 P", "PgUp PgUp PgUp 4 P"] {
+        window.keys(keys).misses("asked for it").keys("/ is paused Enter Enter");
+        window.sees("because you or the play asked for it").keys("Esc");
+    }
 }
 
 #[test]

@@ -3,5 +3,7 @@
 mod answers;
 mod counts;
 mod false_sentences;
+mod order;
 mod pane;
+mod predictions;
 mod rows;

@@ -116,7 +116,18 @@ fn every_client_left_without_an_answer_is_named() {
     let mut window = TestWindow::of(3).sized(120, 40);
     window.line("elect s1; settle; partition s1 | s2 s3; submit s1 set x 6; submit s1 set x 7");
     window.line("elect s2; settle; heal; settle; tick 3");
-    window.sees("leaves the client of x=6 without").sees("leaves the client of x=7 without");
+    window.sees("s1 leaves the clients of x=6 and x=7 without an answer");
+}
+
+#[test]
+fn clients_that_are_left_together_share_one_line() {
+    let writes = "submit city=paris; submit set fruit \"red apple\"; submit get name";
+    for ending in ["crash s1", "elect s2; settle; heal; until event stepped-down s1"] {
+        let mut window = after(4, &format!("elect s1; settle; isolate s1; {writes}; {ending}"));
+        window.keys("/ paris without Enter").sees("s1 leaves 3 clients without an answer");
+        window.sees("could answer city=paris, fruit=").sees("and the read of name");
+        assert_eq!(window.shown().matches("s1 leaves").count(), 1);
+    }
 }
 
 #[test]
@@ -141,8 +152,15 @@ fn the_reason_for_a_vote_gives_both_conditions() {
 }
 
 #[test]
-fn a_crash_says_who_caused_it() {
-    TestWindow::of(3).keys("x").sees("because you asked for it; it");
+fn why_gives_the_effect_of_your_action_and_does_not_say_that_you_asked() {
+    for (keys, effect) in [
+        ("x", "s1 crashes it loses its memory"),
+        ("i", "messages on a cut link are lost"),
+        ("i H", "messages that were lost stay lost"),
+        ("P", "it keeps its memory"),
+    ] {
+        TestWindow::of(3).keys(keys).sees(effect).misses("asked for it");
+    }
 }
 
 #[test]

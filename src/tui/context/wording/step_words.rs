@@ -3,7 +3,7 @@
 //! Only the obvious is left out, and a refusal has its reason in the sentence itself. If the sentence does not fit, the
 //! clauses use their brief forms, and the pane wraps the result.
 
-use super::words::clipped_for_line;
+use super::words::{clipped_for_line, first_that_fits};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Event;
 use crate::raft::node::event::words::{Actor, count, entries, nodes};
@@ -11,7 +11,7 @@ use crate::raft::node::event::{AppendDenial, CampaignCause};
 use crate::raft::text::join_with;
 use crate::session::feed::retries::is_lasting_loss;
 use crate::sim::cluster::ClusterEvent;
-use crate::sim::cluster::event::{Cause, EventId, Fact, Outcome};
+use crate::sim::cluster::event::{Cause, EventId, Fact, Outcome, UnknownReason, since};
 use crate::sim::explain::{Explanation, is_ignored_reply};
 use crate::tui::context::View;
 use crate::tui::context::deletions::Deletion;
@@ -22,15 +22,17 @@ use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::recurrence::{Extension, is_repeat};
 use crate::tui::feed::refusals::{ShortReason, short_reason};
 use crate::tui::feed::rejections::{RejectionCount, count_rejections};
-use crate::tui::feed::request_names::explain_with_request_names;
-use crate::tui::feed::rows::FeedRow;
+use crate::tui::feed::request_names::{explain_with_request_names, request_name};
+use crate::tui::feed::rows::{FeedRow, leaves_client};
 use crate::tui::toolkit::pen::columns;
 use std::fmt::Write;
 
 /// The most voters that a win lists by name.
 const VOTERS_NAMED_MAX: usize = 7;
-/// The most deleted entries that a row lists by their commands.
+/// The most deleted entries or unanswered requests that a row lists by their commands.
 const COMMANDS_NAMED_MAX: usize = 8;
+/// The actors that a reason need not name.
+const USERS: [Actor; 2] = [Actor::You, Actor::Person];
 
 /// The wording of one row.
 pub struct StepWords<'a> {
@@ -116,6 +118,12 @@ impl<'a> StepWords<'a> {
         }
         let subject = subject(view, row, first);
         let free_width = width.saturating_sub(columns(&subject) + columns(&repeat_note));
+        if leaves_client(first) && step.len() > 1 {
+            let requests = request_names(view, step);
+            let clients = [format!("the clients of {requests}"), format!("{} clients", step.len())];
+            let wordings = clients.map(|it| format!("{subject}leaves {it} without an answer"));
+            return without_clauses(first_that_fits(wordings, width));
+        }
         let mut clauses = step_clauses(view, row, step);
         shorten_to_fit(&mut clauses, free_width);
         let what = format!("{subject}{}{repeat_note}", join_clauses(&clauses));
@@ -169,18 +177,29 @@ impl<'a> StepWords<'a> {
             // With a rule off, a reply may not wait for the disk.
             Fact::Written { .. } if were_all_rules_on(self.view, event) => {
                 match disk_write(self.view, self.row) {
-                    Some(DiskWrite { delays_reply: true, due, .. }) => Some(CitedReason::plain(
-                        format!("and will reply when that is done, at tick {due} or later"),
-                    )),
+                    Some(DiskWrite { delays_reply: true, due, .. })
+                        if !self.view.simulation.repeats_action_by(due) =>
+                    {
+                        Some(CitedReason::plain(format!(
+                            "and will reply when that is done, at tick {due} or later"
+                        )))
+                    }
                     _ => Some(self.cited_reason()),
                 }
             }
             // The user already knows who pressed the key.
-            _ if reason_only_names_user(self.view, event) => None,
+            Fact::Node(Event::Campaign { why: CampaignCause::Asked, .. })
+                if USERS.contains(&self.view.simulation.actor(event)) =>
+            {
+                None
+            }
             _ => match main.refusal.as_ref().and_then(|reason| reason.evidence.as_ref()) {
                 // Do not repeat the part of the reason that is in the row.
                 Some(evidence) if self.has_common_reason(main) => Some(cited(evidence.clone())),
-                _ => Some(self.cited_reason()),
+                _ => {
+                    let CitedReason { text, section } = self.cited_reason();
+                    Some(CitedReason { text: without_user(&text)?.to_owned(), section })
+                }
             },
         }
     }
@@ -244,6 +263,15 @@ impl<'a> StepWords<'a> {
                 if hides_retries(view, first) { "; lost retries are not listed" } else { "" };
             return CitedReason::plain(format!("because {because}{note}"));
         }
+        if let Fact::Answered { outcome: Outcome::Unknown(why), .. } = first.fact
+            && row.events > 1
+        {
+            let verb = if why == UnknownReason::Crashed { "crashed" } else { "stepped down" };
+            let requests = request_names(view, &events_of(view, row));
+            return CitedReason::plain(format!(
+                "because it {verb} before it could answer {requests}, so the clients do not know what became of them"
+            ));
+        }
         let Some(main) = self.main_clause() else {
             return CitedReason::default();
         };
@@ -286,18 +314,22 @@ fn subject(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> String {
     names
 }
 
-/// Whether an event's reason says only that the user did it.
-fn reason_only_names_user(view: &View<'_>, event: &ClusterEvent) -> bool {
-    let has_no_other_reason = match event.fact {
-        Fact::Node(Event::Campaign { why, .. }) => why == CampaignCause::Asked,
-        Fact::Copied { .. }
-        | Fact::TimeoutSet { .. }
-        | Fact::CrashArmed(_)
-        | Fact::Set(_)
-        | Fact::LoadSet { .. } => event.cause == Cause::Hand,
-        _ => false,
-    };
-    has_no_other_reason && matches!(view.simulation.actor(event), Actor::Person | Actor::You)
+/// Removes "because you asked for it" from a reason, which leaves the action's effect. `None` if nothing is left.
+pub(crate) fn without_user(reason: &str) -> Option<&str> {
+    let strip = |user| reason.strip_prefix("because ")?.strip_prefix(&since(Cause::Hand, user));
+    USERS.into_iter().find_map(strip).map_or(Some(reason), |rest| rest.strip_prefix("; "))
+}
+
+/// The requests that these events answer: `x=5, y=6 and 3 more`.
+fn request_names(view: &View<'_>, answers: &[&ClusterEvent]) -> String {
+    let names = answers.iter().take(COMMANDS_NAMED_MAX).filter_map(|event| match event.fact {
+        Fact::Answered { request, .. } => {
+            Some(request_name(view.simulation, request, clipped_for_line))
+        }
+        _ => None,
+    });
+    let more = answers.len().saturating_sub(COMMANDS_NAMED_MAX);
+    join_with("and", names.chain((more > 0).then(|| format!("{more} more"))))
 }
 
 fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -> Vec<Clause<'a>> {
