@@ -187,7 +187,7 @@ fn ctrl_c_and_ctrl_z_work_everywhere_and_esc_never_quits() {
         let is_open = moment.top().is_some()
             || moment.is_typing()
             || moment.playing_as.is_some()
-            || app.ui.focus() == Pane::Network;
+            || app.ui.focused() == Pane::Network;
         assert_eq!(esc.map(|(row, _)| row.label.usual()).ok(), is_open.then_some("close"));
     }
 }

@@ -64,10 +64,11 @@ fn in_the_presenter_view_no_card_moves_at_a_page_turn() {
                 let shown = window.shown();
                 // An alarm and a role play leave the presenter view.
                 if !shown.contains("─ Servers ─") {
-                    // A card begins with a bracket or the mark of the selection, a symbol and a name.
+                    // The first bracket of the screen belongs to the card at the top of the ring.
                     let is_card = |line: &str| {
-                        let title = line.chars().skip_while(|it| !"[▌".contains(*it));
-                        title.take(4).skip(2).any(|it| it == 's')
+                        // The mark of the selection replaces a bracket, except in the table of servers.
+                        let line = line.replace("▌s", " s").replace('▌', "[");
+                        line.chars().skip_while(|it| *it != '[').take(4).any(|it| it == 's')
                     };
                     let row = shown.lines().position(is_card);
                     let first_row = row_by_count.entry(window.view().node_count()).or_insert(row);
