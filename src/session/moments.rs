@@ -3,8 +3,7 @@
 //! After going back, the steps already recorded ahead are the *known path*. Going forward replays them, and performs
 //! new actions only at their end.
 
-use super::next_message::{self, NoMessage, STEPS_MAX, is_delivery_to};
-use super::player::QueuedStatement;
+use super::next_message::{self, MessageSearch, NoMessage, STEPS_MAX};
 use super::simulation::Simulation;
 use crate::raft::ids::{NodeId, Tick};
 use crate::sim::cluster::{Action, EventId};
@@ -89,14 +88,17 @@ impl Simulation {
     }
 
     /// Goes forward to the next message that a server receives, along the known path and then by new steps. If none
-    /// arrives, no new step is taken.
-    pub(crate) fn step_to_next_message(&mut self, server: NodeId) -> Result<(), NoMessage> {
+    /// arrives, no new step is taken. Returns the number of replies that were skipped because they change nothing.
+    pub(crate) fn step_to_next_message(&mut self, server: NodeId) -> Result<u64, NoMessage> {
         if !self.replays_known_path() {
             return self.queue_steps_to_next_message(server);
         }
-        let is_delivery = |event: &_| is_delivery_to(server, event);
-        if let Some(moment) = self.history.find_step_ahead(STEPS_MAX, is_delivery)? {
-            return Ok(self.go_to(moment)?);
+        let mut search = MessageSearch::new(server, &self.facts());
+        self.history
+            .visit_steps_ahead(STEPS_MAX, |moment, events| search.observe(moment, events))?;
+        if let Some(destination) = search.destination {
+            self.go_to(destination.position)?;
+            return Ok(destination.skipped_replies);
         }
         let start = self.history.here();
         let end = self.history.end_of(start.branch);
@@ -113,16 +115,14 @@ impl Simulation {
         result
     }
 
-    fn queue_steps_to_next_message(&mut self, server: NodeId) -> Result<(), NoMessage> {
+    fn queue_steps_to_next_message(&mut self, server: NodeId) -> Result<u64, NoMessage> {
         // In an exercise, the user's first action starts the task. Start it now, so that steps are counted from there.
         if self.narrator().goal_ahead().is_some() {
             self.prepare_user_action();
         }
-        let count = next_message::count_events(self.trial_copy(), server)?;
-        let undo_with_previous = self.prepare_user_action();
-        let steps = QueuedStatement::act(Action::Step(count));
-        self.player.queue(QueuedStatement { undo_with_previous, suspends_chaos: true, ..steps });
-        Ok(())
+        let destination = next_message::count_steps(self.trial_copy(), self.chaos.clone(), server)?;
+        self.queue_action(Action::Step(destination.position));
+        Ok(destination.skipped_replies)
     }
 
     /// Makes the next steps quick to replay.

@@ -1,10 +1,16 @@
-//! Looks ahead for the next message that a server receives, or for the reason why none arrives.
+//! Looks ahead for the next message that a server receives, or for the reason why none arrives. Replies that
+//! change nothing are skipped.
 
-use crate::raft::ids::{NodeId, NodeSet};
-use crate::sim::cluster::event::{Fact, Loss};
+use super::chaos::Chaos;
+use super::why::facts_of;
+use crate::raft::ids::{NodeId, NodeSet, Tick};
+use crate::raft::node::Event;
+use crate::raft::node::event::AckIgnoreReason::{Installing, Known, Overtaken};
+use crate::sim::cluster::event::{Fact, Loss, MessageSummary};
 use crate::sim::cluster::{
     Action, ClusterEvent, ClusterView, EventBuffer, PlanStatus, StepOutcome,
 };
+use crate::sim::explain::Facts;
 use crate::sim::history::TravelError;
 use crate::sim::play::run::Run;
 use crate::sim::play::statement::Instruction;
@@ -60,40 +66,145 @@ impl SilenceReason {
     }
 }
 
-pub(super) fn is_delivery_to(server: NodeId, event: &ClusterEvent) -> bool {
-    event.node == Some(server) && matches!(event.fact, Fact::Delivered { .. })
+/// Where following a server stops. `P` is a position in the run.
+#[derive(Clone, Copy)]
+pub(super) struct Destination<P> {
+    pub(super) position: P,
+    /// The replies that change nothing on the way there.
+    pub(super) skipped_replies: u64,
 }
 
-/// Counts the events of `run` up to the next delivery to `server`, or up to a violation that comes first.
-pub(super) fn count_events(mut run: Run, server: NodeId) -> Result<u64, NoMessage> {
+/// Chooses the destination from the steps ahead: the first message that has an effect on the server. An idle leader
+/// receives no such message, so the search stops after its next round of replies.
+pub(super) struct MessageSearch<P> {
+    server: NodeId,
+    /// How many ticks the search goes on after the first skipped reply.
+    patience_ticks: u64,
+    /// Whether the server counts even a reply that acknowledges nothing new: for a read, or for check-quorum.
+    counts_replies: bool,
+    first_reply_tick: Option<Tick>,
+    reply_count: u64,
+    /// The best destination so far.
+    pub(super) destination: Option<Destination<P>>,
+}
+
+impl<P> MessageSearch<P> {
+    pub(super) fn new(server: NodeId, facts: &Facts<'_>) -> Self {
+        let patience_ticks = facts.round_ticks();
+        let has_read = facts.view.node(server).is_some_and(|node| node.reads().next().is_some());
+        let counts_replies = has_read || facts.view.setup().node.checkquorum;
+        Self {
+            server,
+            patience_ticks,
+            counts_replies,
+            first_reply_tick: None,
+            reply_count: 0,
+            destination: None,
+        }
+    }
+
+    /// Looks at the events of the step that ends at `position`. Returns whether the search is over.
+    pub(super) fn observe(&mut self, position: P, events: &[ClusterEvent]) -> bool {
+        let Some(tick) = events.first().map(|event| event.tick) else { return false };
+        if self.first_reply_tick.is_some_and(|first| tick > first.plus(self.patience_ticks)) {
+            return true;
+        }
+        self.counts_replies |= events.iter().any(|event| {
+            event.node == Some(self.server)
+                && matches!(
+                    event.fact,
+                    Fact::Sent { brief: MessageSummary::RoundHeartbeat { .. }, .. }
+                )
+        });
+        let is_delivery = |event: &ClusterEvent| {
+            event.node == Some(self.server) && matches!(event.fact, Fact::Delivered { .. })
+        };
+        if !events.iter().any(is_delivery) {
+            return false;
+        }
+        let has_effect = !events.iter().all(|event| self.is_part_of_ignored_reply(event));
+        let first_reply_tick = *self.first_reply_tick.get_or_insert(tick);
+        if has_effect || first_reply_tick == tick {
+            self.stop_at(position);
+        }
+        self.reply_count += 1;
+        has_effect
+    }
+
+    fn stop_at(&mut self, position: P) {
+        self.destination = Some(Destination { position, skipped_replies: self.reply_count });
+    }
+
+    fn is_part_of_ignored_reply(&self, event: &ClusterEvent) -> bool {
+        let is_ignored = match event.fact {
+            Fact::Delivered { kind, .. } => kind.is_reply(),
+            Fact::Node(Event::AckIgnored { why: Known | Overtaken | Installing, .. }) => {
+                !self.counts_replies
+            }
+            Fact::Node(
+                Event::AckIgnored { .. } | Event::VoteIgnored { .. } | Event::PrevoteIgnored { .. },
+            ) => true,
+            _ => false,
+        };
+        // A reply that is ignored only because a rule is off is worth seeing.
+        is_ignored && event.off.is_none()
+    }
+}
+
+/// Counts the steps of `run` up to the next message for `server`, or up to a violation that comes first. Chaos acts at
+/// most once on the way, so that the user sees each of its actions.
+pub(super) fn count_steps(
+    mut run: Run,
+    mut chaos: Option<Chaos>,
+    server: NodeId,
+) -> Result<Destination<u64>, NoMessage> {
     match run.view().node(server) {
         Some(node) if node.is_paused() => return Err(NoMessage::Paused(server)),
-        Some(node) if node.is_up() => {}
+        Some(node) if node.is_up() || chaos.is_some() => {}
         _ => return Err(NoMessage::Down(server)),
     }
     let start = run.view().now();
     let violation_count = run.checker().violations().len();
+    let mut search = MessageSearch::new(server, &facts_of(&run));
     let mut losses = Losses::default();
     let mut buffer = EventBuffer::default();
-    let mut event_count = 0;
-    run.begin(&Instruction::act(Action::Step(STEPS_MAX))).expect("time can always pass");
-    while run.advance(&mut buffer) == Ok(PlanStatus::More) {
+    let mut step_count = 0;
+    let steps = Instruction::act(Action::Step(STEPS_MAX));
+    run.begin(&steps).expect("time can always pass");
+    while run.view().now() <= start.plus(LOOK_AHEAD_TICKS_MAX) {
+        let acting_chaos = chaos.as_mut().filter(|_| run.remaining_time_action().is_some());
+        if let Some((action, _)) = acting_chaos.and_then(|it| it.next_action(&facts_of(&run))) {
+            if search.destination.is_some() {
+                break;
+            }
+            // In the real run, the action uses up one of the requested steps.
+            step_count += 1;
+            search.stop_at(step_count);
+            run.stop();
+            run.execute(&Instruction::act(action), &mut buffer)
+                .expect("chaos names only servers that exist");
+            run.begin(&steps).expect("time can always pass");
+        }
+        buffer.clear();
+        if run.advance(&mut buffer) != Ok(PlanStatus::More) {
+            break;
+        }
         if let Some((_, StepOutcome::Event)) = run.last_step() {
-            event_count += 1;
+            step_count += 1;
         }
-        let is_delivered = buffer.events.iter().any(|event| is_delivery_to(server, event));
-        if is_delivered || run.checker().violations().len() > violation_count {
-            return Ok(event_count);
+        if run.checker().violations().len() > violation_count {
+            search.stop_at(step_count);
+            break;
         }
-        if run.view().now() > start.plus(LOOK_AHEAD_TICKS_MAX) {
+        if search.observe(step_count, &buffer.events) {
             break;
         }
         losses.observe(server, &buffer.events);
-        buffer.clear();
     }
     // The last tick is unfinished.
     let ticks = (run.view().now().0 - start.0).saturating_sub(1);
-    Err(NoMessage::Silence { server, ticks, reason: losses.reason(server, run.view()) })
+    let reason = losses.reason(server, run.view());
+    search.destination.ok_or(NoMessage::Silence { server, ticks, reason })
 }
 
 /// The first lost messages to and from one server.

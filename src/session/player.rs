@@ -53,8 +53,6 @@ pub(super) struct QueuedStatement {
     pub(super) is_auto_tick: bool,
     /// Whether the user typed the statement at the prompt.
     pub(super) is_typed: bool,
-    /// Keeps chaos from acting during the statement, whose step count comes from a look-ahead without chaos.
-    pub(super) suspends_chaos: bool,
     /// Whether Granary inserted the statement to make the servers run on their own (for example by enabling election
     /// timers) when the user leaves a play or a replay. Its events are hidden from the feed.
     pub(super) is_hidden_setup: bool,
@@ -69,7 +67,6 @@ impl QueuedStatement {
             undo_with_previous: false,
             is_auto_tick: false,
             is_typed: false,
-            suspends_chaos: false,
             is_hidden_setup: false,
             play_position: None,
         }

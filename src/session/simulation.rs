@@ -180,7 +180,6 @@ impl Simulation {
     pub(crate) fn is_chaos_turn(&self) -> bool {
         self.history.is_busy()
             && !self.player.is_running_play()
-            && !self.player.statements().any(|queued| queued.suspends_chaos)
             && self.history.current_run().remaining_time_action().is_some()
     }
 

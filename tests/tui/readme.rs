@@ -20,6 +20,7 @@ fn keys_in(step: &str) -> Vec<&str> {
     for piece in step.split("**`").skip(1) {
         let (key, rest) = piece.split_once("`**").expect("the bold text ends");
         let presses = match rest.split_once(" times") {
+            None if rest.starts_with(" twice") => 2,
             None => 1,
             Some((" four", _)) => 4,
             Some((" five", _)) => 5,

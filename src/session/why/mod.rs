@@ -227,7 +227,7 @@ fn cluster_summary(facts: &Facts<'_>) -> String {
     }
 }
 
-fn facts_of(run: &Run) -> Facts<'_> {
+pub(super) fn facts_of(run: &Run) -> Facts<'_> {
     let (through, logs) = run.checker().committed(run.view());
     Facts::of(run.view(), Committed { through, logs })
         .with_guarantees(run.checker().has_guarantees())

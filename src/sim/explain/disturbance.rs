@@ -122,7 +122,7 @@ impl Facts<'_> {
     }
 
     /// Maximum number of ticks until a leader's next heartbeat has been sent and answered.
-    pub(super) fn round_ticks(&self) -> u64 {
+    pub(crate) fn round_ticks(&self) -> u64 {
         let delay = self.view.network().delay_max();
         let parts = [self.view.setup().node.heartbeat_ticks, delay, delay, self.view.sync_ticks()];
         parts.into_iter().fold(0, u64::saturating_add)

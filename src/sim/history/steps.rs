@@ -54,23 +54,20 @@ impl History {
         Ok(replay.events().to_vec())
     }
 
-    /// Searches the next `steps_max` recorded steps for a matching event, and returns the moment after that event's
-    /// step.
-    pub(crate) fn find_step_ahead(
+    /// Passes the events of the next `steps_max` recorded steps to `is_done`, each with the moment after its step,
+    /// until it returns true.
+    pub(crate) fn visit_steps_ahead(
         &self,
         steps_max: u64,
-        is_match: impl Fn(&ClusterEvent) -> bool,
-    ) -> Result<Option<Moment>, TravelError> {
+        mut is_done: impl FnMut(Moment, &[ClusterEvent]) -> bool,
+    ) -> Result<(), TravelError> {
         let mut replay = PathReplay::from((self.here, &self.present));
         for _ in 0..steps_max {
-            if replay.advance(&self.tree)?.is_none() {
+            if replay.advance(&self.tree)?.is_none() || is_done(replay.moment, replay.events()) {
                 break;
             }
-            if replay.events().iter().any(&is_match) {
-                return Ok(Some(replay.moment));
-            }
         }
-        Ok(None)
+        Ok(())
     }
 
     fn step_after(&self, steps: u64, mut replay: PathReplay) -> Result<StepRecord, TravelError> {

@@ -2,6 +2,7 @@
 
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
+use crate::support::window::scenarios::chaos;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::{EventId, Fact};
 use granary::ids::NodeId;
@@ -40,7 +41,7 @@ fn the_repair_of_s7_in_figure_7_takes_at_most_12_presses() {
 }
 
 #[test]
-fn each_press_delivers_one_message_to_the_server_in_the_order_of_single_steps() {
+fn each_press_delivers_the_skipped_replies_and_one_message_in_the_order_of_single_steps() {
     let settings =
         ["set delay 1..6; set duplicate 20", "set loss 20; set sync 2", "set prevote on"];
     for seed in 0..short_or_long(6, 60) {
@@ -52,8 +53,10 @@ fn each_press_delivers_one_message_to_the_server_in_the_order_of_single_steps() 
         let setup = parse_play(&header).expect("it is a header").setup;
         let mut followed = TestWindow::at(Simulation::new(setup.clone()));
         followed.keys("3");
-        for count in 1..=15 {
-            followed.keys("J").sees(" → s3 ");
+        let mut count = 0;
+        for _ in 0..15 {
+            let status = followed.keys("J").sees(" → s3 ").status_line();
+            count += 1 + status.split(' ').find_map(|word| word.parse().ok()).unwrap_or(0);
             assert_eq!(deliveries_to(&followed, 3), count, "{header}");
         }
         let mut stepped = TestWindow::at(Simulation::new(setup));
@@ -114,6 +117,13 @@ fn if_nothing_arrives_it_says_why_and_takes_no_step() {
 }
 
 #[test]
+fn it_does_not_suggest_starting_a_server_with_a_damaged_disk() {
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle; submit a=b c=d; settle; crash s2; rot s2 2; restart s2");
+    assert_eq!(window.keys("2 J").status_line(), "s2 is down, so it receives nothing");
+}
+
+#[test]
 fn during_a_repair_now_and_the_footer_offer_it() {
     let mut window = TestWindow::of(5);
     window.keys("I 1133/1133/12222 Enter Esc").misses("follow s").keys("1 t s s");
@@ -130,19 +140,53 @@ fn it_is_offered_before_the_first_heartbeat_of_a_given_leader() {
 }
 
 #[test]
-fn chaos_does_not_change_where_it_stops() {
-    let mut window = TestWindow::of(5);
-    window.line("chaos").pass_ticks(40);
-    window.keys("space 2");
-    let mut arrivals = 0;
-    for _ in 0..30 {
-        let before = deliveries_to(&window, 2);
-        let is_refused = window.keys("J").shown().contains("receives nothing");
-        assert_eq!(deliveries_to(&window, 2), before + usize::from(!is_refused));
-        if is_refused {
-            window.line("heal; restart all; resume all");
+fn chaos_acts_as_it_does_with_ticks() {
+    for seed in 1..=4 {
+        let mut followed = chaos(3 + seed, seed);
+        for _ in 0..60 {
+            let before = deliveries_to(&followed, 2);
+            let status = followed.keys("2 J").status_line();
+            let has_arrived = deliveries_to(&followed, 2) > before;
+            assert!(has_arrived || status.starts_with("chaos "), "{}", followed.shown());
         }
-        arrivals += usize::from(!is_refused);
+        let followed_events = events(&followed);
+        assert!(followed_events.iter().any(|event| matches!(event.fact, Fact::Asked { .. })));
+        let mut ticked = chaos(3 + seed, seed);
+        ticked.line(&format!("tick {}", followed.view().now().0 + 1));
+        assert!(events(&ticked).starts_with(&followed_events), "seed {seed}");
     }
-    assert!(arrivals > 10);
+}
+
+#[test]
+fn it_skips_and_counts_replies_that_change_nothing_also_in_the_past() {
+    let mut window = TestWindow::of(5);
+    window.keys("1 t ssss i c Pet=cat Enter 2 t ssss H 1 J").sees("s1 steps down");
+    let start = window.app.simulation.history().here();
+    let before = deliveries_to(&window, 1);
+    for _ in 0..2 {
+        window.keys("J").sees("s1 deletes #2").sees("skipped 3 replies that changed nothing");
+        assert_eq!(deliveries_to(&window, 1), before + 4);
+        window.app.simulation.go_to(start).expect("it is on the path");
+    }
+    window.keys("e").sees("→ s1  AppendEntries reply");
+    assert_eq!(deliveries_to(&window, 1), before + 1);
+}
+
+#[test]
+fn a_reply_that_counts_towards_a_read_is_not_skipped() {
+    let mut window = TestWindow::of(5);
+    let before = deliveries_to(window.line("elect s1; settle; submit x=1; settle; read x"), 1);
+    assert_eq!(deliveries_to(window.keys("1 J").misses("skipped"), 1), before + 1);
+}
+
+#[test]
+fn at_an_idle_leader_it_stops_after_each_round_of_replies() {
+    for nodes in [2, 3, 9] {
+        let mut window = TestWindow::of(nodes);
+        window.line("elect s2; settle; tick 20").keys("2 J");
+        for _ in 0..5 {
+            let due = window.view().now().0 + window.view().setup().node.heartbeat_ticks;
+            assert_eq!(window.keys("J").sees("→ s2  AppendEntries reply").view().now().0, due);
+        }
+    }
 }

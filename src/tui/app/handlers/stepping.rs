@@ -3,12 +3,14 @@
 use super::actions::NEW_BRANCH;
 use crate::session::Simulation;
 use crate::session::next_message::{NoMessage, SilenceReason};
+use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::{Action, MessageAction, Pick};
 use crate::sim::cluster::event::{Cause, Loss};
 use crate::sim::explain::rpc::{ObservedStep, RpcReport};
 use crate::sim::history::steps::StepRecord;
 use crate::sim::play::statement::Instruction;
 use crate::tui::app::refusal::KeyResult;
+use crate::tui::context::words;
 use crate::tui::state::rpc::{PastDelivery, Stepping};
 use crate::tui::state::{App, Pane};
 
@@ -34,10 +36,18 @@ impl App {
         self.prepare_step_report();
         let server = self.view().selected().id();
         let will_fork = !self.simulation.replays_known_path() && self.would_fork(Action::Step(1));
-        self.simulation.step_to_next_message(server).map_err(with_remedy)?;
+        let skipped = self
+            .simulation
+            .step_to_next_message(server)
+            .map_err(|error| with_remedy(error, self.view().selected()))?;
         self.report_travel(Ok(()));
         if will_fork {
             self.ui.say(NEW_BRANCH);
+        } else if skipped > 0 {
+            let replies = words::count(skipped, "reply", "replies");
+            self.ui.say(format!(
+                "skipped {replies} that changed nothing: J goes on, and e shows every message"
+            ));
         }
         Ok(())
     }
@@ -151,9 +161,9 @@ impl App {
 }
 
 /// The reason why no message arrives, followed by the key that would change that.
-fn with_remedy(error: NoMessage) -> String {
+fn with_remedy(error: NoMessage, server: NodeView<'_>) -> String {
     let remedy = match error {
-        NoMessage::Down(_) => ": r starts it",
+        NoMessage::Down(_) if server.damage().is_none() => ": r starts it",
         NoMessage::Paused(_) => ": P resumes it",
         NoMessage::Silence { reason, .. } => match reason {
             SilenceReason::Lost { why: Loss::Cut, .. } => ": H heals the network",
