@@ -6,6 +6,7 @@ use crate::support::window::TestWindow;
 use granary::cluster::event::{EventId, Fact, MessageSummary};
 use granary::cluster::{ClusterEvent, NodeView};
 use granary::ids::{Index, NodeId, Term};
+use granary::node::Event;
 use granary::rng::{Purpose, SeededRng};
 use granary::transport::{Envelope, Message, MessageKind};
 use std::collections::BTreeSet;
@@ -75,6 +76,16 @@ const CLAIMS: &[Claim] = &[
     ("nextIndex[s_] _ → _ ", |it, n| n[1..] == it.next()),
     ("nextIndex[s_] _ → _, then _", |it, n| [n[1], n[3]] == it.next()),
     ("nextIndex[s_] stays _ ", |it, n| [n[1]; 2] == it.next()),
+    ("hint: s_'s #_-_ all have term _", |it, n| {
+        n[1] < n[2] && (n[1]..=n[2]).all(|index| term_at(it.before, index) == Some(n[3]))
+    }),
+    ("hint: s_'s log ends at #_", |it, n| it.before.log().last_index().0 == n[1]),
+    ("s_ skips all of term _", |it, n| it.skips(n[0], n[1])),
+    ("s_ skips entries that s_ lacked", |it, n| it.skips(n[0], 0)),
+    ("skips all of term _ (§5.3), back to #_", |it, n| match &it.envelope.message {
+        Message::AppendEntries(append) => [append.prev.index.0, append.prev.term.0] == [n[1], n[0]],
+        _ => term_at(it.after, n[1]) == Some(n[0]),
+    }),
     ("installs s_'s snapshot up to #_", |it, n| it.after.log().base().index.0 == n[1]),
     ("s_ resets its election timer", |it, _| {
         it.after.election_timer().is_some_and(|timer| timer.left == timer.drawn)
@@ -109,6 +120,24 @@ impl Delivery<'_> {
 
     fn next(&self) -> [u64; 2] {
         self.both(|node| node.next_index(self.envelope.from).0)
+    }
+
+    /// Whether this is a rejection for `term` after which `leader` goes back several entries, or an append without that term.
+    fn skips(&self, leader: u64, term: u64) -> bool {
+        if let Message::AppendEntries(append) = &self.envelope.message {
+            return self.envelope.from.0 == leader
+                && append.entries.iter().all(|it| it.term.0 != term);
+        }
+        self.envelope.to.0 == leader && self.skipped_term() == Some(term)
+    }
+
+    fn skipped_term(&self) -> Option<u64> {
+        self.events.iter().find_map(|event| match event.fact {
+            Fact::Node(Event::BackedOff { from, to, conflict_term, .. }) if to.0 + 1 < from.0 => {
+                Some(conflict_term.0)
+            }
+            _ => None,
+        })
     }
 
     fn keeps_entries_from(&self, first: u64) -> bool {
@@ -157,6 +186,7 @@ impl Delivery<'_> {
             }
             _ => {}
         }
+        words.extend(self.skipped_term().map(|_| format!("{to} skips ")));
         words.extend(self.events.iter().rev().find_map(|event| match event.fact {
             Fact::Sent { term, brief, .. } => reply_words(*to, *from, term, brief),
             _ => None,

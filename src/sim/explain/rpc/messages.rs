@@ -1,6 +1,6 @@
 //! Describes the messages that a step received and sent, using the paper's names for their arguments.
 
-use super::{Delivery, Importance, ObservedStep, RpcRow};
+use super::{Delivery, Importance, ObservedStep, RpcRow, hints};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::Entries;
 use crate::raft::node::Event;
@@ -143,15 +143,20 @@ enum Fate {
 }
 
 /// Describes what a step sent: first each reply with its fields, then the requests, grouped by RPC name.
-pub(super) fn sent_rows(step: ObservedStep<'_>, sender: NodeId, is_delivery: bool) -> Vec<RpcRow> {
+pub(super) fn sent_rows(
+    step: ObservedStep<'_>,
+    sender: NodeId,
+    delivery: Option<&Delivery<'_>>,
+) -> Vec<RpcRow> {
     let mut rows = Vec::new();
     let mut broadcasts: Vec<((&str, Fate), NodeSet)> = Vec::new();
-    for (Outgoing { to, term, summary }, fate) in outgoing(step, sender, is_delivery) {
+    for (Outgoing { to, term, summary }, fate) in outgoing(step, sender, delivery.is_some()) {
         let receiver = NodeSet::from_iter([to]);
         let key = (name(summary.kind()), fate);
         if summary.kind().is_reply() {
             let row = RpcRow::new(Importance::Decisive, format!("{sender} → {to}"));
             rows.push(RpcRow { fields: arguments(term, summary, &Entries::NONE), ..row });
+            rows.extend(delivery.and_then(|delivery| hints::hint_row(delivery, summary)));
             if let Some(clause) = fate_clause(fate, sender, receiver) {
                 rows.push(RpcRow::new(Importance::Decisive, format!("the reply {clause}")));
             }

@@ -3,6 +3,7 @@
 //! Every outcome comes from the step's events. The cluster before and after the step only supplies values that no event
 //! carries. [`requests`] has the receiver's numbered steps, [`replies`] what a reply changes, and [`messages`] the arguments.
 
+mod hints;
 mod messages;
 mod replies;
 mod requests;
@@ -40,6 +41,8 @@ impl RpcReport {
             | MessageKind::AppendReply => {
                 if self.is_pipelining {
                     "pipelined"
+                } else if self.rows.iter().any(|row| row.importance == Importance::Hint) {
+                    "Figure 2 and §5.3"
                 } else {
                     "Figure 2"
                 }
@@ -82,7 +85,7 @@ impl<'a> ObservedStep<'a> {
             }
         }
         if let Some(sender) = first_event.node {
-            rows.extend(messages::sent_rows(self, sender, delivery.is_some()));
+            rows.extend(messages::sent_rows(self, sender, delivery.as_ref()));
         }
         // A crash that begins the step is its outcome, and has a row already.
         if let Some(crash) = self.events[1..].iter().find(|event| event.fact.is_crash()) {
@@ -163,6 +166,9 @@ impl Delivery<'_> {
             rows.push(self.step.reason_row(event));
             rows.extend(self.timer_row());
             return rows;
+        }
+        if !self.envelope.message.kind().is_reply() {
+            rows.extend(hints::skip_row(self));
         }
         rows.extend(self.term_row(Importance::Change));
         let steps = match &self.envelope.message {

@@ -1,8 +1,8 @@
 //! Describes how a reply changes a candidate's votes, or a leader's `nextIndex`, `matchIndex` and `commitIndex`.
 
 use super::Importance::{Change, Decisive, Detail, Routine};
-use super::{Delivery, RpcRow};
-use crate::raft::ids::{Index, NodeId, Term};
+use super::{Delivery, RpcRow, hints};
+use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::event::words::nodes;
 use crate::raft::node::event::{AckIgnoreReason, StepDown};
 use crate::raft::node::{Event, Role};
@@ -67,9 +67,13 @@ pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
     let (verdict, verdict_event) = delivery.decisions().next()?;
     match verdict {
         Event::MatchAdvanced { to, .. } => new_match = to,
-        Event::BackedOff { from, to, conflict_term, .. } => {
+        Event::BackedOff { from, to, .. } => {
             backed_off_to = Some(to);
-            rows.extend(rejection_rows(follower, from.prev(), conflict_term, to));
+            rows.push(RpcRow::new(
+                Change,
+                format!("{follower} rejected prevLogIndex {}", from.prev()),
+            ));
+            rows.extend(hints::skip_row(delivery));
         }
         Event::AckIgnored { why: Known | Overtaken | Installing, .. } => {
             rows.push(RpcRow::new(Decisive, (step.explain)(verdict_event).because));
@@ -115,19 +119,6 @@ fn change_row(name: &str, old: Index, new: Index) -> RpcRow {
     } else {
         RpcRow::new(Decisive, format!("{name} {old} → {new}"))
     }
-}
-
-fn rejection_rows(follower: NodeId, prev: Index, conflict_term: Term, next: Index) -> Vec<RpcRow> {
-    let mut rows = vec![RpcRow::new(Change, format!("{follower} rejected prevLogIndex {prev}"))];
-    // Figure 2 goes back by only one entry, so explain a larger jump.
-    if next < prev {
-        let text = match conflict_term {
-            Term::ZERO => format!("its hint skips entries that {follower} lacked (§5.3)"),
-            term => format!("its hint skips entries from term {term} (§5.3)"),
-        };
-        rows.push(RpcRow::new(Detail, text));
-    }
-    rows
 }
 
 /// Describes the change of `nextIndex`. Returns `None` if the leader has crashed or stepped down, and so no longer has

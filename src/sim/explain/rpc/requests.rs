@@ -65,7 +65,14 @@ fn accepted_append(delivery: &Delivery<'_>, append: &AppendEntries) -> Vec<RpcRo
     let mut rows = if term_check.is_warning || log_check.is_warning {
         vec![term_check, log_check]
     } else {
-        vec![RpcRow::step("1-2", Detail, format!("{}, and {}", term_check.text, log_check.text))]
+        // In a repair, the match is what the leader has been searching for.
+        let is_repair = delivery.has(|event| matches!(event, Event::Truncated { .. }));
+        let importance = if is_repair { Change } else { Detail };
+        vec![RpcRow::step(
+            "1-2",
+            importance,
+            format!("{}, and {}", term_check.text, log_check.text),
+        )]
     };
     if append.entries.is_empty() {
         rows.push(RpcRow::step("3-4", Routine, "a heartbeat has no entries to add".to_owned()));

@@ -1,0 +1,73 @@
+//! Describes the hint in a rejection, with which a leader lowers `nextIndex` by more than Figure 2's one entry (§5.3).
+
+use super::{Delivery, Importance, RpcRow};
+use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::node::event::{AppendDenial, words};
+use crate::raft::node::{Backtrack, Event};
+use crate::raft::transport::{AppendOutcome, Message};
+use crate::sim::cluster::ClusterEvent;
+use crate::sim::cluster::event::{Fact, MessageSummary};
+
+/// Describes the hint in the receiver's reply, if it can save the leader a round trip.
+pub(super) fn hint_row(delivery: &Delivery<'_>, reply: MessageSummary) -> Option<RpcRow> {
+    let (MessageSummary::AppendReply { outcome, .. } | MessageSummary::RoundReply { outcome, .. }) =
+        reply
+    else {
+        return None;
+    };
+    let AppendOutcome::Refused { conflict_term, conflict_first } = outcome else { return None };
+    let rejected = delivery.find(|event| match event {
+        Event::AppendRefused { prev, why, .. }
+            if !matches!(why, AppendDenial::StaleTerm { .. }) =>
+        {
+            Some(prev.index)
+        }
+        _ => None,
+    })?;
+    if conflict_first >= rejected || delivery.step.before.setup().node.backtrack == Backtrack::One {
+        return None;
+    }
+    let hint = match conflict_term {
+        Term::ZERO if conflict_first == Index::FIRST => "log is empty".to_owned(),
+        Term::ZERO => format!("log ends at #{}", conflict_first.prev()),
+        term => format!("{} all have term {term}", words::entries(conflict_first, rejected)),
+    };
+    Some(RpcRow::new(
+        Importance::Hint,
+        format!("its hint: {}'s {hint} (§5.3)", delivery.envelope.to),
+    ))
+}
+
+/// Describes a skip of `nextIndex`, both where the leader handles the rejection and where its next append arrives.
+pub(super) fn skip_row(delivery: &Delivery<'_>) -> Option<RpcRow> {
+    let envelope = delivery.envelope;
+    if let Message::AppendEntries(append) = &envelope.message {
+        describe_skip(delivery.step.sending, envelope.to, |_| Some(append.prev.term))
+    } else {
+        describe_skip(delivery.step.events, envelope.from, |index| {
+            delivery.before.log().term_at(index)
+        })
+    }
+}
+
+/// `leader_term_at` gives the term of the entry that the leader checks next.
+fn describe_skip(
+    events: &[ClusterEvent],
+    follower: NodeId,
+    leader_term_at: impl Fn(Index) -> Option<Term>,
+) -> Option<RpcRow> {
+    events.iter().find_map(|event| {
+        let Fact::Node(Event::BackedOff { peer, from, to, conflict_term }) = event.fact else {
+            return None;
+        };
+        let leader = event.node.filter(|_| peer == follower && to < from.prev())?;
+        let text = match conflict_term {
+            Term::ZERO => format!("{leader} skips entries that {follower} lacked (§5.3)"),
+            term if leader_term_at(to.prev()) == Some(term) => {
+                format!("{leader} skips all of term {term} (§5.3), back to #{}", to.prev())
+            }
+            term => format!("{leader} skips all of term {term} (§5.3)"),
+        };
+        Some(RpcRow::new(Importance::Hint, text))
+    })
+}
