@@ -514,7 +514,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &FeedEvents<'_>) {
                 is_same_decision(a, b) && feed.last_removed(a) == feed.last_removed(b)
             });
         if is_same && !row.has_other_server(first_event.node, feed) {
-            // A series of rejections may have begun further up, but is shown at its newest one.
+            // A series is drawn at its newest rejection, so do not merge across that.
             let mut between = feed.events[row.newest..position].iter();
             if !between.any(|event| is_rejection(event) && must_follow(last, event, feed)) {
                 row.others.push(position);

@@ -322,13 +322,14 @@ pub(crate) fn without_user(reason: &str) -> Option<&str> {
 
 /// The requests that these events answer: `x=5, y=6 and 3 more`.
 fn request_names(view: &View<'_>, answers: &[&ClusterEvent]) -> String {
-    let names = answers.iter().take(COMMANDS_NAMED_MAX).filter_map(|event| match event.fact {
+    // Only the newest requests are still on record.
+    let more = answers.len().saturating_sub(COMMANDS_NAMED_MAX);
+    let names = answers[more..].iter().filter_map(|event| match event.fact {
         Fact::Answered { request, .. } => {
             Some(request_name(view.simulation, request, clipped_for_line))
         }
         _ => None,
     });
-    let more = answers.len().saturating_sub(COMMANDS_NAMED_MAX);
     join_with("and", names.chain((more > 0).then(|| format!("{more} more"))))
 }
 

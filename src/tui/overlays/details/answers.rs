@@ -89,7 +89,7 @@ pub(super) fn add_caveat(view: &View<'_>, sheet: &mut Sheet) {
     if let Some((action, tick)) = view.simulation.repeated_action() {
         let action = words::clipped(action.as_bytes(), ACTION_CHARS_MAX);
         sheet.text(format!(
-            "(predictions leave out the recorded `{action}` at tick {tick}, which s repeats)"
+            "(s repeats the recorded `{action}` at tick {tick}; these predictions ignore that)"
         ));
     } else if view.simulation.chaos.is_some() {
         sheet.text("(predictions leave out what chaos will do)");

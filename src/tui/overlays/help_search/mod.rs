@@ -1,5 +1,5 @@
 //! Help contents and search. The help starts with the essential keys. A search lists explanations first, and then controls.
-//! Only a word for an action has its key above the explanations.
+//! If the search names an action, its key comes first.
 //!
 //! [`ranking`] chooses among the [`answers`] and the manual's [`sections`], by an [`index`] of their [`words`] and by
 //! the question's [`intent`]. A *certain* (high-confidence) match is shown in full. If there is none, the start of the
