@@ -82,3 +82,13 @@ fn pictures_have_no_font_shorthand_and_no_characters_that_xml_forbids() {
         assert!(svg.contains("font-size") && !svg.contains("font:"));
     }
 }
+
+#[test]
+fn a_slide_fills_only_committed_commands() {
+    for (end, unfilled_count) in [("crash s1", 1), ("tick", 3), ("settle", 0)] {
+        let line = format!("cluster 3; elect s1; settle; submit city=Rome; {end}");
+        let (svg, _) = draw(&["--do", &line, "--logs-only"]);
+        let unfilled = svg.lines().filter(|it| it.starts_with("<path") && !it.contains("stroke"));
+        assert_eq!(unfilled.count(), unfilled_count, "{svg}");
+    }
+}

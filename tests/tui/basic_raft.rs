@@ -99,7 +99,7 @@ fn two_sides_of_a_split_have_leaders_of_different_terms() {
 #[test]
 fn entries_of_the_minority_are_marked_as_conflicts_and_then_replaced() {
     let mut window = split();
-    assert!(window.row("s1").contains("!1  a=1   !1  b=2"), "{}", window.shown());
+    assert!(window.row("s1").contains("!1 a=1  !1 b=2"), "{}", window.shown());
     window.keys("H").misses("split 12");
     for _ in 0..200 {
         if !window.keys("e").shown().contains("!1 ") {

@@ -57,7 +57,7 @@ fn its_first_keys_lead_through_a_write_a_crash_a_restart_a_split_and_a_repair() 
         let mut window = TestWindow::at(Simulation::new(setup));
         window.size = if seed % 2 == 0 { (80, 24) } else { (60, 20) };
         let taken = follow(&mut window).replace('t', "");
-        assert_eq!(taken, if seed % 4 > 0 { "cxrpcH" } else { "cxcrpccH" }, "seed {seed}");
+        assert_eq!(taken, if seed % 4 > 0 { "cxrpccH" } else { "cxcrpccH" }, "seed {seed}");
     }
 }
 
@@ -349,4 +349,17 @@ fn an_offered_write_reaches_its_server_although_another_is_elected_while_it_is_t
     window.frame();
     assert_ne!(window.leader(), NodeId(1));
     window.keys("Enter").sees("x=5 at s1");
+}
+
+#[test]
+fn it_promises_nothing_that_a_recorded_action_prevents() {
+    TestWindow::of(5)
+        .keys("t ssssssss")
+        .sees("no election starts")
+        .keys("x s b")
+        .misses("no election starts");
+    let mut window =
+        after(3, "elect s1; settle; crash s3; submit pet=cat; settle; restart s3").sized(140, 30);
+    window.press_until("s", |window| window.shown().contains("s3 will check"));
+    window.keys("3 x s b").sees("s3 has yet to check");
 }

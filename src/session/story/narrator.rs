@@ -89,6 +89,11 @@ impl<'a> Narrator<'a> {
         before.iter().rev().copied().filter(move |index| self.text_at(*index).is_some())
     }
 
+    /// The texts that the play has passed, last first.
+    pub(crate) fn past_texts(self) -> impl Iterator<Item = &'a str> {
+        self.texts_before(self.story.position).filter_map(move |index| self.text_at(index))
+    }
+
     /// The index of the next text.
     pub(super) fn next_text(self) -> Option<usize> {
         let (_, ahead) = self.story.texts_around(self.story.position);

@@ -13,6 +13,7 @@
 pub mod causes;
 #[doc(hidden)]
 pub mod claim;
+pub(crate) mod conflict;
 mod counts;
 pub(crate) mod disturbance;
 pub(crate) mod election;

@@ -3,6 +3,7 @@
 //! The summaries apply only to [standard Raft](Facts::is_standard_raft). The window turns them into sentences, which
 //! `tests/spec/claims/now.rs` checks on random runs.
 
+use super::conflict::Divergence;
 use super::disturbance::Disturbance;
 use super::election::{Election, grants_vote, voters_to_ask_again};
 use super::facts::Facts;
@@ -50,8 +51,12 @@ pub(crate) enum Situation<'a> {
     Write { reached: Tally, entry: Option<Entry<'a>> },
     /// Every server that the leader reaches has a client's entry, but the leader has not committed it yet.
     Copied { reached: Tally, entry: Entry<'a>, holders: NodeSet },
-    /// A leader is cut off from the majority. `successor` is the majority's leader, if it has one.
-    MinorityLeader { reached: Tally, successor: Option<NodeView<'a>> },
+    /// A server that is cut off or down has a conflicting log. `next_leader` is a follower whose election would make the
+    /// repair begin with a rejection. It is `None` if the repair would begin with one anyway.
+    Diverged { divergence: Divergence<'a>, next_leader: Option<NodeId> },
+    /// A leader is cut off from the majority. `successor` is the majority's leader, if it has one. Otherwise
+    /// `favourite` may name a server that the majority would elect.
+    MinorityLeader { reached: Tally, successor: Option<NodeView<'a>>, favourite: Option<NodeId> },
     /// There is neither a leader nor an election. `favourite` is a server that a majority would vote for if it asked now.
     NoLeader { favourite: Option<NodeId>, are_timers_undisturbed: bool },
     /// The majority has a leader, and the servers in `minority` are up but cannot reach it.
@@ -61,7 +66,7 @@ pub(crate) enum Situation<'a> {
     /// A follower has the leader's whole log plus extra entries, which stay until an append conflicts with them.
     Surplus { leader: NodeView<'a>, follower: NodeView<'a> },
     /// The cluster is at rest. `is_secure` is true if heartbeats will reach every server before a timer runs out.
-    Led { votes: Tally, is_secure: bool },
+    Led { votes: Tally, reached: Tally, is_secure: bool },
 }
 
 /// How far a candidate's requests have got.
@@ -189,6 +194,7 @@ impl<'a> Majority<'a, '_> {
             .or_else(|| self.repair(leader))
             .or_else(|| self.single_write(leader))
             .or_else(|| self.restarted(leader))
+            .or_else(|| self.diverged(leader))
             .or_else(|| self.minority_leader(Some(leader)))
             .or_else(|| self.waiting_for_first_write(leader))
             .or_else(|| self.routine(leader))
@@ -427,10 +433,33 @@ impl<'a> Majority<'a, '_> {
         Some(Situation::Surplus { leader, follower })
     }
 
+    fn diverged(&self, leader: NodeView<'a>) -> Option<Situation<'a>> {
+        let outside = self.facts.view.nodes().filter(|node| !self.servers.contains(node.id()));
+        let divergences = outside.filter_map(|node| self.facts.divergence(leader, node));
+        let divergence = divergences.min_by_key(|it| it.absent.role() != Some(Role::Leader))?;
+        // A new leader starts nextIndex at the end of its log, which is beyond the last shared entry.
+        let can_take_over = |node: &NodeView<'a>| {
+            node.log().last() == leader.log().last() && self.would_get_majority(*node)
+        };
+        let needs_election =
+            !fails_next_check(leader, divergence.absent) && self.facts.view.load().is_none();
+        let next_leader =
+            self.with_role(Role::Follower).filter(|_| needs_election).find(can_take_over);
+        Some(Situation::Diverged { divergence, next_leader: next_leader.map(NodeView::id) })
+    }
+
     fn minority_leader(&self, successor: Option<NodeView<'a>>) -> Option<Situation<'a>> {
         let mut outside = self.facts.view.nodes().filter(|node| !self.servers.contains(node.id()));
         let leader = outside.find(|node| node.role() == Some(Role::Leader))?;
-        Some(Situation::MinorityLeader { reached: self.facts.reached(leader), successor })
+        let favourite = match self.awaiting_timeout() {
+            Some(Situation::NoLeader { favourite, .. }) if successor.is_none() => favourite,
+            _ => None,
+        };
+        Some(Situation::MinorityLeader {
+            reached: self.facts.reached(leader),
+            successor,
+            favourite,
+        })
     }
 
     fn awaiting_timeout(&self) -> Option<Situation<'a>> {
@@ -476,6 +505,7 @@ impl<'a> Majority<'a, '_> {
         } else {
             Situation::Led {
                 votes: self.facts.votes(leader)?,
+                reached,
                 is_secure: self.will_keep_leading(leader),
             }
         })

@@ -2,7 +2,6 @@
 //!
 //! Everything is derived from the current moment of the run, so stepping back and printing a frame show the same thing.
 
-use super::store_keys::partition_point;
 use super::words::{
     as_noun, entries, first_that_fits, has_placeholder_command, payload_in_brief, sentence,
 };
@@ -14,6 +13,7 @@ use crate::session::Simulation;
 use crate::sim::cluster::event::{Cause, EventId, Fact, Loss};
 use crate::sim::cluster::removals::{Removal, RemovalCause};
 use crate::sim::cluster::{ClusterEvent, NodeView};
+use crate::sim::explain::conflict::partition_point;
 use crate::tui::context::{ServerStatus, View};
 use crate::tui::feed::rows::leaves_client;
 use std::cmp::Reverse;
@@ -67,6 +67,11 @@ impl<'a> Deletion<'a> {
 
     pub(crate) fn entry(&self, index: Index) -> Option<Entry<'a>> {
         if index < self.first.index { None } else { self.removal.entries.entry(index) }
+    }
+
+    /// Like [`Self::entry`], but includes the committed entries that the leader's snapshot replaced at the same time.
+    pub(crate) fn former_entry(&self, index: Index) -> Option<Entry<'a>> {
+        self.removal.entries.entry(index)
     }
 
     pub(crate) fn is_single(&self) -> bool {

@@ -23,6 +23,8 @@ pub(crate) struct LogChecks {
     checks: Vec<LogCheck>,
     /// The check that is marked in the leader's log and described in words.
     described: LogCheck,
+    /// Whether a recorded action lies ahead, which may keep a message from arriving.
+    has_action_ahead: bool,
 }
 
 /// One follower's check of one append.
@@ -44,8 +46,8 @@ struct LogCheck {
 /// The result of a follower's check, for the note beside its log.
 pub(crate) struct Verdict {
     pub(crate) follower: NodeId,
-    /// A sentence, a short form and a single word.
-    pub(crate) wordings: [String; 3],
+    /// From a sentence down to a single word.
+    pub(crate) wordings: Vec<String>,
     pub(crate) style: Style,
 }
 
@@ -83,7 +85,7 @@ impl PrevEntry {
 }
 
 impl LogCheck {
-    fn wordings(&self) -> [String; 3] {
+    fn wordings(&self) -> Vec<String> {
         let Self { follower, prev: LogPosition { index, term }, match_index, .. } = *self;
         let prefix = format!("{follower}'s #{index} has term");
         let (sentence, short, word) = match self.prev_entry {
@@ -109,7 +111,9 @@ impl LogCheck {
                 (format!("{follower} found a match"), "ok: match".to_owned(), "ok")
             }
         };
-        [sentence, short, word.to_owned()]
+        let is_rejected = self.reply.is_some() && !self.prev_entry.is_match();
+        let shorter = is_rejected.then(|| format!("#{index}: no"));
+        [sentence, short].into_iter().chain(shorter).chain([word.to_owned()]).collect()
     }
 }
 
@@ -149,7 +153,9 @@ impl LogChecks {
             rpc.and_then(|rpc| checks.iter().find(|it| rpc.servers.contains(it.follower)));
         let described =
             *selected.or(stepped).or_else(|| checks.iter().find(|check| check.is_repair))?;
-        Some(Self { leader: leader.id(), checks, described })
+        let has_action_ahead =
+            !view.simulation.is_at_text() && view.simulation.repeated_action().is_some();
+        Some(Self { leader: leader.id(), checks, described, has_action_ahead })
     }
 
     fn of_follower(&self, node: NodeId) -> Option<&LogCheck> {
@@ -179,6 +185,9 @@ impl LogChecks {
         let LogCheck { follower, prev, prev_entry, reply, .. } = self.described;
         let LogPosition { index, term } = prev;
         let (connective, verdict) = match prev_entry {
+            _ if reply.is_none() && self.has_action_ahead => {
+                (";", format!("{follower} has yet to check"))
+            }
             _ if reply.is_none() => (";", format!("{follower} will check")),
             PrevEntry::Missing => (", but", format!("{follower} has no #{index}")),
             PrevEntry::OtherTerm(other_term) => {
@@ -250,15 +259,17 @@ impl LogChecks {
         let check = self.of_follower(follower).filter(|check| check.prev == prev)?;
         let events = view.simulation.if_delivered(check.reply?);
         let leader = self.leader;
+        let condition = if self.has_action_ahead { "if" } else { "when" };
         // The leader sends a snapshot if it lowers `nextIndex` to an entry that it has compacted.
         if events.iter().any(|event| matches!(event.fact, Fact::Node(Event::SnapshotSent { .. }))) {
-            return Some(format!("{leader} will send its snapshot when it hears this"));
+            return Some(format!("{leader} will send its snapshot {condition} it hears this"));
         }
         let next_index = events.iter().find_map(|event| match event.fact {
             Fact::Node(Event::BackedOff { from, to, .. }) if to < from => Some(to),
             _ => None,
         })?;
-        let plan = format!("{leader} will {} when it hears this", describe_attempt(next_index));
+        let plan =
+            format!("{leader} will {} {condition} it hears this", describe_attempt(next_index));
         if next_index == prev.index {
             return Some(plan);
         }

@@ -7,6 +7,7 @@ use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
 use crate::raft::state::store::StoreEntry;
 use crate::sim::cluster::NodeView;
+use crate::sim::explain::conflict::partition_point;
 use std::cmp::Reverse;
 use std::ops::Range;
 
@@ -129,19 +130,6 @@ impl<'a> Keys<'a> {
 fn partition_index(range: Range<usize>, is_before: impl Fn(usize) -> bool) -> usize {
     let as_index = |position| usize::try_from(position).unwrap_or(usize::MAX);
     as_index(partition_point(range.start as u64..range.end as u64, |it| is_before(as_index(it))))
-}
-
-/// Like [`slice::partition_point`], for a range of numbers.
-pub(crate) fn partition_point(mut range: Range<u64>, is_before: impl Fn(u64) -> bool) -> u64 {
-    while !range.is_empty() {
-        let middle = range.start.midpoint(range.end);
-        if is_before(middle) {
-            range.start = middle + 1;
-        } else {
-            range.end = middle;
-        }
-    }
-    range.start
 }
 
 /// The live server that has applied most. The other stores are compared with its store.

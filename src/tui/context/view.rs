@@ -234,13 +234,19 @@ impl<'a> View<'a> {
     }
 
     /// Whether to hide the `!` that marks conflicting entries. The mark reveals which entries will be overwritten, so
-    /// around a quiz question it is drawn only if the text mentions `!`. In role play, the played server cannot know of
-    /// a conflict.
+    /// around a quiz question it is drawn only if the text mentions `!`. A play that has explained the mark also keeps it
+    /// during a repair, which would otherwise look finished. In role play, the played server cannot know of a conflict.
     pub(crate) fn hides_conflicts(&self) -> bool {
         let is_mark =
             |word: &str| word.trim_matches(['(', ')', '.', ',', ':', '?', '`', '"']) == "!";
+        let mentions_mark = |text: &str| text.split(' ').any(is_mark);
+        let is_explained_repair = || {
+            self.server_in_repair().is_some()
+                && self.simulation.narrator().past_texts().any(mentions_mark)
+        };
         let text = self.simulation.text_around_question();
-        self.playing_as.is_some() || text.is_some_and(|text| !text.split(' ').any(is_mark))
+        self.playing_as.is_some()
+            || text.is_some_and(|text| !mentions_mark(text) && !is_explained_repair())
     }
 
     /// Whether to hide the yes or no of a vote reply, or the no of another reply. It could answer the open question, unless
@@ -606,9 +612,12 @@ impl<'a> View<'a> {
         format!("{id} has {}", self.votes(node))
     }
 
-    /// The leader whose view of its followers is shown: the selected server if it leads, or else the leader of the highest
-    /// term.
+    /// The leader whose view of its followers is shown: the one whose repair is marked, or else the selected server if it
+    /// leads, or else the leader of the highest term.
     pub(crate) fn shown_leader(&self) -> Option<NodeView<'a>> {
+        if let Some(checks) = self.log_checks() {
+            return self.cluster.node(checks.leader);
+        }
         let selected = self.selected();
         let leads = selected.role() == Some(Role::Leader);
         let leader = if leads { Some(selected) } else { self.facts.leader };

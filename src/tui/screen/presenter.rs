@@ -12,7 +12,7 @@ use crate::session::Page;
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, NodeView};
 use crate::tui::context::rpc_lines::fitting_rpc_lines;
-use crate::tui::context::step_words::{is_turning_point, is_worth_showing};
+use crate::tui::context::step_words::{is_turning_point, is_worth_showing, without_user};
 use crate::tui::context::{ServerStatus, View, words};
 use crate::tui::overlays::page_lines;
 use crate::tui::state::Pane;
@@ -101,7 +101,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         return;
     }
 
-    // This view has no hints for keys, so a long text may use the footer's line.
+    // A long text may use the footer's line.
     let spare_lines = u16::from(!footer::has_message(view, area.width));
     let inside_margins = |column: Rect| {
         // One column on the right, and two on the left if there is room.
@@ -120,6 +120,9 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     let top = u16::from(cells(lines.len()) < text.height);
     if spare_lines > 0 && top + cells(lines.len()) < text.height {
         draw_chapter(view, layout.footer, buffer);
+        if let Some(offers) = now::presenter_offers(view, area.width - 1) {
+            Pen::on(buffer, layout.footer, 0, view.theme).skip(1).line(&offers);
+        }
     }
     for (row, line) in (top..text.height).zip(lines) {
         Pen::on(buffer, text, row, view.theme).line(&line);
@@ -337,8 +340,10 @@ fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
                 emphasis.bold(),
             );
             if !is_animating {
-                add_paragraph(&view.simulation.explain(event).reason(), view.theme.text());
-                for sentence in now::failed_election_sentences(view) {
+                if let Some(reason) = without_user(&view.simulation.explain(event).reason()) {
+                    add_paragraph(reason, view.theme.text());
+                }
+                for sentence in now::presenter_sentences(view) {
                     add_paragraph(&sentence, emphasis);
                 }
             }

@@ -42,7 +42,7 @@ const WHY_HEIGHT_USEFUL: u16 = 3;
 /// the deciding check, and `MIN` has one.
 const RPC_HEIGHT_FULL: u16 = 13;
 const RPC_HEIGHT_BRIEF: u16 = 7;
-const RPC_HEIGHT_MIN: u16 = 6;
+pub(crate) const RPC_HEIGHT_MIN: u16 = 6;
 /// Maximum height of the Time pane with spaced lanes.
 const TIME_HEIGHT_MAX: u16 = 16;
 /// Rows of the Time pane besides its lanes: the heading and the axis.
@@ -50,8 +50,11 @@ const TIME_EXTRA_HEIGHT: u16 = 2;
 /// The first screen column that the third column of panes may use, and that column's maximum width.
 const THIRD_COLUMN_X: u16 = 141;
 const THIRD_COLUMN_WIDTH_MAX: u16 = 59;
-/// The rows of the selected server, at the top of the third column.
+/// The rows of the selected server, at the top of the third column, and the rows that Store should have below it.
 const SERVER_HEIGHT: u16 = 18;
+const STORE_HEIGHT_AMPLE: u16 = 20;
+/// The rows that the Server pane needs for a leader, besides one per server.
+const SERVER_EXTRA_HEIGHT: u16 = 9;
 /// Blank columns to the left of the third column.
 const THIRD_COLUMN_GAP: u16 = 3;
 /// Rows of the logs that belong to no server: the heading and the indexes.
@@ -296,26 +299,10 @@ impl Layout {
     fn arrange(&mut self, body: Rect, needs: &LayoutNeeds) {
         let servers = cells(needs.servers).clamp(1, SIZE_MAX.1);
         let has_third_column = self.class == SizeClass::Full && needs.diagram.is_some();
-        // With a third column, the Time pane is at the bottom, and takes the width of both columns.
-        let bottom_height = if !has_third_column {
-            0
-        } else if needs.diagram == Some(Pane::States) {
-            STATES_HEIGHT_LABELLED
-        } else {
-            time_height(servers)
-        };
-        let (left, third_column) = if has_third_column {
-            let third_column_width = (body.width - THIRD_COLUMN_X).min(THIRD_COLUMN_WIDTH_MAX);
-            let (left, right) = split_right(body, third_column_width);
-            (Rect { width: left.width - THIRD_COLUMN_GAP, ..left }, Some(right))
-        } else {
-            (body, None)
-        };
-
         let server_height = lines_per_server(self.class, body.height, servers);
         let logs_height = LOGS_HEADER_HEIGHT + servers.saturating_mul(server_height);
         let (logs, below_logs) =
-            split_top(left, logs_height.min(left.height - NEWEST_EVENT_HEIGHT));
+            split_top(body, logs_height.min(body.height - NEWEST_EVENT_HEIGHT));
         self.add_pane(Pane::Logs, logs);
 
         let reading_height = match needs.reading {
@@ -337,7 +324,10 @@ impl Layout {
         let is_store_below = !is_very_wide
             && self.class >= SizeClass::Wide
             && below_logs.height >= HEIGHT_FOR_STORE_BELOW;
-        if has_store && !is_store_below && !needs.stores {
+        if has_third_column {
+            let width = (body.width - THIRD_COLUMN_X).min(THIRD_COLUMN_WIDTH_MAX);
+            below_clients.width -= width + THIRD_COLUMN_GAP;
+        } else if has_store && !is_store_below && !needs.stores {
             let spare_width = body.width - WIDTH_FOR_STORE_TABLE;
             let width = (STORE_WIDTH_MIN + spare_width / 2).min(THIRD_COLUMN_WIDTH_MAX);
             // Store begins below the client line even while that is absent, so that it does not move.
@@ -361,22 +351,40 @@ impl Layout {
         self.add_pane(Pane::Network, network);
         self.add_pane(Pane::Store, store);
         let (_, column) = split_left(beside_network, gap);
-        if let Some(third_column) = third_column {
-            let bottom_height_max = column.height.saturating_sub(WHY_HEIGHT_RESERVED);
-            let (column, bottom) = split_bottom(column, bottom_height.min(bottom_height_max));
-            let (third_column, _) = split_bottom(third_column, bottom.height);
-            // Time and the stores have their own panes.
-            let column_needs = LayoutNeeds { stores: false, diagram: None, ..*needs };
-            self.arrange_column(column, servers, &column_needs);
-            let (server, store) = split_top(third_column, SERVER_HEIGHT);
-            self.add_pane(Pane::Server, server);
-            self.add_pane(Pane::Store, store);
-            self.add_diagram(needs, Rect { width: body.width - bottom.x, ..bottom });
+        if has_third_column {
+            self.arrange_two_columns(column, servers, needs);
         } else if needs.reading_kind == ReadingKind::Page {
             self.arrange_page(column, servers, needs);
         } else {
             self.arrange_column(column, servers, needs);
         }
+    }
+
+    /// Arranges the reading column with the diagram below it, and the Server and Store panes to its right.
+    fn arrange_two_columns(&mut self, column: Rect, servers: u16, needs: &LayoutNeeds) {
+        let both = Rect { width: self.area.width - column.x, ..column };
+        let (_, mut third_column) = split_left(both, column.width + THIRD_COLUMN_GAP);
+        let height = match needs.diagram {
+            Some(Pane::States) => STATES_HEIGHT_LABELLED,
+            _ => time_height(servers),
+        };
+        let height_max = column.height.saturating_sub(WHY_HEIGHT_RESERVED);
+        let (column, mut diagram) = split_bottom(column, height.min(height_max));
+        // In a very tall window, the diagram takes the width of both columns.
+        if column.height >= SERVER_HEIGHT + STORE_HEIGHT_AMPLE {
+            third_column.height = column.height;
+            diagram.width = both.width;
+        }
+        self.arrange_column(
+            column,
+            servers,
+            &LayoutNeeds { stores: false, diagram: None, ..*needs },
+        );
+        let server_height = (third_column.height * 3 / 5).max(servers + SERVER_EXTRA_HEIGHT);
+        let (server, store) = split_top(third_column, server_height.min(SERVER_HEIGHT));
+        self.add_pane(Pane::Server, server);
+        self.add_pane(Pane::Store, store);
+        self.add_diagram(needs, diagram);
     }
 
     /// Divides the reading column among a play's page, a diagram and Why. The diagram keeps its place however long the page is,

@@ -341,7 +341,7 @@ impl Theme {
         if is_committed { self.solid(term) } else { self.line(term).patch(self.card()) }
     }
 
-    /// For an entry of a server that is down.
+    /// For the term of an entry on a server that is down.
     pub(crate) fn dimmed_entry(&self, term: Term) -> Style {
         match self.palette {
             Palette::Never | Palette::Sixteen => self.on_disk(),

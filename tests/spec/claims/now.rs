@@ -25,12 +25,13 @@ use granary::tui::view::View;
 pub const NOW: &str = "sentence of Now";
 const ELECTION_OFFER: &str = "offer of an election";
 const HEAL_OFFER: &str = "offer to heal";
+const REJECTION_OFFER: &str = "offer of an election that leads to a rejection";
 const STEP_OFFER: &str = "offer to step";
 
 /// The kinds that [`check`] counts, besides [`NOW`].
 pub fn kinds() -> impl Iterator<Item = &'static str> {
     let patterns = SENTENCES.iter().map(|(pattern, _)| *pattern);
-    patterns.chain([ELECTION_OFFER, HEAL_OFFER, STEP_OFFER])
+    patterns.chain([ELECTION_OFFER, HEAL_OFFER, REJECTION_OFFER, STEP_OFFER])
 }
 
 /// The further kinds that it counts in an election that has stalled.
@@ -190,6 +191,27 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("sN still acts as leader, but reaches only N of N", |m, n| {
         m.leaders().any(|s| s.id == n[0]) && n[1..] == [m.reach(n[0]), m.size()]
     }),
+    ("sN both act as leader", |m, n| {
+        n[0] != n[1] && n.iter().all(|id| m.leaders().any(|s| s.id == *id))
+    }),
+    ("Their logs differ from #N", differ_from),
+    ("sN's log differs from sN's, beginning at #N", |m, n| m.leads(n[1]) && differ_from(m, n)),
+    ("sN has the higher term", |m, n| n[3] == n[1] && m.s(n[1]).term() > m.s(n[0]).term()),
+    ("A repair will delete sN's #N", |m, n| {
+        let [server, first] = [n[3], n[4]];
+        let log = image(m.s(server));
+        let position =
+            LogPosition { index: Index(first), term: Term(log.term_at(first).expect("it has it")) };
+        n[n.len() - 1] == log.last_index()
+            && first <= m.truth.committed_index()
+            && !m.truth.is_committed(position)
+            && m.eventually_holds("heal; restart all; tick 300", |spec| {
+                image(&spec.servers[&server]).term_at(first) != log.term_at(first)
+            })
+    }),
+    ("With N of N servers up, it still has a majority", |m, n| {
+        m.leads(n[0]) && n[3..] == [m.up().count() as u64, m.size()] && n[3] < n[4]
+    }),
     ("It takes new writes, but cannot commit them", |m, n| {
         m.takes_write_in_vain(n[0]) == Some(true)
     }),
@@ -276,6 +298,11 @@ const STALL_SENTENCES: &[(&str, Judge)] = &[
         !m.eventually_holds("tick 30", |spec| leaders(spec).count() > 0)
     }),
 ];
+
+fn differ_from(m: &Moment<'_>, n: &[u64]) -> bool {
+    let pairs = image(m.s(n[0])).log.iter().zip(&image(m.s(n[1])).log);
+    (1..).zip(pairs).find(|(_, (one, other))| one.term != other.term).is_some_and(|it| it.0 == n[2])
+}
 
 fn keeps_asking(m: &Moment<'_>, n: &[u64]) -> bool {
     m.is_candidate(n[1]) && waiting::is_kept_waiting(m.run.view(), NodeId(n[1]), NodeId(n[0]))
@@ -475,6 +502,20 @@ impl Moment<'_> {
             });
             demand!(starts, "no election starts after `{line}`");
             coverage.judged(ELECTION_OFFER);
+        }
+        if line.contains("rejection") {
+            let candidate = *numbers(line).last().expect("it names a server");
+            let stale = numbers(self.text)[0];
+            let will_reject = |spec: &Spec| {
+                leaders(spec).any(|s| {
+                    let prev = s.followers.get(&stale).map_or(0, |follower| follower.next - 1);
+                    s.id == candidate
+                        && s.memory.term_at(prev) != image(self.s(stale)).term_at(prev)
+                })
+            };
+            let elect = format!("elect s{candidate}; tick 9");
+            demand!(self.eventually_holds(&elect, will_reject), "no rejection follows `{line}`");
+            coverage.judged(REJECTION_OFFER);
         }
         if line.contains("heal") {
             demand!(!self.truth.spec.cut.is_empty(), "no link is cut, in `{line}`");

@@ -185,6 +185,12 @@ fn now_and_the_client_line_are_true_in_random_runs() {
     for (seed, line) in (0..).zip(RARE_WITHOUT_PIPELINING) {
         wrong.extend(judge_run(seed, TEXTBOOK, &[line], &mut coverage).err());
     }
+    // With a no-op, two leaders' logs differ for a moment before either entry is committed.
+    let two_leaders =
+        "heal; elect A; settle; isolate A; submit A set x V; elect B; tick; tick; tick; tick; tick";
+    for (seed, header) in (0..).zip([PAPER, PIPELINED]) {
+        wrong.extend(judge_run(seed, header, &[two_leaders], &mut coverage).err());
+    }
     // The other moves rarely restart a server whose snapshot is out of date.
     let restart = "restart all; tick 30; snapshot A; crash A; submit set x V; flush; restart A";
     assert_eq!(judge_run(0, PIPELINED, &[restart], &mut coverage), Ok(()));

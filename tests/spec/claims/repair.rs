@@ -39,6 +39,8 @@ const NEXT_TRY: &str = "next try";
 /// The columns of matchIndex, and of the logs.
 const MATCH: std::ops::Range<usize> = 48..53;
 const LOGS: std::ops::Range<usize> = 55..WIDTH as usize;
+/// A row that ends in fewer blanks may be full, because another log's command can widen its last cell.
+const ROOM_FOR_VERDICT: usize = 25;
 /// s3's conflict goes on past the end of the committed log.
 const LONGER_THAN_COMMITTED: &str = "cluster 3
 set backtrack one
@@ -64,7 +66,8 @@ pub fn check(
     let lines = drawn(&why::PANE, &view, 4);
     let shown_leader = view.bookkeeper().map(NodeView::id);
     let mut judge = Judge { run, truth, coverage, table: &table, shown_leader };
-    let verdict = judge.entries().and_then(|()| judge.checks(&caption));
+    let verdict =
+        judge.entries().and_then(|()| judge.checks(caption.split("  ").next().unwrap_or_default()));
     verdict.and_then(|()| judge.newest_rejection(simulation, &lines)).map_err(|why| {
         let rows = table.iter().chain(&lines).map(String::from_iter);
         format!("{why}, in\n{caption}\n{}", rows.collect::<Vec<_>>().join("\n"))
@@ -249,6 +252,8 @@ impl<'a> Judge<'a> {
         let (kind, verdict) = match self.verdict(s.id) {
             Some(verdict) => verdict,
             None if mark.is_none() || s.id == leader.id || has_deleted => return Ok(()),
+            // Commands take precedence over the verdict, so a full row claims nothing.
+            None if !self.row(s.id)[LOGS].ends_with(&[' '; ROOM_FOR_VERDICT]) => return Ok(()),
             None => (PENDING, String::from_iter(&self.row(s.id)[MATCH])),
         };
         // Another follower's check may be at an index that is out of sight.

@@ -22,6 +22,11 @@ pub const TWO_LEADERS: &str = "tick 17; submit set x 5; tick 3; submit set y 1; 
 pub const CONFLICT: &str =
     "tick 20; partition s1 s2 | s3 s4 s5; submit set x 5; tick 30; submit set x 6; tick 10";
 
+/// Keys that leave s1 and s2 with three writes at #3-5, while s4 leads the others and has committed #3-6.
+pub const OWN_CONFLICT: &str = "t ssssss c name=alice Enter ssss p Enter \
+     c city=paris Enter c fruit=apple Enter c name=bob Enter ssssssssssssssssssss \
+     4 c city=london Enter c fruit=banana Enter c name=carol Enter sssss";
+
 /// A window on a new cluster, after the statements in `line`.
 pub fn after(servers: u64, line: &str) -> TestWindow {
     run_line(TestWindow::of(servers), line)

@@ -8,6 +8,7 @@ use crate::tui::network::regions::{Picture, is_line, split};
 use granary::cluster::NodeView;
 use granary::log::Entry;
 use granary::log::wire::decode_command;
+use granary::node::Role;
 use granary::tui::panes::Pane;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -68,6 +69,20 @@ fn shows_newest_entry(window: &TestWindow, frame: &Frame) -> bool {
     window.view().nodes().all(|node| {
         node.log().entry(last).is_none_or(|entry| frame.log_of(node).contains(&command(entry)))
     })
+}
+
+/// Whether all terms are shown and leave no room for this many of the longest commands. Terms take precedence then.
+fn is_full_of_terms(window: &TestWindow, frame: &Frame, command_count: usize) -> bool {
+    let longest =
+        window.view().nodes().max_by_key(|node| node.log().last_index()).expect("a server");
+    let highest_term = window.view().nodes().map(|node| node.log().last().term).max();
+    let cell_width = 2 + highest_term.unwrap_or_default().to_string().len();
+    let terms_width = cell_width * longest.log().iter().count();
+    let log = frame.log_of(longest);
+    let (_, start) = frame.corner("Logs").unwrap_or_default();
+    let pane_width =
+        if window.size.0 < 120 { log.chars().count() } else { usize::from(window.size.0) - start };
+    !log.contains('…') && terms_width + command_count * "day=tuesday".len() > pane_width
 }
 
 /// Returns `None` if there is no conflict.
@@ -137,6 +152,10 @@ fn check_runs(servers: u64) {
             );
             let conflict = shows_first_conflict(&window, &frame);
             has_seen_conflict |= conflict.is_some();
+            // Conflicting entries keep their room before the commit that decides them, and after their deletion.
+            let leaders =
+                window.view().nodes().filter(|node| node.role() == Some(Role::Leader)).count();
+            let has_conflict = conflict.is_some() || leaders > 1 || shown.contains("deleted");
             let is_small = width < 80;
             let properties = [
                 ("three titles", is_small || !corners.0.contains(&None)),
@@ -145,9 +164,11 @@ fn check_runs(servers: u64) {
                 // A small window has room for only one command, and the conflict comes first.
                 (
                     "newest entry",
-                    shows_newest_entry(&window, &frame) || (is_small && conflict.is_some()),
+                    shows_newest_entry(&window, &frame)
+                        || (width <= 80 && has_conflict)
+                        || is_full_of_terms(&window, &frame, 1 + usize::from(has_conflict)),
                 ),
-                ("first conflict", conflict != Some(false)),
+                ("first conflict", conflict != Some(false) || is_full_of_terms(&window, &frame, 1)),
                 // In a small window, the cards of nine servers overlap.
                 ("groups", (is_small && servers == 9) || shows_groups(&mut window, &frame)),
             ];

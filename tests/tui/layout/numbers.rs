@@ -64,7 +64,7 @@ fn the_index_under_the_cursor_touches_no_other() {
     for cursor in (99..=103).rev() {
         let row = window.row("role");
         let indexes: Vec<u64> =
-            row.split([' ', '#']).filter_map(|word| word.parse().ok()).collect();
+            row.split([' ', '#', '│']).filter_map(|word| word.parse().ok()).collect();
         assert!(indexes.contains(&cursor) && indexes.iter().all(|index| *index < 105), "{row}");
         window.keys("Left");
     }

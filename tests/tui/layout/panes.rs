@@ -56,12 +56,12 @@ fn panes_have_their_expected_places_at_the_four_standard_sizes() {
         (
             (200, 60),
             &[
-                (Logs, [0, 1, 138, 17]),
+                (Logs, [0, 1, 200, 17]),
                 (Network, [0, 19, 70, 40]),
                 (Why, [72, 19, 66, 24]),
-                (Server, [141, 1, 59, 18]),
-                (Store, [141, 19, 59, 24]),
-                (Time, [72, 43, 128, 16]),
+                (Server, [141, 19, 59, 18]),
+                (Store, [141, 37, 59, 22]),
+                (Time, [72, 43, 66, 16]),
             ],
         ),
     ];

@@ -87,7 +87,9 @@ fn no_shipped_question_is_answered_by_a_mark_or_a_count() {
                     question_count += usize::from(is_question(index));
                     let next = texts.iter().find(|(next, _)| *next > index);
                     if is_open || next.is_some_and(|(next, _)| is_question(*next)) {
-                        assert!(!marks_conflict(&mut window), "{}", window.shown());
+                        // This lesson explains the mark first, and then asks about the steps of the repair.
+                        let keeps_marks = play.name == "lessons/log-conflict-repair";
+                        assert_eq!(marks_conflict(&mut window), keeps_marks, "{}", window.shown());
                     }
                     if is_open {
                         window.misses("▯").misses("needs 3").misses("needs 2");

@@ -66,7 +66,7 @@ fn a_caption_below_a_log_points_at_its_own_entry() {
     let mut window = TestWindow::playing(play).sized(120, 30);
     assert_eq!(window.keys("PgDn").position_of("↑ s2's #3").0, window.position_of("#3").0);
 
-    let writes = "submit a=1 b=2 c=3 d=4 e=5 f=6";
+    let writes = "submit a=1 b=2 c=3 d=4 e=55555 f=666";
     let line = format!("elect s1; settle; crash s3; {writes}; settle; elect s2; until leader s2");
     let mut window = after(3, &format!("{line}; restart s3; tick")).sized(120, 30);
     let (column, _) = window.position_of("#7      #8");
@@ -76,8 +76,8 @@ fn a_caption_below_a_log_points_at_its_own_entry() {
 
 #[test]
 fn the_dots_for_hidden_entries_do_not_touch_a_value() {
-    let line = "elect s1; settle; split 12|345; submit s1 city=rome a=1 b=2 c=3 pet=parrot; elect s3; settle";
-    after(5, line).sees("city=rome …");
+    let line = "elect s1; settle; split 12|345; submit s1 city=rome a=1 b=2 c=3; elect s3; settle";
+    after(5, line).line("repeat 20: submit s1 pet=cockatiels").sees("city=rome …");
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn the_entries_of_a_crashed_server_keep_the_colours_of_their_terms() {
     let line =
         "elect s1; settle; submit a=1; settle; elect s2; settle; submit b=2; settle; crash s1";
     let mut window = after(3, line).sized(120, 30);
-    for (entry, term) in [("a=1", 1), ("b=2", 2)] {
+    for (entry, term) in [("1  a=1", 1), ("2  b=2", 2)] {
         let place = window.position_of(entry);
         assert_eq!(Some(window.frame()[place].bg), Theme::default().tint(Term(term)).bg);
     }

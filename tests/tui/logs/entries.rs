@@ -37,28 +37,65 @@ fn the_log_of_a_crashed_server_does_not_look_uncommitted() {
         window.app.ui.preferences.theme = Theme::new(palette, false);
         let (column, row) = window.position_of("1  x=5");
         let frame = window.frame();
-        assert_ne!(frame[(column, row)].style(), frame[(column, row + 1)].style(), "{name}");
+        for x in [column, column + 3] {
+            assert_ne!(frame[(x, row)].style(), frame[(x, row + 1)].style(), "{name}");
+        }
     }
 }
 
 #[test]
-fn an_entry_without_a_command_is_solid_across_its_column() {
+fn a_crash_does_not_fill_an_uncommitted_command() {
+    for (palette, name) in Palette::ALL {
+        for (size, view) in [((80, 24), ""), ((200, 50), ""), ((120, 30), "V"), ((120, 30), "z")] {
+            let mut window = after(3, "elect s1; settle; isolate s1; submit s1 city=Rome");
+            window.size = size;
+            window.app.ui.preferences.theme = Theme::new(palette, false);
+            let [up, down] = [view, "x"].map(|keys| {
+                let position = window.keys(keys).position_of("city=Rome");
+                let cell = &window.frame()[position];
+                (cell.bg, cell.modifier.contains(Modifier::REVERSED))
+            });
+            assert_eq!(up, down, "{name}:\n{}", window.shown());
+        }
+    }
+}
+
+#[test]
+fn the_room_for_a_command_is_not_filled_in_an_uncommitted_preset_entry() {
     let mut window = TestWindow::playing("cluster 3\npreset s1 s2 log=[1]\npreset s3 log=[1 1]");
     window.size = (120, 30);
     let (column, row) =
         window.line("elect s1; deliver s1->s2; deliver s2->s1").position_of("2  no-op");
-    assert_eq!(Some(window.frame()[(column + 5, row + 4)].bg), Theme::default().solid(Term(1)).bg);
+    let frame = window.frame();
+    assert_eq!(frame[(column + 5, row + 4)].bg, frame[(column + 5, row)].bg);
+}
+
+#[test]
+fn the_command_of_an_append_in_flight_is_not_filled() {
+    let mut window = after(3, "elect s1; settle; submit n=7").sized(120, 40);
+    let (column, row) = window.position_of("#2 n=7");
+    let frame = window.frame();
+    let is_filled = |x| Some(frame[(x, row)].bg) == Theme::default().solid(Term(1)).bg;
+    assert!(is_filled(column) && !is_filled(column + 3), "{}", window.shown());
+}
+
+#[test]
+fn the_commands_of_typed_logs_are_not_filled() {
+    let mut window = TestWindow::of(3);
+    let position = window.line("logs 1 1:pet=cat / 1 / 1").position_of("pet=cat");
+    assert_ne!(Some(window.frame()[position].bg), Theme::default().solid(Term(1)).bg);
 }
 
 #[test]
 fn the_title_shows_both_looks_of_a_command() {
     let mut window = after(5, ONLY_THE_LEADER_KNOWS).sized(120, 30);
-    let [filled, faint] = ["✓ committed", "not known yet"].map(|words| window.position_of(words));
+    let [filled, faint] =
+        ["✓ committed", "not known to be committed"].map(|words| window.position_of(words));
     let frame = window.frame();
     assert_eq!(Some(frame[filled].bg), Theme::default().solid(Term::ZERO).bg);
     let (column, row) = window.position_of("1  x=5");
     assert_eq!(frame[faint].bg, frame[(column + 3, row)].bg);
-    window.line("settle").misses("not known yet");
+    window.line("settle").misses("not known to be committed");
 }
 
 #[test]
@@ -89,14 +126,14 @@ fn the_title_names_the_last_committed_entry_even_if_no_live_server_knows_it() {
 #[test]
 fn a_conflict_is_explained_only_while_there_is_one() {
     let split = "elect s1; settle; isolate s1; submit s1 set a 1; elect s2; settle";
-    after(3, split).sees("!1  a=1").sees("! conflict").line("heal; tick 9").misses("conflict");
+    after(3, split).sees("!1 a=1").sees("! conflict").line("heal; tick 9").misses("conflict");
 }
 
 #[test]
 fn a_long_tail_loses_its_middle_and_the_title_says_so() {
     let mut window = after(3, "elect s1; settle; isolate s1; repeat 30: submit s1 x=$i");
     window.sees("▏1✓… ").sees("▏1 x=30").sees("24 hidden");
-    window.line("elect s2; settle").sees("▏1✓ !1 x=1   …").sees("!1 x=30");
+    window.line("elect s2; settle").sees("▏1✓ !1 x=1  !1 x=2").sees("… !1 x=30");
 }
 
 #[test]
@@ -117,7 +154,7 @@ fn the_mark_of_a_check_does_not_cut_into_a_snapshots_words() {
     let mut window =
         after(3, &format!("{writes}; {behind}; tick 5")).sized(120, 40).without_colors();
     let row = window.sees("prevLogIndex 5").row("s1");
-    assert!(row.contains("x=0 y=9                »1«     !1  a=1"), "{}", window.shown());
+    assert!(row.contains("x=0 y=9        »1«   !1 a=1"), "{}", window.shown());
 }
 
 #[test]

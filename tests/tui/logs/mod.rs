@@ -4,6 +4,8 @@ mod captions;
 mod commands;
 mod deletions;
 mod entries;
+mod guided_repair;
+mod layout_rules;
 mod long_logs;
 mod own_logs;
 mod own_logs_in_class;

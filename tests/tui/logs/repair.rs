@@ -68,7 +68,8 @@ fn the_mark_walks_left_with_each_rejection_in_both_logs() {
         window.line("deliver s7->s1 append-reply");
     }
     window.line("settle").misses("»").misses("prevLogIndex");
-    assert_stores_show(&mut window, &["="; 7]);
+    // The notes on the deletions cover the stores until the next action.
+    assert_stores_show(window.line("tick 20; set loss 1"), &["10 keys"; 7]);
 }
 
 #[test]
@@ -245,7 +246,7 @@ fn a_write_to_disk_says_what_is_written_and_what_waits_for_it() {
 fn every_entry_after_a_conflict_is_marked_as_one() {
     let mut window = with_committed_write();
     window.line("isolate s1; submit s1 x=2; submit s1 x=3; elect s2; settle");
-    assert!(window.row("s1").contains("!1  x=2   !1  x=3"), "{}", window.shown());
+    assert!(window.row("s1").contains("!1 x=2  !1 x=3"), "{}", window.shown());
     window.keys("1 Right").sees("#4").sees("a conflict");
 }
 

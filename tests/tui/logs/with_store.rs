@@ -49,8 +49,8 @@ fn the_three_titles_never_move() {
 }
 
 #[test]
-fn the_first_conflict_and_the_newest_entry_are_readable_however_long_the_logs_are() {
-    for count in [1, 8, 60] {
+fn the_first_conflict_and_the_newest_entry_are_readable_in_logs_that_scroll() {
+    for count in [60, 600] {
         let mut window = diverged(5);
         window.line(&format!("repeat {count}: submit s2 day=friday$i")).line("settle");
         for size in SIZES {
@@ -78,7 +78,7 @@ fn zooming_shows_every_command_in_full() {
     for servers in [3, 5, 9] {
         let mut window = diverged(servers);
         window.keys("z").sees("name=alice").sees("city=rome").sees("del color").keys("z");
-        window.line(&format!("submit s2 url=\"{URL}\"; settle")).sees("✓url=https:");
+        window.line(&format!("submit s2 url=\"{URL}\"; settle")).sees("z shows all");
         assert!(
             text_of(window.keys("z"), Pane::Logs).replace(' ', "").contains(URL),
             "{}",
@@ -172,7 +172,7 @@ fn a_deletion_is_not_mistaken_for_the_new_entries_and_hides_neither_its_reason_n
     let mut window =
         after(5, "elect s1; settle; split 12|345; submit s1 x=1 y=2; elect s3; settle");
     window.line("submit a=1 b=2 c=3 d=4; settle; heal; settle");
-    window.sees("s1 deleted old #2-3").sees("They were never committed.");
+    window.sees("s1 s2 deleted old #2-3").sees("They were never committed.");
     assert!(window.row("s1").ends_with("│ b=2 c=3 d=4"), "{}", window.shown());
 }
 
@@ -226,10 +226,10 @@ fn the_caption_has_the_newest_command_if_it_does_not_fit_beside_the_conflict() {
     let mut window =
         after(3, "elect s1; settle; isolate s1; submit s1 city=Johannesburg; elect s2; settle");
     window.line("submit s2 deadline=2026-12-29; settle; tick 20");
-    window.sees("!1  city=Johannesburg").sees("─ Logs ─ #3 deadline=2026-12-29").sees("┬ Store ");
-    window.line("repeat 9: submit s2 next_review=2027-01-15").line("settle");
-    window.sees("#12 next_review=2027-01-15");
-    window.sized(60, 20).sees("!1 city=Johannesburg").sees("s2's #12 is next_review=2027-01-15");
+    window.sees("!1 city=Johannesburg").sees("─ Logs ─ #3 deadline=2026-12-29").sees("┬ Store ");
+    window.line("repeat 19: submit s2 next_review=2027-01-15").line("settle");
+    window.line("tick 20").sees("#22 next_review=2027-01-15");
+    window.sized(66, 20).sees("!1 city=Johannesburg").sees("s2's #22 is next_review=2027-01-15");
 }
 
 #[test]
@@ -275,4 +275,9 @@ fn a_small_window_keeps_the_warning_and_the_walls_when_no_group_has_a_majority()
     let mut window = after(7, "split 147|25|36; elect s3 s5").sized(60, 20);
     let network = text_of(window.sees("NO QUORUM"), Pane::Network);
     assert!((1..=2).contains(&network.matches('✗').count()), "{}", window.shown());
+}
+
+#[test]
+fn the_caption_has_the_first_conflicting_command_if_the_terms_leave_no_room_for_it() {
+    diverged(5).line("submit s2 a=1 b=2 c=3; settle").sees("─ Logs ─ s1's #7 is city=rome");
 }

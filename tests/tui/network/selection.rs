@@ -91,3 +91,8 @@ fn only_the_card_of_the_selected_server_is_marked() {
         }
     }
 }
+
+#[test]
+fn the_footer_of_a_small_window_offers_to_delay_the_selected_message() {
+    TestWindow::of(5).keys("t ssssss c Enter Tab s").sees("> delay");
+}

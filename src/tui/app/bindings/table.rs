@@ -102,7 +102,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("follow"),
     )
     .id(BindingId::FollowServer)
-    .help("follow the selected server: jump to the next message that it receives")
+    .help("follow the selected server: jump to the next message that affects it")
     .refusal(hidden_in_role_play)
     .footer(22)
     .urgent_if(|view| urgency::server_to_follow(view).is_some()),
@@ -475,7 +475,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .help("hold messages of this kind on this link, or release them")
     .verb("hold s1->s2 append, release s1->s2 append")
     .refusal(no_message)
-    .footer(4),
+    .footer(5),
     row(
         KeyGroup::Messages,
         &[char_key('>', |app| app.act_on_message(MessageAction::Delay(1)))],

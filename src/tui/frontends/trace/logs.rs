@@ -207,7 +207,6 @@ fn draw_cell(cell: LogCell<'_>, has_applied: bool, width: u16, theme: &Theme, pe
             let is_padded = width > NARROW_CELL_WIDTH;
             let command_fill = match certainty {
                 Certainty::MayHave => fill,
-                _ if command.is_empty() => fill,
                 _ => theme.command(term, mark != ' '),
             };
             let command = command.to_owned();

@@ -7,6 +7,7 @@ use super::snapshot_box::SnapshotBox;
 use crate::raft::ids::Index;
 use crate::raft::log::Entry;
 use crate::sim::cluster::NodeView;
+use crate::tui::context::deletions::Deletion;
 use crate::tui::context::{View, words};
 use crate::tui::toolkit::pen::{Pen, columns, digits};
 use ratatui::buffer::Buffer;
@@ -116,8 +117,8 @@ pub(super) fn cell(
     let theme = view.theme;
     let knows_commit = node.is_up() && entry.index <= node.commit_index();
     let mut fills = if !node.is_up() {
-        [theme.dimmed_entry(entry.term); 2]
-    } else if words::has_placeholder_command(view.simulation, entry) {
+        [theme.dimmed_entry(entry.term), theme.on_disk()]
+    } else if command_width == 0 && words::has_placeholder_command(view.simulation, entry) {
         [theme.entry(entry.term); 2]
     } else {
         [theme.entry(entry.term), theme.command(entry.term, knows_commit)]
@@ -141,7 +142,7 @@ pub(super) fn cell(
 }
 
 /// Whether to mark an entry as conflicting. Always false in role play, because the played server cannot know.
-pub(super) fn is_conflict(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>) -> bool {
+fn is_conflict(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>) -> bool {
     view.playing_as.is_none() && view.facts.conflicts_up_to(node, entry)
 }
 
@@ -177,13 +178,19 @@ fn draw_compared_term(
     }
 }
 
-/// The different entries that the servers have at an index.
-pub(super) fn distinct_entries_at<'a>(view: &View<'a>, index: Index) -> Vec<Entry<'a>> {
+/// The different entries that the servers have or have just deleted at an index, ordered by term.
+pub(super) fn distinct_entries_at<'a>(
+    view: &View<'a>,
+    deletions: &[Deletion<'a>],
+    index: Index,
+) -> Vec<Entry<'a>> {
     let mut entries = Vec::new();
-    for entry in view.seen_nodes().filter_map(|node| node.log().entry(index)) {
+    let deleted = deletions.iter().filter_map(|deletion| deletion.former_entry(index));
+    for entry in view.seen_nodes().filter_map(|node| node.log().entry(index)).chain(deleted) {
         if !entries.contains(&entry) {
             entries.push(entry);
         }
     }
+    entries.sort_by_key(|entry| entry.term);
     entries
 }

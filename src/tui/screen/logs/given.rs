@@ -1,7 +1,7 @@
 //! Draws the table for logs that the user has typed. These may be invalid logs, which no server could hold.
 
 use super::entry_cell::{CellShape, EntryCell};
-use super::grid::{Column, Form, GridBuilder};
+use super::grid::{Column, Outline, Widths};
 use super::log_notes::LogNotes;
 use super::style::{TableKind, TableStyle};
 use super::table::{Row, Table};
@@ -12,6 +12,7 @@ use crate::tui::context::{Target, View};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
+use ratatui::style::Style;
 
 /// The columns around a log's name.
 const NAME_MARGINS: u16 = 3;
@@ -70,38 +71,45 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
         entries.map(|(_, command)| columns(&command).min(area.width)).max().unwrap_or(0)
     };
     let last = servers().map(last_index).max().unwrap_or_default();
-    let mut builder =
-        GridBuilder::new(style.logs_width(), last, shape.compact_width(), &command_width);
-    for server in servers() {
+    let first_marked = |server: NodeId| {
         let mut entries = (1..).map(Index).zip(&terms[server.slot()]);
-        if let Some((index, _)) = entries.find(|(index, term)| is_marked(server, *index, **term)) {
-            builder.show(index, Form::Compact);
-        }
-    }
-    // Keep the point where the logs diverge in view.
-    let has_conflict = |index: &Index| {
+        entries.find(|(index, term)| is_marked(server, *index, **term)).map(|(index, _)| index)
+    };
+    let mut conflicts = (1..=last.0).map(Index).filter(|index| {
         let mut terms = servers().filter_map(|server| entry(server, *index)).map(|(term, _)| term);
         terms.next().is_some_and(|first| terms.any(|term| term != first))
+    });
+    let outline = Outline {
+        last,
+        newest: last,
+        conflict: conflicts.next().map(|first| first..=conflicts.next_back().unwrap_or(first)),
+        marked: servers().filter_map(first_marked).collect(),
+        log_ends: servers().map(last_index).collect(),
+        ..Outline::default()
     };
-    if let Some(index) = (1..=last.0).map(Index).find(has_conflict) {
-        builder.show(index, Form::Compact);
-        builder.show(index.prev().max(Index(1)), Form::Compact);
-    }
-    for server in servers() {
-        builder.show(last_index(server), Form::Compact);
-    }
-    let grid = builder.fill(last, 0);
+    let grid = outline.grid(&Widths {
+        pane: style.logs_width(),
+        compact: shape.compact_width(),
+        command: &command_width,
+        has_write: &|_| true,
+        notes: 0,
+    });
 
     let row = |server: NodeId| {
         let cell = |column: &Column| {
             let (term, command) = entry(server, column.index)?;
-            let plain = theme.entry(term);
-            let fill =
-                if is_marked(server, column.index, term) { plain.underlined() } else { plain };
-            let (mark, is_conflict) = (' ', false);
+            let is_committed = false;
+            let mut fills = [theme.entry(term); 2];
+            if column.width > shape.compact_width() || !command.is_empty() {
+                fills[1] = theme.command(term, is_committed);
+            }
+            if is_marked(server, column.index, term) {
+                fills = fills.map(Style::underlined);
+            }
+            let [fill, command_fill] = fills;
             Some((
                 *column,
-                EntryCell { term, command, mark, is_conflict, fill, command_fill: fill },
+                EntryCell { term, command, mark: ' ', is_conflict: false, fill, command_fill },
             ))
         };
         let cells = grid.columns.iter().filter_map(cell).collect();

@@ -1,10 +1,18 @@
 //! Chooses which indexes of the logs are visible, and which of those are expanded to show their commands.
 //!
+//! 1. If the terms of all entries fit, every index is shown. Otherwise the agreed beginning is hidden first, and a
+//!    conflict has no hole while its terms fit.
+//! 2. Conflicting entries get their commands first, from the first one onwards. The newest entry is next.
+//! 3. Nothing moves during a repair, because a repair does not change the [`Outline`].
+//! 4. A wider pane shows at least as much, because commands are added in a fixed order until one does not fit. Rule 1
+//!    takes precedence: at the width where a long log first fits whole, its terms replace commands.
+//!
 //! This is pure geometry. The work depends on the pane's width, and never on the length of the logs.
 
 use crate::raft::ids::Index;
 use crate::tui::toolkit::pen::cells;
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 /// The width of the ellipsis between two visible indexes. At either end of the logs, its width is 1.
 const GAP_WIDTH: u16 = 2;
@@ -39,6 +47,8 @@ pub(super) struct Grid {
     pub(super) columns: Vec<Column>,
     /// The first index of each hidden range, and the position of its ellipsis.
     pub(super) gaps: Vec<(Index, u16)>,
+    /// Whether an index or a command is left out.
+    pub(super) is_abridged: bool,
 }
 
 impl Grid {
@@ -59,7 +69,7 @@ impl Grid {
                 shift += added_width;
             }
         }
-        Self { columns, gaps: Vec::new() }
+        Self { columns, gaps: Vec::new(), is_abridged: self.is_abridged }
     }
 
     pub(super) fn column(&self, index: Index) -> Option<Column> {
@@ -79,52 +89,151 @@ impl Grid {
     }
 }
 
-/// Builds a [`Grid`]. Call [`Self::show`] for the indexes that matter, most important first, and then [`Self::fill`].
-#[derive(Clone)]
-pub(super) struct GridBuilder<'a> {
-    width: u16,
-    last: Index,
-    compact_width: u16,
+/// The indexes that the layout depends on.
+#[derive(Clone, Default)]
+pub(super) struct Outline {
+    pub(super) last: Index,
+    /// The end of the most up-to-date log.
+    pub(super) newest: Index,
+    /// From the first conflicting entry to the last one.
+    pub(super) conflict: Option<RangeInclusive<Index>>,
+    /// The entries that a play's text is about. They and the cursor take precedence over the rules.
+    pub(super) mentioned: Vec<RangeInclusive<Index>>,
+    /// The indexes whose terms are highlighted.
+    pub(super) marked: Vec<Index>,
+    /// Without their last entries, logs of different lengths would look alike.
+    pub(super) log_ends: Vec<Index>,
+    /// The index under the user's cursor, and the page around it.
+    pub(super) cursor: Option<(Index, RangeInclusive<Index>)>,
+}
+
+/// The widths that the layout depends on.
+pub(super) struct Widths<'a> {
+    pub(super) pane: u16,
+    pub(super) compact: u16,
     /// The width that expanding an index adds.
-    command_width: &'a dyn Fn(Index) -> u16,
-    /// The indexes that need a space before them if the previous entry is compact.
-    pub(super) needs_space_before: Vec<Index>,
+    pub(super) command: &'a dyn Fn(Index) -> u16,
+    /// Whether an index has a client's command. No-ops and snapshots are expanded last.
+    pub(super) has_write: &'a dyn Fn(Index) -> bool,
+    /// The room for notes. It is taken only from no-ops, and from the older entries of logs that scroll.
+    pub(super) notes: u16,
+}
+
+impl Outline {
+    pub(super) fn grid(&self, widths: &Widths<'_>) -> Grid {
+        let mut builder = GridBuilder {
+            widths,
+            width_max: widths.pane,
+            last: self.last,
+            space_before: None,
+            shown: BTreeMap::new(),
+        };
+        self.show_requested(&mut builder);
+        let is_whole = builder.show_all_terms(&(Index::FIRST..=self.last));
+        if !is_whole {
+            self.show_main_terms(&mut builder);
+        }
+        let main = builder
+            .visible_in(self.conflict.as_slice())
+            .into_iter()
+            .chain([self.newest, self.last]);
+        let has_main_commands = builder.show_in_order(main, Form::Expanded);
+        if !is_whole {
+            self.fill_scrolling_logs(has_main_commands, &mut builder);
+        } else if has_main_commands {
+            let writes = self.remaining().filter(|index| (widths.has_write)(*index));
+            if builder.show_in_order(writes, Form::Expanded) {
+                builder.leave_room_for_notes();
+                builder.show_in_order(self.remaining(), Form::Expanded);
+            }
+        }
+        builder.separate_conflict(self);
+        let mut grid = builder.grid();
+        let hides_command =
+            |it: &Column| it.form == Form::Compact && (widths.command)(it.index) > 0;
+        grid.is_abridged = !grid.gaps.is_empty() || grid.columns.iter().any(hides_command);
+        grid
+    }
+
+    /// Shows what the user or a play has asked for.
+    fn show_requested(&self, builder: &mut GridBuilder<'_>) {
+        let widths = builder.widths;
+        if let Some((cursor, page)) = &self.cursor {
+            builder.show(*cursor, Form::Expanded);
+            builder.show_in_order(indexes(page), Form::Compact);
+        }
+        let starts = self.mentioned.iter().map(|range| *range.start());
+        builder.show_in_order(self.marked.iter().copied().chain(starts), Form::Compact);
+        for range in &self.mentioned {
+            builder.show_in_order(indexes(range), Form::Compact);
+        }
+        let mentioned = builder.visible_in(&self.mentioned).into_iter();
+        builder.show_in_order(mentioned.filter(|index| (widths.has_write)(*index)), Form::Expanded);
+    }
+
+    /// Shows the terms that take precedence over every command in logs that scroll.
+    fn show_main_terms(&self, builder: &mut GridBuilder<'_>) {
+        if let Some(conflict) = &self.conflict {
+            let first = *conflict.start();
+            builder.show_all_terms(&(first..=self.last));
+            builder.show_all_terms(conflict);
+            builder.show_in_order([first, first.prev()], Form::Compact);
+        }
+        builder.show_in_order([self.newest, self.last], Form::Compact);
+    }
+
+    fn fill_scrolling_logs(&self, may_expand: bool, builder: &mut GridBuilder<'_>) {
+        builder.separate_conflict(self);
+        for end in &self.log_ends {
+            builder.show(*end, Form::Compact);
+        }
+        builder.leave_room_for_notes();
+        let width_max = builder.width_max;
+        if may_expand {
+            // Keep some room for the terms of earlier entries.
+            builder.width_max = width_max * 3 / 4;
+            builder.show_in_order(self.remaining(), Form::Expanded);
+        }
+        builder.width_max = width_max;
+        builder.show_in_order(self.remaining(), Form::Compact);
+    }
+
+    /// All indexes, in the order in which they get spare width: the conflict, and then backwards from the end of the logs
+    /// or of the cursor's page.
+    fn remaining(&self) -> impl Iterator<Item = Index> {
+        let anchor = self.cursor.as_ref().map_or(self.last, |(_, page)| *page.end());
+        let conflict = self.conflict.iter().filter(|_| self.cursor.is_none()).flat_map(indexes);
+        conflict.chain((1..=anchor.0).rev().chain(anchor.next().0..=self.last.0).map(Index))
+    }
+}
+
+fn indexes(range: &RangeInclusive<Index>) -> impl Iterator<Item = Index> {
+    (range.start().0..=range.end().0).map(Index)
+}
+
+struct GridBuilder<'a> {
+    widths: &'a Widths<'a>,
+    /// The width within which further indexes and commands must fit.
+    width_max: u16,
+    last: Index,
+    space_before: Option<Index>,
     /// The visible indexes, each with the width for its commands, which is 0 if it is compact.
     shown: BTreeMap<Index, u16>,
 }
 
-impl<'a> GridBuilder<'a> {
-    pub(super) fn new(
-        width: u16,
-        last: Index,
-        compact_width: u16,
-        command_width: &'a dyn Fn(Index) -> u16,
-    ) -> Self {
-        Self {
-            width,
-            last,
-            compact_width,
-            command_width,
-            needs_space_before: Vec::new(),
-            shown: BTreeMap::new(),
-        }
-    }
-
+impl GridBuilder<'_> {
     /// Shows an index in at least this form, if it exists and fits. Returns whether it did.
-    pub(super) fn show(&mut self, index: Index, form: Form) -> bool {
-        self.show_within(self.width, index, form)
-    }
-
-    fn show_within(&mut self, width: u16, index: Index, form: Form) -> bool {
+    fn show(&mut self, index: Index, form: Form) -> bool {
         if !(Index::FIRST..=self.last).contains(&index) {
             return false;
         }
+        let command_width = if form == Form::Expanded { (self.widths.command)(index) } else { 0 };
         let before = self.shown.get(&index).copied();
-        if before.is_some_and(|command_width| command_width > 0 || form == Form::Compact) {
+        if before >= Some(command_width) {
             return true;
         }
-        self.shown.insert(index, self.added_width(index, form));
-        if self.used_width() <= width {
+        self.shown.insert(index, command_width);
+        if self.used_width() <= self.width_max {
             return true;
         }
         match before {
@@ -134,53 +243,46 @@ impl<'a> GridBuilder<'a> {
         false
     }
 
-    /// Shows all indexes in at least this form, if they all fit. Returns whether it did.
-    pub(super) fn show_all(&mut self, form: Form) -> bool {
-        if cells(self.last.0) > self.width / self.compact_width {
+    /// Shows indexes until one does not fit. Returns whether they all did.
+    fn show_in_order(&mut self, indexes: impl IntoIterator<Item = Index>, form: Form) -> bool {
+        indexes.into_iter().all(|index| self.show(index, form))
+    }
+
+    /// Shows the terms of a range, but only if they all fit. Returns whether they do.
+    fn show_all_terms(&mut self, range: &RangeInclusive<Index>) -> bool {
+        if cells(range.end().above(range.start().prev())) > self.width_max / self.widths.compact {
             return false;
         }
-        let mut all = self.clone();
-        for index in (1..=self.last.0).map(Index) {
-            let command_width = all.shown.entry(index).or_default();
-            *command_width = self.added_width(index, form).max(*command_width);
+        let before = self.shown.clone();
+        for index in indexes(range) {
+            self.shown.entry(index).or_default();
         }
-        let fits = all.used_width() <= self.width;
-        if fits {
-            *self = all;
+        let fits = self.used_width() <= self.width_max;
+        if !fits {
+            self.shown = before;
         }
         fits
     }
 
-    /// Uses the remaining room for the indexes around `anchor`, preferring those before it. Leaves `reserved` columns
-    /// free, unless that alone would make short logs scroll.
-    pub(super) fn fill(mut self, anchor: Index, reserved: u16) -> Grid {
-        /// Logs of up to this many entries, like those in the paper's figures, are meant to be seen whole.
-        const SHORT_LOG_MAX: Index = Index(16);
-        let mut with_all = self.clone();
-        let shows_all = with_all.show_all(Form::Compact)
-            && (self.last <= SHORT_LOG_MAX || with_all.used_width() + reserved <= self.width);
-        if shows_all {
-            self = with_all;
-        }
-        let can_reserve = self.used_width() + reserved <= self.width;
-        let width = if can_reserve { self.width - reserved } else { self.width };
-        // Logs that scroll keep some room for the terms of earlier entries.
-        let expanded_width = if shows_all { width } else { width * 3 / 4 };
-        for (form, width) in [(Form::Expanded, expanded_width), (Form::Compact, width)] {
-            let mut index = anchor;
-            while self.show_within(width, index, form) {
-                index = index.prev();
-            }
-            index = anchor.next();
-            while self.show_within(width, index, form) {
-                index = index.next();
-            }
-        }
-        self.grid()
+    /// The indexes of each range up to its first hidden one.
+    fn visible_in(&self, ranges: &[RangeInclusive<Index>]) -> Vec<Index> {
+        let is_visible = |index: &Index| self.shown.contains_key(index);
+        ranges.iter().flat_map(|range| indexes(range).take_while(is_visible)).collect()
     }
 
-    fn added_width(&self, index: Index, form: Form) -> u16 {
-        if form == Form::Expanded { (self.command_width)(index) } else { 0 }
+    fn leave_room_for_notes(&mut self) {
+        if self.used_width() + self.widths.notes <= self.width_max {
+            self.width_max -= self.widths.notes;
+        }
+    }
+
+    /// Puts a space between a check mark and the `!` after it, if there is room. Logs without commands stay evenly
+    /// spaced, as in the paper's figures.
+    fn separate_conflict(&mut self, outline: &Outline) {
+        if self.used_width() < self.widths.pane {
+            let first = outline.conflict.as_ref().map(|conflict| *conflict.start());
+            self.space_before = first.filter(|first| (self.widths.command)(*first) > 0);
+        }
     }
 
     fn used_width(&self) -> u16 {
@@ -188,7 +290,7 @@ impl<'a> GridBuilder<'a> {
     }
 
     fn grid(&self) -> Grid {
-        let mut grid = Grid { columns: Vec::with_capacity(self.shown.len()), gaps: Vec::new() };
+        let mut grid = Grid { columns: Vec::with_capacity(self.shown.len()), ..Grid::default() };
         let mut x = 0;
         let mut next = Index::FIRST;
         for (&index, &command_width) in &self.shown {
@@ -196,11 +298,11 @@ impl<'a> GridBuilder<'a> {
             if index > next {
                 grid.add_gap(next, x);
                 x += if x == 0 { 1 } else { GAP_WIDTH };
-            } else if follows_compact && self.needs_space_before.contains(&index) {
+            } else if follows_compact && self.space_before == Some(index) {
                 x += 1;
             }
             let form = if command_width > 0 { Form::Expanded } else { Form::Compact };
-            let column = Column { index, x, width: self.compact_width + command_width, form };
+            let column = Column { index, x, width: self.widths.compact + command_width, form };
             grid.columns.push(column);
             x = column.right();
             next = index.next();

@@ -5,7 +5,7 @@ use super::entry_text::cell_text;
 use super::grid::Form;
 use super::style::{STRIP_WIDTH_FOR_TITLE, TableKind, WIDTH_FOR_TITLES};
 use super::table::Table;
-use super::{deleted, priorities};
+use super::{clients, deleted};
 use crate::raft::ids::{Index, Term};
 use crate::raft::log::Payload;
 use crate::sim::cluster::NodeView;
@@ -50,8 +50,6 @@ pub(super) fn draw_titles(
 
     let [mut servers, mut logs, mut store] = table.split(line);
     servers.width = servers.width.saturating_sub(1);
-    Heading::counting(theme, table.style.servers.title_note(view))
-        .draw("Servers", false, theme, servers, buffer);
     if !store.is_empty() {
         // The title of a very narrow store reaches over the logs.
         store.width = store.width.max(STRIP_WIDTH_FOR_TITLE).min(line.width);
@@ -59,21 +57,65 @@ pub(super) fn draw_titles(
         logs.width = store.x.saturating_sub(logs.x + 1);
         Heading::counting(theme, "K: more").draw("Store", false, theme, store, buffer);
     }
-    let heading = caption_after("Logs", logs).unwrap_or_else(|| {
-        let width = logs.width.saturating_sub(columns("Logs") + TITLE_PADDING);
-        Heading { counts: legend(view, table, width), ..Heading::default() }
-    });
+    let mut heading = caption_after("Logs", logs).unwrap_or_default();
+    let used_width = columns("Logs") + TITLE_PADDING + cells(heading.says.width());
+    let width = logs.width.saturating_sub(used_width);
+    if heading.says.width() == 0 || view.log_checks().is_none() {
+        heading.counts = legend(view, table, width);
+    }
+    // The hint for the zoom moves to the Servers title if the Logs title is full.
+    let mut servers_heading = Heading::counting(theme, table.style.servers.title_note(view));
+    if let Some(hint) = zoom_hint(view, table)
+        && !append_if_fits(&mut heading.counts, &hint, width)
+    {
+        let width = servers.width.saturating_sub(columns("Servers") + TITLE_PADDING);
+        append_if_fits(&mut servers_heading.counts, &hint, width);
+    }
+    servers_heading.draw("Servers", false, theme, servers, buffer);
     heading.draw("Logs", is_focused, theme, logs, buffer);
 }
 
 /// The line above a table without titles: the caption, or else the legend.
 pub(super) fn top_line(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
-    caption(view, table, width.saturating_sub(2)).unwrap_or_else(|| {
+    let mut line = caption(view, table, width.saturating_sub(2)).unwrap_or_else(|| {
         let indent = table.style.logs_x + 1;
         let mut line = legend(view, table, width.saturating_sub(indent));
         line.spans.insert(0, Span::raw(" ".repeat(indent.into())));
         line
-    })
+    });
+    if let Some(hint) = zoom_hint(view, table) {
+        append_if_fits(&mut line, &hint, width);
+    }
+    line
+}
+
+/// Appends an item to a legend, if the legend then fits into `width`. Returns whether it did.
+fn append_if_fits(line: &mut Line<'static>, item: &[Span<'static>; 2], width: u16) -> bool {
+    let gap = if line.width() == 0 { "" } else { "  " };
+    let fits = cells(line.width() + gap.len() + item[0].width() + item[1].width()) <= width;
+    if fits {
+        line.push_span(gap);
+        line.extend(item.clone());
+    }
+    fits
+}
+
+/// Names the key that enlarges the logs, if the table leaves something out.
+fn zoom_hint(view: &View<'_>, table: &Table<'_>) -> Option<[Span<'static>; 2]> {
+    let theme = view.theme;
+    let mut commands = table.rows.iter().flat_map(|row| &row.cells).map(|(_, cell)| &cell.command);
+    if !table.grid.is_abridged && !commands.any(|it| it.contains(theme.signs.more)) {
+        return None;
+    }
+    let effect = match table.style.kind {
+        _ if keymap::meaning(view.keymap.key(BindingId::Zoom), view).is_none() => return None,
+        TableKind::Panes if view.ui.focused_pane() == Pane::Logs => " shows all",
+        // A lecture's pages are designed for the room that they have.
+        TableKind::Presenter if !view.ui.room.is_lecture => " shows only the logs",
+        _ => return None,
+    };
+    let key = Span::styled(view.keymap.key_name(BindingId::Zoom), theme.loud().bold());
+    Some([key, Span::styled(effect, theme.label())])
 }
 
 /// One sentence of up to `width` columns, with a space on each side.
@@ -82,7 +124,7 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
     let padded = |text: String, style| {
         // A text that is one column too long still fits without the last space.
         let end = if columns(&text) > width { "" } else { " " };
-        Some(Line::styled(format!(" {text}{end}"), style))
+        Some(Line::from(Span::styled(format!(" {text}{end}"), style)))
     };
     // The entry's description is hidden in role play, where the server cannot know who else has it, and at a quiz
     // question, which it might answer.
@@ -111,26 +153,38 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         table.notes.has_unexplained_deletion()
     };
     if needs_label {
-        return padded(deleted::caption(view, width), theme.lost().bold());
+        let mut line = padded(deleted::caption(view, width), theme.lost().bold())?;
+        if let Some(check) = checks.map(|checks| format!(" {} ", checks.caption(theme, width)))
+            && columns(&check) + cells(line.width()) <= width
+        {
+            line.spans.insert(0, Span::styled(check, theme.loud()));
+        }
+        return Some(line);
     }
     match checks {
         Some(checks) => padded(checks.caption(theme, width), theme.loud()),
-        None => padded(newest_entry_caption(view, table, width)?, theme.loud()),
+        None => padded(hidden_command_caption(view, table, width)?, theme.loud()),
     }
 }
 
 fn has_conflict(view: &View<'_>) -> bool {
-    view.seen_nodes().any(|node| priorities::first_conflict(view, node).is_some())
+    view.playing_as.is_none()
+        && view.seen_nodes().any(|node| view.facts.first_conflict(node).is_some())
 }
 
-/// Describes the newest entry, if a conflict has left no room for its command in the table.
-fn newest_entry_caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<String> {
-    if !has_conflict(view) {
+/// Describes the first conflicting entry or the newest one, if the table has no room for its command. Omits the newest
+/// entry if the client line shows it.
+fn hidden_command_caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<String> {
+    if view.hides_conflicts() {
         return None;
     }
+    let conflicts =
+        view.seen_nodes().filter_map(|node| Some((node, view.facts.first_conflict(node)?)));
+    let requests = clients::visible_requests(view);
+    let is_in_client_line = requests.first().is_some_and(|it| it.id == view.cluster.last_request());
     let longest = view.seen_nodes().max_by_key(|node| node.log().last_index());
-    view.facts.leader.into_iter().chain(longest).find_map(|node| {
-        let index = node.log().last_index();
+    let newest = view.facts.leader.into_iter().chain(longest).filter(|_| !is_in_client_line);
+    conflicts.chain(newest.map(|node| (node, node.log().last_index()))).find_map(|(node, index)| {
         let entry = node.log().entry(index).filter(|entry| entry.payload != Payload::Noop)?;
         let label = format!("#{index}");
         let command = cell_text(view, entry, width.saturating_sub(columns(&label) + 1));
@@ -149,12 +203,11 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     let theme = view.theme;
     let mut line = Line::default();
     let mut add = |sign: Span<'static>, wordings: &[&str]| {
-        let gap = if line.spans.is_empty() { "" } else { "  " };
-        let Some(free) = width.checked_sub(cells(line.width() + gap.len() + sign.width())) else {
-            return;
-        };
-        if let Some(text) = wordings.iter().find(|text| columns(text) <= free) {
-            line.extend([Span::raw(gap), sign, Span::styled((*text).to_owned(), theme.label())]);
+        for text in wordings {
+            let item = [sign.clone(), Span::styled((*text).to_owned(), theme.label())];
+            if append_if_fits(&mut line, &item, width) {
+                break;
+            }
         }
     };
     let hidden_count = table.grid.hidden_count(view.last_index());
@@ -180,19 +233,7 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     if view.committed() > Index::ZERO
         && live_cells.any(|(_, cell)| cell.mark == ' ' && !cell.command.is_empty())
     {
-        add(Span::styled(" not known yet ", theme.command(Term::ZERO, false)), &[""]);
-    }
-    let mut commands = table.rows.iter().flat_map(|row| &row.cells).map(|(_, cell)| &cell.command);
-    let is_abridged =
-        hidden_count > 0 || commands.any(|it| it.is_empty() || it.contains(theme.signs.more));
-    let zooms_logs = table.style.kind == TableKind::Panes
-        && view.ui.focused_pane() == Pane::Logs
-        && keymap::meaning(view.keymap.key(BindingId::Zoom), view).is_some();
-    if is_abridged && zooms_logs && table.area.width > WIDTH_FOR_TITLES {
-        add(
-            Span::styled(view.keymap.key_name(BindingId::Zoom), theme.loud().bold()),
-            &[" shows all"],
-        );
+        add(Span::styled(" not known to be committed ", theme.command(Term::ZERO, false)), &[""]);
     }
     line
 }

@@ -6,16 +6,16 @@
 //! tag for several servers appears once, beside a [`Brace`].
 
 use super::braces::{Brace, spans};
-use super::deleted;
-use super::grid::{Form, Grid};
+use super::grid::{Form, Grid, Outline};
 use super::servers::ServerColumns;
 use super::style::{TableKind, TableStyle};
+use super::{deleted, outline};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::sim::cluster::NodeView;
 use crate::sim::play::pointing::Pointer;
 use crate::tui::context::View;
 use crate::tui::feed::refusals::log_behind_notes;
-use crate::tui::toolkit::pen::{Pen, cells, columns};
+use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -23,10 +23,8 @@ use std::collections::BTreeMap;
 
 /// The columns of a short note such as `no: 1, not 2`, with the gap before it.
 pub(super) const NOTE_WIDTH: u16 = 13;
-/// The same for `✗ old #2-3 deleted`.
-const DELETION_WIDTH: u16 = 19;
-/// The same for a usual tag, such as `← s1 is the leader`.
-const TAG_WIDTH: u16 = 19;
+/// The same for a usual deletion or tag, such as `✗ old #2-3 deleted` or `← s1 is the leader`.
+const TAG_OR_DELETION_WIDTH: u16 = 19;
 /// The columns of an arrow or a brace, with the gap beside it.
 const SIGN_WIDTH: u16 = 2;
 
@@ -44,8 +42,10 @@ pub(super) struct LogNotes {
 enum NoteKind {
     Deletion,
     Tag,
-    /// A verdict or a refusal.
-    Reply,
+    /// The result of a consistency check.
+    Verdict,
+    /// A refused vote.
+    Refusal,
 }
 
 struct Note {
@@ -110,12 +110,12 @@ impl Note {
     fn short_width(&self) -> u16 {
         self.full_width().min(match self.kind {
             // Use the second-shortest wording, the last that has a verb. With high indexes, it exceeds
-            // `DELETION_WIDTH`.
+            // `TAG_OR_DELETION_WIDTH`.
             NoteKind::Deletion => {
-                DELETION_WIDTH.max(self.width_of(self.wordings.iter().nth_back(1)))
+                TAG_OR_DELETION_WIDTH.max(self.width_of(self.wordings.iter().nth_back(1)))
             }
             NoteKind::Tag => self.width_of(self.wordings.last()),
-            NoteKind::Reply => NOTE_WIDTH,
+            NoteKind::Verdict | NoteKind::Refusal => NOTE_WIDTH,
         })
     }
 
@@ -128,6 +128,13 @@ impl Note {
 
     /// The longest wording that fits on the second line, with an arrow below its entry.
     fn below(&self, view: &View<'_>, grid: &Grid, width: u16) -> Option<PlacedNote> {
+        if self.kind == NoteKind::Deletion {
+            // A lost snapshot is not drawn below the log, so its note goes beside it.
+            let node =
+                view.cluster.node(self.server).filter(|it| view.lost_snapshot(*it).is_none())?;
+            let (x, text) = deleted::label_below(view, view.deletion(node)?, grid, width)?;
+            return Some(PlacedNote { text, style: self.style, x, is_below: true });
+        }
         let (arrow, corner) = if view.theme.is_ascii() { ('^', '`') } else { ('↑', '└') };
         let arrow_x = self.entry.and_then(|index| grid.column(index)).map(|column| column.x + 1);
         self.wordings.iter().find_map(|wording| {
@@ -149,7 +156,7 @@ impl LogNotes {
         let theme = view.theme;
         let mut wanted = Vec::new();
         for node in view.seen_nodes() {
-            let wordings = deleted::note_wordings(view, node, style.lines);
+            let wordings = deleted::note_wordings(view, node);
             if !wordings.is_empty() {
                 let style = theme.lost().bold();
                 wanted.push(Note {
@@ -164,15 +171,14 @@ impl LogNotes {
         for pointer in tagged_pointers(view).filter(|pointer| pointer.servers.len() == 1) {
             wanted.extend(pointer.servers.iter().map(|server| Note::tag(view, pointer, server)));
         }
-        let kind = NoteKind::Reply;
         if let Some(checks) = view.log_checks() {
             for verdict in checks.verdicts(theme, style.servers == ServerColumns::Variables) {
                 let server = verdict.follower;
                 let entry = checks.marked_index(server);
                 wanted.push(Note {
                     server,
-                    kind,
-                    wordings: verdict.wordings.into(),
+                    kind: NoteKind::Verdict,
+                    wordings: verdict.wordings,
                     style: verdict.style,
                     entry,
                 });
@@ -180,15 +186,35 @@ impl LogNotes {
         }
         if !view.hides_answers && style.kind != TableKind::LogsOnly {
             for (server, wordings) in log_behind_notes(view.simulation) {
-                wanted.push(Note { server, kind, wordings, style: theme.loud(), entry: None });
+                wanted.push(Note {
+                    server,
+                    kind: NoteKind::Refusal,
+                    wordings,
+                    style: theme.loud(),
+                    entry: None,
+                });
             }
         }
         wanted.retain(|note| note.kind == NoteKind::Deletion || !has_deletion(view, note.server));
         Self { wanted, ..Self::default() }
     }
 
+    /// The notes that reserve width. Notes about a repair use only spare width.
+    fn claiming_room(&self, outline: &Outline) -> impl Iterator<Item = &Note> {
+        self.wanted.iter().filter(|note| match note.kind {
+            NoteKind::Tag => true,
+            NoteKind::Verdict => false,
+            NoteKind::Deletion | NoteKind::Refusal => outline.conflict.is_none(),
+        })
+    }
+
     /// The columns to keep free for the notes after the longest log.
-    pub(super) fn reserved_width(&self, view: &View<'_>, style: &TableStyle) -> u16 {
+    pub(super) fn reserved_width(
+        &self,
+        view: &View<'_>,
+        outline: &Outline,
+        style: &TableStyle,
+    ) -> u16 {
         // An empty log has its whole row for a note, unless the mark of a check is there.
         let needs_room = |note: &&Note| {
             style.lines == 1
@@ -198,7 +224,10 @@ impl LogNotes {
                     .is_some_and(|node| last_drawn(view, node) > Index::ZERO)
         };
         let mut widths: Vec<_> =
-            self.wanted.iter().filter(needs_room).map(Note::short_width).collect();
+            self.claiming_room(outline).filter(needs_room).map(Note::short_width).collect();
+        if outline.conflict.is_some() && outline::spare_width(outline, style).is_none() {
+            widths.push(TAG_OR_DELETION_WIDTH + 2 * digits(outline.last.0));
+        }
         for (earlier_count, pointer) in
             tagged_pointers(view).filter(|it| it.servers.len() > 1).enumerate()
         {
@@ -208,33 +237,56 @@ impl LogNotes {
         widths.into_iter().filter(|width| *width <= style.logs_width() * 2 / 3).max().unwrap_or(0)
     }
 
-    /// Returns the columns needed after the longest log for every note's longest wording. A play with texts always
-    /// reserves [`TAG_WIDTH`], so that entries do not shift when a tag appears or disappears.
-    pub(super) fn preferred_width(&self, view: &View<'_>) -> u16 {
-        let tags = tagged_pointers(view).map(|pointer| columns(&pointer.label) + 1 + SIGN_WIDTH);
-        let usual = if view.simulation.narrator().has_texts() { TAG_WIDTH } else { 0 };
-        self.wanted.iter().map(Note::full_width).chain(tags).fold(usual, u16::max)
+    /// Returns the columns needed after the longest log for every note's longest wording. Width is reserved in
+    /// advance if the play has texts or the logs conflict, so that entries do not shift when a note appears.
+    pub(super) fn preferred_width(
+        &self,
+        view: &View<'_>,
+        outline: &Outline,
+        style: &TableStyle,
+    ) -> u16 {
+        let has_texts = view.simulation.narrator().has_texts();
+        let usual = if has_texts || outline.conflict.is_some() { TAG_OR_DELETION_WIDTH } else { 0 };
+        let tags = tagged_pointers(view).filter(|it| style.lines == 1 || it.servers.len() > 1);
+        let tags = tags.map(|pointer| columns(&pointer.label) + 1 + SIGN_WIDTH);
+        let beside = self.claiming_room(outline).filter(|_| style.lines == 1);
+        beside.map(Note::full_width).chain(tags).fold(usual, u16::max)
     }
 
-    pub(super) fn place(&mut self, view: &View<'_>, style: &TableStyle, grid: &Grid) {
+    pub(super) fn place(
+        &mut self,
+        view: &View<'_>,
+        style: &TableStyle,
+        grid: &Grid,
+        table_width: u16,
+    ) {
         let width = style.logs_width();
+        let width_max =
+            if style.is_crowded { table_width.saturating_sub(style.logs_x) } else { width };
         let logs_end = grid.end_of(view.last_index());
-        let mut tagged = self.place_braces(view, grid, width);
+        let mut tagged = self.place_braces(view, grid, width_max);
+        let mut replies_and_tags =
+            self.wanted.iter().filter(|note| note.kind != NoteKind::Deletion);
         let all_fit =
-            self.wanted.iter().all(|note| note.full_width() <= width.saturating_sub(logs_end));
+            replies_and_tags.all(|note| note.full_width() <= width.saturating_sub(logs_end));
         for note in &self.wanted {
             // A reply beside a brace would be read together with the brace's tag.
-            let is_in_group = note.kind == NoteKind::Reply && tagged.contains(note.server);
+            let is_in_group = matches!(note.kind, NoteKind::Verdict | NoteKind::Refusal)
+                && tagged.contains(note.server);
             if is_in_group || self.placed.contains_key(&note.server) {
                 continue;
             }
-            let prefers_below = !all_fit || (note.kind == NoteKind::Tag && note.entry.is_some());
-            let is_line_free = style.lines > 1
-                && !has_deletion(view, note.server)
-                && self.end_of_braces(note.server).is_none();
+            let prefers_below = match note.kind {
+                NoteKind::Deletion => true,
+                NoteKind::Tag => !all_fit || note.entry.is_some(),
+                NoteKind::Verdict | NoteKind::Refusal => !all_fit,
+            };
+            let is_line_free = style.lines > 1 && self.end_of_braces(note.server).is_none();
             let below =
                 if prefers_below && is_line_free { note.below(view, grid, width) } else { None };
-            if let Some(placed) = below.or_else(|| self.place_beside(view, note, grid, width)) {
+            if let Some(placed) =
+                below.or_else(|| self.place_beside(view, note, grid, style, width_max))
+            {
                 self.placed.insert(note.server, placed);
                 if note.kind == NoteKind::Tag {
                     tagged.insert(note.server);
@@ -278,20 +330,28 @@ impl LogNotes {
     }
 
     /// Aligns a note with the end of the longest log. If it does not fit there, moves it left towards its server's log.
+    /// If it still does not fit into the pane, it may extend to `width_max`.
     fn place_beside(
         &self,
         view: &View<'_>,
         note: &Note,
         grid: &Grid,
-        width: u16,
+        style: &TableStyle,
+        width_max: u16,
     ) -> Option<PlacedNote> {
         let needed = match note.kind {
             NoteKind::Deletion => note.full_width(),
             NoteKind::Tag => note.short_width(),
-            NoteKind::Reply => note.width_of(note.wordings.get(1)),
+            NoteKind::Verdict | NoteKind::Refusal => note.width_of(note.wordings.get(1)),
         };
-        let row_end = grid.end_of(last_drawn(view, view.cluster.node(note.server)?));
+        let width = style.logs_width();
+        let node = view.cluster.node(note.server)?;
+        let last = last_drawn(view, node);
+        // A mark beyond the end of the log has no command.
+        let mark = grid.column(last).filter(|_| last > node.log().last_index());
+        let row_end = mark.map_or(grid.end_of(last), |mark| mark.x + style.shape.compact_width());
         let mut x = grid.end_of(view.last_index()).min(width.saturating_sub(needed)).max(row_end);
+        let width = x.saturating_add(needed).clamp(width, width_max);
         // A verdict may touch a compact entry if it has no room otherwise.
         let ends_compact = grid.columns.last().is_some_and(|it| it.form == Form::Compact);
         if ends_compact && width.saturating_sub(x) == columns("no") {
@@ -315,6 +375,11 @@ impl LogNotes {
     /// Whether some deletion got no note, or only the shortest one (`✗ #2`), which does not explain the `✗`.
     pub(super) fn has_unexplained_deletion(&self) -> bool {
         self.deletions().any(|(note, text)| text.is_none() || text == note.wordings.last())
+    }
+
+    /// Whether a server's note reaches beyond a Logs pane of this width.
+    pub(super) fn overflows(&self, server: NodeId, width: u16) -> bool {
+        self.placed.get(&server).is_some_and(|note| note.x + columns(&note.text) > width)
     }
 
     /// Whether to highlight a server's name, because the play's text refers to the server and no tag shows that.

@@ -1,7 +1,7 @@
 //! The server table: a row per server, which runs through the panes Servers ([`servers`]), Logs ([`entries`]) and, in a
 //! narrow window, Store ([`store_strip`]). They share their rows, so the layout and the focus treat them as one pane.
 //!
-//! Begin with [`table`], whose row loop serves every view. [`style`] lays out each view, and [`priorities`] chooses the
+//! Begin with [`table`], whose row loop serves every view. [`style`] lays out each view, and [`grid`] chooses the
 //! visible entries. [`log_heading`] is the line above the table, and [`clients`] the one below.
 
 mod braces;
@@ -14,7 +14,7 @@ pub(super) mod given;
 mod grid;
 mod log_heading;
 mod log_notes;
-mod priorities;
+mod outline;
 mod servers;
 pub(crate) mod slide;
 mod snapshot_box;
@@ -136,7 +136,7 @@ fn extent(view: &View<'_>, area: Rect) -> Extent {
         return zoomed::extent(view, area);
     }
     let style = TableStyle::new(view, TableKind::Panes, area);
-    priorities::extent(view, style.logs_width(), style.shape)
+    outline::extent(view, style.logs_width(), style.shape)
 }
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {

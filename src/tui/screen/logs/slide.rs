@@ -29,6 +29,7 @@ fn of_given_logs(logs: &Logs, theme: &Theme) -> Slide {
             term: entry.term.to_string(),
             command: entry.command.as_ref().map(ToString::to_string).unwrap_or_default(),
             style: theme.entry(entry.term),
+            is_committed: false,
         });
         let label = label.map_or_else(|| logs.name(server), str::to_owned);
         let mut details = Vec::new();
@@ -77,7 +78,10 @@ fn server_row(view: &View<'_>, node: NodeView<'_>, skipped: u64) -> SlideRow {
             None => ("snapshot".to_owned(), view.theme.snapshot()),
         };
         let term = log.term_at(index).map(|term| term.to_string()).unwrap_or_default();
-        SlideBox { term, command, style }
+        let is_committed = log
+            .entry(index)
+            .is_none_or(|entry| index <= view.committed() && view.facts.is_committed(entry));
+        SlideBox { term, command, style, is_committed }
     };
     // The role and the term are each shown only if they are not the same for all servers.
     let facts = |node: NodeView<'_>| {

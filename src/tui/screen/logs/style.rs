@@ -7,15 +7,16 @@ use super::log_notes::NOTE_WIDTH;
 use super::servers::ServerColumns;
 use crate::tui::context::View;
 use crate::tui::state::layout::WIDTH_FOR_STORE_TABLE;
-use crate::tui::toolkit::pen::cells;
+use crate::tui::toolkit::pen::{cells, columns};
 use ratatui::layout::Rect;
 
 /// From this width on, the table has timers, and its panes always keep their titles.
 pub(super) const WIDTH_FOR_TITLES: u16 = 80;
-/// From this width on, a command always has a space on each side.
-pub(super) const WIDTH_FOR_PADDING: u16 = 100;
 /// The narrowest store: its separator, and the mark that says whether it differs.
 pub(super) const STRIP_WIDTH_MIN: u16 = 2;
+const STRIP_WIDTH_USUAL: u16 = 14;
+const STRIP_WIDTH_MAX: u16 = 24;
+const WIDTH_FOR_WIDEST_STRIP: u16 = 100;
 /// The width of `─ Store `.
 pub(super) const STRIP_WIDTH_FOR_TITLE: u16 = 8;
 /// The widths that a play's entries are assumed to have: `▏1✓`, and `▏1✓x=5`.
@@ -40,8 +41,9 @@ pub(super) struct TableStyle {
     /// The lines per server: 1, 2 or, with entries that are two rows high, 3.
     pub(super) lines: u16,
     pub(super) shape: CellShape,
-    /// False in a crowded play that is only about terms, such as Figure 7, where notes need the room.
-    pub(super) expands_no_ops: bool,
+    /// True in a play that is only about terms and fills the pane, such as Figure 7. Notes then take the room of the
+    /// no-ops, and may cover their server's store.
+    pub(super) is_crowded: bool,
 }
 
 impl TableStyle {
@@ -54,11 +56,16 @@ impl TableStyle {
             _ if has_variables || kind == TableKind::LogsOnly => 0,
             ..60 => STRIP_WIDTH_MIN,
             60..80 => 10,
-            80..100 => 14,
-            _ => 24,
+            // The strip grows one column at a time, so that the logs never shrink in a wider window.
+            _ => STRIP_WIDTH_MAX
+                .saturating_sub(WIDTH_FOR_WIDEST_STRIP.saturating_sub(width))
+                .max(STRIP_WIDTH_USUAL),
         };
-        let strip_width_min =
-            play_space.store_width().saturating_add(STRIP_WIDTH_MIN).min(usual_strip_width);
+        let store_width = match play_space.store_width() {
+            0 if width >= WIDTH_FOR_TITLES => columns("12 keys"),
+            store_width => store_width,
+        };
+        let strip_width_min = store_width.saturating_add(STRIP_WIDTH_MIN).min(usual_strip_width);
         let entry_count = cells(play_space.last_index.0).min(width);
         let has_writes = play_space.store_width() > 0;
         let play_log_width = if has_writes {
@@ -93,14 +100,18 @@ impl TableStyle {
             if has_store_pane { 0 } else { spare_width.clamp(strip_width_min, usual_strip_width) };
         let lines = (area.height.saturating_sub(1) / cells(view.server_rows()))
             .clamp(1, view.ui.size_class.lines_per_server_max());
+        let last_terms = view.seen_nodes().map(|node| node.log().last().term);
+        let deleted_terms = view.deletions().filter_map(|it| Some(it.entry(it.last)?.term));
+        let highest_term = last_terms.chain(deleted_terms).max().unwrap_or_default();
+        let is_padded = false;
         Self {
             kind,
             servers,
             logs_x: servers.width(),
             store_x: width.saturating_sub(strip_width),
             lines,
-            shape: CellShape::new(view.last_term(), width >= WIDTH_FOR_PADDING).for_lines(lines),
-            expands_no_ops: has_writes || entry_count == 0 || spare_width >= STRIP_WIDTH_FOR_TITLE,
+            shape: CellShape::new(highest_term, is_padded).for_lines(lines),
+            is_crowded: !has_writes && entry_count > 0 && spare_width < STRIP_WIDTH_FOR_TITLE,
         }
     }
 

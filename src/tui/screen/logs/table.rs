@@ -5,7 +5,7 @@ use super::grid::{Column, Grid};
 use super::log_notes::LogNotes;
 use super::store_strip::StoreStrip;
 use super::style::{TableKind, TableStyle};
-use super::{deleted, entries, priorities, servers};
+use super::{deleted, entries, outline, servers};
 use crate::raft::ids::Index;
 use crate::sim::cluster::NodeView;
 use crate::tui::context::{Target, View};
@@ -48,16 +48,19 @@ impl<'a> Table<'a> {
     /// The table of the cluster's servers.
     pub(super) fn new(view: &View<'a>, kind: TableKind, area: Rect) -> Self {
         let mut style = TableStyle::new(view, kind, area);
+        let outline = outline::of(view, &style);
         let mut notes = LogNotes::new(view, &style);
-        let mut grid = priorities::grid(view, &style, notes.reserved_width(view, &style));
+        let reserved_width = notes.reserved_width(view, &outline, &style);
+        let preferred_width = notes.preferred_width(view, &outline, &style);
+        let mut grid = outline::grid(view, outline, &style, reserved_width);
         // Pad the commands with spaces only if all entries and notes still fit.
         let (padded, added_width) = style.shape.padded();
         let widened = grid.widened(added_width);
-        let needed_width = widened.end_of(Index(u64::MAX)) + notes.preferred_width(view);
-        if grid.gaps.is_empty() && needed_width <= style.logs_width() {
+        let needed_width = widened.end_of(Index(u64::MAX)) + preferred_width;
+        if !grid.is_abridged && needed_width <= style.logs_width() {
             (grid, style.shape) = (widened, padded);
         }
-        notes.place(view, &style, &grid);
+        notes.place(view, &style, &grid, area.width);
         let row_count = usize::from(below_heading(area).height / style.lines);
         // Scroll just far enough to show the selected server.
         let first_slot = (view.selected().id().slot() + 1).saturating_sub(row_count);
@@ -134,17 +137,20 @@ impl<'a> Table<'a> {
             }
 
             let Some(node) = row.server else { continue };
-            self.draw_server(view, node, row_area, buffer);
-            if let Some(strip) = strip.as_ref().filter(|_| view.sees(node.id())) {
-                strip.draw_row(view, node, &mut Pen::on(buffer, store, 0, theme));
+            let mut pen = Pen::on(buffer, store, 0, theme);
+            if self.notes.overflows(node.id(), logs.width) {
+                pen.clear_ahead(store.width);
+            } else if let Some(strip) = strip.as_ref().filter(|_| view.sees(node.id())) {
+                strip.draw_row(view, node, &mut pen);
             }
+            self.draw_server(view, node, row_area, buffer);
         }
     }
 
     /// Draws a server's state, and its snapshot, consistency check, notes and deleted entries.
     fn draw_server(&self, view: &View<'a>, node: NodeView<'a>, area: Rect, buffer: &mut Buffer) {
         let theme = view.theme;
-        let [servers, logs, _] = self.split(area);
+        let [servers, logs, store] = self.split(area);
         let name_end = 1 + columns(&node.id().to_string());
         self.style.servers.draw(view, node, Pen::on(buffer, servers, 0, theme).go_to(name_end));
         if let Some(role_play) = view.playing_as.filter(|_| !view.sees(node.id())) {
@@ -153,14 +159,14 @@ impl<'a> Table<'a> {
             return;
         }
         entries::draw_snapshot_and_check(view, node, &self.grid, self.style.shape, logs, buffer);
-        self.notes.draw(view, node.id(), self.style.shape.height, logs, buffer);
+        self.notes.draw(view, node.id(), self.style.shape.height, logs.union(store), buffer);
         if !node.is_up() && node.damage().is_none() && self.style.kind == TableKind::Panes {
             let mut pen = Pen::on(buffer, servers, 1, theme);
             let disk_status = view.facts.left_behind(node);
             pen.go_to(servers::ROLE_TEXT_X).text(disk_status, theme.label());
         }
         if let Some(deletion) = view.deletion(node) {
-            let (_, below_entries) = split_top(area, self.style.shape.height);
+            let (_, below_entries) = split_top(logs, self.style.shape.height);
             deleted::draw_below(view, deletion, self, below_entries, buffer);
         }
     }

@@ -6,17 +6,20 @@
 use super::entries;
 use super::entry_cell::CellShape;
 use super::entry_text::cell_text;
-use super::style::WIDTH_FOR_PADDING;
 use crate::raft::ids::Index;
 use crate::raft::log::Entry;
 use crate::tui::context::{Target, View, words};
-use crate::tui::screen::role;
+use crate::tui::screen::{now, role};
 use crate::tui::state::Pane;
+use crate::tui::state::layout::{RPC_HEIGHT_MIN, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::toolkit::scroll::Extent;
 use crate::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
+
+/// From this width on, a command has a space on each side.
+const WIDTH_FOR_PADDING: u16 = 100;
 
 pub(super) fn extent(view: &View<'_>, area: Rect) -> Extent {
     let count = usize::try_from(view.last_index().0).unwrap_or(usize::MAX);
@@ -44,10 +47,11 @@ impl<'a> ZoomedLogs<'a> {
         let extent = extent(view, area);
         let scroll = view.ui.visible_scroll(Pane::Logs, extent);
         let indexes = (scroll.top..extent.count).take(extent.page).map(|it| Index(it as u64 + 1));
+        let deletions: Vec<_> = view.deletions().collect();
         let lines: Vec<_> = indexes
             .map(|index| ListLine {
                 index,
-                entries: entries::distinct_entries_at(view, index),
+                entries: entries::distinct_entries_at(view, &deletions, index),
                 text: String::new(),
             })
             .collect();
@@ -132,6 +136,12 @@ impl<'a> ZoomedLogs<'a> {
                     let cell =
                         entries::cell(view, node, entry, self.shape.command_width(self.cell_width));
                     self.shape.draw(&cell, self.cell_width, theme, &mut pen);
+                } else if let Some(entry) = view
+                    .deletion(node)
+                    .and_then(|it| it.entry(line.index))
+                    .filter(|it| line.entries.contains(it))
+                {
+                    self.shape.draw_deleted(entry.term, "", theme, &mut pen);
                 } else if starts_index && line.index <= node.log().base().index {
                     let names = [" snapshot".to_owned(), format!(" {}", theme.signs.snapshot)];
                     pen.left(
@@ -142,6 +152,11 @@ impl<'a> ZoomedLogs<'a> {
                 }
             }
             pen.go_to(self.x_of(view.cluster.node_count())).text(&line.text, theme.loud());
+        }
+        // The zoom hides the Now pane, so the spare rows show the RPC.
+        let (_, spare) = split_top(self.area, cells(self.lines.len() + 2));
+        if let Some(report) = view.stepped_rpc().filter(|_| spare.height >= RPC_HEIGHT_MIN) {
+            now::rpc::draw(view, report, spare, buffer);
         }
     }
 }

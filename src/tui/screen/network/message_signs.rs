@@ -185,6 +185,11 @@ impl MessageSign {
         matches!(self.content, Content::Entries { .. })
     }
 
+    /// The command of an append with a single entry.
+    pub(super) fn command(&self) -> Option<&str> {
+        if let Content::Entries { command, .. } = &self.content { command.as_deref() } else { None }
+    }
+
     /// Whether it says `yes` or `no`.
     pub(super) fn is_verdict(&self) -> bool {
         matches!(&self.content, Content::Fixed([word, ..]) if word == "yes" || word == "no")

@@ -94,6 +94,16 @@ impl Traffic {
             Pen::on(buffer, trail.label, 0, theme)
                 .clear_ahead(width)
                 .text(&text, label.style(theme));
+            // A filled command would mean that the entry is committed.
+            if let (SignLook::Chip(term), Some(command)) = (label.sign.look, label.sign.command())
+                && let Some(start) = text.rfind(command).filter(|_| !label.is_selected)
+            {
+                let is_committed = false;
+                Pen::on(buffer, trail.label, 0, theme)
+                    .go_to(columns(&text[..start]))
+                    .clear_ahead(columns(command))
+                    .text(command, theme.command(term, is_committed).bold());
+            }
         }
     }
 }

@@ -6,7 +6,7 @@
 //! pane.
 
 pub(crate) mod offers;
-mod rpc;
+pub(super) mod rpc;
 mod sentences;
 
 use crate::sim::explain::situation::Situation;
@@ -20,6 +20,7 @@ use crate::tui::toolkit::wrap::wrap;
 use offers::Offer;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
+use ratatui::text::Line;
 use std::ops::Range;
 
 pub(crate) const PANE: PaneRow =
@@ -52,16 +53,33 @@ fn situation<'a>(view: &View<'a>) -> Option<Situation<'a>> {
     view.facts.situation(view.topics(), view.split_vote(), view.simulation.last_won_term())
 }
 
-/// The sentences about an election that cannot be won, for the presenter view, which has no Now pane.
-pub(super) fn failed_election_sentences(view: &View<'_>) -> Vec<String> {
+/// The sentences about a failed election or conflicting logs, for the presenter view, which has no Now pane.
+pub(super) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
     match situation(view) {
-        Some(situation @ (Situation::SplitVote { .. } | Situation::Defeat { .. }))
-            if is_wanted(view) =>
-        {
-            sentences::of(view, situation)
-        }
+        Some(
+            situation @ (Situation::SplitVote { .. }
+            | Situation::Defeat { .. }
+            | Situation::Diverged { .. }),
+        ) if is_wanted(view) => sentences::of(view, situation),
         _ => Vec::new(),
     }
+}
+
+/// The offers that lead to a log repair, as one faint line. The presenter view shows no other keys.
+pub(super) fn presenter_offers(view: &View<'_>, width: u16) -> Option<Line<'static>> {
+    if !is_wanted(view) || view.simulation.narrator().has_texts() || view.simulation.chaos.is_some()
+    {
+        return None;
+    }
+    let situation = situation(view)?;
+    let is_split =
+        matches!(situation, Situation::MinorityLeader { .. } | Situation::Diverged { .. });
+    if !is_split && view.server_in_repair().is_none() {
+        return None;
+    }
+    let placed = placed_offers(view, situation, width + 1).into_iter();
+    let texts: Vec<_> = placed.map(|(it, _)| format!("{} {}", it.keycap(view), it.label)).collect();
+    Some(Line::styled(texts.join(&" ".repeat(OFFER_GAP.into())), view.theme.label()))
 }
 
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {

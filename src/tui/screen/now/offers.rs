@@ -1,10 +1,11 @@
-//! The keys that the Now pane offers. A user who always takes the first offer sees a write, a crash, a restart, a split
-//! and a repair.
+//! The keys that the Now pane offers. A user who always takes the first offer sees a write, a crash, a restart, a split,
+//! writes on both sides and a repair.
 
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::log::Payload;
-use crate::raft::node::Tally;
+use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
+use crate::sim::explain::conflict::Divergence;
 use crate::sim::explain::disturbance::Disturbance;
 use crate::sim::explain::situation::Situation;
 use crate::sim::explain::topics::Topic;
@@ -81,11 +82,19 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
             _ => Vec::from_iter(heal(view)),
         },
         Situation::NoMajority { .. } => restart(view).into_iter().chain(heal(view)).collect(),
-        Situation::MinorityLeader { reached, successor } => {
-            Vec::from_iter(next_step_to_conflict(view, reached, successor))
+        Situation::MinorityLeader { reached, successor, favourite } => Vec::from_iter(
+            next_step_to_conflict(view, reached, successor).or(favourite.map(start_election)),
+        ),
+        Situation::Diverged { divergence, next_leader } => {
+            let offers = steps_to_repair(view, divergence, next_leader);
+            // Time alone changes nothing here, and the choices need the whole line.
+            if offers.len() > 1 {
+                return offers;
+            }
+            offers
         }
         Situation::NoLeader { favourite: Some(favourite), .. } => {
-            vec![Offer::on(favourite, BindingId::Elect, "start election")]
+            vec![start_election(favourite)]
         }
         Situation::MinorityCutOff { .. } => Vec::from_iter(heal(view)),
         Situation::Write { entry: None, .. } => vec![Offer::new(BindingId::Load, "stop writing")],
@@ -117,7 +126,19 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
 
 fn restart(view: &View<'_>) -> Option<Offer> {
     let down = view.cluster.nodes().find(|node| !node.is_up())?;
-    Some(Offer::on(down.id(), BindingId::Restart, &format!("restart {}", down.id())))
+    Some(restart_server(down.id()))
+}
+
+fn restart_server(server: NodeId) -> Offer {
+    Offer::on(server, BindingId::Restart, &format!("restart {server}"))
+}
+
+fn start_election(server: NodeId) -> Offer {
+    Offer::on(server, BindingId::Elect, "start election")
+}
+
+fn write_to(server: NodeId) -> Offer {
+    Offer::on(server, BindingId::Write, &format!("write to {server}"))
 }
 
 fn heal(view: &View<'_>) -> Option<Offer> {
@@ -145,14 +166,12 @@ fn idle_offers(view: &View<'_>, leader: NodeId) -> Vec<Offer> {
     offers
 }
 
-/// The next of the three steps that lead to a log repair: write to the minority, let the majority commit a different entry
-/// at the same index, and heal the network.
+/// The next step towards conflicting logs: a write to the minority, and then a different entry from the majority's leader.
 fn next_step_to_conflict<'a>(
     view: &View<'a>,
     minority: Tally,
     successor: Option<NodeView<'a>>,
 ) -> Option<Offer> {
-    let write_to = |server| Offer::on(server, BindingId::Write, &format!("write to {server}"));
     let leader = view.cluster.node(minority.server())?;
     let has_stuck_write = leader.log().entry(leader.log().last_index()).is_some_and(|entry| {
         entry.payload != Payload::Noop
@@ -164,10 +183,38 @@ fn next_step_to_conflict<'a>(
     if view.facts.entry_to_delete(leader).is_some() {
         return heal(view);
     }
-    // The new leader's no-op usually has the same index as the stuck write, and then no second write is needed.
-    let last = successor?.log().last();
-    let is_committing = last.term == successor?.hard_state().term && last.index > view.committed();
-    if is_committing { None } else { Some(write_to(successor?.id())) }
+    write_unless_committing(view, successor?)
+}
+
+fn write_unless_committing(view: &View<'_>, leader: NodeView<'_>) -> Option<Offer> {
+    let last = leader.log().last();
+    let is_committing = last.term == leader.hard_state().term && last.index > view.committed();
+    if is_committing { None } else { Some(write_to(leader.id())) }
+}
+
+/// The ways from conflicting logs to their repair: a write on the majority's side too, and then the heal, with or without
+/// a further election before it.
+fn steps_to_repair(
+    view: &View<'_>,
+    divergence: Divergence<'_>,
+    next_leader: Option<NodeId>,
+) -> Vec<Offer> {
+    let Divergence { leader, absent, first, is_decided } = divergence;
+    if !is_decided {
+        return Vec::from_iter(write_unless_committing(view, leader));
+    }
+    if !absent.is_up() {
+        return vec![restart_server(absent.id())];
+    }
+    let has_write = leader.log().iter_from(first).any(|entry| entry.payload != Payload::Noop);
+    if !has_write && absent.role() == Some(Role::Leader) {
+        return [write_to(leader.id())].into_iter().chain(heal(view)).collect();
+    }
+    let Some(id) = next_leader else { return Vec::from_iter(heal(view)) };
+    vec![
+        Offer::new(BindingId::Heal, "heal"),
+        Offer::on(id, BindingId::Elect, &format!("elect {id} to see a rejection")),
+    ]
 }
 
 /// Returns a split that leaves the leader in a minority, in the form that the prompt accepts: `12|345`.

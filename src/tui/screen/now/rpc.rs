@@ -13,7 +13,12 @@ pub(super) fn title(view: &View<'_>, _width: u16) -> Heading {
     Heading::counting(view.theme, source.unwrap_or_default())
 }
 
-pub(super) fn draw(view: &View<'_>, report: &RpcReport, area: Rect, buffer: &mut Buffer) {
+pub(in crate::tui::screen) fn draw(
+    view: &View<'_>,
+    report: &RpcReport,
+    area: Rect,
+    buffer: &mut Buffer,
+) {
     let lines = fitting_rpc_lines(report, view.theme, Size::new(area.width - 1, area.height));
     for (row, line) in (0..).zip(lines) {
         Pen::on(buffer, area, row, view.theme).skip(1).line(&line);

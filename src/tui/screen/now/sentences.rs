@@ -2,8 +2,9 @@
 
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::Entry;
-use crate::raft::node::Tally;
+use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
+use crate::sim::explain::conflict::Divergence;
 use crate::sim::explain::disturbance::Disturbance;
 use crate::sim::explain::logs::joined;
 use crate::sim::explain::situation::{Phase, Situation};
@@ -89,12 +90,41 @@ pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
         ],
         Situation::OldEntries { leader } => describe_old_entries(view, leader),
         Situation::Surplus { leader, follower } => describe_surplus(leader, follower),
-        Situation::Led { votes, is_secure } => one_or_two_sentences(
-            is_secure,
-            format!("{} won with a majority, {votes} votes.", votes.server()),
-            "Heartbeats restart the timers, so no election starts.",
-        ),
+        Situation::Diverged { divergence, .. } => describe_divergence(divergence),
+        Situation::Led { votes, reached, is_secure } => {
+            describe_led(view, votes, reached, is_secure)
+        }
     }
+}
+
+fn describe_led(view: &View<'_>, votes: Tally, reached: Tally, is_secure: bool) -> Vec<String> {
+    let mut sentences = vec![format!("{} won with a majority, {votes} votes.", votes.server())];
+    if reached.counted() != reached.voters() {
+        sentences.push(format!("With {reached} servers up, it still has a majority."));
+    }
+    if is_secure && view.simulation.repeated_action().is_none() && view.simulation.chaos.is_none() {
+        sentences.push("Heartbeats restart the timers, so no election starts.".to_owned());
+    }
+    sentences
+}
+
+fn describe_divergence(divergence: Divergence<'_>) -> Vec<String> {
+    let first = divergence.first;
+    let leader = divergence.leader.id();
+    let absent = divergence.absent.id();
+    let both_lead = divergence.absent.role() == Some(Role::Leader);
+    let mut sentences = vec![if both_lead {
+        format!("{absent} and {leader} both act as leader. Their logs differ from #{first}.")
+    } else {
+        format!("{absent}'s log differs from {leader}'s, beginning at #{first}.")
+    }];
+    if divergence.is_decided {
+        let conflicting = entries(first, divergence.absent.log().last_index());
+        sentences.push(format!("A repair will delete {absent}'s {conflicting}."));
+    } else if both_lead {
+        sentences.push(format!("{leader} has the higher term."));
+    }
+    sentences
 }
 
 fn one_or_two_sentences(includes_second: bool, first: String, second: &str) -> Vec<String> {

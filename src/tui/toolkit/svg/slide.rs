@@ -13,6 +13,7 @@ use std::ops::Range;
 const TEXT_STYLE: &str = "text{font-family:Arial,Helvetica,sans-serif;white-space:pre}";
 const MARGIN: usize = 20;
 const BOX_SIZE: usize = 60;
+const COMMAND_HEIGHT: usize = 24;
 const ROW_GAP: usize = 14;
 const LINE_HEIGHT: usize = 30;
 const TERM_FONT: usize = 34;
@@ -46,6 +47,8 @@ pub(crate) struct SlideBox {
     pub(crate) term: String,
     pub(crate) command: String,
     pub(crate) style: Style,
+    /// The command is filled only if this is true. The term always is.
+    pub(crate) is_committed: bool,
 }
 
 impl Slide {
@@ -115,13 +118,13 @@ impl Drawing {
         }
         self.y += LINE_HEIGHT;
         for row in &slide.rows {
-            self.two_lines([&row.label, &row.detail], label_end, LABEL_FONT, "end", ink);
+            self.two_lines([&row.label, &row.detail], label_end, LABEL_FONT, "end", [ink; 2]);
             for (column, entry) in row.boxes.iter().take(range.end).skip(range.start).enumerate() {
                 self.entry(entry, self.x(column), self.widths[column]);
             }
             if has_notes {
                 let start = self.x(range.len()) + MARGIN;
-                self.two_lines([&row.note, ""], start, SMALL_FONT, "start", ink);
+                self.two_lines([&row.note, ""], start, SMALL_FONT, "start", [ink; 2]);
             }
             self.y += BOX_SIZE + ROW_GAP;
         }
@@ -149,7 +152,15 @@ impl Drawing {
         let color = hex_color(entry.style.fg.unwrap_or_default(), ink);
         let font =
             if text_width(&entry.term, TERM_FONT) <= box_width { TERM_FONT } else { SMALL_FONT };
-        self.two_lines([&entry.term, &entry.command], x + box_width / 2, font, "middle", &color);
+        let mut command_color = color.as_str();
+        if !entry.is_committed && !entry.command.is_empty() {
+            let top = y + BOX_SIZE - COMMAND_HEIGHT - 1;
+            let path = format!("M{} {top}v{COMMAND_HEIGHT}h{}V{top}z", x + 1, box_width - 2);
+            let _ = writeln!(self.elements, r#"<path d="{path}" fill="{ground}"/>"#);
+            command_color = ink;
+        }
+        let colors = [color.as_str(), command_color];
+        self.two_lines([&entry.term, &entry.command], x + box_width / 2, font, "middle", colors);
     }
 
     /// Draws a text with a smaller one below it. If `second` is empty, `first` is centred vertically.
@@ -159,11 +170,11 @@ impl Drawing {
         x: usize,
         font: usize,
         anchor: &str,
-        color: &str,
+        [color, second_color]: [&str; 2],
     ) {
         let baseline = BOX_SIZE / 2 + if second.is_empty() { font / 3 } else { 1 };
         self.text(first, (x, baseline), font, anchor, color);
-        self.text(second, (x, BOX_SIZE - SMALL_FONT / 2), SMALL_FONT, anchor, color);
+        self.text(second, (x, BOX_SIZE - SMALL_FONT / 2), SMALL_FONT, anchor, second_color);
     }
 
     /// `baseline` is measured from the top of the current row.

@@ -25,6 +25,8 @@ use ratatui::layout::Position;
 const STATEMENT_CHARS_MAX: usize = 28;
 /// The rank of the keys that advance the clock. [`fixed_hints`] treats every rank up to this one as urgent.
 const CLOCK_RANK: u8 = 2;
+/// The most hints besides the one for the help. Users do not read more.
+const HINTS_MAX: usize = 12;
 /// The blank columns between two hints.
 const HINT_GAP: u16 = 2;
 
@@ -42,13 +44,6 @@ const FOOTER_KEY_ORDER: &[BindingId] = &[
     BindingId::Actions,
     BindingId::Explain,
     BindingId::Quit,
-    BindingId::CommandPrompt,
-    BindingId::Undo,
-    BindingId::Elect,
-    BindingId::Deliver,
-    BindingId::FollowServer,
-    BindingId::Faster,
-    BindingId::Slower,
 ];
 
 /// The blank columns before the hint at this index.
@@ -194,7 +189,7 @@ fn fixed_hints(view: &View<'_>, width: u16) -> Vec<KeyHint> {
     let available_width =
         (width + HINT_GAP - gap_before(0)).saturating_sub(help.as_ref().map_or(0, padded_width));
     let total_width = |hints: &[KeyHint]| hints.iter().map(padded_width).sum::<u16>();
-    while total_width(&hints) > available_width {
+    while total_width(&hints) > available_width || hints.len() > HINTS_MAX {
         let is_optional =
             |hint: &KeyHint| !urgent.iter().any(|it| it.first_key() == hint.binding.first_key());
         hints.remove(hints.iter().rposition(is_optional).unwrap_or(hints.len() - 1));
@@ -220,7 +215,7 @@ fn ranked_hints(view: &View<'_>, repeat_label: Option<&str>, width_max: u16) -> 
     required.push(BindingId::Help);
     let is_optional = |hint: &KeyHint| !required.iter().any(|id| hint.binding.is(*id));
     let mut width: u16 = hints.iter().map(padded_width).sum();
-    while width > width_max
+    while (width > width_max || hints.len() > HINTS_MAX + 1)
         && let Some(index) = hints.iter().rposition(is_optional)
     {
         width -= padded_width(&hints.remove(index));

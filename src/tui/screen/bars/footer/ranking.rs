@@ -38,6 +38,10 @@ pub(super) fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'stat
         put_after_tick(&mut bindings, id);
     }
     let is_message_selected = view.focused_message().is_some();
+    if is_message_selected {
+        // Make room for the keys that act on the message.
+        bindings.retain(|binding| !binding.is(BindingId::Lessons));
+    }
     if (is_message_selected && !view.ui.is_on_text()) || view.open_choices().is_some() {
         // Enter acts on the selected message or answer, through a different binding in each mode.
         put_first(&mut bindings, |binding| binding.first_key().code == KeyCode::Enter);

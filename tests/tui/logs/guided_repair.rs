@@ -1,0 +1,143 @@
+//! The screen names a conflict, and its hints lead from a new window to the repair.
+
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::{OWN_CONFLICT, after};
+use granary::cluster::Setup;
+use granary::session::Simulation;
+
+/// The keys and the label of each offer on the screen.
+fn offers(shown: &str) -> Vec<(String, &str)> {
+    let items = shown.lines().flat_map(|line| line.split(" [").skip(1));
+    let parts = items.filter_map(|item| item.split_once("] "));
+    // Without colours, the cards of the servers are in brackets too.
+    let parts = parts.filter(|(_, label)| label.starts_with(char::is_lowercase));
+    let parts = parts.filter(|(keys, _)| keys.split(" then ").all(|key| key.len() == 1));
+    parts.map(|(keys, label)| (keys.replace(" then ", " "), label)).collect()
+}
+
+/// Follows the hints with a paused clock, until an RPC deletes entries. Presses the keys of `view` after the split.
+/// Returns every frame after the heal.
+fn follow_hints(window: &mut TestWindow, view: &str, wants_rejection: bool) -> String {
+    let mut values = ["Oslo", "Rome", "Lima", "Bern", "Kyiv", "Doha"].into_iter();
+    let mut after_heal = None::<String>;
+    for _ in 0..300 {
+        let shown = window.shown();
+        if let Some(frames) = &mut after_heal {
+            frames.push_str(&shown);
+            if shown.contains(" deletes #") {
+                return frames.clone();
+            }
+        }
+        let mut offers = offers(&shown);
+        offers.retain(|(keys, _)| keys != "e");
+        let rejection = offers.iter().find(|it| wants_rejection && it.1.contains("rejection"));
+        let keys = match rejection.or(offers.first()) {
+            Some((keys, _)) => keys,
+            None if shown.contains("J follow") || shown.contains("J goes on") => "J",
+            // Outside a conflict, the presenter view names no keys.
+            None if shown.contains("s tick") || window.app.ui.presents => "s",
+            None => panic!("there is no hint:\n{shown}"),
+        };
+        window.keys(keys);
+        if keys.ends_with('c') {
+            window.keys(&format!("city={} Enter", values.next().expect("there are few writes")));
+        } else if keys == "p" {
+            window.keys("Enter").keys(view);
+        } else if keys == "H" {
+            after_heal = Some(String::new());
+            let cluster = window.view();
+            let (committed, stuck): (Vec<_>, Vec<_>) = cluster
+                .nodes()
+                .filter(|node| node.role() == Some(granary::node::Role::Leader))
+                .partition(|node| Some(node.id()) == cluster.leader());
+            assert_eq!(stuck[0].waiting().count(), 1, "{shown}");
+            assert_ne!(committed[0].store(), stuck[0].store(), "{shown}");
+        }
+    }
+    panic!("the hints lead to no repair:\n{}", window.shown());
+}
+
+#[test]
+fn the_hints_lead_to_writes_on_both_sides_and_to_a_repair_with_or_without_a_rejection() {
+    for nodes in 3..=9 {
+        for (size, view) in [((80, 24), ""), ((120, 30), ""), ((120, 30), "V")] {
+            for wants_rejection in [false, true] {
+                let setup = Setup { nodes, seed: nodes, ..Setup::paper() };
+                let mut window = TestWindow::at(Simulation::new(setup)).without_colors();
+                window.size = size;
+                let frames = follow_hints(&mut window, view, wants_rejection);
+                let is_rejection =
+                    |line: &str| line.contains(" → s") && line.contains("success false");
+                assert_eq!(frames.lines().any(is_rejection), wants_rejection, "{frames}");
+            }
+        }
+    }
+}
+
+#[test]
+fn now_names_the_conflict() {
+    let mut window = TestWindow::of(5);
+    window.keys(OWN_CONFLICT);
+    for size in [(60, 20), (80, 24), (120, 30), (200, 50)] {
+        window.size = size;
+        window.sees("s1 and s4 both act as leader. Their logs differ from #3. A repair will delete s1's #3-5.");
+    }
+    window.keys("V").sees("Their logs differ from #3.").keys("V 1 x");
+    window.sees("s1's log differs from s4's, beginning at #3.").sees("[r] restart s1");
+}
+
+#[test]
+fn now_predicts_no_deletion_before_the_other_entry_is_committed() {
+    let mut window = after(3, "elect s1; settle; isolate s1; submit s1 pet=cat; elect s2; tick 2");
+    window.sees("Their logs differ from #2. s2 has the higher term.").misses("will delete");
+    window.keys("s s").sees("A repair will delete s1's #2.");
+}
+
+#[test]
+fn now_says_that_a_majority_remains_after_a_crash() {
+    TestWindow::of(5).keys("t ssssss 3 x").sees("With 4 of 5 servers up, it still has a majority.");
+}
+
+#[test]
+fn a_skip_of_next_index_is_explained_at_the_follower_and_at_the_leader() {
+    for (width, height) in [(80, 24), (120, 30)] {
+        let mut window = TestWindow::of(5).sized(width, height);
+        window.keys(OWN_CONFLICT).keys("3 t sssss H 1");
+        window.press_until("J", |window| window.shown().contains("#5 has term 1, not 2"));
+        window.sees("hint: s1's #1-5 all have term 1 (§5.3)");
+        window.keys("3").press_until("J", |window| window.shown().contains("nextIndex[s1] 6 → 3"));
+        for keys in ["", "1 J"] {
+            window
+                .keys(keys)
+                .sees("s3 skips all of term 1 (§5.3), back to #2")
+                .sees("Figure 2 and §5.3");
+        }
+        window.sees("s1 has #2 of term 1").sees("s1 deletes #3-5");
+    }
+}
+
+#[test]
+fn the_footer_of_a_wide_window_has_at_most_twelve_keys_and_the_help() {
+    for keys in ["t", "t Enter", OWN_CONFLICT] {
+        let shown = TestWindow::of(5).sized(250, 50).keys(keys).shown();
+        let footer = shown.lines().last().expect("it has a footer");
+        let hints = footer.split("  ").filter(|hint| hint.trim().contains(' '));
+        assert!((10..=13).contains(&hints.count()), "{footer}");
+    }
+}
+
+#[test]
+fn the_caption_names_all_servers_that_deleted_the_same_indexes() {
+    TestWindow::of(5).keys(OWN_CONFLICT).keys("H ssssss").sees("✗ s1 s2 deleted old #3-5");
+}
+
+#[test]
+fn the_lesson_keeps_its_conflict_marks_until_the_repair_and_shows_the_repairing_leaders_view() {
+    let mut window = TestWindow::shipped("lessons/log-conflict-repair").sized(120, 30);
+    window.press_until("PgDn", |window| window.shown().contains("s1 is connected again"));
+    window.sees("s2's view").press_until("PgDn", |window| {
+        let is_repaired = window.shown().contains("s1 deleted");
+        assert_eq!(window.row("s1").matches('!').count(), if is_repaired { 0 } else { 3 });
+        is_repaired
+    });
+}

@@ -1,0 +1,268 @@
+//! The four rules of the logs' layout, as properties of random conflicts.
+
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::{OWN_CONFLICT, after};
+use granary::rng::{Purpose, SeededRng};
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+const KEYS: [&str; 6] = ["n", "age", "city", "Fruit", "colour", "deadline"];
+const VALUES: [&str; 7] = ["7", "Bob", "oslo", "apple", "banana", "Wednesday", "New York"];
+/// The keys for the usual view, the presenter view, and the presenter view with only the logs.
+const VIEWS: [&str; 3] = ["", "V", "V z"];
+/// The width of an entry without its command.
+const TERM_WIDTH: usize = 3;
+
+/// A split cluster. The first server leads the minority, and the last one is in the majority.
+struct Conflict {
+    window: TestWindow,
+    /// The positions of the conflicting entries in a log, from 0.
+    positions: RangeInclusive<usize>,
+    /// The commands of the first server and of the last one.
+    logs: [Vec<String>; 2],
+}
+
+impl Conflict {
+    /// The logs have up to 12 entries, or else `long_start` more agreed entries and a shorter conflict.
+    fn random(seed: u64, long_start: u64) -> Self {
+        let mut rng = SeededRng::new(seed, Purpose::Network, 0, 0);
+        let mut pick = |range| usize::try_from(rng.range(range)).expect("it is small");
+        let servers = pick(3..=9) as u64;
+        let size = [pick(80..=200), pick(24..=50)].map(|it| u16::try_from(it).expect("small"));
+        let mut window = after(servers, "set election off; elect s1; settle");
+        window.size = [(80, 24), (120, 30), (200, 50), size.into(), size.into()][pick(0..=4)];
+        let agreed = pick(long_start..=long_start + 4);
+        let rest = if long_start > 0 { 9 } else { 11 - agreed as u64 };
+        let counts = [agreed, pick(1..=rest), pick(0..=rest - 2)];
+        let [start, stale, new] = counts.map(|count| {
+            let command = |_| format!("{}={}", KEYS[pick(0..=5)], VALUES[pick(0..=6)]);
+            (0..count).map(command).collect::<Vec<_>>()
+        });
+        let digits = |ids: RangeInclusive<u64>| ids.map(|it| it.to_string()).collect::<String>();
+        let minority = pick(1..=(servers - 1) / 2) as u64;
+        let split = format!("split {}|{}", digits(1..=minority), digits(minority + 1..=servers));
+        let election = format!("elect s{servers}; settle");
+        for (line, server, commands) in
+            [("settle", 1, &start), (&split, 1, &stale), (&election, servers, &new)]
+        {
+            window.line(line);
+            for command in commands {
+                let quoted = command.replace('=', "=\"");
+                window.line(&format!("submit s{server} {quoted}\"; settle"));
+            }
+        }
+        let no_op = ["no-op".to_owned()];
+        let mut logs =
+            [[&no_op[..], &start, &stale].concat(), [&no_op[..], &start, &no_op, &new].concat()];
+        // After a further election, the repair begins with a rejection.
+        if pick(0..=1) == 1 {
+            window.line(&format!("elect s{}; settle", servers - 1));
+            logs[1].extend(no_op);
+        }
+        window.keys(VIEWS[pick(0..=3) % 3]);
+        Self { window, positions: agreed + 1..=agreed + stale.len(), logs }
+    }
+
+    fn rows(&mut self) -> [Vec<Cell>; 2] {
+        [1, self.window.view().node_count()].map(|server| cells(&mut self.window, server))
+    }
+
+    /// Whether each index shows its commands. All logs must agree on that, and every command must be whole.
+    fn expanded(&mut self) -> Vec<bool> {
+        let mut expanded = BTreeMap::new();
+        for (row, log) in self.rows().iter().zip(&self.logs) {
+            assert_eq!(row.len(), log.len(), "an index is hidden:\n{}", self.window.shown());
+            for (position, (cell, command)) in row.iter().zip(log).enumerate() {
+                let is_expanded = cell.text.starts_with(command);
+                let is_aligned = *expanded.entry(position).or_insert(is_expanded) == is_expanded;
+                let is_whole = is_expanded || cell.text.is_empty();
+                assert!(is_aligned && is_whole, "{command}:\n{}", self.window.shown());
+            }
+        }
+        expanded.into_values().collect()
+    }
+}
+
+#[derive(PartialEq, Debug)]
+struct Cell {
+    x: usize,
+    /// The command and whatever follows it, up to the next cell.
+    text: String,
+}
+
+/// The lines of a server's row, up to the store.
+fn row_lines(window: &mut TestWindow, server: usize) -> [Vec<char>; 2] {
+    let shown = window.shown();
+    let is_row = |line: &&str| line.chars().skip(1).take(3).eq(format!("s{server} ").chars());
+    let mut lines = shown.lines().skip(2).skip_while(|line| !is_row(line));
+    [(); 2].map(|()| {
+        let letters = lines.next().unwrap_or_default().chars().enumerate();
+        letters.take_while(|(x, letter)| *x < 56 || *letter != '│').map(|it| it.1).collect()
+    })
+}
+
+fn cells(window: &mut TestWindow, server: usize) -> Vec<Cell> {
+    let [upper, lower] = row_lines(window, server);
+    let is_start = |x: &usize| "▏!".contains(upper[*x]) && upper[x + 1].is_ascii_digit();
+    let starts: Vec<_> = (0..upper.len() - 1).filter(is_start).collect();
+    let is_tall = lower.get(1) == Some(&' ') && lower.get(starts[0]) == Some(&'▏');
+    let (line, skipped) = if is_tall { (lower, 1) } else { (upper, TERM_WIDTH) };
+    let cell = |(&x, &end): (&usize, &usize)| {
+        let text: String = line.iter().take(end).skip(x + skipped).collect();
+        Cell { x, text: text.trim_matches([' ', '…']).to_owned() }
+    };
+    starts.iter().zip(starts[1..].iter().chain(&[usize::MAX])).map(cell).collect()
+}
+
+fn seeds() -> std::ops::Range<u64> {
+    0..short_or_long(60, 400)
+}
+
+#[test]
+fn every_index_is_shown_and_the_conflict_gets_its_commands_first() {
+    for seed in seeds() {
+        let mut conflict = Conflict::random(seed, 0);
+        let expanded = conflict.expanded();
+        let shown = conflict.window.shown();
+        let mut order = conflict.positions.clone().chain([conflict.logs[1].len() - 1]);
+        let Some(missing) = order.find(|position| !expanded[*position]) else { continue };
+        let earlier = *conflict.positions.start()..missing.min(conflict.positions.end() + 1);
+        let is_in_order = (0..expanded.len()).all(|it| expanded[it] == earlier.contains(&it));
+        assert!(is_in_order, "seed {seed}:\n{shown}");
+
+        // Even without any padding or notes, the missing command does not fit.
+        let width = |position| {
+            let commands = conflict.logs.iter().filter_map(|log| log.get(position));
+            commands.map(String::len).max().unwrap_or(0)
+        };
+        let needed =
+            TERM_WIDTH * expanded.len() + earlier.chain([missing]).map(width).sum::<usize>();
+        let start = conflict.rows()[0][0].x;
+        let store = conflict.window.row("role").chars().skip(start).position(|it| it == '│');
+        let room = store.unwrap_or(usize::from(conflict.window.size.0) - start);
+        assert!(needed > room, "seed {seed}:\n{shown}");
+        assert!(shown.contains("z shows") || conflict.window.app.ui.presents, "{shown}");
+    }
+}
+
+#[test]
+fn a_long_log_folds_only_its_agreed_beginning() {
+    for seed in seeds().step_by(4) {
+        let mut conflict = Conflict::random(seed, 60);
+        let [stale, new] = conflict.rows();
+        let shown = conflict.window.shown();
+        let [line, _] = row_lines(&mut conflict.window, 1);
+        let marks = line.iter().filter(|letter| **letter == '!').count();
+        assert_eq!(marks, conflict.positions.clone().count(), "{shown}");
+        let hidden = conflict.logs[0].len() - stale.len();
+        assert_eq!(conflict.logs[1].len() - new.len(), hidden, "{shown}");
+    }
+}
+
+#[test]
+fn nothing_moves_during_a_repair() {
+    for seed in seeds() {
+        let mut conflict = Conflict::random(seed, if seed % 5 == 0 { 60 } else { 0 });
+        let [_, before] = conflict.rows();
+        let mut window = conflict.window;
+        if seed % 2 == 0 {
+            window = window.without_colors();
+        }
+        let first_frame = window.shown();
+        let server = window.view().node_count();
+        let first_lines = row_lines(&mut window, server);
+        let last = before.last().expect("it has entries");
+        let is_tall = first_lines[1].get(last.x) == Some(&'▏');
+        let line_count = if is_tall { 2 } else { 1 };
+        window.keys("H 1").press_until("e", |window| {
+            let lines = row_lines(window, server);
+            for (old, new) in first_lines.iter().zip(&lines).take(line_count) {
+                // The mark of a check replaces the edge and the check mark, and a note may follow the log.
+                let end = old.iter().rposition(|letter| *letter != ' ').unwrap_or(0);
+                let is_kept = |x: usize| " ▏✓".contains(old[x]) || new.get(x) == Some(&old[x]);
+                let has_new_command = !is_tall
+                    && new.get(end + 1).is_some_and(|it| it.is_alphabetic())
+                    && new[end..].contains(&'=');
+                assert!(
+                    (before[0].x..=end).all(is_kept) && !has_new_command,
+                    "seed {seed}:\n{first_frame}\n{}",
+                    window.shown()
+                );
+            }
+            let view = window.view();
+            let logs: Vec<_> = view.nodes().map(|node| node.log().last()).collect();
+            logs.iter().all(|last| *last == logs[0])
+        });
+        let shown = window.line("settle").shown();
+        assert_eq!(cells(&mut window, server), before, "seed {seed}:\n{first_frame}\n{shown}");
+        let is_in_servers =
+            |line: &str| line.starts_with("   ") && line.find("deleted").is_some_and(|x| x < 20);
+        assert!(shown.contains("deleted") && !shown.lines().any(is_in_servers), "{shown}");
+    }
+}
+
+#[test]
+fn a_larger_window_shows_at_least_as_much() {
+    for seed in seeds().step_by(6) {
+        let mut conflict = Conflict::random(seed, 0);
+        let mut earlier = BTreeMap::<_, Vec<bool>>::new();
+        for width in [80, 85, 91, 99, 100, 110, 119, 120, 140, 160, 179, 180, 190, 200] {
+            for height in [24, 30, 36, 45, 50] {
+                conflict.window.size = (width, height);
+                let expanded = conflict.expanded();
+                for (size, smaller) in earlier.iter().filter(|((_, it), _)| *it <= height) {
+                    let has_all =
+                        smaller.iter().zip(&expanded).all(|(small, large)| small <= large);
+                    assert!(has_all, "less than at {size:?}:\n{}", conflict.window.shown());
+                }
+                earlier.insert((width, height), expanded);
+            }
+        }
+    }
+}
+
+#[test]
+fn six_entries_with_ordinary_words_are_readable() {
+    let mut window = TestWindow::of(5);
+    window
+        .keys(OWN_CONFLICT)
+        .sees("▏1✓▏1✓ !1 city=paris!1 !1")
+        .sees("! conflict")
+        .sees("z shows all");
+    let mut window = window.sized(120, 30);
+    window.sees("!1 city=paris!1 fruit=apple!1 name=bob").sees("2✓name=carol");
+    window.keys("H 1").press_until("J", |window| window.shown().contains("← s1 deleted"));
+    window.sees("!1 city=paris!1 fruit=apple!1 name=bob").sees("z shows all");
+}
+
+#[test]
+fn a_candidates_high_term_does_not_widen_the_entries() {
+    let mut window = after(3, "elect s1; settle; submit city=oslo; settle; isolate s3");
+    let before = cells(&mut window, 1);
+    assert_eq!(cells(window.line("repeat 12: elect s3"), 1), before);
+}
+
+#[test]
+fn the_store_of_figure_7_is_readable() {
+    let mut window = TestWindow::shipped("figure-7");
+    assert!(window.row("s1").ends_with("│ empty"), "{}", window.shown());
+}
+
+#[test]
+fn the_zoomed_logs_stay_still_and_show_the_deletion_and_its_rpc() {
+    let mut window = TestWindow::of(5);
+    let places = |window: &mut TestWindow| {
+        ["city=paris", "fruit=apple", "city=london"].map(|it| window.position_of(it))
+    };
+    let before = places(window.keys(OWN_CONFLICT).keys("z H 1"));
+    window.press_until("J", |window| window.shown().contains("s1 deletes #3-5"));
+    assert_eq!(places(window.sees("✗1  !1")), before);
+    assert_eq!(places(window.keys("s s").sees("✗1  ✗1")), before);
+}
+
+#[test]
+fn a_long_conflicting_command_gets_all_the_spare_room() {
+    let line = "elect s1; settle; submit a=1 b=1 c=1 d=1; settle; isolate s1; submit s1 message=hello_world_from_paris";
+    after(3, line).line("elect s2; settle").sees("!1 message=hel");
+}
