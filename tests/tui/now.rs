@@ -352,14 +352,10 @@ fn an_offered_write_reaches_its_server_although_another_is_elected_while_it_is_t
 }
 
 #[test]
-fn it_promises_nothing_that_a_recorded_action_prevents() {
-    TestWindow::of(5)
-        .keys("t ssssssss")
+fn it_does_not_rule_out_an_election_under_chaos() {
+    after(5, "tick 20")
         .sees("no election starts")
-        .keys("x s b")
+        .line("chaos")
+        .sees("won with a majority")
         .misses("no election starts");
-    let mut window =
-        after(3, "elect s1; settle; crash s3; submit pet=cat; settle; restart s3").sized(140, 30);
-    window.press_until("s", |window| window.shown().contains("s3 will check"));
-    window.keys("3 x s b").sees("s3 has yet to check");
 }

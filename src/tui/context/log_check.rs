@@ -23,8 +23,6 @@ pub(crate) struct LogChecks {
     checks: Vec<LogCheck>,
     /// The check that is marked in the leader's log and described in words.
     described: LogCheck,
-    /// Whether a recorded action lies ahead, which may keep a message from arriving.
-    has_action_ahead: bool,
 }
 
 /// One follower's check of one append.
@@ -153,9 +151,7 @@ impl LogChecks {
             rpc.and_then(|rpc| checks.iter().find(|it| rpc.servers.contains(it.follower)));
         let described =
             *selected.or(stepped).or_else(|| checks.iter().find(|check| check.is_repair))?;
-        let has_action_ahead =
-            !view.simulation.is_at_text() && view.simulation.repeated_action().is_some();
-        Some(Self { leader: leader.id(), checks, described, has_action_ahead })
+        Some(Self { leader: leader.id(), checks, described })
     }
 
     fn of_follower(&self, node: NodeId) -> Option<&LogCheck> {
@@ -185,9 +181,6 @@ impl LogChecks {
         let LogCheck { follower, prev, prev_entry, reply, .. } = self.described;
         let LogPosition { index, term } = prev;
         let (connective, verdict) = match prev_entry {
-            _ if reply.is_none() && self.has_action_ahead => {
-                (";", format!("{follower} has yet to check"))
-            }
             _ if reply.is_none() => (";", format!("{follower} will check")),
             PrevEntry::Missing => (", but", format!("{follower} has no #{index}")),
             PrevEntry::OtherTerm(other_term) => {
@@ -259,17 +252,15 @@ impl LogChecks {
         let check = self.of_follower(follower).filter(|check| check.prev == prev)?;
         let events = view.simulation.if_delivered(check.reply?);
         let leader = self.leader;
-        let condition = if self.has_action_ahead { "if" } else { "when" };
         // The leader sends a snapshot if it lowers `nextIndex` to an entry that it has compacted.
         if events.iter().any(|event| matches!(event.fact, Fact::Node(Event::SnapshotSent { .. }))) {
-            return Some(format!("{leader} will send its snapshot {condition} it hears this"));
+            return Some(format!("{leader} will send its snapshot if it hears this"));
         }
         let next_index = events.iter().find_map(|event| match event.fact {
             Fact::Node(Event::BackedOff { from, to, .. }) if to < from => Some(to),
             _ => None,
         })?;
-        let plan =
-            format!("{leader} will {} {condition} it hears this", describe_attempt(next_index));
+        let plan = format!("{leader} will {} if it hears this", describe_attempt(next_index));
         if next_index == prev.index {
             return Some(plan);
         }

@@ -305,7 +305,7 @@ impl<'a> Judge<'a> {
         if lines.is_empty() {
             return Ok(());
         }
-        let prediction = lines.last().filter(|line| line.contains("when it hears this"));
+        let prediction = lines.last().filter(|line| line.contains("if it hears this"));
         let has_gone_back = lines.last().is_some_and(|line| line.contains("already gone back"));
         let row = &lines[lines.len() - 1 - usize::from(prediction.is_some() || has_gone_back)];
         let rejection = row.split_once(" rejects ").filter(|(start, _)| !start.contains("because"));
@@ -354,7 +354,7 @@ impl<'a> Judge<'a> {
                 0 => "start from #1".to_owned(),
                 index => format!("check #{index}"),
             };
-            prediction.contains(&format!("s{leader} will {action} when"))
+            prediction.contains(&format!("s{leader} will {action} if"))
         };
         demand!(
             self.on_link(follower, leader).into_iter().any(comes_true),

@@ -89,7 +89,7 @@ fn the_sixth_round_of_figure_7_tells_the_whole_story_at_80x24() {
         "s6 deletes #6-7, appends s1's #6-11",
         "its #6 was from term 4, not 5, and was never committed (§5.3)",
         "s7 rejects 6 appends; last: #5 has term 2, not 4",
-        "s1 will check #4 when it hears this (§5.3)",
+        "s1 will check #4 if it hears this (§5.3)",
     ] {
         window.sees(line);
     }
@@ -156,12 +156,12 @@ fn a_repair_made_with_keys_explains_the_skip_and_the_late_rejection() {
     TestWindow::of(5)
         .keys(keys)
         .sees("without an answer s1 rejects s3's append: #3 has term 1, not 2")
-        .sees("s3 will check #1 when it hears this; a hint in the reply lets it skip #2");
+        .sees("s3 will check #1 if it hears this; a hint in the reply lets it skip #2");
     let mut window = pipelined_after(5, "");
     window.keys(keys);
     window.sees("without an answer s1 rejects s3's append: it has no #4");
     window.keys("ss").sees("s1 rejects 2 appends; last: #3 has term 1, not 2");
-    window.sees("s3 will check #1 when it hears this; a hint in the reply lets it skip #2");
+    window.sees("s3 will check #1 if it hears this; a hint in the reply lets it skip #2");
     window.keys("s").sees("3 appends").sees("s3 has already gone back to check #1");
 }
 

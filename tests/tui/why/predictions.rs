@@ -53,12 +53,6 @@ fn the_details_of_a_message_say_what_may_keep_it_from_arriving() {
 }
 
 #[test]
-fn the_welcome_names_no_first_server_if_a_recorded_action_comes_earlier() {
-    after(5, "tick; crash all; tick").keys("b b").sees("Welcome").misses("will be first");
-    after(5, "tick 30; crash all").keys("' start Enter").sees("will be first");
-}
-
-#[test]
 fn an_election_without_timers_may_come_from_chaos_or_the_recorded_future() {
     let without_timers = || after(3, "set election off; tick");
     without_timers().keys("space").sees("only t starts");

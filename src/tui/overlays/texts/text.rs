@@ -28,7 +28,7 @@ pub(crate) const PANE: PaneRow =
 /// The welcome text: which server will start the first election, and which keys to try.
 pub fn welcome(view: &View<'_>) -> Sheet {
     let prediction = first_timeout(view);
-    let has_timers = view.cluster.nodes().any(|node| view.facts.runs_out_in(node).is_some());
+    let has_timers = prediction.is_some();
     let explanation =
         if has_timers { explain_timers(view) } else { "No election timer runs.".to_owned() };
     let mut rows = vec![SheetRow::Bright(format!("There is no leader yet. {explanation}"))];
@@ -78,13 +78,10 @@ fn explain_timers(view: &View<'_>) -> String {
     format!("{timers} When one runs out, {effect}.")
 }
 
-/// Names the servers whose timers run out first. `None` if no timer runs, or a recorded action comes earlier.
+/// Names the servers whose timers run out first. `None` if no timer runs.
 fn first_timeout(view: &View<'_>) -> Option<String> {
     let ticks_left = |node| view.facts.runs_out_in(node);
     let shortest = view.cluster.nodes().filter_map(ticks_left).min()?;
-    if view.simulation.repeats_action_by(view.cluster.now().plus(shortest)) {
-        return None;
-    }
     let first = view.cluster.nodes().filter(|node| ticks_left(*node) == Some(shortest));
     let names = join_with("and", first.map(NodeView::id));
     Some(format!("{names} will be first, in {}.", words::count(shortest, "tick", "ticks")))

@@ -102,7 +102,7 @@ fn describe_led(view: &View<'_>, votes: Tally, reached: Tally, is_secure: bool) 
     if reached.counted() != reached.voters() {
         sentences.push(format!("With {reached} servers up, it still has a majority."));
     }
-    if is_secure && view.simulation.repeated_action().is_none() && view.simulation.chaos.is_none() {
+    if is_secure && view.simulation.chaos.is_none() {
         sentences.push("Heartbeats restart the timers, so no election starts.".to_owned());
     }
     sentences
