@@ -1,4 +1,4 @@
-//! Server pane: the selected server in the terms of Figure 2, shown next to the logs on large screens.
+//! Server pane: the selected server in the terms of Figure 2, shown below the logs on large screens.
 
 use crate::tui::context::sheet::{self, SheetRow};
 use crate::tui::context::{PANE_DEFAULTS, PaneRow, View};
