@@ -9,6 +9,7 @@
 //! - The other files compute what several panes show.
 
 pub(crate) mod deletions;
+mod giveaways;
 pub(crate) mod keymap;
 pub(crate) mod log_check;
 mod pane_row;

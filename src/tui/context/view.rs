@@ -10,14 +10,13 @@ use super::timers::TimerRace;
 use super::{PaneRow, deletions, words};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
-use crate::raft::transport::{InFlight, MessageKind};
+use crate::raft::transport::InFlight;
 use crate::session::course::role_play::RolePlay;
 use crate::session::feed::LostMessage;
 use crate::session::{Page, Simulation};
-use crate::sim::cluster::event::{EventId, MessageSummary};
+use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
-use crate::sim::explain::rpc::RpcReport;
 use crate::sim::explain::server_status::MemberStatus;
 use crate::sim::explain::topics::Topics;
 use crate::sim::follow;
@@ -224,58 +223,6 @@ impl<'a> View<'a> {
             Page::Question(index) => Some(self.simulation.quiz().question(index)?.choices.len()),
             _ => None,
         }
-    }
-
-    /// Whether to leave out how many votes or copies are needed, because a question may ask for that.
-    pub(crate) fn hides_majority(&self) -> bool {
-        self.hides_answers
-            || self.simulation.is_question_next()
-            || self.simulation.is_answer_pending()
-    }
-
-    /// Whether to hide the `!` that marks conflicting entries. The mark reveals which entries will be overwritten, so
-    /// around a quiz question it is drawn only if the text mentions `!`. A play that has explained the mark also keeps it
-    /// during a repair, which would otherwise look finished. In role play, the played server cannot know of a conflict.
-    pub(crate) fn hides_conflicts(&self) -> bool {
-        let is_mark =
-            |word: &str| word.trim_matches(['(', ')', '.', ',', ':', '?', '`', '"']) == "!";
-        let mentions_mark = |text: &str| text.split(' ').any(is_mark);
-        let is_explained_repair = || {
-            self.server_in_repair().is_some()
-                && self.simulation.narrator().past_texts().any(mentions_mark)
-        };
-        let text = self.simulation.text_around_question();
-        self.playing_as.is_some()
-            || text.is_some_and(|text| !mentions_mark(text) && !is_explained_repair())
-    }
-
-    /// Whether to hide the yes or no of a vote reply, or the no of another reply. It could answer the open question, unless
-    /// the text already speaks of a refusal.
-    pub(crate) fn hides_verdict(&self, flight: &InFlight) -> bool {
-        let envelope = &flight.envelope;
-        let is_verdict =
-            matches!(envelope.message.kind(), MessageKind::VoteReply | MessageKind::PreVoteReply)
-                || MessageSummary::of(envelope).is_yes() == Some(false);
-        let names_refusal =
-            |text: &str| ["refus", "reject", "split vote"].iter().any(|it| text.contains(it));
-        is_verdict
-            && self.hides_answers
-            && self.playing_as.is_none()
-            && !self.simulation.text_around_question().is_some_and(names_refusal)
-            && !self.simulation.text_before_question().is_some_and(names_refusal)
-    }
-
-    /// Whether to hide the upcoming consistency check of an append in flight. Its mark reveals that a log needs repair,
-    /// which a question may be asking. A mark that was visible during the preceding text stays, because the question
-    /// may refer to it.
-    pub(crate) fn hides_next_check(&self) -> bool {
-        self.playing_as.is_some()
-            || (self.hides_answers && self.simulation.text_before_question().is_none())
-    }
-
-    /// Returns the report on the RPC that the user has just stepped through, unless it could give an answer away.
-    pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
-        self.ui.stepping.as_ref()?.report.as_ref().filter(|_| !self.hides_majority())
     }
 
     /// Whether Esc has something to leave: an overlay, a prompt, a role play, a selection, or a display mode such as

@@ -11,6 +11,8 @@ use ratatui::style::Style;
 
 /// The columns of a cell besides its term and its command: the left edge and the mark.
 const FRAME_WIDTH: u16 = 2;
+/// The columns that [`CellShape::padded`] adds to a cell with a command.
+pub(super) const PADDING_WIDTH: u16 = 2;
 const TERM_WIDTH_MAX: u16 = 4;
 
 /// What all cells of a table have in common.
@@ -45,9 +47,9 @@ impl CellShape {
         Self { height: lines.saturating_sub(1).max(1), ..self }
     }
 
-    /// Returns the shape with spaces around each command, and the width that they add to an expanded cell.
-    pub(super) fn padded(self) -> (Self, u16) {
-        (Self { padding: 1, ..self }, 2 * (1 - self.padding))
+    /// Returns the shape with a space on each side of a command.
+    pub(super) fn padded(self) -> Self {
+        Self { padding: 1, ..self }
     }
 
     pub(super) fn compact_width(self) -> u16 {

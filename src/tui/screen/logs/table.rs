@@ -1,6 +1,6 @@
 //! The table's contents for one frame, and the row loop that draws them in every view.
 
-use super::entry_cell::{CellShape, EntryCell};
+use super::entry_cell::{CellShape, EntryCell, PADDING_WIDTH};
 use super::grid::{Column, Grid};
 use super::log_notes::LogNotes;
 use super::store_strip::StoreStrip;
@@ -54,11 +54,11 @@ impl<'a> Table<'a> {
         let preferred_width = notes.preferred_width(view, &outline, &style);
         let mut grid = outline::grid(view, outline, &style, reserved_width);
         // Pad the commands with spaces only if all entries and notes still fit.
-        let (padded, added_width) = style.shape.padded();
-        let widened = grid.widened(added_width);
+        let widened = grid.widened(PADDING_WIDTH);
         let needed_width = widened.end_of(Index(u64::MAX)) + preferred_width;
         if !grid.is_abridged && needed_width <= style.logs_width() {
-            (grid, style.shape) = (widened, padded);
+            grid = widened;
+            style.shape = style.shape.padded();
         }
         notes.place(view, &style, &grid, area.width);
         let row_count = usize::from(below_heading(area).height / style.lines);
