@@ -8,7 +8,7 @@ use granary::node::Role;
 #[test]
 fn a_leader_is_elected_one_message_at_a_time() {
     let mut window = TestWindow::of(5);
-    window.sees("PAUSED").sees("There is no leader yet").sees("s2 will be first, in 12 ticks");
+    window.sees("PAUSED").sees("There is no leader yet").sees("s2 is due first, in 12 ticks");
     window.keys("t").sees("s1 has 1 of 5 votes");
     assert!(window.row("s1").contains("◆ CANDIDATE ▮▯▯ 1"), "{}", window.row("s1"));
     let mut had = 1;

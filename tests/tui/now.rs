@@ -354,8 +354,8 @@ fn an_offered_write_reaches_its_server_although_another_is_elected_while_it_is_t
 #[test]
 fn it_does_not_rule_out_an_election_under_chaos() {
     after(5, "tick 20")
-        .sees("no election starts")
+        .sees("prevent an election")
         .line("chaos")
         .sees("won with a majority")
-        .misses("no election starts");
+        .misses("prevent an election");
 }

@@ -49,7 +49,7 @@ fn a_repair_without_a_rejection_is_shown_from_the_retry_to_the_reply() {
     let line =
         "elect s1; settle; crash s3; submit a=1; submit b=2; settle; restart s3; heartbeat s1";
     let mut window = window(&format!("cluster 3; {PAPER}"), line);
-    window.sees("s1 resends #2 onwards to s3").sees("s3 is catching up").sees("s3 will check");
+    window.sees("s1 resends #2 onwards to s3").sees("s3 is catching up").sees("s3 must check");
     assert!(window.row("s3").contains("▸2"), "{}", window.shown());
     window
         .line("deliver s1->s3")
@@ -60,7 +60,7 @@ fn a_repair_without_a_rejection_is_shown_from_the_retry_to_the_reply() {
     window
         .line("deliver s1->s2; deliver s2->s1")
         .keys("Esc")
-        .misses("will check")
+        .misses("must check")
         .misses("catching up");
 }
 

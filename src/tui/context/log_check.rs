@@ -181,7 +181,7 @@ impl LogChecks {
         let LogCheck { follower, prev, prev_entry, reply, .. } = self.described;
         let LogPosition { index, term } = prev;
         let (connective, verdict) = match prev_entry {
-            _ if reply.is_none() => (";", format!("{follower} will check")),
+            _ if reply.is_none() => (";", format!("{follower} must check")),
             PrevEntry::Missing => (", but", format!("{follower} has no #{index}")),
             PrevEntry::OtherTerm(other_term) => {
                 (", but", format!("{follower}'s #{index} has term {other_term}"))

@@ -237,7 +237,7 @@ const SENTENCES: &[(&str, Judge)] = &[
         let votes = m.truth.won[&n[0]].0.len() as u64;
         m.leads(n[0]) && n[1..] == [votes, m.size()] && votes >= m.majority()
     }),
-    ("Heartbeats restart the timers, so no election starts", |m, n| {
+    ("Heartbeats restart the timers to prevent an election", |m, n| {
         let has_begun = |s: &Server| s.term() > m.s(n[0]).term() || s.role == Role::PreCandidate;
         !m.eventually_holds("tick 40", |spec| spec.servers.values().filter(|s| s.up).any(has_begun))
     }),

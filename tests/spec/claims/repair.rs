@@ -39,8 +39,6 @@ const NEXT_TRY: &str = "next try";
 /// The columns of matchIndex, and of the logs.
 const MATCH: std::ops::Range<usize> = 48..53;
 const LOGS: std::ops::Range<usize> = 55..WIDTH as usize;
-/// A row that ends in fewer blanks may be full, because another log's command can widen its last cell.
-const ROOM_FOR_VERDICT: usize = 25;
 /// s3's conflict goes on past the end of the committed log.
 const LONGER_THAN_COMMITTED: &str = "cluster 3
 set backtrack one
@@ -65,7 +63,8 @@ pub fn check(
     let caption = (logs::PANE.title)(&view, WIDTH).says.to_string();
     let lines = drawn(&why::PANE, &view, 4);
     let shown_leader = view.bookkeeper().map(NodeView::id);
-    let mut judge = Judge { run, truth, coverage, table: &table, shown_leader };
+    let (_, deletion) = caption.split_once('✗').unwrap_or_default();
+    let mut judge = Judge { run, truth, coverage, table: &table, shown_leader, deletion };
     let verdict =
         judge.entries().and_then(|()| judge.checks(caption.split("  ").next().unwrap_or_default()));
     verdict.and_then(|()| judge.newest_rejection(simulation, &lines)).map_err(|why| {
@@ -107,6 +106,8 @@ struct Judge<'a> {
     table: &'a [Vec<char>],
     /// The leader whose matchIndex the column shows. If there are two, the check may belong to the other.
     shown_leader: Option<NodeId>,
+    /// The part of the caption that reports a deletion for which a row has no room.
+    deletion: &'a str,
 }
 
 impl<'a> Judge<'a> {
@@ -207,11 +208,11 @@ impl<'a> Judge<'a> {
         let is_pending = self.verdict(id).is_none() && {
             // The row has no verdict to compare with, so an append in flight must back the caption.
             let mut sent = self.on_link(leader.id, id).into_iter();
-            caption.contains("will check")
+            caption.contains("must check")
                 && sent.any(|(_, sent)| matches!(sent, Sent::Append(prev) if prev == index))
         };
         let ending = match log.term_at(index) {
-            _ if is_pending => format!("; s{id} will check"),
+            _ if is_pending => format!("; s{id} must check"),
             _ if index == 0 => ", so any log matches".to_owned(),
             _ if index < log.covered => format!(", and s{id} found a match"),
             None => format!(", but s{id} has no #{index}"),
@@ -245,15 +246,33 @@ impl<'a> Judge<'a> {
         Some((kind, text.split(['=', '≠', '◂', '·']).next().unwrap_or_default().trim().to_owned()))
     }
 
+    /// Whether the shortest verdict does not fit after a log. Its last cell is as wide as the longest command in that column.
+    fn is_full(&self, server: u64) -> bool {
+        let is_edge = |sign: &char| "▏!»".contains(*sign);
+        let start = self.row(server).iter().rposition(is_edge).unwrap_or(LOGS.start);
+        let widths = self.table[1..].iter().filter(|row| is_edge(&row[start])).map(|row| {
+            let cell: String = row[start + 1..].iter().take_while(|sign| !is_edge(sign)).collect();
+            1 + cell.trim_end().chars().count()
+        });
+        // An entry without a check mark or with padding ends in a blank.
+        start + widths.max().unwrap_or(0) + 1 + " no".len() > LOGS.end
+    }
+
     fn check_of(&mut self, leader: &Server, s: &Server) -> Verdict {
         let mark = self.marked(s.id, '«').first().copied();
-        let has_deleted = self.row(s.id)[LOGS].contains(&'✗');
+        let has_deleted =
+            self.row(s.id)[LOGS].contains(&'✗') || self.deletion.contains(&format!(" s{} ", s.id));
+        let is_marked_reply = |(_, sent): &(MessageNumber, Sent)| matches!(*sent, Sent::Ack(index) | Sent::Refusal(index) if mark == Some(index));
         // A mark without a verdict says that the check is still to come.
         let (kind, verdict) = match self.verdict(s.id) {
             Some(verdict) => verdict,
             None if mark.is_none() || s.id == leader.id || has_deleted => return Ok(()),
-            // Commands take precedence over the verdict, so a full row claims nothing.
-            None if !self.row(s.id)[LOGS].ends_with(&[' '; ROOM_FOR_VERDICT]) => return Ok(()),
+            // Commands take precedence over the verdict. The mark must still belong to a reply.
+            None if self.is_full(s.id)
+                && self.on_link(s.id, leader.id).iter().any(is_marked_reply) =>
+            {
+                return Ok(());
+            }
             None => (PENDING, String::from_iter(&self.row(s.id)[MATCH])),
         };
         // Another follower's check may be at an index that is out of sight.

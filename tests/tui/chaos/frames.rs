@@ -98,6 +98,27 @@ fn shows_first_conflict(window: &TestWindow, frame: &Frame) -> Option<bool> {
     Some(frame.log_of(node).split('!').nth(1).is_some_and(|cell| cell.contains(&command(entry))))
 }
 
+/// Whether the caption or the client line makes up for a command that the logs hide. The caption has room for one thing
+/// only, so a check, a deletion or another hidden command may occupy it.
+fn makes_up_for_hidden_command(window: &TestWindow, frame: &Frame) -> bool {
+    let rows: Vec<_> = frame.rows.iter().map(String::from_iter).collect();
+    let has_caption = (rows[1].contains(['✗', '#']) && !rows[1].contains("up to #"))
+        || rows.iter().any(|row| {
+            row.contains("prevLogIndex")
+                || row.starts_with(" ✗ s")
+                || (row.contains("'s #") && row.contains(" is "))
+        });
+    let last = window.view().nodes().map(|node| node.log().last_index()).max().unwrap_or_default();
+    has_caption
+        || window.view().nodes().all(|node| {
+            node.log().entry(last).map(command).is_none_or(|command| {
+                command == "no-op"
+                    || frame.log_of(node).contains(&command)
+                    || rows.iter().any(|row| row.starts_with(" client ") && row.contains(&command))
+            })
+        })
+}
+
 /// Whether a cell still has its piece of a wall. A trail may add dots to it.
 fn shows_wall(wall: char, shown: char) -> bool {
     let has_all_dots = u32::from(shown) & u32::from(wall) == u32::from(wall);
@@ -169,6 +190,7 @@ fn check_runs(servers: u64) {
                         || is_full_of_terms(&window, &frame, 1 + usize::from(has_conflict)),
                 ),
                 ("first conflict", conflict != Some(false) || is_full_of_terms(&window, &frame, 1)),
+                ("hidden command", makes_up_for_hidden_command(&window, &frame)),
                 // In a small window, the cards of nine servers overlap.
                 ("groups", (is_small && servers == 9) || shows_groups(&mut window, &frame)),
             ];

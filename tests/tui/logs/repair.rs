@@ -119,7 +119,7 @@ fn appends_that_follow_each_other_are_not_a_repair() {
     window.line("submit x=2; submit x=3; submit x=4").misses("»");
     assert_stores_show(&mut window, &["x=1"; 5]);
     // Until the first of them is lost.
-    window.line("drop s1->s3 append").sees("#3, term 1; s3 will check");
+    window.line("drop s1->s3 append").sees("#3, term 1; s3 must check");
     assert!(window.row("s3").contains("»·«"), "{}", window.shown());
 }
 
@@ -139,7 +139,7 @@ fn a_rejection_that_the_log_has_overtaken_is_not_marked() {
 fn the_check_is_shown_while_the_stale_leader_under_repair_is_selected() {
     let mut window = with_committed_write();
     window.line("isolate s1; submit s1 x=2; elect s2; settle; heal; heartbeat s2").keys("1");
-    window.sees("stale leader").sees("#3, term 2; s1 will check");
+    window.sees("stale leader").sees("#3, term 2; s1 must check");
     assert!(window.row("s1").contains("▸#") && !window.row("s2").contains("▸#"));
 }
 
@@ -176,8 +176,8 @@ fn the_second_line_of_a_refusal_does_not_repeat_the_first() {
 #[test]
 fn an_append_that_waits_at_a_paused_server_does_not_hide_the_stores() {
     let mut window = with_committed_write();
-    window.line("isolate s3; submit x=2; settle; heal; heartbeat s1").sees("s3 will check");
-    window.line("pause s3; tick 20").misses("will check");
+    window.line("isolate s3; submit x=2; settle; heal; heartbeat s1").sees("s3 must check");
+    window.line("pause s3; tick 20").misses("must check");
     assert_stores_show(&mut window, &["x=2", "x=2", "x=1", "x=2", "x=2"]);
 }
 
@@ -239,7 +239,7 @@ fn elections_of_one_tick_are_one_line_and_a_win_names_its_votes() {
 fn a_write_to_disk_says_what_is_written_and_what_waits_for_it() {
     let mut window = with_committed_write();
     window.line("set sync 2; submit x=2; deliver s1->s2 append");
-    window.sees("s2 is writing #3 to disk").sees("and will reply when that is done");
+    window.sees("s2 is writing #3 to disk").sees("and cannot reply before that write");
 }
 
 #[test]

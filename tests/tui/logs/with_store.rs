@@ -64,6 +64,20 @@ fn the_first_conflict_and_the_newest_entry_are_readable_in_logs_that_scroll() {
 }
 
 #[test]
+fn the_first_conflict_and_the_newest_command_are_on_the_screen_beside_whole_logs() {
+    for count in [1, 8] {
+        let mut window = diverged(5);
+        window.line(&format!("repeat {count}: submit s2 day=friday$i")).line("settle");
+        for size in SIZES {
+            window.size = size;
+            let logs = window.row("s1") + window.shown().lines().nth(1).unwrap_or_default();
+            assert!(logs.contains("city=rome"), "{}", window.shown());
+            window.sees(&format!("day=friday{count}"));
+        }
+    }
+}
+
+#[test]
 fn the_entry_under_the_cursor_is_expanded() {
     let mut window = diverged(3);
     window.keys("2 Right g");
@@ -78,7 +92,10 @@ fn zooming_shows_every_command_in_full() {
     for servers in [3, 5, 9] {
         let mut window = diverged(servers);
         window.keys("z").sees("name=alice").sees("city=rome").sees("del color").keys("z");
-        window.line(&format!("submit s2 url=\"{URL}\"; settle")).sees("z shows all");
+        window
+            .line(&format!("submit s2 url=\"{URL}\"; settle"))
+            .sees("z shows all")
+            .sees("url=https:");
         assert!(
             text_of(window.keys("z"), Pane::Logs).replace(' ', "").contains(URL),
             "{}",
@@ -195,7 +212,7 @@ fn a_wiped_server_shows_that_it_lost_its_snapshot() {
 fn a_loss_has_its_own_note_while_the_caption_describes_a_check() {
     let mut window = after(5, "elect s1; settle; submit a=1 b=2 c=3 d=4; settle").sized(60, 20);
     window.line("isolate s3; submit e=5; settle; wipe s2; heal; tick 3");
-    window.without_colors().sees("»1«d=4 ?").sees("s3 will check ─").sees("✗ #1-6 lost");
+    window.without_colors().sees("»1«d=4 ?").sees("s3 must check ─").sees("✗ #1-6 lost");
 }
 
 #[test]
@@ -229,7 +246,9 @@ fn the_caption_has_the_newest_command_if_it_does_not_fit_beside_the_conflict() {
     window.sees("!1 city=Johannesburg").sees("─ Logs ─ #3 deadline=2026-12-29").sees("┬ Store ");
     window.line("repeat 19: submit s2 next_review=2027-01-15").line("settle");
     window.line("tick 20").sees("#22 next_review=2027-01-15");
-    window.sized(66, 20).sees("!1 city=Johannesburg").sees("s2's #22 is next_review=2027-01-15");
+    let mut window = window.sized(66, 20);
+    window.sees("!1 city=Johannesburg").sees("s2's #22 is next_review=2027-01-15");
+    window.sized(60, 20).sees("s1's #2 is city=Johannesburg");
 }
 
 #[test]

@@ -28,7 +28,7 @@ fn the_bar_that_runs_out_first_is_highlighted() {
     let mut window = TestWindow::of(5);
     window.pass_ticks(8);
     assert_eq!(numbers(&mut window), [7, 4, 6, 7, 8]);
-    let (column, row) = window.sees("s2 will be first, in 4 ticks").position_of("● s2");
+    let (column, row) = window.sees("s2 is due first, in 4 ticks").position_of("● s2");
     assert_eq!(Some(window.frame()[(column, row + 2)].fg), Theme::default().loud().fg);
     assert_eq!(highlighted(&mut window), [2]);
     window.pass_ticks(4);
@@ -107,7 +107,7 @@ fn no_bar_is_first_at_a_question_or_just_before_it() {
 #[test]
 fn with_less_room_a_bar_is_shorter_or_only_its_number_is_left() {
     TestWindow::of(5).sized(60, 20).sees("━━─ 12");
-    TestWindow::of(7).sees("━━╸─ 11").sees("s6 and s7 will be first, in 11 ticks");
+    TestWindow::of(7).sees("━━╸─ 11").sees("s6 and s7 are due first, in 11 ticks");
     assert_eq!(highlighted(&mut TestWindow::of(7)), [6, 7]);
     TestWindow::of(9).sees("●s9 ━━─ 10");
     let mut window = TestWindow::of(9).sized(60, 20);

@@ -33,6 +33,8 @@ struct Delivery<'a> {
     before: NodeView<'a>,
     after: NodeView<'a>,
     events: &'a [ClusterEvent],
+    /// All events of the run.
+    history: &'a [ClusterEvent],
 }
 
 /// Words on the screen, with `_` for each number, and the check of those numbers.
@@ -122,10 +124,16 @@ impl Delivery<'_> {
         self.both(|node| node.next_index(self.envelope.from).0)
     }
 
-    /// Whether this is a rejection for `term` after which `leader` goes back several entries, or an append without that term.
+    /// Whether this is a rejection for `term` after which `leader` goes back several entries, or the append that followed one.
     fn skips(&self, leader: u64, term: u64) -> bool {
         if let Message::AppendEntries(append) = &self.envelope.message {
-            return self.envelope.from.0 == leader
+            let has_skipped = self.history.iter().any(|event| {
+                event.node == Some(NodeId(leader))
+                    && matches!(event.fact, Fact::Node(Event::BackedOff { peer, from, to, conflict_term })
+                        if peer == self.envelope.to && conflict_term.0 == term && to.0 + 1 < from.0 && to == append.prev.index.next())
+            });
+            return has_skipped
+                && self.envelope.from.0 == leader
                 && append.entries.iter().all(|it| it.term.0 != term);
         }
         self.envelope.to.0 == leader && self.skipped_term() == Some(term)
@@ -265,11 +273,15 @@ fn check_step(window: &mut TestWindow, seed: usize) -> Vec<&'static str> {
     });
     let Some(envelope) = delivered.next().map(|flight| &flight.envelope) else { return Vec::new() };
     assert!(delivered.next().is_none(), "seed {seed}: one key delivered two messages");
+    let limit = if text.contains(" skips ") { 1_000_000 } else { 0 };
+    let history =
+        window.app.simulation.history().events_from(EventId(1), limit).expect("they happened");
     let delivery = Delivery {
         envelope,
         before: before.node(envelope.to).expect("it exists"),
         after: window.view().node(envelope.to).expect("it exists"),
         events: &events,
+        history: &history,
     };
     for words in delivery.required_words() {
         assert!(text.contains(&words), "seed {seed}: no `{words}` in: {text}");

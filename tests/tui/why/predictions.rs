@@ -70,7 +70,11 @@ fn the_footer_predicts_no_vote_just_before_chaos_acts() {
 #[test]
 fn no_reply_is_promised_before_a_recorded_crash() {
     let mut window = after(2, "set sync 3; elect s1; tick 4");
-    window.sees("will reply").keys("2 x s b").misses("will reply");
+    window
+        .sees("cannot reply before")
+        .keys("2 x s b")
+        .sees("cannot reply before")
+        .misses("will reply");
 }
 
 #[test]

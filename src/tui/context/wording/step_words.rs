@@ -177,13 +177,9 @@ impl<'a> StepWords<'a> {
             // With a rule off, a reply may not wait for the disk.
             Fact::Written { .. } if were_all_rules_on(self.view, event) => {
                 match disk_write(self.view, self.row) {
-                    Some(DiskWrite { delays_reply: true, due, .. })
-                        if !self.view.simulation.repeats_action_by(due) =>
-                    {
-                        Some(CitedReason::plain(format!(
-                            "and will reply when that is done, at tick {due} or later"
-                        )))
-                    }
+                    Some(DiskWrite { delays_reply: true, due, .. }) => Some(CitedReason::plain(
+                        format!("and cannot reply before that write, due at tick {due}"),
+                    )),
                     _ => Some(self.cited_reason()),
                 }
             }

@@ -83,8 +83,10 @@ fn first_timeout(view: &View<'_>) -> Option<String> {
     let ticks_left = |node| view.facts.runs_out_in(node);
     let shortest = view.cluster.nodes().filter_map(ticks_left).min()?;
     let first = view.cluster.nodes().filter(|node| ticks_left(*node) == Some(shortest));
-    let names = join_with("and", first.map(NodeView::id));
-    Some(format!("{names} will be first, in {}.", words::count(shortest, "tick", "ticks")))
+    let names: Vec<_> = first.map(NodeView::id).collect();
+    let verb = if names.len() == 1 { "is" } else { "are" };
+    let ticks = words::count(shortest, "tick", "ticks");
+    Some(format!("{} {verb} due first, in {ticks}.", join_with("and", names)))
 }
 
 /// The current text, under the play's title.

@@ -103,7 +103,7 @@ fn describe_led(view: &View<'_>, votes: Tally, reached: Tally, is_secure: bool) 
         sentences.push(format!("With {reached} servers up, it still has a majority."));
     }
     if is_secure && view.simulation.chaos.is_none() {
-        sentences.push("Heartbeats restart the timers, so no election starts.".to_owned());
+        sentences.push("Heartbeats restart the timers to prevent an election.".to_owned());
     }
     sentences
 }
