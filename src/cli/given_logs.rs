@@ -32,6 +32,21 @@ pub fn read(argument: &OsStr) -> Result<Logs> {
     })
 }
 
+/// Joins the arguments of `explain`. Usually the shell has split one text, but `"1 1 2" "1 1" 1` are three logs.
+pub fn join(arguments: &[OsString]) -> OsString {
+    let texts: Vec<_> = arguments.iter().map(|argument| argument.to_string_lossy()).collect();
+    let are_logs = |separator: &&str| {
+        texts.iter().any(|text| text.trim().contains(' '))
+            && Logs::parse(&texts.join(separator))
+                .is_ok_and(|logs| logs.labels().len() == texts.len())
+            && texts.iter().all(|text| !text.trim_end().ends_with([':', ',']))
+    };
+    // With semicolons, the reading is shown as a guess. Only the strict notation has words such as `vote=`.
+    let has_words = texts.iter().any(|text| text.contains(char::is_alphabetic));
+    let separator = Some(if has_words { " / " } else { " ; " }).filter(are_logs);
+    arguments.join(OsStr::new(separator.unwrap_or(" ")))
+}
+
 fn read_file(name: &OsStr) -> Result<Logs> {
     let source: Box<dyn Read> = if name == STDIN {
         Box::new(io::stdin())

@@ -58,6 +58,7 @@ pub mod feed;
 #[doc(hidden)]
 pub mod finding;
 pub(crate) mod following;
+pub(crate) mod given_state;
 #[doc(hidden)]
 pub mod moments;
 pub(crate) mod next_message;

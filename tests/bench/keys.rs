@@ -2,7 +2,7 @@
 //! `name value unit  min= max= n=`, where the value is the 99th percentile.
 //!
 //! `cargo bench --bench keys` types into the built program's prompt at several intervals, both paused and at full speed.
-//! Then it follows a server from message to message with `J`.
+//! Then it follows a server from message to message with `J`, and edits a log after `I`.
 #![cfg_attr(windows, allow(dead_code, unused_imports))]
 
 #[cfg(unix)]
@@ -29,6 +29,9 @@ const LETTERS_MAX: usize = 40;
 /// Milliseconds between keys, both shorter and longer than a frame of a running cluster.
 const DISTANCES: [u64; 6] = [0, 5, 10, 15, 33, 50];
 
+/// Logs with so many missing terms that the search uses up its budget.
+const HARD_LOGS: &str = "4 4 4 13 13 / 4 4 4 5 14 14 / 4 4 4 5 5 5 / 3 3 3 / 6 6 6 12 12 12 / 3 3 3 / 10 / 3 3 / 4 4 4 5 5 5";
+
 #[cfg(windows)]
 fn main() {
     eprintln!("This benchmark needs a Unix terminal.");
@@ -53,6 +56,15 @@ fn main() {
         let waited = followed(&mut pty);
         pty.press("\x03");
         report(&format!("follow/{nodes}-servers-after-{ticks}-ticks"), waited);
+    }
+    let long_logs = "cluster 9; elect s1; settle; repeat 95: submit key$i=value\nsettle";
+    for (name, words) in
+        [("long-logs", ["--do", long_logs]), ("slow-verdict", ["--logs", HARD_LOGS])]
+    {
+        let mut pty = Pty::opened(&words);
+        let waited = edited(&mut pty);
+        pty.press("\x03");
+        report(&format!("editor/{name}"), waited);
     }
 }
 
@@ -96,6 +108,22 @@ fn typed(pty: &mut Pty, distance: Duration) -> Vec<f64> {
         pty.wait_for_frame(&line);
         waited.push(begin.elapsed().as_secs_f64() * 1000.0);
         thread::sleep(distance.saturating_sub(begin.elapsed()));
+    }
+    waited
+}
+
+/// Milliseconds from each change of an entry's command to the end of the frame that shows it. Each restarts the verdict.
+#[cfg(unix)]
+fn edited(pty: &mut Pty) -> Vec<f64> {
+    pty.press("I:pet=z");
+    pty.wait_for_frame(":pet=z");
+    let mut waited = Vec::new();
+    for letter in ('a'..='z').cycle().take(KEYS) {
+        let begin = Instant::now();
+        pty.press(&format!("\x7f{letter}"));
+        pty.wait_for_frame(&format!(":pet={letter}"));
+        waited.push(begin.elapsed().as_secs_f64() * 1000.0);
+        thread::sleep(Duration::from_millis(33).saturating_sub(begin.elapsed()));
     }
     waited
 }

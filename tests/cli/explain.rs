@@ -30,7 +30,7 @@ Which entries are safe?
   #2 (term 2)  can be lost: B can win without it
 
 This assumes ";
-    let ran = run(&["explain", "A: 1 2 / B: 1 / C:"]);
+    let ran = run(&["explain", "A: 1 2 / B: 1 / C: -"]);
     assert!(ran.code == 0 && ran.out.starts_with(expected), "{}{}", ran.out, ran.err);
 }
 
@@ -40,8 +40,15 @@ fn json_has_the_answers_or_only_the_reason() {
         "v": 2, "record": "logs", "logs": [[1, 1], [1], []], "labels": [null, null, null], "occurs": "yes",
         "why": "These logs can occur, by term 1.", "earliest_term": 1, "searched_to_term": null, "can_win": ["s1", "s2"],
         "entries": [{"index": 1, "term": 1, "safe": "yes"}, {"index": 2, "term": 1, "safe": "no"}],
+        "can_win_now": ["s1", "s2"], "will_be_lost": [],
     });
     assert_eq!(json_of("1 1 / 1 / -"), expected);
+    let faulty = json_of("1 / 2 / 2 / 3 down / -");
+    assert_eq!(
+        (&faulty["can_win"], &faulty["can_win_now"]),
+        (&json!(["s2", "s3", "s4"]), &json!(["s2", "s3"]))
+    );
+    assert_eq!(faulty["will_be_lost"], json!([{"index": 1, "term": 1}]));
     let impossible = json_of("1 / 2 / 3");
     assert_eq!(impossible["occurs"], "no");
     assert!(["earliest_term", "can_win", "entries"].iter().all(|key| impossible[key].is_null()));
@@ -53,15 +60,22 @@ fn logs_come_from_arguments_a_file_or_standard_input() {
     let utf16: Vec<_> =
         "\u{feff}-\r\n1\t1\r\n1\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
     let folder = Folder::with(&[("logs.txt", &utf16)]);
-    let results = [
+    let strict = [
         run(&["explain", "- / 1 1 / 1"]),
-        run(&["explain", "-/11/1"]),
         run(&["explain", "-", "/", "1", "1", "/", "1"]),
-        run(&["explain", &folder.path_string("logs.txt")]),
         run_with(&["explain", "-"], b"-\n1 1\n1\n"),
     ];
-    for ran in results {
-        assert_eq!((ran.code, &ran.out), (0, &expected), "{}", ran.err);
+    let guessed = [
+        run(&["explain", "-/11/1"]),
+        run(&["explain", "-", "1 1", "1"]),
+        run(&["explain", &folder.path_string("logs.txt")]),
+    ];
+    let (guess, answers) = expected.split_once("\n\n").expect("it has paragraphs");
+    assert!(guess.starts_with("Read as 3 logs: - / 1 1 / 1."), "{guess}");
+    for (results, expected) in [(strict, answers), (guessed, expected.as_str())] {
+        for ran in results {
+            assert_eq!((ran.code, ran.out.as_str()), (0, expected), "{}", ran.err);
+        }
     }
 }
 
@@ -84,7 +98,7 @@ fn no_play_is_exit_code_1_and_bad_input_is_2() {
         (&["explain", LOGS, "--lose", "s6:1"], 2, "there is no s6"),
         (&["explain", LOGS, "--lose", "3"], 2, "such as s1:3"),
         (&["explain", LOGS, "--how", "--json"], 2, "cannot be used with"),
-        (&["explain", "1 1\n1 ?"], 2, "line 2: cannot read `?`"),
+        (&["explain", "1 1\n1 ?"], 2, "line 2: cannot read `1 ?`"),
         (&["explain", "exam.txt"], 2, "there is no file of that name"),
         (&["--print", "--logs", "1 ?"], 2, "--logs: line 1: "),
     ];

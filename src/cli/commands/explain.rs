@@ -16,23 +16,26 @@ use granary::ids::{Index, NodeId, Term};
 use granary::text::visible;
 use serde::Serialize;
 use serde_json::{Value, json};
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use unicode_width::UnicodeWidthStr;
 
 records! {
     "logs", "The answers about some logs. `logs` has the terms of each server's entries, and `labels` the label that it was \
         given, or null. `occurs` is yes, no or unknown, and `why` is the sentence for that. `earliest_term` is the first \
         term by whose end the logs can occur, if that is proved. `searched_to_term` is set if a no is proved only up to \
-        that term. `can_win` lists servers. Each of `entries` has `index`, `term` and `safe`, which is yes or no. Both are \
+        that term. `can_win` lists the servers whose logs can win. Each of `entries` has `index`, `term` and `safe`, which is yes or no. Both are \
         null if the logs cannot occur. Then `larger_cluster` is added if they can with that many servers. Servers are \
         called s1, s2 and so on, in the order of `logs`. `leader` and `repairs` are left out unless --leader or a label names a \
         leader. `leader` has `server`, `term` and `objection`, which is null or says why it cannot lead these servers. Each \
         of `repairs` has `server`, `agrees_to` (the prevLogIndex that it accepts), the counts `rejections` and \
         `rejections_by_term`, and the indexes `deletes`, `appends` and `deletes_later` (once the leader appends an entry). \
-        `notes` is added if the text gives a server's state, or part of it was ignored or ambiguous.",
+        `can_win_now` is like `can_win`, but respects the given crashes and cuts. `will_be_lost` has the `index` and `term` \
+        of each entry that no future leader can have. `notes` is added if the text gives a server's state, or is not in the \
+        strict notation.",
     struct LogsLine<'a> {
         logs: Vec<Vec<u64>>, labels: Vec<Option<&'a str>>, occurs: &'a str, why: &'a str, earliest_term: Option<u64>,
         searched_to_term: Option<u64>, can_win: Option<Vec<String>>, entries: Option<Vec<EntryAnswer>>,
+        can_win_now: Option<Vec<String>>, will_be_lost: Option<Vec<Value>>,
         #[serde(skip_serializing_if = "Option::is_none")] larger_cluster: Option<usize>,
         #[serde(skip_serializing_if = "Option::is_none")] leader: Option<Value>,
         #[serde(skip_serializing_if = "Option::is_none")] repairs: Option<Vec<Value>>,
@@ -77,7 +80,7 @@ pub struct ExplainArgs {
 }
 
 pub fn run(args: &ExplainArgs) -> Result<u8> {
-    let logs = given_logs::read(&args.logs.join(OsStr::new(" ")))?;
+    let logs = given_logs::read(&given_logs::join(&args.logs))?;
     let entry_to_lose = args.lose.as_ref().map(|(name, index)| entry_at(&logs, name, *index));
     let entry_to_lose = entry_to_lose.transpose().context("--lose")?;
     let leader = args.leader.as_ref().map(|name| find_server(&logs, name));
@@ -88,10 +91,14 @@ pub fn run(args: &ExplainArgs) -> Result<u8> {
         Some((term, index)) => Some(answers.loss_play(term, index, index)),
         None => args.how.then(|| answers.origin_play()),
     };
+    let guess = answers.logs().guess().map(|guess| format!("# {guess}\n")).unwrap_or_default();
     let mut out = Output::open();
     match play {
-        Some(Ok(play)) => out.write_raw(play.as_bytes()),
+        Some(Ok(play)) => out.write_raw((guess + &play).as_bytes()),
         Some(Err(reason)) => {
+            if let Some(guess) = answers.logs().guess() {
+                output::print_error(guess);
+            }
             output::print_error(&reason);
             return Ok(FAILED);
         }
@@ -148,11 +155,16 @@ fn entry_at(logs: &Logs, name: &str, index: Index) -> Result<(Term, Index)> {
 }
 
 fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
+    let mut notes = answers.notes();
+    if answers.logs().guess().is_some() {
+        out.line(&notes.remove(0));
+        out.line("");
+    }
     for line in answers.logs().table() {
         out.line(&line);
     }
     out.line("");
-    for note in answers.notes() {
+    for note in notes {
         out.line(&note);
         out.line("");
     }
@@ -167,7 +179,7 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         }
         out.line("");
     }
-    let rows = answers.rows();
+    let rows = answers.rows_in_state();
     for row in &rows {
         if let Some(heading) = &row.heading {
             out.line("");
@@ -189,7 +201,7 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         );
     }
     out.line("");
-    paragraph("", Answers::ASSUMPTIONS, out);
+    paragraph("", answers.assumptions(), out);
     if let Some(repair) = repair.filter(|_| !starts_with_repair) {
         out.line("");
         out.line(&repair.question);
@@ -230,22 +242,20 @@ fn follower_json(repair: &FollowerRepair) -> Value {
 
 fn print_json(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
     let rows = answers.rows();
-    let mut can_win = Vec::new();
+    let winners = |rows: &[Row]| {
+        let winners = rows.iter().filter_map(|row| match row.subject {
+            Subject::Election(server) if row.verdict == Verdict::Yes => Some(server.to_string()),
+            _ => None,
+        });
+        winners.collect()
+    };
     let mut entries = Vec::new();
+    let mut will_be_lost = Vec::new();
     for row in &rows {
-        match row.subject {
-            Subject::Election(server) if row.verdict == Verdict::Yes => {
-                can_win.push(server.to_string());
-            }
-            Subject::Entries(term, first, last) => {
-                let safe = row.verdict.word();
-                entries.extend((first.0..=last.0).map(|index| EntryAnswer {
-                    index,
-                    term: term.0,
-                    safe,
-                }));
-            }
-            _ => {}
+        let Subject::Entries(Term(term), first, last) = row.subject else { continue };
+        for index in first.0..=last.0 {
+            entries.push(EntryAnswer { index, term, safe: row.verdict.word() });
+            will_be_lost.extend(row.will_be_lost().then(|| json!({"index": index, "term": term})));
         }
     }
     entries.sort_unstable();
@@ -258,7 +268,9 @@ fn print_json(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         why: &rows[0].text,
         earliest_term: answers.earliest_term().map(|term| term.0),
         searched_to_term: answers.term_bound().map(|term| term.0),
-        can_win: if is_possible { Some(can_win) } else { None },
+        can_win: is_possible.then(|| winners(&rows)),
+can_win_now: is_possible.then(|| winners(&answers.rows_in_state())),
+will_be_lost: is_possible.then_some(will_be_lost),
         entries: if is_possible { Some(entries) } else { None },
         larger_cluster: answers.larger_cluster(),
         leader: repair.map(|Repair { leader, term, objection, .. }| {

@@ -476,7 +476,8 @@ fn header(simulation: &Simulation) -> String {
         }
     }
     if let Some(logs) = &simulation.own_logs {
-        let _ = writeln!(text, "{}", SessionLine::OwnLogs(&visible(&logs.to_line())));
+        let _ =
+            writeln!(text, "{}", SessionLine::OwnLogs(&visible(&logs.readable_rows().join(" / "))));
     }
     text += &saved_header(None, None, simulation.setup());
     let _ = writeln!(text, "{}\n{FIRST_STATEMENT}", SessionLine::HeaderEnd);

@@ -72,6 +72,13 @@ impl Simulation {
             return None;
         }
         let mut simulation = initial_state(&header, name, &play)?;
+        // Up to 0.1.10, a label such as `A (crashed)` did not crash the server.
+        let has_crashes = simulation.play().is_some_and(|(open, _)| {
+            open.play.statements.iter().any(|it| it.what.action().is_some())
+        });
+        if let Some(logs) = own_logs.as_mut().filter(|_| !has_crashes) {
+            logs.clear_faults();
+        }
         simulation.own_logs = own_logs.or_else(|| legacy_own_logs(&simulation));
         let lines: VecDeque<_> = lines.map(str::to_owned).collect();
         let last_line = text.rsplit('\n').next().map(str::trim_ascii_end);

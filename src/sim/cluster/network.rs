@@ -19,7 +19,7 @@ use std::sync::Arc;
 /// The state of all links.
 #[derive(Clone, Debug)]
 pub struct Network {
-    pub(super) settings: NetworkSettings,
+    pub(crate) settings: NetworkSettings,
     /// The messages in flight.
     pub(super) flights: MemTransport,
     /// For each node, the nodes that it cannot send to.

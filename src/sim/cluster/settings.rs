@@ -69,13 +69,19 @@ impl Setup {
     /// The server that leads from the start. Returns `None` unless the presets give it the votes of a majority.
     pub(crate) fn preset_leader(&self) -> Option<PresetLeader> {
         let node = self.rules.preset_leader()?;
-        let leader_state = self.presets.iter().find(|preset| preset.node == node)?.hard_state();
+        let leader = self.presets.iter().find(|preset| preset.node == node)?;
+        let leader_state = leader.hard_state();
         let needed = majority_of(usize::try_from(self.nodes).ok()?);
         let voters = self.presets.iter().filter(|preset| preset.hard_state() == leader_state);
         let mut votes: NodeSet = voters.map(|preset| preset.node).collect();
         // A server in a higher term has forgotten its earlier vote, so count it for the leader if votes are missing.
-        let in_higher_term = self.presets.iter().filter(|preset| preset.term > leader_state.term);
-        for preset in in_higher_term.take(needed.saturating_sub(votes.len())) {
+        let mut in_higher_term: Vec<_> =
+            self.presets.iter().filter(|preset| preset.term > leader.term).collect();
+        // Prefer the servers whose logs allowed that vote (§5.4.1).
+        in_higher_term.sort_by_cached_key(|preset| {
+            preset.last_before(leader.term) > leader.last_before(leader.term)
+        });
+        for preset in in_higher_term.iter().take(needed.saturating_sub(votes.len())) {
             votes.insert(preset.node);
         }
         let has_won = leader_state.vote == Some(node) && votes.len() >= needed;
@@ -175,6 +181,15 @@ pub struct Preset {
 }
 
 impl Preset {
+    /// The term and the index of the last entry that is older than `term`.
+    fn last_before(&self, term: Term) -> (Term, Index) {
+        let mut index = self.log.last_index();
+        while index > Index::ZERO && self.log.term_at(index) >= Some(term) {
+            index = self.log.first_of_run(index).prev();
+        }
+        (self.log.term_at(index).unwrap_or_default(), index)
+    }
+
     pub fn hard_state(&self) -> HardState {
         HardState { term: self.term, vote: self.vote }
     }

@@ -4,14 +4,13 @@
 
 use super::log_literal::{EntryKind, LogLiteral};
 use super::statement::SourcePosition;
-use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::config::majority_of;
 use crate::raft::log::entry::NOOP;
-use crate::raft::log::wire::{encode_command, encode_members};
+use crate::raft::log::wire::encode_members;
 use crate::raft::log::{Config, LogPosition, RaftLog};
 use crate::sim::cluster::settings::{Preset, Setup};
-use crate::sim::explain::logs::Assignment;
+use crate::sim::explain::logs::GivenCommand;
 use std::collections::BTreeMap;
 
 /// The maximum total number of entries in all preset logs, counting equal logs once.
@@ -23,7 +22,7 @@ pub(super) const COMMAND_INDEX_MAX: u64 = 1000;
 
 /// The commands that presets spell out, by index and term. By Log Matching (§5.3), such a command applies to every log
 /// that has an entry with that index and term.
-type Commands<'a> = BTreeMap<(Index, Term), &'a Assignment>;
+type Commands<'a> = BTreeMap<(Index, Term), &'a GivenCommand>;
 
 /// One `preset` line.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -36,7 +35,7 @@ pub(super) struct PresetLine {
     pub(super) commit: Option<u64>,
     pub(super) is_leader: Option<bool>,
     /// The commands that `log=` spells out, as in `2:x=3`.
-    pub(super) commands: Vec<((Index, Term), Assignment)>,
+    pub(super) commands: Vec<((Index, Term), GivenCommand)>,
 }
 
 /// The `vote=` value of a line.
@@ -402,12 +401,11 @@ fn build_log(literal: &LogLiteral, nodes: u64, commands: &Commands<'_>) -> RaftL
                 EntryKind::Members => log.append(run.term, &members),
                 EntryKind::Command => {
                     let index = log.last_index().next();
-                    let Assignment { key, value } = match commands.get(&(index, run.term)) {
+                    let command = match commands.get(&(index, run.term)) {
                         Some(command) => (*command).clone(),
-                        None => Assignment::default_at(LogPosition { index, term: run.term }),
+                        None => GivenCommand::default_at(LogPosition { index, term: run.term }),
                     };
-                    let command = Command::Set { key: key.as_bytes(), value: value.as_bytes() };
-                    log.append(run.term, &encode_command(&command))
+                    log.append(run.term, command.payload())
                 }
             };
         }

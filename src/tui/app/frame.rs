@@ -78,6 +78,9 @@ impl App {
         if self.layout.class == SizeClass::TooSmall {
             return None;
         }
+        if let Some(editor) = &self.ui.log_editor {
+            return editor.caret(self.view().editor_canvas(&self.layout).area);
+        }
         match (&self.ui.prompt, self.ui.opened_pane()) {
             (Some(prompt), _) => Some(prompt::caret(&self.view(), prompt, &self.layout)),
             (None, Some(Pane::Help)) => Some(help::caret(&self.view(), self.layout.reading_area?)),

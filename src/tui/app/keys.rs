@@ -50,7 +50,11 @@ impl App {
 
     /// Passes a key through these stages, until one of them consumes it.
     fn handle_key(&mut self, key: Key) -> KeyResult {
-        // 1. An open prompt takes every character.
+        // 1. The log editor takes nearly every key, and an open prompt takes every character.
+        let is_consumed = self.press_in_editor(key);
+        if is_consumed {
+            return Ok(());
+        }
         if key.types() && self.ui.prompt.is_some() {
             self.ui.edit(key);
             self.completions_are_stale = true;

@@ -102,6 +102,10 @@ impl App {
         match input {
             Input::Key(key) => self.press(*key),
             Input::Paste(text) => self.run_handler(|app| app.paste_text(text)),
+            Input::Click { column, row } if self.ui.log_editor.is_some() => {
+                self.click_in_editor(Position::new(*column, *row));
+            }
+            Input::Wheel { .. } if self.ui.log_editor.is_some() => {}
             Input::Click { column, row } => self.click(Position::new(*column, *row)),
             Input::Wheel { up, column, row } => {
                 self.scroll_with_wheel(*up, Position::new(*column, *row));
@@ -109,6 +113,7 @@ impl App {
             Input::Background { is_light } => self.ui.preferences.heed_background(*is_light),
             Input::Resize | Input::Resumed => {}
         }
+        self.open_editor_if_typed();
         self.track_selected_message();
         self.discard_unused_message_report();
         self.ui.resume_if_menu_closed();

@@ -6,6 +6,11 @@ use crate::sim::cluster::event::MessageSummary;
 use crate::sim::explain::rpc::RpcReport;
 
 impl<'a> View<'a> {
+    /// Whether the log editor leaves out its verdict.
+    pub(crate) fn hides_log_verdict(&self) -> bool {
+        self.ui.preferences.hides_log_answers || self.hides_majority()
+    }
+
     /// Whether to leave out how many votes or copies are needed, because a question may ask for that.
     pub(crate) fn hides_majority(&self) -> bool {
         self.hides_answers

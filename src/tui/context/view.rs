@@ -170,7 +170,7 @@ impl<'a> View<'a> {
     }
 
     pub fn is_typing(&self) -> bool {
-        self.ui.prompt.is_some() && !self.ignores_overlays
+        (self.ui.prompt.is_some() || self.ui.log_editor.is_some()) && !self.ignores_overlays
     }
 
     /// Whether the help's search field holds text. Typed characters then extend the search instead of triggering

@@ -14,7 +14,6 @@ use crate::tui::app::replacing::Loss;
 use crate::tui::screen::draw;
 use crate::tui::screen::network::regions::Regions;
 use crate::tui::state::glide::{Glide, ScenePacer, Seating, newest_message};
-use crate::tui::state::prompt::{LineKind, Prompt};
 use crate::tui::state::tick_clock::{TickClock, is_readable};
 use crate::tui::state::{App, LoopRequest};
 use crate::tui::toolkit::input::Input;
@@ -186,9 +185,9 @@ impl<D: Device> Window<D> {
             self.advance_time(start);
         }
         while let [input, rest @ ..] = inputs {
-            // Only the prompt for logs accepts several lines. Elsewhere, keys that follow Enter are ordinary
+            // Only the log editor accepts several lines. Elsewhere, keys that follow Enter are ordinary
             // type-ahead.
-            if self.app.ui.prompt.as_ref().map(Prompt::line_kind) == Some(LineKind::Logs)
+            if self.app.ui.log_editor.is_some()
                 && let Some(paste) = self.pasted_keys.take(&mut inputs, start)
             {
                 self.handle_input(&paste);
@@ -228,7 +227,10 @@ impl<D: Device> Window<D> {
         if !matches!(self.redraw, Redraw::AfterInput { .. }) {
             self.redraw = Redraw::AfterInput { since: self.device.now() };
         }
-        self.work_until(self.work_requested_at + DONE_FIRST_TIME);
+        // No key of the log editor has to wait for its verdict.
+        if self.app.ui.log_editor.is_none() {
+            self.work_until(self.work_requested_at + DONE_FIRST_TIME);
+        }
         let now = self.device.now();
         if *input == Input::Resumed {
             self.tick_clock.resume(now);

@@ -1,7 +1,7 @@
 //! Draws the list of answers. Unlike the rows of other lists, an answer may take several lines.
 
 use super::{AnswersPane, Item, Question};
-use crate::sim::explain::logs::{Answers, Subject, Verdict};
+use crate::sim::explain::logs::{Subject, Verdict};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::theme::Theme;
@@ -103,7 +103,11 @@ impl AnswersPane {
             .iter()
             .position(|item| matches!(item, Item::Leader(_)))
             .filter(|start| *start > 0);
-        let mut lines = Vec::new();
+        // The warnings must leave room for the first answer.
+        let above_first = LineOwner { item: 0, is_remark: true };
+        let warnings =
+            self.warnings.iter().flat_map(|text| paragraph(above_first, text, theme.loud()));
+        let mut lines: Lines = warnings.take((area.height / 2).into()).collect();
         for (index, &item) in items.iter().enumerate() {
             let body = LineOwner { item: index, is_remark: false };
             let remark = LineOwner { item: index, is_remark: true };
@@ -146,7 +150,7 @@ impl AnswersPane {
             }
             if index + 1 == repair_start.unwrap_or(items.len()) {
                 lines.push((remark, Line::default()));
-                lines.extend(paragraph(remark, Answers::ASSUMPTIONS, theme.label()));
+                lines.extend(paragraph(remark, self.answers.assumptions(), theme.label()));
             }
         }
         lines
@@ -162,7 +166,9 @@ impl AnswersPane {
             remarks
                 .push("Servers cannot hold these logs, so the run starts with empty ones.".into());
         }
-        remarks.extend(self.answers.logs().notes());
+        remarks.extend(
+            self.answers.logs().notes().into_iter().filter(|it| !self.warnings.contains(it)),
+        );
         // The start notes could give away a hidden answer.
         if !self.has_hidden_answers() {
             remarks.extend(self.start_notes.iter().cloned());

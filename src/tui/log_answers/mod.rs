@@ -1,4 +1,4 @@
-//! The Answers pane, which shows the answers to the exam questions about the user's own logs.
+//! The Answers pane, which shows the answers to the exam questions about the user's own logs, or about a moment of a run.
 //!
 //! [`AnswersPane`] owns its state, decides what its keys do and whether it is open, and draws itself.
 //! It knows nothing about the rest of the window, so it returns a [`Request`] for anything that affects the run.
@@ -14,6 +14,7 @@ use crate::raft::ids::NodeId;
 use crate::raft::log::LogPosition;
 use crate::sim::cluster::Setup;
 use crate::sim::explain::logs::{Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict};
+use crate::sim::history::Moment;
 use crate::tui::toolkit::scroll::Scroll;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -75,14 +76,19 @@ pub(crate) struct AnswersPane {
     pub(crate) scroll: Scroll,
     /// The server whose answer the cursor was on at the last [`Self::update`].
     server_at_cursor: Option<NodeId>,
+    /// The sentences above the answers, which say why they may not apply.
+    warnings: Vec<String>,
+    /// The moment that the answers are about. `None` if they are about the logs that the run started from.
+    moment: Option<Moment>,
     is_closed: bool,
-    is_run_at_start: bool,
+    /// Whether the run is in the state that the answers are about.
+    is_current: bool,
 }
 
 impl AnswersPane {
     /// Creates the pane. `setup` belongs to the run that was started from these logs.
     pub(crate) fn new(answers: Answers, setup: &Setup, hides_answers: bool) -> Self {
-        let rows = answers.rows();
+        let rows = answers.rows_in_state();
         let first_winner = rows.iter().find_map(|row| match row.subject {
             Subject::Election(server) if row.verdict == Verdict::Yes => Some(server),
             _ => None,
@@ -99,6 +105,8 @@ impl AnswersPane {
         }
         Self {
             start_notes,
+            warnings: answers.logs().guess().map(str::to_owned).into_iter().collect(),
+            moment: None,
             repair: answers.logs().leader().or(first_winner).map(|leader| answers.repair(leader)),
             rows,
             quiz: hides_answers.then(|| Question::ALL.to_vec()),
@@ -108,13 +116,28 @@ impl AnswersPane {
             scroll: Scroll::default(),
             server_at_cursor: None,
             is_closed: false,
-            is_run_at_start: true,
+            is_current: true,
         }
     }
 
-    /// The pane is shown only at the start of the run, because the answers say nothing about later moments.
+    /// Makes this the pane about a moment of the run.
+    pub(crate) fn about(self, moment: Moment, warnings: Vec<String>) -> Self {
+        Self {
+            moment: Some(moment),
+            warnings,
+            start_notes: Vec::new(),
+            are_logs_loaded: true,
+            ..self
+        }
+    }
+
+    pub(crate) fn moment(&self) -> Option<Moment> {
+        self.moment
+    }
+
+    /// The pane is hidden once the run moves on, because the answers say nothing about other moments.
     pub(crate) fn is_open(&self) -> bool {
-        self.is_run_at_start && !self.is_closed
+        self.is_current && !self.is_closed
     }
 
     pub(crate) fn open(&mut self) {
@@ -125,10 +148,12 @@ impl AnswersPane {
         self.is_closed |= self.is_open();
     }
 
-    /// Records whether the run is at its start. If the cursor has moved to an answer about another server, returns that
+    /// Records whether the answers are current. If the cursor has moved to an answer about another server, returns that
     /// server for the window to select.
-    pub(crate) fn update(&mut self, is_run_at_start: bool) -> Option<NodeId> {
-        self.is_run_at_start = is_run_at_start;
+    pub(crate) fn update(&mut self, is_current: bool) -> Option<NodeId> {
+        self.is_current = is_current;
+        // Stepping back through a moment must not reopen its answers.
+        self.is_closed |= self.moment.is_some() && !is_current;
         let server = match self.selected() {
             _ if !self.is_open() => None,
             Item::Shown(&Row { subject: Subject::Election(server), .. }) => Some(server),
@@ -142,7 +167,7 @@ impl AnswersPane {
 
     /// The logs as the user gave them, unless the run has moved on.
     pub(crate) fn current_logs(&self) -> Option<&Logs> {
-        self.is_run_at_start.then(|| self.answers.logs())
+        self.is_current.then(|| self.answers.logs())
     }
 
     pub(crate) fn are_logs_loaded(&self) -> bool {

@@ -2,12 +2,14 @@
 
 use super::{logs, now};
 use crate::tui::context::View;
+use crate::tui::log_editor::Canvas;
 use crate::tui::overlays;
 use crate::tui::overlays::texts::members;
 use crate::tui::state::layout::{self, Layout, ReadingKind, ReadingSpace, SizeClass};
 use crate::tui::state::{DiagramChoice, Pane};
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::scroll::Extent;
+use ratatui::layout::Rect;
 
 /// The height that the Answers pane keeps, including its heading, even if some logs are then out of view.
 const ANSWERS_HEIGHT_MIN: u16 = 5;
@@ -55,6 +57,12 @@ impl View<'_> {
             layout.make_room_for_now(now::height(layout.completions.width));
         }
         layout
+    }
+
+    pub(crate) fn editor_canvas(&self, layout: &Layout) -> Canvas<'_> {
+        let y = layout.header.bottom();
+        let area = Rect { y, height: layout.footer.y.saturating_sub(y), ..layout.area };
+        Canvas { theme: self.theme, area, hides_answers: self.hides_log_verdict() }
     }
 
     fn reading_kind(&self) -> ReadingKind {

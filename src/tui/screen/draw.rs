@@ -1,8 +1,10 @@
 //! Frame rendering: draws every part where the layout put it. Changes nothing but the buffer.
 
 use super::bars::{footer, header, prompt, status_line};
+use super::logs::given;
 use super::{network, panes, presenter};
 use crate::tui::context::View;
+use crate::tui::log_editor::LogEditor;
 use crate::tui::state::Pane;
 use crate::tui::state::layout::{Layout, SizeClass};
 use crate::tui::toolkit::pen::wipe;
@@ -19,7 +21,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 pub(crate) fn redraw_animation(view: &View<'_>, layout: &Layout, frame: &mut Buffer) {
     // The presenter view has its own layout, and completions or a long status may cover the Network pane.
     let has_long_status = status_line::extra_height(view.ui, layout.footer.width) > 0;
-    if presenter::is_shown(view, layout) || view.ui.prompt.is_some() || has_long_status {
+    if presenter::is_shown(view, layout) || view.is_typing() || has_long_status {
         frame.reset();
         draw(view, layout, frame);
         return;
@@ -44,6 +46,10 @@ fn draw_parts(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         header::draw_too_small(view, layout.area, buffer);
         return;
     }
+    if let Some(editor) = &view.ui.log_editor {
+        draw_log_editor(view, editor, layout, buffer);
+        return;
+    }
     if presenter::is_shown(view, layout) {
         presenter::draw(view, layout, buffer);
     } else {
@@ -53,5 +59,21 @@ fn draw_parts(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     match &view.ui.prompt {
         Some(open_prompt) => prompt::draw(view, open_prompt, layout, buffer),
         None => footer::draw(view, layout, buffer),
+    }
+}
+
+/// The editor covers all panes, so that its logs cannot be mistaken for those of the open run.
+fn draw_log_editor(view: &View<'_>, editor: &LogEditor, layout: &Layout, buffer: &mut Buffer) {
+    let canvas = view.editor_canvas(layout);
+    if !view.ui.presents {
+        header::draw(view, layout.header, buffer);
+    }
+    editor.draw(canvas, buffer);
+    if let Some((logs, area)) = editor.logs().zip(editor.table_area(canvas)) {
+        given::draw(view, logs, area, buffer);
+    }
+    match &view.ui.status {
+        Some(status) => status_line::draw(status, view.theme, layout.footer, buffer),
+        None => LogEditor::draw_hints(canvas, layout.footer, buffer),
     }
 }

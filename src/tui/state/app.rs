@@ -6,6 +6,8 @@ use crate::raft::transport::MessageNumber;
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::logs::Analysis;
+use crate::sim::history::Moment;
+use crate::tui::log_editor::LogEditor;
 use crate::tui::toolkit::input::Key;
 
 /// The whole state of a window, except for the terminal or web page that shows it.
@@ -45,8 +47,20 @@ pub(crate) struct Run {
 #[derive(Clone, Debug)]
 pub(crate) struct PendingLogs {
     pub(crate) analysis: Analysis,
-    /// Whether to open a new run for the logs. If false, the current run already starts with them.
-    pub(crate) opens_run: bool,
+    pub(crate) purpose: LogsPurpose,
+}
+
+/// What to do with the answers about some logs.
+#[derive(Clone, Debug)]
+pub(crate) enum LogsPurpose {
+    /// Show the verdict in the open editor.
+    Editor,
+    /// Open a run that starts from the logs. They may come from an editor that has been closed.
+    NewRun(Option<Box<LogEditor>>),
+    /// Show the answers about the logs that the current run started from.
+    OwnLogs,
+    /// Show the answers about this moment of the current run.
+    Moment(Moment),
 }
 
 /// A pending report about one action on one message.

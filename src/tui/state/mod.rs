@@ -9,7 +9,6 @@ mod clock;
 pub(crate) mod glide;
 mod help_page;
 pub(crate) mod layout;
-pub(crate) mod line_editor;
 pub(crate) mod log_space;
 mod mode;
 mod pane;
@@ -24,7 +23,7 @@ pub(crate) mod tick_clock;
 mod ui;
 
 pub use app::{App, LoopRequest};
-pub(crate) use app::{MessageReport, PendingLogs, Run};
+pub(crate) use app::{LogsPurpose, MessageReport, PendingLogs, Run};
 pub(crate) use help_page::HelpPage;
 pub use log_space::LogSpace;
 pub(crate) use mode::{Mode, Modes, modes};

@@ -44,7 +44,7 @@ pub struct Preferences {
     pub typed: TypedLines,
     /// The history of the search prompt.
     pub searched: TypedLines,
-    entered_logs: TypedLines,
+    pub(crate) entered_logs: TypedLines,
     client_commands: TypedLines,
     /// The folder that `~` stands for in a typed path.
     pub(crate) home: Option<String>,
@@ -155,7 +155,6 @@ impl Preferences {
     pub(crate) fn history(&mut self, kind: LineKind) -> Option<&mut TypedLines> {
         match kind {
             LineKind::Client => Some(&mut self.client_commands),
-            LineKind::Logs => Some(&mut self.entered_logs),
             LineKind::Search => Some(&mut self.searched),
             LineKind::Command => Some(&mut self.typed),
             _ => None,

@@ -2,25 +2,20 @@
 //!
 //! The caller supplies completions as [`Candidate`]s, and the drawing code decides how much of the line is visible.
 
-use super::line_editor::LineCursor;
 use crate::raft::ids::NodeSet;
 use crate::tui::toolkit::input::{Key, KeyCode};
+use crate::tui::toolkit::line_editor::LineCursor;
 use std::ops::Range;
 
-pub use super::line_editor::{CursorMove, EDITS, Edit};
 pub(crate) use super::prompt_kind::LineKind;
 pub use super::prompt_kind::PromptKind;
+pub use crate::tui::toolkit::line_editor::{CursorMove, EDITS, Edit};
 
 /// Maximum length of a line, in bytes.
 pub const LINE_MAX: usize = 4096;
 
 /// Maximum number of lines in a history.
 pub const HISTORY_MAX: usize = 200;
-
-/// Typing this at the `:` prompt turns it into the prompt for logs.
-const LOGS_COMMAND: &str = "logs ";
-/// Escapes for pasted line breaks and tabs, so that a table keeps its rows and columns on one line.
-const LOGS_ESCAPES: [(&str, &str); 2] = [("\n", "\\n"), ("\t", "\\t")];
 
 /// A completion candidate.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -146,17 +141,6 @@ impl Prompt {
         &self.text
     }
 
-    /// The text that Enter submits. In the prompt for logs, escaped line breaks and tabs are restored.
-    pub(crate) fn input(&self) -> String {
-        let mut text = self.text.clone();
-        if self.kind == LineKind::Logs {
-            for (character, escape) in LOGS_ESCAPES {
-                text = text.replace(escape, character);
-            }
-        }
-        text
-    }
-
     /// Whether typing would replace a suggestion.
     pub(crate) fn has_suggestion(&self) -> bool {
         self.suggested_from.is_some()
@@ -197,39 +181,13 @@ impl Prompt {
         true
     }
 
-    /// Inserts the first line of a paste, and warns if there were more. The prompt for logs accepts all lines.
+    /// Inserts the first line of a paste, and warns if there were more.
     pub fn paste(&mut self, text: &str) {
-        if self.kind == LineKind::Logs {
-            self.paste_logs(text);
-            return;
-        }
         let mut lines = text.trim_end_matches(['\r', '\n']).split(['\r', '\n']);
         self.type_in(lines.next().unwrap_or(""));
         if lines.next().is_some() {
             self.fail("only the first line was pasted");
         }
-    }
-
-    fn paste_logs(&mut self, text: &str) {
-        let mut text = text
-            .replace("\r\n", "\n")
-            .replace(['\r', '\u{b}', '\u{c}'], "\n")
-            .trim_end_matches('\n')
-            .to_owned();
-        for (character, escape) in LOGS_ESCAPES {
-            text = text.replace(character, escape);
-        }
-        let kept_len = self.suggested_from.unwrap_or(self.text.len());
-        // Refuse rather than truncate, because truncated text could parse as different logs.
-        if kept_len + text.len() > LINE_MAX {
-            self.fail("this text is too long to paste; open it with `granary-tui --logs FILE`");
-            return;
-        }
-        if self.has_suggestion() {
-            self.text.truncate(kept_len);
-            self.cursor = LineCursor::default();
-        }
-        self.insert(&text);
     }
 
     /// Inserts the next candidate, cycling through them. Returns whether there was one.
@@ -319,9 +277,7 @@ impl Prompt {
 
     /// Inserts typed text, replacing a suggestion if there is one.
     fn type_in(&mut self, text: &str) {
-        // A space keeps the suggestion, so the user can extend the last log, unless that log is `-`.
-        let extends_logs = text == " " && self.kind == LineKind::Logs && !self.text.ends_with('-');
-        let Some(from) = self.suggested_from.filter(|_| !extends_logs) else {
+        let Some(from) = self.suggested_from else {
             self.insert(text);
             return;
         };
@@ -345,18 +301,6 @@ impl Prompt {
                 break;
             }
             self.cursor.insert(character.encode_utf8(&mut [0; 4]), &mut self.text);
-        }
-        self.switch_to_logs_if_typed();
-    }
-
-    fn switch_to_logs_if_typed(&mut self) {
-        if self.kind == LineKind::Command
-            && let Some((command, logs)) = self.text.split_at_checked(LOGS_COMMAND.len())
-            && command.eq_ignore_ascii_case(LOGS_COMMAND)
-        {
-            self.kind = LineKind::Logs;
-            self.cursor = LineCursor::at(self.cursor().saturating_sub(LOGS_COMMAND.len()), logs);
-            self.text = logs.to_owned();
         }
     }
 

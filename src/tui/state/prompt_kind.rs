@@ -10,8 +10,6 @@ pub(crate) enum LineKind {
     /// A command for the key-value store.
     Client,
     Groups,
-    /// The user's own logs.
-    Logs,
     Search,
     Mark,
     GoTo,
@@ -34,7 +32,6 @@ impl LineKind {
             Self::Command => ":",
             Self::Client => "client> ",
             Self::Groups => "groups, such as 12|345: ",
-            Self::Logs => ":logs ",
             Self::Search => "/",
             Self::Mark => "name of this moment: ",
             Self::GoTo => "go to (a name or a tick): ",
@@ -46,7 +43,7 @@ impl LineKind {
     /// The kind that other programs see.
     pub(super) fn released(self) -> PromptKind {
         match self {
-            Self::Command | Self::Client | Self::Logs => PromptKind::Verb,
+            Self::Command | Self::Client => PromptKind::Verb,
             Self::Groups => PromptKind::Groups,
             Self::Search => PromptKind::Search,
             Self::Mark => PromptKind::Mark,

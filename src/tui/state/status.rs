@@ -31,6 +31,8 @@ pub(crate) enum StatusTopic {
     SearchMatch,
     /// Raft could not have produced the logs that the run starts with.
     ImpossibleLogs,
+    /// The answers about some logs are being computed.
+    Analysis,
 }
 
 /// The private state of the status line. [`StatusLine`] is a released type, and cannot get more fields.
@@ -97,6 +99,10 @@ impl Ui {
 
     pub(crate) fn has_warning(&self) -> bool {
         self.status.as_ref().is_some_and(|status| status.is_alarm)
+    }
+
+    pub(crate) fn has_status(&self) -> bool {
+        self.status.is_some()
     }
 
     pub(crate) fn status_topic(&self) -> Option<StatusTopic> {

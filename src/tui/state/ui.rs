@@ -4,7 +4,6 @@
 
 use super::clock::MenuPause;
 use super::layout::{Layout, SizeClass};
-use super::line_editor::LineCursor;
 use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
@@ -22,7 +21,9 @@ use crate::sim::explain::why::{Answer, WhyQuestion};
 use crate::sim::history::{BranchId, Moment};
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::log_answers::AnswersPane;
+use crate::tui::log_editor::LogEditor;
 use crate::tui::toolkit::input::Key;
+use crate::tui::toolkit::line_editor::LineCursor;
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
 use strum::EnumCount;
 
@@ -185,6 +186,8 @@ pub struct Ui {
     // Overlays, from the bottom up. Only the topmost one gets the reading column.
     pub text: TextState,
     pub(crate) answers: Option<Box<AnswersPane>>,
+    /// While it is open, it covers all panes and takes the keys.
+    pub(crate) log_editor: Option<Box<LogEditor>>,
     /// This run demonstrates an answer from the Answers pane of an earlier run.
     pub(crate) demonstrates_answer: bool,
     /// The server that the user plays, if any.
@@ -274,6 +277,7 @@ impl Default for Ui {
             room_of: None,
             text: TextState::default(),
             answers: None,
+            log_editor: None,
             demonstrates_answer: false,
             played: None,
             model: None,
@@ -494,8 +498,9 @@ impl Ui {
 
     /// Closes the topmost thing, starting with the prompt. Returns whether anything was open.
     pub fn close(&mut self) -> bool {
-        if self.prompt.is_some() {
+        if self.prompt.is_some() || self.log_editor.is_some() {
             self.prompt = None;
+            self.log_editor = None;
             return true;
         }
         let had_overlay = self.opened_pane().is_some() || self.alarm.is_some();

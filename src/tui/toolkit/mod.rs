@@ -10,6 +10,7 @@ pub(crate) mod edges;
 pub(crate) mod glyphs;
 pub(crate) mod heading;
 pub(crate) mod input;
+pub(crate) mod line_editor;
 pub(crate) mod logo;
 pub(crate) mod pace;
 pub(crate) mod pen;

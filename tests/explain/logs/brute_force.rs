@@ -214,3 +214,43 @@ fn no_leader_of_the_next_terms_lacks_a_safe_entry() {
     );
     assert!(safe_entries > 0 && (late_losses > 0 || !crate::support::effort::is_long()));
 }
+
+/// Whether a server with `entry` can win after at most `terms` more terms.
+fn can_survive(state: &State, entry: Log, terms: u32) -> bool {
+    let length_max = state.iter().copied().map(length).max().unwrap_or(0) + 1;
+    (0..=terms).any(|terms| {
+        let futures = reachable(state.clone(), 4, 4 + terms, length_max);
+        futures
+            .keys()
+            .any(|future| future.iter().any(|log| has(*log, entry) && can_win(future, *log)))
+    })
+}
+
+#[test]
+fn an_entry_will_be_lost_exactly_if_no_future_leader_has_it() {
+    let mut counts = [0; 2];
+    for (servers, term_max, length_max) in
+        [(3, 4, 2), (4, 3, short_or_long(1, 2)), (5, short_or_long(3, 4), 1)]
+    {
+        for state in all_states(servers, term_max, length_max) {
+            for row in analyse(&text_of(&lists(&state))).rows() {
+                let Subject::Entries(term, first, last) = row.subject else { continue };
+                let is_in_row = |entry: &Log| {
+                    u64::from(entry % 10) == term.0
+                        && (first.0..=last.0).contains(&length(*entry).into())
+                };
+                let entries: HashSet<_> =
+                    state.iter().flat_map(|log| prefixes(*log)).filter(is_in_row).collect();
+                for entry in entries {
+                    assert_eq!(
+                        row.will_be_lost(),
+                        !can_survive(&state, entry, 3),
+                        "{entry} in {state:?}"
+                    );
+                    counts[usize::from(row.will_be_lost())] += 1;
+                }
+            }
+        }
+    }
+    assert!(counts.iter().all(|count| *count > 50), "{counts:?}");
+}

@@ -6,6 +6,7 @@
 mod answers;
 mod brute_force;
 mod live;
+mod notation;
 mod presets;
 mod reading;
 mod repair;

@@ -79,7 +79,7 @@ fn a_command_that_cannot_be_kept_is_refused() {
         ("preset s1 log=[1x2:x=1]", "must follow a plain term"),
         ("preset s1 log=[1n:x=1]", "must follow a plain term"),
         ("preset s1 log=[1x1000 1:x=1]", "up to #1000"),
-        ("preset s1 log=[1:x=\"a b\"]", "letters or digits"),
+        ("preset s1 log=[1:\"\"=b]", "a key must be"),
         ("preset s1 log=[1:x]", "`=`"),
     ];
     for (text, expected) in cases {

@@ -71,7 +71,12 @@ fn a_table_with_columns_for_variables_is_refused_instead_of_misread() {
     ] {
         let text = format!("Question 4\n{header}\nS1 3 1 1 3\nS2 3 1 1");
         let error = granary::explain::logs::Logs::parse(&text).expect_err(header).to_string();
-        assert!(error.starts_with("line 2: variables cannot have columns"), "{header}: {error}");
+        assert!(
+            error.starts_with(&format!(
+                "line 2: cannot read `{header}`: variables cannot have columns"
+            )),
+            "{header}: {error}"
+        );
     }
     assert_eq!(analyse("Server  Log term\nS1 1 1 3\nS2 1 1").logs().to_string(), "1 1 3 / 1 1");
 }
@@ -81,7 +86,9 @@ fn the_answers_are_about_the_logs_alone_and_say_so() {
     let answers =
         analyse("S1: [1,1,2]  commitIndex=3\nS2: [1,1,2]  commitIndex=2\nS3: [1,1] term=7");
     assert_eq!(answers.rows(), analyse("S1: 1 1 2 / S2: 1 1 2 / S3: 1 1").rows());
-    assert!(matches!(&answers.notes()[..], [note] if note.contains("about the logs alone")));
+    assert!(
+        matches!(&answers.notes()[..], [_guess, note] if note.contains("about the logs alone"))
+    );
 }
 
 #[test]
@@ -258,4 +265,32 @@ fn any_values_give_a_valid_start_and_no_alarm_without_a_warning() {
         }
     }
     assert!(runs > 100, "{runs}");
+}
+
+#[test]
+fn the_answers_respect_crashes_cuts_terms_and_leaders() {
+    let crashes = "a (crashed): 1 1 / b: 1 1 / c: 1 / d: 1 / e (crashed): 1";
+    let terms = "S1 (term 3): 1 1 3 / S2 (term 5): 1 1 / S3 (term 5): 1 1";
+    for (text, expected) in [
+        (crashes, "a no   it is down"),
+        (crashes, "b yes  votes from b c d"),
+        (crashes, "c no   it can win once it reaches e"),
+        ("1 2 / 1 / 1 / split 1|23", "s1 no   it can win once it reaches 1 of s2 and s3"),
+        (terms, "S1 yes  votes from all 3 servers in term 6, after it fails in term 4"),
+        ("1 / 2 / 2 / 3 / -", "#1 (term 1) will be lost"),
+        (
+            "1 2 term=4 / 1 2 term=4 / 1 leader term=3 vote=s3",
+            "unless s3 appends an entry while it leads term 3",
+        ),
+    ] {
+        let rows: Vec<_> = analyse(text)
+            .rows_in_state()
+            .iter()
+            .map(|it| format!("{} {}", it.label, it.text))
+            .collect();
+        assert!(rows.concat().contains(expected), "{text}: {rows:#?}");
+    }
+    assert_eq!(analyse(terms).repair(NodeId(1)).term.0, 6);
+    let notes = analyse("Leader: term=3, log=[1,3]\nFollower: term=1, log=[1,1]").notes().concat();
+    assert!(notes.contains("impossible in a cluster of only 2"), "{notes}");
 }

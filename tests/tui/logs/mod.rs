@@ -11,4 +11,5 @@ mod own_logs;
 mod own_logs_in_class;
 mod repair;
 mod server_table;
+mod what_if;
 mod with_store;

@@ -29,8 +29,10 @@ pub fn logs(window: &TestWindow) -> String {
     Logs::of(window.view()).expect("they are within the limits").to_string()
 }
 
-fn typed(window: &TestWindow) -> &str {
-    window.app.ui.prompt.as_ref().expect("the prompt is open").text()
+fn editor_rows(window: &mut TestWindow) -> String {
+    let shown = window.shown();
+    let rows = shown.lines().skip(2).map(|row| row.trim_matches([' ', '▌']));
+    rows.take_while(|row| !row.is_empty()).collect::<Vec<_>>().join(" / ")
 }
 
 pub fn read_to_end(window: &mut TestWindow) {
@@ -66,14 +68,12 @@ fn the_help_and_the_list_of_lessons_offer_the_key() {
 }
 
 #[test]
-fn the_prompt_suggests_the_current_logs_and_previews_each_edit() {
+fn the_editor_begins_with_the_given_logs_and_previews_each_edit() {
     let mut window = with_logs("1 1 / 1 / 1");
-    window.keys("I");
-    assert_eq!(typed(&window), "1 1 / 1 / 1");
-    window.keys("2").sees("s3  ▏1 ▏2").keys("Enter");
+    assert_eq!(editor_rows(window.keys("I")), "s1  1 1 / s2  1 / s3  1");
+    window.keys("Down Down 2").sees("s3  ▏1 ▏2").keys("Enter");
     assert_eq!(logs(&window), "1 1 / 1 / 1 2");
-    window.keys("I7").sees("s1  ▏7").misses("s2 ");
-    assert_eq!(typed(&window), "7");
+    window.keys("I Ctrl-U 7").sees("s1  ▏7").misses("s2  ▏");
 }
 
 #[test]
@@ -152,7 +152,7 @@ fn hidden_answers_are_revealed_one_question_at_a_time() {
 fn logs_that_servers_cannot_hold_get_their_answer_and_a_table() {
     let mut window = with_logs("1 3 2 / 1");
     window.sees("s1  ▏1 ▏3 ▏2").sees("These logs cannot occur: ").misses("follower").keys("I");
-    assert_eq!(typed(&window), "1 3 2 / 1");
+    assert_eq!(editor_rows(&mut window), "s1  1 3 2 / s2  1");
 }
 
 #[test]
@@ -239,21 +239,21 @@ fn w_does_not_deny_that_a_given_entry_was_committed() {
 fn an_edit_keeps_the_labels() {
     let mut window = with_logs("A: 1 1\nB: -\nC: 1");
     window.keys("I");
-    assert_eq!(typed(&window), "A: 1 1 / B: - / C: 1");
+    assert_eq!(editor_rows(&mut window), "A: 1 1 / B: - / C: 1");
 }
 
 #[test]
 fn an_edit_keeps_the_labels_after_servers_are_added() {
     let mut window = with_logs("Ann: 1 / Bob: 2 / Cy: 3");
     window.keys("+").keys("I");
-    assert_eq!(typed(&window), "Ann: 1 / Bob: 2 / Cy: 3 / S4: - / S5: -");
+    assert_eq!(editor_rows(&mut window), "Ann: 1 / Bob: 2 / Cy: 3 / S4: - / S5: -");
 }
 
 #[test]
 fn a_reading_that_may_surprise_gets_a_note() {
-    with_logs("11 / 11 / 12").sees("Each digit was read as a term.");
-    with_logs("1 2 3\n1 1 2\n1 1").sees("The first line was read as s1's log.");
-    with_logs("1 2 3 / 1 1 2 / 1 1").misses("The first line was read");
+    with_logs("11 / 11 / 12").sees("Read as 3 logs: 1 1 / 1 1 / 1 2.");
+    with_logs("1 2 3\n1 1 2\n1 1").sees("Read as 3 logs: 1 2 3 / 1 1 2 / 1 1.");
+    with_logs("1 2 3 / 1 1 2 / 1 1").misses("Read as");
 }
 
 #[test]
@@ -286,7 +286,7 @@ fn the_soft_line_breaks_of_a_slide_separate_logs() {
 #[test]
 fn the_suggested_logs_can_be_read_whatever_their_keys_are() {
     let mut window = TestWindow::of(3);
-    window.line("elect s1; settle; submit set 1 3; settle").keys("I Enter");
+    window.line("elect s1; settle; submit set 1 3; settle").keys("I Enter X");
     window.sees("These logs can occur");
 }
 

@@ -1,8 +1,10 @@
 //! Computes and formats the three answers about given logs: whether they can occur, who can win the next election, and
 //! which entries are safe. The command line and the window show the same rows.
 
-use super::given::{ConsistentLogs, Logs, SERVERS_MAX};
+use super::elections::election_row;
+use super::given::{ConsistentLogs, Logs, SERVERS_MAX, StatedLeader};
 use super::occurrence::{Occurrence, OccurrenceCheck};
+use super::start::Start;
 use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::node::event::words::entries;
@@ -13,6 +15,8 @@ const SEARCH_WORK: u64 = 100_000_000;
 /// The work budget for each attempt with a larger cluster. It is small, because such an attempt only looks for an
 /// example run, and need not prove that none exists.
 const LARGER_CLUSTER_WORK: u64 = 2_000_000;
+
+const WILL_BE_LOST: &str = "will be lost";
 
 /// An incremental computation of the [`Answers`]. It takes small steps, so that the window stays responsive.
 #[derive(Clone, Debug)]
@@ -127,6 +131,13 @@ pub struct Row {
     pub verdict_words: &'static str,
 }
 
+impl Row {
+    /// Whether the row is about entries that no future leader can have.
+    pub fn will_be_lost(&self) -> bool {
+        self.verdict_words == WILL_BE_LOST
+    }
+}
+
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Answers {
     pub(super) logs: Logs,
@@ -139,6 +150,16 @@ pub struct Answers {
 impl Answers {
     pub const ASSUMPTIONS: &str = "This assumes fixed members, no lost disks, no compulsory no-op, and that \
         all servers first restart, so there is no leader and no message in flight.";
+
+    /// What the [`Self::rows_in_state`] assume.
+    pub fn assumptions(&self) -> &'static str {
+        if self.logs.has_state() || self.logs.has_faults() {
+            "This assumes fixed members, no lost disks, no compulsory no-op and no message in flight. An election begins in \
+             this state, with no leader. The answers about entries cover every future after all servers restart and reconnect."
+        } else {
+            Self::ASSUMPTIONS
+        }
+    }
 
     pub fn logs(&self) -> &Logs {
         &self.logs
@@ -183,14 +204,33 @@ impl Answers {
         consistent.ok_or_else(|| self.occurrence_text())
     }
 
-    /// Returns the rows to display. The first says whether the logs can occur. Unless the answer is no, one row per
-    /// server follows, and then the rows about entries.
+    /// Returns the answers about the logs alone. The first row says whether they can occur. Unless the answer is no, one
+    /// row per server follows, and then the rows about entries.
     pub fn rows(&self) -> Vec<Row> {
+        self.rows_with(None, &[])
+    }
+
+    /// Like [`Self::rows`], but the elections also respect the given terms, votes, crashes and cuts.
+    pub fn rows_in_state(&self) -> Vec<Row> {
+        let leader = self.logs.leader.filter(|_| self.start().leader.is_some());
+        self.rows_with(
+            Some(&self.election_start()),
+            &[leader.as_slice(), &self.logs.stale_leaders].concat(),
+        )
+    }
+
+    fn rows_with(&self, start: Option<&Start>, leaders: &[StatedLeader]) -> Vec<Row> {
         let mut text = self.occurrence_text();
+        if self.occurs() == Verdict::No && self.logs.is_guess {
+            text.push_str(" Your text may have been misread, so check how it was read.");
+        }
         if self.occurs() != Verdict::No
             && let Some(objection) = self.logs.leader().and_then(|leader| self.objection_to(leader))
         {
-            text = format!("{text} But {objection}");
+            text = match start.and_then(|_| self.start().leader) {
+                Some(stale) => format!("{text} {} is a stale leader.", self.logs.name(stale)),
+                None => format!("{text} But {objection}"),
+            };
         }
         let mut rows = vec![Row {
             subject: Subject::Occurrence,
@@ -201,8 +241,8 @@ impl Answers {
             text,
         }];
         if let Ok(ConsistentLogs { tree, .. }) = self.possible_logs() {
-            rows.extend(tree.servers().map(|server| election_row(&self.logs, tree, server)));
-            rows.extend(entry_rows(&self.logs, tree));
+            rows.extend(tree.servers().map(|server| election_row(&self.logs, tree, start, server)));
+            rows.extend(entry_rows(&self.logs, tree, leaders));
         }
         rows
     }
@@ -250,68 +290,17 @@ pub(crate) fn joined(servers: NodeSet) -> String {
     join_with("and", servers.iter())
 }
 
-fn election_row(logs: &Logs, tree: &LogTree, server: NodeId) -> Row {
-    let votes = tree.votes(server);
-    let total = tree.logs.len();
-    let mut heading = None;
-    if server == NodeId(1) {
-        let needed = votes.needed();
-        heading = Some(format!(
-            "Who can win the next election? A winner needs {needed} of {total} votes."
-        ));
-    }
-    let verdict = if votes.is_enough() { Verdict::Yes } else { Verdict::No };
-    let voters = logs.list_names(votes.counted());
-    let reason = match votes.counted().len() {
-        1 => "its own vote only".to_owned(),
-        2 if total == 2 => "votes from both servers".to_owned(),
-        count if count == total => format!("votes from all {total} servers"),
-        _ if votes.is_enough() => format!("votes from {voters}"),
-        _ => format!(
-            "only {voters} vote for it: {}",
-            describe_refusals(tree, server, |servers| logs.join_names(servers))
-        ),
-    };
-    let text = format!("{:<3}  {reason}", verdict.word());
-    Row {
-        subject: Subject::Election(server),
-        verdict,
-        heading,
-        label: logs.name(server),
-        verdict_words: verdict.word(),
-        text,
-    }
-}
-
-/// Why the servers that refuse to vote for a candidate do so.
-pub(super) fn describe_refusals(
-    tree: &LogTree,
-    candidate: NodeId,
-    names: impl Fn(NodeSet) -> String,
-) -> String {
-    let own = tree.log(candidate);
-    let longer = tree.servers_where(|log| log.term == own.term && log > own);
-    let later = tree.servers_where(|log| log.term > own.term);
-    let clause = |servers: NodeSet, singular: &str, plural: &str| match servers.len() {
-        0 => None,
-        1 => Some(format!("{}{singular}", names(servers))),
-        _ => Some(format!("{}{plural}", names(servers))),
-    };
-    let clauses = [
-        clause(longer, "'s log is longer", " have longer logs"),
-        clause(later, " ends in a later term", " end in a later term"),
-    ];
-    clauses.into_iter().flatten().collect::<Vec<_>>().join("; ")
-}
-
-/// Up to three rows for each term: its safe entries, the unsafe ones that every possible winner has, and the rest.
-fn entry_rows(logs: &Logs, tree: &LogTree) -> Vec<Row> {
+/// Up to four rows for each term: its safe entries, the unsafe ones that every possible winner has, the others that can
+/// survive, and the rest.
+fn entry_rows(logs: &Logs, tree: &LogTree, leaders: &[StatedLeader]) -> Vec<Row> {
     let safe = tree.safe_prefix();
     let trunk = tree.trunk();
     let mut groups = Vec::new();
+    let survivors = tree.eventual_winners();
     for (term, end) in tree.term_ends() {
         let mut first = tree.base(term).index.next();
-        for limit in [safe, trunk, end] {
+        let surviving = survivors.iter().map(|it| tree.common_prefix(tree.log(it), end)).max();
+        for limit in [safe, trunk, surviving.unwrap_or(end), end] {
             let last = tree.common_prefix(limit, end).index;
             if last >= first {
                 groups.push((first, term, last));
@@ -326,9 +315,13 @@ fn entry_rows(logs: &Logs, tree: &LogTree) -> Vec<Row> {
         let them = if first == last { "it" } else { "them" };
         let is_safe = tree.has(safe, entry);
         let (verdict_words, reason) = if is_safe {
-            ("safe", format!("every future leader will have {them}"))
-        } else if !tree.has(entry, safe) {
-            ("will be lost", format!("no future leader can have {them}"))
+            let exception = unless_leader_appends(logs, tree, leaders, |it| {
+                !it.has(it.safe_prefix(), LogEnd { term, index: last })
+            });
+            ("safe", format!("every future leader will have {them}{exception}"))
+        } else if !tree.can_survive(entry) {
+            let exception = unless_leader_appends(logs, tree, leaders, |it| it.can_survive(entry));
+            (WILL_BE_LOST, format!("no future leader can have {them}{exception}"))
         } else {
             let winners = tree.winners_without(entry);
             let reason = match tree.eventual_winner_without(entry) {
@@ -350,4 +343,23 @@ fn entry_rows(logs: &Logs, tree: &LogTree) -> Vec<Row> {
         });
     }
     rows
+}
+
+/// Returns a clause if a leader could change an answer by appending the first entry of its term, and otherwise nothing.
+fn unless_leader_appends(
+    logs: &Logs,
+    tree: &LogTree,
+    leaders: &[StatedLeader],
+    changes_answer: impl Fn(&LogTree) -> bool,
+) -> String {
+    let clause = leaders.iter().find_map(|&StatedLeader { server, term }| {
+        let term = term
+            .filter(|term| tree.log(server).term < *term && !tree.term_ends().contains_key(term))?;
+        let mut tree = tree.clone();
+        tree.append(server, term, 1);
+        changes_answer(&tree).then(|| {
+            format!(", unless {} appends an entry while it leads term {term}", logs.name(server))
+        })
+    });
+    clause.unwrap_or_default()
 }

@@ -39,6 +39,31 @@ impl LogTree {
         future.tree.trunk()
     }
 
+    /// The servers that can win some future election with the logs that they have now.
+    pub(super) fn eventual_winners(&self) -> NodeSet {
+        let mut future = Future::after(self, self.last_term());
+        let mut winners = self.winners();
+        while let Some(pivot) = future.tree.pivot() {
+            winners = winners.union(self.servers_where(|log| log >= pivot));
+            let Some(lowering) = future.next_lowering() else { break };
+            lower_voters(&mut future, lowering);
+        }
+        winners
+    }
+
+    /// Whether some future leader can have this entry.
+    pub(super) fn can_survive(&self, entry: LogEnd) -> bool {
+        self.eventual_winners().iter().any(|server| self.has(self.log(server), entry))
+    }
+
+    /// Returns `None` if all winners have the same log.
+    fn pivot(&self) -> Option<LogEnd> {
+        let trunk = self.trunk();
+        let longer_logs =
+            self.winners().iter().map(|server| self.log(server)).filter(|log| *log != trunk);
+        longer_logs.map(|log| self.entry_at(log, trunk.index.next())).min()
+    }
+
     /// A server that lacks an entry and can win, after other elections if need be; `None` if the entry is safe.
     pub(crate) fn eventual_winner_without(&self, entry: LogEnd) -> Option<NodeId> {
         Some(self.loss(entry, self.last_term())?.last()?.leader)
@@ -88,10 +113,8 @@ impl Future {
 
     fn next_lowering(&self) -> Option<Lowering> {
         let tree = &self.tree;
-        let trunk = tree.trunk();
         let winners = tree.winners();
-        let longer_logs = winners.iter().map(|server| tree.log(server)).filter(|log| *log != trunk);
-        let pivot = longer_logs.map(|log| tree.entry_at(log, trunk.index.next())).min()?;
+        let pivot = tree.pivot()?;
         let holders = tree.servers_where(|log| tree.has(log, pivot));
         let outsiders = tree.servers_where(|log| log > pivot).difference(winners.union(holders));
         let log_of = |server: &NodeId| tree.log(*server);

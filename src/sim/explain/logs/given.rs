@@ -1,12 +1,9 @@
 //! The logs that a user has given: their entries, their labels, their servers' state, and how to print them.
 
+use super::command::GivenCommand;
+use super::faults::{Links, Outage};
 use super::tree::{LogEnd, LogTree};
-use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeId, Term};
-use crate::raft::log::wire::decode_command;
-use crate::raft::log::{Entry, LogPosition};
-use crate::raft::text::TEXT_CHARS_MAX;
-use crate::sim::cluster::{ClusterView, NodeView};
 use std::collections::BTreeMap;
 use std::fmt;
 use unicode_width::UnicodeWidthStr;
@@ -15,57 +12,15 @@ pub(super) const SERVERS_MAX: usize = 9;
 pub(super) const ENTRIES_MAX: u64 = 100;
 pub(super) const TERM_MAX: Term = Term(99);
 
-/// A command that is written beside an entry's term, as in `1:x=3`.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Assignment {
-    pub(crate) key: String,
-    pub(crate) value: String,
-}
-
-impl Assignment {
-    /// Returns `None` unless both are short words, which need no quotes anywhere.
-    pub(crate) fn new(key: &[u8], value: &[u8]) -> Option<Self> {
-        let word = |bytes: &[u8]| {
-            let is_plain = (1..=TEXT_CHARS_MAX).contains(&bytes.len())
-                && bytes.iter().all(|byte| byte.is_ascii_alphanumeric() || *byte == b'_');
-            if is_plain { String::from_utf8(bytes.to_vec()).ok() } else { None }
-        };
-        Some(Self { key: word(key)?, value: word(value)? })
-    }
-
-    /// The command of an entry for which none is given: `k7=t3` for #7 from term 3.
-    pub(crate) fn default_at(LogPosition { index, term }: LogPosition) -> Self {
-        Self { key: format!("k{index}"), value: format!("t{term}") }
-    }
-
-    /// Returns an entry's command, unless it is the default from [`Self::default_at`] or cannot be written as `key=value`.
-    pub(crate) fn of(entry: Entry<'_>) -> Option<Self> {
-        let Ok(Command::Set { key, value }) = decode_command(entry.payload.as_bytes()) else {
-            return None;
-        };
-        // The reader would take a key that starts with a digit for part of a term.
-        if key.first().is_some_and(u8::is_ascii_digit) {
-            return None;
-        }
-        Self::new(key, value).filter(|command| *command != Self::default_at(entry.position()))
-    }
-}
-
-impl fmt::Display for Assignment {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}={}", self.key, self.value)
-    }
-}
-
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct GivenEntry {
     pub(crate) term: Term,
-    pub(crate) command: Option<Assignment>,
+    pub(crate) command: Option<GivenCommand>,
 }
 
 impl fmt::Display for GivenEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.command {
+        match self.command.as_ref().and_then(GivenCommand::in_notation) {
             Some(command) => write!(f, "{}:{command}", self.term),
             None => write!(f, "{}", self.term),
         }
@@ -77,6 +32,7 @@ pub(crate) struct GivenLog {
     pub(super) label: Option<String>,
     pub(crate) entries: Vec<GivenEntry>,
     pub(super) state: GivenState,
+    pub(crate) outage: Option<Outage>,
 }
 
 /// The values of a server's variables, as far as they are given.
@@ -122,73 +78,27 @@ pub(super) struct StatedLeader {
 pub struct Logs {
     pub(super) servers: Vec<GivenLog>,
     pub(super) leader: Option<StatedLeader>,
+    /// The servers of a running cluster that still act as the leaders of earlier terms.
+    pub(super) stale_leaders: Vec<StatedLeader>,
+    pub(super) cuts: Links,
+    /// Whether the text was not in the strict notation. The first of the notes then says how it was read.
+    pub(super) is_guess: bool,
     pub(super) reading_notes: Vec<String>,
     /// The number of entries that were put before each log, because the given indexes start later.
     pub(crate) assumed_entries: u64,
 }
 
 impl Logs {
-    /// The logs of a cluster now. Returns `None` if they are beyond the limits, or a snapshot has replaced entries.
-    pub fn of(view: ClusterView<'_>) -> Option<Self> {
-        if view.node_count() > SERVERS_MAX {
-            return None;
+    pub(super) fn new(servers: Vec<GivenLog>) -> Self {
+        Self {
+            servers,
+            leader: None,
+            stale_leaders: Vec::new(),
+            cuts: Links::new(),
+            is_guess: false,
+            reading_notes: Vec::new(),
+            assumed_entries: 0,
         }
-        let mut logs = Vec::new();
-        for log in view.nodes().map(NodeView::log) {
-            if log.base().index > Index::ZERO || log.last_index().0 > ENTRIES_MAX {
-                return None;
-            }
-            let given =
-                |entry: Entry<'_>| GivenEntry { term: entry.term, command: Assignment::of(entry) };
-            let entries: Vec<_> = log.iter().map(given).collect();
-            if entries.iter().any(|entry| entry.term > TERM_MAX) {
-                return None;
-            }
-            logs.push(GivenLog { label: None, entries, state: GivenState::default() });
-        }
-        Some(Self { servers: logs, leader: None, reading_notes: Vec::new(), assumed_entries: 0 })
-    }
-
-    /// Writes the logs, the leader and the servers' state on one line. Omits the labels if they cannot be parsed back.
-    pub(crate) fn to_line(&self) -> String {
-        let round_trips = |line: &String| {
-            Self::parse(line)
-                .is_ok_and(|read| read.servers == self.servers && read.leader == self.leader)
-        };
-        let labels = self.labels();
-        let by_position = |server: NodeId| server.to_string();
-        let mut lines = [None, self.leader].into_iter().flat_map(|leader| {
-            [
-                self.line_with(&labels, leader, |server| self.name(server)),
-                self.line_with(&labels, leader, by_position),
-            ]
-        });
-        lines.find(round_trips).unwrap_or_else(|| self.line_with(&[], self.leader, by_position))
-    }
-
-    /// Writes the logs on one line. `name` formats the server in a `votedFor` value.
-    fn line_with(
-        &self,
-        labels: &[Option<&str>],
-        leader: Option<StatedLeader>,
-        name: impl Fn(NodeId) -> String,
-    ) -> String {
-        let mut parts: Vec<_> = self.servers.iter().map(ToString::to_string).collect();
-        for (part, label) in parts.iter_mut().zip(labels) {
-            if let Some(label) = label {
-                *part = format!("{label}: {part}");
-            }
-        }
-        if let Some(StatedLeader { server, term }) = leader {
-            let term = term.map(|term| format!(" for term {term}")).unwrap_or_default();
-            parts[server.slot()].extend([" (leader", &term, ")"]);
-        }
-        for (part, log) in parts.iter_mut().zip(&self.servers) {
-            if log.state != GivenState::default() {
-                part.extend([" (", &log.state.text(&name), ")"]);
-            }
-        }
-        parts.join(" / ")
     }
 
     /// The term of each entry, for each server.
@@ -231,9 +141,9 @@ impl Logs {
         logs
     }
 
-    /// A sentence on which label became which server, if that is not obvious, and then the [`Self::reading_notes`].
+    /// The [`Self::reading_notes`], and then a sentence on which label became which server, if that is not obvious.
     pub fn notes(&self) -> Vec<String> {
-        self.label_note().into_iter().chain(self.reading_notes.iter().cloned()).collect()
+        self.reading_notes.iter().cloned().chain(self.label_note()).collect()
     }
 
     /// Notes on how the text was parsed: what was ignored or ambiguous, and whether indexes were shifted or filled in.
@@ -245,6 +155,10 @@ impl Logs {
     /// colons to the names if the parser needs them. If that is not enough, uses `s1`, `s2`, ... and lists the names in
     /// a comment.
     pub fn table(&self) -> Vec<String> {
+        // Only the strict notation has commands in quotes, and it has no header.
+        if self.to_string().contains('"') {
+            return self.readable_rows();
+        }
         let read =
             |table: &[String]| Self::parse(&table.join("\n")).ok().map(|logs| logs.to_string());
         let mut numbered = self.table_with(|server| server.to_string());
@@ -291,7 +205,7 @@ impl Logs {
         (0..self.servers.len()).map(NodeId::at_slot)
     }
 
-    pub(super) fn log(&self, server: NodeId) -> &GivenLog {
+    pub(crate) fn log(&self, server: NodeId) -> &GivenLog {
         &self.servers[server.slot()]
     }
 
@@ -334,16 +248,17 @@ impl Logs {
                 }
             }
         }
+        commands.retain(|_, (_, command)| !command.is_noop());
         let commands = commands.into_iter().map(|(end, (_, command))| (end, command.clone()));
         Ok(ConsistentLogs { tree, commands: commands.collect() })
     }
 }
 
-/// Mutually consistent logs, and the command of each entry that has one.
+/// Mutually consistent logs, and the client's command of each entry that has one.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct ConsistentLogs {
     pub(super) tree: LogTree,
-    pub(super) commands: BTreeMap<LogEnd, Assignment>,
+    pub(super) commands: BTreeMap<LogEnd, GivenCommand>,
 }
 
 impl GivenLog {

@@ -11,14 +11,22 @@
 //!
 //! Read [`tree`] next. [`future`] decides what can still happen, and [`occurrence`] what can have happened. [`repair`]
 //! needs neither. [`start`] chooses the initial state of simulated servers that are given these logs.
+//! [`moment`] takes the logs from a running cluster, and [`edit`] applies the user's changes to them.
 
 mod answers;
 mod class_set;
 mod classes;
+mod command;
+mod edit;
+mod elections;
+mod faults;
 mod future;
 mod given;
+mod moment;
 mod names;
+pub(crate) mod notation;
 mod occurrence;
+mod parse;
 mod plays;
 mod presets;
 mod read;
@@ -29,9 +37,11 @@ mod tree;
 
 pub(crate) use answers::joined;
 pub use answers::{Analysis, Answers, Row, Subject, Verdict};
-pub(crate) use given::Assignment;
+pub(crate) use command::GivenCommand;
+pub(crate) use given::GivenEntry;
 pub use given::Logs;
+pub(crate) use moment::{caveats, omissions};
+pub use parse::LogsError;
 pub(crate) use presets::preset_warning;
-pub use read::LogsError;
 pub use repair::{FollowerRepair, Repair};
 pub(super) use tree::{LogEnd, LogTree};

@@ -65,7 +65,7 @@ impl Logs {
 }
 
 /// Shortens `leader for term 8` and `leader log` to `leader`, and `S1 (offline)` to `S1`.
-fn short_name(label: &str) -> &str {
+pub(super) fn short_name(label: &str) -> &str {
     let label = match label.split_once(" (") {
         Some((name, remark)) if remark.chars().take(2).all(char::is_alphabetic) => name,
         _ => label,

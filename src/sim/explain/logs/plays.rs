@@ -1,7 +1,9 @@
 //! Generates plays (scripts for the simulator) that start from the given logs, or demonstrate an answer about them.
 
 use super::answers::{Answers, joined};
-use super::given::{Assignment, ConsistentLogs, Logs};
+use super::command::GivenCommand;
+use super::elections::{Election, describe_refusals};
+use super::given::{ConsistentLogs, GivenEntry, Logs};
 use super::occurrence::Occurrence;
 use super::repair::FollowerRepair;
 use super::start::Start;
@@ -23,46 +25,84 @@ const REPAIR_SETTINGS: [&str; 3] = ["set pipeline off", "set election off", "set
 impl Answers {
     /// The title of [`Self::preset_play`].
     pub(crate) const TITLE: &str = "Your logs";
+    /// The title of [`Self::what_if_play`].
+    pub(crate) const WHAT_IF_TITLE: &str = "What if";
 
     /// The text of a play that only gives the servers these logs. All start in the same term and without a vote, so
     /// every server that can win does so if it starts the first election.
     ///
     /// The play is invalid if servers cannot even hold these logs, for example because the terms in a log decrease.
     pub fn preset_play(&self) -> String {
-        self.play_from(&Start::in_term(self.logs.servers.len(), self.preset_term()))
+        let mut lines = header(Self::TITLE, self.logs.servers.len(), &PRESET_SETTINGS);
+        lines.extend(self.presets(&Start::in_term(self.logs.servers.len(), self.preset_term())));
+        lines.join("\n") + "\n"
     }
 
     /// Like [`Self::preset_play`], but each server has the term, the vote and the commit index that were given for it, and
-    /// the stated leader leads. [`Self::notes`] names the values that cannot be used.
+    /// the stated leader leads. Its statements cause the given faults. [`Self::notes`] names the values that cannot be used.
     pub fn start_play(&self) -> String {
-        self.play_from(&self.start().0)
+        self.start_play_after(header(Self::TITLE, self.logs.servers.len(), &PRESET_SETTINGS))
     }
 
-    fn play_from(&self, start: &Start) -> String {
-        let mut lines = header(Self::TITLE, self.logs.servers.len(), &PRESET_SETTINGS);
-        if let Some(given) = &self.consistent {
-            lines.extend(presets(given, start));
-        } else {
-            let term = self.preset_term();
-            for (server, log) in self.logs.by_server() {
-                let words: Vec<_> = log.entries.iter().map(ToString::to_string).collect();
-                lines.push(format!("preset {server} term={term} log=[{}]", words.join(" ")));
-            }
-        }
-        lines.join("\n") + "\n"
+    /// Like [`Self::start_play`], but without any settings.
+    pub(crate) fn what_if_play(&self) -> String {
+        self.start_play_after(vec![
+            format!("title \"{}\"", Self::WHAT_IF_TITLE),
+            format!("cluster {}", self.logs.servers.len()),
+        ])
+    }
+
+    fn start_play_after(&self, header: Vec<String>) -> String {
+        [header, self.presets(&self.start()), self.logs.fault_statements()].concat().join("\n")
+            + "\n"
+    }
+
+    fn presets(&self, start: &Start) -> Vec<String> {
+        let word = |GivenEntry { term, command }: &GivenEntry| match command
+            .as_ref()
+            .map(GivenCommand::in_play)
+        {
+            Some(Some(command)) => format!("{term}:{command}"),
+            Some(None) => format!("{term}n"),
+            None => term.to_string(),
+        };
+        preset_lines(start, |server| {
+            format!(
+                "[{}]",
+                self.logs.log(server).entries.iter().map(word).collect::<Vec<_>>().join(" ")
+            )
+        })
     }
 
     /// Returns the text of a play in which `candidate` starts the next election, or the reason why there is no such
     /// play.
-    #[cfg(feature = "tui")]
     pub(crate) fn election_play(&self, candidate: NodeId) -> Result<String, String> {
         let given = self.possible_logs()?;
-        let title = format!("Can {candidate} win?");
-        let mut script = Script::new(&self.logs, given, &title, &PRESET_SETTINGS);
-        script.begin_in(self.preset_term());
-        let term = self.preset_term().next();
-        let votes = given.tree.votes(candidate);
+        if let Some(outage) = self.logs.log(candidate).outage {
+            return Err(format!(
+                "there is nothing to play: {} is {}",
+                self.logs.name(candidate),
+                outage.word()
+            ));
+        }
+        let start = self.election_start();
+        let Election { reached, failed_term, term, votes, ahead } =
+            Election::of(&self.logs, &given.tree, &start, candidate);
+        let mut script =
+            Script::new(&self.logs, given, &format!("Can {candidate} win?"), &PRESET_SETTINGS);
+        script.lines.extend([self.presets(&start), self.logs.fault_statements()].concat());
         let (count, needed, total) = (votes.counted().len(), votes.needed(), given.tree.logs.len());
+        let others = |servers: NodeSet| servers.iter().filter(|server| *server != candidate);
+        let requests =
+            || others(reached).map(|voter| format!("deliver {candidate}->{voter} vote all"));
+        let replies = |voters| {
+            others(voters).map(|voter| format!("deliver {voter}->{candidate} vote-reply all"))
+        };
+        if let Some(failed) = failed_term {
+            script.line(format!("elect {candidate}"));
+            script.lines.extend(requests().chain(replies(reached)));
+            script.note(&format!("{candidate} fails in term {failed}, because other servers have already voted in that term, or have a higher one."));
+        }
         script.line(format!("elect {candidate}"));
         if total == 1 {
             script.note(&format!("{candidate} wins term {term}: its own vote is a majority."));
@@ -71,14 +111,19 @@ impl Answers {
         script.note(&format!(
             "{candidate} asks for votes in term {term}. It needs {needed} of {total}, including its own."
         ));
-        script.line(format!("deliver {candidate}->* vote all"));
-        script.note(&if count == total {
-            format!("No log is more up to date than {candidate}'s, so every server votes for it.")
+        script.lines.extend(requests());
+        if reached.len() < total {
+            let absent = NodeSet::first(total as u64).difference(reached);
+            script.preface.push(format!("{candidate} gets no reply from {}.", joined(absent)));
+        }
+        let reasons = describe_refusals(&given.tree, candidate, joined);
+        script.note(&if reasons.is_empty() {
+            let result = if count == total { ", so every server votes for it" } else { "" };
+            format!("No log is more up to date than {candidate}'s{result}.")
         } else {
-            let reasons = super::answers::describe_refusals(&given.tree, candidate, joined);
             format!("A server refuses if its log is more up to date than {candidate}'s: {reasons}.")
         });
-        script.line(format!("deliver *->{candidate} vote-reply all"));
+        script.lines.extend(replies(reached.difference(ahead)));
         script.note(&if votes.is_enough() {
             format!("{candidate} wins term {term} with votes from {}.", joined(votes.counted()))
         } else {
@@ -173,10 +218,16 @@ fn deliver_votes(candidate: NodeId) -> String {
     format!("deliver {candidate}->* vote all; deliver *->{candidate} vote-reply all")
 }
 
+/// The presets for a play that checks the logs' terms. A no-op becomes an ordinary entry.
 fn presets(ConsistentLogs { tree, commands }: &ConsistentLogs, start: &Start) -> Vec<String> {
+    preset_lines(start, |server| log_text(tree, tree.log(server), |entry| commands.get(&entry)))
+}
+
+fn preset_lines(start: &Start, log_of: impl Fn(NodeId) -> String) -> Vec<String> {
     let mut lines = Vec::new();
-    for (server, (HardState { term, vote }, commit_index)) in tree.servers().zip(&start.servers) {
-        let log = log_text(tree, tree.log(server), |entry| commands.get(&entry));
+    for (server, (HardState { term, vote }, commit_index)) in (1..).map(NodeId).zip(&start.servers)
+    {
+        let log = log_of(server);
         let mut line = format!("preset {server} term={term} log={log}");
         line.extend(vote.map(|vote| format!(" vote={vote}")));
         line.extend((*commit_index > Index::ZERO).then(|| format!(" commit={commit_index}")));
@@ -190,12 +241,12 @@ fn presets(ConsistentLogs { tree, commands }: &ConsistentLogs, start: &Start) ->
 fn log_text<'a>(
     tree: &LogTree,
     log: LogEnd,
-    command_of: impl Fn(LogEnd) -> Option<&'a Assignment>,
+    command_of: impl Fn(LogEnd) -> Option<&'a GivenCommand>,
 ) -> String {
     let mut words = Vec::new();
     for run in tree.runs(log) {
         for index in (tree.base(run.term).index.0 + 1..=run.index.0).rev().map(Index) {
-            words.push(match command_of(LogEnd { index, ..run }) {
+            words.push(match command_of(LogEnd { index, ..run }).and_then(GivenCommand::in_play) {
                 Some(command) => format!("{}:{command}", run.term),
                 None => run.term.to_string(),
             });
@@ -416,12 +467,15 @@ impl<'a> Script<'a> {
     /// Has the leader append the entries after `last_appended`, up to `last`.
     fn submit(&mut self, leader: NodeId, last_appended: Index, last: LogEnd) {
         let command_at = |index| match self.given.commands.get(&LogEnd { index, ..last }) {
-            Some(command) => command.to_string(),
-            None => Assignment::default_at(LogPosition { index, term: last.term }).to_string(),
+            Some(command) => command.in_play(),
+            None => GivenCommand::default_at(LogPosition { index, term: last.term }).in_play(),
         };
         let commands: Vec<_> =
-            (last_appended.0 + 1..=last.index.0).map(Index).map(command_at).collect();
-        if !commands.is_empty() {
+            (last_appended.0 + 1..=last.index.0).map(Index).filter_map(command_at).collect();
+        // Only plain writes can share a statement.
+        if commands.iter().any(|command| command.contains(' ')) {
+            self.lines.extend(commands.iter().map(|command| format!("submit {leader} {command}")));
+        } else if !commands.is_empty() {
             self.line(format!("submit {leader} {}", commands.join(" ")));
         }
     }

@@ -70,13 +70,14 @@ impl Answers {
         let leads = if has_changed_logs { "already leads" } else { "has just won" };
         let objection = self.objection_to(leader);
         let premise = if objection.is_some() { "a larger cluster, in which" } else { "that" };
+        let reach = if self.logs.has_faults() { ", and reaches every server" } else { "" };
         let mut repair = Repair {
             leader,
             term,
             question: format!("How does {name} repair the other logs?"),
             objection,
             assumption: format!(
-                "Now assume {premise} {name} {leads} term {term}. nextIndex starts at {}, and goes back by one.",
+                "Now assume {premise} {name} {leads} term {term}{reach}. nextIndex starts at {}, and goes back by one.",
                 last.index.next()
             ),
             followers: Vec::new(),
@@ -104,8 +105,11 @@ impl Answers {
     pub(super) fn term_led_by(&self, leader: NodeId) -> Term {
         let next_term = self.term().next();
         let Some(stated) = self.logs.leader.filter(|stated| stated.server == leader) else {
-            let stated_term = self.logs.leader.and_then(|stated| stated.term);
-            return next_term.max(stated_term.unwrap_or_default().next());
+            let given_terms = self.logs.servers.iter().filter_map(|log| log.state.term);
+            return given_terms
+                .chain(self.logs.leader_term())
+                .map(Term::next)
+                .fold(next_term, Term::max);
         };
         let last_term = self.logs.log(leader).last().term;
         let can_still_lead = last_term > Term::ZERO

@@ -2,7 +2,7 @@
 //! and the leader.
 //!
 //! The user's values are kept unless the servers could not hold them, or they would violate an invariant. Missing
-//! values are chosen to fit. The answers about the logs do not depend on this state.
+//! values are chosen to fit. Of the answers, only the elections depend on this state.
 
 use super::answers::{Answers, Verdict};
 use super::given::{GivenState, GivenVote, Logs};
@@ -16,12 +16,21 @@ pub(super) struct Start {
     /// The term, the vote and the commit index of each server.
     pub(super) servers: Vec<(HardState, Index)>,
     pub(super) leader: Option<NodeId>,
+    /// Notes on the values that were ignored or assumed.
+    pub(super) notes: Vec<String>,
+    /// A sentence on why no run produces this state, if that is known.
+    pub(super) objection: Option<String>,
 }
 
 impl Start {
     /// All servers are followers in `term`, with no vote and commit index 0.
     pub(super) fn in_term(servers: usize, term: Term) -> Self {
-        Self { servers: vec![(HardState { term, vote: None }, Index::ZERO); servers], leader: None }
+        Self {
+            servers: vec![(HardState { term, vote: None }, Index::ZERO); servers],
+            leader: None,
+            notes: Vec::new(),
+            objection: None,
+        }
     }
 
     /// All servers are in the leader's term, and have voted for it if their logs allow that.
@@ -48,15 +57,20 @@ impl Answers {
     }
 
     pub(crate) fn start_notes(&self) -> Vec<String> {
-        self.start().1
+        let Start { mut notes, objection, .. } = self.start();
+        notes.extend(objection);
+        notes
     }
 
-    /// Returns the initial state, and notes on the values that were ignored or assumed.
-    pub(super) fn start(&self) -> (Start, Vec<String>) {
+    pub(crate) fn objection_to_state(&self) -> Option<String> {
+        self.start().objection
+    }
+
+    pub(super) fn start(&self) -> Start {
         let Some(consistent) = &self.consistent else {
             let note = "The given state was ignored, because servers cannot hold these logs.";
             let notes = self.logs.has_state().then(|| note.to_owned()).into_iter().collect();
-            return (Start::in_term(self.logs.servers.len(), self.preset_term()), notes);
+            return Start { notes, ..Start::in_term(self.logs.servers.len(), self.preset_term()) };
         };
         let first = self.draft(&consistent.tree, self.preset_term());
         let objection = first.objection();
@@ -67,9 +81,7 @@ impl Answers {
         if let Some(later) = later.filter(|later| later.objection().is_none()) {
             return later.finish();
         }
-        let (start, mut notes) = first.finish();
-        notes.extend(objection);
-        (start, notes)
+        Start { objection, ..first.finish() }
     }
 
     fn draft<'a>(&'a self, tree: &'a LogTree, lowest_term: Term) -> Draft<'a> {
@@ -105,11 +117,24 @@ impl Answers {
         if self.objection_to(server).is_none() {
             return Some(Leader { server, term, followers_term: term });
         }
-        let is_stale = self.occurs() == Verdict::Yes
-            && self.term() > term
-            && tree.term_ends().get(&term) == Some(&tree.log(server))
+        let (may_have_won, latest_term) = match tree.term_ends().get(&term) {
+            Some(end) => (*end == tree.log(server), self.term()),
+            // Without entries from its term, only the given state can show that it has won and been replaced.
+            None => (
+                tree.log(server).term < term
+                    && self.logs.log(server).state.vote == Some(GivenVote::For(server)),
+                self.logs
+                    .servers
+                    .iter()
+                    .filter_map(|log| log.state.term)
+                    .fold(self.term(), Term::max),
+            ),
+        };
+        let is_stale = self.occurs() != Verdict::No
+            && latest_term > term
+            && may_have_won
             && tree.votes(server).needed() < tree.logs.len();
-        is_stale.then(|| Leader { server, term, followers_term: self.term() })
+        is_stale.then_some(Leader { server, term, followers_term: latest_term })
     }
 }
 
@@ -175,8 +200,20 @@ impl Draft<'_> {
         state.commit_index.take_if(|_| values.commit_index.is_some());
         let text = values.text(|server| self.logs.name(server));
         let name = self.logs.name(server);
-        self.notes
-            .push(format!("{name}'s `{text}` was ignored. It is impossible, because {reason}."));
+        let size = self.size_clause();
+        self.notes.push(format!(
+            "{name}'s `{text}` was ignored. It is impossible{size}, because {reason}."
+        ));
+    }
+
+    /// Limits an objection to this cluster, if the other answers consider a larger one.
+    fn size_clause(&self) -> String {
+        let lacks_votes = self.logs.leader().is_some() && self.leader.is_none();
+        if lacks_votes || self.answers.larger_cluster().is_some() {
+            format!(" in a cluster of only {}", self.states.len())
+        } else {
+            String::new()
+        }
     }
 
     fn ignore_vote(&mut self, server: NodeId, reason: &str) {
@@ -350,7 +387,10 @@ impl Draft<'_> {
         };
         let lacks_terms = self.logs.servers.iter().any(|log| log.state.term.is_none());
         let assumption = if lacks_terms { " with the terms that were assumed for it" } else { "" };
-        Some(format!("The given state is used, but it cannot occur{assumption}: {reason}."))
+        Some(format!(
+            "The given state is used, but it cannot occur{}{assumption}: {reason}.",
+            self.size_clause()
+        ))
     }
 
     /// Adds a note if a follower has a higher term than the leader, because the answer about log repair assumes that
@@ -362,7 +402,7 @@ impl Draft<'_> {
         let later = self.servers_where(|server| self.term(server) > leader.term);
         if !later.is_empty() {
             self.notes.push(format!(
-                "In the given state, {} is a stale leader: it steps down when it hears of a later term from {}. The repair below ignores that.",
+                "In the given state, {} is a stale leader: it steps down when it hears of a later term from {}. The answer about its repair ignores that.",
                 self.logs.name(leader.server),
                 self.logs.join_names(later)
             ));
@@ -392,9 +432,9 @@ impl Draft<'_> {
         }
     }
 
-    fn finish(self) -> (Start, Vec<String>) {
+    fn finish(self) -> Start {
         let servers = self.tree.servers().map(|it| (self.hard_state(it), self.commit_index(it)));
         let leader = self.leader.map(|leader| leader.server);
-        (Start { servers: servers.collect(), leader }, self.notes)
+        Start { servers: servers.collect(), leader, notes: self.notes, objection: None }
     }
 }

@@ -6,6 +6,7 @@
 
 use super::ahead::{Suggestion, election_suggestions, is_event};
 use super::messages::describe_first_flight;
+use super::outlook::describe_no_leader;
 use super::outlook::describe_timer;
 use super::{Answer, AnswerContext};
 use crate::raft::ids::{NodeId, NodeSet, Term};
@@ -380,7 +381,7 @@ fn explain_follower(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Ans
     let term = node.hard_state().term;
     let status = match node.leader() {
         Some(leader) => format!("follows {leader}, which it knows as the leader of term {term}"),
-        None => format!("is a follower in term {term} and knows of no leader"),
+        None => format!("is a follower in term {term} and {}", describe_no_leader(cx, node)),
     };
     let timer = describe_timer(cx, node, ", unless it hears from a leader or gives a vote");
     if cx.facts.runs_out_in(node).is_some() {

@@ -173,3 +173,15 @@ fn timer_resetting_message(event: &ClusterEvent) -> Option<String> {
         _ => None,
     }
 }
+
+/// Says that a follower has no leader. A `preset` does not tell what the server heard before the run began.
+pub(super) fn describe_no_leader(cx: &AnswerContext<'_>, node: NodeView<'_>) -> &'static str {
+    let mut presets = cx.facts.view.setup().presets.iter();
+    if node.incarnation() == 1
+        && presets.any(|it| it.node == node.id() && it.term == node.hard_state().term)
+    {
+        "has not heard from a current leader since this run began"
+    } else {
+        "knows of no leader"
+    }
+}

@@ -3,6 +3,7 @@
 use super::ahead::{Suggestion, is_answer, is_delivery, is_event, wait_for};
 use super::leading::describe_candidacy;
 use super::messages::describe_flight;
+use super::outlook::describe_no_leader;
 use super::outlook::{add_wait_for_leader, describe_timer};
 use super::{Answer, AnswerContext, commits};
 use crate::raft::ids::{Index, NodeId, NodeSet};
@@ -147,7 +148,7 @@ fn explain_follower(cx: &AnswerContext<'_>, node: NodeView<'_>, answer: &mut Ans
         Some(leader) => format!(
             "{id} is waiting to hear from {leader}, the last leader that it knows of; {timer}"
         ),
-        None => format!("{id} knows of no leader; {timer}"),
+        None => format!("{id} {}; {timer}", describe_no_leader(cx, node)),
     });
     answer.advise(cx, &[Suggestion::elect(id)], &|event, _| {
         event.node == Some(id)

@@ -7,9 +7,9 @@ use super::outline::{Outline, OutlineItem, TokenSpan, is_keyword};
 use super::scope::Scope;
 use crate::raft::ids::{Index, NODES_MAX, NodeId};
 use crate::raft::node::Behaviour;
-use crate::raft::text::{TEXT_CHARS_MAX, starts_with_words};
+use crate::raft::text::starts_with_words;
 use crate::sim::cluster::settings::Setup;
-use crate::sim::explain::logs::Assignment;
+use crate::sim::explain::logs::GivenCommand;
 use crate::sim::play::log_literal::{EntryKind, EntryRun};
 use crate::sim::play::names::NamesInUse;
 use crate::sim::play::parse_error::ParseError;
@@ -20,6 +20,7 @@ use crate::sim::play::print::FOUND_BY_FUZZ;
 use crate::sim::play::settings::read_in_header;
 use crate::sim::play::statement::{COMPARED_MAX, SourcePosition};
 use crate::sim::play::token::{Symbol, Token};
+use crate::sim::play::verbs::clients::need_preset_command;
 use crate::sim::play::verbs::{Form, verb_named, verbs};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -245,20 +246,15 @@ fn need_command(
     cursor: &mut Cursor<'_>,
     run: EntryRun,
     index: u64,
-) -> Result<Assignment, ParseError> {
+) -> Result<GivenCommand, ParseError> {
     let position = cursor.position();
     cursor.need_symbol(Symbol::Colon)?;
-    let key = cursor.need_bytes("a key")?;
-    cursor.need_symbol(Symbol::Equal)?;
-    let value = cursor.need_bytes("a value")?;
-    let is_allowed = run.count == 1 && run.kind == EntryKind::Command && index <= COMMAND_INDEX_MAX;
-    Assignment::new(&key, &value).filter(|_| is_allowed).ok_or_else(|| {
-        let message = format!(
-            "a command must follow a plain term, up to #{COMMAND_INDEX_MAX}, with at most {TEXT_CHARS_MAX} letters or \
-             digits on each side: `2:x=3`"
-        );
-        ParseError::custom(position, message)
-    })
+    if run.count != 1 || run.kind != EntryKind::Command || index > COMMAND_INDEX_MAX {
+        let message =
+            format!("a command must follow a plain term, up to #{COMMAND_INDEX_MAX}: `2:x=3`");
+        return Err(ParseError::custom(position, message));
+    }
+    need_preset_command(cursor)
 }
 
 /// The first words of the plays that Granary generates: session files, saved runs and search results.

@@ -19,7 +19,7 @@ use crate::raft::log::RaftLog;
 use crate::raft::node::Behaviour;
 use crate::sim::cluster::action::Action;
 use crate::sim::cluster::settings::{Preset, Setup};
-use crate::sim::explain::logs::Assignment;
+use crate::sim::explain::logs::GivenCommand;
 pub(super) use words::{node_list_text, range_text, value_text_quoted_if};
 
 /// The prefix of `about` in a play written by `fuzz`.
@@ -131,8 +131,12 @@ fn preset_log_text(log: &RaftLog) -> String {
     let mut words = Vec::new();
     for entry in log.iter() {
         let suffix = EntryKind::from_payload(entry.payload).suffix();
-        let command = if entry.index.0 <= COMMAND_INDEX_MAX { Assignment::of(entry) } else { None };
-        let command = command.map(|command| format!(":{command}")).unwrap_or_default();
+        let command =
+            if entry.index.0 <= COMMAND_INDEX_MAX { GivenCommand::of(entry) } else { None };
+        let command = command
+            .and_then(|it| it.in_play())
+            .map(|command| format!(":{command}"))
+            .unwrap_or_default();
         words.push(format!("{}{suffix}{command}", entry.term));
     }
     format!("[{}]", words.join(" "))

@@ -2,10 +2,11 @@
 
 use super::arguments::{AS_NAME, Argument, NODE, NODES, action_form, spaced, syntax};
 use super::{Form, Syntax, Verb, verb};
-use crate::raft::command::{KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
+use crate::raft::command::{Command, KEY_BYTES_MAX, Serial, VALUE_BYTES_MAX};
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::node::{ChangeKind, MemberChange};
 use crate::sim::cluster::action::{Action, NetworkAction, NodeAction, Request, RequestTarget};
+use crate::sim::explain::logs::GivenCommand;
 use crate::sim::play::names::{node_word, number_after};
 use crate::sim::play::parse::cursor::Cursor;
 use crate::sim::play::parse::expected::Expected;
@@ -127,6 +128,24 @@ fn read_submit(cursor: &mut Cursor<'_>) -> Result<Instruction, ParseError> {
     };
     let name = cursor.take_as_name()?;
     Ok(Instruction::Act { action: Action::Submit(target, request), name })
+}
+
+/// Parses the command of an entry in a `preset`, which is written as for `submit`.
+pub(in crate::sim::play) fn need_preset_command(
+    cursor: &mut Cursor<'_>,
+) -> Result<GivenCommand, ParseError> {
+    let has_verb =
+        !is_assignment(cursor) && matches!(cursor.peek_word(), Some("del" | "delete" | "get"));
+    let request = if has_verb { need_request(cursor)? } else { need_assignment(cursor)? };
+    // Without `from`, a word before a colon is the next entry's term.
+    let serial = if cursor.peek_word() == Some("from") { take_serial(cursor)? } else { None };
+    let command = match &request {
+        Request::Set { key, value } => Command::Set { key, value },
+        Request::Delete { key } => Command::Delete { key },
+        Request::Get { key } => Command::Get { key },
+        _ => return Err(cursor.unexpected()),
+    };
+    Ok(GivenCommand::new(command, serial))
 }
 
 /// Takes `from c7 3`, or `c7:3` as logs display it: command 3 of client 7.

@@ -11,19 +11,20 @@ use crate::tui::toolkit::input::{Key, KeyCode};
 
 pub(super) const ENTER_LOGS: KeyBinding = row(
     KeyGroup::Window,
-    &[char_key('I', App::prompt_for_logs)],
+    &[char_key('I', App::open_log_editor)],
     Unless("own logs", |view| view.ui.answers.is_some(), "edit logs"),
 )
 .id(BindingId::EnterLogs)
-.help("type or paste your own logs, and get the answers to the exam questions")
+.help("ask \"what if\": edit the logs and state on screen, or type or paste your own logs")
 .verb("logs 1 1 2 / 1 1 / 1")
 .within(modes![Mode::Panes, Mode::Of(Pane::Lessons)])
 .refusal(hidden_in_role_play)
 .footer(26);
 
 pub(super) const RETURN: KeyBinding =
-    row(KeyGroup::Window, &[char_key('X', App::return_to_log_answers)], Always("answers"))
-        .help("return to the answers about your logs")
+    row(KeyGroup::Window, &[char_key('X', App::show_answers_now)], Always("answers"))
+        .id(BindingId::Answers)
+        .help("show the answers about the logs on screen: who can win, and what is safe")
         .leaves()
         .refusal(no_answers_to_show)
         .footer(2);
@@ -106,9 +107,8 @@ fn no_answers_to_show(view: &View<'_>) -> Option<&'static str> {
     if view.top_pane() == Some(Pane::Answers) {
         return Some("these are the answers: Enter plays the selected one");
     }
-    let has_answers = view.ui.answers.is_some() || view.ui.demonstrates_answer;
-    refuse_if(
-        !has_answers,
-        "there are no answers yet: press I to enter logs, or to use the current ones",
-    )
+    hidden_in_role_play(view).or(refuse_if(
+        view.hides_majority(),
+        "that could give the answer away: answer the question first",
+    ))
 }

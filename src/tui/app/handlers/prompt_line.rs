@@ -58,6 +58,8 @@ impl App {
         if let Some(prompt) = &mut self.ui.prompt {
             prompt.paste(text);
             self.completions_are_stale = true;
+        } else if self.ui.log_editor.is_some() {
+            self.paste_into_editor(text);
         } else if self.ui.opened_pane() == Some(Pane::Help) {
             self.paste_into_search(text)?;
         } else {
@@ -109,16 +111,12 @@ impl App {
         statements.chain(window_commands).collect()
     }
 
-    /// Handles Tab in the prompt: inserts the next completion or, for logs, chooses whether their answers are hidden.
+    /// Handles Tab in the prompt: inserts the next completion.
     pub fn complete(&mut self) {
         self.update_completions();
         let Some(prompt) = &mut self.ui.prompt else {
             return;
         };
-        if prompt.line_kind() == LineKind::Logs {
-            self.ui.preferences.hides_log_answers = !self.ui.preferences.hides_log_answers;
-            return;
-        }
         let is_completed = prompt.complete();
         if is_completed {
             return;
@@ -162,8 +160,7 @@ impl App {
         let Some(prompt) = &self.ui.prompt else { return };
         let kind = prompt.line_kind();
         let line = prompt.text().to_owned();
-        let input = prompt.input();
-        let plan = self.read_line(kind, &input);
+        let plan = self.read_line(kind, &line);
         let overlay_below = self.ui.top_pane().filter(|_| !matches!(plan, Ok(Plan::Help(_))));
         match plan.and_then(|plan| self.run_plan(plan)) {
             Ok(()) => {

@@ -1,15 +1,15 @@
-//! Handlers for the user's own logs: entering them, computing their answers, and running the requests of [`AnswersPane`].
+//! Computes the answers about logs, opens runs that start from them, and carries out the requests of [`AnswersPane`].
 
 use crate::raft::ids::NodeId;
-use crate::session::{OpenPlay, Simulation};
+use crate::session::{OpenPlay, Simulation, given_state};
 use crate::sim::cluster::Setup;
-use crate::sim::explain::logs::{Analysis, Answers, Logs};
-use crate::sim::play::parse_play;
+use crate::sim::explain::logs::{Analysis, Answers, Logs, caveats};
+use crate::sim::play::{parse_play, parse_play_with_defaults};
 use crate::tui::app::refusal::KeyResult;
 use crate::tui::log_answers::{AnswersPane, Canvas, Command, Request};
+use crate::tui::log_editor::LogEditor;
 use crate::tui::state::layout::below_heading;
-use crate::tui::state::prompt::{LINE_MAX, LineKind};
-use crate::tui::state::{App, PendingLogs, StatusTopic};
+use crate::tui::state::{App, LogsPurpose, PendingLogs, StatusTopic};
 
 const COMPUTING: &str = "computing the answers about these logs; Esc stops";
 
@@ -17,53 +17,90 @@ impl PendingLogs {
     /// If a saved run began with the user's own logs, starts analysing them again, because answers are not saved.
     pub(in crate::tui::app) fn of_saved_run(simulation: &Simulation) -> Option<Self> {
         let logs = simulation.own_logs.clone()?;
-        Some(Self { analysis: Analysis::new(logs), opens_run: false })
+        Some(Self { analysis: Analysis::new(logs), purpose: LogsPurpose::OwnLogs })
     }
 }
 
 impl App {
-    /// Opens the prompt for logs, with the current ones as a suggestion.
-    pub(in crate::tui::app) fn prompt_for_logs(&mut self) {
-        let entered_logs = self.ui.answers.as_deref().and_then(AnswersPane::current_logs);
-        let logs = entered_logs.cloned().or_else(|| Logs::of(self.simulation.view()));
-        let text = logs.as_ref().map(Logs::to_line);
-        self.ui.pause_clock();
-        let prompt = self.open_prompt(LineKind::Logs, "");
-        if let Some(text) = text.filter(|text| text.len() <= LINE_MAX) {
-            prompt.suggest(&text);
-        }
-    }
-
     /// Starts to compute the answers about these logs. The open run stays until they are complete.
     pub(in crate::tui::app) fn enter_logs(&mut self, text: &str) -> Result<(), String> {
-        self.analyse(Logs::parse(text).map_err(|error| error.to_string())?);
+        self.analyse(
+            Logs::parse(text).map_err(|error| error.to_string())?,
+            LogsPurpose::NewRun(None),
+        );
         Ok(())
     }
 
-    fn analyse(&mut self, logs: Logs) {
-        self.pending_logs = Some(PendingLogs { analysis: Analysis::new(logs), opens_run: true });
-        self.ui.say(COMPUTING);
+    pub(super) fn analyse(&mut self, logs: Logs, purpose: LogsPurpose) {
+        if !matches!(purpose, LogsPurpose::Editor) {
+            self.ui.say_about(StatusTopic::Analysis, COMPUTING);
+        }
+        self.pending_logs = Some(PendingLogs { analysis: Analysis::new(logs), purpose });
     }
 
     /// Does one slice of the work on the answers, and shows them if they are complete.
     pub(in crate::tui::app) fn continue_analysis(&mut self) {
         let is_complete =
             |pending: &mut PendingLogs| pending.analysis.advance(Analysis::SLICE).is_some();
-        let Some(PendingLogs { analysis, opens_run }) = self.pending_logs.take_if(is_complete)
-        else {
+        let Some(PendingLogs { analysis, purpose }) = self.pending_logs.take_if(is_complete) else {
             return;
         };
         let answers = analysis.finish();
-        if opens_run {
+        if self.ui.status_topic() == Some(StatusTopic::Analysis) {
             self.ui.clear_status();
+        }
+        match purpose {
+            LogsPurpose::Editor => {
+                if let Some(editor) = &mut self.ui.log_editor {
+                    editor.set_answers(answers);
+                }
+            }
+            LogsPurpose::NewRun(editor) => self.open_given_state(answers, editor),
+            LogsPurpose::OwnLogs => self.show_log_answers(answers),
+            LogsPurpose::Moment(moment) => {
+                let pane = AnswersPane::new(
+                    answers,
+                    self.simulation.setup(),
+                    self.ui.preferences.hides_log_answers,
+                );
+                self.ui.answers =
+                    Some(Box::new(pane.about(moment, caveats(&self.simulation.facts()))));
+                self.update_log_answers();
+            }
+        }
+    }
+
+    /// Opens a run that starts from the analysed logs. If they are an edit, it keeps the original's settings.
+    pub(super) fn open_given_state(&mut self, answers: Answers, editor: Option<Box<LogEditor>>) {
+        let original = editor.as_deref().and_then(LogEditor::original);
+        let play = match original {
+            Some(original) => parse_play_with_defaults(&answers.what_if_play(), &original.setup),
+            None => parse_play(&answers.start_play()),
+        };
+        if original.is_none_or(|original| original.is_typed) {
             // If no server could hold these logs, the play does not parse. Open an empty cluster; the answers explain
             // the problem.
-            let simulation = open_play_text(&answers.start_play());
             let nodes = answers.logs().by_server().count() as u64;
             let empty = |_| Simulation::new(Setup { nodes, ..Setup::textbook() });
-            self.switch_to(simulation.unwrap_or_else(empty));
+            self.switch_to(play.map_or_else(empty, given_state::open));
+            self.show_log_answers(answers);
+            return;
         }
-        self.show_log_answers(answers);
+        match play {
+            Ok(play) => {
+                self.switch_to(given_state::open(play));
+                self.ui.say_as_fallback(
+                    "this is the edited state: X shows its answers, u returns to the original run",
+                );
+            }
+            Err(error) => {
+                self.ui.warn(format!("servers cannot start like this: {}", error.fault));
+                self.ui.log_editor = editor.map(|mut editor| {
+                    editor.set_answers(answers);
+                    editor
+                });
+            }
+        }
     }
 
     /// Stops the work on the answers. Returns whether there was any.
@@ -97,13 +134,16 @@ impl App {
         }
     }
 
-    /// Tells the pane whether the run is at its start, and selects the server that the selected answer is about.
+    /// Tells the pane whether the run is at its moment, and selects the server that the selected answer is about.
     pub(in crate::tui::app) fn update_log_answers(&mut self) {
         let Some(pane) = &mut self.ui.answers else { return };
-        let is_at_start = self.simulation.history().is_at_start()
-            && !self.simulation.is_busy()
-            && !self.ui.is_running;
-        if let Some(server) = pane.update(is_at_start) {
+        let is_at_subject = match pane.moment() {
+            Some(moment) => self.simulation.history().is_at(moment),
+            None => given_state::own_logs(&self.simulation).is_some(),
+        };
+        if let Some(server) =
+            pane.update(is_at_subject && !self.simulation.is_busy() && !self.ui.is_running)
+        {
             self.ui.select(server, self.simulation.view().node_count());
         }
     }
@@ -121,7 +161,7 @@ impl App {
         let area = below_heading(self.layout.reading_area.unwrap_or_default());
         match pane.handle(command, Canvas { theme: &self.ui.preferences.theme, area }) {
             Some(Request::Play(text, selected)) => self.play_answer(&text, selected),
-            Some(Request::Analyse(logs)) => self.analyse(logs),
+            Some(Request::Analyse(logs)) => self.analyse(logs, LogsPurpose::NewRun(None)),
             Some(Request::Say(message)) => self.ui.say(message),
             None => {}
         }
@@ -134,7 +174,9 @@ impl App {
                 // answers again.
                 let has_same_start =
                     Logs::of(simulation.view()) == Logs::of(self.simulation.view());
-                let own_logs = self.simulation.own_logs.clone().filter(|_| has_same_start);
+                let own_logs = given_state::own_logs(&self.simulation)
+                    .filter(|it| has_same_start && !it.has_faults())
+                    .cloned();
                 self.switch_to(simulation);
                 self.simulation.own_logs = own_logs;
                 self.ui.demonstrates_answer = true;
@@ -148,28 +190,29 @@ impl App {
         }
     }
 
-    /// Returns to the start of the run with the user's logs, and shows their answers. What the user did in that run stays
-    /// as a branch.
-    pub(in crate::tui::app) fn return_to_log_answers(&mut self) {
-        if self.ui.demonstrates_answer {
-            let Some(index) = self.earlier_runs.iter().rposition(|run| run.ui.answers.is_some())
-            else {
-                self.ui.say(
-                    "the run with your logs is no longer open: press I, then Up to recall them",
-                );
-                return;
-            };
+    /// Shows the answers about the moment on screen, or returns to them from the play of an answer.
+    pub(in crate::tui::app) fn show_answers_now(&mut self) {
+        if self.ui.demonstrates_answer
+            && let Some(index) = self.earlier_runs.iter().rposition(|run| run.ui.answers.is_some())
+        {
             self.earlier_runs[index..].rotate_left(1);
             self.go_back_to_earlier_run();
         }
         self.simulation.stop();
         self.pause_for_text();
         self.ui.clear_status();
-        if let Err(error) = self.go_to_named("start") {
-            self.ui.warn(error);
-        }
-        if let Some(pane) = &mut self.ui.answers {
+        self.update_log_answers();
+        if let Some(pane) = self.ui.answers.as_mut().filter(|pane| pane.current_logs().is_some()) {
             pane.open();
+        } else if let Some(logs) = given_state::own_logs(&self.simulation) {
+            self.analyse(logs.clone(), LogsPurpose::OwnLogs);
+        } else {
+            match given_state::current_logs(&self.simulation) {
+                Ok(logs) => {
+                    self.analyse(logs, LogsPurpose::Moment(self.simulation.history().here()));
+                }
+                Err(reason) => self.ui.say(format!("there are no answers, because {reason}")),
+            }
         }
     }
 }

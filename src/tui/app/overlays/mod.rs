@@ -6,5 +6,6 @@ mod branches;
 mod help;
 mod lessons;
 mod log_answers;
+mod log_editor;
 mod rules;
 mod safety;

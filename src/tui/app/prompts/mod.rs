@@ -60,7 +60,7 @@ impl App {
                 self.ui.preferences.theme.palette = palette;
             }
             Plan::Help(search) => self.open_help_on(&search),
-            Plan::AskForLogs => self.prompt_for_logs(),
+            Plan::AskForLogs => self.open_log_editor(),
             Plan::Logs(text) => self.enter_logs(&text)?,
             Plan::Search(query) => self.start_text_search(&query)?,
             Plan::Mark(name) => self.mark(&name)?,

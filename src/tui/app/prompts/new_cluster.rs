@@ -3,10 +3,11 @@
 //! In *textbook mode*, each new cluster does only what Figure 2 of the paper says.
 
 use super::Plan;
-use crate::session::Simulation;
+use crate::session::{Simulation, given_state};
 use crate::sim::cluster::Setup;
 use crate::sim::explain::logs::Logs;
 use crate::sim::play::parse_play_with_defaults;
+use crate::sim::play::statement::Play;
 use crate::tui::state::{App, SERVERS_MAX};
 
 impl App {
@@ -31,11 +32,17 @@ impl App {
 
     pub(super) fn open_typed_cluster(&mut self, cluster: NewCluster) {
         let description = cluster.description;
-        let mut simulation = Simulation::new(cluster.setup);
+        let mut simulation = match cluster.start_play {
+            Some(play) => given_state::open(Play { setup: cluster.setup, ..play }),
+            None => Simulation::new(cluster.setup),
+        };
         simulation.own_logs = cluster.own_logs;
         self.switch_to(simulation);
         self.ui.is_textbook_mode = cluster.is_textbook_mode;
-        self.ui.say_as_fallback(format!("{description}: u goes back to the run before"));
+        self.ui.say_as_fallback(format!(
+            "{description}: u goes back to the run before{}",
+            cluster.advice
+        ));
     }
 
     /// Reads the settings after `:new`.
@@ -63,6 +70,11 @@ impl App {
                 cluster.setup.rules.with_preset_leader(current.rules.preset_leader());
             cluster.own_logs.clone_from(&self.simulation.own_logs);
             cluster.description.push_str(", from the same logs");
+            cluster.start_play = given_state::start_play(&self.simulation)
+                .filter(|it| !it.statements.is_empty())
+                .cloned();
+        } else if can_keep_logs && self.view().last_index().0 > 0 {
+            cluster.advice = ". To keep a run's logs, first press I and Enter in it";
         }
         Ok(Plan::NewCluster(Box::new(cluster)))
     }
@@ -81,7 +93,11 @@ fn defaults(is_textbook_mode: bool) -> Setup {
 pub(in crate::tui::app) struct NewCluster {
     /// For example, "a new cluster with `seed 7`".
     pub(super) description: String,
+    /// A sentence to append to a message about the current run, or nothing.
+    pub(super) advice: &'static str,
     setup: Setup,
+    /// The play whose crashes and cuts go with the initial logs.
+    start_play: Option<Play>,
     /// The user's own logs, if the cluster begins with them. Their answers are then shown again.
     own_logs: Option<Logs>,
     is_textbook_mode: bool,
@@ -109,6 +125,13 @@ impl NewCluster {
         if !header.is_empty() {
             description.extend([" with `", &header, "`"]);
         }
-        Ok(Self { description, setup: play.setup, own_logs: None, is_textbook_mode })
+        Ok(Self {
+            description,
+            advice: "",
+            start_play: None,
+            setup: play.setup,
+            own_logs: None,
+            is_textbook_mode,
+        })
     }
 }

@@ -30,7 +30,7 @@ impl App {
         if kind == LineKind::Client && (line.is_empty() || prompt.has_suggestion()) {
             preview.advice = format!("type {}", client::FORMS);
         }
-        if kind == LineKind::Logs || (line.is_empty() && kind != LineKind::Groups) {
+        if line.is_empty() && kind != LineKind::Groups {
             return preview;
         }
         if kind == LineKind::Command && repetitions(line) > REPETITIONS_MAX {
@@ -78,7 +78,7 @@ impl App {
             Plan::GoTo(Destination::Tick(tick)) => format!("goes to tick {tick}"),
             Plan::GoTo(Destination::Named(name)) => format!("goes to the moment `{name}`"),
             Plan::NewCluster(cluster) => {
-                format!("starts {}; u returns to this run", cluster.description)
+                format!("starts {}; u returns to this run{}", cluster.description, cluster.advice)
             }
             Plan::Speed(label) => format!("sets the speed to {label}"),
             Plan::Theme(palette) => format!("sets the colours to `{}`", palette.name()),

@@ -32,7 +32,6 @@ impl App {
                 self.read_groups(line).map_err(|error| self.suggest_key(line).unwrap_or(error))?
             }
             LineKind::GoTo => Plan::GoTo(moment::parse(line, self.simulation.view().now(), None)),
-            LineKind::Logs => Plan::Logs(line.to_owned()),
             LineKind::Search => Plan::Search(line.to_owned()),
             LineKind::Mark => Plan::Mark(line.trim().to_owned()),
             LineKind::Save | LineKind::Student => {

@@ -42,6 +42,7 @@ pub(crate) enum BindingId {
     Explain,
     Lessons,
     EnterLogs,
+    Answers,
     Stores,
     Invariants,
     Rules,

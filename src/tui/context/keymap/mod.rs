@@ -10,7 +10,9 @@ pub(crate) mod solution;
 
 use super::View;
 use crate::raft::ids::NodeId;
+use crate::session::given_state;
 use crate::sim::play::verbs::{Verb, verb_named};
+use crate::tui::log_editor::REMOVE_ROW;
 use crate::tui::state::prompt::{EDITS, Edit};
 use crate::tui::state::{App, Mode, released};
 use crate::tui::toolkit::input::{Key, name};
@@ -348,6 +350,10 @@ pub fn footer(view: &View<'_>) -> Vec<&'static KeyBinding> {
         // Esc could at most close an RPC's report, which disappears by itself. Other keys need the space more.
         rows.retain(|row| !row.is(BindingId::Close));
     }
+    let is_about_logs = view.simulation.own_logs.is_some()
+        || view.ui.demonstrates_answer
+        || given_state::start_play(view.simulation).is_some();
+    rows.retain(|row| is_about_logs || !row.is(BindingId::Answers));
     rows.sort_by_key(|row| row.rank);
     rows
 }
@@ -370,5 +376,6 @@ pub fn chords(view: &View<'_>) -> String {
         let editing_keys = EDITS.iter().map(|(key, _)| *key);
         names.extend(editing_keys.filter(|key| is_chord(*key)).map(name));
     }
+    names.extend(view.ui.log_editor.is_some().then(|| name(REMOVE_ROW)));
     names.join(" ")
 }

@@ -3,6 +3,5 @@
 pub(crate) mod advice;
 pub(crate) mod footer;
 pub(crate) mod header;
-mod logs_preview;
 pub(crate) mod prompt;
 pub(crate) mod status_line;

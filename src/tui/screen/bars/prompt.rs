@@ -1,7 +1,6 @@
 //! Prompt rendering: the line being typed, its preview or error right above it, and the completions, which cover the
 //! Why pane.
 
-use super::logs_preview;
 use crate::raft::text::visible;
 use crate::sim::play::verbs::verb_named;
 use crate::tui::context::View;
@@ -43,10 +42,6 @@ pub(crate) fn draw(view: &View<'_>, prompt: &Prompt, layout: &Layout, buffer: &m
     draw_text(view, prompt, &mut pen);
     for hint in key_hints(prompt, pen.room()) {
         pen.go_to_last(hint.offset).text(hint.text, theme.label());
-    }
-    if prompt.line_kind() == LineKind::Logs {
-        logs_preview::draw(view, prompt, &prompt.input(), layout, buffer);
-        return;
     }
     let lines = message_lines(prompt, theme, layout.footer.width.saturating_sub(2));
     let height = cells(lines.len()).min(MESSAGE_HEIGHT_MAX);

@@ -29,7 +29,12 @@ fn lines(status: &StatusLine, width: u16) -> Vec<String> {
     lines
 }
 
-pub(super) fn draw(status: &StatusLine, theme: &Theme, footer: Rect, buffer: &mut Buffer) {
+pub(in crate::tui::screen) fn draw(
+    status: &StatusLine,
+    theme: &Theme,
+    footer: Rect,
+    buffer: &mut Buffer,
+) {
     let style = if status.is_alarm { theme.lost().bold() } else { theme.loud() };
     let lines = lines(status, footer.width);
     let height = cells(lines.len());

@@ -5,7 +5,7 @@ use super::grid::{Column, Outline, Widths};
 use super::log_notes::LogNotes;
 use super::style::{TableKind, TableStyle};
 use super::table::{Row, Table};
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::LogPosition;
 use crate::sim::explain::logs::Logs;
 use crate::tui::context::{Target, View};
@@ -46,11 +46,7 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
     let is_marked = |server, index, term| {
         answers.is_some_and(|pane| pane.points_at(server, LogPosition { index, term }))
     };
-    let entry = |server: NodeId, index: Index| {
-        let (_, log) = logs.by_server().nth(server.slot())?;
-        let entry = log.entries.get(usize::try_from(index.prev().0).ok()?)?;
-        Some((entry.term, entry.command.as_ref().map(ToString::to_string).unwrap_or_default()))
-    };
+    let entry = |server, index| entry_at(logs, server, index);
     let terms = logs.terms();
     let last_index = |server: NodeId| Index(terms[server.slot()].len() as u64);
     let placed: Vec<_> = placed_rows(view, logs, area).collect();
@@ -59,7 +55,7 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
     let is_padded = false;
     let shape =
         CellShape::new(terms.iter().flatten().copied().max().unwrap_or_default(), is_padded);
-    let name_width = servers().map(|server| columns(&logs.name(server))).max().unwrap_or(0);
+    let name_width = servers().map(|server| columns(&row_name(logs, server))).max().unwrap_or(0);
     let logs_x = name_width.min(area.width / 3) + NAME_MARGINS;
     let lines = placed.first().map_or(1, |(_, lines)| lines.height);
     let shape = shape.for_lines(lines);
@@ -113,7 +109,7 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
             ))
         };
         let cells = grid.columns.iter().filter_map(cell).collect();
-        Row { name: logs.name(server), server: None, last_index: last_index(server), cells }
+        Row { name: row_name(logs, server), server: None, last_index: last_index(server), cells }
     };
     let rows = servers().map(row).collect();
     Table { area, style, grid, notes: LogNotes::default(), rows }.draw(view, buffer);
@@ -122,5 +118,18 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
         && let Some((_, lines)) = placed.iter().find(|(server, _)| *server == view.ui.selected)
     {
         Pen::on(buffer, *lines, 0, theme).symbol(theme.signs.selected, theme.loud());
+    }
+}
+
+/// The term and the command of an entry.
+fn entry_at(logs: &Logs, server: NodeId, index: Index) -> Option<(Term, String)> {
+    let entry = logs.log(server).entries.get(usize::try_from(index.prev().0).ok()?)?;
+    Some((entry.term, entry.command.as_ref().map(ToString::to_string).unwrap_or_default()))
+}
+
+fn row_name(logs: &Logs, server: NodeId) -> String {
+    match logs.log(server).outage {
+        Some(outage) => format!("{} {}", logs.name(server), outage.word()),
+        None => logs.name(server),
     }
 }

@@ -2,6 +2,7 @@
 
 use super::entry_text::cell_text;
 use crate::raft::ids::Index;
+use crate::session::given_state;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::logs::Logs;
 use crate::tui::context::View;
@@ -15,9 +16,9 @@ const INDEXES_MAX: u64 = 200;
 const COMMAND_WIDTH: u16 = 16;
 
 pub(crate) fn slide(view: &View<'_>) -> Slide {
-    match &view.simulation.own_logs {
-        Some(logs) if view.simulation.history().is_at_start() => of_given_logs(logs, view.theme),
-        _ => of_servers(view),
+    match given_state::own_logs(view.simulation) {
+        Some(logs) => of_given_logs(logs, view.theme),
+        None => of_servers(view),
     }
 }
 

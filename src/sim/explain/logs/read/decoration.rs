@@ -5,7 +5,8 @@ use super::labels::is_server_id;
 use super::tokens::{Token, is_blank, starts_with_digit, tokens};
 use crate::raft::text::is_unseen;
 
-pub(super) const LINE_ENDS: [char; 5] = ['\n', '\r', '\u{b}', '\u{c}', '\u{2028}'];
+pub(in crate::sim::explain::logs) const LINE_ENDS: [char; 5] =
+    ['\n', '\r', '\u{b}', '\u{c}', '\u{2028}'];
 
 pub(super) fn strip(text: &str) -> String {
     let text = without_line_prefix(&normalized(text));
@@ -18,7 +19,7 @@ pub(super) fn strip(text: &str) -> String {
 }
 
 /// Replaces the characters that slides, PDFs and spreadsheets use with plain ones.
-pub(super) fn normalized(text: &str) -> String {
+fn normalized(text: &str) -> String {
     let text =
         text.replace("\r\n", "\n").replace("```", "# ").replace("n/a", "-").replace("N/A", "-");
     let mut plain = String::new();
@@ -49,7 +50,10 @@ pub(super) fn normalized(text: &str) -> String {
             '、' => plain.push(','),
             '←' => plain.push_str("<-"),
             '→' => plain.push(':'),
-            '₀'..='₉' => plain.extend(char::from_digit(offset_from('₀'), 10)),
+            // `1₂` is not 12, so that subscript stays and is refused.
+            '₀'..='₉' if !text[..position].ends_with(|last: char| last.is_ascii_digit()) => {
+                plain.extend(char::from_digit(offset_from('₀'), 10));
+            }
             '！'..='～' => plain.extend(char::from_u32(u32::from('!') + offset_from('！'))),
             '"' | '\'' | '“' | '”' | '`' | '*' | '•' => {}
             _ if character.is_whitespace() => plain.push(' '),

@@ -1,6 +1,6 @@
 //! Interprets the label before a log: whether it names one server or several, and whether that server is the leader.
 
-use super::LogsError;
+use super::Refusal;
 use super::rows::{Row, is_lone_command};
 use super::tokens::is_number;
 use crate::raft::ids::{NodeId, Term};
@@ -43,9 +43,7 @@ pub(super) const LOG_CAPTIONS: [&str; 5] =
 const LEADER_WORDS: [&str; 11] =
     ["leader", "new", "current", "elected", "the", "for", "in", "of", "at", "term", "t"];
 /// Words that say that a server is not the leader now.
-const NEGATIONS: [&str; 11] = [
-    "not", "non", "old", "former", "previous", "ex", "stale", "deposed", "crashed", "dead", "down",
-];
+const NEGATIONS: [&str; 8] = ["not", "non", "old", "former", "previous", "ex", "stale", "deposed"];
 
 /// The way in which a label names a server. The servers of one text are usually named in the same way, or by role.
 #[derive(Clone, PartialEq, Eq)]
@@ -157,11 +155,24 @@ pub(super) fn is_plural(label: &str) -> bool {
     label.split(' ').any(|word| plurals.contains(&bare(word).as_str()))
 }
 
-/// Whether a label could be meant as a range or a list, such as `S2-S12` or `Ann&Bob`.
-pub(super) fn may_be_plural(label: &str) -> bool {
-    label.trim_end_matches('+').contains(['&', '+'])
-        || label.split(['-', '.']).filter(|name| is_server_id(name)).count() > 1
-        || words_of(label).iter().any(|word| is_plural(word))
+/// Whether a label may be a heading, a role or a variable, instead of a server's name.
+pub(in crate::sim::explain::logs) fn is_reserved(label: &str) -> bool {
+    let stems = ["leader", "commit", "applied", "vote", "index", "term", "majority"];
+    is_caption(label)
+        || is_role(label)
+        || is_plural(label)
+        || means_down(label)
+        || stems.iter().any(|stem| label.to_lowercase().contains(stem))
+}
+
+fn means_down(word: &str) -> bool {
+    ["crashed", "down", "dead", "offline", "failed"].contains(&bare(word.trim()).as_str())
+}
+
+/// Whether a label or a remark says that the server is down.
+pub(super) fn is_down(row: &Row) -> bool {
+    let clauses = row.remarks.iter().flat_map(|remark| remark.split(','));
+    clauses.chain(row.label.iter().flat_map(|label| label.split(' '))).any(means_down)
 }
 
 /// The runs of letters and the runs of digits in a text, in lower case.
@@ -187,7 +198,7 @@ pub(super) fn stated_leaders(
     rows: &[&Row],
     logs: &[GivenLog],
     ignored: &mut Vec<String>,
-) -> Result<Vec<StatedLeader>, LogsError> {
+) -> Result<Vec<StatedLeader>, Refusal> {
     let has_only_leader_words = |remark: &&str| {
         words_of(remark).iter().all(|word| is_number(word) || LEADER_WORDS.contains(&word.as_str()))
     };
@@ -206,9 +217,11 @@ pub(super) fn stated_leaders(
             .map(String::as_str)
             .chain(clauses())
             .any(|word| NEGATIONS.contains(&bare(word).as_str()));
-        let is_leader = words.iter().any(|word| word == "leader") && !is_negated;
+        let is_leader = words.iter().any(|word| word == "leader") && !is_negated && !is_down(row);
         let is_understood = |clause: &str| {
             bare(clause).trim_end_matches('s') == "follower"
+                || means_down(clause)
+                || (is_down(row) && bare(clause) == "leader")
                 || (is_leader && has_only_leader_words(&clause))
         };
         ignored.extend(

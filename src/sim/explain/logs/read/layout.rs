@@ -1,11 +1,10 @@
 //! Decides which rows are logs, and which are titles or headers of indexes. It compares each row with the others.
 
-use super::LogsError;
+use super::Refusal;
 use super::labels::{
     SERVER_NOUNS, Style, bare, is_caption, is_familiar, is_plural, is_role, is_server_id,
-    may_be_plural, shared_names,
+    shared_names,
 };
-use super::quotes::{excerpt, quote};
 use super::rows::{Cell, Row};
 use crate::sim::explain::logs::given::SERVERS_MAX;
 use std::ops::Range;
@@ -25,7 +24,7 @@ pub(super) fn find_logs(
     followers_line: Option<usize>,
     ignored: &mut Vec<String>,
     notes: &mut Vec<String>,
-) -> Result<Option<Header>, LogsError> {
+) -> Result<Option<Header>, Refusal> {
     for row in rows.iter_mut().skip_while(|row| row.cells.is_empty()).skip(1) {
         row.is_in_body = true;
     }
@@ -35,7 +34,7 @@ pub(super) fn find_logs(
         ignored.extend(rows.remove(0).label);
     }
     join_blocks(rows, followers_line);
-    expand_shared_rows(rows, notes);
+    expand_shared_rows(rows);
     let header = take_header(rows, ignored)?;
     if let Some(Gap { line, longest_line, is_deliberate }) = gap {
         // A gap is an error only if the longest row was a header of indexes, and so is no longer in `rows`.
@@ -43,7 +42,7 @@ pub(super) fn find_logs(
             let message = format!(
                 "a column of line {longest_line} is empty here, but a log cannot have gaps"
             );
-            return Err(LogsError::at(line, message));
+            return Err(Refusal::at(line, message));
         }
         notes.push(format!(
             "The spacing of line {line} was ignored, because a log cannot have gaps."
@@ -58,7 +57,7 @@ pub(super) fn find_logs(
 
 /// Copies a row for each server that its label names. Real ranges do not overlap, so if both `a-b` and `a-c` occur,
 /// each is the name of one server.
-fn expand_shared_rows(rows: &mut Vec<Row>, notes: &mut Vec<String>) {
+fn expand_shared_rows(rows: &mut Vec<Row>) {
     let labels: Vec<_> =
         rows.iter().filter_map(|row| row.label.clone()).take(SERVERS_MAX + 1).collect();
     let has_sibling = |label: &str| {
@@ -74,53 +73,11 @@ fn expand_shared_rows(rows: &mut Vec<Row>, notes: &mut Vec<String>) {
             .filter(|label| !has_sibling(label) && !is_caption(label))
             .unwrap_or_default();
         if let Some(names) = shared_names(label) {
-            // A list is clear, but a range could also be a name.
-            if label.contains('-') {
-                notes.push(format!(
-                    "{} was read as {} servers with the same log.",
-                    quote(label),
-                    names.len()
-                ));
-            }
             rows.extend(names.into_iter().map(|name| Row { label: Some(name), ..row.clone() }));
         } else {
-            if may_be_plural(label) {
-                notes.push(format!("{} was read as one server.", quote(label)));
-            }
             rows.push(row);
         }
     }
-}
-
-/// Notes on labels, or missing labels, that the user may have meant differently.
-pub(super) fn notes(rows: &[Row], followers_line: Option<usize>) -> Vec<String> {
-    let mut notes = Vec::new();
-    for (position, row) in rows.iter().enumerate().filter(|(_, row)| row.is_blank()) {
-        // In `S1 S2 1`, both labels could be meant for one log.
-        let may_share_log =
-            !row.has_colon && rows.get(position + 1).is_some_and(|next| next.line == row.line);
-        if let Some(label) = &row.label
-            && (may_share_log
-                || rows.iter().filter(|other| other.style() == row.style()).count() == 1)
-        {
-            notes.push(format!(
-                "{} has no entries beside it, so it was read as an empty log.",
-                quote(label)
-            ));
-        }
-    }
-    let is_bare_table = rows.iter().all(|row| row.label.is_none() && !row.has_brackets)
-        && rows.is_sorted_by(|above, below| above.line < below.line);
-    if is_bare_table && first_column_counts_up(&rows.iter().collect::<Vec<_>>()) {
-        notes.push("The first column was read as terms. If it numbers the servers, write labels such as `s1:`.".to_owned());
-    }
-    if followers_line.is_some() && rows.iter().filter(|row| row.label.is_none()).count() == 1 {
-        notes.push(
-            "`followers` was read as one server. For several, write a label such as `s2-s5:`."
-                .to_owned(),
-        );
-    }
-    notes
 }
 
 /// Whether every log must have a label. Figures often label only the leader, so this is true only if another log has
@@ -243,7 +200,7 @@ fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>) {
 }
 
 /// The first number of a row whose numbers are consecutive.
-pub(super) fn first_index(row: &Row) -> Option<u64> {
+fn first_index(row: &Row) -> Option<u64> {
     first_if_consecutive(row.cells.iter().map(|cell| cell.digits.as_str()))
 }
 
@@ -293,7 +250,7 @@ fn clear_corner(rows: &mut [Row]) -> Option<String> {
 }
 
 /// Removes a spreadsheet's empty rows. Without labels, such a row could also be an empty log.
-fn remove_blank_rows(rows: &mut Vec<Row>) -> Result<(), LogsError> {
+fn remove_blank_rows(rows: &mut Vec<Row>) -> Result<(), Refusal> {
     let is_blank = |row: &Row| row.label.is_none() && row.is_blank();
     if rows.iter().all(|row| row.label.is_none() || row.has_caption())
         && let Some(row) = rows.iter().find(|row| is_blank(row))
@@ -319,22 +276,7 @@ fn first_column_counts_up(rows: &[&Row]) -> bool {
     rows.len() > 1 && first_if_consecutive(column).is_some_and(|first| first <= 1)
 }
 
-/// Whether the first line has no label or an unusual one, counts from 1, and is at least as long as every other line.
-pub(super) fn may_be_header(rows: &[Row]) -> bool {
-    let [first, second, ..] = rows else { return false };
-    let is_outlier = first.style() != Some(Style::Role)
-        && rows[1..].iter().all(|row| row.style() != first.style());
-    (first.style().is_none_or(|style| style == Style::Other) || is_outlier)
-        && second.line > first.line
-        && first.cells.len() > if is_outlier { 1 } else { 2 }
-        && first_index(first) == Some(1)
-        && rows.iter().all(|row| row.cells.len() <= first.cells.len())
-}
-
-fn take_header(
-    rows: &mut Vec<Row>,
-    ignored: &mut Vec<String>,
-) -> Result<Option<Header>, LogsError> {
+fn take_header(rows: &mut Vec<Row>, ignored: &mut Vec<String>) -> Result<Option<Header>, Refusal> {
     ignored.extend(clear_corner(rows));
     let [first, second, ..] = &rows[..] else { return Ok(None) };
     let is_header_in_line = needs_labels(rows)
@@ -370,13 +312,21 @@ fn take_header(
     Ok(Some(Header { first, count: header.cells.len(), indent }))
 }
 
-fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
+fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), Refusal> {
     let Some(first) = rows.first() else {
-        return Err(LogsError::at(1, "there are no logs; write them like `1 1 2 / 1 1 / 1`"));
+        return Err(Refusal::at(1, "there are no logs"));
     };
     rows.iter().try_for_each(Row::check_label)?;
     for row in rows {
-        check_names_one_server(row, rows)?;
+        if row.label.is_none()
+            && needs_labels(rows)
+            && rows.iter().any(|it| it.has_colon && is_server_name(it))
+        {
+            return Err(row.error("other logs have a label, but this one has none"));
+        }
+        if !names_one_server(row, rows) {
+            return Err(row.unreadable());
+        }
         let indent = header.map_or(0, |header| header.indent) + usize::from(row.label.is_none());
         let starts_earlier = |other: &Row| {
             !other.cells.is_empty() && other.label.is_some() && other.indent < row.indent
@@ -399,14 +349,13 @@ fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), LogsError> {
         return Err(followers[0].error("the number after `follower` could be its name or a term; write a label such as `follower 1:`"));
     }
     if rows.iter().all(Row::is_blank) {
-        return Err(first
-            .error("there are only labels; write logs like `s1: 1 1 2`, or `-` for an empty one"));
+        return Err(first.unreadable());
     }
     Ok(())
 }
 
-fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
-    let label = excerpt(row.label.as_deref().unwrap_or_default());
+/// Whether a row is clearly the log of one server.
+fn names_one_server(row: &Row, rows: &[Row]) -> bool {
     let is_other_kind = |other: &Row| {
         other.has_familiar_label() && row.style() != Some(Style::Role) && !row.has_familiar_label()
     };
@@ -416,37 +365,19 @@ fn check_names_one_server(row: &Row, rows: &[Row]) -> Result<(), LogsError> {
         && !is_server_name(row)
         && !((row.has_colon || row.has_familiar_label()) && row.style() == Some(Style::Role))
         && rows.iter().filter(is_alike).count() == 1;
-    if row.label.as_deref().is_some_and(is_plural) {
-        return Err(row.error(format!(
-            "{label} seems to stand for several servers; name them like `s2-s4:`"
-        )));
-    }
-    if row.is_blank() && (is_outlier || rows.iter().any(is_other_kind)) {
-        return Err(row.error(format!(
-            "{label} could be a title or a server; remove it, or write `-` for its empty log"
-        )));
-    }
+    let may_be_title = row.is_blank() && (is_outlier || rows.iter().any(is_other_kind));
     // Empty logs that fill up a cluster may have any names, as in `Ann: 1 / S2: - / S3: -`.
     let others = rows.iter().filter(|other| other.line != row.line || !other.cells.is_empty());
-    if row.label.is_some() && others.filter(|other| is_other_kind(other)).count() > 1 {
-        return Err(row.error(format!(
-            "{label} is unlike the other labels; remove this line, or label it like them"
-        )));
-    }
-    if row.is_blank() && !row.remarks.iter().all(|remark| is_role(remark) || is_server_id(remark)) {
-        return Err(row.error(format!(
-            "{label} has only a remark; write its terms, or `-` for an empty log"
-        )));
-    }
-    if row.has_caption() {
-        return Err(row.error(format!("{label} names no server; write a label such as `s1:`")));
-    }
-    // A row without a label may be the rest of the line above.
-    if needs_labels(rows) && row.label.is_none() {
-        let label = excerpt(rows.iter().find_map(|row| row.label.as_deref()).unwrap_or_default());
-        return Err(row.error(format!(
-                "{label} was read as a label, but some logs have none; write logs like `A: 1 1 2 / B: 1 / C: -`"
-            )));
-    }
-    Ok(())
+    let has_odd_label = match &row.label {
+        Some(label) => {
+            is_plural(label)
+                || row.has_caption()
+                || others.filter(|other| is_other_kind(other)).count() > 1
+        }
+        // The row may be the rest of the line above.
+        None => needs_labels(rows),
+    };
+    let has_only_remark =
+        row.is_blank() && !row.remarks.iter().all(|remark| is_role(remark) || is_server_id(remark));
+    !(may_be_title || has_odd_label || has_only_remark)
 }

@@ -1,10 +1,9 @@
 //! The first step of parsing logs: splits the text into *pieces*, which usually hold one log each.
 
 use super::labels::{bare, shared_label};
-use super::quotes::excerpt;
 use super::tokens::{Token, is_blank, is_number, starts_with_digit, tokens};
 use super::variables::{Variables, has_only_markers, is_marker};
-use super::{LogsError, decoration};
+use super::{Refusal, decoration};
 
 pub(super) const OPENING: [char; 3] = ['[', '{', '('];
 pub(super) const CLOSING: [char; 3] = [']', '}', ')'];
@@ -45,7 +44,7 @@ pub(super) fn pieces(
     bars: Bars,
     variables: &mut Variables,
     ignored: &mut Vec<String>,
-) -> Result<Vec<Piece>, LogsError> {
+) -> Result<Vec<Piece>, Refusal> {
     let text = without_outer_object(without_zero_fractions(decoration::strip(text)));
     let (rulers, mut lines): (Vec<_>, Vec<_>) =
         lines(&text, variables, ignored).into_iter().partition(|line| is_ruler(&line.text));
@@ -54,6 +53,9 @@ pub(super) fn pieces(
         join_pairs(&mut lines, '/');
     }
     join_pairs(&mut lines, ',');
+    if let [line] = &mut lines[..] {
+        split_logs_at_commas(&mut line.text);
+    }
     let is_table = (lines.len() > 1 || bars == Bars::BetweenCells)
         && !lines.iter().any(|line| has_several_logs(&line.text));
     let separators: &[char] = if is_table { &['/'] } else { &['/', '|', ';'] };
@@ -77,7 +79,7 @@ pub(super) fn pieces(
         for part in text.split(separators) {
             if part.trim().is_empty() && part != text {
                 let message = "a separator has no log beside it; write `-` for an empty log";
-                return Err(LogsError::at(line.number, message));
+                return Err(Refusal::at(line.number, message));
             }
             if let Some(last) = pieces.last_mut().filter(|_| has_only_markers(part)) {
                 last.tokens.push(Token::Remark(part.replace(['(', ')'], "")));
@@ -99,7 +101,7 @@ pub(super) fn pieces(
 
 /// Appends each line that has only variables to the log above it. After the last log, such a line could also apply to
 /// all servers, so it is an error unless it is indented or an earlier log has such a line too.
-fn join_variables(lines: &mut Vec<Line>) -> Result<(), LogsError> {
+fn join_variables(lines: &mut Vec<Line>) -> Result<(), Refusal> {
     let end_of_logs = lines.iter().rposition(|line| !has_only_markers(&line.text));
     let begins_with_variables = lines.first().is_some_and(|line| has_only_markers(&line.text));
     let mut is_about_one_log = end_of_logs == Some(0) && !lines[0].text.contains('/');
@@ -112,11 +114,9 @@ fn join_variables(lines: &mut Vec<Line>) -> Result<(), LogsError> {
         is_about_one_log |= Some(position) < end_of_logs || line.indent > above.indent;
         // If the text begins with variables, each such line could instead belong to the log below it.
         if !is_about_one_log || (begins_with_variables && line.indent <= above.indent) {
-            let message = format!(
-                "it is unclear which server {} is about; write a server's variables beside its log",
-                excerpt(&line.text)
-            );
-            return Err(LogsError::at(line.number, message));
+            let message =
+                "it is unclear which server this is about, so put variables beside their log";
+            return Err(Refusal::at(line.number, message));
         }
         above.text.truncate(above.text.trim_end_matches([' ', ',', ';']).len());
         above.text.push(' ');
@@ -264,6 +264,24 @@ fn join_pairs(lines: &mut [Line], separator: char) {
     }
     for line in lines {
         line.text = line.text.replace(separator, ":");
+    }
+}
+
+/// Rewrites `1 1 2, 1 1` and `[1 1 2, 1 1]` with slashes. If spaces separate the entries, commas separate the logs.
+fn split_logs_at_commas(line: &mut String) {
+    let text = line.trim();
+    let inner =
+        text.strip_prefix(OPENING).and_then(|rest| rest.strip_suffix(CLOSING)).unwrap_or(text);
+    let logs: Vec<_> = inner.trim_end_matches([',', ' ']).split(',').collect();
+    let is_entry =
+        |word: &str| is_number(word.split(':').next().unwrap_or(word)) && !word.ends_with(':');
+    let is_log = |log: &&str| is_blank(log.trim()) || log.split_whitespace().all(is_entry);
+    if logs.len() > 1
+        && !inner.contains(['/', ';', '|'])
+        && logs.iter().all(is_log)
+        && logs.iter().any(|log| log.trim().contains(' '))
+    {
+        *line = logs.join("/");
     }
 }
 

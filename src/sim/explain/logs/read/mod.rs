@@ -1,4 +1,4 @@
-//! Reads logs as people type them, or paste them from slides, exams, spreadsheets and Markdown.
+//! Guesses the meaning of logs as people type them, or paste them from slides, exams, spreadsheets and Markdown.
 //!
 //! 1. [`lines`] removes [`decoration`] and [`variables`], and splits the text into pieces that usually hold one log each.
 //! 2. [`tokens`] splits each piece, and [`records`] groups the tokens of entries that have several fields.
@@ -7,13 +7,12 @@
 //! 5. This file decides whether each digit is a term, and which label is which server.
 //! 6. [`state`] gives each server the values of its variables.
 //!
-//! Text with two plausible readings is an error, or gets a note that says which one was chosen.
+//! Every result is shown as a guess. This reader gets no further notations: see [`super::notation`] for the strict one.
 
 mod decoration;
 mod labels;
 mod layout;
 mod lines;
-mod quotes;
 mod records;
 mod rows;
 mod state;
@@ -21,57 +20,45 @@ mod state_table;
 mod tokens;
 mod variables;
 
+use super::faults::Outage;
 use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, GivenState, Logs, StatedLeader, TERM_MAX};
 
+use super::parse::quote;
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::event::words::{count, entries};
 use layout::Header;
 use lines::{Bars, Piece};
-use quotes::{excerpt, quote};
 use rows::Row;
-use thiserror::Error;
 use variables::{Name, Variables};
 
-/// Enough for the most entries, each with the longest command.
-const TEXT_BYTES_MAX: usize = 100_000;
+pub(super) use decoration::LINE_ENDS;
+pub(super) use labels::is_reserved;
 
-/// Why a text cannot be read as logs.
-#[derive(Clone, PartialEq, Eq, Debug, Error)]
-#[error("line {line}: {message}")]
-pub struct LogsError {
-    line: usize,
-    message: String,
+/// A line that cannot be read, with the reason if it is certain.
+pub(super) struct Refusal {
+    pub(super) line: usize,
+    pub(super) reason: Option<String>,
 }
 
-impl LogsError {
-    fn at(line: usize, message: impl Into<String>) -> Self {
-        Self { line, message: message.into() }
+impl Refusal {
+    fn at(line: usize, reason: impl Into<String>) -> Self {
+        Self { line, reason: Some(reason.into()) }
     }
 }
 
-impl Logs {
-    /// Reads one log per line, or logs separated by `/`, `;` or `|`. A server's variables may stand beside its log.
-    pub fn parse(text: &str) -> Result<Self, LogsError> {
-        if text.len() > TEXT_BYTES_MAX {
-            let message = format!(
-                "the text has more than {TEXT_BYTES_MAX} bytes, which is too long for logs"
-            );
-            return Err(LogsError::at(1, message));
-        }
-        state_table::check(text)?;
-        let may_be_table = text.contains("```") || text.contains('│');
-        match parse_with(text, Bars::BetweenLogs) {
-            Err(error) if may_be_table => parse_with(text, Bars::BetweenCells).or(Err(error)),
-            result => result,
-        }
+/// Reads one log per line, or logs separated by `/`, `;` or `|`. A server's variables may stand beside its log.
+pub(super) fn guess(text: &str) -> Result<Logs, Refusal> {
+    state_table::check(text)?;
+    let may_be_table = text.contains("```") || text.contains('│');
+    match parse_with(text, Bars::BetweenLogs) {
+        Err(error) if may_be_table => parse_with(text, Bars::BetweenCells).or(Err(error)),
+        result => result,
     }
 }
 
 /// Parses the text. `term 2` is read as a server's current term, unless the text writes its log entries that way.
-fn parse_with(text: &str, bars: Bars) -> Result<Logs, LogsError> {
-    let read = |variables: &mut Variables| {
-        read_logs(text, bars, variables).map_err(|error| error.quoting(text, variables))
-    };
+fn parse_with(text: &str, bars: Bars) -> Result<Logs, Refusal> {
+    let read = |variables: &mut Variables| read_logs(text, bars, variables);
     let mut variables = Variables::with_bare_terms();
     let with_terms = read(&mut variables);
     if variables.found.iter().all(|variable| variable.name != Name::Term) {
@@ -96,7 +83,7 @@ fn spells_out_entries(text: &str, as_state: &Logs, as_entries: &Logs) -> bool {
     as_state != as_entries && (loses_log || has_word_for_each)
 }
 
-fn read_logs(text: &str, bars: Bars, variables: &mut Variables) -> Result<Logs, LogsError> {
+fn read_logs(text: &str, bars: Bars, variables: &mut Variables) -> Result<Logs, Refusal> {
     let mut ignored = Vec::new();
     let pieces = lines::pieces(text, bars, variables, &mut ignored)?;
     let plain = Reading::of(&pieces, variables, ignored.clone());
@@ -120,25 +107,16 @@ impl Reading {
     fn or_likelier(self, with_fields: Option<Self>) -> Logs {
         let mut entries = self.logs.servers.iter().flat_map(|log| &log.entries);
         let has_commands = entries.any(|entry| entry.command.is_some());
-        let (mut logs, note) = match with_fields {
-            Some(other) if other.logs.servers == self.logs.servers => return other.logs,
-            Some(other) if has_commands && self.has_evident_indexes(&other) => (
-                other.logs,
-                "Each entry was read as an index and a term. For a term and a command, write `1:cmd=t2`.",
-            ),
-            _ if has_commands => (
-                self.logs,
-                "Each entry was read as a term and a command. If that is wrong, write only the terms.",
-            ),
-            Some(other) if other.logs.terms() == self.logs.terms() => return other.logs,
-            Some(other) => (
-                other.logs,
-                "Each pair of brackets was read as one entry. If they are logs, write them like `1 1 / 1 2`.",
-            ),
-            None => return self.logs,
-        };
-        logs.reading_notes.push(note.to_owned());
-        logs
+        match with_fields {
+            Some(other)
+                if !has_commands
+                    || other.logs.servers == self.logs.servers
+                    || self.has_evident_indexes(&other) =>
+            {
+                other.logs
+            }
+            _ => self.logs,
+        }
     }
 
     /// Whether the first number of each entry is clearly an index. It is if these numbers start at 0 or 1, or if
@@ -154,7 +132,7 @@ impl Reading {
         pieces: &[Piece],
         variables: &Variables,
         mut ignored: Vec<String>,
-    ) -> Result<Self, LogsError> {
+    ) -> Result<Self, Refusal> {
         let mut rows = Vec::new();
         for piece in pieces {
             rows.extend(rows::rows(piece, pieces.len() == 1)?);
@@ -166,7 +144,6 @@ impl Reading {
             pieces.iter().find(|piece| piece.mentions_followers()).map(|piece| piece.line);
         let mut notes = Vec::new();
         let header = layout::find_logs(&mut rows, followers_line, &mut ignored, &mut notes)?;
-        notes.extend(layout::notes(&rows, followers_line));
         let first_own_index = records::resolve(&mut rows, &mut notes)?;
         let first_index = first_own_index.or(header.as_ref().map(|header| header.first));
         let splits_digits = splits_digits(&rows);
@@ -176,7 +153,12 @@ impl Reading {
             let entries =
                 read_entries(row, splits_digits, header.as_ref(), first_index.unwrap_or(1))?;
             let label = row.label.clone().map(|label| label + &row.label_suffix);
-            logs.push(GivenLog { label, entries, state: GivenState::default() });
+            logs.push(GivenLog {
+                label,
+                entries,
+                state: GivenState::default(),
+                outage: labels::is_down(row).then_some(Outage::Down),
+            });
         }
         let leaders = labels::stated_leaders(&ordered, &logs, &mut ignored)?;
         let leader = current_leader(&leaders);
@@ -190,11 +172,9 @@ impl Reading {
         }
         if let Some(first) = first_index {
             notes.extend(start_at_one(&mut logs, first, header.is_some()));
-        } else {
-            notes.extend(ambiguity_note(&rows, splits_digits).map(str::to_owned));
         }
         let assumed_entries = first_index.unwrap_or(1).saturating_sub(1);
-        let mut logs = Logs { servers: logs, leader, reading_notes: notes, assumed_entries };
+        let mut logs = Logs { leader, reading_notes: notes, assumed_entries, ..Logs::new(logs) };
         let state_notes = state::assign(&mut logs, &ordered, first_index == Some(0), &mut ignored)?;
         ignored.extend(variables.unused(rows.iter().flat_map(|row| &row.variables)));
         ignored.dedup();
@@ -212,42 +192,6 @@ fn current_leader(leaders: &[StatedLeader]) -> Option<StatedLeader> {
     let latest = leaders.iter().max_by_key(|leader| leader.term)?;
     let is_earlier = |other: &StatedLeader| other.term.is_some() && other.term < latest.term;
     leaders.iter().all(|other| other == latest || is_earlier(other)).then_some(*latest)
-}
-
-/// Says how logs without indexes were read, if they could also mean something else.
-fn ambiguity_note(rows: &[Row], splits_digits: bool) -> Option<&'static str> {
-    let cells = || rows.iter().flat_map(|row| &row.cells);
-    let widths = || cells().map(|cell| cell.digits.len());
-    let mut commands = cells().filter_map(|cell| cell.command.as_ref());
-    let counts_up = |row: &Row| match layout::first_index(row) {
-        Some(first) => row.has_commands() || (row.has_brackets && first == 1),
-        None => row.cells.is_empty(),
-    };
-    let may_be_pair = |row: &Row| {
-        row.has_brackets && row.label.is_none() && row.cells.len() == 2 && row.line == rows[0].line
-    };
-    if splits_digits
-        && widths().max() == Some(2)
-        && widths().filter(|width| *width == 2).count() > 1
-    {
-        Some("Each digit was read as a term. Write `[12]` for one entry from term 12.")
-    } else if layout::may_be_header(rows) && rows[0].label.is_none() {
-        Some(
-            "The first line was read as s1's log. If it is a header of indexes, label the other lines.",
-        )
-    } else if layout::may_be_header(rows) {
-        Some("The first line was read as a log. If it is a header of indexes, label it `index:`.")
-    } else if commands.any(|command| ["t", "term"].contains(&command.key.as_str())) {
-        Some(
-            "An entry like `3:t=2` was read as term 3 and a command. Write `3:t2` for index 3 and term 2.",
-        )
-    } else if rows.iter().all(counts_up) && rows.iter().any(|row| row.cells.len() > 2) {
-        Some("The numbers were read as terms, although they count up like indexes.")
-    } else if rows.len() > 1 && rows.iter().all(may_be_pair) {
-        Some("Each pair was read as a log. If the pairs are entries, put a label before each log.")
-    } else {
-        None
-    }
 }
 
 /// Whether each digit is a term, as in `1122/112`. That does not apply to `10` or `[12]`.
@@ -275,7 +219,7 @@ fn splits_digits(rows: &[Row]) -> bool {
 }
 
 /// Orders the rows so that a label such as `S3` becomes server 3. If the labels count from 0, `S0` becomes server 1.
-fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, LogsError> {
+fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, Refusal> {
     let number_of = |row: &Row| -> Option<usize> {
         // The number in `leader for term 8` is not a server's.
         let name = row.label.as_ref().filter(|name| !name.to_lowercase().contains("term"))?;
@@ -295,16 +239,17 @@ fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, LogsError> {
             }
         };
         if rows[..position].iter().any(is_same) {
-            return Err(row.error(format!(
-                "{} was read as a label, but it names a server that already has a log",
-                excerpt(label)
-            )));
+            return Err(if row.has_colon {
+                row.error("two logs have the same label or number")
+            } else {
+                row.unreadable()
+            });
         }
         let Some(number) = number_of(row) else { continue };
         let Some(slot) = slots.get_mut(number - lowest) else {
             return Err(row.error(format!(
                 "there is a log for {}, but you gave only {}; list every server, with `-` for an empty log",
-                excerpt(label),
+                quote(label),
                 count(rows.len() as u64, "log", "logs")
             )));
         };
@@ -319,7 +264,7 @@ fn read_entries(
     splits_digits: bool,
     header: Option<&Header>,
     first_index: u64,
-) -> Result<Vec<GivenEntry>, LogsError> {
+) -> Result<Vec<GivenEntry>, Refusal> {
     let mut entries = Vec::new();
     for cell in &row.cells {
         let width = if splits_digits { 1 } else { cell.digits.len() };
@@ -331,7 +276,7 @@ fn read_entries(
             if term > TERM_MAX {
                 return Err(row.error(format!(
                     "{} is above the highest term, {TERM_MAX}; if these are several terms, put spaces between them",
-                    excerpt(&cell.digits)
+                    quote(&cell.digits)
                 )));
             }
             entries.push(GivenEntry { term, command: cell.command.clone() });

@@ -3,13 +3,14 @@
 //! `(1, 2)` alone could be a log or an entry, so the decision is made for the whole text: if any log clearly consists
 //! of records, all do. Likewise, an unnamed field is the index if it counts up in every log.
 
-use super::LogsError;
+use super::Refusal;
 use super::lines::Piece;
-use super::quotes::{excerpt, quote};
 use super::rows::Row;
 use super::tokens::{Token, is_blank, is_number, term_digits};
-use crate::raft::text::TEXT_CHARS_MAX;
-use crate::sim::explain::logs::given::{Assignment, TERM_MAX};
+use crate::raft::text::{TEXT_CHARS_MAX, visible};
+use crate::sim::explain::logs::command::GivenCommand;
+use crate::sim::explain::logs::given::TERM_MAX;
+use crate::sim::explain::logs::parse::quote;
 
 /// The most tokens between the brackets of one record.
 const RECORD_TOKENS_MAX: usize = 100;
@@ -92,7 +93,7 @@ impl Record {
     }
 
     /// The command, which begins with the numbers that are neither the term nor the index.
-    fn assignment(&self, is_command_column: impl Fn(&usize) -> bool) -> Option<Assignment> {
+    fn assignment(&self, is_command_column: impl Fn(&usize) -> bool) -> Option<GivenCommand> {
         let numbers = (0..self.fields.len())
             .filter(is_command_column)
             .filter_map(|column| self.fields[column].1);
@@ -104,17 +105,12 @@ impl Record {
                 .cloned(),
         );
         let text = words.join("_");
-        let plain = |text: &str| -> Vec<u8> {
-            text.bytes()
-                .take(TEXT_CHARS_MAX)
-                .map(|byte| if byte.is_ascii_alphanumeric() { byte } else { b'_' })
-                .collect()
-        };
+        let shortened = |text| visible(text).chars().take(TEXT_CHARS_MAX).collect::<String>();
         let (key, value) = text
             .split_once('=')
             .filter(|_| text.starts_with(char::is_alphabetic))
             .unwrap_or(("cmd", &text));
-        Assignment::new(&plain(key), &plain(value))
+        (!value.is_empty()).then(|| GivenCommand::set(&shortened(key), &shortened(value)))
     }
 }
 
@@ -269,7 +265,7 @@ fn counts_up_from(log: &[&Record], column: usize, first: u64) -> bool {
 }
 
 /// Gives each record's cell its term and its command. Returns the first index, if the records have indexes.
-pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Option<u64>, LogsError> {
+pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Option<u64>, Refusal> {
     let mut placeholder = None;
     for row in &mut *rows {
         let first = row.cells.first().and_then(|cell| cell.record.as_ref());
@@ -280,10 +276,7 @@ pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Optio
     if let Some(record) = &placeholder {
         notes.push(format!("The placeholder {} at index 0 was left out.", quote(&record.text)));
     }
-    // As the example for notes, prefer an entry whose numbers differ, so that the user can see which one is the term.
-    let has_equal_numbers = |record: &&Record| record.fields.first() == record.fields.last();
-    let records = rows.iter().flat_map(|row| row.records().into_iter().rev());
-    let Some(sample) = records.min_by_key(has_equal_numbers).cloned() else {
+    let Some(sample) = rows.iter().find_map(|row| row.records().pop()).cloned() else {
         return Ok(None);
     };
     let names = |record: &Record| record.fields.iter().map(|field| field.0).collect::<Vec<_>>();
@@ -293,7 +286,7 @@ pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Optio
             record.map_or(sample.fields.len() == 1, |record| names(record) == names(&sample))
         };
         if !row.cells.iter().all(|cell| is_alike(cell.record.as_ref())) {
-            return Err(row.error(format!("found {} and an entry of another form; write all entries alike, or only their terms", excerpt(&sample.text))));
+            return Err(row.unreadable());
         }
     }
     let is_nil = |column: &usize| {
@@ -303,15 +296,6 @@ pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Optio
         .filter(|column| sample.fields[*column].0.is_none() && !is_nil(column))
         .collect();
     let (term, index) = find_columns(rows, &sample, &unnamed)?;
-    if sample.fields.len() > 1 && sample.column_of(Name::Term).is_none() {
-        let index = index
-            .map_or("a command".to_owned(), |column| format!("index {}", sample.value(column)));
-        notes.push(format!(
-            "The entry {} was read as term {} and {index}.",
-            quote(&sample.text),
-            sample.value(term)
-        ));
-    }
     if sample.has_ignored_fields {
         notes.push(
             "Some fields were ignored, so entries that differ only in them count as equal."
@@ -335,7 +319,7 @@ fn find_columns(
     rows: &[Row],
     sample: &Record,
     unnamed: &[usize],
-) -> Result<(usize, Option<usize>), LogsError> {
+) -> Result<(usize, Option<usize>), Refusal> {
     let logs: Vec<_> = rows.iter().map(Row::records).filter(|log| !log.is_empty()).collect();
     let first_in = |column| logs[0][0].value(column);
     let term_column_given = |index: Option<usize>| {
@@ -369,20 +353,12 @@ fn find_columns(
     if let Some(row) = index.and_then(row_with_gap) {
         return Err(row.error("if these entries have indexes, a log cannot have gaps; otherwise write only the terms, as in `1 1 2`"));
     }
-    let term = term_column_given(index).ok_or_else(|| {
-        rows[0].error(format!(
-            "in entries such as {}, no number is always a term from 1 to {TERM_MAX}",
-            excerpt(&sample.text)
-        ))
-    })?;
+    let term = term_column_given(index).ok_or_else(|| rows[0].unreadable())?;
     if index.is_some_and(|index| unnamed.contains(&index) && first_in(index) > 1)
         && unnamed.contains(&term)
         && increases(term)
     {
-        return Err(rows[0].error(format!(
-            "either number of {} could be the term; mark the terms like `t2`",
-            excerpt(&sample.text)
-        )));
+        return Err(rows[0].unreadable());
     }
     Ok((term, index))
 }

@@ -1,19 +1,20 @@
 //! The third step of parsing logs: groups tokens into rows, each with its label and its numbers.
 
-use super::LogsError;
+use super::Refusal;
 use super::labels::{
     LOG_CAPTIONS, SERVER_NOUNS, Style, bare, is_caption, is_familiar, is_plural, is_role,
     is_server_id,
 };
 use super::lines::Piece;
-use super::quotes::excerpt;
 use super::records::Record;
 use super::tokens::{Token, is_blank, is_number, term_digits};
 use super::variables::{Variable, is_marker};
 use crate::raft::text::{TEXT_CHARS_MAX, visible};
-use crate::sim::explain::logs::given::Assignment;
+use crate::sim::explain::logs::command::{GivenCommand, is_word};
 use std::collections::BTreeSet;
 use std::ops::Range;
+
+const ROLE_KEYS: [&str; 3] = ["role", "state", "status"];
 
 /// A log or a header.
 #[derive(Clone, Default)]
@@ -51,7 +52,7 @@ pub(super) struct Row {
 #[derive(Clone, Default)]
 pub(super) struct Cell {
     pub(super) digits: String,
-    pub(super) command: Option<Assignment>,
+    pub(super) command: Option<GivenCommand>,
     /// If it is set, [`super::records::resolve`] fills in the other fields.
     pub(super) record: Option<Record>,
 }
@@ -70,10 +71,6 @@ impl Row {
         self.label.as_deref().is_some_and(is_familiar)
     }
 
-    pub(super) fn has_commands(&self) -> bool {
-        self.cells.iter().all(|cell| cell.command.is_some())
-    }
-
     pub(super) fn style(&self) -> Option<Style> {
         self.label.as_deref().map(Style::of)
     }
@@ -85,12 +82,12 @@ impl Row {
 
     /// Fails if the label is too long, or is unfamiliar and not followed by a colon or cell separator. It may then be a
     /// title.
-    pub(super) fn check_label(&self) -> Result<(), LogsError> {
+    pub(super) fn check_label(&self) -> Result<(), Refusal> {
         let Some(label) = &self.label else { return Ok(()) };
         if (self.has_delimiter || is_familiar(label)) && label.chars().count() <= TEXT_CHARS_MAX {
             return Ok(());
         }
-        Err(self.unreadable(label))
+        Err(self.unreadable())
     }
 
     pub(super) fn records(&self) -> Vec<&Record> {
@@ -98,20 +95,17 @@ impl Row {
     }
 
     /// A generic "cannot read" error, for cases with too many possible causes to name one.
-    pub(super) fn unreadable(&self, word: &str) -> LogsError {
-        self.error(format!(
-            "cannot read {} here; write logs like `A: 1 1 2 / B: 1 / C: -`",
-            excerpt(word)
-        ))
+    pub(super) fn unreadable(&self) -> Refusal {
+        Refusal { line: self.line, reason: None }
     }
 
-    pub(super) fn error(&self, message: impl Into<String>) -> LogsError {
-        LogsError::at(self.line, message)
+    pub(super) fn error(&self, message: impl Into<String>) -> Refusal {
+        Refusal::at(self.line, message)
     }
 }
 
 /// The rows of a piece: one for each label, or one for each inner list if the whole text is a list of lists.
-pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsError> {
+pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, Refusal> {
     let mut tokens = &piece.tokens[..];
     let is_list_of_lists = is_only_piece && is_list_of_lists(tokens);
     let mut rows: Vec<Row> = Vec::new();
@@ -141,17 +135,19 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
         if result.is_err() || !tokens.is_empty() {
             row.check_label().and(result)?;
         }
-        let has_unclosed_bracket = row.label.is_some()
-            && own_tokens.contains(&Token::Open)
+        let has_unclosed_bracket = own_tokens.contains(&Token::Open)
             && !own_tokens.iter().any(|token| matches!(token, Token::Close(_)));
-        if has_unclosed_bracket && let Some(word) = tokens.first().and_then(Token::word) {
-            return Err(row.unreadable(word));
+        let is_before_label = tokens.first().and_then(Token::word).is_some();
+        let is_unfinished =
+            if is_before_label { row.label.is_some() } else { row.cells.is_empty() };
+        if has_unclosed_bracket && is_unfinished {
+            return Err(row.unreadable());
         }
         if row.is_blank() && row.has_caption() {
             captions.extend(row.label.as_deref().map(bare));
         }
         if captions.len() > 2 {
-            return Err(row.unreadable(piece.text.trim()));
+            return Err(row.unreadable());
         }
         // A spreadsheet's empty row stays, because it may be meant as a log.
         let is_filler = row.label.is_none() && (!rows.is_empty() || !tokens.is_empty());
@@ -165,7 +161,7 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
             let is_empty_log =
                 is_only_piece && (row.has_colon || (row.has_familiar_label() && !has_suffix));
             if row.is_blank() && !(tokens.is_empty() || is_empty_log) {
-                return Err(row.unreadable(tokens[0].word().unwrap_or("[")));
+                return Err(row.unreadable());
             }
             row.label.take_if(|label| LOG_CAPTIONS.contains(&bare(label).as_str()));
             row.remarks.append(&mut leading_variables);
@@ -184,7 +180,7 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, LogsE
 }
 
 /// Refuses a word that follows a log on the same line, unless it is clearly the next server's label.
-fn check_begins_log(row: &Row, previous: &Row) -> Result<(), LogsError> {
+fn check_begins_log(row: &Row, previous: &Row) -> Result<(), Refusal> {
     let Some(label) = &row.label else { return Ok(()) };
     let is_stray = row.is_blank() && !row.has_colon && previous.style() != row.style();
     let has_role =
@@ -193,7 +189,7 @@ fn check_begins_log(row: &Row, previous: &Row) -> Result<(), LogsError> {
     if (is_name && !is_stray) || (has_role(row) && has_role(previous)) {
         return Ok(());
     }
-    Err(row.unreadable(label))
+    Err(row.unreadable())
 }
 
 fn columns(text: &str, row: &Row) -> Option<Vec<Range<usize>>> {
@@ -286,7 +282,7 @@ fn read_label(tokens: &mut &[Token], row: &mut Row) {
 }
 
 /// Accepts brackets around a whole log, or around each of its entries.
-fn check_brackets(tokens: &[Token], row: &Row, is_only_piece: bool) -> Result<(), LogsError> {
+fn check_brackets(tokens: &[Token], row: &Row, is_only_piece: bool) -> Result<(), Refusal> {
     let is_term = |token: &&Token| {
         matches!(token, Token::Record(_)) || token.word().is_some_and(|word| !is_lone_command(word))
     };
@@ -306,14 +302,12 @@ fn check_brackets(tokens: &[Token], row: &Row, is_only_piece: bool) -> Result<()
     if is_clear {
         return Ok(());
     }
-    Err(row.error(
-        "it is unclear what these brackets enclose; write only the terms, as in `1 1 2 / 1 1`",
-    ))
+    Err(row.unreadable())
 }
 
 /// Fails if arrows (normalised to colons) link some terms but not all, because `1 1 -> 1 2` may show a log before and
 /// after a change.
-fn check_arrows(tokens: &[Token], row: &Row, piece: &Piece) -> Result<(), LogsError> {
+fn check_arrows(tokens: &[Token], row: &Row, piece: &Piece) -> Result<(), Refusal> {
     let words: Vec<_> =
         tokens.iter().filter_map(Token::word).filter(|word| !is_blank(word)).collect();
     let is_linked = |pair: &[&str]| pair[0].ends_with(':') && !is_lone_command(pair[1]);
@@ -325,24 +319,27 @@ fn check_arrows(tokens: &[Token], row: &Row, piece: &Piece) -> Result<(), LogsEr
         [] => false,
     };
     if words.windows(2).any(is_linked) && (label_may_be_term || !words.windows(2).all(is_linked)) {
-        return Err(row.error(
-            "cannot read a colon or an arrow here; write logs like `A: 1 1 2 / B: 1 / C: -`",
-        ));
+        return Err(row.unreadable());
     }
     Ok(())
 }
 
-fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
+fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), Refusal> {
     let mut after_remark = tokens.iter().skip_while(|token| !matches!(token, Token::Remark(_)));
     if let Some(Token::Remark(remark)) = after_remark.next()
         && !is_role(remark)
-        && after_remark.any(|token| matches!(token, Token::Word(_) | Token::Record(_)))
+        && after_remark.any(|token| {
+            matches!(token, Token::Record(_))
+                || token.word().is_some_and(|word| !is_state(word, false))
+        })
     {
-        return Err(row.unreadable(remark));
+        return Err(row.unreadable());
     }
     // The empty cells since the last number, and whether the current cell has anything in it.
     let mut blanks = 0;
     let mut is_cell_used = false;
+    let mut is_closed = false;
+    let has_boxes = tokens.iter().filter(|token| **token == Token::Open).count() > 1;
     for token in tokens {
         match token {
             Token::Remark(remark) => {
@@ -353,14 +350,18 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
                 row.has_dash_or_brackets = true;
                 blanks += 1;
             }
-            Token::Word(text) | Token::Record(Record { text, .. }) if blanks > 0 => {
+            Token::Word(word) if is_state(word, is_closed && !has_boxes) => {
+                let role =
+                    word.split_once('=').filter(|(key, _)| ROLE_KEYS.contains(&bare(key).as_str()));
+                row.remarks.push(role.map_or(word.as_str(), |(_, role)| role).to_owned());
+            }
+            Token::Word(_) | Token::Record(_) if blanks > 0 => {
                 if row.cells.is_empty() && !row.has_separators {
-                    return Err(row.unreadable(&format!("- {text}")));
+                    return Err(row.unreadable());
                 }
-                return Err(row.error(format!(
-                    "{} follows `-` or an empty cell, but a log cannot have gaps",
-                    excerpt(text)
-                )));
+                return Err(
+                    row.error("an entry follows `-` or an empty cell, but a log cannot have gaps")
+                );
             }
             Token::Record(record) => {
                 row.has_dash_or_brackets = true;
@@ -385,7 +386,7 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
                 row.has_brackets = true;
                 row.has_dash_or_brackets = true;
             }
-            Token::Close(_) => {}
+            Token::Close(_) => is_closed = true,
             Token::Word(word) => read_entry(word, row)?,
         }
         is_cell_used = true;
@@ -393,8 +394,18 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), LogsError> {
     Ok(())
 }
 
+/// Whether a word such as `role=leader` describes the server, and is not the command of the entry before it.
+fn is_state(word: &str, is_after_log: bool) -> bool {
+    let Some((key, value)) = word.split_once('=').filter(|_| is_lone_command(word)) else {
+        return false;
+    };
+    is_after_log
+        || (ROLE_KEYS.contains(&bare(key).as_str())
+            && ["leader", "follower", "candidate"].contains(&bare(value).as_str()))
+}
+
 /// Reads `3`, `3:x=1` or `3:add`, or `x=1` after a term.
-fn read_entry(word: &str, row: &mut Row) -> Result<(), LogsError> {
+fn read_entry(word: &str, row: &mut Row) -> Result<(), Refusal> {
     let (term, command) = match word.split_once(':') {
         Some(parts) => parts,
         None if word.contains('=') => ("", word),
@@ -407,26 +418,17 @@ fn read_entry(word: &str, row: &mut Row) -> Result<(), LogsError> {
             row.cells.push(Cell { digits: digits.to_owned(), ..Cell::default() });
         }
         None if term.is_empty() && is_command => {}
-        _ => return Err(row.unreadable(word)),
+        _ => return Err(row.unreadable()),
     }
     if command.is_empty() {
         return Ok(());
     }
     let (key, value) = command.split_once('=').unwrap_or(("cmd", command));
-    let Some(command) = Assignment::new(key.as_bytes(), value.as_bytes()) else {
-        return Err(row.error(format!(
-            "expected a command such as `x=3`, with at most {TEXT_CHARS_MAX} letters or digits on each side, found {}",
-            excerpt(command)
-        )));
-    };
     match row.cells.last_mut() {
-        Some(cell) if cell.command.is_none() => cell.command = Some(command),
-        _ => {
-            return Err(row.error(format!(
-                "the command {} has no term; write it like `2:x=3`",
-                excerpt(word)
-            )));
+        Some(cell) if cell.command.is_none() && is_word(key) && is_word(value) => {
+            cell.command = Some(GivenCommand::set(key, value));
+            Ok(())
         }
+        _ => Err(row.unreadable()),
     }
-    Ok(())
 }

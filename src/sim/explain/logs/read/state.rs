@@ -2,18 +2,17 @@
 //!
 //! A value is checked only against its own log here. [`crate::sim::explain::logs::start`] compares the servers.
 
-use super::LogsError;
+use super::Refusal;
 use super::labels::{bare, term_in_label};
-use super::quotes::quote;
 use super::rows::Row;
 use super::tokens::is_blank;
 use super::variables::{Name, Variable};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::sim::explain::logs::given::{GivenState, GivenVote, Logs, TERM_MAX};
+use crate::sim::explain::logs::parse::quote;
 
 /// The words for "no value", besides those for an empty cell.
 const NULLS: [&str; 8] = ["", "null", "nil", "<nil>", "nobody", "-1", "⊥", "ø"];
-const ABOUT_LOGS_ALONE: &str = "The answers and their plays are about the logs alone. Only the window's own cluster starts in the given state.";
 
 /// Why a value is not used.
 enum Unused {
@@ -29,7 +28,7 @@ pub(super) fn assign(
     rows: &[&Row],
     counts_from_zero: bool,
     ignored: &mut Vec<String>,
-) -> Result<Vec<String>, LogsError> {
+) -> Result<Vec<String>, Refusal> {
     let mut notes = Vec::new();
     for (server, row) in logs.servers().zip(rows) {
         check_has_log(row)?;
@@ -53,22 +52,16 @@ pub(super) fn assign(
         logs.servers[server.slot()].state = state;
     }
     infer_leader_term(logs);
-    if logs.has_state() {
-        notes.push(ABOUT_LOGS_ALONE.to_owned());
-    }
     Ok(notes)
 }
 
 /// Rejects `S1: Term 2`, which could mean either one entry, or the current term of a server with an empty log.
-fn check_has_log(row: &Row) -> Result<(), LogsError> {
+fn check_has_log(row: &Row) -> Result<(), Refusal> {
     let may_be_entry =
         |variable: &Variable| variable.name == Name::Term && !variable.text.contains('=');
-    match row.variables.first() {
-        Some(first) if row.is_blank() && row.variables.iter().all(may_be_entry) => {
-            Err(row.unreadable(&first.text))
-        }
-        _ => Ok(()),
-    }
+    let is_unclear =
+        row.is_blank() && !row.variables.is_empty() && row.variables.iter().all(may_be_entry);
+    if is_unclear { Err(row.unreadable()) } else { Ok(()) }
 }
 
 /// If the leader's term is not given, uses the term in which it got votes, provided that all entries are from lower

@@ -1,6 +1,6 @@
 //! Refuses a table that has columns for the servers' variables, because their values would be read as entries.
 
-use super::LogsError;
+use super::Refusal;
 use super::decoration::LINE_ENDS;
 use super::tokens::is_number;
 
@@ -11,12 +11,11 @@ const SHORT_VARIABLES: [&str; 3] = ["term", "vote", "commit"];
 const OTHER_COLUMNS: [&str; 9] =
     ["server", "node", "peer", "replica", "name", "id", "role", "state", "log"];
 
-pub(super) fn check(text: &str) -> Result<(), LogsError> {
+pub(super) fn check(text: &str) -> Result<(), Refusal> {
     let text = text.replace("\r\n", "\n").to_ascii_lowercase().replace('_', "");
     let Some(position) = text.split(LINE_ENDS).position(is_header) else { return Ok(()) };
-    let message = "variables cannot have columns of their own; write them beside each log, like \
-                   `S1: 1 1 2 currentTerm=3 votedFor=S2 commitIndex=2`";
-    Err(LogsError::at(position + 1, message))
+    let message = "variables cannot have columns of their own, so put `term=3 vote=s2 commit=2` after each log";
+    Err(Refusal::at(position + 1, message))
 }
 
 fn is_header(line: &str) -> bool {

@@ -149,23 +149,6 @@ impl Variables {
         taken
     }
 
-    /// A text with the variables in place of their markers.
-    pub(super) fn restored(&self, text: &str) -> String {
-        let mut restored = String::new();
-        for character in text.chars() {
-            let Some(variable) = self.marked_by(character) else {
-                restored.push(character);
-                continue;
-            };
-            restored.truncate(restored.trim_end_matches(' ').len());
-            if restored.ends_with(|last: char| last.is_alphanumeric() || ":])".contains(last)) {
-                restored.push(' ');
-            }
-            restored.push_str(&variable.text);
-        }
-        restored
-    }
-
     pub(super) fn unused<'a>(&self, used: impl Iterator<Item = &'a Variable>) -> Vec<String> {
         let used: std::collections::BTreeSet<_> = used.map(|variable| variable.marker).collect();
         let unused = self.found.iter().filter(|variable| !used.contains(&variable.marker));

@@ -1,4 +1,4 @@
-//! The cursor and the editing keys of a text field, which the prompt and the help's search share.
+//! The cursor and the editing keys of a text field, which the prompt, the log editor and the help's search share.
 //!
 //! Positions are byte offsets. The cursor moves by graphemes, so it never splits an accented letter, a syllable or an emoji.
 
@@ -80,7 +80,7 @@ pub(crate) struct LineCursor {
 }
 
 impl LineCursor {
-    pub(super) fn at(position: usize, text: &str) -> Self {
+    pub(crate) fn at(position: usize, text: &str) -> Self {
         Self { bytes_after: text.len() - position }
     }
 

@@ -1,0 +1,157 @@
+//! Decides who can win the next election: by the logs alone, and with the given terms, votes and faults.
+
+use super::answers::{Answers, Row, Subject, Verdict};
+use super::given::Logs;
+use super::start::Start;
+use super::tree::LogTree;
+use crate::raft::ids::{NodeId, NodeSet, Term};
+use crate::raft::node::Tally;
+
+/// The result if a running server starts an election in the given state, and no other server does.
+pub(super) struct Election {
+    /// The running servers that it can talk to, including itself.
+    pub(super) reached: NodeSet,
+    /// The term of a first attempt that fails only because its voters have a higher term, or have already voted.
+    pub(super) failed_term: Option<Term>,
+    pub(super) term: Term,
+    pub(super) votes: Tally,
+    /// The servers whose replies make it step down, because their terms are higher.
+    pub(super) ahead: NodeSet,
+}
+
+impl Election {
+    pub(super) fn of(logs: &Logs, tree: &LogTree, start: &Start, candidate: NodeId) -> Self {
+        let state = |server: NodeId| start.servers[server.slot()].0;
+        let is_running = |server: &NodeId| logs.log(*server).outage.is_none();
+        let reached: NodeSet = logs.connected_to(candidate).iter().filter(is_running).collect();
+        let by_logs = tree.votes(candidate);
+        let in_term = |term: Term, failed_term| {
+            let is_free = |voter: &NodeId| {
+                let state = state(*voter);
+                state.term < term
+                    || (state.term == term && state.vote.is_none_or(|it| it == candidate))
+            };
+            let voters = by_logs.counted().intersection(reached).iter().filter(is_free).collect();
+            let ahead = reached.iter().filter(|server| state(*server).term > term).collect();
+            Self { reached, failed_term, term, votes: by_logs.of(voters), ahead }
+        };
+        let first = in_term(state(candidate).term.next(), None);
+        let highest = reached.iter().map(|server| state(server).term).fold(first.term, Term::max);
+        let second = in_term(highest.next(), Some(first.term));
+        if first.votes.is_enough() || first.votes.counted() == second.votes.counted() {
+            first
+        } else {
+            second
+        }
+    }
+}
+
+impl Answers {
+    /// The state in which an election begins. A leader takes part like any other server.
+    pub(super) fn election_start(&self) -> Start {
+        if self.logs.has_state() {
+            Start { leader: None, ..self.start() }
+        } else {
+            Start::in_term(self.logs.servers.len(), self.preset_term())
+        }
+    }
+}
+
+/// Answers for one server. Without a `start`, the answer is about the logs alone.
+pub(super) fn election_row(
+    logs: &Logs,
+    tree: &LogTree,
+    start: Option<&Start>,
+    server: NodeId,
+) -> Row {
+    let by_logs = tree.votes(server);
+    let total = tree.logs.len();
+    let election =
+        start.filter(|_| by_logs.is_enough()).map(|it| Election::of(logs, tree, it, server));
+    let has_faults = start.is_some() && logs.has_faults();
+    let (wins, reason) = match (election, logs.log(server).outage) {
+        (None, _) if has_faults => (
+            false,
+            format!(
+                "even without faults: {}",
+                describe_refusals(tree, server, |it| logs.join_names(it))
+            ),
+        ),
+        (None, _) => (by_logs.is_enough(), describe_votes(logs, tree, by_logs)),
+        (Some(_), Some(outage)) => {
+            (false, format!("it is {}, but its log is up to date enough to win", outage.word()))
+        }
+        (Some(election), None) if election.votes.is_enough() => {
+            (true, describe_win(logs, tree, &election))
+        }
+        (Some(election), None) => {
+            let absent = by_logs.counted().difference(election.reached);
+            let missing = election.votes.missing();
+            let some =
+                if missing < absent.len() { format!("{missing} of ") } else { String::new() };
+            (false, format!("it can win once it reaches {some}{}", logs.join_names(absent)))
+        }
+    };
+    let verdict = if wins { Verdict::Yes } else { Verdict::No };
+    let needed = by_logs.needed();
+    Row {
+        subject: Subject::Election(server),
+        verdict,
+        heading: (server == NodeId(1)).then(|| {
+            format!("Who can win the next election? A winner needs {needed} of {total} votes.")
+        }),
+        label: logs.name(server),
+        verdict_words: verdict.word(),
+        text: format!("{:<3}  {reason}", verdict.word()),
+    }
+}
+
+fn describe_win(logs: &Logs, tree: &LogTree, election: &Election) -> String {
+    let votes = describe_votes(logs, tree, election.votes);
+    match election.failed_term {
+        Some(failed) => {
+            format!("{votes} in term {}, after it fails in term {failed}", election.term)
+        }
+        None if election.ahead.is_empty() => votes,
+        None => format!(
+            "{votes}, unless it first hears a higher term from {}",
+            logs.join_names(election.ahead)
+        ),
+    }
+}
+
+fn describe_votes(logs: &Logs, tree: &LogTree, votes: Tally) -> String {
+    let total = tree.logs.len();
+    let voters = logs.list_names(votes.counted());
+    match votes.counted().len() {
+        1 => "its own vote only".to_owned(),
+        2 if total == 2 => "votes from both servers".to_owned(),
+        count if count == total => format!("votes from all {total} servers"),
+        _ if votes.is_enough() => format!("votes from {voters}"),
+        _ => format!(
+            "only {voters} vote for it: {}",
+            describe_refusals(tree, votes.server(), |servers| logs.join_names(servers))
+        ),
+    }
+}
+
+/// Why the servers that refuse to vote for a candidate do so.
+pub(super) fn describe_refusals(
+    tree: &LogTree,
+    candidate: NodeId,
+    names: impl Fn(NodeSet) -> String,
+) -> String {
+    let own = tree.log(candidate);
+    let longer = tree.servers_where(|log| log.term == own.term && log > own);
+    let later = tree.servers_where(|log| log.term > own.term);
+    let clause = |servers: NodeSet, singular: &str, plural: &str| match servers.len() {
+        0 => None,
+        1 => Some(format!("{}{singular}", names(servers))),
+        _ => Some(format!("{}{plural}", names(servers))),
+    };
+    let clauses = [
+        clause(longer, "'s log is longer", " have longer logs"),
+        clause(later, " ends in a later term", " end in a later term"),
+    ];
+    clauses.into_iter().flatten().collect::<Vec<_>>().join("; ")
+}

@@ -1,0 +1,83 @@
+//! The faults that go with given logs: servers that are down or paused, and links that are cut.
+
+use super::given::Logs;
+use crate::raft::ids::{NodeId, NodeSet};
+use std::collections::BTreeSet;
+
+/// Links, each with its sender first.
+pub(super) type Links = BTreeSet<(NodeId, NodeId)>;
+
+/// Why a server is not running.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum Outage {
+    Down,
+    Paused,
+}
+
+impl Outage {
+    pub(crate) fn word(self) -> &'static str {
+        match self {
+            Self::Down => "down",
+            Self::Paused => "paused",
+        }
+    }
+}
+
+impl Logs {
+    pub(crate) fn has_faults(&self) -> bool {
+        !self.cuts.is_empty() || self.servers.iter().any(|log| log.outage.is_some())
+    }
+
+    pub(super) fn links_where(&self, is_wanted: impl Fn(NodeId, NodeId) -> bool) -> Links {
+        let pairs = self.servers().flat_map(|from| self.servers().map(move |to| (from, to)));
+        pairs.filter(|&(from, to)| from != to && is_wanted(from, to)).collect()
+    }
+
+    /// The links that a split cuts. The servers that are in none of the groups form one more.
+    pub(super) fn links_between(&self, groups: &[NodeSet]) -> Links {
+        self.links_where(|from, to| groups.iter().any(|it| it.contains(from) != it.contains(to)))
+    }
+
+    /// The server itself, and those to which it is connected in both directions.
+    pub(super) fn connected_to(&self, server: NodeId) -> NodeSet {
+        let is_cut =
+            |other| self.cuts.contains(&(server, other)) || self.cuts.contains(&(other, server));
+        self.servers().filter(|other| !is_cut(*other)).collect()
+    }
+
+    /// Describes the cuts as `split 12|345`, or else like `cut s1 s2` and `cut s1->s3`. Plays and the notation for logs
+    /// share these forms.
+    pub(super) fn cut_statements(&self) -> Vec<String> {
+        let is_first = |server: &NodeId| self.connected_to(*server).rank(*server) == Some(0);
+        let groups: Vec<_> =
+            self.servers().filter(is_first).map(|it| self.connected_to(it)).collect();
+        if groups.len() > 1 && self.links_between(&groups) == self.cuts {
+            let digits = groups.iter().map(|group| group.listed().replace(['s', ' '], ""));
+            return vec![format!("split {}", digits.collect::<Vec<_>>().join("|"))];
+        }
+        let statements = self.cuts.iter().filter_map(|&(from, to)| {
+            if self.cuts.contains(&(to, from)) {
+                (from < to).then(|| format!("cut {from} {to}"))
+            } else {
+                Some(format!("cut {from}->{to}"))
+            }
+        });
+        statements.collect()
+    }
+
+    /// The statements of a play that cause the faults.
+    pub(crate) fn fault_statements(&self) -> Vec<String> {
+        let outages = self.by_server().filter_map(|(server, log)| match log.outage? {
+            Outage::Down => Some(format!("crash {server}")),
+            Outage::Paused => Some(format!("pause {server}")),
+        });
+        outages.chain(self.cut_statements()).collect()
+    }
+
+    pub(crate) fn clear_faults(&mut self) {
+        self.cuts.clear();
+        for log in &mut self.servers {
+            log.outage = None;
+        }
+    }
+}

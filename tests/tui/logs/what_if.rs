@@ -1,0 +1,341 @@
+//! Editing the moment on screen with `I`, and the answers about it with `X`.
+
+use super::own_logs::{logs, paste, read_to_end, with_logs};
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
+use granary::cluster::NodeView;
+use granary::ids::NodeId;
+use granary::node::Role;
+use granary::rng::{Purpose, SeededRng};
+use granary::session::Simulation;
+use granary::session::saved::journal::whole_text;
+
+/// s1 leads term 1. s3 lacks the last write, and s5 is down.
+fn lecture() -> TestWindow {
+    let line = "elect s1; settle; crash s5; cut s1 s3; submit city=\"New York\"; tick 6; heal";
+    after(5, line).sized(80, 24)
+}
+
+fn node(window: &TestWindow, number: u64) -> NodeView<'_> {
+    window.view().node(NodeId(number)).expect("it exists")
+}
+
+/// Everything that the editor promises to keep.
+fn state(window: &TestWindow) -> Vec<String> {
+    let view = window.view();
+    let (setup, network) = (view.setup(), view.network());
+    let settings = (
+        setup.seed,
+        setup.node,
+        view.rules().is_pipelining(),
+        view.sync_ticks(),
+        network.delay_min(),
+    );
+    let mut lines = vec![format!("{:?} {settings:?}", view.leader())];
+    for node in view.nodes() {
+        let cuts: Vec<_> = view.nodes().map(|to| network.is_cut(node.id(), to.id())).collect();
+        let log: Vec<_> = node
+            .log()
+            .iter()
+            .map(|it| (it.term.0, it.payload.as_bytes().escape_ascii().to_string()))
+            .collect();
+        let status = (node.is_up(), node.is_paused(), node.hard_state(), node.commit_index());
+        lines.push(format!("{status:?} {cuts:?} {log:?}"));
+    }
+    lines
+}
+
+fn restored(window: &TestWindow) -> TestWindow {
+    let session = whole_text(&window.app.simulation);
+    let mut window = TestWindow::at(Simulation::from_session(&session).expect("it is a session"));
+    window.finish_work();
+    window
+}
+
+#[test]
+fn five_keys_add_an_entry_with_its_command_and_u_returns() {
+    let mut window = lecture();
+    let before = state(&window);
+    window.keys("3 I space 1").sees("can occur").sees("Not kept: ").keys("Enter");
+    assert_eq!(node(&window, 3).log().iter().last(), node(&window, 1).log().iter().last());
+    let mut after = state(&window);
+    after[3].clone_from(&before[3]);
+    assert_eq!(after, before);
+    assert_eq!(state(window.keys("u")), before);
+}
+
+#[test]
+fn values_that_depend_on_an_edit_follow_it_and_are_named() {
+    let mut window = lecture();
+    window.keys("2 I space 1").sees("s1 gets #3").keys("Enter");
+    assert_eq!((window.leader(), node(&window, 1).log().last_index().0), (NodeId(1), 3));
+    window.keys("u 2 I space 4").sees("term=4").keys("Enter");
+    assert_eq!((window.leader(), node(&window, 2).hard_state().term.0), (NodeId(1), 4));
+    window.keys("u 2 I Backspace").sees("commit=1").keys("Enter");
+    assert_eq!([1, 2].map(|number| node(&window, number).commit_index().0), [1, 1]);
+    window.keys("u 4 I term=7 Enter");
+    assert_eq!(
+        (node(&window, 4).hard_state().term.0, node(&window, 4).hard_state().vote),
+        (7, None)
+    );
+    window.keys("u 4 I leader Enter");
+    assert_eq!((window.leader(), node(&window, 4).hard_state().term.0), (NodeId(4), 2));
+    window.keys("u 1 I down").sees("s1 does not lead").keys("Enter");
+    assert!(!node(&window, 1).is_up());
+}
+
+#[test]
+fn rows_can_be_added_emptied_and_removed() {
+    let mut window = after(3, "elect s3; settle; cut s2->s3");
+    window.keys("I /1 /- Enter");
+    assert_eq!(logs(&window), "1 / 1 / 1 / 1 / -");
+    window.keys("u 1 I Backspace Enter");
+    assert_eq!(logs(&window), "- / 1 / 1");
+    window.keys("u 1 I Ctrl-X Enter");
+    assert_eq!((logs(&window).as_str(), window.leader()), ("1 / 1", NodeId(2)));
+    assert!(window.view().network().is_cut(NodeId(1), NodeId(2)));
+    window.keys("u I /split space 1|23 Enter");
+    assert!(window.view().network().is_cut(NodeId(3), NodeId(1)));
+    window.keys("u I Ctrl-U 2/2 Enter").sees("Who can win").sees("Figure 2");
+}
+
+#[test]
+fn invalid_text_stays_in_the_editor_and_is_marked() {
+    let mut window = lecture();
+    let before = state(&window);
+    window.keys("4 I dwon Up Enter").sees("cannot read `dwon`");
+    let position = window.position_of("dwon");
+    assert!(window.frame()[position].modifier.contains(ratatui::style::Modifier::UNDERLINED));
+    window.keys("Esc 2 I 3 space 2 Enter").sees("cannot decrease").keys("Esc");
+    assert_eq!(state(&window), before);
+}
+
+#[test]
+fn what_cannot_be_kept_is_named_even_with_nine_servers() {
+    let line = "elect s1; settle; split 12|3456789; elect s9; tick 4; submit s9 a=b; hold s1->s2";
+    let mut window = after(9, line).sized(80, 24);
+    window.keys("I").sees("s9  1 2 2").sees("s1  1").sees("split 12|3456789");
+    window.sees("s1's role as leader").sees("messages in flight").sees("can occur");
+}
+
+#[test]
+fn the_entries_of_a_snapshot_are_restored() {
+    let line = "elect s1; settle; submit a=1; settle; snapshot all; elect s2; settle; submit b=2; settle; snapshot all";
+    let mut window = after(3, line);
+    window.keys("I").sees("snapshots").keys("Enter");
+    assert_eq!(logs(&window), ["1 1:a=1 2 2:b=2"; 3].join(" / "));
+}
+
+#[test]
+fn a_run_beyond_the_limits_is_not_changed_but_other_logs_can_be_typed() {
+    let mut window = after(3, "elect s1; settle; repeat 100: submit n=$i");
+    let before = state(&window);
+    window.keys("X").sees("more than 100 entries");
+    window.keys("I").sees("more than 100 entries").keys("Enter Esc");
+    assert_eq!(state(&window), before);
+    assert_eq!(logs(window.keys("I 1/1 Enter")), "1 / 1");
+}
+
+fn random_moment(seed: u64) -> TestWindow {
+    const ACTIONS: [&str; 20] = [
+        "elect A",
+        "elect A; tick 3",
+        "elect A; tick 8",
+        "tick 1",
+        "tick 7",
+        "tick 25",
+        "step 3",
+        "crash A",
+        "restart all",
+        "isolate A",
+        "cut s1->s2",
+        "heal",
+        "pause A",
+        "resume all",
+        "submit Town=\"São Paulo / \\\"x\\\" \\\\ \\$i\"",
+        "submit del Town; submit get s1",
+        "submit 7=from from c2 1",
+        "submit A pet=cat",
+        "set delay 2..3",
+        "set sync 1",
+    ];
+    let mut rng = SeededRng::new(seed, Purpose::Network, 0, 0);
+    let servers = rng.range(2..=9);
+    let setting =
+        ["noop off", "pipeline off", "prevote on"][usize::try_from(seed % 3).expect("it is small")];
+    let mut window = TestWindow::playing(&format!("cluster {servers}; seed {seed}; set {setting}"));
+    for _ in 0..rng.range(1..=30) {
+        let action = ACTIONS[usize::try_from(rng.range(0..=19)).expect("it is small")];
+        let line = action.replace('A', &format!("s{}", rng.range(1..=servers)));
+        window.app.simulation.queue_line(&line).expect("it is a statement");
+        window.app.simulation.run_until_idle();
+    }
+    window
+}
+
+/// Runs a server's election on a copy, with no timers, no leader and no messages in flight. It gets a second attempt,
+/// because it may first have to learn a higher term.
+fn wins_on_copy(window: &TestWindow, candidate: NodeId) -> bool {
+    let mut copy = window.app.simulation.clone();
+    let mut lines = vec!["sync all now; set sync 0; set delay 1; set election off".to_owned()];
+    let running = window.view().nodes().filter(|node| node.is_up() && !node.is_paused());
+    lines.extend(running.map(|node| format!("crash {0}; restart {0}", node.id())));
+    lines.push(format!("repeat 2: elect {candidate}; tick 5"));
+    for line in lines {
+        copy.queue_line(&line).expect("it is a statement");
+        copy.run_until_idle();
+    }
+    let node = copy.view().node(candidate).expect("it exists");
+    node.role() == Some(Role::Leader) && !node.is_paused()
+}
+
+#[test]
+fn exactly_the_servers_that_x_names_win_on_a_copy_of_the_cluster() {
+    let mut counts = [0; 2];
+    for seed in 0..short_or_long(40, 600) {
+        let mut window = random_moment(seed).sized(160, 60);
+        let shown = window.keys("X").sees("These logs can occur").shown();
+        for server in window.view().nodes().map(NodeView::id) {
+            let wins = wins_on_copy(&window, server);
+            assert_eq!(
+                shown.contains(&format!("{server}  yes")),
+                wins,
+                "seed {seed}, {server}:\n{shown}"
+            );
+            counts[usize::from(wins)] += 1;
+        }
+        if window.keys("1 Enter").app.ui.earlier_runs > 0 {
+            read_to_end(&mut window);
+            assert_eq!(
+                window.view().leader().is_some(),
+                shown.contains("s1  yes"),
+                "seed {seed}:\n{shown}"
+            );
+        }
+    }
+    assert!(counts.iter().all(|count| *count > 20), "{counts:?}");
+}
+
+#[test]
+fn any_keys_leave_the_editor_usable() {
+    let keys: Vec<_> = "1 2 9 0 space space Backspace Backspace Delete Up Down Left Right Home End Ctrl-X Ctrl-W Ctrl-K \
+        / - : \" 界 leader down term= vote=s2 commit= Tab".split(' ').collect();
+    for seed in 0..short_or_long(60, 1000) {
+        let mut rng = SeededRng::new(seed, Purpose::Timers, 0, 0);
+        let mut window = if seed % 4 == 0 {
+            with_logs("A: 1 2:x=y / B: -").sized(40, 12)
+        } else {
+            random_moment(seed)
+        };
+        window.keys("I");
+        for _ in 0..rng.range(1..=12) {
+            window
+                .keys(
+                    keys[usize::try_from(rng.range(1..=keys.len() as u64)).expect("it is small")
+                        - 1],
+                )
+                .sees("▌");
+        }
+        assert!(!window.keys("Enter Esc").app.view().is_typing(), "seed {seed}");
+    }
+}
+
+#[test]
+fn accepting_a_random_moment_unchanged_keeps_its_state() {
+    for seed in 0..short_or_long(40, 600) {
+        let mut window = random_moment(seed);
+        let before = state(&window);
+        let editor = window.keys("I").misses("cannot").misses("also changes").shown();
+        assert_eq!(state(window.keys("Enter")), before, "seed {seed}:\n{editor}");
+        assert_eq!(
+            (window.view().now().0, window.app.ui.earlier_runs),
+            (0, 1),
+            "seed {seed}:\n{editor}"
+        );
+        assert_eq!(state(&restored(&window)), before, "seed {seed}");
+        window.line("heal; restart all; resume all; tick 60");
+        assert!(window.app.ui.alarm.is_none(), "seed {seed}:\n{editor}\n{}", window.shown());
+    }
+}
+
+#[test]
+fn x_answers_for_the_moment_on_screen_and_keeps_its_crashes() {
+    let mut window = with_logs("1 1 / 1 1 / 1 / 1 / 1");
+    window.keys("Esc 1 x 5 x X").sees("s2 yes votes from s2 s3 s4").sees("s1 no it is down");
+    let before = state(&window);
+    read_to_end(window.keys("3 Enter"));
+    window.sees("s3 cannot win").keys("X").sees("s1 no it is down");
+    assert_eq!(state(&window), before);
+    window.keys("s").misses("Who can win").keys("b").misses("Who can win");
+}
+
+#[test]
+fn every_answer_about_a_moment_can_be_played() {
+    let line = "elect s1; settle; submit del Fruit; submit \"a b\"=\"c;d\" from c1 1; settle; isolate s1; submit s1 x=1; \
+        elect s2; settle; elect s1; elect s1; elect s1; crash s5; heal; pause s4";
+    let mut window = after(5, line);
+    window.keys("X");
+    let mut plays = 0;
+    for _ in 0..14 {
+        if window.keys("Enter").app.ui.earlier_runs > 0 {
+            read_to_end(&mut window);
+            window.keys("X");
+            plays += 1;
+        }
+        window.keys("Down");
+    }
+    assert!(plays >= 9, "{plays}");
+}
+
+#[test]
+fn given_crashes_apply_to_the_cluster_and_survive_a_session_and_a_change_of_mode() {
+    let fresh = with_logs("a (crashed): 1 1 / b: 1 1 / c: 1 / d: 1 / e (crashed): 1");
+    for mut window in [restored(&fresh), fresh] {
+        window.sees("b yes votes from b c d").line("textbook off").sees("b yes votes from b c d");
+        assert!(!node(&window, 1).is_up() && !node(&window, 5).is_up());
+    }
+}
+
+#[test]
+fn neither_key_answers_the_question_of_a_lesson() {
+    let mut window = TestWindow::of(5);
+    assert!(window.app.open_play("2"));
+    for _ in 0..20 {
+        if window.app.view().open_choices().is_none() {
+            window.keys("n");
+        }
+    }
+    window
+        .keys("X")
+        .sees("answer the question first")
+        .keys("I space 1")
+        .sees("What if")
+        .misses("can win");
+}
+
+#[test]
+fn textbook_mode_says_how_to_keep_the_logs() {
+    let mut window = lecture();
+    let before = logs(&window);
+    window.keys(": textbook").sees("I and Enter").keys("Esc I Enter").line("textbook");
+    assert_eq!(logs(&window), before);
+    assert!(!node(&window, 5).is_up() && !window.view().setup().node.noop);
+}
+
+#[test]
+fn a_paste_replaces_everything_and_can_be_recalled() {
+    let mut window = lecture();
+    paste(&mut window, "1 1 2, 1 1, 1");
+    window.sees("Read as 3 logs: 1 1 2 / 1 1 / 1").keys("Enter").sees("Read as 3 logs");
+    assert_eq!(logs(window.keys("u I PgUp Enter")), "1 1 2 / 1 1 / 1");
+}
+
+#[test]
+fn why_says_nothing_false_about_the_time_before_the_given_state() {
+    let mut window =
+        with_logs("S1 (leader, term 3): 1 / S2: 1 2 currentTerm=4 / S3: 1 currentTerm=4");
+    assert_eq!(node(&window, 1).votes().listed(), "s1 s3");
+    window.line("logs leader: 1 1 / 1 1 commitIndex=2 / 1").keys("Esc 2 w");
+    window.misses("knows of no leader").sees("has not heard");
+}
