@@ -41,9 +41,9 @@ pub fn join(arguments: &[OsString]) -> OsString {
                 .is_ok_and(|logs| logs.labels().len() == texts.len())
             && texts.iter().all(|text| !text.trim_end().ends_with([':', ',']))
     };
-    // With semicolons, the reading is shown as a guess. Only the strict notation has words such as `vote=`.
-    let has_words = texts.iter().any(|text| text.contains(char::is_alphabetic));
-    let separator = Some(if has_words { " / " } else { " ; " }).filter(are_logs);
+    // Join with `;`, so that the reading is shown as a guess. State words such as `vote=` need the strict `/`.
+    let has_state = texts.iter().any(|text| text.contains(" vote=") || text.contains(" commit="));
+    let separator = [" ; ", " / "].into_iter().skip(has_state.into()).find(are_logs);
     arguments.join(OsStr::new(separator.unwrap_or(" ")))
 }
 

@@ -53,7 +53,7 @@ pub(crate) fn current_setup(view: ClusterView<'_>) -> Setup {
         return Setup::default();
     }
     Setup {
-        network: view.network().settings,
+        network: view.network().settings(),
         sync_ticks: view.sync_ticks(),
         rules: view.rules().with_preset_leader(None),
         presets: Vec::new(),

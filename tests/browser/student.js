@@ -116,6 +116,10 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
   await sees('they get their answers', 'These logs can occur');
   for (const key of ['2', 'Enter', 's', 's', 's', 's', 's']) await press(key);
   await sees('the winner repairs the logs', 's1 deleted #2-3');
+  for (const key of ['3', 'I', ' ', '4']) await press(key);
+  await sees('the moment on screen is edited', 's2 gets #3');
+  await press('Enter');
+  await sees('the run goes on from the edit', 'this is the edited state');
   await evaluate(`(window.setItem = Storage.prototype.setItem, Storage.prototype.setItem = () => { throw new Error('full'); }, 0)`);
   await press('s');
   await sees('a run that cannot be stored is reported', 'this run is not saved');

@@ -255,7 +255,7 @@ fn print_json(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         let Subject::Entries(Term(term), first, last) = row.subject else { continue };
         for index in first.0..=last.0 {
             entries.push(EntryAnswer { index, term, safe: row.verdict.word() });
-            will_be_lost.extend(row.will_be_lost().then(|| json!({"index": index, "term": term})));
+            will_be_lost.extend(row.will_be_lost.then(|| json!({"index": index, "term": term})));
         }
     }
     entries.sort_unstable();
@@ -269,8 +269,8 @@ fn print_json(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         earliest_term: answers.earliest_term().map(|term| term.0),
         searched_to_term: answers.term_bound().map(|term| term.0),
         can_win: is_possible.then(|| winners(&rows)),
-can_win_now: is_possible.then(|| winners(&answers.rows_in_state())),
-will_be_lost: is_possible.then_some(will_be_lost),
+        can_win_now: is_possible.then(|| winners(&answers.rows_in_state())),
+        will_be_lost: is_possible.then_some(will_be_lost),
         entries: if is_possible { Some(entries) } else { None },
         larger_cluster: answers.larger_cluster(),
         leader: repair.map(|Repair { leader, term, objection, .. }| {

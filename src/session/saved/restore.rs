@@ -63,7 +63,7 @@ impl Simulation {
                 SessionLine::HeaderEnd => break,
                 SessionLine::PlayLine(line) => play.extend([line, "\n"]),
                 SessionLine::PlayName(play_name) => name = Some(play_name.to_owned()),
-                SessionLine::OwnLogs(text) => own_logs = Logs::parse(text).ok(),
+                SessionLine::OwnLogs(text) => own_logs = Logs::parse_saved(text),
                 _ => header.extend([line, "\n"]),
             }
         }

@@ -19,7 +19,7 @@ use std::sync::Arc;
 /// The state of all links.
 #[derive(Clone, Debug)]
 pub struct Network {
-    pub(crate) settings: NetworkSettings,
+    pub(super) settings: NetworkSettings,
     /// The messages in flight.
     pub(super) flights: MemTransport,
     /// For each node, the nodes that it cannot send to.
@@ -94,6 +94,10 @@ impl Network {
 
     pub fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
         self.cuts.get(from).is_some_and(|unreachable| unreachable.contains(to))
+    }
+
+    pub(crate) fn settings(&self) -> NetworkSettings {
+        self.settings
     }
 
     /// Whether any link is cut, or any node isolated.

@@ -227,7 +227,7 @@ impl<D: Device> Window<D> {
         if !matches!(self.redraw, Redraw::AfterInput { .. }) {
             self.redraw = Redraw::AfterInput { since: self.device.now() };
         }
-        // No key of the log editor has to wait for its verdict.
+        // Do not delay typing while the log editor's verdict is computed.
         if self.app.ui.log_editor.is_none() {
             self.work_until(self.work_requested_at + DONE_FIRST_TIME);
         }

@@ -180,22 +180,16 @@ impl LogEditor {
         ))
     }
 
-    /// Moves the cursor to a click in the rows. Returns the key whose hint was clicked, if any.
-    pub(crate) fn click(&mut self, canvas: Canvas<'_>, position: Position) -> Option<Key> {
-        let area = canvas.area;
-        if position.y == area.bottom() {
-            return hints(canvas)
-                .find(|(span, ..)| span.contains(&position.x))
-                .map(|(_, key, _)| key);
-        }
+    /// The byte offset of the character that is drawn at this position, or of the nearest one in its row.
+    pub(super) fn offset_at(&self, area: Rect, position: Position) -> Option<usize> {
         let index = self.visible_rows(area).nth(position.y.checked_sub(area.y + 1)?.into())?;
         let (glyphs, _) = self.glyphs(index, area.width);
-        match glyphs.iter().rfind(|glyph| glyph.x <= position.x).map(|glyph| glyph.offset) {
-            Some(offset) => self.rows.set_cursor(offset),
-            None => self.rows.go_to(index),
-        }
-        self.is_suggestion = false;
-        None
+        glyphs.iter().min_by_key(|glyph| glyph.x.abs_diff(position.x)).map(|glyph| glyph.offset)
+    }
+
+    /// The key whose hint is drawn in this column of the footer.
+    pub(crate) fn hint_at(canvas: Canvas<'_>, x: u16) -> Option<Key> {
+        hints(canvas).find(|(span, ..)| span.contains(&x)).map(|(_, key, _)| key)
     }
 
     pub(crate) fn draw_hints(canvas: Canvas<'_>, footer: Rect, buffer: &mut Buffer) {

@@ -8,6 +8,8 @@ const FORMAT_HELP: &str = "Type the term of each entry, with / between servers a
     You can also paste lines or a table.";
 const STATE_HELP: &str = "Each number is an entry's term. After a log, you can type leader, down, term=3, vote=s1 or commit=2. \
     A new row can be a log, split 12|3 or cut s1 s2.";
+const OTHER_MODEL: &str =
+    "The answers assume that all rules are on and disks are instant, unlike in this run.";
 
 #[derive(Clone, Copy)]
 pub(super) enum Tone {
@@ -32,12 +34,17 @@ impl LogEditor {
                 self.describe(reading, hides_answers, &mut messages);
             }
             Err(error) if !self.text().trim().is_empty() => {
-                messages.push((Tone::Problem, error.to_string()));
+                // Rows that slashes separate are all on line 1.
+                let has_lines = self.text().contains('\n');
+                messages.push((
+                    Tone::Problem,
+                    if has_lines { error.to_string() } else { error.message.clone() },
+                ));
             }
             _ => {}
         }
         if hides_answers {
-            messages.push((Tone::Plain, "The run will start with the answers hidden.".to_owned()));
+            messages.push((Tone::Plain, "You are editing with the answers hidden.".to_owned()));
         }
         if self.original.is_none() || self.is_suggestion {
             messages.push((Tone::Plain, FORMAT_HELP.to_owned()));
@@ -47,30 +54,29 @@ impl LogEditor {
     }
 
     fn describe(&self, reading: &Reading, hides_answers: bool, messages: &mut Vec<(Tone, String)>) {
-        messages.extend(reading.adjusted.notes().into_iter().map(|note| (Tone::Important, note)));
-        let shown_answers = reading.answers.as_ref().filter(|_| !hides_answers);
-        let rows = shown_answers.map(Answers::rows_in_state).unwrap_or_default();
+        let notes =
+            reading.adjusted.notes().into_iter().chain(self.surprises(reading, hides_answers));
+        messages.extend(notes.map(|note| (Tone::Important, note)));
+        let answers = reading.answers.as_ref().filter(|_| !hides_answers);
+        let rows = answers.map(Answers::rows_in_state).unwrap_or_default();
         if let Some(Row { verdict, text, .. }) = rows.first() {
-            let objection = shown_answers
-                .and_then(Answers::objection_to_state)
-                .filter(|_| *verdict != Verdict::No);
             messages.push((
                 if *verdict == Verdict::No { Tone::Problem } else { Tone::Important },
                 text.clone(),
             ));
-            messages.extend(objection.map(|text| (Tone::Problem, text)));
+            if self
+                .original
+                .as_ref()
+                .is_some_and(|it| it.setup.sync_ticks > 0 || !it.setup.rules.all_hold())
+            {
+                messages.push((Tone::Plain, OTHER_MODEL.to_owned()));
+            } else if *verdict != Verdict::No {
+                messages.extend(
+                    answers.and_then(Answers::objection_to_state).map(|it| (Tone::Problem, it)),
+                );
+            }
         } else if !hides_answers {
             messages.push((Tone::Plain, "Checking whether these logs can occur...".to_owned()));
-        }
-        let is_moment = self.original.as_ref().is_some_and(|original| !original.is_typed);
-        let answers = reading.answers.as_ref().filter(|_| is_moment || !hides_answers);
-        let changes =
-            answers.map(|answers| answers.changes_from(&reading.typed)).unwrap_or_default();
-        if !changes.is_empty() {
-            messages.push((
-                Tone::Important,
-                format!("Your edit also changes this: {}.", changes.join("; ")),
-            ));
         }
         match &self.original {
             Some(original) if original.omissions.is_empty() => {}
@@ -81,9 +87,42 @@ impl LogEditor {
             None => messages
                 .push((Tone::Plain, "These logs start a new cluster in textbook mode.".to_owned())),
         }
-        if rows.len() > 1 {
-            messages.push((Tone::Important, summarize(&rows)));
+        if let Some(answers) = answers.filter(|_| rows.len() > 1) {
+            messages.push((Tone::Important, summarize(answers, &rows)));
+            messages.extend(answers.first_start_note().map(|note| (Tone::Help, note)));
         }
+    }
+
+    /// Says how the new run will differ from what the rows suggest.
+    fn surprises(
+        &self,
+        Reading { typed, adjusted, answers }: &Reading,
+        hides_answers: bool,
+    ) -> Vec<String> {
+        let mut sentences = Vec::new();
+        // For typed logs, a value that has to change could give a hidden answer away.
+        let is_shown = !hides_answers || self.edits_moment() || typed.terms() != adjusted.terms();
+        let changes = answers
+            .as_ref()
+            .filter(|_| is_shown)
+            .map(|it| it.changes_from(typed))
+            .unwrap_or_default();
+        if !changes.is_empty() {
+            sentences.push(format!("Enter also changes this: {}.", changes.join("; ")));
+        }
+        let old_leader = self.original.as_ref().and_then(|original| original.logs.leader());
+        if let Some((old, _)) = old_leader.zip(typed.leader()).filter(|(old, new)| old != new) {
+            sentences.push(format!(
+                "{} no longer leads, because a run can begin with only one leader.",
+                typed.name(old)
+            ));
+        }
+        if let [cuts] = &typed.cut_statements()[..]
+            && !self.text().contains(cuts)
+        {
+            sentences.push(format!("The network is `{cuts}`."));
+        }
+        sentences
     }
 
     /// The current row and the messages, for a screen reader.
@@ -96,19 +135,24 @@ impl LogEditor {
 }
 
 /// Says who can win, and which entries are not safe.
-fn summarize(rows: &[Row]) -> String {
-    let winners = rows
-        .iter()
-        .filter(|row| matches!(row.subject, Subject::Election(_)) && row.verdict == Verdict::Yes);
-    let winners = join_with("and", winners.map(|row| &row.label));
+fn summarize(answers: &Answers, rows: &[Row]) -> String {
+    let labels = |rows: &[Row], is_wanted: fn(&Row) -> bool| {
+        join_with("and", rows.iter().filter(|row| is_wanted(row)).map(|row| &row.label))
+    };
+    let wins =
+        |row: &Row| matches!(row.subject, Subject::Election(_)) && row.verdict == Verdict::Yes;
+    let winners = labels(rows, wins);
+    let winners_without_faults = labels(&answers.rows(), wins);
     let mut sentences = vec![format!(
-        "{} can win an election now.",
+        "{} can win a new election.",
         if winners.is_empty() { "No server" } else { &winners }
     )];
-    let unsafe_entries = rows
-        .iter()
-        .filter(|row| matches!(row.subject, Subject::Entries(..)) && row.verdict == Verdict::No);
-    let unsafe_entries = join_with("and", unsafe_entries.map(|row| &row.label));
+    if winners != winners_without_faults {
+        sentences.push(format!("With all up and connected, {winners_without_faults} can."));
+    }
+    let unsafe_entries = labels(rows, |row| {
+        matches!(row.subject, Subject::Entries(..)) && row.verdict == Verdict::No
+    });
     if !unsafe_entries.is_empty() {
         sentences.push(format!("Not safe: {unsafe_entries}."));
     }

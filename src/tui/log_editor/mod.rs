@@ -15,12 +15,14 @@ use crate::sim::cluster::Setup;
 use crate::sim::explain::logs::{Answers, Logs, LogsError};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::line_editor::Edit;
+use ratatui::layout::{Position, Rect};
 use rows::Rows;
 
 /// The most bytes in a paste. The text is read again after every key.
 pub(crate) const PASTE_BYTES_MAX: usize = 4096;
 pub(crate) const REMOVE_ROW: Key = Key::ctrl('x');
 const CLEAR: Key = Key::ctrl('u');
+const CORRECT_FIRST: &str = "correct the marked text first, or press Esc";
 
 /// The state that is being edited.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -106,11 +108,17 @@ impl LogEditor {
             KeyCode::Tab => return Request::ToggleHiddenAnswers,
             KeyCode::PageUp => return self.recall(),
             _ if key == CLEAR && !self.text().is_empty() => return self.replace(""),
-            _ if key == REMOVE_ROW => self.remove_row(),
+            _ if key == REMOVE_ROW => return self.remove_row(),
+            KeyCode::Char('/')
+                if (self.original.is_some() || self.text().contains('\n'))
+                    && !self.rows.is_in_quotes() =>
+            {
+                self.rows.add_row();
+            }
             KeyCode::Up => self.rows.go_to(self.rows.current().saturating_sub(1)),
             KeyCode::Down => self.rows.go_down(),
             KeyCode::Char(character) if key.types() => {
-                if self.is_suggestion && !" /".contains(character) {
+                if self.is_suggestion && character != ' ' {
                     return self.replace(&character.to_string());
                 }
                 self.rows.insert(character);
@@ -160,7 +168,7 @@ impl LogEditor {
         Request::Refuse(if self.text().is_empty() {
             "type some logs first, or press Esc"
         } else {
-            "correct the marked text first, or press Esc"
+            CORRECT_FIRST
         })
     }
 
@@ -172,7 +180,7 @@ impl LogEditor {
     }
 
     /// Removes the current row. If it is a server's, the votes and cuts in the other rows are renumbered.
-    fn remove_row(&mut self) {
+    fn remove_row(&mut self) -> Request {
         let row = self.rows.current();
         match (self.rows.server_at(row), Logs::parse_strictly(self.text())) {
             (Some(server), Ok(mut logs)) => {
@@ -182,9 +190,32 @@ impl LogEditor {
                     original.logs.remove_server(server);
                 }
             }
+            (Some(server), Err(_))
+                if self
+                    .original
+                    .as_ref()
+                    .is_some_and(|it| server.slot() < it.logs.labels().len()) =>
+            {
+                return Request::Refuse(CORRECT_FIRST);
+            }
             _ => self.rows.remove_current(),
         }
         self.rows.go_to(row);
+        self.is_suggestion = false;
+        self.reread()
+    }
+
+    /// Moves the cursor to a click in the rows.
+    pub(crate) fn click(&mut self, area: Rect, position: Position) {
+        if let Some(offset) = self.offset_at(area, position) {
+            self.rows.set_cursor(offset);
+            self.is_suggestion = false;
+        }
+    }
+
+    /// Whether it edits a moment of a run, as opposed to logs that the user has typed.
+    pub(crate) fn edits_moment(&self) -> bool {
+        self.original.as_ref().is_some_and(|original| !original.is_typed)
     }
 
     pub(crate) fn text(&self) -> &str {
@@ -217,10 +248,11 @@ fn read(rows: &Rows, original: Option<&Original>) -> Result<Reading, LogsError> 
     let text = rows.text().trim_end_matches([' ', '/']);
     let (typed, adjusted) = match (original, Logs::parse_strictly(text)) {
         (Some(original), Ok(typed)) => {
-            let mut adjusted = typed.following_edits(&original.logs);
+            let mut adjusted = typed.clone();
             if !original.is_typed {
                 adjusted.inherit_commands(&original.logs);
             }
+            adjusted.follow_edits(&original.logs);
             (typed, adjusted)
         }
         (Some(Original { is_typed: false, .. }), Err(error)) => return Err(error),

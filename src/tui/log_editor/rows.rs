@@ -68,7 +68,7 @@ impl Rows {
         if next < self.iter().count() { self.go_to(next) } else { self.add_row() }
     }
 
-    fn add_row(&mut self) {
+    pub(super) fn add_row(&mut self) {
         if self.iter().last().is_some_and(|row| !row.trim().is_empty()) {
             self.text.push(row_separator(&self.text));
         }
@@ -82,13 +82,16 @@ impl Rows {
         self.remove(with_separator);
     }
 
+    fn before_cursor(&self) -> &str {
+        &self.text[self.span(self.current_row()).start..self.cursor]
+    }
+
+    pub(super) fn is_in_quotes(&self) -> bool {
+        self.before_cursor().matches('"').count() % 2 == 1
+    }
+
     pub(super) fn insert(&mut self, character: char) {
-        let before_cursor = &self.text[self.span(self.current_row()).start..self.cursor];
-        if character == '/' && before_cursor.matches('"').count().is_multiple_of(2) {
-            self.add_row();
-            return;
-        }
-        let is_after_dash = before_cursor.trim_end().ends_with('-');
+        let is_after_dash = self.before_cursor().trim_end().ends_with('-');
         if let Some(log) = self
             .current_log()
             .filter(|log| *log == "-" && is_after_dash && character.is_ascii_digit())

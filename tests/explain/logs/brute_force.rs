@@ -243,11 +243,11 @@ fn an_entry_will_be_lost_exactly_if_no_future_leader_has_it() {
                     state.iter().flat_map(|log| prefixes(*log)).filter(is_in_row).collect();
                 for entry in entries {
                     assert_eq!(
-                        row.will_be_lost(),
+                        row.will_be_lost,
                         !can_survive(&state, entry, 3),
                         "{entry} in {state:?}"
                     );
-                    counts[usize::from(row.will_be_lost())] += 1;
+                    counts[usize::from(row.will_be_lost)] += 1;
                 }
             }
         }

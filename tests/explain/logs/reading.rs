@@ -269,7 +269,7 @@ fn a_label_or_a_remark_states_the_leader_and_its_term() {
 #[test]
 fn an_error_names_the_line_and_the_cause() {
     // The notation directly follows the quoted line.
-    const NO_REASON: &str = "`; write logs like `A: 1 1 2 / B: 1 / C: -`";
+    const NO_REASON: &str = "`; write logs like `A: 1 1 2 leader / B: 1 / C: - down / split AB|C`";
     let too_long = format!("1\n{}", "1 ".repeat(101));
     let cases = [
         ("", 1, "there are no logs"),

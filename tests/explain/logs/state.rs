@@ -275,8 +275,8 @@ fn the_answers_respect_crashes_cuts_terms_and_leaders() {
         (crashes, "a no   it is down"),
         (crashes, "b yes  votes from b c d"),
         (crashes, "c no   it can win once it reaches e"),
-        ("1 2 / 1 / 1 / split 1|23", "s1 no   it can win once it reaches 1 of s2 and s3"),
-        (terms, "S1 yes  votes from all 3 servers in term 6, after it fails in term 4"),
+        ("1 2 / 1 / 1 / split 1|23", "s1 no   it can win once it reaches s2 or s3"),
+        (terms, "S1 yes  it loses term 4, then wins term 6"),
         ("1 / 2 / 2 / 3 / -", "#1 (term 1) will be lost"),
         (
             "1 2 term=4 / 1 2 term=4 / 1 leader term=3 vote=s3",

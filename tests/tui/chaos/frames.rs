@@ -109,12 +109,16 @@ fn makes_up_for_hidden_command(window: &TestWindow, frame: &Frame) -> bool {
                 || (row.contains("'s #") && row.contains(" is "))
         });
     let last = window.view().nodes().map(|node| node.log().last_index()).max().unwrap_or_default();
+    // In a wide window, the Clients list replaces the client line.
+    let is_request = |row: &str, command: &str| {
+        row.split(command).skip(1).any(|rest| rest.trim_start().starts_with("at s"))
+    };
     has_caption
         || window.view().nodes().all(|node| {
             node.log().entry(last).map(command).is_none_or(|command| {
                 command == "no-op"
                     || frame.log_of(node).contains(&command)
-                    || rows.iter().any(|row| row.starts_with(" client ") && row.contains(&command))
+                    || rows.iter().any(|row| is_request(row, &command))
             })
         })
 }

@@ -59,6 +59,7 @@ fn five_keys_add_an_entry_with_its_command_and_u_returns() {
     let before = state(&window);
     window.keys("3 I space 1").sees("can occur").sees("Not kept: ").keys("Enter");
     assert_eq!(node(&window, 3).log().iter().last(), node(&window, 1).log().iter().last());
+    assert_eq!(window.app.ui.selected, NodeId(3));
     let mut after = state(&window);
     after[3].clone_from(&before[3]);
     assert_eq!(after, before);
@@ -79,7 +80,11 @@ fn values_that_depend_on_an_edit_follow_it_and_are_named() {
         (node(&window, 4).hard_state().term.0, node(&window, 4).hard_state().vote),
         (7, None)
     );
-    window.keys("u 4 I leader Enter");
+    window
+        .keys("u 4 I leader")
+        .sees("s1 no longer leads")
+        .misses("cannot")
+        .keys("space term=2 Enter");
     assert_eq!((window.leader(), node(&window, 4).hard_state().term.0), (NodeId(4), 2));
     window.keys("u 1 I down").sees("s1 does not lead").keys("Enter");
     assert!(!node(&window, 1).is_up());
@@ -116,7 +121,7 @@ fn what_cannot_be_kept_is_named_even_with_nine_servers() {
     let line = "elect s1; settle; split 12|3456789; elect s9; tick 4; submit s9 a=b; hold s1->s2";
     let mut window = after(9, line).sized(80, 24);
     window.keys("I").sees("s9  1 2 2").sees("s1  1").sees("split 12|3456789");
-    window.sees("s1's role as leader").sees("messages in flight").sees("can occur");
+    window.sees("the leader role of s1").sees("messages in flight").sees("can occur");
 }
 
 #[test]
@@ -338,4 +343,34 @@ fn why_says_nothing_false_about_the_time_before_the_given_state() {
     assert_eq!(node(&window, 1).votes().listed(), "s1 s3");
     window.line("logs leader: 1 1 / 1 1 commitIndex=2 / 1").keys("Esc 2 w");
     window.misses("knows of no leader").sees("has not heard");
+}
+
+#[test]
+fn a_new_leader_gets_its_votes_from_its_own_side_of_a_split() {
+    for keys in ["3 I leader space term=2 Enter", "3 I 2 Enter"] {
+        let mut window = after(5, "elect s1; settle; split 12|345");
+        let terms: Vec<_> =
+            window.keys(keys).view().nodes().map(|it| it.hard_state().term.0).collect();
+        assert_eq!(terms, [1, 1, 2, 2, 2], "{keys}");
+    }
+}
+
+#[test]
+fn a_typed_vote_raises_the_terms_that_it_needs() {
+    let mut window = after(5, "elect s1");
+    window.keys("3 I vote=s5").misses("cannot").keys("Enter");
+    assert_eq!([3, 5].map(|number| node(&window, number).hard_state().vote), [Some(NodeId(5)); 2]);
+}
+
+#[test]
+fn an_edit_changes_neither_other_commands_nor_logs_that_were_already_odd() {
+    lecture().keys("2 I :pet=cat").sees("cannot occur");
+    assert_eq!(logs(with_logs("1 leader term=1 / 1 1 / 1").keys("I Enter")), "1 / 1 1 / 1");
+}
+
+#[test]
+fn the_mouse_places_the_cursor_and_presses_a_hint() {
+    let mut window = with_logs("1 7 / 1");
+    window.keys("I").click_on("7").keys("3 space").click_on("Enter start");
+    assert_eq!(logs(&window), "1 3 7 / 1");
 }

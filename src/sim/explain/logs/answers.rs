@@ -16,8 +16,6 @@ const SEARCH_WORK: u64 = 100_000_000;
 /// example run, and need not prove that none exists.
 const LARGER_CLUSTER_WORK: u64 = 2_000_000;
 
-const WILL_BE_LOST: &str = "will be lost";
-
 /// An incremental computation of the [`Answers`]. It takes small steps, so that the window stays responsive.
 #[derive(Clone, Debug)]
 pub struct Analysis {
@@ -129,13 +127,8 @@ pub struct Row {
     pub text: String,
     /// The words at the start of `text` that give the verdict. They are empty for [`Subject::Occurrence`].
     pub verdict_words: &'static str,
-}
-
-impl Row {
     /// Whether the row is about entries that no future leader can have.
-    pub fn will_be_lost(&self) -> bool {
-        self.verdict_words == WILL_BE_LOST
-    }
+    pub will_be_lost: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -154,8 +147,8 @@ impl Answers {
     /// What the [`Self::rows_in_state`] assume.
     pub fn assumptions(&self) -> &'static str {
         if self.logs.has_state() || self.logs.has_faults() {
-            "This assumes fixed members, no lost disks, no compulsory no-op and no message in flight. An election begins in \
-             this state, with no leader. The answers about entries cover every future after all servers restart and reconnect."
+            "This assumes fixed members, no lost disks, no compulsory no-op and no message in flight. Each election starts from \
+             this state, as if no server led. The answers about entries cover every future after all servers restart and reconnect."
         } else {
             Self::ASSUMPTIONS
         }
@@ -222,7 +215,7 @@ impl Answers {
     fn rows_with(&self, start: Option<&Start>, leaders: &[StatedLeader]) -> Vec<Row> {
         let mut text = self.occurrence_text();
         if self.occurs() == Verdict::No && self.logs.is_guess {
-            text.push_str(" Your text may have been misread, so check how it was read.");
+            text.push_str(" Your text may have been misread: check the line \"Read as\".");
         }
         if self.occurs() != Verdict::No
             && let Some(objection) = self.logs.leader().and_then(|leader| self.objection_to(leader))
@@ -238,6 +231,7 @@ impl Answers {
             heading: None,
             label: String::new(),
             verdict_words: "",
+            will_be_lost: false,
             text,
         }];
         if let Ok(ConsistentLogs { tree, .. }) = self.possible_logs() {
@@ -313,15 +307,16 @@ fn entry_rows(logs: &Logs, tree: &LogTree, leaders: &[StatedLeader]) -> Vec<Row>
     for (first, term, last) in groups {
         let entry = LogEnd { term, index: first };
         let them = if first == last { "it" } else { "them" };
+        let will_be_lost = !survivors.iter().any(|it| tree.has(tree.log(it), entry));
         let is_safe = tree.has(safe, entry);
         let (verdict_words, reason) = if is_safe {
             let exception = unless_leader_appends(logs, tree, leaders, |it| {
                 !it.has(it.safe_prefix(), LogEnd { term, index: last })
             });
             ("safe", format!("every future leader will have {them}{exception}"))
-        } else if !tree.can_survive(entry) {
+        } else if will_be_lost {
             let exception = unless_leader_appends(logs, tree, leaders, |it| it.can_survive(entry));
-            (WILL_BE_LOST, format!("no future leader can have {them}{exception}"))
+            ("will be lost", format!("no future leader can have {them}{exception}"))
         } else {
             let winners = tree.winners_without(entry);
             let reason = match tree.eventual_winner_without(entry) {
@@ -340,6 +335,7 @@ fn entry_rows(logs: &Logs, tree: &LogTree, leaders: &[StatedLeader]) -> Vec<Row>
             label: format!("{} (term {term})", entries(first, last)),
             text: format!("{verdict_words}: {reason}"),
             verdict_words,
+            will_be_lost,
         });
     }
     rows

@@ -2,7 +2,7 @@
 
 use crate::raft::command::{Command, Serial};
 use crate::raft::log::entry::NOOP;
-use crate::raft::log::wire::{decode_command, encode_command, put_command, put_serial, serial_of};
+use crate::raft::log::wire::{decode_command, put_command, put_serial, serial_of};
 use crate::raft::log::{Entry, LogPosition};
 use crate::raft::text::{TEXT_CHARS_MAX, in_quotes, short, visible_bytes};
 use std::fmt;
@@ -23,7 +23,7 @@ impl GivenCommand {
     }
 
     pub(super) fn set(key: &str, value: &str) -> Self {
-        Self(encode_command(&Command::Set { key: key.as_bytes(), value: value.as_bytes() }).into())
+        Self::new(Command::Set { key: key.as_bytes(), value: value.as_bytes() }, None)
     }
 
     /// The command of an entry for which none is given: `k7=t3` for #7 from term 3.

@@ -1,21 +1,12 @@
-//! Applies an edit to a cluster's state. Values that the user has not touched follow those that have changed.
+//! Applies an edit to a cluster's state, and adjusts the unedited values to fit it.
 
 use super::answers::Answers;
 use super::faults::Outage;
 use super::given::{GivenState, GivenVote, Logs};
-use super::notation::StrictReader;
-use super::parse::LogsError;
-use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::node::event::words::entries;
 
 impl Logs {
-    /// Reads the strict notation only, and keeps values that contradict each other.
-    pub(crate) fn parse_strictly(text: &str) -> Result<Self, LogsError> {
-        let mut reader = StrictReader::new();
-        reader.read(text).map_err(|mistake| LogsError::of_mistake(text, &mistake))?;
-        Ok(reader.logs)
-    }
-
     pub(crate) fn without_commands(mut self) -> Self {
         for entry in self.servers.iter_mut().flat_map(|log| &mut log.entries) {
             entry.command = None;
@@ -23,7 +14,7 @@ impl Logs {
         self
     }
 
-    /// Gives each entry without a command that of an entry in `source` with the same index and term.
+    /// Copies missing commands from `source`, matching entries by index and term.
     pub(crate) fn inherit_commands(&mut self, source: &Self) {
         for (position, entry) in
             self.servers.iter_mut().flat_map(|it| it.entries.iter_mut().enumerate())
@@ -55,44 +46,59 @@ impl Logs {
             self.cuts.iter().filter_map(|&(from, to)| renumber(from).zip(renumber(to))).collect();
     }
 
-    /// Returns these edited logs, adjusted wherever a value that is still as in `original` depends on an edit.
-    pub(crate) fn following_edits(&self, original: &Self) -> Self {
-        let mut logs = self.clone();
-        logs.inherit_commands(self);
-        let highest_term =
-            original.servers.iter().filter_map(|log| log.state.term).max().unwrap_or_default();
-        for (server, before) in self.servers().zip(&original.servers) {
-            let log = &mut logs.servers[server.slot()];
-            let last_term = log.last().term;
+    /// Adjusts the values that are still as in `original` to fit those that were edited.
+    pub(crate) fn follow_edits(&mut self, original: &Self) {
+        let typed = self.clone();
+        self.inherit_commands(&typed);
+        let before = |server: NodeId| original.servers.get(server.slot());
+        // An edited vote needs the voter and its candidate in one term.
+        let edited_votes: Vec<_> = typed
+            .by_server()
+            .filter_map(|(voter, log)| {
+                let Some(GivenVote::For(candidate)) = log.state.vote else { return None };
+                let term = log.state.term.max(typed.log(candidate).state.term)?.max(Term(1));
+                (log.state.vote != before(voter)?.state.vote).then_some(([voter, candidate], term))
+            })
+            .collect();
+        let replaced_leader = original.leader().filter(|old| {
+            typed.leader().is_some_and(|new| {
+                new != *old && typed.log(new).state.term == original.leader_term()
+            })
+        });
+        for (server, before) in typed.servers().zip(&original.servers) {
+            let log = &mut self.servers[server.slot()];
             let term_before = original
                 .leader_term()
                 .filter(|_| original.leader() == Some(server))
                 .or(before.state.term);
             if log.state.term == term_before {
-                // A server that has not stood in its current term needs a new one to lead.
-                let is_new_leader = self.leader() == Some(server)
-                    && original.leader() != Some(server)
-                    && log.state.vote != Some(GivenVote::For(server));
-                let lowest =
-                    if is_new_leader { highest_term.next().max(last_term) } else { last_term };
+                let votes = edited_votes.iter().filter(|(servers, _)| servers.contains(&server));
+                let lowest = votes.map(|(_, term)| *term).fold(log.last().term, Term::max);
                 log.state.term = log.state.term.map(|term| term.max(lowest));
             }
-            // A vote belongs to one term.
-            if log.state.term != term_before && log.state.vote == before.state.vote {
+            // A vote belongs to one term, and a term has one leader.
+            let is_outdated = log.state.term != term_before
+                || log.state.vote == replaced_leader.map(GivenVote::For);
+            if is_outdated && log.state.vote == before.state.vote {
                 log.state.vote = None;
             }
-            if log.last() == before.last() {
-                logs.extend_log_of_winner(server);
-            }
         }
-        logs.lower_commit_indexes(original);
-        logs.drop_contradictions();
-        logs
+        let is_edited = |server: &NodeId| {
+            before(*server).is_none_or(|it| it.last() != typed.log(*server).last())
+        };
+        let edited: NodeSet = typed.servers().filter(is_edited).collect();
+        for server in typed.servers().filter(|server| !edited.contains(*server)) {
+            self.extend_log_of_winner(server, edited);
+        }
+        if !edited.is_empty() {
+            self.lower_commit_indexes(original);
+        }
+        self.drop_contradictions();
     }
 
-    /// If a server has won its term, gives it the entries from that term that were added to other logs. No other
+    /// If a server has won its term, gives it the entries from that term that were added to `edited` logs. No other
     /// server can have created them.
-    fn extend_log_of_winner(&mut self, server: NodeId) {
+    fn extend_log_of_winner(&mut self, server: NodeId, edited: NodeSet) {
         let Ok(consistent) = self.to_consistent() else { return };
         let tree = consistent.tree;
         let term = self.log(server).state.term;
@@ -104,7 +110,10 @@ impl Logs {
             self.leader() == Some(server) || tree.votes(server).of(voters.collect()).is_enough();
         let longer =
             tree.servers_where(|log| Some(log.term) == term && tree.has(log, tree.log(server)));
-        if has_won && let Some(longest) = longer.iter().max_by_key(|other| tree.log(*other)) {
+        if has_won
+            && let Some(longest) =
+                longer.intersection(edited).iter().max_by_key(|other| tree.log(*other))
+        {
             let entries = self.log(longest).entries.clone();
             self.servers[server.slot()].entries = entries;
         }

@@ -6,6 +6,7 @@ use super::start::Start;
 use super::tree::LogTree;
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::node::Tally;
+use crate::raft::text::join_with;
 
 /// The result if a running server starts an election in the given state, and no other server does.
 pub(super) struct Election {
@@ -22,8 +23,7 @@ pub(super) struct Election {
 impl Election {
     pub(super) fn of(logs: &Logs, tree: &LogTree, start: &Start, candidate: NodeId) -> Self {
         let state = |server: NodeId| start.servers[server.slot()].0;
-        let is_running = |server: &NodeId| logs.log(*server).outage.is_none();
-        let reached: NodeSet = logs.connected_to(candidate).iter().filter(is_running).collect();
+        let reached = logs.reached_by(candidate);
         let by_logs = tree.votes(candidate);
         let in_term = |term: Term, failed_term| {
             let is_free = |voter: &NodeId| {
@@ -73,7 +73,7 @@ pub(super) fn election_row(
         (None, _) if has_faults => (
             false,
             format!(
-                "even without faults: {}",
+                "not even if it reached everyone: {}",
                 describe_refusals(tree, server, |it| logs.join_names(it))
             ),
         ),
@@ -86,10 +86,14 @@ pub(super) fn election_row(
         }
         (Some(election), None) => {
             let absent = by_logs.counted().difference(election.reached);
-            let missing = election.votes.missing();
-            let some =
-                if missing < absent.len() { format!("{missing} of ") } else { String::new() };
-            (false, format!("it can win once it reaches {some}{}", logs.join_names(absent)))
+            let needed = match election.votes.missing() {
+                1 => join_with("or", absent.iter().map(|it| logs.name(it))),
+                missing if missing < absent.len() => {
+                    format!("any {missing} of {}", logs.join_names(absent))
+                }
+                _ => logs.join_names(absent),
+            };
+            (false, format!("it can win once it reaches {needed}"))
         }
     };
     let verdict = if wins { Verdict::Yes } else { Verdict::No };
@@ -102,19 +106,20 @@ pub(super) fn election_row(
         }),
         label: logs.name(server),
         verdict_words: verdict.word(),
+        will_be_lost: false,
         text: format!("{:<3}  {reason}", verdict.word()),
     }
 }
 
 fn describe_win(logs: &Logs, tree: &LogTree, election: &Election) -> String {
     let votes = describe_votes(logs, tree, election.votes);
+    let term = election.term;
     match election.failed_term {
-        Some(failed) => {
-            format!("{votes} in term {}, after it fails in term {failed}", election.term)
-        }
-        None if election.ahead.is_empty() => votes,
+        Some(failed) => format!("it loses term {failed}, then wins term {term} with {votes}"),
+        None if !logs.has_state() => votes,
+        None if election.ahead.is_empty() => format!("{votes}, in term {term}"),
         None => format!(
-            "{votes}, unless it first hears a higher term from {}",
+            "{votes}, in term {term}, unless it first hears a higher term from {}",
             logs.join_names(election.ahead)
         ),
     }

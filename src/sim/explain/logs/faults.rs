@@ -39,20 +39,27 @@ impl Logs {
     }
 
     /// The server itself, and those to which it is connected in both directions.
-    pub(super) fn connected_to(&self, server: NodeId) -> NodeSet {
+    fn connected_to(&self, server: NodeId) -> NodeSet {
         let is_cut =
             |other| self.cuts.contains(&(server, other)) || self.cuts.contains(&(other, server));
         self.servers().filter(|other| !is_cut(*other)).collect()
     }
 
+    /// The running servers that can exchange messages with this one.
+    pub(super) fn reached_by(&self, server: NodeId) -> NodeSet {
+        self.connected_to(server).iter().filter(|other| self.log(*other).outage.is_none()).collect()
+    }
+
     /// Describes the cuts as `split 12|345`, or else like `cut s1 s2` and `cut s1->s3`. Plays and the notation for logs
     /// share these forms.
-    pub(super) fn cut_statements(&self) -> Vec<String> {
+    pub(crate) fn cut_statements(&self) -> Vec<String> {
         let is_first = |server: &NodeId| self.connected_to(*server).rank(*server) == Some(0);
         let groups: Vec<_> =
             self.servers().filter(is_first).map(|it| self.connected_to(it)).collect();
         if groups.len() > 1 && self.links_between(&groups) == self.cuts {
-            let digits = groups.iter().map(|group| group.listed().replace(['s', ' '], ""));
+            let digits = groups
+                .iter()
+                .map(|group| group.iter().map(|it| it.0.to_string()).collect::<String>());
             return vec![format!("split {}", digits.collect::<Vec<_>>().join("|"))];
         }
         let statements = self.cuts.iter().filter_map(|&(from, to)| {

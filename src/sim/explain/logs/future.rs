@@ -56,7 +56,7 @@ impl LogTree {
         self.eventual_winners().iter().any(|server| self.has(self.log(server), entry))
     }
 
-    /// Returns `None` if all winners have the same log.
+    /// The lowest entry that directly follows the trunk in a winner's log. Returns `None` if all winners have the same log.
     fn pivot(&self) -> Option<LogEnd> {
         let trunk = self.trunk();
         let longer_logs =

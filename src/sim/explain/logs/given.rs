@@ -128,6 +128,10 @@ impl Logs {
         self.servers.iter().any(|log| log.state != GivenState::default())
     }
 
+    pub(super) fn has_quoted_commands(&self) -> bool {
+        self.to_string().contains('"')
+    }
+
     /// Adds servers with empty logs until the cluster has this size, or nine servers.
     #[must_use]
     pub fn with_servers(&self, servers: usize) -> Self {
@@ -156,7 +160,7 @@ impl Logs {
     /// a comment.
     pub fn table(&self) -> Vec<String> {
         // Only the strict notation has commands in quotes, and it has no header.
-        if self.to_string().contains('"') {
+        if self.has_quoted_commands() {
             return self.readable_rows();
         }
         let read =

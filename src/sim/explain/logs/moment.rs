@@ -6,14 +6,11 @@ use super::given::{
     ENTRIES_MAX, GivenEntry, GivenLog, GivenState, GivenVote, Logs, SERVERS_MAX, StatedLeader,
     TERM_MAX,
 };
-use crate::raft::ids::{Index, Term};
+use crate::raft::ids::{Index, NodeSet, Term};
 use crate::raft::log::Entry;
 use crate::raft::node::Role;
-use crate::sim::cluster::{ClusterView, NodeView};
+use crate::sim::cluster::{ClusterView, NORMAL_CLOCK_RATE, NodeView};
 use crate::sim::explain::Facts;
-
-/// The clock rate of a server whose clock is neither fast nor slow.
-const NORMAL_CLOCK_RATE: u64 = 1000;
 
 impl GivenEntry {
     pub(crate) fn of(entry: Entry<'_>) -> Self {
@@ -90,20 +87,25 @@ impl Logs {
 
 /// Names the parts of a cluster's state that [`Logs::of_moment`] leaves out.
 pub(crate) fn omissions(view: ClusterView<'_>) -> Vec<String> {
-    let roles = view.nodes().filter(|node| view.leader() != Some(node.id())).filter_map(|node| {
-        let role = match node.role()? {
-            Role::Leader => "leader",
-            Role::Follower => return None,
-            _ => "candidate",
-        };
-        Some(format!("{}'s role as {role}", node.id()))
-    });
+    let others_in = |name: &str, roles: &[Role]| {
+        let nodes =
+            view.nodes().filter(|node| node.role().is_some_and(|role| roles.contains(&role)));
+        let servers: NodeSet =
+            nodes.map(NodeView::id).filter(|id| view.leader() != Some(*id)).collect();
+        (!servers.is_empty()).then(|| format!("the {name} role of {}", servers.listed()))
+    };
+    let roles = [
+        others_in("leader", &[Role::Leader]),
+        others_in("candidate", &[Role::Candidate, Role::PreCandidate]),
+    ]
+    .into_iter()
+    .flatten();
     let any = |has_it: fn(NodeView<'_>) -> bool| view.nodes().any(has_it);
     let network = view.network();
     let others = [
         ("messages in flight", view.flight_count() > 0 || any(|it| it.messages_waiting() > 0)),
         (
-            "snapshots (their entries return to the logs)",
+            "snapshots (they become log entries again)",
             any(|it| it.log().base().index > Index::ZERO),
         ),
         ("membership changes (every server votes)", view.has_changed_members()),
@@ -139,12 +141,16 @@ pub(crate) fn caveats(facts: &Facts<'_>) -> Vec<String> {
         !view.network().is_reliable() || view.nodes().any(|it| !it.syncs() && !view.is_replay());
     let caveats = [
         (
+            view.sync_ticks() > 0,
+            "These answers assume instant disks. Here, a crash can also lose entries that are not synced yet.",
+        ),
+        (
             !facts.has_guarantees,
             "These answers may not hold here, because a rule was off or a disk has failed.",
         ),
         (
             view.has_changed_members(),
-            "These answers may not hold here, because they count every server as a voter from the start.",
+            "These answers may not hold here, because they ignore membership changes.",
         ),
         (
             has_other_faults,

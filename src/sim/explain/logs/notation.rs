@@ -11,15 +11,18 @@
 //! have a label, or none has. [`super::read`] guesses the meaning of any other text.
 
 use super::command::{GivenCommand, is_quotable, is_word};
-use super::faults::Outage;
+use super::faults::{Links, Outage};
 use super::given::{
     ENTRIES_MAX, GivenEntry, GivenLog, GivenVote, Logs, SERVERS_MAX, StatedLeader, TERM_MAX,
 };
+use super::read::is_heading_or_range;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::text::TEXT_CHARS_MAX;
 use std::ops::Range;
 
-const EXPECTED_WORD: &str = "expected a term, an entry such as 2:x=3, or one of leader, down, paused, term=2, vote=s1 and commit=1";
+const EXPECTED_WORD: &str = "expected an entry such as 2 or 2:x=3, or one of leader, down, paused, term=2, vote=s1 and commit=1";
+const EXPECTED_CUTS: &str =
+    "expected `split 12|3`, `cut s1 s2` or `cut s1->s2`, with servers that exist";
 
 /// The part of a text that breaks the notation, and the reason.
 pub(super) struct Mistake<'a> {
@@ -88,18 +91,31 @@ impl<'a> ServerRow<'a> {
     }
 }
 
-pub(super) struct StrictReader {
-    pub(super) logs: Logs,
-    /// Whether it has read something that only the strict notation has, such as `down`.
-    pub(super) has_own_word: bool,
+/// Whether a text has something that only the strict notation has, such as `down` after a log.
+pub(super) fn has_own_words(text: &str) -> bool {
+    let is_own = |word: &str| {
+        let name = word.split_inclusive('=').next().unwrap_or(word).to_ascii_lowercase();
+        ["leader", "down", "paused", "vote=", "commit="].contains(&name.as_str())
+    };
+    rows(text.trim()).any(|row| match ServerRow::of(row) {
+        Some(row) => !row.log.is_empty() && words(row.state).any(is_own),
+        None => !row.trim().is_empty(),
+    })
 }
 
-impl StrictReader {
-    pub(super) fn new() -> Self {
-        Self { logs: Logs::new(Vec::new()), has_own_word: false }
-    }
+/// Reads a text exactly. Values that contradict each other are kept.
+pub(super) fn read(text: &str) -> Result<Logs, Mistake<'_>> {
+    let mut reader = Reader { logs: Logs::new(Vec::new()) };
+    reader.read(text)?;
+    Ok(reader.logs)
+}
 
-    pub(super) fn read<'a>(&mut self, text: &'a str) -> Result<(), Mistake<'a>> {
+struct Reader {
+    logs: Logs,
+}
+
+impl Reader {
+    fn read<'a>(&mut self, text: &'a str) -> Result<(), Mistake<'a>> {
         let text = text.trim_start_matches('\u{feff}').trim_matches([' ', '\r', '\n']);
         // A vote or a cut may name a server whose row comes later, so all labels are read first.
         for row in rows(text) {
@@ -112,7 +128,7 @@ impl StrictReader {
             if row.log.is_empty() {
                 return Err(mistake(
                     row.label.unwrap_or(row.state),
-                    "a row needs a log; write `-` for an empty one",
+                    "a row begins with a log, with `-` for an empty log, or with `split` or `cut`",
                 ));
             }
             for word in words(row.log).filter(|_| row.log != "-") {
@@ -124,26 +140,27 @@ impl StrictReader {
         }
         for row in rows(text).filter(|row| ServerRow::of(row).is_none()).map(str::trim) {
             if !row.is_empty() {
-                self.read_cuts(row).ok_or_else(|| mistake(row, "expected `split 12|3`, `cut s1 s2` or `cut s1->s2`, with each server at most once"))?;
+                let links = self.read_cuts(row).ok_or_else(|| mistake(row, EXPECTED_CUTS))?;
+                self.logs.cuts.extend(links);
             } else if row_separator(text) == '/' {
                 return Err(mistake(text, "write `-` for an empty log"));
             }
-        }
-        if let Some(leader) = &mut self.logs.leader {
-            leader.term = self.logs.servers[leader.server.slot()]
-                .state
-                .term
-                .filter(|term| *term > Term::ZERO);
         }
         Ok(())
     }
 
     fn read_label<'a>(&mut self, row: &'a str) -> Result<(), Mistake<'a>> {
+        if row.contains('\t') {
+            return Err(mistake(row, "separate the words by spaces, not by tabs"));
+        }
         let Some(ServerRow { label, .. }) = ServerRow::of(row) else { return Ok(()) };
         let earlier = self.logs.labels();
-        // A remark such as `A (crashed)` is not a name.
+        // A remark such as `A (crashed)`, a heading or a range is not a name.
         let is_name = |label: &str| {
-            !label.is_empty() && is_quotable(label) && super::names::short_name(label) == label
+            !label.is_empty()
+                && is_quotable(label)
+                && super::names::short_name(label) == label
+                && !is_heading_or_range(label)
         };
         if earlier.len() == SERVERS_MAX {
             return Err(mistake(row, format!("there are more than {SERVERS_MAX} logs")));
@@ -151,8 +168,18 @@ impl StrictReader {
         if earlier.first().is_some_and(|first| first.is_some() != label.is_some()) {
             return Err(mistake(row, "label every log, or none"));
         }
-        if let Some(label) = label.filter(|name| !is_name(name) || earlier.contains(&Some(name))) {
-            return Err(mistake(label, "a label must be a name that no other log has"));
+        if let Some(label) = label.filter(|name| {
+            !is_name(name) || earlier.iter().flatten().any(|it| it.eq_ignore_ascii_case(name))
+        }) {
+            return Err(mistake(label, "each log needs a plain name of its own"));
+        }
+        let label_number = label
+            .and_then(|it| number(it.trim_start_matches(|first: char| !first.is_ascii_digit())));
+        // The labels may count from 0 or from 1.
+        if label_number
+            .is_some_and(|it| !matches!(it.checked_sub(earlier.len() as u64), Some(0 | 1)))
+        {
+            return Err(mistake(row, "list every server, in the order of their numbers"));
         }
         self.logs.servers.push(GivenLog { label: label.map(str::to_owned), ..GivenLog::default() });
         Ok(())
@@ -178,7 +205,6 @@ impl StrictReader {
             return Err(format!("this log goes beyond #{ENTRIES_MAX}, which is the limit"));
         }
         entries.push(GivenEntry { term, command: command.transpose()? });
-        self.has_own_word |= entries.last().is_some_and(|entry| entry.to_string().contains('"'));
         Ok(())
     }
 
@@ -207,12 +233,10 @@ impl StrictReader {
             }
             _ => return Err(EXPECTED_WORD),
         };
-        self.has_own_word |= name != "term=";
-        if was_given { Err("this row already gives that value") } else { Ok(()) }
+        if was_given { Err("this row says that twice") } else { Ok(()) }
     }
 
-    fn read_cuts(&mut self, row: &str) -> Option<()> {
-        self.has_own_word = true;
+    fn read_cuts(&self, row: &str) -> Option<Links> {
         let (verb, rest) = row.split_once(' ')?;
         let links = if verb.eq_ignore_ascii_case("split") {
             let groups: Vec<_> =
@@ -227,7 +251,7 @@ impl StrictReader {
             let ends = self.group(rest).filter(|ends| ends.len() == 2)?;
             self.logs.links_where(|from, to| ends.contains(from) && ends.contains(to))
         };
-        (!links.is_empty()).then(|| self.logs.cuts.extend(links))
+        Some(links).filter(|links| !links.is_empty())
     }
 
     /// Reads names that are separated by spaces, or one character for each server.
@@ -239,7 +263,8 @@ impl StrictReader {
     /// Finds a server by its label, or else by its position, which is written `s2` or `2`.
     fn server(&self, name: &str) -> Option<NodeId> {
         let position = number(name.strip_prefix(['s', 'S']).unwrap_or(name));
-        let labelled = self.logs.servers().find(|server| self.logs.name(*server) == name);
+        let labelled =
+            self.logs.servers().find(|server| self.logs.name(*server).eq_ignore_ascii_case(name));
         labelled.or(self.logs.servers().find(|server| Some(server.0) == position))
     }
 }

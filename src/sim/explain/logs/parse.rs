@@ -2,7 +2,7 @@
 
 use super::faults::Outage;
 use super::given::{GivenLog, Logs, StatedLeader};
-use super::notation::{Mistake, StrictReader, span_in};
+use super::notation::{self, Mistake, has_own_words, span_in};
 use super::read::{self, LINE_ENDS, Refusal, is_reserved};
 use crate::raft::node::event::words::count;
 use crate::raft::text::visible;
@@ -15,20 +15,21 @@ const TEXT_BYTES_MAX: usize = 100_000;
 const QUOTE_CHARS_MAX: usize = 80;
 /// The most characters of a guess that its note repeats.
 const READING_CHARS_MAX: usize = 400;
-const ABOUT_LOGS_ALONE: &str = "The elections use the given state. Whether the logs can occur is an answer about the logs alone.";
+const ABOUT_LOGS_ALONE: &str =
+    "\"Can occur\" is about the logs alone. The elections also use the given state.";
 
 /// Why a text cannot be read as logs.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
 #[error("line {line}: {message}")]
 pub struct LogsError {
     line: usize,
-    message: String,
+    pub(crate) message: String,
     /// The bytes of the text to mark in an editor.
     pub(crate) span: Range<usize>,
 }
 
 impl LogsError {
-    pub(super) fn of_mistake(text: &str, mistake: &Mistake<'_>) -> Self {
+    fn of_mistake(text: &str, mistake: &Mistake<'_>) -> Self {
         let span = span_in(text, mistake.part);
         let message = format!("cannot read {}: {}", quote(mistake.part), mistake.reason);
         Self { line: 1 + text[..span.start].matches('\n').count(), message, span }
@@ -39,8 +40,9 @@ impl LogsError {
         let part = lines.nth(line - 1).unwrap_or(text).trim();
         let reason = reason.map(|reason| format!(": {reason}")).unwrap_or_default();
         let subject = if part.is_empty() { "the text".to_owned() } else { quote(part) };
-        let message =
-            format!("cannot read {subject}{reason}; write logs like `A: 1 1 2 / B: 1 / C: -`");
+        let message = format!(
+            "cannot read {subject}{reason}; write logs like `A: 1 1 2 leader / B: 1 / C: - down / split AB|C`"
+        );
         Self { line, message, span: span_in(text, part) }
     }
 }
@@ -66,30 +68,32 @@ impl Logs {
             );
             return Err(LogsError { line: 1, message, span: 0..0 });
         }
-        let mut reader = StrictReader::new();
-        let result = reader.read(text);
-        let StrictReader { mut logs, has_own_word } = reader;
-        let is_clear = logs.has_plain_labels() && (has_own_word || !logs.is_ambiguous(text));
-        if result.is_ok() && (is_clear || has_own_word) {
-            logs.is_guess = !is_clear;
-            logs.assume_labelled_leader();
-            logs.drop_contradictions();
-        } else {
-            logs = read::guess(text).map_err(|refusal| {
-                let error = LogsError::of_refusal(text, refusal);
-                match result.map_err(|mistake| LogsError::of_mistake(text, &mistake)) {
-                    Err(strict) if has_own_word => strict,
-                    Err(strict) if strict.line == error.line => {
-                        LogsError { span: strict.span, ..error }
+        let has_own_words = has_own_words(text);
+        let is_clear = |logs: &Self| logs.has_plain_labels() && !logs.is_ambiguous(text);
+        let mut logs = match Self::parse_strictly(text) {
+            Ok(mut logs) if is_clear(&logs) || has_own_words || logs.has_quoted_commands() => {
+                logs.is_guess = !is_clear(&logs);
+                let labelled =
+                    logs.servers().find(|it| logs.name(*it).eq_ignore_ascii_case("leader"));
+                logs.leader =
+                    logs.leader.or(labelled.map(|server| StatedLeader { server, term: None }));
+                logs.drop_contradictions();
+                logs
+            }
+            strict => {
+                match (read::guess(text).map_err(|it| LogsError::of_refusal(text, it)), strict) {
+                    (Ok(logs), _) => Self { is_guess: true, ..logs },
+                    (Err(_), Err(strict)) if has_own_words => return Err(strict),
+                    (Err(error), Err(strict)) if strict.line == error.line => {
+                        return Err(LogsError { span: strict.span, ..error });
                     }
-                    _ => error,
+                    (Err(error), _) => return Err(error),
                 }
-            })?;
-            logs.is_guess = true;
-        }
+            }
+        };
         if logs.is_guess {
             let note = format!(
-                "Read as {}: {}. If that is wrong, write the logs in this form.",
+                "Read as {}: {}. If that is wrong, correct this line and enter it instead.",
                 count(logs.servers.len() as u64, "log", "logs"),
                 truncated(&logs.rows().join(" / "), READING_CHARS_MAX)
             );
@@ -101,12 +105,24 @@ impl Logs {
         Ok(logs)
     }
 
+    /// Reads the strict notation only, and keeps values that contradict each other.
+    pub(crate) fn parse_strictly(text: &str) -> Result<Self, LogsError> {
+        notation::read(text).map_err(|mistake| LogsError::of_mistake(text, &mistake))
+    }
+
+    /// Reads logs that Granary itself has saved, whose meaning is no guess.
+    pub(crate) fn parse_saved(text: &str) -> Option<Self> {
+        let mut logs = Self::parse(text).ok()?;
+        logs.reading_notes.drain(..usize::from(logs.is_guess));
+        Some(Self { is_guess: false, ..logs })
+    }
+
     /// Says how the text was read, unless it is in the strict notation. This is the first of the [`Self::reading_notes`].
     pub fn guess(&self) -> Option<&str> {
         self.reading_notes.first().filter(|_| self.is_guess).map(String::as_str)
     }
 
-    /// Whether the labels can only be the names of these servers in order: `s1` and so on, consecutive letters, or
+    /// Whether the labels can only be the names of these servers in order: `s1` or `n1` and so on, consecutive letters, or
     /// words that mean nothing in Raft.
     fn has_plain_labels(&self) -> bool {
         let labels: Vec<_> = self.labels().into_iter().flatten().collect();
@@ -119,7 +135,7 @@ impl Logs {
         labels
             .iter()
             .zip(self.servers())
-            .all(|(label, it)| label.eq_ignore_ascii_case(&it.to_string()))
+            .all(|(label, it)| label.eq_ignore_ascii_case(&format!("{first_letter}{}", it.0)))
             || labels
                 .iter()
                 .zip(first_letter..=char::MAX)
@@ -128,7 +144,7 @@ impl Logs {
     }
 
     /// Whether people also write this text to mean something else: `11 / 12` with a term for each digit, a first line
-    /// of indexes, or columns with gaps.
+    /// of indexes, columns with gaps, or `3:t=2` as an index and a term.
     fn is_ambiguous(&self, text: &str) -> bool {
         let entries = || self.servers.iter().flat_map(|log| &log.entries);
         let longest = self.servers.iter().map(|log| log.entries.len()).max().unwrap_or(0);
@@ -137,18 +153,15 @@ impl Logs {
         let counts_up =
             |log: &GivenLog| log.entries.iter().map(|it| it.term.0).eq(1..=longest as u64);
         let may_have_header = longest > 2 && self.servers.first().is_some_and(counts_up);
-        may_be_digits || (text.trim().contains('\n') && (may_have_header || text.contains("   ")))
+        let may_have_gaps =
+            text.split("   ").skip(1).any(|rest| rest.trim_start().starts_with(char::is_numeric));
+        let may_name_terms = [":t=", ":term="].iter().any(|key| text.contains(key));
+        may_be_digits
+            || may_name_terms
+            || (text.trim().contains('\n') && (may_have_header || may_have_gaps))
     }
 
-    fn assume_labelled_leader(&mut self) {
-        let labelled =
-            self.servers().find(|server| self.name(*server).eq_ignore_ascii_case("leader"));
-        let term = |server| self.log(server).state.term.filter(|term| term.0 > 0);
-        self.leader =
-            self.leader.or(labelled.map(|server| StatedLeader { server, term: term(server) }));
-    }
-
-    /// Drops each value that contradicts its own server's row, and adds a note.
+    /// Drops each value that contradicts its own server's row, and adds a note. Also records the leader's term.
     pub(super) fn drop_contradictions(&mut self) {
         for server in self.servers() {
             let name = self.name(server);
@@ -168,6 +181,9 @@ impl Logs {
                 note(format!("commit={index}"), format!("its log has no #{index}"));
             }
             if self.leader.is_some_and(|leader| leader.server == server) {
+                if log.outage == Some(Outage::Down) {
+                    note("leader".to_owned(), "it is down".to_owned());
+                }
                 let term = log.state.term.filter(|term| term.0 > 0);
                 self.leader =
                     (log.outage != Some(Outage::Down)).then_some(StatedLeader { server, term });

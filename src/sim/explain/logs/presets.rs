@@ -12,9 +12,10 @@ const SEARCH_WORK: u64 = 200_000;
 /// Logs with more terms than this are not checked.
 const TERMS_MAX: usize = 10_000;
 
-/// Why no run leads to a setup's presets, if that is certain and quick to prove. Returns `None` if a rule is off.
+/// Why no run leads to a setup's presets, if that is certain and quick to prove. Returns `None` if a rule is off, or
+/// if disks are slow, because a leader can then lose entries that it has already sent.
 pub(crate) fn preset_warning(setup: &Setup) -> Option<String> {
-    if setup.presets.is_empty() || !setup.rules.all_hold() {
+    if setup.presets.is_empty() || !setup.rules.all_hold() || setup.sync_ticks > 0 {
         return None;
     }
     let servers = usize::try_from(setup.nodes).ok()?;

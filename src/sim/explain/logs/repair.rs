@@ -14,6 +14,7 @@ use crate::raft::node::event::words::entries;
 use crate::raft::node::rules::replication::{self, AppendRejection};
 use crate::raft::node::settings::Backtrack;
 use crate::raft::transport::AppendOutcome;
+use std::collections::BTreeSet;
 
 /// How one leader repairs the other logs.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -129,6 +130,7 @@ impl Answers {
         let name = self.logs.name(leader);
         let own_last = self.logs.log(leader).last();
         let mut reasons = Vec::new();
+        let mut lacked = BTreeSet::new();
         for (server, log) in self.logs.by_server() {
             let other = self.logs.name(server);
             let last = log.last();
@@ -136,7 +138,7 @@ impl Answers {
                 reasons.push("the terms in its log decrease".to_owned());
             } else if last.term > term {
                 reasons.push(format!("{other} already has an entry from term {}", last.term));
-            } else if last.term == term && last > own_last {
+            } else if last.term == term && last > own_last && lacked.insert(last) {
                 reasons.push(format!(
                     "{other} has #{} from that term, which {name} lacks",
                     last.index

@@ -62,6 +62,11 @@ impl Answers {
         notes
     }
 
+    /// The reason for the first value that was ignored or assumed.
+    pub(crate) fn first_start_note(&self) -> Option<String> {
+        self.start().notes.into_iter().next()
+    }
+
     pub(crate) fn objection_to_state(&self) -> Option<String> {
         self.start().objection
     }
@@ -117,18 +122,19 @@ impl Answers {
         if self.objection_to(server).is_none() {
             return Some(Leader { server, term, followers_term: term });
         }
-        let (may_have_won, latest_term) = match tree.term_ends().get(&term) {
-            Some(end) => (*end == tree.log(server), self.term()),
+        let mut latest_term = self.term();
+        let may_have_won = if let Some(end) = tree.term_ends().get(&term) {
+            *end == tree.log(server)
+        } else {
             // Without entries from its term, only the given state can show that it has won and been replaced.
-            None => (
-                tree.log(server).term < term
-                    && self.logs.log(server).state.vote == Some(GivenVote::For(server)),
-                self.logs
-                    .servers
-                    .iter()
-                    .filter_map(|log| log.state.term)
-                    .fold(self.term(), Term::max),
-            ),
+            latest_term = self
+                .logs
+                .servers
+                .iter()
+                .filter_map(|log| log.state.term)
+                .fold(latest_term, Term::max);
+            tree.log(server).term < term
+                && self.logs.log(server).state.vote == Some(GivenVote::For(server))
         };
         let is_stale = self.occurs() != Verdict::No
             && latest_term > term
@@ -188,6 +194,14 @@ impl Draft<'_> {
         self.tree.servers().filter(|server| is_wanted(*server)).collect()
     }
 
+    /// All servers, beginning with those that `candidate` can reach, which are its likeliest voters.
+    fn nearest_to(&self, candidate: NodeId) -> Vec<NodeId> {
+        let reached = self.logs.reached_by(candidate);
+        let mut servers: Vec<_> = self.tree.servers().collect();
+        servers.sort_by_key(|server| !reached.contains(*server));
+        servers
+    }
+
     fn is_majority(&self, servers: NodeSet) -> bool {
         self.tree.votes(NodeId(1)).of(servers).is_enough()
     }
@@ -206,10 +220,9 @@ impl Draft<'_> {
         ));
     }
 
-    /// Limits an objection to this cluster, if the other answers consider a larger one.
+    /// Returns ` in a cluster of only 2` if the other answers consider a larger cluster, and otherwise nothing.
     fn size_clause(&self) -> String {
-        let lacks_votes = self.logs.leader().is_some() && self.leader.is_none();
-        if lacks_votes || self.answers.larger_cluster().is_some() {
+        if self.answers.larger_cluster().is_some() {
             format!(" in a cluster of only {}", self.states.len())
         } else {
             String::new()
@@ -253,7 +266,8 @@ impl Draft<'_> {
         }
         let term = self.tree.last_term();
         let reason = format!("a majority must have reached term {term} to elect its leader");
-        for server in self.tree.servers() {
+        let Some(newest) = self.tree.servers().max_by_key(|it| self.tree.log(*it)) else { return };
+        for server in self.nearest_to(newest) {
             let is_too_low = self.states[server.slot()].term.is_some_and(|given| given < term)
                 && self.leader.is_none_or(|leader| leader.server != server);
             if is_too_low && !self.is_majority(self.servers_where(|it| self.term(it) >= term)) {
@@ -272,7 +286,7 @@ impl Draft<'_> {
         self.assume_votes(leader, term);
         let reason = format!("{name} needs its vote to lead term {term}");
         let voters = self.tree.possible_voters(leader, term);
-        for server in self.tree.servers() {
+        for server in self.nearest_to(leader) {
             // A server in a later term may have voted for the leader before.
             let supporters = self.servers_where(|it| {
                 self.term(it) > term || (self.term(it) == term && self.vote(it) == Some(leader))
@@ -402,7 +416,7 @@ impl Draft<'_> {
         let later = self.servers_where(|server| self.term(server) > leader.term);
         if !later.is_empty() {
             self.notes.push(format!(
-                "In the given state, {} is a stale leader: it steps down when it hears of a later term from {}. The answer about its repair ignores that.",
+                "In the given state, {} is a stale leader: it steps down when it hears of a later term from {}. The answer about log repair assumes that it still leads.",
                 self.logs.name(leader.server),
                 self.logs.join_names(later)
             ));

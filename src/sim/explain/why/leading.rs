@@ -6,8 +6,7 @@
 
 use super::ahead::{Suggestion, election_suggestions, is_event};
 use super::messages::describe_first_flight;
-use super::outlook::describe_no_leader;
-use super::outlook::describe_timer;
+use super::outlook::{describe_no_leader, describe_timer};
 use super::{Answer, AnswerContext};
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::HardState;

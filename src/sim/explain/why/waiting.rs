@@ -3,8 +3,7 @@
 use super::ahead::{Suggestion, is_answer, is_delivery, is_event, wait_for};
 use super::leading::describe_candidacy;
 use super::messages::describe_flight;
-use super::outlook::describe_no_leader;
-use super::outlook::{add_wait_for_leader, describe_timer};
+use super::outlook::{add_wait_for_leader, describe_no_leader, describe_timer};
 use super::{Answer, AnswerContext, commits};
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::node::event::words::{count, ticks};

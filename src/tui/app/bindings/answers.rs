@@ -21,7 +21,7 @@ pub(super) const ENTER_LOGS: KeyBinding = row(
 .refusal(hidden_in_role_play)
 .footer(26);
 
-pub(super) const RETURN: KeyBinding =
+pub(super) const SHOW: KeyBinding =
     row(KeyGroup::Window, &[char_key('X', App::show_answers_now)], Always("answers"))
         .id(BindingId::Answers)
         .help("show the answers about the logs on screen: who can win, and what is safe")
@@ -107,8 +107,6 @@ fn no_answers_to_show(view: &View<'_>) -> Option<&'static str> {
     if view.top_pane() == Some(Pane::Answers) {
         return Some("these are the answers: Enter plays the selected one");
     }
-    hidden_in_role_play(view).or(refuse_if(
-        view.hides_majority(),
-        "that could give the answer away: answer the question first",
-    ))
+    hidden_in_role_play(view)
+        .or(refuse_if(view.hides_majority(), "answer the question first: X could give it away"))
 }

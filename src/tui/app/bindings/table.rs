@@ -817,7 +817,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .verb("lessons")
         .footer(3),
     answers::ENTER_LOGS,
-    answers::RETURN,
+    answers::SHOW,
     row(KeyGroup::Window, &[char_key('K', App::toggle_stores)], Always("stores"))
         .id(BindingId::Stores)
         .help("show the whole table of stores and requests; press again to return")

@@ -88,7 +88,9 @@ impl App {
         }
         match play {
             Ok(play) => {
+                let selected = NodeId(self.ui.selected.0.min(play.setup.nodes));
                 self.switch_to(given_state::open(play));
+                self.ui.select(selected, self.simulation.view().node_count());
                 self.ui.say_as_fallback(
                     "this is the edited state: X shows its answers, u returns to the original run",
                 );

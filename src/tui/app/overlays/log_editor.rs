@@ -3,7 +3,7 @@
 use crate::session::given_state;
 use crate::sim::explain::logs::omissions;
 use crate::tui::context::keymap;
-use crate::tui::log_editor::{Canvas, LogEditor, Original, Request};
+use crate::tui::log_editor::{LogEditor, Original, Request};
 use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, LogsPurpose};
 use crate::tui::toolkit::input::{self, Key, script};
@@ -74,12 +74,16 @@ impl App {
     }
 
     pub(in crate::tui::app) fn click_in_editor(&mut self, position: Position) {
-        let Canvas { area, hides_answers, .. } = self.view().editor_canvas(&self.layout);
-        let canvas = Canvas { theme: &self.ui.preferences.theme, area, hides_answers };
-        match self.ui.log_editor.as_mut().and_then(|editor| editor.click(canvas, position)) {
-            // A status covers the key hints.
-            Some(key) if !self.ui.has_status() => self.press(key),
-            _ => self.ui.clear_status(),
+        let view = self.view();
+        let canvas = view.editor_canvas(&self.layout);
+        let area = canvas.area;
+        // A status covers the key hints.
+        let is_on_hints = self.layout.footer.contains(position) && !self.ui.has_status();
+        if let Some(key) = LogEditor::hint_at(canvas, position.x).filter(|_| is_on_hints) {
+            self.press(key);
+        } else if let Some(editor) = &mut self.ui.log_editor {
+            editor.click(area, position);
+            self.ui.clear_status();
         }
     }
 
@@ -105,7 +109,9 @@ impl App {
     /// Closes the editor, and opens the new run as soon as its answers are complete.
     fn accept_edit(&mut self) {
         let Some(editor) = self.ui.log_editor.take() else { return };
-        self.ui.preferences.entered_logs.remember(editor.text());
+        if !editor.edits_moment() {
+            self.ui.preferences.entered_logs.remember(editor.text());
+        }
         match (editor.answers().cloned(), editor.logs().cloned()) {
             (Some(answers), _) => self.open_given_state(answers, Some(editor)),
             (None, Some(logs)) => self.analyse(logs, LogsPurpose::NewRun(Some(editor))),

@@ -30,7 +30,7 @@ pub(super) enum Plan {
     Theme(Palette),
     /// Opens the help with this search.
     Help(String),
-    /// Opens the prompt for logs.
+    /// Opens the log editor.
     AskForLogs,
     Logs(String),
     Search(String),

@@ -74,7 +74,7 @@ impl App {
                 .filter(|it| !it.statements.is_empty())
                 .cloned();
         } else if can_keep_logs && self.view().last_index().0 > 0 {
-            cluster.advice = ". To keep a run's logs, first press I and Enter in it";
+            cluster.advice = ". To keep the logs, press I and Enter before :textbook";
         }
         Ok(Plan::NewCluster(Box::new(cluster)))
     }

@@ -177,9 +177,11 @@ impl<'a> StepWords<'a> {
             // With a rule off, a reply may not wait for the disk.
             Fact::Written { .. } if were_all_rules_on(self.view, event) => {
                 match disk_write(self.view, self.row) {
-                    Some(DiskWrite { delays_reply: true, due, .. }) => Some(CitedReason::plain(
-                        format!("and cannot reply before that write, due at tick {due}"),
-                    )),
+                    Some(DiskWrite { delays_reply: true, due, .. }) => {
+                        Some(CitedReason::plain(format!(
+                            "and cannot reply before that write finishes, which is due at tick {due}"
+                        )))
+                    }
                     _ => Some(self.cited_reason()),
                 }
             }

@@ -33,7 +33,9 @@ fn of_given_logs(logs: &Logs, theme: &Theme) -> Slide {
             is_committed: false,
         });
         let label = label.map_or_else(|| logs.name(server), str::to_owned);
-        let mut details = Vec::new();
+        // A label such as `A (crashed)` already says so.
+        let outage = log.outage.filter(|_| label == logs.name(server));
+        let mut details = Vec::from_iter(outage.map(|outage| outage.word().to_owned()));
         if logs.leader() == Some(server) {
             details.push("leader".to_owned());
             details.extend(logs.leader_term().map(|term| format!("term {term}")));

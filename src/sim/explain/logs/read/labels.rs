@@ -157,12 +157,17 @@ pub(super) fn is_plural(label: &str) -> bool {
 
 /// Whether a label may be a heading, a role or a variable, instead of a server's name.
 pub(in crate::sim::explain::logs) fn is_reserved(label: &str) -> bool {
-    let stems = ["leader", "commit", "applied", "vote", "index", "term", "majority"];
+    let stems =
+        ["leader", "commit", "applied", "vote", "index", "term", "majority", "match", "next"];
     is_caption(label)
         || is_role(label)
         || is_plural(label)
         || means_down(label)
         || stems.iter().any(|stem| label.to_lowercase().contains(stem))
+}
+
+pub(in crate::sim::explain::logs) fn is_heading_or_range(label: &str) -> bool {
+    is_caption(label) || is_plural(label) || shared_names(label).is_some()
 }
 
 fn means_down(word: &str) -> bool {
@@ -172,7 +177,11 @@ fn means_down(word: &str) -> bool {
 /// Whether a label or a remark says that the server is down.
 pub(super) fn is_down(row: &Row) -> bool {
     let clauses = row.remarks.iter().flat_map(|remark| remark.split(','));
-    clauses.chain(row.label.iter().flat_map(|label| label.split(' '))).any(means_down)
+    let is_back = row
+        .remarks
+        .iter()
+        .any(|it| ["restart", "recover", "back"].iter().any(|word| it.contains(word)));
+    !is_back && clauses.chain(row.label.iter().flat_map(|label| label.split(' '))).any(means_down)
 }
 
 /// The runs of letters and the runs of digits in a text, in lower case.

@@ -7,7 +7,7 @@
 //! 5. This file decides whether each digit is a term, and which label is which server.
 //! 6. [`state`] gives each server the values of its variables.
 //!
-//! Every result is shown as a guess. This reader gets no further notations: see [`super::notation`] for the strict one.
+//! Every result is shown as a guess. Do not add notations here. The strict one is in [`super::notation`].
 
 mod decoration;
 mod labels;
@@ -32,7 +32,7 @@ use rows::Row;
 use variables::{Name, Variables};
 
 pub(super) use decoration::LINE_ENDS;
-pub(super) use labels::is_reserved;
+pub(super) use labels::{is_heading_or_range, is_reserved};
 
 /// A line that cannot be read, with the reason if it is certain.
 pub(super) struct Refusal {

@@ -93,7 +93,7 @@ impl Record {
     }
 
     /// The command, which begins with the numbers that are neither the term nor the index.
-    fn assignment(&self, is_command_column: impl Fn(&usize) -> bool) -> Option<GivenCommand> {
+    fn to_command(&self, is_command_column: impl Fn(&usize) -> bool) -> Option<GivenCommand> {
         let numbers = (0..self.fields.len())
             .filter(is_command_column)
             .filter_map(|column| self.fields[column].1);
@@ -306,7 +306,7 @@ pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Optio
         if let Some(record) = &cell.record {
             cell.digits = record.value(term).to_string();
             cell.command = record
-                .assignment(|column| *column != term && Some(*column) != index)
+                .to_command(|column| *column != term && Some(*column) != index)
                 .or(cell.command.take());
         }
     }

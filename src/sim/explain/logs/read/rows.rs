@@ -330,7 +330,7 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), Refusal> {
         && !is_role(remark)
         && after_remark.any(|token| {
             matches!(token, Token::Record(_))
-                || token.word().is_some_and(|word| !is_state(word, false))
+                || token.word().is_some_and(|word| !is_state(word, tokens, false))
         })
     {
         return Err(row.unreadable());
@@ -350,7 +350,9 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), Refusal> {
                 row.has_dash_or_brackets = true;
                 blanks += 1;
             }
-            Token::Word(word) if is_state(word, is_closed && !has_boxes) => {
+            Token::Word(word)
+                if is_state(word, tokens, is_closed && !has_boxes && row.cells.len() != 1) =>
+            {
                 let role =
                     word.split_once('=').filter(|(key, _)| ROLE_KEYS.contains(&bare(key).as_str()));
                 row.remarks.push(role.map_or(word.as_str(), |(_, role)| role).to_owned());
@@ -394,14 +396,20 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), Refusal> {
     Ok(())
 }
 
-/// Whether a word such as `role=leader` describes the server, and is not the command of the entry before it.
-fn is_state(word: &str, is_after_log: bool) -> bool {
-    let Some((key, value)) = word.split_once('=').filter(|_| is_lone_command(word)) else {
-        return false;
+/// Whether a word such as `role=leader` describes the server, and is not the command of the entry before it. It does if
+/// it follows the log's closing bracket, or if all such words in the row look like state.
+fn is_state(word: &str, row: &[Token], is_after_log: bool) -> bool {
+    let looks_like_state = |(key, value): (&str, &str)| {
+        let is_status =
+            ["leader", "follower", "candidate", "down", "crashed"].contains(&bare(value).as_str());
+        ["vote", "commit"].contains(&key) || (ROLE_KEYS.contains(&bare(key).as_str()) && is_status)
     };
-    is_after_log
-        || (ROLE_KEYS.contains(&bare(key).as_str())
-            && ["leader", "follower", "candidate"].contains(&bare(value).as_str()))
+    let commands = row.iter().filter_map(Token::word).filter(|word| is_lone_command(word));
+    // A row has at most a role, a vote and a commit index.
+    let mut pairs = commands.filter_map(|word| word.split_once('='));
+    is_lone_command(word)
+        && (is_after_log
+            || (pairs.by_ref().take(3).all(looks_like_state) && pairs.next().is_none()))
 }
 
 /// Reads `3`, `3:x=1` or `3:add`, or `x=1` after a term.
