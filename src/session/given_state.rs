@@ -1,12 +1,11 @@
 //! Converts between a run and given logs: captures the current moment, and opens a run that starts in a given state.
 
 use super::{OpenPlay, Simulation};
-use crate::raft::ids::Index;
-use crate::sim::cluster::{ClusterView, NodeView, Setup};
-use crate::sim::explain::conflict::partition_point;
+use crate::sim::cluster::{ClusterView, Setup};
 use crate::sim::explain::logs::{Answers, GivenEntry, Logs};
 use crate::sim::history::{History, Moment};
 use crate::sim::play::statement::Play;
+use std::collections::BTreeMap;
 
 /// Opens a play of presets and faults, and runs it to its end.
 pub(crate) fn open(play: Play) -> Simulation {
@@ -61,26 +60,27 @@ pub(crate) fn current_setup(view: ClusterView<'_>) -> Setup {
     }
 }
 
-/// Recovers the entries that snapshots have replaced, from the step before each was first compacted.
+/// Recovers the entries that snapshots have replaced. Each was committed in some log before it was compacted, so the
+/// history is bisected until such a moment has been seen for all of them.
 fn compacted_entries(history: &History) -> Option<Vec<GivenEntry>> {
-    let compacted = |view: ClusterView<'_>| view.nodes().map(|it| it.log().base().index.0).max();
-    let run_at = |steps| history.run_at(Moment { steps, ..history.here() }).ok();
-    let mut entries = Vec::new();
-    while Some(entries.len() as u64) < compacted(history.view()) {
-        let known = entries.len() as u64;
-        let steps = partition_point(0..history.here().steps, |steps| {
-            run_at(steps).is_none_or(|run| compacted(run.view()) <= Some(known))
-        });
-        let before = run_at(steps.checked_sub(1)?)?;
-        // The most up-to-date log has every committed entry.
-        let log = before
-            .view()
-            .nodes()
-            .map(NodeView::log)
-            .max_by_key(|it| (it.last().term, it.last_index()))?;
-        for index in known + 1..=compacted(run_at(steps)?.view())? {
-            entries.push(GivenEntry::of(log.entry(Index(index))?));
+    let first_kept = |view: ClusterView<'_>| view.nodes().map(|it| it.log().first_index().0).max();
+    let compacted = 1..first_kept(history.view())?;
+    let mut found = BTreeMap::new();
+    let mut searches = vec![(0..history.here().steps, compacted.clone())];
+    while let Some((steps, indexes)) = searches.pop() {
+        if steps.is_empty() || indexes.clone().all(|index| found.contains_key(&index)) {
+            continue;
         }
+        let middle = steps.start.midpoint(steps.end);
+        let run = history.run_at(Moment { steps: middle, ..history.here() }).ok()?;
+        for node in run.view().nodes() {
+            for entry in node.log().iter().take_while(|entry| entry.index <= node.commit_index()) {
+                found.entry(entry.index.0).or_insert_with(|| GivenEntry::of(entry));
+            }
+        }
+        let boundary = first_kept(run.view())?.clamp(indexes.start, indexes.end);
+        searches.push((steps.start..middle, indexes.start..boundary));
+        searches.push((middle + 1..steps.end, boundary..indexes.end));
     }
-    Some(entries)
+    compacted.map(|index| found.remove(&index)).collect()
 }

@@ -18,6 +18,8 @@ use unicode_segmentation::UnicodeSegmentation;
 const NAME_WIDTH: u16 = 5;
 /// The columns between the longest log and the state, and between two key hints.
 const GAP: u16 = 2;
+/// Scrolling never moves the cursor or the end of a log to the left of this column.
+const SCROLL_MARGIN: u16 = NAME_WIDTH + 7;
 const TAB_WIDTH: u16 = 4;
 /// The lines that the coloured logs leave for the messages.
 const MESSAGES_HEIGHT: u16 = 7;
@@ -124,17 +126,17 @@ impl LogEditor {
             .unwrap_or_default()
     }
 
-    /// The column at which the state begins, so that the rows line up as far as the width allows.
-    fn state_column(&self, width: u16) -> u16 {
+    /// The column at which the state begins, and the columns by which the logs scroll to leave room for it.
+    fn state_column(&self, width: u16) -> (u16, u16) {
         let rows =
             || self.rows.iter().filter(|_| self.original.is_some()).filter_map(ServerRow::of);
         let log_end = rows()
             .map(|row| row.label.map_or(0, |it| columns(it) + 2).saturating_add(columns(row.log)))
             .max();
         let state_width = rows().map(|row| columns(row.state)).max().unwrap_or(0);
-        log_end
-            .map_or(0, |end| end.saturating_add(NAME_WIDTH + GAP))
-            .min((width - 1).saturating_sub(state_width))
+        let wanted = log_end.map_or(0, |end| end.saturating_add(NAME_WIDTH + GAP));
+        let column = wanted.min((width - 1).saturating_sub(state_width));
+        (column, wanted - column)
     }
 
     /// Places a row's characters. A row that is too long loses its beginning, but never the cursor. Also returns whether
@@ -148,10 +150,14 @@ impl LogEditor {
         let is_after_slash = self.text()[..span.start].ends_with('/') && row.starts_with(' ');
         let mut x = NAME_WIDTH - u16::from(is_after_slash);
         let mut glyphs = Vec::new();
+        let mut log_shift = 0;
         for (start, text) in row.grapheme_indices(true).chain([(row.len(), " ")]) {
             let offset = span.start + start;
             if Some(offset) == state_start {
-                x = x.max(self.state_column(width));
+                // All logs scroll together, so that their lengths can be compared, but the end of each stays visible.
+                let (column, common_shift) = self.state_column(width);
+                log_shift = common_shift.min(x.saturating_sub(SCROLL_MARGIN + 1));
+                x = x.max(column + log_shift);
             }
             let (text, advance) =
                 if text == "\t" { (" ", TAB_WIDTH - x % TAB_WIDTH) } else { (text, columns(text)) };
@@ -161,7 +167,8 @@ impl LogEditor {
         let cursor = glyphs.iter().find(|glyph| glyph.offset == self.rows.cursor());
         let shift = x
             .saturating_sub(width)
-            .min(cursor.map_or(u16::MAX, |it| it.x.saturating_sub(width / 3)));
+            .max(log_shift)
+            .min(cursor.map_or(u16::MAX, |it| it.x.saturating_sub(SCROLL_MARGIN)));
         glyphs.retain(|glyph| shift == 0 || glyph.x >= NAME_WIDTH + shift);
         for glyph in &mut glyphs {
             glyph.x -= shift;

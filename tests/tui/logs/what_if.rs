@@ -130,6 +130,14 @@ fn the_entries_of_a_snapshot_are_restored() {
     let mut window = after(3, line);
     window.keys("I").sees("snapshots").keys("Enter");
     assert_eq!(logs(&window), ["1 1:a=1 2 2:b=2"; 3].join(" / "));
+    for servers in [1, 4] {
+        let [compacted, whole] = ["1", "off"].map(|interval| {
+            let mut window =
+                TestWindow::playing(&format!("cluster {servers}; set snapshot {interval}"));
+            logs(window.line("elect s1; load 7; tick 300").keys("I Enter"))
+        });
+        assert_eq!(compacted, whole);
+    }
 }
 
 #[test]
@@ -373,4 +381,16 @@ fn the_mouse_places_the_cursor_and_presses_a_hint() {
     let mut window = with_logs("1 7 / 1");
     window.keys("I").click_on("7").keys("3 space").click_on("Enter start");
     assert_eq!(logs(&window), "1 3 7 / 1");
+}
+
+#[test]
+fn long_rows_scroll_together_and_show_their_ends() {
+    let line = "elect s1; settle; crash s3; repeat 60: submit n=$i";
+    let mut window = after(3, line).sized(80, 24);
+    window.line("settle; submit n=last").keys("I");
+    let visible_entries =
+        |name| window.row(name).split([' ', '…']).filter(|word| *word == "1").count();
+    let [leader, follower, crashed] = ["s1 ", "s2 ", "s3 "].map(visible_entries);
+    assert_eq!((leader, crashed), (follower + 1, 1), "{}", window.shown());
+    window.sees("commit=61").sees("down term=1");
 }
