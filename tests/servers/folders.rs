@@ -3,6 +3,7 @@
 use crate::support::environment::clean_command;
 use crate::support::servers::cluster::{Cluster, signal};
 use crate::support::servers::redis::Answer;
+use crate::support::wait::wait_for;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -131,19 +132,30 @@ fn a_lost_folder_is_found_by_peers_and_a_lost_or_old_log_by_the_folder() {
     cluster.assert_refused(2, "s2 has lost its folder");
 }
 
-#[test]
-fn a_server_that_sees_a_committed_entry_contradicted_stops() {
-    let mut cluster = cluster();
-    let witness = cluster.leader();
-    let others = [witness % 3 + 1, (witness + 1) % 3 + 1];
-    for server in others {
+/// Backs up the followers, and then commits a write in the same term. Returns the leader, the followers and their backups.
+///
+/// Returns `None` if an election intervenes. The restored followers would use its term again, and no server can tell two
+/// entries with the same index and term apart.
+fn write_after_backups(cluster: &Cluster) -> Option<(usize, [usize; 2], [PathBuf; 2])> {
+    let leader = cluster.leader();
+    let followers = [leader % 3 + 1, (leader + 1) % 3 + 1];
+    let terms = followers.map(|server| cluster.info_number(server, "term"));
+    for server in followers {
         signal(cluster.pid(server), "STOP");
     }
-    let backups = others.map(|server| back_up(&cluster, server));
-    for server in others {
+    let backups = followers.map(|server| back_up(cluster, server));
+    for server in followers {
         signal(cluster.pid(server), "CONT");
     }
     cluster.write_and_wait_until_applied();
+    (terms == [cluster.info_number(leader, "term"); 2]).then_some((leader, followers, backups))
+}
+
+#[test]
+fn a_server_that_sees_a_committed_entry_contradicted_stops() {
+    let mut cluster = cluster();
+    let (witness, others, backups) =
+        wait_for("a write in the term of the backups", || write_after_backups(&cluster));
     // The witness stops last, so that it hands over to nobody, and sees no later term.
     for server in others {
         cluster.stop_one(server);
