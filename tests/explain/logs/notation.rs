@@ -12,6 +12,7 @@ fn is_guess(logs: &Logs) -> bool {
 #[test]
 fn the_strict_notation_is_no_guess() {
     for (text, expected) in [
+        ("A: 1 1 2 leader / B: 1 / C: - down / split AB|C", "1 1 2 / 1 / -"),
         ("1 1 2 / 1 1 / -", "1 1 2 / 1 1 / -"),
         ("\u{feff}S1: 1 12\r\nS2: [12]\r\n", "1 12 / [12]"),
         (
@@ -36,6 +37,8 @@ fn any_other_reading_begins_with_what_was_read() {
         ("S2: 3:x=\"1\" / S1: -", "2 logs: S1: - / S2: 3:x=1."),
         ("1:t=1 2:t=1", "1 log"),
         ("11 leader / 1", "2 logs: [11] leader / 1."),
+        ("1 vote=yes 2 vote=no / 1 vote=no", "2 logs: 1:vote=yes 2:vote=no / 1:vote=no."),
+        ("1 commit=7 2 commit=8", "1 log: 1:commit=7 2:commit=8."),
         ("1, 1, 2", "1 log: 1 1 2."),
         ("112/11", "2 logs: 1 1 2 / 1 1."),
         ("S1: [1,1,2] role=leader\nS2: [1], status=down", "2 logs: S1: 1 1 2 leader / S2: 1 down."),

@@ -309,6 +309,6 @@ mod cases {
     #[test]
     fn a_stopped_disk_promises_no_reply() {
         let mut window = window("cluster 3", "sync s2 off; elect s1; deliver s1->s2");
-        window.misses("due at tick").sees("s2's disk does not sync");
+        window.misses("cannot reply").misses("due at").sees("s2's disk does not sync");
     }
 }

@@ -74,6 +74,7 @@ fn the_editor_begins_with_the_given_logs_and_previews_each_edit() {
     window.keys("Down Down 2").sees("s3  ▏1 ▏2").keys("Enter");
     assert_eq!(logs(&window), "1 1 / 1 / 1 2");
     window.keys("I Ctrl-U 7").sees("s1  ▏7").misses("s2  ▏");
+    assert_eq!(editor_rows(&mut window), "s1  7");
 }
 
 #[test]
@@ -286,7 +287,11 @@ fn the_soft_line_breaks_of_a_slide_separate_logs() {
 #[test]
 fn the_suggested_logs_can_be_read_whatever_their_keys_are() {
     let mut window = TestWindow::of(3);
-    window.line("elect s1; settle; submit set 1 3; settle").keys("I Enter X");
+    window
+        .line("elect s1; settle; submit set 1 3; settle")
+        .keys("I Enter")
+        .sees("this is the edited state")
+        .keys("X");
     window.sees("These logs can occur");
 }
 

@@ -397,19 +397,22 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), Refusal> {
 }
 
 /// Whether a word such as `role=leader` describes the server, and is not the command of the entry before it. It does if
-/// it follows the log's closing bracket, or if all such words in the row look like state.
+/// it follows the log's closing bracket, or if all such words in the row look like state and come last.
 fn is_state(word: &str, row: &[Token], is_after_log: bool) -> bool {
     let looks_like_state = |(key, value): (&str, &str)| {
         let is_status =
             ["leader", "follower", "candidate", "down", "crashed"].contains(&bare(value).as_str());
-        ["vote", "commit"].contains(&key) || (ROLE_KEYS.contains(&bare(key).as_str()) && is_status)
+        let has_digit = value.contains(char::is_numeric);
+        let is_vote = key == "vote" && (has_digit || is_server_id(value) || value == "none");
+        is_vote
+            || (key == "commit" && has_digit)
+            || (ROLE_KEYS.contains(&bare(key).as_str()) && is_status)
     };
-    let commands = row.iter().filter_map(Token::word).filter(|word| is_lone_command(word));
+    let mut rest = row.iter().filter_map(Token::word).skip_while(|word| !is_lone_command(word));
+    let is_state_word = |word: &str| word.split_once('=').is_some_and(looks_like_state);
     // A row has at most a role, a vote and a commit index.
-    let mut pairs = commands.filter_map(|word| word.split_once('='));
     is_lone_command(word)
-        && (is_after_log
-            || (pairs.by_ref().take(3).all(looks_like_state) && pairs.next().is_none()))
+        && (is_after_log || (rest.by_ref().take(3).all(is_state_word) && rest.next().is_none()))
 }
 
 /// Reads `3`, `3:x=1` or `3:add`, or `x=1` after a term.
