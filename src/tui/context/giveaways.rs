@@ -60,6 +60,6 @@ impl<'a> View<'a> {
 
     /// Returns the report on the RPC that the user has just stepped through, unless it could give an answer away.
     pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
-        self.ui.stepping.as_ref()?.report.as_ref().filter(|_| !self.hides_majority())
+        self.ui.rpcs.last_step().filter(|_| !self.hides_majority())
     }
 }

@@ -17,7 +17,7 @@ pub(crate) mod preferences;
 pub(crate) mod prompt;
 mod prompt_kind;
 pub(crate) mod released;
-pub(crate) mod rpc;
+mod rpc;
 mod status;
 pub(crate) mod tick_clock;
 mod ui;

@@ -7,7 +7,7 @@ use super::layout::{Layout, SizeClass};
 use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
-use super::rpc::{PastDelivery, Stepping};
+use super::rpc::RpcReports;
 use super::status::{StatusDetails, StatusLine};
 use super::{HelpPage, LogSpace, Pane, released};
 use crate::raft::ids::{NodeId, Term};
@@ -157,8 +157,7 @@ pub struct Ui {
     pub(crate) diagram: DiagramChoice,
     /// The receiver of a manual delivery, while the key `<` waits for the sender's digit.
     pub(crate) receiver: Option<NodeId>,
-    pub(crate) stepping: Option<Stepping>,
-    pub(crate) past_delivery: Option<PastDelivery>,
+    pub(crate) rpcs: RpcReports,
     /// The signs of the legend that were on the screen when the help was opened.
     pub(crate) signs_on_screen: Vec<&'static str>,
     /// The size class of the last frame.
@@ -261,8 +260,7 @@ impl Default for Ui {
             stores: false,
             diagram: DiagramChoice::default(),
             receiver: None,
-            stepping: None,
-            past_delivery: None,
+            rpcs: RpcReports::default(),
             signs_on_screen: Vec::new(),
             size_class: SizeClass::default(),
             has_store_pane: false,

@@ -48,7 +48,7 @@ impl App {
             self.ui.focus_pane(Pane::Logs);
             return;
         }
-        self.close_rpc();
+        self.ui.rpcs.close_last_step();
         self.end_role_play();
     }
 

@@ -5,13 +5,12 @@ use crate::session::Simulation;
 use crate::session::next_message::{NoMessage, SilenceReason};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::action::{Action, MessageAction, Pick};
-use crate::sim::cluster::event::{Cause, Loss};
+use crate::sim::cluster::event::{Cause, EventId, Loss};
 use crate::sim::explain::rpc::{ObservedStep, RpcReport};
 use crate::sim::history::steps::StepRecord;
 use crate::sim::play::statement::Instruction;
 use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::words;
-use crate::tui::state::rpc::{PastDelivery, Stepping};
 use crate::tui::state::{App, Pane};
 
 impl App {
@@ -64,9 +63,7 @@ impl App {
             return;
         }
         self.simulation.prepare_steps_forward();
-        let moment = self.simulation.history().here();
-        let report = self.ui.stepping.take().and_then(|stepping| stepping.report);
-        self.ui.stepping = Some(Stepping { moment, is_pending: true, report });
+        self.ui.rpcs.expect_step(self.simulation.history().here());
     }
 
     /// Shows the RPC if the last action before this moment was a step or a single delivery.
@@ -86,78 +83,59 @@ impl App {
             Action::Step(_) | Action::Message(_, Pick::First | Pick::Last, MessageAction::Deliver)
         );
         if is_by_hand && !self.simulation.is_at_text() {
-            let report = history.latest_step().ok().and_then(|step| self.describe_step(&step));
-            let report = report.filter(|report| report.delivered.is_some());
-            self.ui.stepping = Some(Stepping { moment, is_pending: false, report });
-        }
-    }
-
-    /// Lets the Now pane describe the cluster again, instead of the last step.
-    pub(super) fn close_rpc(&mut self) {
-        if let Some(stepping) = &mut self.ui.stepping {
-            stepping.report = None;
+            self.ui.rpcs.resume_stepping(moment, describe_latest_step(&self.simulation));
         }
     }
 
     /// Describes the step that was asked for, or ends the stepping if the run has moved in any other way.
     pub(in crate::tui::app) fn refresh_stepping(&mut self) {
-        let history = self.simulation.history();
-        let is_running = self.ui.is_running;
-        let is_current = |stepping: &Stepping| {
-            !is_running && (stepping.is_pending || stepping.moment == history.here())
-        };
-        let Some(mut stepping) = self.ui.stepping.take().filter(is_current) else {
-            // Wait until the statement ends, or every frame would rebuild the report.
-            if !self.has_work() {
-                self.resume_stepping();
-            }
-            return;
-        };
-        if history.here() != stepping.moment {
-            let was_shown = stepping.report.is_some();
-            let report = history.latest_step().ok().and_then(|step| self.describe_step(&step));
-            stepping.report = report.filter(|report| was_shown || report.delivered.is_some());
-            stepping.moment = history.here();
+        let describe = || describe_latest_step(&self.simulation);
+        let is_stepping =
+            self.ui.rpcs.refresh_stepping(&self.simulation, self.ui.is_running, describe);
+        // Wait until the statement ends, or every frame would rebuild the report.
+        if !is_stepping && !self.has_work() {
+            self.resume_stepping();
         }
-        stepping.is_pending &= self.simulation.has_requested_work();
-        self.ui.stepping = Some(stepping);
     }
 
     /// Describes the delivery that caused the event whose details are open, if there is one.
     pub(in crate::tui::app) fn refresh_past_delivery(&mut self) {
-        let cached = self.ui.past_delivery.take();
-        if self.ui.opened_pane() != Some(Pane::Details) || self.ui.focused_pane() != Pane::Why {
-            return;
-        }
-        let Some(selected) = self.view().selected_event() else { return };
-        if !matches!(selected.cause, Cause::Message(_)) {
-            return;
-        }
         let history = self.simulation.history();
-        let event = (history.here().branch, selected.id);
-        self.ui.past_delivery = cached.filter(|cached| cached.event == event).or_else(|| {
-            let report = self.describe_step(&history.step_of(selected.id).ok()?)?;
-            Some(PastDelivery { event, report })
-        });
+        let event = self.detailed_message_event().map(|id| (history.here().branch, id));
+        let describe = |id| describe_step(&self.simulation, &history.step_of(id).ok()?);
+        self.ui.rpcs.refresh_past_delivery(event, describe);
     }
 
-    fn describe_step(&self, step: &StepRecord) -> Option<RpcReport> {
-        let sending = match step.events.first()?.cause {
-            // When following server processes, the step that sent the message may no longer be in the history.
-            Cause::Message(number) => {
-                self.simulation.history().events_of_send_step(number).unwrap_or_default()
-            }
-            _ => Vec::new(),
-        };
-        let observed = ObservedStep {
-            before: step.before.view(),
-            events: &step.events,
-            after: step.after.view(),
-            sending: &sending,
-            explain: &|event| self.simulation.explain(event),
-        };
-        observed.report()
+    /// The event whose details are open, if a message caused it.
+    fn detailed_message_event(&self) -> Option<EventId> {
+        if self.ui.opened_pane() != Some(Pane::Details) || self.ui.focused_pane() != Pane::Why {
+            return None;
+        }
+        let selected = self.view().selected_event()?;
+        matches!(selected.cause, Cause::Message(_)).then_some(selected.id)
     }
+}
+
+fn describe_latest_step(simulation: &Simulation) -> Option<RpcReport> {
+    describe_step(simulation, &simulation.history().latest_step().ok()?)
+}
+
+fn describe_step(simulation: &Simulation, step: &StepRecord) -> Option<RpcReport> {
+    let sending = match step.events.first()?.cause {
+        // When following server processes, the step that sent the message may no longer be in the history.
+        Cause::Message(number) => {
+            simulation.history().events_of_send_step(number).unwrap_or_default()
+        }
+        _ => Vec::new(),
+    };
+    let observed = ObservedStep {
+        before: step.before.view(),
+        events: &step.events,
+        after: step.after.view(),
+        sending: &sending,
+        explain: &|event| simulation.explain(event),
+    };
+    observed.report()
 }
 
 /// The reason why no message arrives, followed by the key that would change that.

@@ -314,12 +314,12 @@ pub fn event(view: &View<'_>) -> Option<Sheet> {
         sheet.group(&format!("what it violated ({})", invariant.source));
         sheet.text(violation.sentence()).text(invariant.sentence);
     }
-    if let Some(delivery) = &view.ui.past_delivery
-        && let Some(source) = delivery.report.source()
+    if let Some(report) = view.ui.rpcs.past_delivery()
+        && let Some(source) = report.source()
         && !view.hides_majority()
     {
         sheet.group(&format!("the RPC ({source})"));
-        sheet.rows.extend(delivery.report.rows.iter().cloned().map(SheetRow::Rpc));
+        sheet.rows.extend(report.rows.iter().cloned().map(SheetRow::Rpc));
     }
     if let Some(rule) = explanation.rule {
         sheet.group(&format!("the rule ({})", rule.source));
