@@ -4,6 +4,7 @@
 //! are in [`crate::tui::app`]. [`layout`] computes the rectangle of each [`Pane`], and [`prompt`] is the line being typed.
 //! [`clock`] starts and pauses the clock, and [`status`] owns the status line.
 
+mod alarm;
 mod app;
 mod clock;
 pub(crate) mod glide;
@@ -22,6 +23,7 @@ mod status;
 pub(crate) mod tick_clock;
 mod ui;
 
+pub(crate) use alarm::AlarmDetails;
 pub use app::{App, LoopRequest};
 pub(crate) use app::{LogsPurpose, MessageReport, PendingLogs, Run};
 pub(crate) use help_page::HelpPage;

@@ -9,7 +9,7 @@ use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
 use super::rpc::RpcReports;
 use super::status::{StatusDetails, StatusLine};
-use super::{HelpPage, LogSpace, Pane, released};
+use super::{AlarmDetails, HelpPage, LogSpace, Pane, released};
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::transport::MessageNumber;
 use crate::session::Page;
@@ -164,10 +164,6 @@ pub struct Ui {
     pub(crate) size_class: SizeClass,
     /// The last frame had the Store pane, so the logs need no strip for the stores.
     pub(crate) has_store_pane: bool,
-    /// The key that has just raised an alarm, and whether a repeat of it has been ignored since.
-    pub(crate) alarm_key: Option<(Key, bool)>,
-    /// The last alarm cancelled the rest of a typed command.
-    pub(crate) alarm_cancelled_command: bool,
     /// The user has asked that new clusters do only what Figure 2 says.
     pub(crate) is_textbook_mode: bool,
     /// The presenter view is on.
@@ -202,6 +198,7 @@ pub struct Ui {
     pub be_read_up_to: Option<usize>,
     /// Violations that the user has not dismissed yet.
     pub alarm: Option<AlarmOverlay>,
+    pub(crate) alarm_details: AlarmDetails,
     pub opened: OpenOverlay,
     /// The overlay that a key has opened. Programs see its released counterpart in [`OpenOverlay::pane`], whose type
     /// cannot name a new overlay.
@@ -264,8 +261,6 @@ impl Default for Ui {
             signs_on_screen: Vec::new(),
             size_class: SizeClass::default(),
             has_store_pane: false,
-            alarm_key: None,
-            alarm_cancelled_command: false,
             is_textbook_mode: false,
             presents: false,
             logs_only: false,
@@ -283,6 +278,7 @@ impl Default for Ui {
             selected_answer: None,
             be_read_up_to: None,
             alarm: None,
+            alarm_details: AlarmDetails::default(),
             opened: OpenOverlay::default(),
             overlay: None,
             search_cursor: LineCursor::default(),

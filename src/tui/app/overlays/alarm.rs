@@ -5,7 +5,7 @@ use crate::sim::check::Violation;
 use crate::tui::app::bindings::KEYMAP;
 use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::keymap::BindingId;
-use crate::tui::state::{App, Pane, Ui};
+use crate::tui::state::{AlarmDetails, App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
@@ -18,8 +18,12 @@ impl App {
     pub(in crate::tui::app) fn raise_alarm(&mut self, violations: Vec<Violation>) {
         let keeps_work = self.simulation.continues_after_alarm() || self.found.is_some();
         self.show_alarm(violations);
-        if !keeps_work {
-            self.ui.alarm_cancelled_command = self.simulation.stop_at_alarm();
+        if keeps_work {
+            return;
+        }
+        let was_cancelled = self.simulation.stop_at_alarm();
+        if was_cancelled {
+            self.ui.alarm_details.note_cancelled_command();
         }
     }
 
@@ -34,36 +38,27 @@ impl App {
     /// Opens the alarm, and pauses until the user has read it.
     pub fn show_alarm(&mut self, violations: Vec<Violation>) {
         self.ui.open_alarm_and_pause(violations);
-        self.ui.alarm_cancelled_command = false;
         // The alarm has the details, so keep the footer free for key hints.
         self.ui.clear_status();
         self.ui.close_overlay();
         *self.ui.pane_scroll_mut(Pane::Alarm) = Scroll::default();
-        let was_warned = false;
-        self.ui.alarm_key = match self.last_key() {
-            Some(key) if STEP_KEYS.map(|id| KEYMAP.key(id)).contains(&key) => {
-                Some((key, was_warned))
-            }
-            _ => None,
-        };
+        let step_keys = STEP_KEYS.map(|id| KEYMAP.key(id));
+        let repeatable_key = self.last_key().filter(|key| step_keys.contains(key));
+        self.ui.alarm_details = AlarmDetails::new(repeatable_key);
     }
 
-    /// Stops the key that raised an alarm from closing it unread: on the first repeat, and while repeats come quickly.
+    /// Stops the key that raised an alarm from closing it unread.
     pub(in crate::tui::app) fn protect_unread_alarm(
         &mut self,
         key: Key,
         previous_key_time: u64,
     ) -> KeyResult {
-        let Some((alarm_key, was_warned)) = self.ui.alarm_key.take() else { return Ok(()) };
-        if key != alarm_key || self.ui.top_pane() != Some(Pane::Alarm) {
-            return Ok(());
-        }
+        let is_shown = self.ui.top_pane() == Some(Pane::Alarm);
         let is_quick_repeat = self.now < previous_key_time.saturating_add(SEEN_MIN);
-        if was_warned && !is_quick_repeat {
+        let is_ignored = self.ui.alarm_details.intercept(key, is_shown, is_quick_repeat);
+        if !is_ignored {
             return Ok(());
         }
-        let was_warned = true;
-        self.ui.alarm_key = Some((key, was_warned));
         let key_name = input::name(key);
         Err(format!("an invariant is violated: read this first, then {key_name} goes on").into())
     }

@@ -25,7 +25,7 @@ pub(in crate::tui::overlays) fn sheet(view: &View<'_>) -> Sheet {
     for violation in violations {
         sheet.rows.push(SheetRow::Bright(violation.sentence()));
     }
-    if view.ui.alarm_cancelled_command {
+    if view.ui.alarm_details.has_cancelled_command() {
         sheet.text("Your command has ended early.");
     }
     // One fault often causes several violations in a row, so mention the first, without claiming that it is the cause.
