@@ -38,29 +38,27 @@ pub(crate) const PANE: PaneRow = PaneRow {
     name: "Help",
     modes: modes![Mode::Of(Pane::Help), Mode::Everywhere],
     title: |view, width| {
-        let caption =
-            match (visible_search(view, width), &view.ui.opened.typed[view.ui.search_cursor()..]) {
-                ("", "") => {
-                    let hints = [
-                        "  type to search, or ask a question; Tab explains the signs ",
-                        "  type to search or ask; Tab explains the signs ",
-                        "  type to search; Tab: signs ",
-                    ];
-                    let hint = first_that_fits(
-                        hints.map(str::to_owned),
-                        width.saturating_sub(SEARCH_COLUMN),
-                    );
-                    Line::styled(hint, view.theme.text())
-                }
-                (before, rest) => {
-                    let mut after = rest.chars();
-                    Line::from_iter([
-                        Span::styled(format!(" {before}"), view.theme.loud()),
-                        Span::styled(after.next().unwrap_or(' ').to_string(), view.theme.ask()),
-                        Span::styled(format!("{} ", after.as_str()), view.theme.loud()),
-                    ])
-                }
-            };
+        let (_, after_cursor) = view.ui.help.split_search(&view.ui.opened.typed);
+        let caption = match (visible_search(view, width), after_cursor) {
+            ("", "") => {
+                let hints = [
+                    "  type to search, or ask a question; Tab explains the signs ",
+                    "  type to search or ask; Tab explains the signs ",
+                    "  type to search; Tab: signs ",
+                ];
+                let hint =
+                    first_that_fits(hints.map(str::to_owned), width.saturating_sub(SEARCH_COLUMN));
+                Line::styled(hint, view.theme.text())
+            }
+            (before, rest) => {
+                let mut after = rest.chars();
+                Line::from_iter([
+                    Span::styled(format!(" {before}"), view.theme.loud()),
+                    Span::styled(after.next().unwrap_or(' ').to_string(), view.theme.ask()),
+                    Span::styled(format!("{} ", after.as_str()), view.theme.loud()),
+                ])
+            }
+        };
         Heading { says: caption, ..Heading::default() }
     },
     rows: |view, inner| {
@@ -77,7 +75,8 @@ pub(crate) const PANE: PaneRow = PaneRow {
 
 /// The search text before the cursor, cut at its start to fit a heading of this width.
 fn visible_search<'a>(view: &View<'a>, width: u16) -> &'a str {
-    tail(&view.ui.opened.typed[..view.ui.search_cursor()], width.saturating_sub(SEARCH_COLUMN + 3))
+    let (before_cursor, _) = view.ui.help.split_search(&view.ui.opened.typed);
+    tail(before_cursor, width.saturating_sub(SEARCH_COLUMN + 3))
 }
 
 /// The cell at which the next letter of the search will appear. `area` includes the heading.
@@ -104,7 +103,7 @@ pub(crate) fn matching_items(view: &View<'_>) -> Vec<HelpItem> {
 }
 
 fn shows_essentials(view: &View<'_>) -> bool {
-    view.ui.help_page == HelpPage::Main && view.ui.opened.typed.trim().is_empty()
+    view.ui.help.page() == HelpPage::Main && view.ui.opened.typed.trim().is_empty()
 }
 
 /// The layout of the items in columns. No item is split between two columns.
@@ -228,7 +227,7 @@ fn draw(view: &View<'_>, inner: Rect, buffer: &mut Buffer) {
 
 /// The text at the bottom of the help while this item is selected.
 fn describe(view: &View<'_>, item: &HelpItem) -> String {
-    let esc_hint = match view.ui.help_page {
+    let esc_hint = match view.ui.help.page() {
         HelpPage::Choice(_) => "Esc goes back to the choices.",
         _ => "Esc closes the help.",
     };

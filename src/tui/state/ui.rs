@@ -3,13 +3,14 @@
 //! Nothing here changes the cluster. That happens in [`crate::tui::app`].
 
 use super::clock::MenuPause;
+use super::help::HelpState;
 use super::layout::{Layout, SizeClass};
 use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
 use super::rpc::RpcReports;
 use super::status::{StatusDetails, StatusLine};
-use super::{AlarmDetails, HelpPage, LogSpace, Pane, released};
+use super::{AlarmDetails, LogSpace, Pane, released};
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::transport::MessageNumber;
 use crate::session::Page;
@@ -23,7 +24,6 @@ use crate::tui::feed::filter::FeedFilter;
 use crate::tui::log_answers::AnswersPane;
 use crate::tui::log_editor::LogEditor;
 use crate::tui::toolkit::input::Key;
-use crate::tui::toolkit::line_editor::LineCursor;
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
 use strum::EnumCount;
 
@@ -158,8 +158,6 @@ pub struct Ui {
     /// The receiver of a manual delivery, while the key `<` waits for the sender's digit.
     pub(crate) receiver: Option<NodeId>,
     pub(crate) rpcs: RpcReports,
-    /// The signs of the legend that were on the screen when the help was opened.
-    pub(crate) signs_on_screen: Vec<&'static str>,
     /// The size class of the last frame.
     pub(crate) size_class: SizeClass,
     /// The last frame had the Store pane, so the logs need no strip for the stores.
@@ -203,9 +201,7 @@ pub struct Ui {
     /// The overlay that a key has opened. Programs see its released counterpart in [`OpenOverlay::pane`], whose type
     /// cannot name a new overlay.
     overlay: Option<Pane>,
-    /// The cursor of the help's search, whose text is [`OpenOverlay::typed`].
-    pub(crate) search_cursor: LineCursor,
-    pub(crate) help_page: HelpPage,
+    pub(crate) help: HelpState,
     pub prompt: Option<Prompt>,
     pub follows_leader: bool,
     /// The logs and the feed scroll to their newest entries.
@@ -258,7 +254,6 @@ impl Default for Ui {
             diagram: DiagramChoice::default(),
             receiver: None,
             rpcs: RpcReports::default(),
-            signs_on_screen: Vec::new(),
             size_class: SizeClass::default(),
             has_store_pane: false,
             is_textbook_mode: false,
@@ -281,8 +276,7 @@ impl Default for Ui {
             alarm_details: AlarmDetails::default(),
             opened: OpenOverlay::default(),
             overlay: None,
-            search_cursor: LineCursor::default(),
-            help_page: HelpPage::Main,
+            help: HelpState::default(),
             prompt: None,
             follows_leader: true,
             follows_newest: true,
@@ -334,13 +328,7 @@ impl Ui {
     pub(crate) fn close_overlay(&mut self) {
         self.opened = OpenOverlay::default();
         self.overlay = None;
-        self.search_cursor = LineCursor::default();
-        self.help_page = HelpPage::Main;
-    }
-
-    /// The position of the cursor in the help's search.
-    pub(crate) fn search_cursor(&self) -> usize {
-        self.search_cursor.position(&self.opened.typed)
+        self.help.reset();
     }
 
     /// The topmost overlay, which gets the reading column.

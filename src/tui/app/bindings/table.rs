@@ -755,7 +755,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(
         KeyGroup::Help,
         &[char_key('*', App::toggle_all_keys)],
-        Unless("all keys", |view| view.ui.help_page == HelpPage::AllKeys, "fewer keys"),
+        Unless("all keys", |view| view.ui.help.page() == HelpPage::AllKeys, "fewer keys"),
     )
     .help("list all keys; press again for the essential ones")
     .within(modes![Mode::Of(Pane::Help)])

@@ -9,18 +9,16 @@ use crate::tui::overlays::lists::actions::MenuAction;
 use crate::tui::screen::draw::draw;
 use crate::tui::state::{App, HelpPage, Pane};
 use crate::tui::toolkit::input::{Key, KeyCode};
-use crate::tui::toolkit::line_editor::{Edit, LineCursor};
 use crate::tui::toolkit::print::line;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::toolkit::theme::{Palette, Theme};
 use ratatui::buffer::Buffer;
 
-const SEARCH_CHARS_MAX: usize = 300;
-
 impl App {
     pub fn open_help(&mut self) {
         if self.ui.opened_pane() != Some(Pane::Help) {
-            self.ui.signs_on_screen = self.signs_on_screen();
+            let signs = self.signs_on_screen();
+            self.ui.help.remember_signs(signs);
         }
         self.ui.open_pane(Pane::Help);
         self.go_to_help_line(FIRST_LINE);
@@ -47,16 +45,16 @@ impl App {
     }
 
     pub(in crate::tui::app) fn toggle_all_keys(&mut self) {
-        if self.ui.help_page == HelpPage::AllKeys {
+        if self.ui.help.page() == HelpPage::AllKeys {
             self.show_main_help_page();
         } else {
-            self.ui.help_page = HelpPage::AllKeys;
+            self.ui.help.turn_to(HelpPage::AllKeys);
             self.go_to_help_line(FIRST_LINE);
         }
     }
 
     pub(in crate::tui::app) fn show_main_help_page(&mut self) {
-        let page = self.ui.help_page;
+        let page = self.ui.help.page();
         self.go_to_best_line();
         let was_open = |item: &HelpItem| item.choice().map(HelpPage::Choice) == Some(page);
         if let Some(line) = matching_items(&self.view()).iter().position(was_open) {
@@ -75,7 +73,7 @@ impl App {
 
     fn open_help_choice(&mut self, position: usize) {
         let (_, line) = help_search::choice_page(&self.ui.opened.typed, position, &self.view());
-        self.ui.help_page = HelpPage::Choice(position);
+        self.ui.help.turn_to(HelpPage::Choice(position));
         self.go_to_help_line(line);
     }
 
@@ -91,46 +89,23 @@ impl App {
         if self.ui.opened_pane() != Some(Pane::Help) {
             return Ok(false);
         }
-        let search = &mut self.ui.opened.typed;
-        match key.code {
-            KeyCode::Char(_) if key.types() && search.chars().count() >= SEARCH_CHARS_MAX => {
-                return Err(search_too_long());
-            }
-            KeyCode::Char(character) if key.types() => {
-                self.ui.search_cursor.insert(character.encode_utf8(&mut [0; 4]), search);
-            }
-            _ => {
-                let Some(edit) = Edit::of_key(key).filter(|_| !search.is_empty()) else {
-                    return Ok(false);
-                };
-                self.ui.search_cursor.apply(edit, search);
-            }
+        let is_handled = self.ui.help.edit_search(key, &mut self.ui.opened.typed)?;
+        if is_handled {
+            self.ui.clear_status();
+            self.go_to_best_line();
         }
-        self.ui.clear_status();
-        self.go_to_best_line();
-        Ok(true)
+        Ok(is_handled)
     }
 
-    /// Adds a pasted text to the search, as one line. Text from a PDF can have line breaks and ligatures.
     pub(in crate::tui::app) fn paste_into_search(&mut self, text: &str) -> KeyResult {
-        let search = &mut self.ui.opened.typed;
-        let words: Vec<_> = text.split_whitespace().take(SEARCH_CHARS_MAX).collect();
-        let line = words
-            .join(" ")
-            .replace('\u{fb00}', "ff")
-            .replace('\u{fb01}', "fi")
-            .replace('\u{fb02}', "fl");
-        if search.chars().count() + line.chars().count() > SEARCH_CHARS_MAX {
-            return Err(search_too_long());
-        }
-        self.ui.search_cursor.insert(&line, search);
+        self.ui.help.paste(text, &mut self.ui.opened.typed)?;
         self.ui.clear_status();
         self.go_to_best_line();
         Ok(())
     }
 
     fn go_to_best_line(&mut self) {
-        self.ui.help_page = HelpPage::Main;
+        self.ui.help.turn_to(HelpPage::Main);
         self.go_to_help_line(help_search::best_line(
             &self.ui.opened.typed,
             &self.view().without_overlays(),
@@ -147,7 +122,7 @@ impl App {
         let has_just_typed =
             previous_key.is_some_and(|key| key.types() || key.code == KeyCode::Backspace);
         has_just_typed
-            && self.ui.help_page == HelpPage::Main
+            && self.ui.help.page() == HelpPage::Main
             && self.view().has_help_search()
             && help_search::is_question(&self.ui.opened.typed)
     }
@@ -157,7 +132,7 @@ impl App {
             return Err("type to search".into());
         }
         self.ui.opened.typed.clear();
-        self.ui.search_cursor = LineCursor::default();
+        self.ui.help.reset();
         self.go_to_best_line();
         Ok(())
     }
@@ -197,8 +172,4 @@ impl App {
         let prefix = if verb.is_statement() { "" } else { "new " };
         MenuAction::OpenPrompt(format!("{prefix}{word} "), String::new())
     }
-}
-
-fn search_too_long() -> KeyRefusal {
-    format!("too long: a search has at most {SEARCH_CHARS_MAX} characters").into()
 }

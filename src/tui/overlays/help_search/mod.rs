@@ -81,7 +81,7 @@ pub(crate) fn prepare() {
 
 /// The lines for a search, or keys if the search is empty. `beneath` is the view without the help.
 pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
-    match beneath.ui.help_page {
+    match beneath.ui.help.page() {
         HelpPage::AllKeys => return controls::all_keys(beneath),
         HelpPage::Choice(position) => return choice_page(search, position, beneath).0,
         HelpPage::Main if search.trim().is_empty() => return controls::essential_keys(beneath),
@@ -104,7 +104,7 @@ pub(super) fn lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> {
 
 /// The legend, beginning with the signs that are on the screen.
 fn legend_lines(beneath: &View<'_>) -> Vec<HelpItem> {
-    let is_on_screen = |item: &HelpItem| matches!(&item.line, HelpLine::Key { keys, .. } if beneath.ui.signs_on_screen.contains(&keys.as_str()));
+    let is_on_screen = |item: &HelpItem| matches!(&item.line, HelpLine::Key { keys, .. } if beneath.ui.help.was_on_screen(keys));
     let (shown, others) = legend_rows("").into_iter().map(HelpItem::from).partition(is_on_screen);
     let mut lines = titled("Signs on the screen right now", shown);
     lines.extend(titled("Other signs", others));
