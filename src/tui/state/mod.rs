@@ -7,6 +7,7 @@
 mod alarm;
 mod app;
 mod clock;
+mod cursors;
 pub(crate) mod glide;
 mod help;
 pub(crate) mod layout;
@@ -35,4 +36,4 @@ pub(crate) use status::StatusTopic;
 pub use ui::{
     AlarmOverlay, BranchEnd, CauseWalk, OpenOverlay, SERVERS_MAX, Subject, TextState, Ui, WarnedKey,
 };
-pub(crate) use ui::{DiagramChoice, MessageAnchor, PendingHandIn};
+pub(crate) use ui::{DiagramChoice, PendingHandIn};

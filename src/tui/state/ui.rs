@@ -3,6 +3,7 @@
 //! Nothing here changes the cluster. That happens in [`crate::tui::app`].
 
 use super::clock::MenuPause;
+use super::cursors::Cursors;
 use super::help::HelpState;
 use super::layout::{Layout, SizeClass};
 use super::played_server::PlayedServer;
@@ -12,7 +13,6 @@ use super::rpc::RpcReports;
 use super::status::{StatusDetails, StatusLine};
 use super::{AlarmDetails, LogSpace, Pane, released};
 use crate::raft::ids::{NodeId, Term};
-use crate::raft::transport::MessageNumber;
 use crate::session::Page;
 use crate::session::course::grading::Judgement;
 use crate::sim::check::Violation;
@@ -25,7 +25,6 @@ use crate::tui::log_answers::AnswersPane;
 use crate::tui::log_editor::LogEditor;
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
-use strum::EnumCount;
 
 /// The most servers that a window shows, because single digits select them.
 pub const SERVERS_MAX: u64 = 9;
@@ -127,13 +126,6 @@ pub(crate) enum DiagramChoice {
     Shown(Pane),
 }
 
-/// The message that the Network pane's cursor was last seen on, and its row then.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct MessageAnchor {
-    pub(crate) number: MessageNumber,
-    pub(crate) row: usize,
-}
-
 /// The window's state, apart from the simulation.
 ///
 /// Logs, Network, Time and Why are the names of panes. A text is a page of the open play, such as a note or a question.
@@ -143,9 +135,7 @@ pub struct Ui {
     pub preferences: Preferences,
     pub selected: NodeId,
     focus: Pane,
-    /// Each pane's scroll state, in the order of [`Pane`]. The Logs pane scrolls horizontally.
-    scrolls: [Scroll; Pane::COUNT],
-    pub(crate) message_anchor: Option<MessageAnchor>,
+    pub(crate) cursors: Cursors,
     /// The text has the focus, if there is one.
     pub is_text_focused: bool,
     /// The cursor of the logs is on an entry, not on the whole server.
@@ -245,8 +235,7 @@ impl Default for Ui {
             preferences: Preferences::default(),
             selected: NodeId(1),
             focus: Pane::default(),
-            scrolls: [Scroll::default(); Pane::COUNT],
-            message_anchor: None,
+            cursors: Cursors::default(),
             is_text_focused: true,
             on_entry: false,
             zoom: false,
@@ -306,14 +295,14 @@ impl Ui {
     pub(crate) fn pane_scroll(&self, pane: Pane) -> Scroll {
         match (pane, &self.answers) {
             (Pane::Answers, Some(answers)) => answers.scroll,
-            _ => self.scrolls[pane as usize],
+            _ => self.cursors.scroll(pane),
         }
     }
 
     pub(crate) fn pane_scroll_mut(&mut self, pane: Pane) -> &mut Scroll {
         match (pane, &mut self.answers) {
             (Pane::Answers, Some(answers)) => &mut answers.scroll,
-            _ => &mut self.scrolls[pane as usize],
+            _ => self.cursors.scroll_mut(pane),
         }
     }
 

@@ -7,7 +7,7 @@ use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::words;
 use crate::tui::context::{Target, keymap};
 use crate::tui::screen::{now, panes};
-use crate::tui::state::{App, MessageAnchor, Pane, Ui};
+use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key, KeyCode};
 use crate::tui::toolkit::scroll::{Extent, Motion};
 use ratatui::layout::Position;
@@ -37,27 +37,9 @@ impl App {
         }
     }
 
-    /// Keeps the Network pane's cursor on its message when the list is reordered. If the message is no longer in flight,
-    /// the cursor stays on its row, so that a repeated key works through the list.
     pub(in crate::tui::app) fn track_selected_message(&mut self) {
-        let anchor = self.ui.message_anchor.take();
-        if self.ui.focused_pane() != Pane::Network {
-            return;
-        }
-        let cluster = self.simulation.view();
-        let cursor = &mut self.ui.pane_scroll_mut(Pane::Network).cursor;
-        // If the rows differ, the user has chosen another message.
-        if let Some(anchor) = anchor.filter(|anchor| anchor.row == *cursor)
-            && cluster.message_in_flight(anchor.number).is_some()
-            && let Some(row) =
-                cluster.flights_by_arrival(0).position(|it| it.number == anchor.number)
-        {
-            *cursor = row;
-        }
-        let row = *cursor;
-        let selected = cluster.flights_by_arrival(row).next();
-        self.ui.message_anchor =
-            selected.map(|flight| MessageAnchor { number: flight.number, row });
+        let focus = self.ui.focused_pane();
+        self.ui.cursors.track_message(self.simulation.view(), focus);
     }
 
     /// Chooses a message for a key that needs one when none is selected, and returns its row in the Network pane.
