@@ -10,7 +10,7 @@ use super::screen::{self, panes, presenter};
 use super::state::layout::{self, ReadingSpace, SizeClass, below_heading};
 use super::state::prompt::Prompt;
 use super::state::released::{Mode, Pane};
-use super::state::{self, App, DiagramChoice, Subject, Ui};
+use super::state::{self, App, Subject, Ui};
 use super::toolkit::heading::Heading;
 use super::toolkit::input::Key;
 use super::toolkit::scroll::{Extent, Motion, Scroll};
@@ -115,8 +115,7 @@ impl Pane {
     /// Converts to the private pane type. Several private panes can map to one public pane, so the one on screen is
     /// preferred.
     fn shown_in(self, ui: &Ui) -> state::Pane {
-        let diagram = if let DiagramChoice::Shown(pane) = ui.diagram { Some(pane) } else { None };
-        let mut shown = [ui.top_pane(), diagram].into_iter().flatten();
+        let mut shown = [ui.top_pane(), ui.diagram.chosen()].into_iter().flatten();
         shown.find(|pane| pane.released() == self).unwrap_or(self.current())
     }
 }

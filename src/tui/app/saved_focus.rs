@@ -28,7 +28,7 @@ impl Ui {
             (self.presents, PRESENTER_VIEW),
             (self.answers.as_ref().is_some_and(|pane| pane.has_hidden_answers()), ANSWERS_HIDDEN),
             (self.diagram == DiagramChoice::Shown(Pane::States), STATES_DIAGRAM),
-            (matches!(self.diagram, DiagramChoice::Shown(_)), DIAGRAM_SHOWN),
+            (self.diagram.chosen().is_some(), DIAGRAM_SHOWN),
             (self.diagram == DiagramChoice::Hidden, DIAGRAM_HIDDEN),
         ];
         for (is_set, word) in flags {

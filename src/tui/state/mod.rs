@@ -8,7 +8,9 @@ mod alarm;
 mod app;
 mod clock;
 mod cursors;
+mod diagram;
 pub(crate) mod glide;
+mod hand_in;
 mod help;
 pub(crate) mod layout;
 pub(crate) mod log_space;
@@ -27,6 +29,8 @@ mod ui;
 pub(crate) use alarm::AlarmDetails;
 pub use app::{App, LoopRequest};
 pub(crate) use app::{LogsPurpose, MessageReport, PendingLogs, Run};
+pub(crate) use diagram::DiagramChoice;
+pub(crate) use hand_in::PendingHandIn;
 pub(crate) use help::HelpPage;
 pub use log_space::LogSpace;
 pub(crate) use mode::{Mode, Modes, modes};
@@ -36,4 +40,3 @@ pub(crate) use status::StatusTopic;
 pub use ui::{
     AlarmOverlay, BranchEnd, CauseWalk, OpenOverlay, SERVERS_MAX, Subject, TextState, Ui, WarnedKey,
 };
-pub(crate) use ui::{DiagramChoice, PendingHandIn};

@@ -11,10 +11,9 @@ use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
 use super::rpc::RpcReports;
 use super::status::{StatusDetails, StatusLine};
-use super::{AlarmDetails, LogSpace, Pane, released};
+use super::{AlarmDetails, DiagramChoice, LogSpace, Pane, PendingHandIn, released};
 use crate::raft::ids::{NodeId, Term};
 use crate::session::Page;
-use crate::session::course::grading::Judgement;
 use crate::sim::check::Violation;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
@@ -116,16 +115,6 @@ pub struct AlarmOverlay {
     pub was_running: bool,
 }
 
-/// Which diagram the user wants to see above the Why pane.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) enum DiagramChoice {
-    /// The user has not chosen, so the size of the screen decides.
-    #[default]
-    Automatic,
-    Hidden,
-    Shown(Pane),
-}
-
 /// The window's state, apart from the simulation.
 ///
 /// Logs, Network, Time and Why are the names of panes. A text is a page of the open play, such as a note or a question.
@@ -210,23 +199,6 @@ pub struct Ui {
     pub filter: FeedFilter,
     pub status: Option<StatusLine>,
     pub(super) status_details: StatusDetails,
-}
-
-/// A hand-in that the event loop is about to write.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct PendingHandIn {
-    /// What the student has typed.
-    pub(crate) input: String,
-    /// The files to try, in order. There is at least one.
-    pub(crate) names: Vec<String>,
-    /// Its grade, if it holds an attempt that has reached the goal.
-    pub(crate) judgement: Option<Judgement>,
-}
-
-impl PendingHandIn {
-    pub(crate) fn name_after(&self, existing_name: &str) -> Option<String> {
-        self.names.iter().skip_while(|name| *name != existing_name).nth(1).cloned()
-    }
 }
 
 impl Default for Ui {

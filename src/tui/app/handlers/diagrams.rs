@@ -6,12 +6,8 @@ use crate::tui::state::{App, DiagramChoice, Pane, Ui};
 impl App {
     pub(in crate::tui::app) fn next_diagram(&mut self) {
         let previous = self.view().diagram();
-        let next = match previous {
-            None => Some(Pane::Time),
-            Some(Pane::Time) => Some(Pane::States),
-            Some(_) => None,
-        };
-        self.ui.diagram = next.map_or(DiagramChoice::Hidden, DiagramChoice::Shown);
+        self.ui.diagram = DiagramChoice::after(previous);
+        let next = self.ui.diagram.chosen();
         // The Server pane is hidden together with the diagrams.
         let focused = self.ui.focused_pane();
         if Some(focused) == previous || (next.is_none() && focused == Pane::Server) {

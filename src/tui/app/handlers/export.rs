@@ -12,7 +12,7 @@ use crate::tui::app::refusal::KeyResult;
 use crate::tui::parsers::path;
 use crate::tui::screen::logs::slide::slide;
 use crate::tui::state::prompt::{Candidate, LineKind, Prompt};
-use crate::tui::state::{App, LoopRequest};
+use crate::tui::state::{App, LoopRequest, PendingHandIn};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
 use crate::tui::toolkit::theme::{Palette, Theme};
 use std::path::is_separator;
@@ -204,8 +204,8 @@ impl App {
             Ok(()) => self.ui.say(format!("saved as {name}")),
             Err(ExportError::Exists) => self.ask_to_overwrite(name, "already exists"),
             Err(ExportError::Failed(error)) => {
-                let input = self.ui.hand_in.take().map_or(name.to_owned(), |hand_in| hand_in.input);
-                self.open_save_prompt(&input)
+                let hand_in = self.ui.hand_in.take();
+                self.open_save_prompt(hand_in.as_ref().map_or(name, PendingHandIn::input))
                     .fail(format!("cannot write {name}: {error}; you can type another path"));
             }
         }
@@ -214,7 +214,7 @@ impl App {
     /// Reopens the prompt to ask for confirmation. `objection` follows the file's name in the message.
     pub(crate) fn ask_to_overwrite(&mut self, name: &str, objection: &str) {
         let (prompt, whose) = match self.ui.hand_in.take() {
-            Some(hand_in) if !is_file_name(&hand_in.input) => (self.open_save_prompt(""), "your"),
+            Some(hand_in) if !is_file_name(hand_in.input()) => (self.open_save_prompt(""), "your"),
             _ => (self.open_save_prompt(&next_name(name)), "its"),
         };
         prompt.may_write_over = Some(name.to_owned());

@@ -85,14 +85,14 @@ impl App {
         let confirmed = self.file_to_overwrite(&names);
         let name = confirmed.unwrap_or(&names[0]).clone();
         self.send_loop_request(LoopRequest::Save { name, text, over: confirmed.is_some() });
-        self.ui.hand_in = Some(PendingHandIn { input: input.to_owned(), names, judgement });
+        self.ui.hand_in = Some(PendingHandIn::new(input, names, judgement));
         Ok(())
     }
 
     /// Tells the student what the saved hand-in holds, and warns if its solution will not be accepted.
     pub(super) fn report_hand_in(&mut self, name: &str, hand_in: &PendingHandIn) {
         let Some(attempt) = self.simulation.attempt() else { return };
-        let summary = match (&hand_in.judgement, &attempt.state()) {
+        let summary = match (hand_in.judgement(), &attempt.state()) {
             (Some(Judgement::Reached(actions)), Some(TaskState::Done { .. }))
             | (None, Some(TaskState::Done { actions, .. })) => {
                 format!("goal reached, {}", words::actions(*actions))
@@ -111,10 +111,11 @@ impl App {
             (None, _) if attempt.claims_impossible() => "you say that it cannot be done".to_owned(),
             (None, _) => "the goal is not reached yet".to_owned(),
         };
+        let preferred_name = hand_in.preferred_name();
         let remark = match self.ui.preferences.student.as_str() {
             "" => " (without your name)".to_owned(),
-            student if is_file_name(&hand_in.input) => format!(" (your name: {student})"),
-            _ if name != hand_in.names[0] => format!(" ({} already exists)", hand_in.names[0]),
+            student if is_file_name(hand_in.input()) => format!(" (your name: {student})"),
+            _ if name != preferred_name => format!(" ({preferred_name} already exists)"),
             _ => String::new(),
         };
         self.ui.say(format!("saved {name}: {summary}{remark}"));
