@@ -3,10 +3,12 @@
 use crate::support::environment::temp_folder;
 use crate::support::pty::{PROGRAM, Pty};
 use granary::rng::{Purpose, SeededRng};
+use granary::tui::terminal::{RunFiles, session_files};
 use std::fs;
+use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 /// Keys that act on the cluster, move in time, or change the speed.
 const KEYS: [&str; 26] = [
@@ -253,6 +255,31 @@ fn make_sessions(state: &Path, count: usize) {
     }
     pty.press("q");
     pty.end();
+}
+
+#[test]
+fn a_resumed_session_is_kept_for_as_long_as_its_reader_holds_it() {
+    let state = temp_folder();
+    let folder = state.path().join("granary");
+    fs::create_dir(&folder).expect("there is room for a folder");
+    let session = granary::session::saved::journal::MAGIC;
+    let path_of = |number: u64| folder.join(format!("run-1-{number}.play"));
+    for number in 1..=25 {
+        let mut file = fs::File::create(path_of(number)).expect("it can be created");
+        file.write_all(session.as_bytes()).expect("it can be written");
+        file.set_modified(UNIX_EPOCH + Duration::from_secs(number)).expect("it is ours");
+    }
+    let are_oldest_kept = || [1, 2, 3].map(|number| path_of(number).exists());
+
+    let mut run_files = RunFiles::default();
+    assert!(run_files.resume(&path_of(1)).is_some());
+    assert!(session_files::read(&path_of(2)).is_some());
+    make_sessions(state.path(), 1);
+    assert_eq!(are_oldest_kept(), [true, true, false]);
+
+    drop(run_files);
+    make_sessions(state.path(), 1);
+    assert_eq!(are_oldest_kept(), [false, true, false]);
 }
 
 #[test]
