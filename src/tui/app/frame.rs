@@ -29,7 +29,7 @@ impl App {
 
     /// Lays out a screen of this size in cells, and clamps the cursors.
     pub(crate) fn lay_out_frame(&mut self, width: u16, height: u16) -> Layout {
-        self.ui.size_class = SizeClass::of(width, height);
+        self.ui.last_frame.note_size(width, height);
         // Library users cannot set `logs_only`, so they request it by setting both `presents` and `zoom`.
         if self.ui.presents && self.ui.zoom {
             self.ui.zoom = false;
@@ -50,7 +50,7 @@ impl App {
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
         let mut layout = self.view().arrange((width, height));
         self.layout.clone_from(&layout);
-        self.ui.has_store_pane = layout.place(Pane::Store).is_some();
+        self.ui.last_frame.note_layout(&layout);
         self.remove_outdated_status();
         layout.make_room_for_status(status_line::extra_height(&self.ui, layout.area.width));
         self.layout.clone_from(&layout);
@@ -78,7 +78,7 @@ impl App {
         if self.layout.class == SizeClass::TooSmall {
             return None;
         }
-        if let Some(editor) = &self.ui.log_editor {
+        if let Some(editor) = &self.ui.own_logs.editor {
             return editor.caret(self.view().editor_canvas(&self.layout).area);
         }
         match (&self.ui.prompt, self.ui.opened_pane()) {

@@ -132,8 +132,13 @@ impl App {
         let turns_page = if shows_choices(&view) {
             // The arrows select an answer. In the presenter view, Right on the last answer turns the page, because a
             // clicker has no other keys.
-            let is_on_last = ui.selected_answer.map(|answer| answer + 1) == view.open_choices();
-            if is_forward { ui.presents && is_on_last } else { ui.selected_answer.is_none() }
+            let is_on_last =
+                ui.answer_cursor.selected().map(|answer| answer + 1) == view.open_choices();
+            if is_forward {
+                ui.presents && is_on_last
+            } else {
+                ui.answer_cursor.selected().is_none()
+            }
         } else {
             // A stray arrow must not take the user away from their own experiment.
             let is_reading = ui.is_on_text() || self.simulation.narrator().is_in_play();

@@ -24,7 +24,6 @@ use crate::sim::play::pointing::{Pointer, PointingText};
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, feed_rows_with_pinned, newest_rows};
 use crate::tui::state::glide::Glide;
-use crate::tui::state::layout::SizeClass;
 use crate::tui::state::played_server::RolePlayStage;
 use crate::tui::state::tick_clock::ClockReading;
 use crate::tui::state::{DiagramChoice, Mode, Pane, Ui, released};
@@ -134,16 +133,10 @@ impl<'a> View<'a> {
         &self.panes[pane as usize]
     }
 
-    /// The diagram that is shown, Time or States. By default that is Time, on a large screen and outside lessons.
+    /// The diagram that is shown, Time or States.
     pub(crate) fn diagram(&self) -> Option<Pane> {
-        let has_room = self.ui.size_class >= SizeClass::Wide;
-        match self.ui.diagram {
-            DiagramChoice::Shown(pane) => Some(pane),
-            DiagramChoice::Automatic if has_room && !self.simulation.narrator().is_lesson() => {
-                Some(Pane::Time)
-            }
-            DiagramChoice::Automatic | DiagramChoice::Hidden => None,
-        }
+        let is_lesson = self.simulation.narrator().is_lesson();
+        self.ui.diagram.shown(self.ui.last_frame.size_class(), is_lesson)
     }
 
     pub(crate) fn shows_diagram(&self) -> bool {
@@ -170,7 +163,7 @@ impl<'a> View<'a> {
     }
 
     pub fn is_typing(&self) -> bool {
-        (self.ui.prompt.is_some() || self.ui.log_editor.is_some()) && !self.ignores_overlays
+        (self.ui.prompt.is_some() || self.ui.own_logs.is_editing()) && !self.ignores_overlays
     }
 
     /// Whether the help's search field holds text. Typed characters then extend the search instead of triggering

@@ -5,6 +5,7 @@
 //! [`clock`] starts and pauses the clock, and [`status`] owns the status line.
 
 mod alarm;
+mod answer_cursor;
 mod app;
 mod clock;
 mod cursors;
@@ -12,9 +13,11 @@ mod diagram;
 pub(crate) mod glide;
 mod hand_in;
 mod help;
+mod last_frame;
 pub(crate) mod layout;
 pub(crate) mod log_space;
 mod mode;
+mod own_logs;
 mod pane;
 pub(crate) mod played_server;
 pub(crate) mod preferences;

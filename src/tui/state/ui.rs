@@ -2,10 +2,13 @@
 //!
 //! Nothing here changes the cluster. That happens in [`crate::tui::app`].
 
+use super::answer_cursor::AnswerCursor;
 use super::clock::MenuPause;
 use super::cursors::Cursors;
 use super::help::HelpState;
-use super::layout::{Layout, SizeClass};
+use super::last_frame::LastFrame;
+use super::layout::Layout;
+use super::own_logs::OwnLogs;
 use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
@@ -21,7 +24,6 @@ use crate::sim::explain::why::{Answer, WhyQuestion};
 use crate::sim::history::{BranchId, Moment};
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::log_answers::AnswersPane;
-use crate::tui::log_editor::LogEditor;
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
 
@@ -137,10 +139,7 @@ pub struct Ui {
     /// The receiver of a manual delivery, while the key `<` waits for the sender's digit.
     pub(crate) receiver: Option<NodeId>,
     pub(crate) rpcs: RpcReports,
-    /// The size class of the last frame.
-    pub(crate) size_class: SizeClass,
-    /// The last frame had the Store pane, so the logs need no strip for the stores.
-    pub(crate) has_store_pane: bool,
+    pub(crate) last_frame: LastFrame,
     /// The user has asked that new clusters do only what Figure 2 says.
     pub(crate) is_textbook_mode: bool,
     /// The presenter view is on.
@@ -157,19 +156,14 @@ pub struct Ui {
     pub room_of: Option<String>,
     // Overlays, from the bottom up. Only the topmost one gets the reading column.
     pub text: TextState,
-    pub(crate) answers: Option<Box<AnswersPane>>,
-    /// While it is open, it covers all panes and takes the keys.
-    pub(crate) log_editor: Option<Box<LogEditor>>,
-    /// This run demonstrates an answer from the Answers pane of an earlier run.
-    pub(crate) demonstrates_answer: bool,
+    pub(crate) own_logs: OwnLogs,
     /// The server that the user plays, if any.
     pub played: Option<PlayedServer>,
     /// The position of a page in the play, and a description of the task's model solution to show above that page.
     pub model: Option<(usize, String)>,
     /// The last key answered a question. Until another key is used, the answer letters do not have their usual meaning.
     pub has_answered: bool,
-    /// The answer that the arrows have selected at the open question, from 0.
-    pub(crate) selected_answer: Option<usize>,
+    pub(crate) answer_cursor: AnswerCursor,
     /// How many statements of the open play have been scanned for `be`, which starts or ends a role play. `None` if the
     /// play has no `be`.
     pub be_read_up_to: Option<usize>,
@@ -215,8 +209,7 @@ impl Default for Ui {
             diagram: DiagramChoice::default(),
             receiver: None,
             rpcs: RpcReports::default(),
-            size_class: SizeClass::default(),
-            has_store_pane: false,
+            last_frame: LastFrame::default(),
             is_textbook_mode: false,
             presents: false,
             logs_only: false,
@@ -225,13 +218,11 @@ impl Default for Ui {
             room: LogSpace::default(),
             room_of: None,
             text: TextState::default(),
-            answers: None,
-            log_editor: None,
-            demonstrates_answer: false,
+            own_logs: OwnLogs::default(),
             played: None,
             model: None,
             has_answered: false,
-            selected_answer: None,
+            answer_cursor: AnswerCursor::default(),
             be_read_up_to: None,
             alarm: None,
             alarm_details: AlarmDetails::default(),
@@ -265,14 +256,14 @@ impl Ui {
     }
 
     pub(crate) fn pane_scroll(&self, pane: Pane) -> Scroll {
-        match (pane, &self.answers) {
+        match (pane, &self.own_logs.answers) {
             (Pane::Answers, Some(answers)) => answers.scroll,
             _ => self.cursors.scroll(pane),
         }
     }
 
     pub(crate) fn pane_scroll_mut(&mut self, pane: Pane) -> &mut Scroll {
-        match (pane, &mut self.answers) {
+        match (pane, &mut self.own_logs.answers) {
             (Pane::Answers, Some(answers)) => &mut answers.scroll,
             _ => self.cursors.scroll_mut(pane),
         }
@@ -300,7 +291,7 @@ impl Ui {
             Some(Pane::Alarm)
         } else if self.played.as_ref().is_some_and(PlayedServer::pauses_run) {
             Some(Pane::Be)
-        } else if self.answers.as_deref().is_some_and(AnswersPane::is_open) {
+        } else if self.own_logs.are_answers_open() {
             Some(Pane::Answers)
         } else if self.text.page.is_some() && !self.text.is_closed {
             Some(Pane::Text)
@@ -311,7 +302,7 @@ impl Ui {
 
     /// The Answers pane, if it is the topmost overlay.
     pub(crate) fn shown_answers(&self) -> Option<&AnswersPane> {
-        self.answers.as_deref().filter(|_| self.top_pane() == Some(Pane::Answers))
+        self.own_logs.answers.as_deref().filter(|_| self.top_pane() == Some(Pane::Answers))
     }
 
     /// Whether keys go to the open text rather than to a pane.
@@ -441,9 +432,9 @@ impl Ui {
 
     /// Closes the topmost thing, starting with the prompt. Returns whether anything was open.
     pub fn close(&mut self) -> bool {
-        if self.prompt.is_some() || self.log_editor.is_some() {
+        if self.prompt.is_some() || self.own_logs.is_editing() {
             self.prompt = None;
-            self.log_editor = None;
+            self.own_logs.editor = None;
             return true;
         }
         let had_overlay = self.opened_pane().is_some() || self.alarm.is_some();
@@ -465,13 +456,6 @@ impl Ui {
             return false;
         }
         true
-    }
-
-    /// Closes the answers about the user's logs, if they are shown.
-    pub(crate) fn close_answers(&mut self) {
-        if let Some(answers) = &mut self.answers {
-            answers.close();
-        }
     }
 
     /// Shows the Store pane instead of the Time and Why panes, or switches back.

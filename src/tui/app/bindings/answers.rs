@@ -12,7 +12,7 @@ use crate::tui::toolkit::input::{Key, KeyCode};
 pub(super) const ENTER_LOGS: KeyBinding = row(
     KeyGroup::Window,
     &[char_key('I', App::open_log_editor)],
-    Unless("own logs", |view| view.ui.answers.is_some(), "edit logs"),
+    Unless("own logs", |view| view.ui.own_logs.answers.is_some(), "edit logs"),
 )
 .id(BindingId::EnterLogs)
 .help("ask \"what if\": edit the logs and state on screen, or type or paste your own logs")

@@ -249,7 +249,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .within(modes![Mode::Question])
     .refusal(|view| {
         refuse_if(
-            view.ui.selected_answer.is_none(),
+            view.ui.answer_cursor.selected().is_none(),
             "answer first: press a letter, or select with the arrows; n skips",
         )
     })

@@ -144,12 +144,7 @@ impl App {
     /// Selects the answer above or below. Scrolls instead while that answer is out of view, so that no line is skipped.
     pub(in crate::tui::app) fn select_answer(&mut self, motion: Motion) {
         let Some(pane) = self.ui.top_pane() else { return };
-        let wanted = match self.ui.selected_answer {
-            None => Some(0),
-            Some(current) if motion == Motion::Up => current.checked_sub(1),
-            Some(current) => Some(current + 1),
-        };
-        let wanted = wanted.filter(|answer| Some(*answer) < self.view().open_choices());
+        let wanted = self.ui.answer_cursor.next(motion, self.view().open_choices().unwrap_or(0));
         if !wanted.is_some_and(|answer| self.is_choice_visible(pane, answer)) {
             let extent = self.view().pane_extent(pane, &self.layout);
             let has_scrolled = self.ui.pane_scroll_mut(pane).go(motion, extent);
@@ -157,8 +152,8 @@ impl App {
                 self.ui.say("there are no more choices: Enter submits the selected answer");
             }
         }
-        if wanted.is_some_and(|answer| self.is_choice_visible(pane, answer)) {
-            self.ui.selected_answer = wanted;
+        if let Some(answer) = wanted.filter(|answer| self.is_choice_visible(pane, *answer)) {
+            self.ui.answer_cursor.select(answer);
         }
     }
 
@@ -174,7 +169,7 @@ impl App {
 
     /// Submits the selected answer. If none is selected, skips the question.
     pub(in crate::tui::app) fn answer_or_skip(&mut self) -> KeyResult {
-        match self.ui.selected_answer {
+        match self.ui.answer_cursor.selected() {
             Some(answer) => self.answer_question(answer),
             None => self.go_to_next_text(),
         }
@@ -196,7 +191,7 @@ impl App {
         }
         if self.ui.presents && is_wrong {
             self.simulation.note_reply_as_read(position);
-            self.ui.selected_answer = None;
+            self.ui.answer_cursor.clear();
         } else {
             self.ui.say(format!("your answer is {letter}; n goes on"));
             self.run_handler(Self::go_to_next_text);

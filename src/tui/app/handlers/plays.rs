@@ -42,8 +42,9 @@ impl App {
         self.ui.text.holds_up = previous.holds_up;
         // A user who steps through their own logs needs the Now pane, so close the page that says how to return to the
         // play.
-        self.ui.text.is_closed = self.ui.demonstrates_answer && page == Some(Page::LeftStory);
-        self.ui.selected_answer = None;
+        self.ui.text.is_closed =
+            self.ui.own_logs.demonstrates_answer && page == Some(Page::LeftStory);
+        self.ui.answer_cursor.clear();
         for pane in [Pane::Text, Pane::Alarm] {
             *self.ui.pane_scroll_mut(pane) = Scroll::default();
         }
@@ -191,7 +192,7 @@ impl App {
     fn end_of_play_message(&self) -> String {
         match self.next_lesson().and_then(ShippedPlay::open) {
             Some(next) => format!("the end of this lesson: n opens the next one, {}", next.name),
-            None if self.ui.demonstrates_answer => {
+            None if self.ui.own_logs.demonstrates_answer => {
                 "this is the end of the play: X returns to the answers".to_owned()
             }
             None if self.has_finished_play() => {

@@ -59,7 +59,7 @@ pub fn welcome(view: &View<'_>) -> Sheet {
 
 fn explain_timers(view: &View<'_>) -> String {
     // The Network pane omits the timer bars if there are too many servers for the window.
-    let servers_with_bars_max = match view.ui.size_class {
+    let servers_with_bars_max = match view.ui.last_frame.size_class() {
         SizeClass::TooSmall | SizeClass::Tiny => 0,
         SizeClass::Small => 5,
         _ => 9,
@@ -252,7 +252,7 @@ pub(super) fn choice_rows<'a>(
     view: &View<'_>,
     texts: impl Iterator<Item = &'a str>,
 ) -> Vec<SheetRow> {
-    let selected = view.ui.selected_answer.map(|answer| ANSWER_LETTERS[answer]);
+    let selected = view.ui.answer_cursor.selected().map(|answer| ANSWER_LETTERS[answer]);
     let row = |(letter, text)| SheetRow::Choice {
         letter,
         text: words::escaped(text),

@@ -32,7 +32,8 @@ pub(super) fn hit(view: &View<'_>, logs: &Logs, area: Rect, position: Position) 
 fn placed_rows(view: &View<'_>, logs: &Logs, area: Rect) -> impl Iterator<Item = (NodeId, Rect)> {
     let count = logs.by_server().count();
     let body_height = area.height.saturating_sub(1);
-    let height = (body_height / cells(count)).clamp(1, view.ui.size_class.lines_per_server_max());
+    let height = (body_height / cells(count))
+        .clamp(1, view.ui.last_frame.size_class().lines_per_server_max());
     let first = count.min(view.ui.selected.slot() + 1).saturating_sub(body_height.into());
     let tops = (area.y + 1..area.bottom()).step_by(height.into());
     (first..count).map(NodeId::at_slot).zip(tops.map(move |y| Rect { y, height, ..area }))

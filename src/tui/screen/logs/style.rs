@@ -94,12 +94,15 @@ impl TableStyle {
         if view.simulation.narrator().has_texts() && !may_show_presets {
             spare_width = spare_width.min(STRIP_WIDTH_FOR_TITLE);
         }
-        let has_store_pane =
-            if kind == TableKind::Presenter { view.ui.stores } else { view.ui.has_store_pane };
+        let has_store_pane = if kind == TableKind::Presenter {
+            view.ui.stores
+        } else {
+            view.ui.last_frame.has_store_pane()
+        };
         let strip_width =
             if has_store_pane { 0 } else { spare_width.clamp(strip_width_min, usual_strip_width) };
         let lines = (area.height.saturating_sub(1) / cells(view.server_rows()))
-            .clamp(1, view.ui.size_class.lines_per_server_max());
+            .clamp(1, view.ui.last_frame.size_class().lines_per_server_max());
         let last_terms = view.seen_nodes().map(|node| node.log().last().term);
         let deleted_terms = view.deletions().filter_map(|it| Some(it.entry(it.last)?.term));
         let highest_term = last_terms.chain(deleted_terms).max().unwrap_or_default();

@@ -25,7 +25,7 @@ pub(super) fn width(view: &View<'_>, pane_width: u16) -> Option<u16> {
         Some(diagram) => diagram != Pane::Time,
         None => !view.simulation.narrator().is_lesson(),
     };
-    if !(is_zoomed || (is_wanted && view.ui.size_class == SizeClass::Full)) {
+    if !(is_zoomed || (is_wanted && view.ui.last_frame.size_class() == SizeClass::Full)) {
         return None;
     }
     let node_count = view.cluster.node_count();

@@ -1,0 +1,30 @@
+//! What the panes need to know about the layout of the last frame.
+
+use super::Pane;
+use super::layout::{Layout, SizeClass};
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) struct LastFrame {
+    size_class: SizeClass,
+    has_store_pane: bool,
+}
+
+impl LastFrame {
+    /// Records the size of the screen. This comes before the layout, because the panes' heights depend on it.
+    pub(crate) fn note_size(&mut self, width: u16, height: u16) {
+        self.size_class = SizeClass::of(width, height);
+    }
+
+    pub(crate) fn note_layout(&mut self, layout: &Layout) {
+        self.has_store_pane = layout.place(Pane::Store).is_some();
+    }
+
+    pub(crate) fn size_class(self) -> SizeClass {
+        self.size_class
+    }
+
+    /// Whether the frame had the Store pane, so that the logs need no strip for the stores.
+    pub(crate) fn has_store_pane(self) -> bool {
+        self.has_store_pane
+    }
+}

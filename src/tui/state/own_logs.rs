@@ -1,0 +1,34 @@
+//! The state of "what if": the editor for logs, and the answers about them.
+
+use crate::tui::log_answers::AnswersPane;
+use crate::tui::log_editor::LogEditor;
+
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct OwnLogs {
+    /// Closed answers are kept, so that they can be reopened.
+    pub(crate) answers: Option<Box<AnswersPane>>,
+    /// While it is open, it covers all panes and takes the keys.
+    pub(crate) editor: Option<Box<LogEditor>>,
+    /// This run demonstrates an answer from the Answers pane of an earlier run.
+    pub(crate) demonstrates_answer: bool,
+}
+
+impl OwnLogs {
+    pub(crate) fn is_editing(&self) -> bool {
+        self.editor.is_some()
+    }
+
+    pub(crate) fn are_answers_open(&self) -> bool {
+        self.answers.as_deref().is_some_and(AnswersPane::is_open)
+    }
+
+    pub(crate) fn has_hidden_answers(&self) -> bool {
+        self.answers.as_deref().is_some_and(AnswersPane::has_hidden_answers)
+    }
+
+    pub(crate) fn close_answers(&mut self) {
+        if let Some(answers) = &mut self.answers {
+            answers.close();
+        }
+    }
+}
