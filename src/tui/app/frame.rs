@@ -78,7 +78,7 @@ impl App {
         if self.layout.class == SizeClass::TooSmall {
             return None;
         }
-        if let Some(editor) = &self.ui.own_logs.editor {
+        if let Some(editor) = &self.ui.log_panes.editor {
             return editor.caret(self.view().editor_canvas(&self.layout).area);
         }
         match (&self.ui.prompt, self.ui.opened_pane()) {

@@ -133,11 +133,11 @@ impl App {
             // The arrows select an answer. In the presenter view, Right on the last answer turns the page, because a
             // clicker has no other keys.
             let is_on_last =
-                ui.answer_cursor.selected().map(|answer| answer + 1) == view.open_choices();
+                ui.choice_cursor.selected().map(|answer| answer + 1) == view.open_choices();
             if is_forward {
                 ui.presents && is_on_last
             } else {
-                ui.answer_cursor.selected().is_none()
+                ui.choice_cursor.selected().is_none()
             }
         } else {
             // A stray arrow must not take the user away from their own experiment.

@@ -102,10 +102,10 @@ impl App {
         match input {
             Input::Key(key) => self.press(*key),
             Input::Paste(text) => self.run_handler(|app| app.paste_text(text)),
-            Input::Click { column, row } if self.ui.own_logs.is_editing() => {
+            Input::Click { column, row } if self.ui.log_panes.is_editing() => {
                 self.click_in_editor(Position::new(*column, *row));
             }
-            Input::Wheel { .. } if self.ui.own_logs.is_editing() => {}
+            Input::Wheel { .. } if self.ui.log_panes.is_editing() => {}
             Input::Click { column, row } => self.click(Position::new(*column, *row)),
             Input::Wheel { up, column, row } => {
                 self.scroll_with_wheel(*up, Position::new(*column, *row));
@@ -322,7 +322,7 @@ impl App {
     pub(crate) fn toggle_stores(&mut self) {
         let had_overlay = self.ui.opened_pane().is_some();
         self.ui.close_overlay();
-        self.ui.own_logs.close_answers();
+        self.ui.log_panes.close_answers();
         self.ui.is_text_focused = false;
         self.ui.show_stores(!self.ui.stores || had_overlay);
         let size = (self.layout.area.width, self.layout.area.height);
@@ -338,7 +338,7 @@ impl App {
         } else {
             self.ui.zoom = !self.ui.zoom;
         }
-        self.ui.own_logs.close_answers();
+        self.ui.log_panes.close_answers();
         self.ui.close_overlay();
     }
 
@@ -373,7 +373,7 @@ impl App {
     /// Focuses the next pane, or the previous one if `back`.
     pub fn next_pane(&mut self, back: bool) {
         let was_on_text = self.ui.is_on_text();
-        self.ui.own_logs.close_answers();
+        self.ui.log_panes.close_answers();
         self.ui.focus_next_pane(&self.layout, back);
         self.describe_selected_message();
         // The heading of the Logs pane has no room to show the focus, so the status line reports it.

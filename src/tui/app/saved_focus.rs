@@ -26,7 +26,7 @@ impl Ui {
             (self.follows_leader, FOLLOWS_LEADER),
             (self.follows_newest, FOLLOWS_NEWEST),
             (self.presents, PRESENTER_VIEW),
-            (self.own_logs.has_hidden_answers(), ANSWERS_HIDDEN),
+            (self.log_panes.has_hidden_answers(), ANSWERS_HIDDEN),
             (self.diagram == DiagramChoice::Shown(Pane::States), STATES_DIAGRAM),
             (self.diagram.chosen().is_some(), DIAGRAM_SHOWN),
             (self.diagram == DiagramChoice::Hidden, DIAGRAM_HIDDEN),

@@ -163,7 +163,7 @@ impl<'a> View<'a> {
     }
 
     pub fn is_typing(&self) -> bool {
-        (self.ui.prompt.is_some() || self.ui.own_logs.is_editing()) && !self.ignores_overlays
+        (self.ui.prompt.is_some() || self.ui.log_panes.is_editing()) && !self.ignores_overlays
     }
 
     /// Whether the help's search field holds text. Typed characters then extend the search instead of triggering

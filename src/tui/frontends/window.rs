@@ -187,7 +187,7 @@ impl<D: Device> Window<D> {
         while let [input, rest @ ..] = inputs {
             // Only the log editor accepts several lines. Elsewhere, keys that follow Enter are ordinary
             // type-ahead.
-            if self.app.ui.own_logs.is_editing()
+            if self.app.ui.log_panes.is_editing()
                 && let Some(paste) = self.pasted_keys.take(&mut inputs, start)
             {
                 self.handle_input(&paste);
@@ -228,7 +228,7 @@ impl<D: Device> Window<D> {
             self.redraw = Redraw::AfterInput { since: self.device.now() };
         }
         // Do not delay typing while the log editor's verdict is computed.
-        if !self.app.ui.own_logs.is_editing() {
+        if !self.app.ui.log_panes.is_editing() {
             self.work_until(self.work_requested_at + DONE_FIRST_TIME);
         }
         let now = self.device.now();

@@ -78,7 +78,7 @@ pub fn screen_reader_text(view: &View<'_>) -> String {
     }
     if let Some(prompt) = &view.ui.prompt {
         texts.push(format!("{}{} {}", prompt.kind().lead(), prompt.text(), prompt.error()));
-    } else if let Some(editor) = &view.ui.own_logs.editor {
+    } else if let Some(editor) = &view.ui.log_panes.editor {
         texts.push(editor.spoken_text(view.hides_log_verdict()));
     } else if let Some(text) = open_sheet_text(view) {
         texts.push(text);

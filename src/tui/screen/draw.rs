@@ -46,7 +46,7 @@ fn draw_parts(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         header::draw_too_small(view, layout.area, buffer);
         return;
     }
-    if let Some(editor) = &view.ui.own_logs.editor {
+    if let Some(editor) = &view.ui.log_panes.editor {
         draw_log_editor(view, editor, layout, buffer);
         return;
     }

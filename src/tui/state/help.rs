@@ -16,7 +16,7 @@ pub(crate) enum HelpPage {
     Choice(usize),
 }
 
-/// The search text is passed to the methods, because it is the released field [`super::OpenOverlay::typed`].
+/// The private state of the help. Its search text is passed to the methods, because it is the released field [`super::OpenOverlay::typed`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct HelpState {
     page: HelpPage,
@@ -34,8 +34,8 @@ impl HelpState {
         self.page = page;
     }
 
-    /// Returns to the main page, with the cursor at the end of the search. The signs stay, because the help may be
-    /// reopened while it covers them.
+    /// Returns to the main page, with the cursor at the end of the search. The signs stay, because they are
+    /// recorded just before the help opens, which resets it.
     pub(crate) fn reset(&mut self) {
         self.page = HelpPage::Main;
         self.search_cursor = LineCursor::default();

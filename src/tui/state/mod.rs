@@ -5,8 +5,8 @@
 //! [`clock`] starts and pauses the clock, and [`status`] owns the status line.
 
 mod alarm;
-mod answer_cursor;
 mod app;
+mod choice_cursor;
 mod clock;
 mod cursors;
 mod diagram;
@@ -15,9 +15,9 @@ mod hand_in;
 mod help;
 mod last_frame;
 pub(crate) mod layout;
+mod log_panes;
 pub(crate) mod log_space;
 mod mode;
-mod own_logs;
 mod pane;
 pub(crate) mod played_server;
 pub(crate) mod preferences;

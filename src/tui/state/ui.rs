@@ -2,13 +2,13 @@
 //!
 //! Nothing here changes the cluster. That happens in [`crate::tui::app`].
 
-use super::answer_cursor::AnswerCursor;
+use super::choice_cursor::ChoiceCursor;
 use super::clock::MenuPause;
 use super::cursors::Cursors;
 use super::help::HelpState;
 use super::last_frame::LastFrame;
 use super::layout::Layout;
-use super::own_logs::OwnLogs;
+use super::log_panes::LogPanes;
 use super::played_server::PlayedServer;
 use super::preferences::Preferences;
 use super::prompt::{Prompt, PromptKind};
@@ -156,14 +156,14 @@ pub struct Ui {
     pub room_of: Option<String>,
     // Overlays, from the bottom up. Only the topmost one gets the reading column.
     pub text: TextState,
-    pub(crate) own_logs: OwnLogs,
+    pub(crate) log_panes: LogPanes,
     /// The server that the user plays, if any.
     pub played: Option<PlayedServer>,
     /// The position of a page in the play, and a description of the task's model solution to show above that page.
     pub model: Option<(usize, String)>,
     /// The last key answered a question. Until another key is used, the answer letters do not have their usual meaning.
     pub has_answered: bool,
-    pub(crate) answer_cursor: AnswerCursor,
+    pub(crate) choice_cursor: ChoiceCursor,
     /// How many statements of the open play have been scanned for `be`, which starts or ends a role play. `None` if the
     /// play has no `be`.
     pub be_read_up_to: Option<usize>,
@@ -218,11 +218,11 @@ impl Default for Ui {
             room: LogSpace::default(),
             room_of: None,
             text: TextState::default(),
-            own_logs: OwnLogs::default(),
+            log_panes: LogPanes::default(),
             played: None,
             model: None,
             has_answered: false,
-            answer_cursor: AnswerCursor::default(),
+            choice_cursor: ChoiceCursor::default(),
             be_read_up_to: None,
             alarm: None,
             alarm_details: AlarmDetails::default(),
@@ -256,14 +256,14 @@ impl Ui {
     }
 
     pub(crate) fn pane_scroll(&self, pane: Pane) -> Scroll {
-        match (pane, &self.own_logs.answers) {
+        match (pane, &self.log_panes.answers) {
             (Pane::Answers, Some(answers)) => answers.scroll,
             _ => self.cursors.scroll(pane),
         }
     }
 
     pub(crate) fn pane_scroll_mut(&mut self, pane: Pane) -> &mut Scroll {
-        match (pane, &mut self.own_logs.answers) {
+        match (pane, &mut self.log_panes.answers) {
             (Pane::Answers, Some(answers)) => &mut answers.scroll,
             _ => self.cursors.scroll_mut(pane),
         }
@@ -291,7 +291,7 @@ impl Ui {
             Some(Pane::Alarm)
         } else if self.played.as_ref().is_some_and(PlayedServer::pauses_run) {
             Some(Pane::Be)
-        } else if self.own_logs.are_answers_open() {
+        } else if self.log_panes.are_answers_open() {
             Some(Pane::Answers)
         } else if self.text.page.is_some() && !self.text.is_closed {
             Some(Pane::Text)
@@ -302,7 +302,7 @@ impl Ui {
 
     /// The Answers pane, if it is the topmost overlay.
     pub(crate) fn shown_answers(&self) -> Option<&AnswersPane> {
-        self.own_logs.answers.as_deref().filter(|_| self.top_pane() == Some(Pane::Answers))
+        self.log_panes.answers.as_deref().filter(|_| self.top_pane() == Some(Pane::Answers))
     }
 
     /// Whether keys go to the open text rather than to a pane.
@@ -432,9 +432,9 @@ impl Ui {
 
     /// Closes the topmost thing, starting with the prompt. Returns whether anything was open.
     pub fn close(&mut self) -> bool {
-        if self.prompt.is_some() || self.own_logs.is_editing() {
+        if self.prompt.is_some() || self.log_panes.is_editing() {
             self.prompt = None;
-            self.own_logs.editor = None;
+            self.log_panes.editor = None;
             return true;
         }
         let had_overlay = self.opened_pane().is_some() || self.alarm.is_some();

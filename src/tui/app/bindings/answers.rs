@@ -12,7 +12,7 @@ use crate::tui::toolkit::input::{Key, KeyCode};
 pub(super) const ENTER_LOGS: KeyBinding = row(
     KeyGroup::Window,
     &[char_key('I', App::open_log_editor)],
-    Unless("own logs", |view| view.ui.own_logs.answers.is_some(), "edit logs"),
+    Unless("own logs", |view| view.ui.log_panes.answers.is_some(), "edit logs"),
 )
 .id(BindingId::EnterLogs)
 .help("ask \"what if\": edit the logs and state on screen, or type or paste your own logs")
@@ -39,7 +39,7 @@ pub(super) const ACTIVATE: KeyBinding = pane_row(
 
 pub(super) const SELECT: KeyBinding = pane_row(digits!(select_in_answers), Always("select"))
     .spelled("1-9")
-    .help("select a server for the election and the repair");
+    .help("in the answers about your logs: show this server's election and repair");
 
 pub(super) const TOGGLE_HIDDEN: KeyBinding = pane_row(
     &[named_key(KeyCode::Tab, |app| app.send_to_answers(Command::ToggleHidden))],
@@ -53,13 +53,13 @@ pub(super) const NEXT: KeyBinding = pane_row(
     Always("next"),
 )
 .spelled_in_help("n PgDn")
-.help("show the next answer")
+.help("in the answers about your logs: show the next one")
 .footer(1);
 
 pub(super) const PREVIOUS: KeyBinding =
     pane_row(&[char_key('N', previous), named_key(KeyCode::PageUp, previous)], Always("back"))
         .spelled_in_help("N PgUp")
-        .help("go back one question");
+        .help("in the answers about your logs: return to the previous question");
 
 pub(super) const CHOOSE_LEADER: KeyBinding = pane_row(
     &[
@@ -68,12 +68,12 @@ pub(super) const CHOOSE_LEADER: KeyBinding = pane_row(
     ],
     Unless("repair", |view| is_shown_and(view, AnswersPane::is_on_repair), "new leader"),
 )
-.help("show the repair, then change its leader")
+.help("in the answers about your logs: show the repair; press again for the next leader")
 .footer(1);
 
 pub(super) const ADD_SERVERS: KeyBinding =
     pane_row(&[char_key('+', |app| app.send_to_answers(Command::AddServers))], Always("add logs"))
-        .help("add the missing servers")
+        .help("if your logs can occur only in a larger cluster: add the missing servers")
         .refusal(|view| {
             refuse_if(
                 !is_shown_and(view, |pane| pane.offered_cluster().is_some()),

@@ -76,7 +76,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Unless("run", |view| view.ui.is_running, "pause"),
     )
     .id(BindingId::RunOrPause)
-    .help("run or pause the clock; if a play's page is open, press s first")
+    .help("run or pause the clock; on a play's page, first press s to leave the page")
     .has_priority(|view| {
         view.ui.is_running || !(shows_story_page(view) || answers::are_presented(view))
     })
@@ -87,7 +87,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("tick"),
     )
     .id(BindingId::Tick)
-    .help("advance the clock by one tick; in the past, repeat what came next")
+    .help("advance the clock by one tick; in the past, this replays your actions too")
     .verb("tick")
     .footer(2),
     row(KeyGroup::Time, &[char_key('e', |app| app.run_handler(App::step_forward))], Always("step"))
@@ -112,7 +112,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("back"),
     )
     .id(BindingId::Back)
-    .help("go back by one tick; within the first tick, by one action")
+    .help("go back by one tick; at tick 0, undo one action instead")
     .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
     .footer(9),
     row(
@@ -120,7 +120,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('E', |app| app.run_handler(App::step_back))],
         Always("step back"),
     )
-    .help("go back one step")
+    .help("go back one step, which is the reverse of e")
     .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
     .footer(21),
     row(
@@ -129,7 +129,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("undo"),
     )
     .id(BindingId::Undo)
-    .help("undo the last action; at either end of a play, leave it")
+    .help("undo the last action; at a play's start or end, return to the previous run")
     .refusal(|view| {
         refuse_if(
             view.simulation.history().is_at_start() && !view.has_earlier_run(),
@@ -149,7 +149,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(12),
     row(KeyGroup::Time, &[char_key('O', App::fork)], Always("without it"))
         .id(BindingId::Fork)
-        .help("in the past: branch off, and leave out what you did next")
+        .help("in the past: start a branch on which your later actions are not replayed")
         .refusal(|view| {
             refuse_if(
                 view.simulation.known_next_actions().is_none(),
@@ -200,7 +200,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[named_key(KeyCode::End, |app| app.run_handler(App::return_to_servers))],
         Always("live"),
     )
-    .help("with server processes: return to what they do now")
+    .help("while watching server processes: return to their live state")
     .within(modes![Mode::Away])
     .footer(1)
     .not_in_browser(),
@@ -249,7 +249,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .within(modes![Mode::Question])
     .refusal(|view| {
         refuse_if(
-            view.ui.answer_cursor.selected().is_none(),
+            view.ui.choice_cursor.selected().is_none(),
             "answer first: press a letter, or select with the arrows; n skips",
         )
     })
@@ -310,7 +310,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(KeyGroup::Play, NEXT, Always("next"))
         .spelled_in_help("n PgDn")
         .id(BindingId::NextPage)
-        .help("go on to the next page (also Right), or return to the play")
+        .help("go on to the next page (also Right); after an experiment, return to the play")
         .advances_play()
         .within(modes![Mode::Play, Mode::Of(Pane::Be)])
         .footer(1),
@@ -488,7 +488,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(4),
     row(KeyGroup::Clients, &[char_key('c', App::prompt_for_write)], Always("write"))
         .id(BindingId::Write)
-        .help("set, get or delete a key, at the leader or the selected stale leader")
+        .help("set, get or delete a key at the leader, or at a stale leader if you select it")
         .keeps_walk()
         .verb("submit set x 5")
         .footer(5),
@@ -560,7 +560,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("page"),
     )
     .spelled("PgUp PgDn")
-    .help("go a screen up or down, where no play has pages")
+    .help("go a screen up or down, unless these keys turn a play's pages")
     .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
     row(
         KeyGroup::Moving,
@@ -597,7 +597,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(19),
     row(KeyGroup::Moving, &[char_key('w', App::explain_selection)], Always("why"))
         .id(BindingId::Explain)
-        .help("explain the selected thing: why it is so, and what is missing")
+        .help("explain the selected thing: why it is so, and what it is waiting for")
         .keeps_walk()
         .verb("why")
         .refusal(hidden_in_role_play)
@@ -616,7 +616,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .keeps_walk()
     .verb("filter s1"),
     row(KeyGroup::Moving, &[char_key('F', App::follow_leader_and_events)], Always("newest"))
-        .help("follow the leader and the newest events again")
+        .help("keep the leader selected, and scroll to the newest events again")
         .refusal(|view| {
             refuse_if(
                 view.ui.follows_leader && view.ui.follows_newest && !view.ui.on_entry,
@@ -656,7 +656,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .within(modes![Mode::Of(Pane::Alarm)])
         .footer(1),
     row(KeyGroup::Alarm, &[named_key(KeyCode::Enter, App::dismiss_and_resume)], Always("go on"))
-        .help("close the alarm, and see what follows")
+        .help("close the alarm, and resume the clock if it was running")
         .within(modes![Mode::Of(Pane::Alarm)])
         .footer(1),
     row(
@@ -699,11 +699,11 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(2),
     row(KeyGroup::Lists, digits!(type_lesson_digit), Always("choose"))
         .spelled("0-9")
-        .help("choose the lesson with this number, of one digit or two")
+        .help("in the list of lessons: choose the lesson with this number")
         .within(modes![Mode::Of(Pane::Lessons)])
         .footer(2),
     row(KeyGroup::Lists, &[char_key('f', App::go_to_figures)], Always("figures"))
-        .help("go to the figures of the Raft paper; digits then choose one by its number")
+        .help("in the list of lessons: go to the paper's figures; digits then choose one")
         .within(modes![Mode::Of(Pane::Lessons)])
         .footer(2),
     row(
@@ -719,7 +719,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('b', |app| app.run_handler(App::toggle_selected_rule))],
         Unless("switch off", rules::is_off, "switch on"),
     )
-    .help("switch the chosen rule off, or on again")
+    .help("on a rule: switch it off, or on again")
     .verb("break RULE, mend RULE")
     .within(modes![Mode::Of(Pane::Rules)])
     .footer(3),
@@ -743,7 +743,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('c', |app| app.run_handler(App::compare_selected_branch))],
         Always("compare"),
     )
-    .help("compare the chosen branch with this moment")
+    .help("on a branch: compare it with this moment")
     .within(modes![Mode::Of(Pane::Branches)])
     .refusal(|view| {
         refuse_if(
@@ -820,7 +820,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     answers::SHOW,
     row(KeyGroup::Window, &[char_key('K', App::toggle_stores)], Always("stores"))
         .id(BindingId::Stores)
-        .help("show the whole table of stores and requests; press again to return")
+        .help("show all keys and values, and the clients' requests; press again to return")
         .refusal(hidden_in_role_play)
         .footer(24),
     row(
@@ -841,7 +841,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .verb("rules"),
     row(KeyGroup::Window, &[char_key('W', App::prompt_for_save)], Always("save"))
         .id(BindingId::Save)
-        .help("save the run as a play, recording or picture; in a task, your hand-in")
+        .help("save the run as a play, recording or picture; in a task, save your solution")
         .keeps_walk(),
     row(
         KeyGroup::Window,
@@ -870,7 +870,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("close"),
     )
     .spelled_in_help("? F1")
-    .help("close the help; within a search, ? is text")
+    .help("close the help if it is open; in a search, ? types a question mark")
     .leaves()
     .within(modes![Mode::Of(Pane::Help)]),
     row(

@@ -22,7 +22,7 @@ impl App {
                 self.continue_role_play();
             }
             Some(Pane::Be) => self.end_role_play(),
-            Some(Pane::Answers) => self.ui.own_logs.close_answers(),
+            Some(Pane::Answers) => self.ui.log_panes.close_answers(),
             Some(Pane::Help) if self.ui.help.page() != HelpPage::Main => self.show_main_help_page(),
             Some(Pane::Text) => self.leave_text(),
             _ => self.cancel_topmost(),

@@ -144,7 +144,7 @@ impl App {
     /// Selects the answer above or below. Scrolls instead while that answer is out of view, so that no line is skipped.
     pub(in crate::tui::app) fn select_answer(&mut self, motion: Motion) {
         let Some(pane) = self.ui.top_pane() else { return };
-        let wanted = self.ui.answer_cursor.next(motion, self.view().open_choices().unwrap_or(0));
+        let wanted = self.ui.choice_cursor.target(motion, self.view().open_choices().unwrap_or(0));
         if !wanted.is_some_and(|answer| self.is_choice_visible(pane, answer)) {
             let extent = self.view().pane_extent(pane, &self.layout);
             let has_scrolled = self.ui.pane_scroll_mut(pane).go(motion, extent);
@@ -153,7 +153,7 @@ impl App {
             }
         }
         if let Some(answer) = wanted.filter(|answer| self.is_choice_visible(pane, *answer)) {
-            self.ui.answer_cursor.select(answer);
+            self.ui.choice_cursor.select(answer);
         }
     }
 
@@ -169,7 +169,7 @@ impl App {
 
     /// Submits the selected answer. If none is selected, skips the question.
     pub(in crate::tui::app) fn answer_or_skip(&mut self) -> KeyResult {
-        match self.ui.answer_cursor.selected() {
+        match self.ui.choice_cursor.selected() {
             Some(answer) => self.answer_question(answer),
             None => self.go_to_next_text(),
         }
@@ -191,7 +191,7 @@ impl App {
         }
         if self.ui.presents && is_wrong {
             self.simulation.note_reply_as_read(position);
-            self.ui.answer_cursor.clear();
+            self.ui.choice_cursor.clear();
         } else {
             self.ui.say(format!("your answer is {letter}; n goes on"));
             self.run_handler(Self::go_to_next_text);

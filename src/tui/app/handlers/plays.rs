@@ -43,8 +43,8 @@ impl App {
         // A user who steps through their own logs needs the Now pane, so close the page that says how to return to the
         // play.
         self.ui.text.is_closed =
-            self.ui.own_logs.demonstrates_answer && page == Some(Page::LeftStory);
-        self.ui.answer_cursor.clear();
+            self.ui.log_panes.demonstrates_answer && page == Some(Page::LeftStory);
+        self.ui.choice_cursor.clear();
         for pane in [Pane::Text, Pane::Alarm] {
             *self.ui.pane_scroll_mut(pane) = Scroll::default();
         }
@@ -192,7 +192,7 @@ impl App {
     fn end_of_play_message(&self) -> String {
         match self.next_lesson().and_then(ShippedPlay::open) {
             Some(next) => format!("the end of this lesson: n opens the next one, {}", next.name),
-            None if self.ui.own_logs.demonstrates_answer => {
+            None if self.ui.log_panes.demonstrates_answer => {
                 "this is the end of the play: X returns to the answers".to_owned()
             }
             None if self.has_finished_play() => {

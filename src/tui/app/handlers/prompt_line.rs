@@ -58,7 +58,7 @@ impl App {
         if let Some(prompt) = &mut self.ui.prompt {
             prompt.paste(text);
             self.completions_are_stale = true;
-        } else if self.ui.own_logs.is_editing() {
+        } else if self.ui.log_panes.is_editing() {
             self.paste_into_editor(text);
         } else if self.ui.opened_pane() == Some(Pane::Help) {
             self.paste_into_search(text)?;

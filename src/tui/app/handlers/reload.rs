@@ -38,7 +38,7 @@ impl App {
     pub(crate) fn can_handle_file_change(&self) -> bool {
         let is_replaying = self.has_work()
             && (self.simulation.is_opening() || self.simulation.narrator().is_playing());
-        self.ui.prompt.is_none() && !self.ui.own_logs.is_editing() && !is_replaying
+        self.ui.prompt.is_none() && !self.ui.log_panes.is_editing() && !is_replaying
     }
 
     pub(crate) fn on_file_missing(&mut self) {

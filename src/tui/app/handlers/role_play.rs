@@ -152,7 +152,7 @@ impl App {
         self.ui.clear_status();
         self.ui.zoom = false;
         self.ui.logs_only = false;
-        self.ui.answer_cursor.clear();
+        self.ui.choice_cursor.clear();
         *self.ui.pane_scroll_mut(Pane::Be) = Scroll::default();
         true
     }

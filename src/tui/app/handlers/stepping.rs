@@ -101,13 +101,13 @@ impl App {
     /// Describes the delivery that caused the event whose details are open, if there is one.
     pub(in crate::tui::app) fn refresh_past_delivery(&mut self) {
         let history = self.simulation.history();
-        let event = self.detailed_message_event().map(|id| (history.here().branch, id));
+        let event = self.message_event_in_details().map(|id| (history.here().branch, id));
         let describe = |id| describe_step(&self.simulation, &history.step_of(id).ok()?);
         self.ui.rpcs.refresh_past_delivery(event, describe);
     }
 
     /// The event whose details are open, if a message caused it.
-    fn detailed_message_event(&self) -> Option<EventId> {
+    fn message_event_in_details(&self) -> Option<EventId> {
         if self.ui.opened_pane() != Some(Pane::Details) || self.ui.focused_pane() != Pane::Why {
             return None;
         }

@@ -51,7 +51,7 @@ impl App {
         }
         match purpose {
             LogsPurpose::Editor => {
-                if let Some(editor) = &mut self.ui.own_logs.editor {
+                if let Some(editor) = &mut self.ui.log_panes.editor {
                     editor.set_answers(answers);
                 }
             }
@@ -63,7 +63,7 @@ impl App {
                     self.simulation.setup(),
                     self.ui.preferences.hides_log_answers,
                 );
-                self.ui.own_logs.answers =
+                self.ui.log_panes.answers =
                     Some(Box::new(pane.about(moment, caveats(&self.simulation.facts()))));
                 self.update_log_answers();
             }
@@ -97,7 +97,7 @@ impl App {
             }
             Err(error) => {
                 self.ui.warn(format!("servers cannot start like this: {}", error.fault));
-                self.ui.own_logs.editor = editor.map(|mut editor| {
+                self.ui.log_panes.editor = editor.map(|mut editor| {
                     editor.set_answers(answers);
                     editor
                 });
@@ -125,7 +125,7 @@ impl App {
             self.simulation.setup(),
             self.ui.preferences.hides_log_answers,
         );
-        self.ui.own_logs.answers = Some(Box::new(pane));
+        self.ui.log_panes.answers = Some(Box::new(pane));
         self.update_log_answers();
     }
 
@@ -138,7 +138,7 @@ impl App {
 
     /// Tells the pane whether the run is at its moment, and selects the server that the selected answer is about.
     pub(in crate::tui::app) fn update_log_answers(&mut self) {
-        let Some(pane) = &mut self.ui.own_logs.answers else { return };
+        let Some(pane) = &mut self.ui.log_panes.answers else { return };
         let is_at_subject = match pane.moment() {
             Some(moment) => self.simulation.history().is_at(moment),
             None => given_state::own_logs(&self.simulation).is_some(),
@@ -159,7 +159,7 @@ impl App {
 
     /// Passes a command to the pane, and does what the pane requests in return.
     pub(in crate::tui::app) fn send_to_answers(&mut self, command: Command) {
-        let Some(pane) = &mut self.ui.own_logs.answers else { return };
+        let Some(pane) = &mut self.ui.log_panes.answers else { return };
         let area = below_heading(self.layout.reading_area.unwrap_or_default());
         match pane.handle(command, Canvas { theme: &self.ui.preferences.theme, area }) {
             Some(Request::Play(text, selected)) => self.play_answer(&text, selected),
@@ -181,7 +181,7 @@ impl App {
                     .cloned();
                 self.switch_to(simulation);
                 self.simulation.own_logs = own_logs;
-                self.ui.own_logs.demonstrates_answer = true;
+                self.ui.log_panes.demonstrates_answer = true;
                 self.clear_preset_warning();
                 self.run_handler(Self::go_to_next_text);
                 if let Some(server) = selected {
@@ -194,9 +194,9 @@ impl App {
 
     /// Shows the answers about the moment on screen, or returns to them from the play of an answer.
     pub(in crate::tui::app) fn show_answers_now(&mut self) {
-        if self.ui.own_logs.demonstrates_answer
+        if self.ui.log_panes.demonstrates_answer
             && let Some(index) =
-                self.earlier_runs.iter().rposition(|run| run.ui.own_logs.answers.is_some())
+                self.earlier_runs.iter().rposition(|run| run.ui.log_panes.answers.is_some())
         {
             self.earlier_runs[index..].rotate_left(1);
             self.go_back_to_earlier_run();
@@ -206,7 +206,7 @@ impl App {
         self.ui.clear_status();
         self.update_log_answers();
         if let Some(pane) =
-            self.ui.own_logs.answers.as_mut().filter(|pane| pane.current_logs().is_some())
+            self.ui.log_panes.answers.as_mut().filter(|pane| pane.current_logs().is_some())
         {
             pane.open();
         } else if let Some(logs) = given_state::own_logs(&self.simulation) {

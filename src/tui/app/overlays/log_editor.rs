@@ -18,7 +18,7 @@ impl App {
         self.ui.pause_clock();
         self.ui.prompt = None;
         let history = self.ui.preferences.entered_logs.lines().to_vec();
-        self.ui.own_logs.editor =
+        self.ui.log_panes.editor =
             Some(Box::new(LogEditor::new(self.original_state(), self.ui.selected, history)));
         self.run_editor_request(Request::Analyse);
     }
@@ -55,7 +55,7 @@ impl App {
 
     /// Returns whether the editor is open and has consumed the key. It leaves keys such as Ctrl-C to the window.
     pub(in crate::tui::app) fn press_in_editor(&mut self, key: Key) -> bool {
-        let Some(editor) = &mut self.ui.own_logs.editor else { return false };
+        let Some(editor) = &mut self.ui.log_panes.editor else { return false };
         let request = editor.handle(script::to_ascii_key(key));
         self.run_editor_request(request);
         if request == Request::PassOn {
@@ -68,7 +68,8 @@ impl App {
     }
 
     pub(in crate::tui::app) fn paste_into_editor(&mut self, text: &str) {
-        if let Some(request) = self.ui.own_logs.editor.as_mut().map(|editor| editor.replace(text)) {
+        if let Some(request) = self.ui.log_panes.editor.as_mut().map(|editor| editor.replace(text))
+        {
             self.run_editor_request(request);
         }
     }
@@ -81,7 +82,7 @@ impl App {
         let is_on_hints = self.layout.footer.contains(position) && !self.ui.has_status();
         if let Some(key) = LogEditor::hint_at(canvas, position.x).filter(|_| is_on_hints) {
             self.press(key);
-        } else if let Some(editor) = &mut self.ui.own_logs.editor {
+        } else if let Some(editor) = &mut self.ui.log_panes.editor {
             editor.click(area, position);
             self.ui.clear_status();
         }
@@ -89,7 +90,7 @@ impl App {
 
     fn run_editor_request(&mut self, request: Request) {
         self.ui.clear_status();
-        let Some(editor) = &self.ui.own_logs.editor else { return };
+        let Some(editor) = &self.ui.log_panes.editor else { return };
         match request {
             Request::Nothing | Request::PassOn => {}
             Request::Analyse => match editor.logs() {
@@ -98,7 +99,7 @@ impl App {
             },
             Request::Accept => self.accept_edit(),
             Request::Cancel => {
-                self.ui.own_logs.editor = None;
+                self.ui.log_panes.editor = None;
                 self.pending_logs = None;
             }
             Request::ToggleHiddenAnswers => self.ui.preferences.hides_log_answers ^= true,
@@ -108,7 +109,7 @@ impl App {
 
     /// Closes the editor, and opens the new run as soon as its answers are complete.
     fn accept_edit(&mut self) {
-        let Some(editor) = self.ui.own_logs.editor.take() else { return };
+        let Some(editor) = self.ui.log_panes.editor.take() else { return };
         if !editor.edits_moment() {
             self.ui.preferences.entered_logs.remember(editor.text());
         }

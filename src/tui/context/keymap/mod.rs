@@ -351,7 +351,7 @@ pub fn footer(view: &View<'_>) -> Vec<&'static KeyBinding> {
         rows.retain(|row| !row.is(BindingId::Close));
     }
     let is_about_logs = view.simulation.own_logs.is_some()
-        || view.ui.own_logs.demonstrates_answer
+        || view.ui.log_panes.demonstrates_answer
         || given_state::start_play(view.simulation).is_some();
     rows.retain(|row| is_about_logs || !row.is(BindingId::Answers));
     rows.sort_by_key(|row| row.rank);
@@ -376,6 +376,6 @@ pub fn chords(view: &View<'_>) -> String {
         let editing_keys = EDITS.iter().map(|(key, _)| *key);
         names.extend(editing_keys.filter(|key| is_chord(*key)).map(name));
     }
-    names.extend(view.ui.own_logs.is_editing().then(|| name(REMOVE_ROW)));
+    names.extend(view.ui.log_panes.is_editing().then(|| name(REMOVE_ROW)));
     names.join(" ")
 }

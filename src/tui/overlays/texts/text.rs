@@ -252,7 +252,7 @@ pub(super) fn choice_rows<'a>(
     view: &View<'_>,
     texts: impl Iterator<Item = &'a str>,
 ) -> Vec<SheetRow> {
-    let selected = view.ui.answer_cursor.selected().map(|answer| ANSWER_LETTERS[answer]);
+    let selected = view.ui.choice_cursor.selected().map(|answer| ANSWER_LETTERS[answer]);
     let row = |(letter, text)| SheetRow::Choice {
         letter,
         text: words::escaped(text),

@@ -1,10 +1,10 @@
-//! The state of "what if": the editor for logs, and the answers about them.
+//! The two panes about the user's own logs: the editor, and the answers. Each of them manages its own state.
 
 use crate::tui::log_answers::AnswersPane;
 use crate::tui::log_editor::LogEditor;
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct OwnLogs {
+pub(crate) struct LogPanes {
     /// Closed answers are kept, so that they can be reopened.
     pub(crate) answers: Option<Box<AnswersPane>>,
     /// While it is open, it covers all panes and takes the keys.
@@ -13,7 +13,7 @@ pub(crate) struct OwnLogs {
     pub(crate) demonstrates_answer: bool,
 }
 
-impl OwnLogs {
+impl LogPanes {
     pub(crate) fn is_editing(&self) -> bool {
         self.editor.is_some()
     }

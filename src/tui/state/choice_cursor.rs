@@ -4,9 +4,9 @@ use crate::tui::toolkit::scroll::Motion;
 
 /// Answers are numbered from 0. At a new question, none is selected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) struct AnswerCursor(Option<usize>);
+pub(crate) struct ChoiceCursor(Option<usize>);
 
-impl AnswerCursor {
+impl ChoiceCursor {
     pub(crate) fn selected(self) -> Option<usize> {
         self.0
     }
@@ -20,7 +20,7 @@ impl AnswerCursor {
     }
 
     /// The answer that an arrow leads to, among `count` answers. The first press of either arrow leads to the first one.
-    pub(crate) fn next(self, motion: Motion, count: usize) -> Option<usize> {
+    pub(crate) fn target(self, motion: Motion, count: usize) -> Option<usize> {
         let next = match self.0 {
             None => 0,
             Some(current) if motion == Motion::Up => current.checked_sub(1)?,
