@@ -98,7 +98,7 @@ pub enum CliCommand {
     ///
     /// It has a new secret, so the old servers cannot join it. Each machine needs the file `cluster` and its server's folder.
     Restore(RestoreArgs),
-    /// Delete a cluster's records, and record a new run
+    /// Record a new run: delete a cluster's records, but not its store
     NewRun(DataArgs),
     /// Show what a write-ahead log file holds, and verify it
     Wal(WalArgs),

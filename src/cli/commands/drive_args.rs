@@ -21,7 +21,7 @@ pub struct DriveArgs {
     pub seconds: u64,
     #[arg(long, help = "Also kill and restart nodes; each saves its state in $RAFT_DIR")]
     pub kill: bool,
-    /// Seed of the faults [default: by the clock]
+    /// Seed of the faults [default: taken from the current time]
     ///
     /// Your nodes have their own clocks and their own randomness, so a seed does not repeat a run.
     #[arg(long, value_name = "N")]

@@ -16,13 +16,13 @@ pub struct ServeArgs {
     /// HOST:PORT of every founder, in their order [default: three on this machine, from port 7001]
     #[arg(long, value_name = "A,B,C", value_delimiter = ',')]
     pub at: Vec<String>,
-    /// Length of a tick in milliseconds; an election begins after 10 to 19 [default: 100]
+    /// Length of a tick in milliseconds; an election timeout is 10 to 19 ticks [default: 100]
     #[arg(long, value_name = "MS", value_parser = value_parser!(u64).range(*TICK_MS.start()..=*TICK_MS.end()))]
     pub tick: Option<u64>,
     /// Seed of the random waiting times [default: 1]
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
-    /// Accept a folder that was moved to a new disk after a crash, or new addresses in the file `cluster`
+    /// Start although the folder was copied after a crash, or the addresses in the file `cluster` have changed
     ///
     /// It turns off the checks that the folder's files are the latest. Use it once, and only if the original folder has
     /// not run since it was copied. With an old copy, writes can be lost.
@@ -31,10 +31,10 @@ pub struct ServeArgs {
     /// Refuse writes that make the store larger than this [default: 1G]
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub max_store: Option<u64>,
-    /// Take a snapshot when the log is this long, or as long as the store [default: 32M]
+    /// Take a snapshot once the log has reached both this size and the size of the store [default: 32M]
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub max_log: Option<u64>,
-    /// End the record at this length [default: 1G]
+    /// Stop recording inputs at this size [default: 1G]
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub max_record: Option<u64>,
 }
@@ -44,7 +44,7 @@ pub struct DataArgs {
     /// Folder of the cluster
     #[arg(long, value_name = "DIR", default_value = "granary", global = true, value_hint = ValueHint::DirPath)]
     pub data: PathBuf,
-    /// Ask this member if no founder is left
+    /// Server to contact once all founders have been removed
     #[arg(long, value_name = "HOST:PORT", global = true)]
     pub join: Option<String>,
 }
@@ -96,7 +96,7 @@ pub struct BackupArgs {
     /// majority, acknowledged writes may be missing.
     #[arg(long, value_name = "DIR", conflicts_with_all = ["data", "join"], value_hint = ValueHint::DirPath)]
     pub from: Vec<PathBuf>,
-    /// Use a damaged log up to the damage
+    /// If a log is damaged, back up the part before the damage
     #[arg(long, requires = "from")]
     pub salvage: bool,
 }

@@ -120,6 +120,22 @@ fn a_question_in_other_words_has_its_answer_first() {
 }
 
 #[test]
+fn the_words_of_the_readme_and_of_upgrading_find_their_answers() {
+    for (question, title) in [
+        ("what if", "edit a log"),
+        ("ask what if", "edit a log"),
+        ("what changed", "how do I upgrade"),
+        ("breaking changes", "how do I upgrade"),
+        ("rolling upgrade", "how do I upgrade"),
+        ("security", "replace the secret"),
+        ("my secret has leaked", "replace the secret"),
+    ] {
+        let line = selected_line(&mut help_with_query(question));
+        assert!(line.contains(title), "{question}: {line}");
+    }
+}
+
+#[test]
 fn every_answer_is_found_by_its_question_and_shown_whole_in_a_small_window() {
     assert!(blocks().count() > 100);
     for block in blocks() {

@@ -18,10 +18,10 @@ pub const OUT_DEFAULT: &str = ".";
 
 #[derive(Args, Debug)]
 pub struct FuzzArgs {
-    /// Seeds to run, without B itself
+    /// Run the seeds from A to B-1
     #[arg(long, value_name = "A..B", default_value = "0..1000", value_parser = seeds)]
     pub seeds: Range<u64>,
-    /// End a run only when this condition holds
+    /// Look for this condition instead of violations
     ///
     /// It is written as after `expect`, such as 'violation acknowledged-kept'. Without it a run ends at the first
     /// alarm, and that may come long before the one that matters.
@@ -35,13 +35,13 @@ pub struct FuzzArgs {
     /// Their fields are listed below.
     #[arg(long)]
     pub json: bool,
-    /// Servers, 1 to 7 [default: drawn by each seed]
+    /// Servers, 1 to 7 [default: random for each seed]
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=FUZZED_NODES_MAX))]
     nodes: Option<u64>,
-    /// How long the faults last [default: by the profile]
+    /// How many ticks the faults last [default: depends on --profile]
     #[arg(long, value_name = "N", value_parser = value_parser!(u64).range(1..=FUZZED_TICKS_MAX))]
     ticks: Option<u64>,
-    /// Length and strictness of the runs
+    /// Length of the runs; long and soak also fail if a coverage counter stays at zero
     #[arg(long, value_name = "WORD", default_value = "quick",
         value_parser = one_of(PROFILES.iter().map(|row| (row.word, row.name))))]
     profile: Profile,
@@ -50,7 +50,7 @@ pub struct FuzzArgs {
     no_pipeline: bool,
     #[command(flatten)]
     rules: RulesOff,
-    /// Give every disk this flaw
+    /// Give every disk a flaw that `help faults` lists
     #[arg(long, value_name = "FLAW", hide_possible_values = true,
         value_parser = one_of(DISK_FLAWS.iter().map(|row| (row.word, row.name))))]
     flaw: Option<DiskFlaw>,

@@ -8,7 +8,7 @@ use std::ffi::OsString;
 /// How reports are printed.
 #[derive(Args, Debug)]
 pub struct ReportArgs {
-    /// Print the facts about a stall for every run
+    /// Print the facts about a stall for every run without a verdict
     #[arg(long)]
     pub stalls: bool,
     /// Print a JSON line per trace

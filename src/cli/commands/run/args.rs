@@ -50,12 +50,12 @@ pub struct RunArgs {
     /// its entry, the answer, and last what was asked. A - stands where there is none.
     #[arg(long)]
     pub requests: bool,
-    /// Print all of this as JSON lines, and every event
+    /// Print the output and all events as JSON lines
     ///
     /// `granary-tui help json` lists their fields.
     #[arg(long)]
     pub json: bool,
-    /// Keep all rules on: `break` does nothing
+    /// Keep all rules on, even if the play has `break`
     ///
     /// `expect violation X` then means that X holds, and the lines `whole: ...` run instead of `broken: ...`. Without
     /// this option, the play of a rule shows what the rule prevents.

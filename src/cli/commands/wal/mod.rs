@@ -67,7 +67,7 @@ pub struct WalArgs {
     /// Their fields are listed below.
     #[arg(long)]
     pub json: bool,
-    /// Report violations of Raft's rules instead of rejecting the file
+    /// Accept a log that violates Raft's rules, and report the violations
     ///
     /// For a file that was written while a rule was off: frames that break Raft's promises then count as written.
     #[arg(long)]

@@ -57,8 +57,8 @@ struct Candidate {
     relevance: Match,
     /// The search is the name of this term.
     is_exact_term: bool,
-    /// The number of search words that match literally, or 0 unless the search equals the title or names an `--option`.
-    /// Candidates are sorted by this first, and then by score.
+    /// The number of search words that match literally, or 0 unless the search equals a title or a phrasing, or names
+    /// an `--option`. Candidates are sorted by this first, and then by score.
     literal_words: usize,
 }
 
@@ -186,7 +186,10 @@ fn rate_answers(
                 is_exact_term = term_match.fit == Fit::Exact;
             }
         } else {
-            literal_words = count_title_words(search, title);
+            // The index reduces a phrase such as `what if` to a common word, so compare whole phrases too. A single
+            // word says too little to be certain.
+            let phrases = answer.phrasings.iter().filter(|it| **it == title || it.contains(' '));
+            literal_words = phrases.map(|it| count_title_words(search, it)).max().unwrap_or(0);
         }
         if is_exact_term {
             score = score.max(EXACT_TERM_SCORE);
