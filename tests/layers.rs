@@ -169,6 +169,14 @@ fn an_import_names_its_part() {
     }
 }
 
+/// Whether one folder of `src` imports from another. The binary imports from the library as `granary`.
+pub fn imports_from(user: &str, part: &str) -> bool {
+    sources_below(&format!("src/{user}")).iter().any(|(_, text)| {
+        let code = without_comments(text).replace("granary::", "crate::");
+        names_after("crate::", &code).iter().any(|name| name == part)
+    })
+}
+
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }

@@ -29,6 +29,7 @@ mod judge;
 mod language;
 mod layers;
 mod lessons;
+mod manual_pictures;
 mod mutations;
 mod node;
 mod old_names;

@@ -2,6 +2,7 @@
 
 use crate::support::cli::{Folder, PROGRAM, program, run, run_command};
 use crate::support::environment::{clean_command, temp_folder};
+use crate::support::golden::check_picture;
 use crate::support::process::OutputOrTimeout;
 use crate::support::window::live::{LiveWindow, SECOND};
 use granary::cluster::Setup;
@@ -22,20 +23,10 @@ const FRAME_TENTHS: u16 = 2;
 /// How long the last frame stays before the picture begins again.
 const LAST_FRAME_TENTHS: u32 = 30;
 
-fn check_picture(name: &str, drawn: &str) {
-    assert!(drawn.len() < 300_000, "{name} has {} bytes", drawn.len());
-    let kept = format!("{}/assets/pictures/{name}", env!("CARGO_MANIFEST_DIR"));
-    if crate::support::golden::is_writing() {
-        fs::write(&kept, drawn).expect("the picture can be kept");
-    }
-    let known = fs::read_to_string(&kept).unwrap_or_default();
-    assert!(known == drawn, "{name} is out of date: GOLDEN=write makes it anew");
-}
-
 #[test]
 fn the_picture_in_the_readme_is_a_recording_of_the_running_window() {
     for palette in [Palette::Dark, Palette::Light] {
-        let mut app = App::new(Simulation::new(Setup::default()));
+        let mut app = App::new(Simulation::new(Setup::paper()));
         app.ui.preferences.theme = Theme::new(palette, false);
         let mut window = LiveWindow::of(app);
         let mut pictures = Vec::new();

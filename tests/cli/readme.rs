@@ -59,7 +59,7 @@ fn the_manuals_key_table_matches_the_bindings() {
     expected.push("|---|---|".to_owned());
     for (group, title) in KeyGroup::ALL {
         expected.push(format!("| **{title}** | |"));
-        let rows = BINDINGS.iter().filter(|row| row.group == group);
+        let rows = BINDINGS.iter().filter(|row| row.group == group && row.is_listed());
         expected.extend(rows.map(|row| {
             let verb =
                 if row.verb.is_empty() { String::new() } else { format!(" ({})", code(row.verb)) };

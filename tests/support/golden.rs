@@ -37,6 +37,17 @@ pub fn difference(path: &Path, now: &str) -> Option<String> {
     ))
 }
 
+/// Asserts that a file in `assets/pictures` is the same as `drawn`. With `GOLDEN=write`, rewrites it first.
+pub fn check_picture(name: &str, drawn: &str) {
+    assert!(drawn.len() < 300_000, "{name} has {} bytes", drawn.len());
+    let path = format!("{}/assets/pictures/{name}", env!("CARGO_MANIFEST_DIR"));
+    if is_writing() {
+        fs::write(&path, drawn).expect("the picture can be written");
+    }
+    let stored = fs::read_to_string(&path).unwrap_or_default();
+    assert!(stored == drawn, "{name} is out of date: GOLDEN=write draws it again");
+}
+
 /// Whether the golden files are to be rewritten.
 pub fn is_writing() -> bool {
     std::env::var("GOLDEN").is_ok_and(|value| value == "write")

@@ -1,8 +1,10 @@
-//! The README's three examples. The keys are read from it, and pressed in a new window.
+//! The README's keys and examples. The keys are read from it, and pressed in a new window.
 
 use crate::cli::manual::example;
 use crate::support::window::TestWindow;
-use granary::ids::{Index, NodeId, Term};
+use granary::cluster::NodeView;
+use granary::ids::Index;
+use std::collections::BTreeSet;
 
 const README: &str = include_str!("../../README.md");
 
@@ -20,9 +22,7 @@ fn keys_in(step: &str) -> Vec<&str> {
     for piece in step.split("**`").skip(1) {
         let (key, rest) = piece.split_once("`**").expect("the bold text ends");
         let presses = match rest.split_once(" times") {
-            None if rest.starts_with(" twice") => 2,
             None => 1,
-            Some((" four", _)) => 4,
             Some((" five", _)) => 5,
             Some((number, _)) => panic!("unknown number of presses:{number}"),
         };
@@ -63,24 +63,38 @@ fn its_keys_step_through_an_election() {
 }
 
 #[test]
-fn the_manuals_keys_split_a_vote() {
-    TestWindow::of(5).keys("1 t 3 t 5 t 2 < 3 s").sees("split vote in term 1");
+fn its_command_opens_a_repair() {
+    let play = README.lines().find_map(|line| line.strip_prefix("cargo run --release -- "));
+    let mut window = TestWindow::shipped(play.expect("the README has the command"));
+    let count_logs = |window: &TestWindow| {
+        let terms =
+            |node: NodeView<'_>| (1..=12).map(|index| node.log().term_at(Index(index))).collect();
+        window.view().nodes().map(terms).collect::<BTreeSet<Vec<_>>>().len()
+    };
+    assert_eq!(count_logs(&window), 7);
+    window.press_until("n", |window| window.is_at_end_of_play());
+    assert_eq!(count_logs(&window), 1);
+}
+
+/// The key that the README's table lists for the action that begins with this verb.
+fn key_to(verb: &str) -> &'static str {
+    let cells: Vec<_> = README.split('|').map(str::trim).collect();
+    let pair = cells.windows(2).find(|pair| pair[0].starts_with('`') && pair[1].starts_with(verb));
+    pair.unwrap_or_else(|| panic!("the README has no key to {verb}"))[0].trim_matches('`')
 }
 
 #[test]
-fn its_keys_make_logs_conflict_and_repair_them() {
-    let [elect, isolate, write, elect_another, heal, follow] =
-        steps_of("Watch a log conflict").map(|keys| keys.join(" "));
-    let terms_at_index_2 = |window: &TestWindow| {
-        let cluster = window.app.view().cluster;
-        [1, 2].map(|id| cluster.node(NodeId(id)).and_then(|node| node.log().term_at(Index(2))))
-    };
+fn the_keys_in_its_table_do_what_it_says() {
     let mut window = TestWindow::of(5);
-    window.keys(&elect).sees("s1 leads").keys(&isolate).keys(&write);
-    window.keys(&elect_another).sees("s2 leads").sees("! conflict");
-    assert_eq!(terms_at_index_2(&window), [Some(Term(1)), Some(Term(2))]);
-    window.keys(&heal).keys(&follow).sees("s1 deletes #2");
-    assert_eq!(terms_at_index_2(&window), [Some(Term(2)); 2]);
+    assert!(window.keys(key_to("run")).app.ui.is_running);
+    assert!(!window.keys(key_to("run")).app.ui.is_running);
+    window.keys(key_to("advance")).sees("tick    1");
+    window.keys("1 t").keys(key_to("step")).sees("s2 votes for s1").misses("s3 votes for s1");
+    window.keys("s s s s").keys(key_to("submit")).keys("city=Oslo Enter s s").sees("ok after");
+    window.keys("4").keys(key_to("crash")).sees("4 of 5 connected");
+    window.keys(key_to("restart")).sees("5 of 5 connected");
+    window.keys(key_to("split")).keys("14|235 Enter").sees("split 14│235");
+    window.keys(key_to("heal")).sees("5 of 5 connected");
 }
 
 #[test]
