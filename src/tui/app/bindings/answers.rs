@@ -39,7 +39,7 @@ pub(super) const ACTIVATE: KeyBinding = pane_row(
 
 pub(super) const SELECT: KeyBinding = pane_row(digits!(select_in_answers), Always("select"))
     .spelled("1-9")
-    .help("in the answers about your logs: show this server's election and repair");
+    .help("on the answers about logs: show this server's election and repair");
 
 pub(super) const TOGGLE_HIDDEN: KeyBinding = pane_row(
     &[named_key(KeyCode::Tab, |app| app.send_to_answers(Command::ToggleHidden))],
@@ -53,13 +53,13 @@ pub(super) const NEXT: KeyBinding = pane_row(
     Always("next"),
 )
 .spelled_in_help("n PgDn")
-.help("in the answers about your logs: show the next one")
+.help("on the answers about logs: show the next one")
 .footer(1);
 
 pub(super) const PREVIOUS: KeyBinding =
     pane_row(&[char_key('N', previous), named_key(KeyCode::PageUp, previous)], Always("back"))
         .spelled_in_help("N PgUp")
-        .help("in the answers about your logs: return to the previous question");
+        .help("on the answers about logs: return to the previous question");
 
 pub(super) const CHOOSE_LEADER: KeyBinding = pane_row(
     &[
@@ -68,12 +68,12 @@ pub(super) const CHOOSE_LEADER: KeyBinding = pane_row(
     ],
     Unless("repair", |view| is_shown_and(view, AnswersPane::is_on_repair), "new leader"),
 )
-.help("in the answers about your logs: show the repair; press again for the next leader")
+.help("on the answers about logs: show the repair, then the next leader's")
 .footer(1);
 
 pub(super) const ADD_SERVERS: KeyBinding =
     pane_row(&[char_key('+', |app| app.send_to_answers(Command::AddServers))], Always("add logs"))
-        .help("if your logs can occur only in a larger cluster: add the missing servers")
+        .help("add servers, if your logs can occur only in a larger cluster")
         .refusal(|view| {
             refuse_if(
                 !is_shown_and(view, |pane| pane.offered_cluster().is_some()),

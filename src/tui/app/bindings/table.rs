@@ -76,7 +76,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Unless("run", |view| view.ui.is_running, "pause"),
     )
     .id(BindingId::RunOrPause)
-    .help("run or pause the clock; on a play's page, first press s to leave the page")
+    .help("run or pause the clock; on a play's page, press s to leave it first")
     .has_priority(|view| {
         view.ui.is_running || !(shows_story_page(view) || answers::are_presented(view))
     })
@@ -87,7 +87,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("tick"),
     )
     .id(BindingId::Tick)
-    .help("advance the clock by one tick; in the past, this replays your actions too")
+    .help("advance the clock by one tick; in the past, also replay your actions")
     .verb("tick")
     .footer(2),
     row(KeyGroup::Time, &[char_key('e', |app| app.run_handler(App::step_forward))], Always("step"))
@@ -129,7 +129,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("undo"),
     )
     .id(BindingId::Undo)
-    .help("undo the last action; at a play's start or end, return to the previous run")
+    .help("undo the last action; at a play's start or end, leave the play")
     .refusal(|view| {
         refuse_if(
             view.simulation.history().is_at_start() && !view.has_earlier_run(),
@@ -149,7 +149,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .footer(12),
     row(KeyGroup::Time, &[char_key('O', App::fork)], Always("without it"))
         .id(BindingId::Fork)
-        .help("in the past: start a branch on which your later actions are not replayed")
+        .help("in the past: start a branch without any of your later actions")
         .refusal(|view| {
             refuse_if(
                 view.simulation.known_next_actions().is_none(),
@@ -310,7 +310,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(KeyGroup::Play, NEXT, Always("next"))
         .spelled_in_help("n PgDn")
         .id(BindingId::NextPage)
-        .help("go on to the next page (also Right); after an experiment, return to the play")
+        .help("go on to the next page (also Right), or return from an experiment")
         .advances_play()
         .within(modes![Mode::Play, Mode::Of(Pane::Be)])
         .footer(1),
@@ -488,7 +488,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(4),
     row(KeyGroup::Clients, &[char_key('c', App::prompt_for_write)], Always("write"))
         .id(BindingId::Write)
-        .help("set, get or delete a key at the leader, or at a stale leader if you select it")
+        .help("set, get or delete a key; select a stale leader to send it there")
         .keeps_walk()
         .verb("submit set x 5")
         .footer(5),
@@ -597,7 +597,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(19),
     row(KeyGroup::Moving, &[char_key('w', App::explain_selection)], Always("why"))
         .id(BindingId::Explain)
-        .help("explain the selected thing: why it is so, and what it is waiting for")
+        .help("explain the selected thing: why it is so, and what it waits for")
         .keeps_walk()
         .verb("why")
         .refusal(hidden_in_role_play)
@@ -703,7 +703,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .within(modes![Mode::Of(Pane::Lessons)])
         .footer(2),
     row(KeyGroup::Lists, &[char_key('f', App::go_to_figures)], Always("figures"))
-        .help("in the list of lessons: go to the paper's figures; digits then choose one")
+        .help("in the list of lessons: go to the figures of the Raft paper")
         .within(modes![Mode::Of(Pane::Lessons)])
         .footer(2),
     row(
@@ -820,7 +820,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     answers::SHOW,
     row(KeyGroup::Window, &[char_key('K', App::toggle_stores)], Always("stores"))
         .id(BindingId::Stores)
-        .help("show all keys and values, and the clients' requests; press again to return")
+        .help("show all stored values and client requests; press again to return")
         .refusal(hidden_in_role_play)
         .footer(24),
     row(
@@ -841,7 +841,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         .verb("rules"),
     row(KeyGroup::Window, &[char_key('W', App::prompt_for_save)], Always("save"))
         .id(BindingId::Save)
-        .help("save the run as a play, recording or picture; in a task, save your solution")
+        .help("save the run as a play, recording or picture, or save a hand-in")
         .keeps_walk(),
     row(
         KeyGroup::Window,
