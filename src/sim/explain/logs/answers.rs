@@ -214,7 +214,7 @@ impl Answers {
 
     fn rows_with(&self, start: Option<&Start>, leaders: &[StatedLeader]) -> Vec<Row> {
         let mut text = self.occurrence_text();
-        if self.occurs() == Verdict::No && self.logs.is_guess {
+        if self.occurs() == Verdict::No && self.logs.guess().is_some() {
             text.push_str(" Your text may have been misread: check the line \"Read as\".");
         }
         if self.occurs() != Verdict::No

@@ -25,7 +25,11 @@ impl Outage {
 
 impl Logs {
     pub(crate) fn has_faults(&self) -> bool {
-        !self.cuts.is_empty() || self.servers.iter().any(|log| log.outage.is_some())
+        !self.cuts.is_empty() || self.has_outages()
+    }
+
+    pub(super) fn has_outages(&self) -> bool {
+        self.servers.iter().any(|log| log.outage.is_some())
     }
 
     pub(super) fn links_where(&self, is_wanted: impl Fn(NodeId, NodeId) -> bool) -> Links {
@@ -50,9 +54,14 @@ impl Logs {
         self.connected_to(server).iter().filter(|other| self.log(*other).outage.is_none()).collect()
     }
 
+    /// Describes the cuts in the notation for logs.
+    pub(crate) fn cut_statements(&self) -> Vec<String> {
+        self.cuts_with(|server| self.reference_to(server, &server.to_string()))
+    }
+
     /// Describes the cuts as `split 12|345`, or else like `cut s1 s2` and `cut s1->s3`. Plays and the notation for logs
     /// share these forms.
-    pub(crate) fn cut_statements(&self) -> Vec<String> {
+    fn cuts_with(&self, name: impl Fn(NodeId) -> String) -> Vec<String> {
         let is_first = |server: &NodeId| self.connected_to(*server).rank(*server) == Some(0);
         let groups: Vec<_> =
             self.servers().filter(is_first).map(|it| self.connected_to(it)).collect();
@@ -64,9 +73,9 @@ impl Logs {
         }
         let statements = self.cuts.iter().filter_map(|&(from, to)| {
             if self.cuts.contains(&(to, from)) {
-                (from < to).then(|| format!("cut {from} {to}"))
+                (from < to).then(|| format!("cut {} {}", name(from), name(to)))
             } else {
-                Some(format!("cut {from}->{to}"))
+                Some(format!("cut {}->{}", name(from), name(to)))
             }
         });
         statements.collect()
@@ -78,7 +87,7 @@ impl Logs {
             Outage::Down => Some(format!("crash {server}")),
             Outage::Paused => Some(format!("pause {server}")),
         });
-        outages.chain(self.cut_statements()).collect()
+        outages.chain(self.cuts_with(|server| server.to_string())).collect()
     }
 
     pub(crate) fn clear_faults(&mut self) {

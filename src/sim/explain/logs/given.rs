@@ -32,6 +32,8 @@ pub(crate) struct GivenLog {
     pub(super) label: Option<String>,
     pub(crate) entries: Vec<GivenEntry>,
     pub(super) state: GivenState,
+    /// The given values that are not in `state`, because they contradict the entries.
+    pub(super) dropped: GivenState,
     pub(crate) outage: Option<Outage>,
 }
 
@@ -81,8 +83,8 @@ pub struct Logs {
     /// The servers of a running cluster that still act as the leaders of earlier terms.
     pub(super) stale_leaders: Vec<StatedLeader>,
     pub(super) cuts: Links,
-    /// Whether the text was not in the strict notation. The first of the notes then says how it was read.
-    pub(super) is_guess: bool,
+    /// The sentence on how the text was read, unless it was in the strict notation.
+    pub(super) guess: Option<String>,
     pub(super) reading_notes: Vec<String>,
     /// The number of entries that were put before each log, because the given indexes start later.
     pub(crate) assumed_entries: u64,
@@ -95,7 +97,7 @@ impl Logs {
             leader: None,
             stale_leaders: Vec::new(),
             cuts: Links::new(),
-            is_guess: false,
+            guess: None,
             reading_notes: Vec::new(),
             assumed_entries: 0,
         }
@@ -126,6 +128,10 @@ impl Logs {
     /// Whether any server's term, vote or commit index is given.
     pub(crate) fn has_state(&self) -> bool {
         self.servers.iter().any(|log| log.state != GivenState::default())
+    }
+
+    pub(super) fn longest_length(&self) -> usize {
+        self.servers.iter().map(|log| log.entries.len()).max().unwrap_or_default()
     }
 
     pub(super) fn has_quoted_commands(&self) -> bool {
@@ -164,7 +170,7 @@ impl Logs {
             return self.readable_rows();
         }
         let read =
-            |table: &[String]| Self::parse(&table.join("\n")).ok().map(|logs| logs.to_string());
+            |table: &[String]| Self::parse_saved(&table.join("\n")).map(|logs| logs.to_string());
         let mut numbered = self.table_with(|server| server.to_string());
         let expected = read(&numbered);
         for colon in ["", ":"] {
@@ -178,14 +184,13 @@ impl Logs {
     }
 
     fn table_with(&self, name: impl Fn(NodeId) -> String) -> Vec<String> {
-        let length = self.servers.iter().map(|log| log.entries.len()).max().unwrap_or_default();
         let mut lines = vec![String::new()];
         lines.extend(self.servers().map(name));
         let name_width = lines.iter().map(|name| name.width()).max().unwrap_or_default();
         for line in &mut lines {
             line.push_str(&" ".repeat(name_width + 2 - line.width()));
         }
-        for position in 0..length.max(1) {
+        for position in 0..self.longest_length().max(1) {
             let mut column = vec![format!("#{}", position + 1)];
             column.extend(self.servers.iter().map(|log| match log.entries.get(position) {
                 Some(entry) => entry.to_string(),
@@ -268,6 +273,15 @@ pub(super) struct ConsistentLogs {
 impl GivenLog {
     pub(super) fn last(&self) -> LogEnd {
         self.ends().last().map_or(LogEnd::EMPTY, |(end, _)| end)
+    }
+
+    /// Whether the term of each entry equals its index.
+    pub(super) fn counts_up(&self) -> bool {
+        self.ends().all(|(end, _)| end.term.0 == end.index.0)
+    }
+
+    pub(super) fn may_be_indexes(&self) -> bool {
+        self.entries.len() > 2 && self.counts_up()
     }
 
     pub(super) fn has_sorted_terms(&self) -> bool {

@@ -55,7 +55,7 @@ impl Logs {
         (!renamed.is_empty()).then(|| format!("Your labels: {}.", renamed.join(", ")))
     }
 
-    fn label(&self, server: NodeId) -> Option<&str> {
+    pub(super) fn label(&self, server: NodeId) -> Option<&str> {
         self.servers.get(server.slot())?.label.as_deref()
     }
 

@@ -13,16 +13,19 @@
 use super::command::{GivenCommand, is_quotable, is_word};
 use super::faults::{Links, Outage};
 use super::given::{
-    ENTRIES_MAX, GivenEntry, GivenLog, GivenVote, Logs, SERVERS_MAX, StatedLeader, TERM_MAX,
+    ENTRIES_MAX, GivenEntry, GivenLog, GivenState, GivenVote, Logs, SERVERS_MAX, StatedLeader,
+    TERM_MAX,
 };
-use super::read::is_heading_or_range;
+use super::read::{LINE_ENDS, is_heading_or_range};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::text::TEXT_CHARS_MAX;
 use std::ops::Range;
 
 const EXPECTED_WORD: &str = "expected an entry such as 2 or 2:x=3, or one of leader, down, paused, term=2, vote=s1 and commit=1";
-const EXPECTED_CUTS: &str =
+pub(super) const EXPECTED_CUTS: &str =
     "expected `split 12|3`, `cut s1 s2` or `cut s1->s2`, with servers that exist";
+pub(super) const SECOND_LEADER: &str =
+    "only one server can begin as the leader; remove the other `leader`";
 
 /// The part of a text that breaks the notation, and the reason.
 pub(super) struct Mistake<'a> {
@@ -45,18 +48,27 @@ pub(crate) fn row_separator(text: &str) -> char {
 }
 
 pub(crate) fn rows(text: &str) -> impl Iterator<Item = &str> {
-    split_outside_quotes(text, row_separator(text))
+    let separator = row_separator(text);
+    split_outside_quotes(text, move |character| character == separator)
+}
+
+/// Whether a character is a space of any kind, such as a no-break space. A tab is not, because it ends a cell.
+pub(super) fn is_space(character: char) -> bool {
+    character.is_whitespace() && character != '\t' && !LINE_ENDS.contains(&character)
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
-    split_outside_quotes(text, ' ').filter(|word| !word.is_empty())
+    split_outside_quotes(text, is_space).filter(|word| !word.is_empty())
 }
 
-fn split_outside_quotes(text: &str, separator: char) -> impl Iterator<Item = &str> {
+fn split_outside_quotes(
+    text: &str,
+    is_separator: impl Fn(char) -> bool,
+) -> impl Iterator<Item = &str> {
     let mut is_quoted = false;
     text.split(move |character| {
         is_quoted = (is_quoted != (character == '"')) && character != '\n';
-        character == separator && !is_quoted
+        is_separator(character) && !is_quoted
     })
 }
 
@@ -74,57 +86,61 @@ pub(crate) struct ServerRow<'a> {
 impl<'a> ServerRow<'a> {
     /// Returns `None` if the row is blank, or describes the network.
     pub(crate) fn of(row: &'a str) -> Option<Self> {
-        let row = row.trim_matches([' ', '\r']);
-        let first = words(row).next()?;
-        if ["split", "cut"].iter().any(|verb| first.eq_ignore_ascii_case(verb)) {
+        let row = row.trim_matches(|character| is_space(character) || character == '\r');
+        if row.is_empty() || is_about_network(row) {
             return None;
         }
         let labelled = row.split_once(':').filter(|_| !starts_with_entry(row));
-        let rest = labelled.map_or(row, |(_, rest)| rest.trim_start_matches(' '));
+        let rest = labelled.map_or(row, |(_, rest)| rest.trim_start_matches(is_space));
         let last_entry = words(rest).take_while(|word| starts_with_entry(word)).last();
         let (log, state) = rest.split_at(last_entry.map_or(0, |word| span_in(rest, word).end));
         Some(Self {
             label: labelled.map(|(label, _)| label),
             log,
-            state: state.trim_start_matches(' '),
+            state: state.trim_start_matches(is_space),
         })
     }
 }
 
-/// Whether a text has something that only the strict notation has, such as `down` after a log.
+pub(super) fn is_about_network(row: &str) -> bool {
+    let first = words(row).next().unwrap_or_default();
+    ["split", "cut"].iter().any(|verb| first.eq_ignore_ascii_case(verb))
+}
+
+/// Whether a word is part of a server's state. This excludes `term=2`, which other notations have too.
+pub(super) fn is_own_word(word: &str) -> bool {
+    let name = word.split_inclusive('=').next().unwrap_or(word).to_ascii_lowercase();
+    ["leader", "down", "paused", "vote=", "commit="].contains(&name.as_str())
+}
+
+/// Whether a text has one of the strict notation's own words, such as `down` after a log.
 pub(super) fn has_own_words(text: &str) -> bool {
-    let is_own = |word: &str| {
-        let name = word.split_inclusive('=').next().unwrap_or(word).to_ascii_lowercase();
-        ["leader", "down", "paused", "vote=", "commit="].contains(&name.as_str())
-    };
     rows(text.trim()).any(|row| match ServerRow::of(row) {
-        Some(row) => !row.log.is_empty() && words(row.state).any(is_own),
+        Some(row) => !row.log.is_empty() && words(row.state).any(is_own_word),
         None => !row.trim().is_empty(),
     })
 }
 
 /// Reads a text exactly. Values that contradict each other are kept.
 pub(super) fn read(text: &str) -> Result<Logs, Mistake<'_>> {
-    let mut reader = Reader { logs: Logs::new(Vec::new()) };
-    reader.read(text)?;
-    Ok(reader.logs)
+    let mut logs = Logs::new(Vec::new());
+    logs.read_rows(text)?;
+    Ok(logs)
 }
 
-struct Reader {
-    logs: Logs,
-}
-
-impl Reader {
-    fn read<'a>(&mut self, text: &'a str) -> Result<(), Mistake<'a>> {
-        let text = text.trim_start_matches('\u{feff}').trim_matches([' ', '\r', '\n']);
+impl Logs {
+    fn read_rows<'a>(&mut self, text: &'a str) -> Result<(), Mistake<'a>> {
+        let text = text
+            .trim_start_matches('\u{feff}')
+            .trim_matches(|it| is_space(it) || it == '\r' || it == '\n');
         // A vote or a cut may name a server whose row comes later, so all labels are read first.
         for row in rows(text) {
             self.read_label(row)?;
         }
-        if self.logs.servers.is_empty() {
+        if self.servers.is_empty() {
             return Err(mistake(text, "there are no logs"));
         }
-        for (server, row) in self.logs.servers().zip(rows(text).filter_map(ServerRow::of)) {
+        for (server, row) in self.servers().zip(rows(text).filter_map(ServerRow::of)) {
             if row.log.is_empty() {
                 return Err(mistake(
                     row.label.unwrap_or(row.state),
@@ -141,7 +157,7 @@ impl Reader {
         for row in rows(text).filter(|row| ServerRow::of(row).is_none()).map(str::trim) {
             if !row.is_empty() {
                 let links = self.read_cuts(row).ok_or_else(|| mistake(row, EXPECTED_CUTS))?;
-                self.logs.cuts.extend(links);
+                self.cuts.extend(links);
             } else if row_separator(text) == '/' {
                 return Err(mistake(text, "write `-` for an empty log"));
             }
@@ -154,7 +170,8 @@ impl Reader {
             return Err(mistake(row, "separate the words by spaces, not by tabs"));
         }
         let Some(ServerRow { label, .. }) = ServerRow::of(row) else { return Ok(()) };
-        let earlier = self.logs.labels();
+        let name = label.map(|label| label.replace(is_space, " "));
+        let earlier = self.labels();
         // A remark such as `A (crashed)`, a heading or a range is not a name.
         let is_name = |label: &str| {
             !label.is_empty()
@@ -168,20 +185,21 @@ impl Reader {
         if earlier.first().is_some_and(|first| first.is_some() != label.is_some()) {
             return Err(mistake(row, "label every log, or none"));
         }
-        if let Some(label) = label.filter(|name| {
-            !is_name(name) || earlier.iter().flatten().any(|it| it.eq_ignore_ascii_case(name))
-        }) {
+        let is_taken =
+            |name: &str| earlier.iter().flatten().any(|it| it.eq_ignore_ascii_case(name));
+        if let Some((label, name)) = label.zip(name.as_deref())
+            && (!is_name(name) || is_taken(name))
+        {
             return Err(mistake(label, "each log needs a plain name of its own"));
         }
-        let label_number = label
-            .and_then(|it| number(it.trim_start_matches(|first: char| !first.is_ascii_digit())));
         // The labels may count from 0 or from 1.
-        if label_number
+        if label
+            .and_then(number_in)
             .is_some_and(|it| !matches!(it.checked_sub(earlier.len() as u64), Some(0 | 1)))
         {
             return Err(mistake(row, "list every server, in the order of their numbers"));
         }
-        self.logs.servers.push(GivenLog { label: label.map(str::to_owned), ..GivenLog::default() });
+        self.servers.push(GivenLog { label: name, ..GivenLog::default() });
         Ok(())
     }
 
@@ -200,7 +218,7 @@ impl Reader {
         let command = command.map(|text| read_command(text).ok_or_else(|| {
             format!("expected a command such as x=3 or city=\"New York\", with at most {TEXT_CHARS_MAX} characters on each side")
         }));
-        let entries = &mut self.logs.servers[server.slot()].entries;
+        let entries = &mut self.servers[server.slot()].entries;
         if entries.len() as u64 == ENTRIES_MAX {
             return Err(format!("this log goes beyond #{ENTRIES_MAX}, which is the limit"));
         }
@@ -211,23 +229,21 @@ impl Reader {
     fn read_state(&mut self, server: NodeId, word: &str) -> Result<(), &'static str> {
         let (name, value) = word.split_at(word.find('=').map_or(word.len(), |sign| sign + 1));
         let name = name.to_ascii_lowercase();
-        let vote = if value == "none" {
+        let vote = if value.eq_ignore_ascii_case("none") {
             Some(GivenVote::Nobody)
         } else {
-            self.server(value).map(GivenVote::For)
+            self.server_for(value).map(GivenVote::For)
         };
         let number = number(value).ok_or("expected a number");
-        let log = &mut self.logs.servers[server.slot()];
+        let log = &mut self.servers[server.slot()];
         let was_given = match name.as_str() {
             "term=" => log.state.term.replace(Term(number?)).is_some(),
             "commit=" => log.state.commit_index.replace(Index(number?)).is_some(),
             "vote=" => log.state.vote.replace(vote.ok_or("expected a server or `none`")?).is_some(),
             "down" => log.outage.replace(Outage::Down).is_some(),
             "paused" => log.outage.replace(Outage::Paused).is_some(),
-            "leader" if self.logs.leader.is_some() => {
-                return Err("only one server can begin as the leader; remove the other `leader`");
-            }
-            "leader" => self.logs.leader.replace(StatedLeader { server, term: None }).is_some(),
+            "leader" if self.leader.is_some() => return Err(SECOND_LEADER),
+            "leader" => self.leader.replace(StatedLeader { server, term: None }).is_some(),
             _ if starts_with_entry(word) => {
                 return Err("the entries come before the server's state");
             }
@@ -236,37 +252,54 @@ impl Reader {
         if was_given { Err("this row says that twice") } else { Ok(()) }
     }
 
-    fn read_cuts(&self, row: &str) -> Option<Links> {
+    pub(super) fn read_cuts(&self, row: &str) -> Option<Links> {
+        let row = row.replace(is_space, " ");
         let (verb, rest) = row.split_once(' ')?;
         let links = if verb.eq_ignore_ascii_case("split") {
             let groups: Vec<_> =
                 rest.split('|').map(|group| self.group(group)).collect::<Option<_>>()?;
             let all: NodeSet = groups.iter().flat_map(|group| group.iter()).collect();
             let are_disjoint = groups.iter().map(|group| group.len()).sum::<usize>() == all.len();
-            are_disjoint.then(|| self.logs.links_between(&groups))?
+            are_disjoint.then(|| self.links_between(&groups))?
         } else if let Some((from, to)) = rest.split_once("->") {
-            let link = (self.server(from.trim())?, self.server(to.trim())?);
-            self.logs.links_where(|from, to| (from, to) == link)
+            let link = (self.server_for(from.trim())?, self.server_for(to.trim())?);
+            self.links_where(|from, to| (from, to) == link)
         } else {
             let ends = self.group(rest).filter(|ends| ends.len() == 2)?;
-            self.logs.links_where(|from, to| ends.contains(from) && ends.contains(to))
+            self.links_where(|from, to| ends.contains(from) && ends.contains(to))
         };
         Some(links).filter(|links| !links.is_empty())
     }
 
     /// Reads names that are separated by spaces, or one character for each server.
     fn group(&self, text: &str) -> Option<NodeSet> {
-        let by_name: Option<NodeSet> = words(text).map(|name| self.server(name)).collect();
-        by_name.or_else(|| text.trim().chars().map(|name| self.server(&name.to_string())).collect())
+        let by_name: Option<NodeSet> = words(text).map(|name| self.server_for(name)).collect();
+        by_name.or_else(|| {
+            text.trim().chars().map(|name| self.server_for(&name.to_string())).collect()
+        })
     }
 
     /// Finds a server by its label, or else by its position, which is written `s2` or `2`.
-    fn server(&self, name: &str) -> Option<NodeId> {
+    pub(super) fn server_for(&self, name: &str) -> Option<NodeId> {
         let position = number(name.strip_prefix(['s', 'S']).unwrap_or(name));
-        let labelled =
-            self.logs.servers().find(|server| self.logs.name(*server).eq_ignore_ascii_case(name));
-        labelled.or(self.logs.servers().find(|server| Some(server.0) == position))
+        let is_labelled = |server: &NodeId| {
+            let label = self.label(*server).map(|label| label.trim_matches(['(', ')', '.']));
+            self.name(*server).eq_ignore_ascii_case(name) || label == Some(name)
+        };
+        self.servers().find(is_labelled).or(self.servers().find(|it| Some(it.0) == position))
     }
+
+    /// One word that [`Self::server_for`] reads as this server. With labels from `S0`, `s1` is not the first server.
+    pub(super) fn reference_to(&self, server: NodeId, preferred: &str) -> String {
+        let words = [preferred.to_owned(), self.name(server), server.to_string()];
+        let is_clear = |word: &String| !word.contains(' ') && self.server_for(word) == Some(server);
+        words.into_iter().find(is_clear).unwrap_or_else(|| server.0.to_string())
+    }
+}
+
+/// The number at the end of a label such as `S2`.
+pub(super) fn number_in(label: &str) -> Option<u64> {
+    number(label.trim_start_matches(|first: char| !first.is_ascii_digit()))
 }
 
 fn number(text: &str) -> Option<u64> {
@@ -274,7 +307,7 @@ fn number(text: &str) -> Option<u64> {
 }
 
 fn read_command(text: &str) -> Option<GivenCommand> {
-    let sides = split_outside_quotes(text, '=').map(|side| {
+    let sides = split_outside_quotes(text, |character| character == '=').map(|side| {
         let quoted = side.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
         quoted.or(is_word(side).then_some(side))
     });
@@ -286,30 +319,37 @@ fn read_command(text: &str) -> Option<GivenCommand> {
 }
 
 impl Logs {
-    /// Writes a row for each server, and then the cuts.
+    /// Writes a row for each server, and then the cuts. The rows include the values that were dropped.
     pub(super) fn rows(&self) -> Vec<String> {
         let has_labels = self.servers.iter().any(|log| log.label.is_some());
         let rows = self.by_server().map(|(server, log)| {
             let label = has_labels.then(|| format!("{}:", self.name(server)));
-            let words = label.into_iter().chain([log.to_string()]).chain(self.state_words(server));
+            let state = GivenState {
+                term: log.state.term.or(log.dropped.term),
+                commit_index: log.state.commit_index.or(log.dropped.commit_index),
+                ..log.state
+            };
+            let words =
+                label.into_iter().chain([log.to_string()]).chain(self.words_for(server, state));
             words.collect::<Vec<_>>().join(" ")
         });
         rows.chain(self.cut_statements()).collect()
     }
 
+    /// The words for the values that are in use.
     pub(super) fn state_words(&self, server: NodeId) -> Vec<String> {
-        let GivenLog { state, outage, .. } = self.log(server);
+        self.words_for(server, self.log(server).state)
+    }
+
+    fn words_for(&self, server: NodeId, state: GivenState) -> Vec<String> {
         let leader = self.leader.filter(|leader| leader.server == server);
         let words = [
             leader.map(|_| "leader".to_owned()),
-            outage.map(|outage| outage.word().to_owned()),
+            self.log(server).outage.map(|outage| outage.word().to_owned()),
             leader.and_then(|it| it.term).or(state.term).map(|term| format!("term={term}")),
             state.vote.map(|vote| match vote {
                 GivenVote::Nobody => "vote=none".to_owned(),
-                GivenVote::For(candidate) if self.name(candidate).contains(' ') => {
-                    format!("vote={candidate}")
-                }
-                GivenVote::For(candidate) => format!("vote={}", self.name(candidate)),
+                GivenVote::For(it) => format!("vote={}", self.reference_to(it, &self.name(it))),
             }),
             state.commit_index.map(|index| format!("commit={index}")),
         ];
@@ -319,7 +359,7 @@ impl Logs {
     /// Like [`Self::rows`], but omits the labels if they would not be read back correctly.
     pub(crate) fn readable_rows(&self) -> Vec<String> {
         let rows = self.rows();
-        if Self::parse(&rows.join(" / ")).is_ok_and(|read| read.rows() == rows) {
+        if Self::parse_saved(&rows.join(" / ")).is_some_and(|read| read.rows() == rows) {
             return rows;
         }
         let mut unlabelled = self.clone();

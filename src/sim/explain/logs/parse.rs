@@ -2,8 +2,9 @@
 
 use super::faults::Outage;
 use super::given::{GivenLog, Logs, StatedLeader};
-use super::notation::{self, Mistake, has_own_words, span_in};
+use super::notation::{self, Mistake, has_own_words, is_space, number_in, span_in};
 use super::read::{self, LINE_ENDS, Refusal, is_reserved};
+use crate::raft::ids::NodeId;
 use crate::raft::node::event::words::count;
 use crate::raft::text::visible;
 use std::ops::Range;
@@ -13,10 +14,7 @@ use thiserror::Error;
 const TEXT_BYTES_MAX: usize = 100_000;
 /// The most characters of the user's text that a message quotes.
 const QUOTE_CHARS_MAX: usize = 80;
-/// The most characters of a guess that its note repeats.
-const READING_CHARS_MAX: usize = 400;
-const ABOUT_LOGS_ALONE: &str =
-    "\"Can occur\" is about the logs alone. The elections also use the given state.";
+const MAY_BE_INDEXES: &str = "The numbers 1, 2, 3 were read as terms, but they may be indexes.";
 
 /// Why a text cannot be read as logs.
 #[derive(Clone, PartialEq, Eq, Debug, Error)]
@@ -45,64 +43,80 @@ impl LogsError {
         );
         Self { line, message, span: span_in(text, part) }
     }
+
+    fn of_both(text: &str, strict: Self, refusal: Refusal) -> Self {
+        match Self::of_refusal(text, refusal) {
+            _ if has_own_words(text) => strict,
+            error if error.line == strict.line => Self { span: strict.span, ..error },
+            error => error,
+        }
+    }
 }
 
 /// Puts the user's text in backticks for a message, escaped and truncated.
 pub(super) fn quote(text: &str) -> String {
-    format!("`{}`", visible(&truncated(text, QUOTE_CHARS_MAX)))
+    match text.char_indices().nth(QUOTE_CHARS_MAX) {
+        Some((end, _)) => format!("`{}...`", visible(&text[..end])),
+        None => format!("`{}`", visible(text)),
+    }
 }
 
-fn truncated(text: &str, chars_max: usize) -> String {
-    match text.char_indices().nth(chars_max) {
-        Some((end, _)) => format!("{}...", &text[..end]),
-        None => text.to_owned(),
-    }
+enum Reading {
+    Exact(Logs),
+    /// The user should check these logs, because the text may mean something else.
+    Guessed(Logs),
 }
 
 impl Logs {
     /// Reads logs such as `1 1 2 leader / 1 1 / - down`. Many other forms are accepted too, with a [`Self::guess`].
     pub fn parse(text: &str) -> Result<Self, LogsError> {
+        let mut logs = match Self::read(text)? {
+            Reading::Exact(logs) => return Ok(logs),
+            Reading::Guessed(logs) => logs,
+        };
+        let guess = format!(
+            "Read as {}: {}. If that is wrong, correct this line and enter it instead.",
+            count(logs.servers.len() as u64, "log", "logs"),
+            logs.readable_rows().join(" / ")
+        );
+        logs.reading_notes.insert(0, guess.clone());
+        Ok(Self { guess: Some(guess), ..logs })
+    }
+
+    fn read(text: &str) -> Result<Reading, LogsError> {
         if text.len() > TEXT_BYTES_MAX {
             let message = format!(
                 "the text has more than {TEXT_BYTES_MAX} bytes, which is too long for logs"
             );
             return Err(LogsError { line: 1, message, span: 0..0 });
         }
-        let has_own_words = has_own_words(text);
-        let is_clear = |logs: &Self| logs.has_plain_labels() && !logs.is_ambiguous(text);
+        let guess = || read::guess(text).map(Reading::Guessed);
         let mut logs = match Self::parse_strictly(text) {
-            Ok(mut logs) if is_clear(&logs) || has_own_words || logs.has_quoted_commands() => {
-                logs.is_guess = !is_clear(&logs);
-                let labelled =
-                    logs.servers().find(|it| logs.name(*it).eq_ignore_ascii_case("leader"));
-                logs.leader =
-                    logs.leader.or(labelled.map(|server| StatedLeader { server, term: None }));
-                logs.drop_contradictions();
-                logs
-            }
-            strict => {
-                match (read::guess(text).map_err(|it| LogsError::of_refusal(text, it)), strict) {
-                    (Ok(logs), _) => Self { is_guess: true, ..logs },
-                    (Err(_), Err(strict)) if has_own_words => return Err(strict),
-                    (Err(error), Err(strict)) if strict.line == error.line => {
-                        return Err(LogsError { span: strict.span, ..error });
-                    }
-                    (Err(error), _) => return Err(error),
-                }
-            }
+            Ok(logs) => logs,
+            Err(strict) => return guess().map_err(|it| LogsError::of_both(text, strict, it)),
         };
-        if logs.is_guess {
-            let note = format!(
-                "Read as {}: {}. If that is wrong, correct this line and enter it instead.",
-                count(logs.servers.len() as u64, "log", "logs"),
-                truncated(&logs.rows().join(" / "), READING_CHARS_MAX)
-            );
-            logs.reading_notes.insert(0, note);
+        let has_state_word = logs.has_state() || logs.leader.is_some() || logs.has_outages();
+        let has_clear_labels =
+            if has_state_word { logs.has_neutral_labels() } else { logs.has_plain_labels() };
+        let labelled = logs.servers().find(|it| logs.name(*it).eq_ignore_ascii_case("leader"));
+        logs.leader = logs.leader.or(labelled.map(|server| StatedLeader { server, term: None }));
+        logs.drop_contradictions();
+        logs.note_possible_indexes();
+        let may_be_digits = logs.may_be_digits(text);
+        if has_clear_labels && !may_be_digits && (has_state_word || !logs.is_ambiguous(text)) {
+            return Ok(Reading::Exact(logs));
         }
-        if logs.has_state() {
-            logs.reading_notes.push(ABOUT_LOGS_ALONE.to_owned());
+        let is_likeliest = has_own_words(text)
+            || logs.has_quoted_commands()
+            || (has_state_word && has_clear_labels);
+        if !is_likeliest {
+            return guess().map_err(|refusal| LogsError::of_refusal(text, refusal));
         }
-        Ok(logs)
+        // In `11 term=2`, the state fits only if each digit is a term.
+        if may_be_digits && logs.contradiction().is_some() {
+            return Ok(guess().unwrap_or(Reading::Guessed(logs)));
+        }
+        Ok(Reading::Guessed(logs))
     }
 
     /// Reads the strict notation only, and keeps values that contradict each other.
@@ -112,14 +126,13 @@ impl Logs {
 
     /// Reads logs that Granary itself has saved, whose meaning is no guess.
     pub(crate) fn parse_saved(text: &str) -> Option<Self> {
-        let mut logs = Self::parse(text).ok()?;
-        logs.reading_notes.drain(..usize::from(logs.is_guess));
-        Some(Self { is_guess: false, ..logs })
+        let (Reading::Exact(logs) | Reading::Guessed(logs)) = Self::read(text).ok()?;
+        Some(logs)
     }
 
     /// Says how the text was read, unless it is in the strict notation. This is the first of the [`Self::reading_notes`].
     pub fn guess(&self) -> Option<&str> {
-        self.reading_notes.first().filter(|_| self.is_guess).map(String::as_str)
+        self.guess.as_deref()
     }
 
     /// Whether the labels can only be the names of these servers in order: `s1` or `n1` and so on, consecutive letters, or
@@ -143,51 +156,103 @@ impl Logs {
             || labels.iter().all(is_word)
     }
 
-    /// Whether people also write this text to mean something else: `11 / 12` with a term for each digit, a first line
-    /// of indexes, columns with gaps, or `3:t=2` as an index and a term.
+    /// Whether the labels say nothing about the servers' roles or their order that the strict notation would miss.
+    fn has_neutral_labels(&self) -> bool {
+        let labels: Vec<_> = self.labels().into_iter().flatten().collect();
+        let count_from = |first| labels.iter().zip(first..).all(|(it, n)| number_in(it) == Some(n));
+        let has_numbers = labels.iter().any(|label| label.contains(char::is_numeric));
+        let is_name = |label: &&str| {
+            label.starts_with(char::is_alphabetic)
+                && label.chars().all(|it| it.is_alphanumeric() || " _-".contains(it))
+                && !is_reserved(label)
+        };
+        labels.iter().all(is_name) && (!has_numbers || count_from(0) || count_from(1))
+    }
+
+    /// Whether each digit may be a term, as in `11 / 12`.
+    fn may_be_digits(&self, text: &str) -> bool {
+        self.longest_length() == 1
+            && self.servers.iter().any(|log| log.last().term.0 > 9)
+            && !text.contains('[')
+    }
+
+    /// Whether people also write this text to mean something else: a first line of indexes, columns with gaps, or
+    /// `3:t=2` as an index and a term.
     fn is_ambiguous(&self, text: &str) -> bool {
-        let entries = || self.servers.iter().flat_map(|log| &log.entries);
-        let longest = self.servers.iter().map(|log| log.entries.len()).max().unwrap_or(0);
-        let may_be_digits =
-            longest == 1 && entries().any(|entry| entry.term.0 > 9) && !text.contains('[');
-        let counts_up =
-            |log: &GivenLog| log.entries.iter().map(|it| it.term.0).eq(1..=longest as u64);
-        let may_have_header = longest > 2 && self.servers.first().is_some_and(counts_up);
+        let first = &self.servers[0];
+        let may_have_header =
+            first.may_be_indexes() && first.entries.len() == self.longest_length();
+        let text = text.replace(is_space, " ");
         let may_have_gaps =
             text.split("   ").skip(1).any(|rest| rest.trim_start().starts_with(char::is_numeric));
         let may_name_terms = [":t=", ":term="].iter().any(|key| text.contains(key));
-        may_be_digits
-            || may_name_terms
-            || (text.trim().contains('\n') && (may_have_header || may_have_gaps))
+        may_name_terms || (text.trim().contains('\n') && (may_have_header || may_have_gaps))
+    }
+
+    /// Adds a note if the first log or every log counts 1, 2, 3.
+    pub(super) fn note_possible_indexes(&mut self) {
+        let logs = &self.servers;
+        if logs.iter().any(GivenLog::may_be_indexes)
+            && (logs[0].may_be_indexes() || logs.iter().all(GivenLog::counts_up))
+        {
+            self.reading_notes.push(MAY_BE_INDEXES.to_owned());
+        }
     }
 
     /// Drops each value that contradicts its own server's row, and adds a note. Also records the leader's term.
     pub(super) fn drop_contradictions(&mut self) {
         for server in self.servers() {
-            let name = self.name(server);
-            let log = &mut self.servers[server.slot()];
-            let last = log.last();
-            let mut note = |value: String, reason: String| {
-                self.reading_notes
-                    .push(format!("{name}'s `{value}` was ignored, because {reason}."));
-            };
-            if let Some(term) = log.state.term.take_if(|term| *term < last.term) {
-                note(
-                    format!("term={term}"),
-                    format!("its log has an entry from term {}", last.term),
-                );
-            }
-            if let Some(index) = log.state.commit_index.take_if(|index| *index > last.index) {
-                note(format!("commit={index}"), format!("its log has no #{index}"));
-            }
-            if self.leader.is_some_and(|leader| leader.server == server) {
-                if log.outage == Some(Outage::Down) {
-                    note("leader".to_owned(), "it is down".to_owned());
-                }
-                let term = log.state.term.filter(|term| term.0 > 0);
-                self.leader =
-                    (log.outage != Some(Outage::Down)).then_some(StatedLeader { server, term });
-            }
+            self.drop_values_of(server, None, None);
         }
+        let Some(StatedLeader { server, .. }) = self.leader else { return };
+        if self.log(server).outage == Some(Outage::Down) {
+            self.note_ignored(server, "leader", "it is down");
+            self.leader = None;
+        } else {
+            let term = self.log(server).state.term.filter(|term| term.0 > 0);
+            self.leader = Some(StatedLeader { server, term });
+        }
+    }
+
+    /// Drops a server's term and commit index if they contradict its log. The notes quote the given spellings, if any.
+    pub(super) fn drop_values_of(
+        &mut self,
+        server: NodeId,
+        term_text: Option<&str>,
+        commit_text: Option<&str>,
+    ) {
+        let last = self.log(server).last();
+        if let Some(term) = self.servers[server.slot()].state.term.take_if(|it| *it < last.term) {
+            self.servers[server.slot()].dropped.term = Some(term);
+            let reason = format!("its log has an entry from term {}", last.term);
+            self.note_ignored(server, term_text.unwrap_or(&format!("term={term}")), &reason);
+        }
+        let log = &mut self.servers[server.slot()];
+        if let Some(index) = log.state.commit_index.take_if(|index| *index > last.index) {
+            log.dropped.commit_index = Some(index);
+            let reason = format!("its log has no #{index}");
+            self.note_ignored(server, commit_text.unwrap_or(&format!("commit={index}")), &reason);
+        }
+    }
+
+    pub(super) fn note_ignored(&mut self, server: NodeId, value: &str, reason: &str) {
+        let note =
+            format!("{}'s {} was ignored, because {reason}.", self.name(server), quote(value));
+        self.reading_notes.push(note);
+    }
+
+    /// A clause on the first value that was dropped because it contradicts its own server's log.
+    pub(super) fn contradiction(&self) -> Option<String> {
+        self.by_server().find_map(|(server, log)| {
+            let name = self.name(server);
+            if let Some(term) = log.dropped.term {
+                let last_term = log.last().term;
+                return Some(format!(
+                    "{name} is in term {term}, but its log has an entry from term {last_term}"
+                ));
+            }
+            let index = log.dropped.commit_index?;
+            Some(format!("{name} has commitIndex {index}, but its log has no #{index}"))
+        })
     }
 }

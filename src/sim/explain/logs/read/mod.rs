@@ -157,6 +157,7 @@ impl Reading {
                 label,
                 entries,
                 state: GivenState::default(),
+                dropped: GivenState::default(),
                 outage: labels::is_down(row).then_some(Outage::Down),
             });
         }
