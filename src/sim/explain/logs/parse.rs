@@ -2,8 +2,10 @@
 
 use super::faults::Outage;
 use super::given::{GivenLog, Logs, StatedLeader};
-use super::notation::{self, Mistake, has_own_words, is_space, number_in, span_in};
-use super::read::{self, LINE_ENDS, Refusal, is_reserved};
+use super::notation::{
+    self, Mistake, has_own_words, is_about_network, is_space, number_in, span_in,
+};
+use super::read::{self, Cause, LINE_ENDS, Refusal, is_reserved};
 use crate::raft::ids::NodeId;
 use crate::raft::node::event::words::count;
 use crate::raft::text::visible;
@@ -33,22 +35,39 @@ impl LogsError {
         Self { line: 1 + text[..span.start].matches('\n').count(), message, span }
     }
 
-    fn of_refusal(text: &str, Refusal { line, reason }: Refusal) -> Self {
-        let mut lines = text.lines().flat_map(|line| line.split(LINE_ENDS));
-        let part = lines.nth(line - 1).unwrap_or(text).trim();
-        let reason = reason.map(|reason| format!(": {reason}")).unwrap_or_default();
-        let subject = if part.is_empty() { "the text".to_owned() } else { quote(part) };
+    fn of_refusal(text: &str, Refusal { line, cause }: &Refusal) -> Self {
+        let lines = (1..).zip(text.lines().flat_map(|line| line.split(LINE_ENDS))).skip(line - 1);
+        // A list that a program has printed may go on for several lines.
+        let has_word =
+            |(_, text): &(usize, &str)| matches!(cause, Cause::Word(it) if text.contains(it));
+        let found = lines.clone().find(has_word).or(lines.clone().next());
+        let (line, mut part) = found.map_or((*line, text), |(line, part)| (line, part.trim()));
+        let subject = if part.trim().is_empty() { "the text".to_owned() } else { quote(part) };
+        let detail = match cause {
+            Cause::Reason(reason) => format!(": {reason}"),
+            Cause::Word(word) if word == part => String::new(),
+            Cause::Word(word) => {
+                part = part.rmatches(word).next().unwrap_or(part);
+                format!(" at {}", quote(word))
+            }
+        };
         let message = format!(
-            "cannot read {subject}{reason}; write logs like `A: 1 1 2 leader / B: 1 / C: - down / split AB|C`"
+            "cannot read {subject}{detail}; write logs like `A: 1 1 2 leader / B: 1 / C: - down / split AB|C`"
         );
         Self { line, message, span: span_in(text, part) }
     }
 
-    fn of_both(text: &str, strict: Self, refusal: Refusal) -> Self {
-        match Self::of_refusal(text, refusal) {
-            _ if has_own_words(text) => strict,
-            error if error.line == strict.line => Self { span: strict.span, ..error },
-            error => error,
+    /// Chooses the error for a text that is neither strict nor can be guessed. The strict one explains more, but it is
+    /// misleading if it is about a word that the guess could read.
+    fn of_both(text: &str, strict: Self, refusal: &Refusal) -> Self {
+        let error = Self::of_refusal(text, refusal);
+        let is_strict_text = has_own_words(text) && strict.span.start >= error.span.start;
+        let part = &text[strict.span.clone()];
+        match refusal.cause {
+            _ if is_about_network(part) => strict,
+            Cause::Word(_) if is_strict_text || part.contains("=\"") => strict,
+            Cause::Reason(_) if strict.line == error.line => Self { span: strict.span, ..error },
+            _ => error,
         }
     }
 }
@@ -93,7 +112,7 @@ impl Logs {
         let guess = || read::guess(text).map(Reading::Guessed);
         let mut logs = match Self::parse_strictly(text) {
             Ok(logs) => logs,
-            Err(strict) => return guess().map_err(|it| LogsError::of_both(text, strict, it)),
+            Err(strict) => return guess().map_err(|it| LogsError::of_both(text, strict, &it)),
         };
         let has_state_word = logs.has_state() || logs.leader.is_some() || logs.has_outages();
         let has_clear_labels =
@@ -110,7 +129,7 @@ impl Logs {
             || logs.has_quoted_commands()
             || (has_state_word && has_clear_labels);
         if !is_likeliest {
-            return guess().map_err(|refusal| LogsError::of_refusal(text, refusal));
+            return guess().map_err(|refusal| LogsError::of_refusal(text, &refusal));
         }
         // In `11 term=2`, the state fits only if each digit is a term.
         if may_be_digits && logs.contradiction().is_some() {

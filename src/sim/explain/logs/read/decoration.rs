@@ -1,21 +1,35 @@
 //! Strips decoration from pasted logs: typographic characters, comment and quotation marks, horizontal rules, bullets
 //! and full stops. Line numbers are preserved.
 
-use super::labels::is_server_id;
+use super::labels::{is_server_id, means_down};
 use super::tokens::{Token, is_blank, starts_with_digit, tokens};
+use super::variables::{Variables, has_only_markers};
 use crate::raft::text::is_unseen;
 
 pub(in crate::sim::explain::logs) const LINE_ENDS: [char; 5] =
     ['\n', '\r', '\u{b}', '\u{c}', '\u{2028}'];
 
-pub(super) fn strip(text: &str) -> String {
+/// A comment that may hold a server's log is added to `ignored`.
+pub(super) fn strip(text: &str, ignored: &mut Vec<String>) -> String {
     let text = without_line_prefix(&normalized(text));
+    let may_be_log = |line: &&str| line.contains(|it: char| it.is_numeric() || ":[".contains(it));
+    let comments = text.lines().filter(|line| is_decoration(line)).filter(may_be_log);
+    ignored.extend(comments.map(|line| line.trim().to_owned()));
     let mut lines: Vec<_> =
         text.split('\n').map(|line| if is_decoration(line) { "" } else { line }).collect();
     clear_outer_brackets(&mut lines);
     let is_list = is_bulleted_list(&lines);
-    let lines = lines.iter().map(|line| without_full_stop(without_bullet(line, is_list)));
-    lines.collect::<Vec<_>>().join("\n")
+    let mut follows_label = false;
+    for line in &mut lines {
+        // Below a label or another item, `- term=4` is an item about that server.
+        let is_detail = follows_label || (is_list && line.starts_with(' '));
+        if is_detail || !is_empty_log_with_state(line) {
+            *line = without_bullet(line, is_list);
+        }
+        follows_label |= begins_with_label(line.trim_start());
+        *line = without_full_stop(line);
+    }
+    lines.join("\n")
 }
 
 /// Replaces the characters that slides, PDFs and spreadsheets use with plain ones.
@@ -136,11 +150,21 @@ fn is_bulleted_list(lines: &[&str]) -> bool {
             .all(|line| !line.contains(char::is_numeric) || line.trim_end().ends_with(':'))
 }
 
+/// Whether a line begins like `- term=4` or `- (crashed)`.
+fn is_empty_log_with_state(line: &str) -> bool {
+    let row = line.split(['/', ';', '|']).next().unwrap_or(line);
+    let Some(item) = list_item(row) else { return false };
+    let marked = Variables::new(line, true).extract(row, false);
+    means_down(item) || has_only_markers(marked.trim_start_matches([' ', '-']))
+}
+
+fn begins_with_label(text: &str) -> bool {
+    text.starts_with(|first: char| first.is_alphabetic() || first == '(')
+}
+
 /// Removes a line's bullet. Outside a bulleted list, a dash before a term means an empty cell, and is kept.
 fn without_bullet(line: &str, is_list: bool) -> &str {
-    let has_label =
-        |item: &str| item.starts_with(|first: char| first.is_alphabetic() || first == '(');
-    list_item(line).filter(|item| is_list || has_label(item)).unwrap_or(line)
+    list_item(line).filter(|item| is_list || begins_with_label(item)).unwrap_or(line)
 }
 
 /// Removes a full stop after a log, but not after a label such as `a.` or `S1.`.

@@ -4,6 +4,7 @@ use super::Refusal;
 use super::rows::{Row, is_lone_command};
 use super::tokens::is_number;
 use crate::raft::ids::{NodeId, Term};
+use crate::sim::explain::logs::faults::Outage;
 use crate::sim::explain::logs::given::{GivenLog, SERVERS_MAX, StatedLeader, TERM_MAX};
 
 /// Words after which a number is part of the label, as in `server 1`.
@@ -162,7 +163,7 @@ pub(in crate::sim::explain::logs) fn is_reserved(label: &str) -> bool {
     is_caption(label)
         || is_role(label)
         || is_plural(label)
-        || means_down(label)
+        || label.split(' ').any(means_down)
         || stems.iter().any(|stem| label.to_lowercase().contains(stem))
 }
 
@@ -170,18 +171,27 @@ pub(in crate::sim::explain::logs) fn is_heading_or_range(label: &str) -> bool {
     is_caption(label) || is_plural(label) || shared_names(label).is_some()
 }
 
-fn means_down(word: &str) -> bool {
+pub(super) fn means_down(word: &str) -> bool {
     ["crashed", "down", "dead", "offline", "failed"].contains(&bare(word.trim()).as_str())
 }
 
+fn clauses(row: &Row) -> impl Iterator<Item = &str> {
+    row.remarks.iter().flat_map(|remark| remark.split(',')).map(str::trim)
+}
+
+pub(super) fn outage(row: &Row) -> Option<Outage> {
+    let is_paused = clauses(row).any(|clause| bare(clause) == "paused");
+    if is_down(row) { Some(Outage::Down) } else { is_paused.then_some(Outage::Paused) }
+}
+
 /// Whether a label or a remark says that the server is down.
-pub(super) fn is_down(row: &Row) -> bool {
-    let clauses = row.remarks.iter().flat_map(|remark| remark.split(','));
+fn is_down(row: &Row) -> bool {
     let is_back = row
         .remarks
         .iter()
         .any(|it| ["restart", "recover", "back"].iter().any(|word| it.contains(word)));
-    !is_back && clauses.chain(row.label.iter().flat_map(|label| label.split(' '))).any(means_down)
+    !is_back
+        && clauses(row).chain(row.label.iter().flat_map(|label| label.split(' '))).any(means_down)
 }
 
 /// The runs of letters and the runs of digits in a text, in lower case.
@@ -202,6 +212,13 @@ pub(super) fn term_in_label(label: &str) -> Option<Term> {
     })
 }
 
+/// Whether a clause has more than words and a term, like the `leader/1` in `1 1 <- leader/1`.
+fn may_hide_log(clause: &str) -> bool {
+    let words = words_of(clause);
+    let terms = words.iter().filter(|word| matches!(word.as_str(), "term" | "t")).count();
+    clause.contains(['/', ';', '|', '[']) || words.iter().filter(|it| is_number(it)).count() > terms
+}
+
 /// Finds the servers that a label or a remark calls the leader. Remarks that say anything else are added to `ignored`.
 pub(super) fn stated_leaders(
     rows: &[&Row],
@@ -213,25 +230,24 @@ pub(super) fn stated_leaders(
     };
     let mut leaders = Vec::new();
     for (slot, row) in rows.iter().enumerate() {
-        let clauses = || row.remarks.iter().flat_map(|remark| remark.split(',')).map(str::trim);
         let words: Vec<_> = row
             .label
             .as_deref()
             .into_iter()
-            .chain(clauses().filter(has_only_leader_words))
+            .chain(clauses(row).filter(has_only_leader_words))
             .flat_map(words_of)
             .collect();
         let is_negated = words
             .iter()
             .map(String::as_str)
-            .chain(clauses())
+            .chain(clauses(row))
             .any(|word| NEGATIONS.contains(&bare(word).as_str()));
         let is_leader = words.iter().any(|word| word == "leader") && !is_negated && !is_down(row);
         let is_understood = |clause: &str| {
             bare(clause).trim_end_matches('s') == "follower"
                 || means_down(clause)
-                || (is_down(row) && bare(clause) == "leader")
-                || (is_leader && has_only_leader_words(&clause))
+                || bare(clause) == if is_down(row) { "leader" } else { "paused" }
+                || (is_leader && has_only_leader_words(&clause) && !may_hide_log(clause))
         };
         ignored.extend(
             row.remarks

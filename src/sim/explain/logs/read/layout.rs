@@ -33,9 +33,9 @@ pub(super) fn find_logs(
     if is_title(rows) {
         ignored.extend(rows.remove(0).label);
     }
-    join_blocks(rows, followers_line);
+    join_blocks(rows, followers_line, notes);
     expand_shared_rows(rows);
-    let header = take_header(rows, ignored)?;
+    let header = take_header(rows, ignored, notes)?;
     if let Some(Gap { line, longest_line, is_deliberate }) = gap {
         // A gap is an error only if the longest row was a header of indexes, and so is no longer in `rows`.
         if is_deliberate && longest_line < line && rows.iter().all(|row| row.line != longest_line) {
@@ -162,7 +162,7 @@ fn is_title(rows: &[Row]) -> bool {
 }
 
 /// Joins a label to a log on the next line, and drops the indexes that stand above or below a single log.
-fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>) {
+fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>, notes: &mut Vec<String>) {
     let needs_labels = needs_labels(rows);
     for mut row in std::mem::take(rows) {
         row.looks_like_header |=
@@ -179,6 +179,7 @@ fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>) {
         let may_be_indexes =
             row.has_caption() || (row.label.is_none() && (row.looks_like_header || is_below_boxes));
         if may_be_indexes && first_index(&row) == Some(1) {
+            notes.extend(note_on_indexes(&row));
             continue;
         }
         // Join a lone label to the log below it only if that log needs a label, or comes before the caption
@@ -197,6 +198,14 @@ fn join_blocks(rows: &mut Vec<Row>, followers_line: Option<usize>) {
             rows.push(row);
         }
     }
+}
+
+/// A note on a row that was read as indexes, unless it says so itself. It could be a server's log instead.
+fn note_on_indexes(row: &Row) -> Option<String> {
+    let label = row.label.as_deref().unwrap_or_default().to_lowercase();
+    let is_clear = row.looks_like_header || label.contains("ind") || label.contains("idx");
+    (!is_clear)
+        .then(|| format!("The numbers in line {} were read as indexes, not as a log.", row.line))
 }
 
 /// The first number of a row whose numbers are consecutive.
@@ -276,7 +285,11 @@ fn first_column_counts_up(rows: &[&Row]) -> bool {
     rows.len() > 1 && first_if_consecutive(column).is_some_and(|first| first <= 1)
 }
 
-fn take_header(rows: &mut Vec<Row>, ignored: &mut Vec<String>) -> Result<Option<Header>, Refusal> {
+fn take_header(
+    rows: &mut Vec<Row>,
+    ignored: &mut Vec<String>,
+    notes: &mut Vec<String>,
+) -> Result<Option<Header>, Refusal> {
     ignored.extend(clear_corner(rows));
     let [first, second, ..] = &rows[..] else { return Ok(None) };
     let is_header_in_line = needs_labels(rows)
@@ -300,6 +313,8 @@ fn take_header(rows: &mut Vec<Row>, ignored: &mut Vec<String>) -> Result<Option<
         return Err(header
             .error("this row is neither a header of consecutive indexes nor a log with a label"));
     };
+    // A header that starts elsewhere gets a note on its first index instead.
+    notes.extend(note_on_indexes(&header).filter(|_| first == 1));
     // If the header has a corner cell, the column below that cell holds labels, even if they are plain numbers.
     let has_corner = header.has_separators && (header.label.is_some() || header.indent > 0);
     let has_no_labels = rows.iter().all(|row| row.label.is_none() && row.indent == 0);
@@ -318,14 +333,12 @@ fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), Refusal> {
     };
     rows.iter().try_for_each(Row::check_label)?;
     for row in rows {
-        if row.label.is_none()
-            && needs_labels(rows)
-            && rows.iter().any(|it| it.has_colon && is_server_name(it))
-        {
+        // A row without a label may also be the rest of the line above.
+        if row.label.is_none() && needs_labels(rows) {
             return Err(row.error("other logs have a label, but this one has none"));
         }
         if !names_one_server(row, rows) {
-            return Err(row.unreadable());
+            return Err(row.unreadable_label());
         }
         let indent = header.map_or(0, |header| header.indent) + usize::from(row.label.is_none());
         let starts_earlier = |other: &Row| {
@@ -349,7 +362,7 @@ fn check_rows(rows: &[Row], header: Option<&Header>) -> Result<(), Refusal> {
         return Err(followers[0].error("the number after `follower` could be its name or a term; write a label such as `follower 1:`"));
     }
     if rows.iter().all(Row::is_blank) {
-        return Err(first.unreadable());
+        return Err(first.unreadable_label());
     }
     Ok(())
 }
@@ -368,15 +381,11 @@ fn names_one_server(row: &Row, rows: &[Row]) -> bool {
     let may_be_title = row.is_blank() && (is_outlier || rows.iter().any(is_other_kind));
     // Empty logs that fill up a cluster may have any names, as in `Ann: 1 / S2: - / S3: -`.
     let others = rows.iter().filter(|other| other.line != row.line || !other.cells.is_empty());
-    let has_odd_label = match &row.label {
-        Some(label) => {
-            is_plural(label)
-                || row.has_caption()
-                || others.filter(|other| is_other_kind(other)).count() > 1
-        }
-        // The row may be the rest of the line above.
-        None => needs_labels(rows),
-    };
+    let has_odd_label = row.label.as_deref().is_some_and(|label| {
+        is_plural(label)
+            || row.has_caption()
+            || others.filter(|other| is_other_kind(other)).count() > 1
+    });
     let has_only_remark =
         row.is_blank() && !row.remarks.iter().all(|remark| is_role(remark) || is_server_id(remark));
     !(may_be_title || has_odd_label || has_only_remark)

@@ -3,7 +3,8 @@
 use super::labels::{bare, shared_label};
 use super::tokens::{Token, is_blank, is_number, starts_with_digit, tokens};
 use super::variables::{Variables, has_only_markers, is_marker};
-use super::{Refusal, decoration};
+use super::{LINE_ENDS, Refusal, decoration};
+use crate::sim::explain::logs::notation::is_about_network;
 
 pub(super) const OPENING: [char; 3] = ['[', '{', '('];
 pub(super) const CLOSING: [char; 3] = [']', '}', ')'];
@@ -38,6 +39,23 @@ struct Line {
     remark: Option<String>,
 }
 
+/// Returns the text without rows such as `split 12|3`, and those rows with their line numbers.
+pub(super) fn take_network_rows(text: &str) -> (String, Vec<(usize, String)>) {
+    let mut rest = String::new();
+    let mut rows = Vec::new();
+    for (number, line) in (1..).zip(text.replace("\r\n", "\n").split(LINE_ENDS)) {
+        let (network, others): (Vec<_>, Vec<_>) =
+            line.split_inclusive(['/', ';']).partition(|part| is_about_network(part));
+        let line = others.concat();
+        rest.push_str(if network.is_empty() { &line } else { line.trim_end_matches(['/', ';']) });
+        rest.push('\n');
+        rows.extend(
+            network.iter().map(|row| (number, row.trim_end_matches(['/', ';']).trim().to_owned())),
+        );
+    }
+    (rest, rows)
+}
+
 /// Splits a text into pieces. Lines that have only a remark are added to `ignored`.
 pub(super) fn pieces(
     text: &str,
@@ -45,7 +63,7 @@ pub(super) fn pieces(
     variables: &mut Variables,
     ignored: &mut Vec<String>,
 ) -> Result<Vec<Piece>, Refusal> {
-    let text = without_outer_object(without_zero_fractions(decoration::strip(text)));
+    let text = without_outer_object(without_zero_fractions(decoration::strip(text, ignored)));
     let (rulers, mut lines): (Vec<_>, Vec<_>) =
         lines(&text, variables, ignored).into_iter().partition(|line| is_ruler(&line.text));
     join_variables(&mut lines)?;
@@ -215,7 +233,7 @@ fn lines(text: &str, variables: &mut Variables, ignored: &mut Vec<String>) -> Ve
 
 /// Splits off a remark that begins with an arrow, a comment sign or a symbol such as `✓`. An arrow after a key, as in
 /// `x <- y`, is part of a command instead.
-fn split_remark(line: &str) -> (&str, Option<String>) {
+pub(super) fn split_remark(line: &str) -> (&str, Option<String>) {
     let is_symbol = |character| matches!(character, '^' | '←'..='⇿' | '▲'..='➿');
     let is_mark = |character| is_symbol(character) || "<-/#|! \t\u{fe0f}".contains(character);
     let last_log = line.rfind(" / ").unwrap_or(0);
@@ -237,7 +255,9 @@ fn split_remark(line: &str) -> (&str, Option<String>) {
             || before.trim_end().ends_with('T')
             || is_tight_assignment;
         if !is_key {
-            let remark = rest.trim_matches(is_mark);
+            // A dash at the end may be an empty log.
+            let remark =
+                rest.trim_start_matches(is_mark).trim_end_matches(|it| it != '-' && is_mark(it));
             if remark.starts_with(|first: char| first.is_ascii_digit() || first == '[') {
                 break;
             }
@@ -269,19 +289,22 @@ fn join_pairs(lines: &mut [Line], separator: char) {
 
 /// Rewrites `1 1 2, 1 1` and `[1 1 2, 1 1]` with slashes. If spaces separate the entries, commas separate the logs.
 fn split_logs_at_commas(line: &mut String) {
-    let text = line.trim();
+    let (text, markers) =
+        line.split_at(line.trim_end_matches(|it| it == ' ' || is_marker(it)).len());
+    let text = text.trim();
     let inner =
         text.strip_prefix(OPENING).and_then(|rest| rest.strip_suffix(CLOSING)).unwrap_or(text);
     let logs: Vec<_> = inner.trim_end_matches([',', ' ']).split(',').collect();
     let is_entry =
         |word: &str| is_number(word.split(':').next().unwrap_or(word)) && !word.ends_with(':');
-    let is_log = |log: &&str| is_blank(log.trim()) || log.split_whitespace().all(is_entry);
+    let plain_logs: Vec<_> = logs.iter().map(|log| log.replace(is_marker, "")).collect();
+    let is_log = |log: &String| is_blank(log.trim()) || log.split_whitespace().all(is_entry);
     if logs.len() > 1
         && !inner.contains(['/', ';', '|'])
-        && logs.iter().all(is_log)
-        && logs.iter().any(|log| log.trim().contains(' '))
+        && plain_logs.iter().all(is_log)
+        && plain_logs.iter().any(|log| log.trim().contains(' '))
     {
-        *line = logs.join("/");
+        *line = logs.join("/") + markers;
     }
 }
 

@@ -20,34 +20,56 @@ mod state_table;
 mod tokens;
 mod variables;
 
-use super::faults::Outage;
-use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, GivenState, Logs, StatedLeader, TERM_MAX};
-
+use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, StatedLeader, TERM_MAX};
+use super::notation::EXPECTED_CUTS;
 use super::parse::quote;
 use crate::raft::ids::{Index, Term};
 use crate::raft::node::event::words::{count, entries};
 use layout::Header;
 use lines::{Bars, Piece};
 use rows::Row;
-use variables::{Name, Variables};
+use variables::{Name, Variable, Variables};
 
 pub(super) use decoration::LINE_ENDS;
 pub(super) use labels::{is_heading_or_range, is_reserved};
 
-/// A line that cannot be read, with the reason if it is certain.
+/// A line that cannot be read.
 pub(super) struct Refusal {
     pub(super) line: usize,
-    pub(super) reason: Option<String>,
+    pub(super) cause: Cause,
+}
+
+pub(super) enum Cause {
+    /// The word at which reading stopped, if there are too many possible reasons to name one.
+    Word(String),
+    Reason(String),
 }
 
 impl Refusal {
     fn at(line: usize, reason: impl Into<String>) -> Self {
-        Self { line, reason: Some(reason.into()) }
+        Self { line, cause: Cause::Reason(reason.into()) }
     }
 }
 
-/// Reads one log per line, or logs separated by `/`, `;` or `|`. A server's variables may stand beside its log.
+/// Reads one log per line, or logs separated by `/`, `;` or `|`. A server's variables may stand beside its log, and
+/// the network may have rows of its own, as in the strict notation.
 pub(super) fn guess(text: &str) -> Result<Logs, Refusal> {
+    let (rest, network_rows) = lines::take_network_rows(text);
+    let with_cuts = guess_servers(&rest).and_then(|mut logs| {
+        for (line, row) in &network_rows {
+            let refusal = || Refusal::at(*line, format!("in {}, {EXPECTED_CUTS}", quote(row)));
+            logs.cuts.extend(logs.read_cuts(row).ok_or_else(refusal)?);
+        }
+        Ok(logs)
+    });
+    match with_cuts {
+        // Such a row may also be a title, as in `Split brain`.
+        Err(refusal) if !network_rows.is_empty() => guess_servers(text).or(Err(refusal)),
+        result => result,
+    }
+}
+
+fn guess_servers(text: &str) -> Result<Logs, Refusal> {
     state_table::check(text)?;
     let may_be_table = text.contains("```") || text.contains('│');
     match parse_with(text, Bars::BetweenLogs) {
@@ -59,15 +81,16 @@ pub(super) fn guess(text: &str) -> Result<Logs, Refusal> {
 /// Parses the text. `term 2` is read as a server's current term, unless the text writes its log entries that way.
 fn parse_with(text: &str, bars: Bars) -> Result<Logs, Refusal> {
     let read = |variables: &mut Variables| read_logs(text, bars, variables);
-    let mut variables = Variables::with_bare_terms();
+    let mut variables = Variables::new(text, true);
     let with_terms = read(&mut variables);
     if variables.found.iter().all(|variable| variable.name != Name::Term) {
         return with_terms;
     }
-    match (with_terms, read(&mut Variables::default())) {
+    let has_strict_term = variables.found.iter().any(Variable::is_strict_term);
+    match (with_terms, read(&mut Variables::new(text, false))) {
         (Ok(logs), Ok(other)) if !spells_out_entries(text, &logs, &other) => Ok(logs),
         (_, Ok(other)) => Ok(other),
-        (Err(error), Err(other)) if other.line > error.line => Err(other),
+        (Err(error), Err(other)) if other.line > error.line && !has_strict_term => Err(other),
         (with_terms, Err(_)) => with_terms,
     }
 }
@@ -75,6 +98,10 @@ fn parse_with(text: &str, bars: Bars) -> Result<Logs, Refusal> {
 /// Decides whether `term 2` means a log entry rather than a server's term, given both parses. It does if every entry
 /// has the word `term`, or if some log would otherwise be empty.
 fn spells_out_entries(text: &str, as_state: &Logs, as_entries: &Logs) -> bool {
+    // A reading in which `term=2` became a command has not found entries either.
+    if as_entries.to_string().to_lowercase().contains(":term=") {
+        return false;
+    }
     let (as_state, as_entries) = (as_state.terms(), as_entries.terms());
     let word_count = text.to_ascii_lowercase().matches("term").count();
     let loses_log = as_state.len() != as_entries.len()
@@ -135,7 +162,7 @@ impl Reading {
     ) -> Result<Self, Refusal> {
         let mut rows = Vec::new();
         for piece in pieces {
-            rows.extend(rows::rows(piece, pieces.len() == 1)?);
+            rows.extend(rows::rows(piece, pieces.len() == 1, &mut ignored)?);
         }
         for row in &mut rows {
             row.variables = variables.take_from(&mut row.remarks);
@@ -144,6 +171,7 @@ impl Reading {
             pieces.iter().find(|piece| piece.mentions_followers()).map(|piece| piece.line);
         let mut notes = Vec::new();
         let header = layout::find_logs(&mut rows, followers_line, &mut ignored, &mut notes)?;
+        state::add_statuses_to_remarks(&mut rows)?;
         let first_own_index = records::resolve(&mut rows, &mut notes)?;
         let first_index = first_own_index.or(header.as_ref().map(|header| header.first));
         let splits_digits = splits_digits(&rows);
@@ -156,9 +184,8 @@ impl Reading {
             logs.push(GivenLog {
                 label,
                 entries,
-                state: GivenState::default(),
-                dropped: GivenState::default(),
-                outage: labels::is_down(row).then_some(Outage::Down),
+                outage: labels::outage(row),
+                ..GivenLog::default()
             });
         }
         let leaders = labels::stated_leaders(&ordered, &logs, &mut ignored)?;
@@ -176,14 +203,16 @@ impl Reading {
         }
         let assumed_entries = first_index.unwrap_or(1).saturating_sub(1);
         let mut logs = Logs { leader, reading_notes: notes, assumed_entries, ..Logs::new(logs) };
-        let state_notes = state::assign(&mut logs, &ordered, first_index == Some(0), &mut ignored)?;
+        if first_index.is_none() {
+            logs.note_possible_indexes();
+        }
+        state::assign(&mut logs, &ordered, first_index == Some(0), &mut ignored)?;
         ignored.extend(variables.unused(rows.iter().flat_map(|row| &row.variables)));
         ignored.dedup();
         if !ignored.is_empty() {
             let quoted: Vec<_> = ignored.iter().map(|words| quote(words)).collect();
             logs.reading_notes.push(format!("This text was ignored: {}.", quoted.join(", ")));
         }
-        logs.reading_notes.extend(state_notes);
         Ok(Self { logs, first_own_index })
     }
 }
@@ -243,7 +272,7 @@ fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, Refusal> {
             return Err(if row.has_colon {
                 row.error("two logs have the same label or number")
             } else {
-                row.unreadable()
+                row.unreadable(label)
             });
         }
         let Some(number) = number_of(row) else { continue };

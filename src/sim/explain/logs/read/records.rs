@@ -285,8 +285,8 @@ pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Optio
         let is_alike = |record: Option<&Record>| {
             record.map_or(sample.fields.len() == 1, |record| names(record) == names(&sample))
         };
-        if !row.cells.iter().all(|cell| is_alike(cell.record.as_ref())) {
-            return Err(row.unreadable());
+        if let Some(cell) = row.cells.iter().find(|cell| !is_alike(cell.record.as_ref())) {
+            return Err(row.unreadable(&cell.digits));
         }
     }
     let is_nil = |column: &usize| {
@@ -353,12 +353,16 @@ fn find_columns(
     if let Some(row) = index.and_then(row_with_gap) {
         return Err(row.error("if these entries have indexes, a log cannot have gaps; otherwise write only the terms, as in `1 1 2`"));
     }
-    let term = term_column_given(index).ok_or_else(|| rows[0].unreadable())?;
+    let unreadable = || {
+        let row = rows.iter().find(|row| !row.records().is_empty()).unwrap_or(&rows[0]);
+        row.unreadable(&logs[0][0].text)
+    };
+    let term = term_column_given(index).ok_or_else(unreadable)?;
     if index.is_some_and(|index| unnamed.contains(&index) && first_in(index) > 1)
         && unnamed.contains(&term)
         && increases(term)
     {
-        return Err(rows[0].unreadable());
+        return Err(unreadable());
     }
     Ok((term, index))
 }

@@ -1,6 +1,5 @@
 //! The third step of parsing logs: groups tokens into rows, each with its label and its numbers.
 
-use super::Refusal;
 use super::labels::{
     LOG_CAPTIONS, SERVER_NOUNS, Style, bare, is_caption, is_familiar, is_plural, is_role,
     is_server_id,
@@ -8,13 +7,15 @@ use super::labels::{
 use super::lines::Piece;
 use super::records::Record;
 use super::tokens::{Token, is_blank, is_number, term_digits};
-use super::variables::{Variable, is_marker};
+use super::variables::Variable;
+use super::{Cause, Refusal};
 use crate::raft::text::{TEXT_CHARS_MAX, visible};
 use crate::sim::explain::logs::command::{GivenCommand, is_word};
+use crate::sim::explain::logs::parse::quote;
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-const ROLE_KEYS: [&str; 3] = ["role", "state", "status"];
+pub(super) const ROLE_KEYS: [&str; 3] = ["role", "state", "status"];
 
 /// A log or a header.
 #[derive(Clone, Default)]
@@ -87,16 +88,23 @@ impl Row {
         if (self.has_delimiter || is_familiar(label)) && label.chars().count() <= TEXT_CHARS_MAX {
             return Ok(());
         }
-        Err(self.unreadable())
+        Err(self.unreadable(label))
     }
 
     pub(super) fn records(&self) -> Vec<&Record> {
         self.cells.iter().filter_map(|cell| cell.record.as_ref()).collect()
     }
 
-    /// A generic "cannot read" error, for cases with too many possible causes to name one.
-    pub(super) fn unreadable(&self) -> Refusal {
-        Refusal { line: self.line, reason: None }
+    pub(super) fn unreadable(&self, word: &str) -> Refusal {
+        if let Some(part) = word.split([':', '=']).find(|it| it.chars().count() > TEXT_CHARS_MAX) {
+            let limit = format!("a label, a key or a value can have {TEXT_CHARS_MAX} characters");
+            return self.error(format!("{} is too long, because {limit}", quote(part)));
+        }
+        Refusal { line: self.line, cause: Cause::Word(word.to_owned()) }
+    }
+
+    pub(super) fn unreadable_label(&self) -> Refusal {
+        self.unreadable(self.label.as_deref().unwrap_or_default())
     }
 
     pub(super) fn error(&self, message: impl Into<String>) -> Refusal {
@@ -104,16 +112,21 @@ impl Row {
     }
 }
 
-/// The rows of a piece: one for each label, or one for each inner list if the whole text is a list of lists.
-pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, Refusal> {
+/// The rows of a piece: one for each label, or one for each inner list if the whole text is a list of lists. A
+/// heading that could also be a server with an empty log is added to `ignored`.
+pub(super) fn rows(
+    piece: &Piece,
+    is_only_piece: bool,
+    ignored: &mut Vec<String>,
+) -> Result<Vec<Row>, Refusal> {
     let mut tokens = &piece.tokens[..];
     let is_list_of_lists = is_only_piece && is_list_of_lists(tokens);
     let mut rows: Vec<Row> = Vec::new();
     let mut captions = BTreeSet::new();
     // The variables before a log that has no label, as in `currentTerm=2, log=[1]`.
     let mut leading_variables = Vec::new();
-    while let [Token::Remark(remark), rest @ ..] = tokens
-        && remark.chars().all(is_marker)
+    while let [token @ Token::Remark(remark), rest @ ..] = tokens
+        && token.is_variables()
     {
         leading_variables.push(remark.clone());
         tokens = rest;
@@ -123,31 +136,39 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, Refus
             Row { line: piece.line, looks_like_header: piece.is_above_ruler, ..Row::default() };
         read_label(&mut tokens, &mut row);
         let length = if is_list_of_lists {
-            tokens.iter().position(|token| matches!(token, Token::Close(_))).map(|close| close + 1)
+            let close = tokens.iter().position(|token| matches!(token, Token::Close(_)));
+            close.map(|it| {
+                it + 1 + tokens[it + 1..].iter().take_while(|it| it.is_variables()).count()
+            })
         } else {
             tokens.iter().position(|token| token.word().is_some_and(begins_label))
         };
         let (own_tokens, rest) = tokens.split_at(length.unwrap_or(tokens.len()));
         tokens = rest;
-        let result = check_brackets(own_tokens, &row, is_only_piece)
-            .and_then(|()| check_arrows(own_tokens, &row, piece))
-            .and_then(|()| read_cells(own_tokens, &mut row));
+        let result = read_cells(own_tokens, &mut row)
+            .and_then(|()| check_brackets(own_tokens, &row, is_only_piece))
+            .and_then(|()| check_arrows(own_tokens, &row, piece));
+        if let Some(previous) = rows.last().filter(|_| result.is_err()) {
+            check_begins_log(&row, previous)?;
+        }
         if result.is_err() || !tokens.is_empty() {
             row.check_label().and(result)?;
         }
         let has_unclosed_bracket = own_tokens.contains(&Token::Open)
             && !own_tokens.iter().any(|token| matches!(token, Token::Close(_)));
-        let is_before_label = tokens.first().and_then(Token::word).is_some();
-        let is_unfinished =
-            if is_before_label { row.label.is_some() } else { row.cells.is_empty() };
-        if has_unclosed_bracket && is_unfinished {
-            return Err(row.unreadable());
+        let next_word = tokens.first().and_then(Token::word);
+        match next_word.filter(|_| has_unclosed_bracket) {
+            Some(word) if row.label.is_some() => return Err(row.unreadable(word)),
+            None if has_unclosed_bracket && row.cells.is_empty() => {
+                return Err(row.error("a bracket is not closed"));
+            }
+            _ => {}
         }
         if row.is_blank() && row.has_caption() {
             captions.extend(row.label.as_deref().map(bare));
         }
         if captions.len() > 2 {
-            return Err(row.unreadable());
+            return Err(row.unreadable_label());
         }
         // A spreadsheet's empty row stays, because it may be meant as a log.
         let is_filler = row.label.is_none() && (!rows.is_empty() || !tokens.is_empty());
@@ -156,18 +177,19 @@ pub(super) fn rows(piece: &Piece, is_only_piece: bool) -> Result<Vec<Row>, Refus
                 check_begins_log(&row, previous)?;
             }
             // In `S1 (L): 1`, the word in parentheses is not the next server.
-            let has_suffix =
-                tokens.first().and_then(Token::word).is_some_and(|it| it.starts_with('('));
+            let has_suffix = next_word.is_some_and(|word| word.starts_with('('));
             let is_empty_log =
                 is_only_piece && (row.has_colon || (row.has_familiar_label() && !has_suffix));
             if row.is_blank() && !(tokens.is_empty() || is_empty_log) {
-                return Err(row.unreadable());
+                return Err(next_word.map_or(row.unreadable_label(), |word| row.unreadable(word)));
             }
             row.label.take_if(|label| LOG_CAPTIONS.contains(&bare(label).as_str()));
             row.remarks.append(&mut leading_variables);
             rows.push(row);
         } else if let Some(last) = rows.last_mut() {
             last.remarks.append(&mut row.remarks);
+        } else if tokens.is_empty() && captions.len() == 1 {
+            ignored.extend(row.label.filter(|label| SERVER_NOUNS.contains(&bare(label).as_str())));
         }
     }
     if let [row] = &mut rows[..] {
@@ -189,7 +211,7 @@ fn check_begins_log(row: &Row, previous: &Row) -> Result<(), Refusal> {
     if (is_name && !is_stray) || (has_role(row) && has_role(previous)) {
         return Ok(());
     }
-    Err(row.unreadable())
+    Err(row.unreadable(label))
 }
 
 fn columns(text: &str, row: &Row) -> Option<Vec<Range<usize>>> {
@@ -302,7 +324,7 @@ fn check_brackets(tokens: &[Token], row: &Row, is_only_piece: bool) -> Result<()
     if is_clear {
         return Ok(());
     }
-    Err(row.unreadable())
+    Err(row.error("brackets must enclose a whole log, or each entry of a log with a label"))
 }
 
 /// Fails if arrows (normalised to colons) link some terms but not all, because `1 1 -> 1 2` may show a log before and
@@ -319,7 +341,7 @@ fn check_arrows(tokens: &[Token], row: &Row, piece: &Piece) -> Result<(), Refusa
         [] => false,
     };
     if words.windows(2).any(is_linked) && (label_may_be_term || !words.windows(2).all(is_linked)) {
-        return Err(row.unreadable());
+        return Err(row.unreadable("->"));
     }
     Ok(())
 }
@@ -328,12 +350,12 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), Refusal> {
     let mut after_remark = tokens.iter().skip_while(|token| !matches!(token, Token::Remark(_)));
     if let Some(Token::Remark(remark)) = after_remark.next()
         && !is_role(remark)
-        && after_remark.any(|token| {
-            matches!(token, Token::Record(_))
-                || token.word().is_some_and(|word| !is_state(word, tokens, false))
+        && let Some(entry) = after_remark.find_map(|token| match token {
+            Token::Record(record) => Some(record.text.as_str()),
+            _ => token.word().filter(|word| !is_state(word, tokens, false)),
         })
     {
-        return Err(row.unreadable());
+        return Err(row.unreadable(entry));
     }
     // The empty cells since the last number, and whether the current cell has anything in it.
     let mut blanks = 0;
@@ -359,7 +381,7 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), Refusal> {
             }
             Token::Word(_) | Token::Record(_) if blanks > 0 => {
                 if row.cells.is_empty() && !row.has_separators {
-                    return Err(row.unreadable());
+                    return Err(row.unreadable("-"));
                 }
                 return Err(
                     row.error("an entry follows `-` or an empty cell, but a log cannot have gaps")
@@ -397,22 +419,15 @@ fn read_cells(tokens: &[Token], row: &mut Row) -> Result<(), Refusal> {
 }
 
 /// Whether a word such as `role=leader` describes the server, and is not the command of the entry before it. It does if
-/// it follows the log's closing bracket, or if all such words in the row look like state and come last.
+/// it follows the log's closing bracket, or if it gives a role and is the only such word, at the end of the row.
 fn is_state(word: &str, row: &[Token], is_after_log: bool) -> bool {
-    let looks_like_state = |(key, value): (&str, &str)| {
-        let is_status =
-            ["leader", "follower", "candidate", "down", "crashed"].contains(&bare(value).as_str());
-        let has_digit = value.contains(char::is_numeric);
-        let is_vote = key == "vote" && (has_digit || is_server_id(value) || value == "none");
-        is_vote
-            || (key == "commit" && has_digit)
-            || (ROLE_KEYS.contains(&bare(key).as_str()) && is_status)
-    };
-    let mut rest = row.iter().filter_map(Token::word).skip_while(|word| !is_lone_command(word));
-    let is_state_word = |word: &str| word.split_once('=').is_some_and(looks_like_state);
-    // A row has at most a role, a vote and a commit index.
-    is_lone_command(word)
-        && (is_after_log || (rest.by_ref().take(3).all(is_state_word) && rest.next().is_none()))
+    let gives_role = word.split_once('=').is_some_and(|(key, value)| {
+        ROLE_KEYS.contains(&bare(key).as_str())
+            && ["leader", "follower", "candidate", "down", "crashed"]
+                .contains(&bare(value).as_str())
+    });
+    let rest = row.iter().filter_map(Token::word).skip_while(|word| !is_lone_command(word));
+    is_lone_command(word) && (is_after_log || (gives_role && rest.take(2).count() == 1))
 }
 
 /// Reads `3`, `3:x=1` or `3:add`, or `x=1` after a term.
@@ -429,7 +444,7 @@ fn read_entry(word: &str, row: &mut Row) -> Result<(), Refusal> {
             row.cells.push(Cell { digits: digits.to_owned(), ..Cell::default() });
         }
         None if term.is_empty() && is_command => {}
-        _ => return Err(row.unreadable()),
+        _ => return Err(row.unreadable(word)),
     }
     if command.is_empty() {
         return Ok(());
@@ -440,6 +455,6 @@ fn read_entry(word: &str, row: &mut Row) -> Result<(), Refusal> {
             cell.command = Some(GivenCommand::set(key, value));
             Ok(())
         }
-        _ => Err(row.unreadable()),
+        _ => Err(row.unreadable(word)),
     }
 }

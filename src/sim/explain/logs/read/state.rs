@@ -1,14 +1,15 @@
 //! The last step of parsing logs: turns the [`super::variables`] beside each log into that server's state.
 //!
-//! A value is checked only against its own log here. [`crate::sim::explain::logs::start`] compares the servers.
+//! A value is checked only against its own row here. [`crate::sim::explain::logs::start`] compares the servers.
 
 use super::Refusal;
 use super::labels::{bare, term_in_label};
 use super::rows::Row;
 use super::tokens::is_blank;
-use super::variables::{Name, Variable};
+use super::variables::{Name, Variable, after_word};
 use crate::raft::ids::{Index, NodeId, Term};
-use crate::sim::explain::logs::given::{GivenState, GivenVote, Logs, TERM_MAX};
+use crate::sim::explain::logs::given::{GivenState, GivenVote, Logs, StatedLeader, TERM_MAX};
+use crate::sim::explain::logs::notation::SECOND_LEADER;
 use crate::sim::explain::logs::parse::quote;
 
 /// The words for "no value", besides those for an empty cell.
@@ -21,38 +22,62 @@ enum Unused {
     Contradicts(String),
 }
 
-/// Sets each server's state from the variables in its row, and returns notes for the user. Adds superfluous variables
-/// to `ignored`.
+/// Lets a word such as `down` after a log count like the remark `(down)`.
+pub(super) fn add_statuses_to_remarks(rows: &mut [Row]) -> Result<(), Refusal> {
+    if let Some(row) = rows.iter().filter(|row| has_word_leader(row)).nth(1) {
+        return Err(row.error(SECOND_LEADER));
+    }
+    for row in rows {
+        let statuses = row.variables.iter().filter(|variable| variable.name == Name::Status);
+        row.remarks.extend(statuses.map(|status| status.text.clone()));
+    }
+    Ok(())
+}
+
+fn has_word_leader(row: &Row) -> bool {
+    row.variables.iter().any(|variable| variable.text.eq_ignore_ascii_case("leader"))
+}
+
+/// Sets each server's state from the variables in its row. Adds superfluous variables to `ignored`.
 pub(super) fn assign(
     logs: &mut Logs,
     rows: &[&Row],
     counts_from_zero: bool,
     ignored: &mut Vec<String>,
-) -> Result<Vec<String>, Refusal> {
-    let mut notes = Vec::new();
+) -> Result<(), Refusal> {
     for (server, row) in logs.servers().zip(rows) {
         check_has_log(row)?;
         let mut state = GivenState::default();
         for variable in &row.variables {
+            if variable.stands_alone && row.label.is_none() {
+                let (text, name) = (quote(&variable.text), logs.name(server));
+                logs.reading_notes
+                    .push(format!("{text} has no log beside it, so it was given to {name}."));
+            }
             let reader = ValueReader { logs, server, counts_from_zero };
             match reader.read(variable, &mut state) {
                 Ok(()) => {}
                 Err(Unused::Superfluous) => ignored.push(variable.text.clone()),
-                Err(Unused::Contradicts(reason)) => notes.push(format!(
-                    "{}'s {} was ignored, because {reason}.",
-                    logs.name(server),
-                    quote(&variable.text)
-                )),
+                Err(Unused::Contradicts(reason)) => {
+                    logs.note_ignored(server, &variable.text, &reason);
+                }
             }
         }
-        if state.term.is_none() && logs.leader() != Some(server) {
-            let last_term = logs.log(server).last().term;
-            state.term = row.label.as_deref().and_then(term_in_label).filter(|it| *it >= last_term);
-        }
+        let last_term = logs.log(server).last().term;
+        let term_in_label = match logs.leader.as_mut().filter(|leader| leader.server == server) {
+            Some(leader) => leader.term.take_if(|term| *term < last_term),
+            None => row.label.as_deref().and_then(term_in_label),
+        };
+        state.term = state.term.or(term_in_label);
         logs.servers[server.slot()].state = state;
+        let term = row.variables.iter().find(|variable| variable.is_term());
+        let commit = row.variables.iter().find(|variable| variable.name == Name::CommitIndex);
+        logs.drop_values_of(server, term.map(|it| &*it.text), commit.map(|it| &*it.text));
     }
-    infer_leader_term(logs);
-    Ok(notes)
+    if let Some(leader) = logs.leader() {
+        complete_leader_term(logs, leader, rows[leader.slot()]);
+    }
+    Ok(())
 }
 
 /// Rejects `S1: Term 2`, which could mean either one entry, or the current term of a server with an empty log.
@@ -61,18 +86,27 @@ fn check_has_log(row: &Row) -> Result<(), Refusal> {
         |variable: &Variable| variable.name == Name::Term && !variable.text.contains('=');
     let is_unclear =
         row.is_blank() && !row.variables.is_empty() && row.variables.iter().all(may_be_entry);
-    if is_unclear { Err(row.unreadable()) } else { Ok(()) }
+    if is_unclear { Err(row.unreadable(&row.variables[0].text)) } else { Ok(()) }
 }
 
-/// If the leader's term is not given, uses the term in which it got votes, provided that all entries are from lower
-/// terms.
-fn infer_leader_term(logs: &mut Logs) {
+/// Makes the leader's term its current term, as `leader term=4` does, if the text has any other values. If the term is
+/// not given, uses the one in which the leader got votes, provided that all entries are from lower terms.
+fn complete_leader_term(logs: &mut Logs, server: NodeId, row: &Row) {
+    if !logs.has_state() || logs.log(server).dropped.term.is_some() {
+        return;
+    }
     let last_term = logs.servers.iter().map(|log| log.last().term).max();
-    let Some(leader) = logs.leader.as_mut().filter(|leader| leader.term.is_none()) else { return };
-    let voters =
-        logs.servers.iter().filter(|log| log.state.vote == Some(GivenVote::For(leader.server)));
-    let term = voters.filter_map(|log| log.state.term).max();
-    leader.term = term.filter(|term| Some(*term) > last_term && *term <= TERM_MAX.next());
+    let voters = logs.servers.iter().filter(|log| log.state.vote == Some(GivenVote::For(server)));
+    // The strict notation leaves the term open, and its word must mean the same here.
+    let is_open = has_word_leader(row) || logs.log(server).state.term.is_some();
+    let voted_term = voters
+        .filter_map(|log| log.state.term)
+        .max()
+        .filter(|term| !is_open && Some(*term) > last_term && *term <= TERM_MAX.next());
+    let term = logs.leader_term().or(voted_term);
+    logs.leader = Some(StatedLeader { server, term });
+    let state = &mut logs.servers[server.slot()].state;
+    state.term = state.term.or(term);
 }
 
 #[derive(Clone, Copy)]
@@ -89,8 +123,9 @@ impl ValueReader<'_> {
                 Some(term) => set_once(&mut state.term, term),
                 None => Ok(()),
             },
-            Name::VotedFor => set_once(&mut state.vote, self.vote(&variable.value)?),
+            Name::VotedFor => set_once(&mut state.vote, self.vote(variable)?),
             Name::CommitIndex => set_once(&mut state.commit_index, self.commit_index(variable)?),
+            Name::Status => Ok(()),
             Name::Other | Name::Progress => Err(Unused::Superfluous),
         }
     }
@@ -103,21 +138,19 @@ impl ValueReader<'_> {
         if led_term == Some(term) && variable.is_term_in_remark() {
             return Ok(None);
         }
-        let last_term = self.logs.log(self.server).last().term;
-        if term < last_term {
-            return Err(Unused::Contradicts(format!("its log has an entry from term {last_term}")));
-        }
         match led_term.filter(|led_term| *led_term != term) {
             Some(led_term) => Err(Unused::Contradicts(format!("it leads term {led_term}"))),
             None => Ok(Some(term)),
         }
     }
 
-    fn vote(self, value: &str) -> Result<GivenVote, Unused> {
+    fn vote(self, variable: &Variable) -> Result<GivenVote, Unused> {
+        let value = variable.value.as_str();
         if is_null(value) {
             return Ok(GivenVote::Nobody);
         }
-        match self.server_called(value) {
+        let is_strict = after_word(&variable.text, "vote=").is_some();
+        match self.logs.server_for(value).filter(|_| is_strict).or(self.server_called(value)) {
             Some(server) => Ok(GivenVote::For(server)),
             None if value == "0" => Ok(GivenVote::Nobody),
             None if value == "?" => Err(Unused::Superfluous),
@@ -158,12 +191,7 @@ impl ValueReader<'_> {
             return Ok(Index::ZERO);
         }
         let number = variable.number().ok_or(Unused::Superfluous)?;
-        let index = Index(number + u64::from(self.counts_from_zero));
-        match self.logs.log(self.server).last().index {
-            last if index <= last => Ok(index),
-            Index::ZERO => Err(Unused::Contradicts("its log is empty".to_owned())),
-            last => Err(Unused::Contradicts(format!("its log ends at #{last}"))),
-        }
+        Ok(Index(number + u64::from(self.counts_from_zero)))
     }
 }
 

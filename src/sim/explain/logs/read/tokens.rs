@@ -30,6 +30,10 @@ impl Token {
     pub(super) fn word(&self) -> Option<&str> {
         if let Self::Word(word) = self { Some(word) } else { None }
     }
+
+    pub(super) fn is_variables(&self) -> bool {
+        matches!(self, Self::Remark(remark) if remark.chars().all(is_marker))
+    }
 }
 
 pub(super) fn is_number(word: &str) -> bool {
@@ -139,7 +143,9 @@ fn remark<'a>(text: &'a str, previous: &Token) -> Option<&'a str> {
         Token::Cell('|') => {
             has_words
                 && !may_be_entry
-                && text[words.len() + 1..].trim_matches([' ', '|']).is_empty()
+                && text[words.len() + 1..]
+                    .trim_matches(|it| " |".contains(it) || is_marker(it))
+                    .is_empty()
         }
         _ => false,
     };

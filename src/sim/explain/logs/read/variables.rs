@@ -1,11 +1,17 @@
 //! Finds the variables of Figure 2 that exams print beside a log, such as `commitIndex=3` or `voted for S2`.
 //!
+//! It also finds the strict notation's words for a server's state, such as `commit=3` and `down`.
+//!
 //! Their values look like terms, labels and commands. So each variable is replaced by one marker character before the
 //! line is split, and the later steps treat the marker as a remark. [`super::state`] gives the values their meaning.
 
+use super::LINE_ENDS;
 use super::labels::{SERVER_NOUNS, bare, is_role, is_server_id};
-use super::lines::{CLOSING, OPENING};
+use super::lines::{CLOSING, OPENING, split_remark};
+use super::rows::{ROLE_KEYS, is_lone_command};
 use super::tokens::{is_blank, is_number, starts_with_digit, term_digits};
+use crate::sim::explain::logs::notation::is_own_word;
+use std::collections::BTreeSet;
 
 /// The marker of the first variable. Markers are characters from Unicode's private use planes.
 const FIRST_MARKER: u32 = 0xF_0000;
@@ -16,6 +22,7 @@ const SPAN_BYTES_MAX: usize = 400;
 const VARIABLES_MAX: usize = 200;
 /// These words can stand beside a variable without making it part of a sentence.
 const CONNECTIVES: [&str; 5] = ["and", "with", "has", "already", "log"];
+const STATUSES: [&str; 3] = ["leader", "down", "paused"];
 const OPERATORS: [&str; 6] = ["==", ":=", "=", ":", "<-", "->"];
 const SEPARATORS: [char; 5] = [' ', '\t', ',', ';', '|'];
 
@@ -26,6 +33,8 @@ pub(super) enum Name {
     CurrentTerm,
     VotedFor,
     CommitIndex,
+    /// `leader`, `down` or `paused` after a log. It has no value.
+    Status,
     /// `lastApplied`, or an argument of an RPC.
     Other,
     /// `nextIndex` or `matchIndex`, which have a value for each server.
@@ -56,7 +65,9 @@ pub(super) struct Variable {
     pub(super) value: String,
     /// The name and the value as they were written.
     pub(super) text: String,
-    pub(super) is_in_brackets: bool,
+    is_in_brackets: bool,
+    /// Whether it begins a row that has only variables.
+    pub(super) stands_alone: bool,
     marker: char,
 }
 
@@ -69,35 +80,71 @@ impl Variable {
         matches!(self.name, Name::Term | Name::CurrentTerm)
     }
 
+    pub(super) fn is_strict_term(&self) -> bool {
+        self.name == Name::Term && self.text.contains('=') && !self.is_in_brackets
+    }
+
     /// Whether it is written like the term in `(leader, term 4)`.
     pub(super) fn is_term_in_remark(&self) -> bool {
         self.name == Name::Term && self.is_in_brackets
     }
 }
 
+/// A variable's name, its value, and the text after it.
+type Match<'a> = (Name, &'a str, &'a str);
+
+/// The kinds of variables, in the order in which they are replaced. The less clear a name is, the more it depends on
+/// the text that remains around it.
+#[derive(Clone, Copy)]
+enum Pass {
+    LongNames,
+    StrictWords,
+    BareTerms,
+}
+
 /// The variables of one text.
-#[derive(Default)]
 pub(super) struct Variables {
+    /// The words of the text in lower case, among which are the servers' names.
+    words: BTreeSet<String>,
+    has_one_line: bool,
     pub(super) found: Vec<Variable>,
     /// Whether [`Name::Term`] is looked for.
     includes_bare_terms: bool,
 }
 
 impl Variables {
-    pub(super) fn with_bare_terms() -> Self {
-        Self { found: Vec::new(), includes_bare_terms: true }
+    pub(super) fn new(text: &str, includes_bare_terms: bool) -> Self {
+        let words =
+            text.split(|character: char| !character.is_alphanumeric() && !"=_".contains(character));
+        Self {
+            words: words.map(str::to_lowercase).collect(),
+            has_one_line: !text.trim().contains(LINE_ENDS),
+            found: Vec::new(),
+            includes_bare_terms,
+        }
     }
 
     /// Replaces the variables in a line by markers. `is_in_list` if an earlier line has left a bracket open.
     pub(super) fn extract(&mut self, line: &str, is_in_list: bool) -> String {
-        let line = self.replace(&line.replace(is_marker, "?"), |name| name != Name::Term);
-        if is_in_list || !self.includes_bare_terms {
+        let mut line = self.replace(&line.replace(is_marker, "?"), Pass::LongNames);
+        if is_in_list {
             return line;
         }
-        self.replace(&line, |name| name == Name::Term)
+        line = self.replace(&line, Pass::StrictWords);
+        if self.includes_bare_terms {
+            line = self.replace(&line, Pass::BareTerms);
+        }
+        for row in line.split(['/', ';']).filter(|row| has_only_markers(row)) {
+            let marker = row.chars().find(|character| is_marker(*character));
+            for variable in self.found.iter_mut().filter(|it| Some(it.marker) == marker) {
+                variable.stands_alone = true;
+            }
+        }
+        line
     }
 
-    fn replace(&mut self, line: &str, is_wanted: impl Fn(Name) -> bool) -> String {
+    fn replace(&mut self, line: &str, pass: Pass) -> String {
+        let remark_length = line.len() - split_remark(line).0.len();
         let mut replaced = String::new();
         // The positions in `replaced` just after each bracket that is still open.
         let mut open_brackets = Vec::new();
@@ -107,10 +154,21 @@ impl Variables {
                 return replaced + rest;
             }
             let is_in_brackets = !open_brackets.is_empty();
-            let found = variable_at(&replaced, rest, is_in_brackets).filter(|(name, _, after)| {
-                is_wanted(*name)
-                    && (*name != Name::Term || is_current_term(&replaced, after, &open_brackets))
-            });
+            let found = match pass {
+                _ if !is_start_of_word(&replaced) => None,
+                // After a log, `leader commit=2` is two strict words, and not `leaderCommit`.
+                Pass::LongNames if status_at(&replaced, rest, self.has_one_line).is_some() => None,
+                Pass::LongNames => variable_at(&replaced, rest, is_in_brackets)
+                    .filter(|(name, ..)| *name != Name::Term),
+                Pass::StrictWords => status_at(&replaced, rest, self.has_one_line)
+                    .filter(|_| !is_in_brackets && rest.len() > remark_length)
+                    .or_else(|| self.strict_value_at(&replaced, rest, &open_brackets)),
+                Pass::BareTerms => {
+                    variable_at(&replaced, rest, is_in_brackets).filter(|(name, _, after)| {
+                        *name == Name::Term && is_current_term(&replaced, after, &open_brackets)
+                    })
+                }
+            };
             let marker = u32::try_from(self.found.len())
                 .ok()
                 .and_then(|count| char::from_u32(FIRST_MARKER + count));
@@ -118,7 +176,14 @@ impl Variables {
                 let text = rest[..rest.len() - after.len()].trim_end().to_owned();
                 rest = push_marker(&mut replaced, marker, text.chars().count(), after);
                 let value = value.to_owned();
-                self.found.push(Variable { name, value, text, is_in_brackets, marker });
+                self.found.push(Variable {
+                    name,
+                    value,
+                    text,
+                    is_in_brackets,
+                    stands_alone: false,
+                    marker,
+                });
                 continue;
             }
             replaced.push(first);
@@ -130,6 +195,33 @@ impl Variables {
             rest = &rest[first.len_utf8()..];
         }
         replaced
+    }
+
+    /// Like [`variable_at`], for `vote=s2` and `commit=1`, which could also be the commands of entries.
+    fn strict_value_at<'a>(
+        &self,
+        before: &str,
+        text: &'a str,
+        open_brackets: &[usize],
+    ) -> Option<Match<'a>> {
+        let after_key =
+            |key| Some(after_word(text, key)?.trim_start().strip_prefix('=')?.trim_start());
+        let (name, (value, after)) = if let Some(rest) = after_key("vote") {
+            (Name::VotedFor, rest.split_at(server_length(rest, !open_brackets.is_empty())))
+        } else {
+            let rest = after_key("commit")?;
+            (Name::CommitIndex, rest.split_at(first_word(rest).len()))
+        };
+        let is_vote = is_server_id(value) || is_blank(value) || self.words.contains(&bare(value));
+        let is_value = value.contains(char::is_numeric) || (name == Name::VotedFor && is_vote);
+        let is_in_entry = match open_brackets {
+            [] => is_command(before, after),
+            [start] => before[*start..]
+                .split(SEPARATORS)
+                .any(|word| is_other_command(word) || starts_with_digit(word)),
+            _ => true,
+        };
+        (is_value && !is_in_entry).then_some((name, value, after))
     }
 
     /// Removes the markers from remarks, and returns their variables.
@@ -150,7 +242,7 @@ impl Variables {
     }
 
     pub(super) fn unused<'a>(&self, used: impl Iterator<Item = &'a Variable>) -> Vec<String> {
-        let used: std::collections::BTreeSet<_> = used.map(|variable| variable.marker).collect();
+        let used: BTreeSet<_> = used.map(|variable| variable.marker).collect();
         let unused = self.found.iter().filter(|variable| !used.contains(&variable.marker));
         unused.map(|variable| variable.text.clone()).collect()
     }
@@ -164,11 +256,13 @@ pub(super) fn is_marker(character: char) -> bool {
     u32::from(character) >= FIRST_MARKER
 }
 
-/// Whether a text consists of at least one marker, and otherwise only of separators and parentheses.
+/// Whether a text consists of at least one marker, and otherwise only of separators and parentheses around it.
+/// Empty parentheses are a log.
 pub(super) fn has_only_markers(text: &str) -> bool {
     let is_filler = |character| SEPARATORS.contains(&character) || "()".contains(character);
     text.chars().all(|character| is_marker(character) || is_filler(character))
         && text.contains(is_marker)
+        && !text.replace(' ', "").contains("()")
 }
 
 /// The length of the marker at the start of a text, or of brackets that hold only markers.
@@ -201,18 +295,70 @@ fn push_marker<'a>(line: &mut String, marker: char, width: usize, after: &'a str
     after
 }
 
-/// The name and the value of the variable at the start of `text`, and the text after it.
-fn variable_at<'a>(
-    before: &str,
-    text: &'a str,
-    is_in_brackets: bool,
-) -> Option<(Name, &'a str, &'a str)> {
-    // In `2:term=3`, `term=3` is the entry's command, not a variable.
-    let is_command =
+/// Whether a variable can follow this text. In `2:term=3`, `term=3` is the entry's command.
+fn is_start_of_word(before: &str) -> bool {
+    let follows_term =
         before.strip_suffix(':').is_some_and(|before| term_digits(last_word(before)).is_some());
-    if is_command || before.ends_with(|last: char| last.is_alphanumeric() || "_=".contains(last)) {
+    !follows_term && !before.ends_with(|last: char| last.is_alphanumeric() || "_=".contains(last))
+}
+
+fn is_other_command(word: &str) -> bool {
+    is_lone_command(word) && !word.ends_with('=') && after_word(word, "term=").is_none()
+}
+
+/// Whether a word like `commit=1` between `before` and `after` is the command of an entry, as in `1 x=3 2 commit=1`.
+fn is_command(before: &str, after: &str) -> bool {
+    let mut words =
+        before.rsplit(|it| ends_word(it) && !":/".contains(it)).filter(|word| !word.is_empty());
+    let is_term = |word: &str| term_digits(word.trim_end_matches(':')).is_some();
+    let follows_term = words.next().is_some_and(is_term);
+    let earlier = words.next().unwrap_or_default();
+    let next = after.trim_start_matches([' ', ',', '(', '[']);
+    follows_term && (is_other_command(earlier) || (!is_term(earlier) && starts_with_digit(next)))
+}
+
+/// Like [`variable_at`], for `leader`, `down` or `paused` after a log. Elsewhere, such a word is part of a label.
+fn status_at<'a>(before: &str, text: &'a str, is_only_line: bool) -> Option<Match<'a>> {
+    let (status, after) = STATUSES.iter().find_map(|it| Some((*it, after_word(text, it)?)))?;
+    if !first_word(after).is_empty() {
         return None;
     }
+    let log = before.trim_end_matches(|last| " \t,|".contains(last) || is_marker(last));
+    // In a text of one line, a bar separates logs, so the word after it is a label.
+    if is_only_line && before[log.len()..].contains('|') {
+        return None;
+    }
+    let last = log.rsplit(|it| ends_word(it) && it != ':').next().unwrap_or(log);
+    let follows_log = if let Some((key, _)) = last.split_once(':') {
+        !ROLE_KEYS.contains(&bare(key).as_str())
+    } else {
+        let is_value = last.contains(char::is_numeric) || last.trim_end_matches('=').contains('=');
+        log.ends_with(CLOSING)
+            || is_value
+            || is_blank(last)
+            || is_server_id(last)
+            || is_own_word(last)
+    };
+    let rest = after.trim_start_matches(|first| first == ' ' || is_marker(first));
+    let next = first_word(rest);
+    let begins_label = match rest.chars().next() {
+        Some(':' | '[' | '=') => true,
+        Some('(') => up_to_closing(&rest[1..]).is_some_and(|inner| {
+            inner.is_empty() || starts_with_digit(inner) || rest[inner.len() + 2..].starts_with(':')
+        }),
+        _ if is_server_id(next) => status == "leader",
+        _ => {
+            !(next.is_empty()
+                || is_own_word(next)
+                || after_word(next, "term=").is_some()
+                || ["<-", "#"].contains(&next))
+        }
+    };
+    (follows_log && !begins_label).then_some((Name::Status, "", after))
+}
+
+/// The variable at the start of `text`.
+fn variable_at<'a>(before: &str, text: &'a str, is_in_brackets: bool) -> Option<Match<'a>> {
     let (name, mut rest) = name_at(text)?;
     if name == Name::Progress {
         rest = without_subscript(rest);
