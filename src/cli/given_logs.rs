@@ -35,15 +35,19 @@ pub fn read(argument: &OsStr) -> Result<Logs> {
 /// Joins the arguments of `explain`. Usually the shell has split one text, but `"1 1 2" "1 1" 1` are three logs.
 pub fn join(arguments: &[OsString]) -> OsString {
     let texts: Vec<_> = arguments.iter().map(|argument| argument.to_string_lossy()).collect();
-    let are_logs = |separator: &&str| {
+    let count = |text: &str| Logs::parse(text).map_or(0, |logs| logs.labels().len());
+    // Logs that are written alike stay apart even if that is an error, because spaces would make one log of them.
+    let are_logs = texts.iter().all(|text| count(text) == 1 || text.trim().is_empty())
+        && texts.windows(2).all(|pair| pair[0].contains(": ") == pair[1].contains(": "));
+    let fits = |separator: &&str| {
         texts.iter().any(|text| text.trim().contains(' '))
-            && Logs::parse(&texts.join(separator))
-                .is_ok_and(|logs| logs.labels().len() == texts.len())
+            && (are_logs || count(&texts.join(separator)) == texts.len())
             && texts.iter().all(|text| !text.trim_end().ends_with([':', ',']))
     };
-    // Join with `;`, so that the reading is shown as a guess. State words such as `vote=` need the strict `/`.
-    let has_state = texts.iter().any(|text| text.contains(" vote=") || text.contains(" commit="));
-    let separator = [" ; ", " / "].into_iter().skip(has_state.into()).find(are_logs);
+    // With `;`, the reading is shown as a guess. State words show that the text is meant to be strict.
+    let state_words = [" leader", " down", " paused", " term=", " vote=", " commit="];
+    let has_state = state_words.iter().any(|word| texts.join(" ").to_lowercase().contains(word));
+    let separator = [" ; ", " / "].into_iter().skip(has_state.into()).find(fits);
     arguments.join(OsStr::new(separator.unwrap_or(" ")))
 }
 
