@@ -9,6 +9,7 @@ mod live;
 mod notation;
 mod presets;
 mod reading;
+mod reading_properties;
 mod repair;
 mod state;
 

@@ -33,7 +33,7 @@ fn any_other_reading_begins_with_what_was_read() {
         ("4 4,4,-", "3 logs: 4 4 / 4 / -."),
         (r#"["1 1 2", "1 1", "1"]"#, "3 logs: 1 1 2 / 1 1 / 1."),
         ("A: (1) x=3 (1) y=2 / B: (1) x=4", "2 logs: A: 1:x=3 1:y=2 / B: 1:x=4."),
-        ("A: 1,2 commit=2 / B: 1 (crashed, restarted)", "2 logs: A: 1 2 / B: 1."),
+        ("A: 1,2 commit=2 / B: 1 (crashed, restarted)", "2 logs: A: 1 2 commit=2 / B: 1."),
         ("S2: 3:x=\"1\" / S1: -", "2 logs: S1: - / S2: 3:x=1."),
         ("1:t=1 2:t=1", "1 log"),
         ("11 leader / 1", "2 logs: [11] leader / 1."),
@@ -57,13 +57,18 @@ fn any_other_reading_begins_with_what_was_read() {
 
 #[test]
 fn a_refusal_quotes_the_line_and_shows_the_notation() {
-    for text in ["1₁ 1₂ 2₃", "(((", "[", "A: [1:SET k=4, 1:SET m=5]", "A[term=2, log=[1,2]]"]
-    {
+    for (text, cause) in [
+        ("1₁ 1₂ 2₃", " at `1₁`"),
+        ("(((", ": a bracket is not closed"),
+        ("[", ": a bracket is not closed"),
+        ("A: [1:SET k=4, 1:SET m=5]", " at `k=4`"),
+        ("A[term=2, log=[1,2]]", " at `term=2`"),
+    ] {
         let error = Logs::parse(text).expect_err(text).to_string();
         assert_eq!(
             error,
             format!(
-                "line 1: cannot read `{text}`; write logs like `A: 1 1 2 leader / B: 1 / C: - down / split AB|C`"
+                "line 1: cannot read `{text}`{cause}; write logs like `A: 1 1 2 leader / B: 1 / C: - down / split AB|C`"
             )
         );
     }
@@ -131,10 +136,9 @@ fn one_wrong_character_gives_an_error_a_guess_or_what_the_notation_says() {
 #[test]
 fn a_mistake_beside_state_words_is_named() {
     for (text, reason) in [
-        ("S2: 1 down / S1: 1", "in the order of their numbers"),
         ("S1: 1 leader / S3: 1", "list every server"),
-        ("S1: 1 leader / S2-S5: 1", "plain name"),
-        ("index: 1 2\nA: 1 leader", "plain name"),
+        ("A: 1 leader / A: 1", "the same label"),
+        ("1 down 2 / 1", "the entries come before"),
         ("1 ledaer / 1 down", "`ledaer`"),
         ("1 / 1 / split 1|3", "servers that exist"),
     ] {

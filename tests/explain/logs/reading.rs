@@ -268,7 +268,7 @@ fn a_label_or_a_remark_states_the_leader_and_its_term() {
 
 #[test]
 fn an_error_names_the_line_and_the_cause() {
-    // The notation directly follows the quoted line.
+    // The notation directly follows the quoted line or word.
     const NO_REASON: &str = "`; write logs like `A: 1 1 2 leader / B: 1 / C: - down / split AB|C`";
     let too_long = format!("1\n{}", "1 ".repeat(101));
     let cases = [
@@ -321,9 +321,9 @@ fn an_error_names_the_line_and_the_cause() {
         ("s1: 1\n\nS1: 2", 3, "the same label"),
         ("s1: 1\ns3: 1", 2, "list every server"),
         ("follower 1 1 1\nfollower 2 1", 1, "its name or a term"),
-        ("[1] [1] [2]", 1, NO_REASON),
+        ("[1] [1] [2]", 1, "brackets must enclose"),
         ("s1: (1,1) (2,1,1)", 1, NO_REASON),
-        ("1) 1 1\n2) 1", 1, NO_REASON),
+        ("1) 1 1\n2) 1", 1, "brackets must enclose"),
         ("0 1 1 / 0 1", 1, "terms start at 1"),
         ("1 1 2\n112", 2, "above the highest term, 99"),
         ("1 99999999999999999999999", 1, "above the highest term"),
