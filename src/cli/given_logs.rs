@@ -36,7 +36,7 @@ pub fn read(argument: &OsStr) -> Result<Logs> {
 pub fn join(arguments: &[OsString]) -> OsString {
     let texts: Vec<_> = arguments.iter().map(|argument| argument.to_string_lossy()).collect();
     let count = |text: &str| Logs::parse(text).map_or(0, |logs| logs.labels().len());
-    // Logs that are written alike stay apart even if that is an error, because spaces would make one log of them.
+    // If each argument is one log, keep them separate even if the result is invalid. Spaces would make one log of them.
     let are_logs = texts.iter().all(|text| count(text) == 1 || text.trim().is_empty())
         && texts.windows(2).all(|pair| pair[0].contains(": ") == pair[1].contains(": "));
     let fits = |separator: &&str| {

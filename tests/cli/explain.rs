@@ -29,7 +29,7 @@ Which entries are safe?
   #1 (term 1)  safe: every future leader will have it
   #2 (term 2)  can be lost: B can win without it
 
-This assumes ";
+The answers about elections and entries assume ";
     let ran = run(&["explain", "A: 1 2 / B: 1 / C: -"]);
     assert!(ran.code == 0 && ran.out.starts_with(expected), "{}{}", ran.out, ran.err);
 }
@@ -41,6 +41,7 @@ fn json_has_the_answers_or_only_the_reason() {
         "why": "These logs can occur, by term 1.", "earliest_term": 1, "searched_to_term": null, "can_win": ["s1", "s2"],
         "entries": [{"index": 1, "term": 1, "safe": "yes"}, {"index": 2, "term": 1, "safe": "no"}],
         "can_win_now": ["s1", "s2"], "will_be_lost": [],
+        "state_occurs": "yes", "state_why": "These logs can occur, by term 1.",
     });
     assert_eq!(json_of("1 1 / 1 / -"), expected);
     let faulty = json_of("1 / 2 / 2 / 3 down / -");
@@ -161,16 +162,17 @@ fn impossible_presets_run_with_a_warning_unless_a_rule_is_off() {
 #[test]
 fn a_chosen_leader_gets_its_repair() {
     let expected = "How does s1 repair the other logs?
-Now assume that s1 has just won term 4. nextIndex starts at 5, and goes back by one.
+If s1 were elected in term 4, nextIndex would start at 5, and go back by one.
   s2  rejects prevLogIndex 4; accepts 3        appends #4
   s3  rejects prevLogIndex 4, 3; accepts 2     deletes #3, appends #3-4
   s4  rejects prevLogIndex 4, 3, 2; accepts 1  appends #2-4
   s5  rejects prevLogIndex 4, 3; accepts 2     deletes #3-4, appends #3-4
 Going back by a whole term takes fewer rejections: 1 for s4, 1 for s5.
 s1 cannot commit #1-4 by counting copies: it first needs an entry from its own term.
-";
+
+The answers about elections and entries assume ";
     let ran = run(&["explain", "--leader", "s1", LOGS]);
-    assert!(ran.code == 0 && ran.out.ends_with(expected), "{}{}", ran.out, ran.err);
+    assert!(ran.code == 0 && ran.out.contains(expected), "{}{}", ran.out, ran.err);
 }
 
 #[test]
@@ -225,4 +227,25 @@ fn an_unreadable_file_gets_its_cause() {
         let ran = run(&["explain", &folder.path_string(file)]);
         assert!(ran.code == 2 && ran.err.contains(cause), "{}", ran.err);
     }
+}
+
+#[test]
+fn json_judges_the_state_apart_from_the_logs_and_allows_for_a_stale_leader() {
+    let json = json_of("1 term=1 vote=none / - term=1 vote=none / - term=0 vote=none");
+    assert_eq!((json["occurs"].as_str(), json["state_occurs"].as_str()), (Some("yes"), Some("no")));
+    let json = json_of("1 1 leader term=3 vote=s1 / 1 2 term=4 vote=s2 / 1 2 term=4 vote=s2");
+    assert_eq!(json["state_occurs"], "yes");
+    assert_eq!(json["will_be_lost"], serde_json::json!([]));
+    assert_eq!(json["entries"][2], serde_json::json!({"index": 2, "term": 2, "safe": "no"}));
+}
+
+#[test]
+fn an_alarm_of_run_names_an_impossible_start() {
+    let play = b"cluster 3; set noop off; preset s1 log=[1]; preset s3 term=0; elect s3; tick 3; submit s3 a=b";
+    let text = run_with(&["run", "-"], play).out;
+    assert!(
+        text.contains("the starting state may be the cause") && !text.contains("all rules on"),
+        "{text}"
+    );
+    assert!(run_with(&["run", "--json", "-"], play).out.contains(r#""start":"impossible""#));
 }

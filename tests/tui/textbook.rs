@@ -50,7 +50,7 @@ fn a_change_of_mode_keeps_the_given_state_and_its_answers() {
     window.line("logs Ann (leader, term 4): 1 4 commitIndex=1 / Bob: 1 2 / Cy: 1 votedFor=Ann");
     let presets = window.app.simulation.setup().presets.clone();
     for (line, has_noop) in [("textbook off", true), ("textbook", false)] {
-        window.keys("Esc s s s").line(line).sees("These logs can occur");
+        window.keys("Esc s s s").line(line).sees("This state can occur");
         assert_eq!(window.app.simulation.setup().node.noop, has_noop);
         assert_eq!(window.app.simulation.setup().presets, presets);
         assert_eq!(window.leader(), NodeId(1));

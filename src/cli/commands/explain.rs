@@ -30,12 +30,13 @@ records! {
         of `repairs` has `server`, `agrees_to` (the prevLogIndex that it accepts), the counts `rejections` and \
         `rejections_by_term`, and the indexes `deletes`, `appends` and `deletes_later` (once the leader appends an entry). \
         `can_win_now` is like `can_win`, but respects the given crashes and cuts. `will_be_lost` has the `index` and `term` \
-        of each entry that no future leader can have. `notes` is added if the text gives a server's state, or is not in the \
-        strict notation.",
+        of each entry that no future leader can have. `will_be_lost` and `safe` allow for what a stale leader can still do. `occurs` is \
+        about the logs alone, and `state_occurs` and `state_why` also judge the given terms, votes, commit indexes and leader. \
+        `notes` is added if a given value is ignored, or the text is not in the strict notation.",
     struct LogsLine<'a> {
         logs: Vec<Vec<u64>>, labels: Vec<Option<&'a str>>, occurs: &'a str, why: &'a str, earliest_term: Option<u64>,
         searched_to_term: Option<u64>, can_win: Option<Vec<String>>, entries: Option<Vec<EntryAnswer>>,
-        can_win_now: Option<Vec<String>>, will_be_lost: Option<Vec<Value>>,
+        can_win_now: Option<Vec<String>>, will_be_lost: Option<Vec<Value>>, state_occurs: &'a str, state_why: &'a str,
         #[serde(skip_serializing_if = "Option::is_none")] larger_cluster: Option<usize>,
         #[serde(skip_serializing_if = "Option::is_none")] leader: Option<Value>,
         #[serde(skip_serializing_if = "Option::is_none")] repairs: Option<Vec<Value>>,
@@ -200,8 +201,6 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
             "To see who can win and what is safe, add the other logs. Write `-` for an empty one.",
         );
     }
-    out.line("");
-    paragraph("", answers.assumptions(), out);
     if let Some(repair) = repair.filter(|_| !starts_with_repair) {
         out.line("");
         out.line(&repair.question);
@@ -210,6 +209,8 @@ fn print_text(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         }
         print_repair(answers.logs(), repair, out);
     }
+    out.line("");
+    paragraph("", answers.assumptions(), out);
 }
 
 fn print_repair(logs: &Logs, repair: &Repair, out: &mut Output) {
@@ -242,6 +243,7 @@ fn follower_json(repair: &FollowerRepair) -> Value {
 
 fn print_json(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
     let rows = answers.rows();
+    let rows_in_state = answers.rows_in_state();
     let winners = |rows: &[Row]| {
         let winners = rows.iter().filter_map(|row| match row.subject {
             Subject::Election(server) if row.verdict == Verdict::Yes => Some(server.to_string()),
@@ -251,7 +253,7 @@ fn print_json(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
     };
     let mut entries = Vec::new();
     let mut will_be_lost = Vec::new();
-    for row in &rows {
+    for row in &rows_in_state {
         let Subject::Entries(Term(term), first, last) = row.subject else { continue };
         for index in first.0..=last.0 {
             entries.push(EntryAnswer { index, term, safe: row.verdict.word() });
@@ -269,7 +271,9 @@ fn print_json(answers: &Answers, repair: Option<&Repair>, out: &mut Output) {
         earliest_term: answers.earliest_term().map(|term| term.0),
         searched_to_term: answers.term_bound().map(|term| term.0),
         can_win: is_possible.then(|| winners(&rows)),
-        can_win_now: is_possible.then(|| winners(&answers.rows_in_state())),
+        can_win_now: is_possible.then(|| winners(&rows_in_state)),
+        state_occurs: rows_in_state[0].verdict.word(),
+        state_why: &rows_in_state[0].text,
         will_be_lost: is_possible.then_some(will_be_lost),
         entries: if is_possible { Some(entries) } else { None },
         larger_cluster: answers.larger_cluster(),

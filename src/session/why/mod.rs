@@ -230,5 +230,5 @@ fn cluster_summary(facts: &Facts<'_>) -> String {
 pub(super) fn facts_of(run: &Run) -> Facts<'_> {
     let (through, logs) = run.checker().committed(run.view());
     Facts::of(run.view(), Committed { through, logs })
-        .with_guarantees(run.checker().has_guarantees())
+        .with_guarantees(run.checker().has_guarantees(), run.checker().start_doubt())
 }

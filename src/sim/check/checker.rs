@@ -17,6 +17,7 @@ use super::node_model::{KnownHashes, NodeModel, last_common_index};
 use super::violation::{DiskLosses, Violation, describe_log};
 use crate::raft::ids::{Index, NodeId, NodeMap, NodeSet, Term};
 use crate::raft::log::{HardState, LogPosition};
+use crate::raft::node::rules::StartDoubt;
 use crate::raft::node::{Event, Rules, SaveNumber};
 use crate::sim::cluster::event::{ClusterEvent, CrashKind, Fact};
 use crate::sim::cluster::{ClusterView, NodeView};
@@ -54,7 +55,8 @@ pub(super) struct EventContext<'a> {
 }
 
 impl Checker {
-    /// Starts checking a cluster that has just been set up. Its preset state is accepted without checks.
+    /// Starts checking a cluster that has just been set up. Its preset state is accepted without checks, so a
+    /// violation says that this state may be the cause.
     pub fn new(view: ClusterView<'_>) -> Self {
         let (mut chains, committed_log) = super::resume::hashes_from_snapshots(view);
         let ids = view.nodes().map(NodeView::id).collect();
@@ -75,6 +77,8 @@ impl Checker {
             rules: view.rules(),
             disk_losses: DiskLosses::default(),
         };
+        let has_presets = !view.setup().presets.is_empty() && !view.is_replay();
+        checker.rules.start_doubt = has_presets.then_some(StartDoubt::Unchecked);
         checker.presume_committed(view);
         if let Some(leader) = view.setup().preset_leader() {
             checker.nodes[leader.node].led_term = Some(leader.term);
@@ -235,6 +239,15 @@ impl Checker {
     /// Whether no rule has ever been off, no disk has lost synced data, and no invariant is violated.
     pub(crate) fn has_guarantees(&self) -> bool {
         self.rules.all_hold() && self.disk_losses == DiskLosses::default() && self.is_safe()
+    }
+
+    pub(crate) fn start_doubt(&self) -> Option<StartDoubt> {
+        self.rules.start_doubt
+    }
+
+    /// Records the result of checking the preset state.
+    pub(crate) fn set_start_doubt(&mut self, doubt: Option<StartDoubt>) {
+        self.rules.start_doubt = doubt;
     }
 
     /// The disk faults so far that lie outside Raft's fault model.

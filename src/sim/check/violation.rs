@@ -3,6 +3,7 @@
 use super::invariants::Invariant;
 use crate::raft::ids::{Index, NodeId, NodeSet, Tick};
 use crate::raft::node::Rules;
+use crate::raft::node::rules::StartDoubt;
 use crate::sim::cluster::event::EventId;
 use std::fmt;
 
@@ -40,6 +41,14 @@ impl Violation {
         self.rules.off()
     }
 
+    /// Returns `impossible` or `unchecked` if the state in which the run began may be the cause.
+    pub fn doubtful_start(&self) -> Option<&'static str> {
+        self.rules.start_doubt.map(|doubt| match doubt {
+            StartDoubt::Impossible => "impossible",
+            StartDoubt::Unchecked => "unchecked",
+        })
+    }
+
     /// `election-safety was violated at tick 12: s3 leads term 2, but s1 has led it before, while majority is off`.
     pub fn sentence(&self) -> String {
         format!(
@@ -51,7 +60,7 @@ impl Violation {
     }
 
     /// Names the faults that voided Raft's guarantees, such as `while majority is off, after s2 lost its disk`. If
-    /// there were none, returns `with all rules on`.
+    /// the run began in a state that is impossible or unchecked, says that too. Otherwise returns `with all rules on`.
     pub fn circumstances(&self) -> String {
         let DiskLosses { wiped, rotted } = self.outside;
         let mut clauses = Vec::new();
@@ -63,6 +72,13 @@ impl Violation {
         if !rotted.is_empty() {
             clauses.push(format!("after synced data on {} was damaged", rotted.listed()));
         }
+        clauses.extend(self.rules.start_doubt.map(|doubt| {
+            let fault = match doubt {
+                StartDoubt::Impossible => "cannot occur in Raft",
+                StartDoubt::Unchecked => "is not fully checked",
+            };
+            format!("and the starting state may be the cause, because it {fault}")
+        }));
         if clauses.is_empty() { "with all rules on".to_owned() } else { clauses.join(", ") }
     }
 

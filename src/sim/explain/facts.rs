@@ -9,6 +9,7 @@ use super::stores::StoreComparison;
 use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::{Entry, LogPosition, Members};
 use crate::raft::node::event::words::{entries, ticks};
+use crate::raft::node::rules::StartDoubt;
 use crate::raft::node::{Role, RuleName};
 use crate::raft::transport::{AppendOutcome, Envelope, Message};
 use crate::sim::cluster::{ClusterView, NodeView};
@@ -69,6 +70,7 @@ pub struct Facts<'a> {
     committed: Committed,
     /// Whether Raft's guarantees are known to apply to the whole run so far.
     pub(super) has_guarantees: bool,
+    pub(super) start_doubt: Option<StartDoubt>,
     /// Receives every claim: see [`Self::observed_by`].
     observer: Option<&'a (dyn Fn(Claim) + Sync)>,
 }
@@ -83,14 +85,20 @@ impl<'a> Facts<'a> {
             leader,
             committed,
             has_guarantees: false,
+            start_doubt: None,
             observer: None,
         }
     }
 
     /// Records whether Raft's guarantees apply: no rule was ever off, and no disk has failed. Only an observer of the
-    /// whole run can know that.
-    pub(crate) fn with_guarantees(self, has_guarantees: bool) -> Self {
-        Self { has_guarantees: has_guarantees && self.view.setup().disk_flaw.is_none(), ..self }
+    /// whole run can know that, and whether the run began in a possible state.
+    pub(crate) fn with_guarantees(
+        self,
+        has_guarantees: bool,
+        start_doubt: Option<StartDoubt>,
+    ) -> Self {
+        let has_guarantees = has_guarantees && self.view.setup().disk_flaw.is_none();
+        Self { has_guarantees, start_doubt, ..self }
     }
 
     /// Reports every claim made from these facts to `observer`.

@@ -16,6 +16,7 @@ use crate::sim::cluster::{
     Absence, Action, ActionError, Cluster, ClusterView, EventBuffer, NoEffect, Plan, PlanStatus,
     Setup, Step, StepOutcome,
 };
+use crate::sim::explain::logs::start_doubt;
 
 /// A cluster and its observers.
 #[derive(Clone, Debug)]
@@ -40,7 +41,10 @@ struct ActiveInstruction {
 impl Run {
     /// Starts a run on a new cluster.
     pub fn new(setup: Setup) -> Self {
-        Self::from_cluster(Cluster::new(setup))
+        let doubt = start_doubt(&setup);
+        let mut run = Self::from_cluster(Cluster::new(setup));
+        run.checker.set_start_doubt(doubt);
+        run
     }
 
     /// A run of a cluster in which nothing has happened yet.

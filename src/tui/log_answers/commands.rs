@@ -28,6 +28,8 @@ pub(crate) enum Command {
 pub(crate) enum Request {
     /// Opens the play with this text as a new run, with a server selected.
     Play(String, Option<NodeId>),
+    /// Heals the network of the open run, so that the user can step through this follower's repair.
+    Repair(NodeId),
     Analyse(Logs),
     Say(String),
 }
@@ -57,11 +59,14 @@ impl AnswersPane {
     pub(crate) fn nothing_to_play(&self) -> Option<&'static str> {
         match self.selected() {
             Item::Shown(row) => match (row.subject, row.verdict) {
-                (Subject::Occurrence, Verdict::No | Verdict::Unknown) => {
+                (Subject::Occurrence, _) if !self.answers.has_origin() => {
                     Some("there is nothing to play: no run was found that produces these logs")
                 }
                 (Subject::Entries(..), Verdict::Yes) => {
                     Some("there is nothing to play: no run loses a safe entry")
+                }
+                (Subject::Entries(..), Verdict::Unknown) => {
+                    Some("there is nothing to play: no run was found that loses these entries")
                 }
                 _ => None,
             },
@@ -100,7 +105,11 @@ impl AnswersPane {
             Item::Follower(follower) => follower.server,
             Item::Conclusion(_) => return None,
         };
-        play(self.answers.repair_play(self.repair.as_ref()?.leader, follower), Some(follower))
+        let repair = self.repair.as_ref()?;
+        if repair.is_observed {
+            return Some(Request::Repair(follower));
+        }
+        play(self.answers.repair_play(repair.leader, follower), Some(follower))
     }
 
     fn go_forward(&mut self, canvas: Canvas<'_>) -> Option<Request> {

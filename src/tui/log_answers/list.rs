@@ -13,6 +13,7 @@ use ratatui::text::{Line, Span};
 
 /// The column for the cursor on the left, and a blank one on the right.
 const MARGINS: u16 = 2;
+const BRIEF_GUESS: &str = "Read as the logs above. The full reading follows the answers.";
 
 /// Where and how the pane is drawn.
 #[derive(Clone, Copy)]
@@ -28,6 +29,13 @@ struct LineOwner {
     item: usize,
     /// The line scrolls into view with the item, but is not highlighted with it.
     is_remark: bool,
+}
+
+/// If the first three answers do not fit, they use their brief texts, and the notes on the logs come after them.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Density {
+    Full,
+    Brief,
 }
 
 type Lines = Vec<(LineOwner, Line<'static>)>;
@@ -76,11 +84,24 @@ impl AnswersPane {
     /// the hidden question after them, but never so far that the cursor leaves the screen.
     fn scrolled_lines(&self, canvas: Canvas<'_>) -> Lines {
         let height = usize::from(canvas.area.height);
-        let mut lines = self.all_lines(canvas);
+        let items = self.items();
+        let mut lines = self.all_lines(canvas, Density::Full);
+        let is_needed = |(owner, line): &&(LineOwner, Line<'_>)| {
+            line.width() > 0 && items[owner.item].question() != Question::Repair
+        };
+        if lines.iter().filter(is_needed).count() > height {
+            lines = self.all_lines(canvas, Density::Brief);
+        }
+        let last = LineOwner { item: items.len() - 1, is_remark: true };
+        let assumptions =
+            wrap(self.answers.assumptions(), canvas.area.width.saturating_sub(MARGINS));
+        lines.push((last, Line::default()));
+        lines.extend(
+            assumptions.into_iter().map(|it| (last, Line::styled(it, canvas.theme.label()))),
+        );
         if lines.len() > height {
             lines.retain(|(_, line)| line.width() > 0);
         }
-        let items = self.items();
         let cursor = self.cursor();
         let mut next = cursor
             + items[cursor..].partition_point(|item| item.question() == items[cursor].question());
@@ -92,22 +113,22 @@ impl AnswersPane {
         lines.split_off(top)
     }
 
-    fn all_lines(&self, Canvas { theme, area }: Canvas<'_>) -> Lines {
+    fn all_lines(&self, Canvas { theme, area }: Canvas<'_>, density: Density) -> Lines {
         let width = area.width.saturating_sub(MARGINS);
         let paragraph = |owner: LineOwner, text: &str, style: Style| {
             wrap(text, width).into_iter().map(move |line| (owner, Line::styled(line, style)))
         };
         let items = self.items();
-        // `Answers::ASSUMPTIONS` says that there is no leader, so it must not follow the repair directly.
-        let repair_start = items
-            .iter()
-            .position(|item| matches!(item, Item::Leader(_)))
-            .filter(|start| *start > 0);
-        // The warnings must leave room for the first answer.
+        let before_notes = items.iter().rposition(|item| match density {
+            Density::Full => item.question() == Question::Occurrence,
+            Density::Brief => item.question() != Question::Repair,
+        });
+        // The guess must leave room for the first answer.
         let above_first = LineOwner { item: 0, is_remark: true };
-        let warnings =
-            self.warnings.iter().flat_map(|text| paragraph(above_first, text, theme.loud()));
-        let mut lines: Lines = warnings.take((area.height / 2).into()).collect();
+        let guess = self.answers.logs().guess();
+        let guess = guess.map(|text| if density == Density::Brief { BRIEF_GUESS } else { text });
+        let guess = guess.into_iter().flat_map(|text| paragraph(above_first, text, theme.loud()));
+        let mut lines: Lines = guess.take((area.height / 2).into()).collect();
         for (index, &item) in items.iter().enumerate() {
             let body = LineOwner { item: index, is_remark: false };
             let remark = LineOwner { item: index, is_remark: true };
@@ -119,10 +140,14 @@ impl AnswersPane {
                     if let Some(heading) = &row.heading {
                         lines.extend(paragraph(remark, heading, theme.loud().bold()));
                     }
-                    lines.extend(self.row_lines(item, theme, width).map(|line| (body, line)));
+                    lines.extend(
+                        self.row_lines(item, theme, width, density).map(|line| (body, line)),
+                    );
                 }
                 Item::Follower(_) => {
-                    lines.extend(self.row_lines(item, theme, width).map(|line| (body, line)));
+                    lines.extend(
+                        self.row_lines(item, theme, width, density).map(|line| (body, line)),
+                    );
                 }
                 Item::Leader(repair) => {
                     lines.extend(paragraph(body, &repair.question, theme.loud().bold()));
@@ -145,19 +170,19 @@ impl AnswersPane {
             {
                 lines.extend(paragraph(remark, objection, theme.lost()));
             }
-            if item.question() == Question::Occurrence {
-                lines.extend(paragraph(remark, &self.remarks_on_logs().join("\n"), theme.text()));
-            }
-            if index + 1 == repair_start.unwrap_or(items.len()) {
-                lines.push((remark, Line::default()));
-                lines.extend(paragraph(remark, self.answers.assumptions(), theme.label()));
+            if Some(index) == before_notes {
+                lines.extend(paragraph(
+                    remark,
+                    &self.remarks_on_logs(density).join("\n"),
+                    theme.text(),
+                ));
             }
         }
         lines
     }
 
-    /// Returns the sentences shown below "Can these logs occur?".
-    fn remarks_on_logs(&self) -> Vec<String> {
+    /// Returns the notes on how the logs were read, and on how the run starts.
+    fn remarks_on_logs(&self, density: Density) -> Vec<String> {
         let mut remarks = Vec::new();
         if let Some(size) = self.offered_cluster() {
             remarks.push(format!("Press + to make this a cluster of {size}."));
@@ -166,9 +191,9 @@ impl AnswersPane {
             remarks
                 .push("Servers cannot hold these logs, so the run starts with empty ones.".into());
         }
-        remarks.extend(
-            self.answers.logs().notes().into_iter().filter(|it| !self.warnings.contains(it)),
-        );
+        let logs = self.answers.logs();
+        let shown_above = logs.guess().filter(|_| density == Density::Full);
+        remarks.extend(logs.notes().into_iter().filter(|note| Some(note.as_str()) != shown_above));
         // The start notes could give away a hidden answer.
         if !self.has_hidden_answers() {
             remarks.extend(self.start_notes.iter().cloned());
@@ -182,6 +207,7 @@ impl AnswersPane {
         item: Item<'_>,
         theme: &Theme,
         width: u16,
+        density: Density,
     ) -> impl Iterator<Item = Line<'static>> {
         let siblings = self.items().into_iter().filter(|other| other.question() == item.question());
         let indent = siblings.map(|other| columns(&self.label(other))).max().unwrap_or(0) + 3;
@@ -189,13 +215,17 @@ impl AnswersPane {
         let (texts, verdict, verdict_style) = match item {
             Item::Shown(row) => {
                 let style = if row.verdict == Verdict::No { theme.lost() } else { theme.loud() };
-                (wrap(&row.text, text_width), row.verdict_words, style)
+                let is_too_long = density == Density::Brief && columns(&row.text) > text_width;
+                let text = row.brief.as_ref().filter(|_| is_too_long).unwrap_or(&row.text);
+                (wrap(text, text_width), row.verdict_words, style)
             }
             Item::Follower(follower) => {
                 let followers = self.repair.iter().flat_map(|repair| &repair.followers);
                 let checks_width = followers.map(|other| other.checks.len()).max().unwrap_or(0);
                 let mut text = format!("{:checks_width$}  {}", follower.checks, follower.changes);
-                if columns(&text) > text_width {
+                if follower.checks.is_empty() {
+                    text.clone_from(&follower.changes);
+                } else if columns(&text) > text_width {
                     text = format!("{}\n{}", follower.checks, follower.changes);
                 }
                 let style = if follower.deletes.is_empty() { theme.loud() } else { theme.lost() };
@@ -239,7 +269,8 @@ impl AnswersPane {
                 format!("{} {premise}", repair.question)
             }
             Item::Follower(follower) => {
-                format!("{} {}; {}", self.label(item), follower.checks, follower.changes)
+                let separator = if follower.checks.is_empty() { "" } else { "; " };
+                format!("{} {}{separator}{}", self.label(item), follower.checks, follower.changes)
             }
             Item::Conclusion(text) => text.to_owned(),
             Item::Hidden(Question::Occurrence) => "Can these logs occur?".to_owned(),

@@ -10,12 +10,15 @@ mod list;
 pub(crate) use commands::{Command, Request};
 pub(crate) use list::Canvas;
 
-use crate::raft::ids::NodeId;
+use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::LogPosition;
 use crate::sim::cluster::Setup;
 use crate::sim::explain::logs::{Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict};
 use crate::sim::history::Moment;
 use crate::tui::toolkit::scroll::Scroll;
+
+/// With more rows about entries than this, the three answers for five servers may not fit into 24 lines.
+const ENTRY_ROWS_MAX: usize = 4;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Question {
@@ -62,6 +65,8 @@ impl Item<'_> {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct AnswersPane {
     answers: Answers,
+    /// The logs without the values that the servers could not start with.
+    started: Logs,
     rows: Vec<Row>,
     /// The repair by the chosen leader, if there is one.
     repair: Option<Repair>,
@@ -76,8 +81,6 @@ pub(crate) struct AnswersPane {
     pub(crate) scroll: Scroll,
     /// The server whose answer the cursor was on at the last [`Self::update`].
     server_at_cursor: Option<NodeId>,
-    /// The sentences above the answers, which say why they may not apply.
-    warnings: Vec<String>,
     /// The moment that the answers are about. `None` if they are about the logs that the run started from.
     moment: Option<Moment>,
     is_closed: bool,
@@ -88,7 +91,7 @@ pub(crate) struct AnswersPane {
 impl AnswersPane {
     /// Creates the pane. `setup` belongs to the run that was started from these logs.
     pub(crate) fn new(answers: Answers, setup: &Setup, hides_answers: bool) -> Self {
-        let rows = answers.rows_in_state();
+        let rows = with_safe_rows_merged(answers.rows_in_state());
         let first_winner = rows.iter().find_map(|row| match row.subject {
             Subject::Election(server) if row.verdict == Verdict::Yes => Some(server),
             _ => None,
@@ -96,7 +99,7 @@ impl AnswersPane {
         let mut start_notes = answers.start_notes();
         if let Some(leader) = setup.preset_leader() {
             start_notes.push(format!(
-                "Press Esc to see the cluster, where {} already leads term {}. Votes that you did not give are assumed.",
+                "Press Esc to see the cluster, where {} already leads term {}.",
                 answers.logs().name(leader.node),
                 leader.term
             ));
@@ -105,7 +108,7 @@ impl AnswersPane {
         }
         Self {
             start_notes,
-            warnings: answers.logs().guess().map(str::to_owned).into_iter().collect(),
+            started: answers.logs_as_started(),
             moment: None,
             repair: answers.logs().leader().or(first_winner).map(|leader| answers.repair(leader)),
             rows,
@@ -121,14 +124,8 @@ impl AnswersPane {
     }
 
     /// Makes this the pane about a moment of the run.
-    pub(crate) fn about(self, moment: Moment, warnings: Vec<String>) -> Self {
-        Self {
-            moment: Some(moment),
-            warnings,
-            start_notes: Vec::new(),
-            are_logs_loaded: true,
-            ..self
-        }
+    pub(crate) fn about(self, moment: Moment) -> Self {
+        Self { moment: Some(moment), start_notes: Vec::new(), are_logs_loaded: true, ..self }
     }
 
     pub(crate) fn moment(&self) -> Option<Moment> {
@@ -165,9 +162,10 @@ impl AnswersPane {
         if server == previous { None } else { server }
     }
 
-    /// The logs as the user gave them, unless the run has moved on.
+    /// The logs to draw, unless the run has moved on. A dropped value would give a hidden answer away.
     pub(crate) fn current_logs(&self) -> Option<&Logs> {
-        self.is_current.then(|| self.answers.logs())
+        self.is_current
+            .then(|| if self.has_hidden_answers() { self.answers.logs() } else { &self.started })
     }
 
     pub(crate) fn are_logs_loaded(&self) -> bool {
@@ -207,7 +205,11 @@ impl AnswersPane {
     pub(crate) fn points_at(&self, server: NodeId, entry: LogPosition) -> bool {
         match self.selected() {
             Item::Shown(&Row { subject: Subject::Entries(term, first, last), .. }) => {
-                entry.term == term && (first..=last).contains(&entry.index)
+                // A merged row has entries from earlier terms too. They are those of any log that has its last entry.
+                let log = &self.answers.logs().log(server).entries;
+                let has_last =
+                    (1..).map(Index).zip(log).any(|(index, it)| (index, it.term) == (last, term));
+                (entry.term == term || has_last) && (first..=last).contains(&entry.index)
             }
             Item::Follower(repair) => {
                 repair.server == server && repair.deletes.contains(&entry.index)
@@ -253,4 +255,23 @@ impl AnswersPane {
             && self.answers.logs().leader().is_some()
             && self.answers.larger_cluster().is_some()
     }
+}
+
+/// If there are many rows about entries, replaces the safe ones of several terms by one row.
+fn with_safe_rows_merged(mut rows: Vec<Row>) -> Vec<Row> {
+    let is_entries = |row: &Row| matches!(row.subject, Subject::Entries(..));
+    let is_safe = |row: &Row| is_entries(row) && row.verdict == Verdict::Yes;
+    let safe: Vec<_> = rows.iter().filter(|row| is_safe(row)).map(|row| row.subject).collect();
+    if rows.iter().filter(|row| is_entries(row)).count() > ENTRY_ROWS_MAX
+        && let [Subject::Entries(lowest, ..), .., Subject::Entries(term, _, last)] = safe[..]
+        && let Some(position) = rows.iter().position(is_safe)
+    {
+        let mut merged = rows[position].clone();
+        merged.subject = Subject::Entries(term, Index::FIRST, last);
+        merged.label = format!("#1-{last} (terms {lowest}-{term})");
+        "safe: every future leader will have them".clone_into(&mut merged.text);
+        rows.retain(|row| !is_safe(row));
+        rows.insert(position, merged);
+    }
+    rows
 }

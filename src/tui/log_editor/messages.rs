@@ -8,8 +8,6 @@ const FORMAT_HELP: &str = "Type the term of each entry, with / between servers a
     You can also paste lines or a table.";
 const STATE_HELP: &str = "Each number is an entry's term. After a log, you can type leader, down, term=3, vote=s1 or commit=2. \
     A new row can be a log, split 12|3 or cut s1 s2.";
-const OTHER_MODEL: &str =
-    "The answers assume that all rules are on and disks are instant, unlike in this run.";
 
 #[derive(Clone, Copy)]
 pub(super) enum Tone {
@@ -59,24 +57,21 @@ impl LogEditor {
         messages.extend(notes.map(|note| (Tone::Important, note)));
         let answers = reading.answers.as_ref().filter(|_| !hides_answers);
         let rows = answers.map(Answers::rows_in_state).unwrap_or_default();
+        let is_repaired = answers.is_some_and(Answers::can_occur_with_changes);
+        let has_original_state = self.edits_moment()
+            && self.original.as_ref().is_some_and(|it| reading.typed.has_state_of(&it.logs));
         if let Some(Row { verdict, text, .. }) = rows.first() {
-            messages.push((
-                if *verdict == Verdict::No { Tone::Problem } else { Tone::Important },
-                text.clone(),
-            ));
-            if self
-                .original
-                .as_ref()
-                .is_some_and(|it| it.setup.sync_ticks > 0 || !it.setup.rules.all_hold())
-            {
-                messages.push((Tone::Plain, OTHER_MODEL.to_owned()));
-            } else if *verdict != Verdict::No {
-                messages.extend(
-                    answers.and_then(Answers::objection_to_state).map(|it| (Tone::Problem, it)),
-                );
-            }
+            messages.push(match verdict {
+                // The user is not to blame for values that merely lag behind the edited logs.
+                _ if is_repaired && has_original_state => (
+                    Tone::Important,
+                    "With the changes that Enter makes, this state can occur.".to_owned(),
+                ),
+                Verdict::No => (Tone::Problem, text.clone()),
+                _ => (Tone::Important, text.clone()),
+            });
         } else if !hides_answers {
-            messages.push((Tone::Plain, "Checking whether these logs can occur...".to_owned()));
+            messages.push((Tone::Plain, "Checking whether this state can occur...".to_owned()));
         }
         match &self.original {
             Some(original) if original.omissions.is_empty() => {}
@@ -87,9 +82,11 @@ impl LogEditor {
             None => messages
                 .push((Tone::Plain, "These logs start a new cluster in textbook mode.".to_owned())),
         }
-        if let Some(answers) = answers.filter(|_| rows.len() > 1) {
+        let has_elections = rows.iter().any(|row| matches!(row.subject, Subject::Election(_)));
+        if let Some(answers) = answers.filter(|_| has_elections) {
             messages.push((Tone::Important, summarize(answers, &rows)));
-            messages.extend(answers.first_start_note().map(|note| (Tone::Help, note)));
+            messages
+                .extend(answers.start_notes().into_iter().next().map(|note| (Tone::Help, note)));
         }
     }
 
@@ -136,13 +133,13 @@ impl LogEditor {
 
 /// Says who can win, and which entries are not safe.
 fn summarize(answers: &Answers, rows: &[Row]) -> String {
-    let labels = |rows: &[Row], is_wanted: fn(&Row) -> bool| {
+    let labels = |rows: &[Row], is_wanted: &dyn Fn(&Row) -> bool| {
         join_with("and", rows.iter().filter(|row| is_wanted(row)).map(|row| &row.label))
     };
     let wins =
         |row: &Row| matches!(row.subject, Subject::Election(_)) && row.verdict == Verdict::Yes;
-    let winners = labels(rows, wins);
-    let winners_without_faults = labels(&answers.rows(), wins);
+    let winners = labels(rows, &wins);
+    let winners_without_faults = labels(&answers.rows(), &wins);
     let mut sentences = vec![format!(
         "{} can win a new election.",
         if winners.is_empty() { "No server" } else { &winners }
@@ -150,11 +147,11 @@ fn summarize(answers: &Answers, rows: &[Row]) -> String {
     if winners != winners_without_faults {
         sentences.push(format!("With all up and connected, {winners_without_faults} can."));
     }
-    let unsafe_entries = labels(rows, |row| {
-        matches!(row.subject, Subject::Entries(..)) && row.verdict == Verdict::No
-    });
-    if !unsafe_entries.is_empty() {
-        sentences.push(format!("Not safe: {unsafe_entries}."));
+    for (verdict, heading) in [(Verdict::No, "Not safe"), (Verdict::Unknown, "Not certain")] {
+        let entries = labels(rows, &|row| {
+            matches!(row.subject, Subject::Entries(..)) && row.verdict == verdict
+        });
+        sentences.extend((!entries.is_empty()).then(|| format!("{heading}: {entries}.")));
     }
     sentences.join(" ")
 }

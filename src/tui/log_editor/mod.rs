@@ -12,7 +12,7 @@ pub(crate) use draw::Canvas;
 
 use crate::raft::ids::NodeId;
 use crate::sim::cluster::Setup;
-use crate::sim::explain::logs::{Answers, Logs, LogsError};
+use crate::sim::explain::logs::{Answers, Logs, LogsError, RunFacts};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::line_editor::Edit;
 use ratatui::layout::{Position, Rect};
@@ -29,6 +29,7 @@ const CORRECT_FIRST: &str = "correct the marked text first, or press Esc";
 pub(crate) struct Original {
     pub(crate) logs: Logs,
     pub(crate) setup: Setup,
+    pub(crate) run: RunFacts,
     /// The parts of the run that the editor cannot keep.
     pub(crate) omissions: Vec<String>,
     /// Whether the user typed these logs. The commands of other logs are kept without appearing in the text.

@@ -3,6 +3,7 @@
 use super::bars::{footer, header, prompt, status_line};
 use super::logs::given;
 use super::{network, panes, presenter};
+use crate::sim::explain::logs::Answers;
 use crate::tui::context::View;
 use crate::tui::log_editor::LogEditor;
 use crate::tui::state::Pane;
@@ -70,7 +71,9 @@ fn draw_log_editor(view: &View<'_>, editor: &LogEditor, layout: &Layout, buffer:
     }
     editor.draw(canvas, buffer);
     if let Some((logs, area)) = editor.logs().zip(editor.table_area(canvas)) {
-        given::draw(view, logs, area, buffer);
+        let started =
+            editor.answers().filter(|_| !canvas.hides_answers).map(Answers::logs_as_started);
+        given::draw(view, started.as_ref().unwrap_or(logs), area, buffer);
     }
     match &view.ui.status {
         Some(status) => status_line::draw(status, view.theme, layout.footer, buffer),

@@ -7,28 +7,28 @@ use granary::rng::{Purpose, SeededRng};
 use std::collections::{HashMap, HashSet};
 
 /// The terms of a log as the digits of a number, the first entry's highest. The empty log is 0.
-type Log = u32;
+pub(super) type Log = u32;
 /// The logs of all servers, sorted.
-type State = Vec<Log>;
+pub(super) type State = Vec<Log>;
 
-fn length(log: Log) -> u32 {
+pub(super) fn length(log: Log) -> u32 {
     log.checked_ilog10().map_or(0, |exponent| exponent + 1)
 }
 
-fn prefixes(log: Log) -> impl Iterator<Item = Log> {
+pub(super) fn prefixes(log: Log) -> impl Iterator<Item = Log> {
     (0..=length(log)).map(move |cut| log / 10_u32.pow(cut))
 }
 
-fn has(log: Log, prefix: Log) -> bool {
+pub(super) fn has(log: Log, prefix: Log) -> bool {
     prefixes(log).any(|it| it == prefix)
 }
 
-fn can_win(state: &[Log], log: Log) -> bool {
+pub(super) fn can_win(state: &[Log], log: Log) -> bool {
     let rank = |log: Log| (log % 10, length(log));
     2 * state.iter().filter(|voter| rank(**voter) <= rank(log)).count() > state.len()
 }
 
-fn lists(state: &[Log]) -> Vec<Vec<u8>> {
+pub(super) fn lists(state: &[Log]) -> Vec<Vec<u8>> {
     let digits = |log: &Log| {
         log.to_string().bytes().map(|digit| digit - b'0').filter(|term| *term > 0).collect()
     };
@@ -132,7 +132,12 @@ fn larger_clusters_occur_exactly_as_the_enumeration_says() {
 }
 
 /// A random state after up to `terms` terms. Leaders reach few followers, so that the logs diverge.
-fn random_state(rng: &mut SeededRng, servers: usize, terms: u32, length_max: u32) -> State {
+pub(super) fn random_state(
+    rng: &mut SeededRng,
+    servers: usize,
+    terms: u32,
+    length_max: u32,
+) -> State {
     let mut state = vec![0; servers];
     let mut below =
         |count: usize| usize::try_from(rng.range(0..=count as u64 - 1)).expect("it is small");

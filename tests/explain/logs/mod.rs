@@ -11,7 +11,9 @@ mod presets;
 mod reading;
 mod reading_properties;
 mod repair;
+mod stale_leaders;
 mod state;
+mod whole_states;
 
 use granary::explain::logs::{Analysis, Answers, Logs, Subject, Verdict};
 use granary::ids::Term;

@@ -1,8 +1,8 @@
 //! Warnings about presets, and commands in presets.
 
 use super::run_text;
-use granary::play::parse_play;
 use granary::play::print::play_text;
+use granary::play::{BUDGET, NoObserver, parse_play, run_play};
 use granary::session::all_shipped;
 
 fn warning(text: &str) -> Option<String> {
@@ -19,16 +19,22 @@ fn impossible_presets_get_a_warning() {
             "cluster 3; preset s1 log=[1x5000]; preset s2 log=[200x9]; preset s3 log=[300]",
             "the leader of term 300",
         ),
-        ("cluster 3; preset s1 s2 term=2 log=[1 1]; preset s3 term=2 log=[2]", "before term 3"),
-        ("preset s2 s3 s4 log=[1]; preset s5 log=[2]", "before term 3"),
-        ("cluster 3; preset all term=5 log=[4]; preset s3 term=9 log=[5]", "before term 6"),
+        (
+            "cluster 3; preset s1 s2 term=2 log=[1 1]; preset s3 term=2 log=[2]",
+            "in term 3 or later",
+        ),
+        ("preset s2 s3 s4 log=[1]; preset s5 log=[2]", "in term 3 or later"),
+        ("cluster 3; preset all term=5 log=[4]; preset s3 term=9 log=[5]", "in term 6 or later"),
         ("cluster 11; preset s1 log=[2 2 4]; preset s2 log=[2 4]", "term 4 begins at #3"),
         (
             "cluster 3; preset all log=[1]; preset s1 vote=s1; preset s2 vote=s2; preset s3 vote=s3",
-            "votes contradict the logs",
+            "no server can have received 2 votes",
         ),
-        ("cluster 3; preset all vote=s2 term=1; preset s1 log=[1]", "votes contradict the logs"),
-        ("cluster 3; preset s1 term=2 vote=s2; preset s2 term=1", "s2 has not voted for itself"),
+        (
+            "cluster 3; preset all vote=s2 term=1; preset s1 log=[1]",
+            "can have created all of that term's entries",
+        ),
+        ("cluster 3; preset s1 term=2 vote=s2; preset s2 term=1", "s2 has not reached that term"),
     ];
     for (text, expected) in cases {
         let warning = warning(text);
@@ -111,4 +117,34 @@ fn a_preset_leader_that_cannot_have_won_is_refused() {
         let error = parse_play(text).expect_err(text).to_string();
         assert!(error.contains(expected), "{text}: {error}");
     }
+}
+
+/// The sentence of the first violation in a play.
+fn alarm(text: &str) -> String {
+    let play = parse_play(text).unwrap_or_else(|error| panic!("{text}: {error}"));
+    let (run, _) = run_play(&play, BUDGET, &mut NoObserver);
+    run.checker().violations().first().unwrap_or_else(|| panic!("no alarm: {text}")).sentence()
+}
+
+#[test]
+fn an_alarm_judges_the_state_that_really_started() {
+    let forgotten_votes = "cluster 3; set noop off; preset s1 log=[1]; preset s3 term=0
+        elect s3; tick 3; submit s3 tea=green; tick 3";
+    assert_eq!(warning(forgotten_votes), None);
+    let sentence = alarm(forgotten_votes);
+    assert!(
+        sentence.ends_with("the starting state may be the cause, because it cannot occur in Raft")
+    );
+    assert!(!sentence.contains("all rules on"), "{sentence}");
+
+    let too_large = "cluster 11; preset all log=[1]; break one-vote-per-term; elect s1 s2; tick 3";
+    let sentence = alarm(too_large);
+    assert!(
+        sentence.contains(
+            "while one-vote-per-term is off, and the starting state may be the cause, because it is not fully checked"
+        )
+    );
+
+    let possible = too_large.replace("11", "5");
+    assert!(alarm(&possible).ends_with("while one-vote-per-term is off"));
 }

@@ -142,3 +142,19 @@ fn the_longest_logs_and_any_label_have_a_play() {
         run_text(&analyse(text).repair_play(NodeId(1), NodeId(2)).expect("it has a play"));
     }
 }
+
+#[test]
+fn only_the_committed_entries_of_the_leaders_own_log_need_no_counting() {
+    let conclusions = |text, leader| analyse(text).repair(NodeId(leader)).conclusions.concat();
+    assert!(conclusions("1 2 commit=2 / 1 2 / 1 1", 2).contains("already committed up to #2"));
+    assert!(conclusions("1 2 commit=2 / 1 2 / 1 1", 3).contains("s3 cannot commit #2 by counting"));
+    assert!(!conclusions("1 1 commit=2 / 1 / 1", 1).contains("already committed"));
+}
+
+#[test]
+fn the_repair_of_a_stale_leader_agrees_with_the_verdict() {
+    let objection = stated_repair("A: 1 leader term=3 / B: 1 2 / C: 1 2").objection;
+    assert!(
+        objection.expect("A is not the current leader").starts_with("Here, A is a stale leader.")
+    );
+}

@@ -3,9 +3,10 @@
 use super::repair::random_logs;
 use super::{analyse, run_text};
 use crate::support::effort::short_or_long;
+use granary::check::Violation;
 use granary::explain::logs::Verdict;
 use granary::ids::NodeId;
-use granary::play::parse_play;
+use granary::play::{BUDGET, NoObserver, parse_play, run_play};
 use granary::rng::{Purpose, SeededRng};
 use std::fmt::Write;
 
@@ -82,13 +83,11 @@ fn a_table_with_columns_for_variables_is_refused_instead_of_misread() {
 }
 
 #[test]
-fn the_answers_are_about_the_logs_alone_and_say_so() {
+fn the_verdict_on_the_logs_is_separate_from_that_on_the_state() {
     let answers =
         analyse("S1: [1,1,2]  commitIndex=3\nS2: [1,1,2]  commitIndex=2\nS3: [1,1] term=7");
     assert_eq!(answers.rows(), analyse("S1: 1 1 2 / S2: 1 1 2 / S3: 1 1").rows());
-    assert!(
-        matches!(&answers.notes()[..], [_guess, note] if note.contains("about the logs alone"))
-    );
+    assert!(answers.rows_in_state()[0].text.starts_with("This state can occur."));
 }
 
 #[test]
@@ -133,7 +132,7 @@ fn votes_without_terms_get_terms_that_fit() {
     ];
     for (text, start) in cases {
         assert_eq!(start_of(text), start, "{text}");
-        assert!(!analyse(text).notes().concat().contains("cannot occur"), "{text}");
+        assert_eq!(analyse(text).rows_in_state()[0].verdict, Verdict::Yes, "{text}");
     }
 }
 
@@ -172,27 +171,25 @@ fn a_value_that_cannot_be_used_gets_a_note_that_names_it() {
             "`lastApplied=1`, `nextIndex=[2,2]`",
         ),
         ("commitIndex=1\nA: 1\nB: 1", "1 - 0 / 1 - 0", "ignored: `commitIndex=1`"),
-        (
-            "1 1 term=2 / 1 1 term=2 / 2 term=2",
-            "2 - 0 / 2 - 0 / 2 - 0",
-            "is used, but it cannot occur",
-        ),
+        ("1 1 term=2 / 1 1 term=2 / 2 term=2", "2 - 0 / 2 - 0 / 2 - 0", "This state cannot occur"),
         (
             "A (leader, term 3): 1 3 / B (term 5): 1 / C: 1",
-            "*3 s1 0 / 5 - 0 / 3 s1 0",
-            "A is a stale leader",
+            "*3 s1 0 / 5 s2 0 / 3 s1 0",
+            "with A as a stale leader",
         ),
         (
             "A (leader, term 2): 2 / B (leader, term 3): 2 3 / C: 2",
             "2 - 0 / *3 s2 0 / 3 s2 0",
             "count as followers",
         ),
+        ("A: 1 leader term=2 / B: 1 2 / C: 1 2", "2 - 0 / 2 - 0 / 2 - 0", "A starts as a follower"),
         ("leader: 2 votedFor=s2 / 2", "*2 s1 0 / 2 s1 0", "a leader has voted for itself"),
         ("leader: 2 / - votedFor=null / - term=1", "*2 s1 0 / 2 s1 0 / 1 - 0", "needs its vote"),
     ];
     for (text, start, note) in cases {
         assert_eq!(start_of(text), start, "{text}");
-        let notes = analyse(text).notes();
+        let answers = analyse(text);
+        let notes = [answers.notes(), vec![answers.rows_in_state().swap_remove(0).text]].concat();
         assert!(notes.concat().contains(note), "{text}: {notes:?}");
     }
 }
@@ -203,10 +200,11 @@ fn a_named_leader_starts_in_its_term() {
         ("leader for term 8: 1 4 / 1 4 4 / 1", "*8 s1 0 / 8 - 0 / 8 s1 0"),
         ("A: 1 / B (leader): 1 2 currentTerm=6 / C: 1 term=1", "6 s2 0 / *6 s2 0 / 1 - 0"),
         ("A (leader): 1 2 / B: 1 2 term=5 votedFor=A", "*5 s1 0 / 5 s1 0"),
-        ("leader: 1 2 / 1 2 commitIndex=2 / 1 term=3", "*2 s1 2 / 2 s1 2 / 3 - 0"),
-        ("A (leader, term 2): 1 2 / B: 1 3 / C: 1 3", "*2 s1 0 / 3 - 0 / 3 - 0"),
+        ("leader: 1 2 / 1 2 commitIndex=2 / 1 term=3", "*2 s1 2 / 2 s1 2 / 3 s3 0"),
+        ("A (leader, term 2): 1 2 / B: 1 3 / C: 1 3", "*2 s1 0 / 3 s2 0 / 3 s2 0"),
         ("leader: 1 1", "*1 s1 2"),
-        ("leader for term 6: 2 / 2 4 / 2 4", "5 - 0 / 5 - 0 / 5 - 0"),
+        ("leader for term 6: 2 / 2 4 / 2 4", "*6 s1 0 / 7 s2 0 / 7 s2 0"),
+        ("leader for term 4: 2 / 2 4 / 2 4", "4 - 0 / 4 - 0 / 4 - 0"),
     ];
     for (text, start) in cases {
         assert_eq!(start_of(text), start, "{text}");
@@ -256,12 +254,17 @@ fn any_values_give_a_valid_start_and_no_alarm_without_a_warning() {
         let answers = analyse(&text);
         let play = answers.start_play();
         parse_play(&play).unwrap_or_else(|error| panic!("{error}{text}\n{play}"));
-        if answers.occurs() == Verdict::Yes && !answers.notes().concat().contains("cannot occur") {
-            let last = logs.len();
-            run_text(&format!(
-                "{play}isolate s1; repeat 4: tick 25; submit s{last} x=$i\nheal; tick 60"
-            ));
+        let last = logs.len();
+        let play =
+            format!("{play}isolate s1; repeat 4: tick 25; submit s{last} x=$i\nheal; tick 60");
+        if answers.rows_in_state()[0].verdict == Verdict::Yes {
+            run_text(&play);
             runs += 1;
+        } else {
+            let (run, _) =
+                run_play(&parse_play(&play).expect("it is a play"), BUDGET, &mut NoObserver);
+            let blames_start = |it: &Violation| it.sentence().contains("the starting state");
+            assert!(run.checker().violations().iter().all(blames_start), "{text}\n{play}");
         }
     }
     assert!(runs > 100, "{runs}");
@@ -280,7 +283,7 @@ fn the_answers_respect_crashes_cuts_terms_and_leaders() {
         ("1 / 2 / 2 / 3 / -", "#1 (term 1) will be lost"),
         (
             "1 2 term=4 / 1 2 term=4 / 1 leader term=3 vote=s3",
-            "unless s3 appends an entry while it leads term 3",
+            "can be lost: s3 can win without it, once s3, as a stale leader, has appended",
         ),
     ] {
         let rows: Vec<_> = analyse(text)
@@ -292,5 +295,5 @@ fn the_answers_respect_crashes_cuts_terms_and_leaders() {
     }
     assert_eq!(analyse(terms).repair(NodeId(1)).term.0, 6);
     let notes = analyse("Leader: term=3, log=[1,3]\nFollower: term=1, log=[1,1]").notes().concat();
-    assert!(notes.contains("impossible in a cluster of only 2"), "{notes}");
+    assert!(notes.contains("ignored in a cluster of only 2"), "{notes}");
 }

@@ -7,6 +7,7 @@ mod entries;
 mod guided_repair;
 mod layout_rules;
 mod long_logs;
+mod moments;
 mod own_logs;
 mod own_logs_in_class;
 mod repair;

@@ -48,7 +48,8 @@ fn all_three_answers_fit_on_the_smallest_normal_screen() {
     assert_eq!(logs(&window), SLIDE);
     window.sees("These logs can occur, by term 3.").sees("s1  yes  votes from s1 s2 s4");
     window.sees("s4  no   its own vote only").sees("#1-2 (term 1)  safe");
-    window.sees("#3-4 (term 3)  can be lost: s1 can win without them").sees("in flight.");
+    window.sees("#3-4 (term 3)  can be lost: s1 can win without them");
+    window.keys("End").sees("in flight.");
 }
 
 #[test]
@@ -174,7 +175,7 @@ fn a_restored_session_has_its_answers_again() {
     let session = whole_text(&window.app.simulation);
     let mut window = TestWindow::at(Simulation::from_session(&session).expect("it is a session"));
     window.finish_work();
-    window.sees("tick    1").keys("X").sees("These logs can occur, by term 3.");
+    window.sees("tick    1").keys("X").sees("This state can occur");
 }
 
 #[test]
@@ -292,7 +293,7 @@ fn the_suggested_logs_can_be_read_whatever_their_keys_are() {
         .keys("I Enter")
         .sees("this is the edited state")
         .keys("X");
-    window.sees("These logs can occur");
+    window.sees("This state can occur");
 }
 
 #[test]

@@ -47,7 +47,8 @@ fn a_part_of_a_cluster_gets_its_repair_and_an_offer_to_add_servers() {
     let mut window = quiz("leader: 2 7 7 / follower: 2 3");
     window.keys("+").misses("cluster of 3");
     window.keys("n").sees("Press + to make this a cluster of 3.").misses("deletes");
-    window.keys("n").sees("deletes #2, appends #2-3").keys("+ n").sees("These logs can occur");
+    window.keys("n").sees("deletes #2, appends #2-3").keys("+ n").sees("This state can occur");
+    window.misses("Read as 2 logs");
     assert_eq!(logs(&window), "2 7 7 / 2 3 / -");
 }
 
@@ -170,7 +171,8 @@ const LED: &str =
 #[test]
 fn a_named_leader_repairs_the_logs_in_its_own_term() {
     let mut fresh = with_logs(LED);
-    let reopened = restored(&whole_text(&fresh.sees("S1 already leads term 4").app.simulation));
+    let reopened =
+        restored(&whole_text(&fresh.keys("Right").sees("S1 already leads term 4").app.simulation));
     for mut window in [fresh, reopened] {
         window.keys("Esc");
         assert_eq!(window.leader(), NodeId(1));
@@ -197,7 +199,7 @@ fn a_given_state_survives_a_session_and_an_edit() {
     let text = "(a) 1 1 2 term=5 votedFor=(b) commitIndex=2\n(b) 1 1 2 term=5\n(c) 1 1 term=3";
     let expected = [(5, Some(NodeId(2)), 2), (5, Some(NodeId(2)), 0), (3, None, 0)];
     let mut window = with_logs(text);
-    assert_eq!(states(window.sees("about the logs alone")), expected);
+    assert_eq!(states(window.sees("This state can occur")), expected);
     let mut window = restored(&whole_text(&window.app.simulation));
     assert_eq!(states(&window), expected);
     assert_eq!(states(window.keys("I Enter").sees("s1 = (a)")), expected);

@@ -71,14 +71,19 @@ fn values_that_depend_on_an_edit_follow_it_and_are_named() {
     let mut window = lecture();
     window.keys("2 I space 1").sees("s1 gets #3").keys("Enter");
     assert_eq!((window.leader(), node(&window, 1).log().last_index().0), (NodeId(1), 3));
-    window.keys("u 2 I space 4").sees("term=4").keys("Enter");
+    window
+        .keys("u 2 I space 4")
+        .sees("term=4")
+        .sees("With the changes that Enter makes, this state can occur")
+        .misses("cannot")
+        .keys("Enter");
     assert_eq!((window.leader(), node(&window, 2).hard_state().term.0), (NodeId(1), 4));
     window.keys("u 2 I Backspace").sees("commit=1").keys("Enter");
     assert_eq!([1, 2].map(|number| node(&window, number).commit_index().0), [1, 1]);
     window.keys("u 4 I term=7 Enter");
     assert_eq!(
         (node(&window, 4).hard_state().term.0, node(&window, 4).hard_state().vote),
-        (7, None)
+        (7, Some(NodeId(4)))
     );
     window
         .keys("u 4 I leader")
@@ -151,6 +156,11 @@ fn a_run_beyond_the_limits_is_not_changed_but_other_logs_can_be_typed() {
 }
 
 fn random_moment(seed: u64) -> TestWindow {
+    random_moment_with(seed, &[])
+}
+
+/// A cluster after random statements, in which `A` stands for a random server.
+pub fn random_moment_with(seed: u64, more_actions: &[&str]) -> TestWindow {
     const ACTIONS: [&str; 20] = [
         "elect A",
         "elect A; tick 3",
@@ -179,7 +189,9 @@ fn random_moment(seed: u64) -> TestWindow {
         ["noop off", "pipeline off", "prevote on"][usize::try_from(seed % 3).expect("it is small")];
     let mut window = TestWindow::playing(&format!("cluster {servers}; seed {seed}; set {setting}"));
     for _ in 0..rng.range(1..=30) {
-        let action = ACTIONS[usize::try_from(rng.range(0..=19)).expect("it is small")];
+        let actions = [&ACTIONS[..], more_actions].concat();
+        let action =
+            actions[usize::try_from(rng.range(1..=actions.len() as u64)).expect("it is small") - 1];
         let line = action.replace('A', &format!("s{}", rng.range(1..=servers)));
         window.app.simulation.queue_line(&line).expect("it is a statement");
         window.app.simulation.run_until_idle();
@@ -208,7 +220,7 @@ fn exactly_the_servers_that_x_names_win_on_a_copy_of_the_cluster() {
     let mut counts = [0; 2];
     for seed in 0..short_or_long(40, 600) {
         let mut window = random_moment(seed).sized(160, 60);
-        let shown = window.keys("X").sees("These logs can occur").shown();
+        let shown = window.keys("X").sees("This state can occur").shown();
         for server in window.view().nodes().map(NodeView::id) {
             let wins = wins_on_copy(&window, server);
             assert_eq!(
@@ -288,7 +300,8 @@ fn every_answer_about_a_moment_can_be_played() {
     let line = "elect s1; settle; submit del Fruit; submit \"a b\"=\"c;d\" from c1 1; settle; isolate s1; submit s1 x=1; \
         elect s2; settle; elect s1; elect s1; elect s1; crash s5; heal; pause s4";
     let mut window = after(5, line);
-    window.keys("X");
+    // Select a server that does not lead, because a leader's repair continues the run instead of opening a play.
+    window.keys("X 3 Home");
     let mut plays = 0;
     for _ in 0..14 {
         if window.keys("Enter").app.ui.earlier_runs > 0 {

@@ -382,6 +382,7 @@ fn violation_object(violation: &Violation, position: SourcePosition) -> Violatio
         rules: violation.broken_rules().map(|rule| rule.to_string()).collect(),
         wiped: violation.outside.wiped,
         rotted: violation.outside.rotted,
+        start: violation.doubtful_start(),
     }
 }
 

@@ -167,7 +167,8 @@ impl Serialize for RuleName {
 }
 
 /// Selects the variant of Raft that a node runs: which rules are on, whether a leader pipelines, and which release's
-/// [`Behaviour`] applies. In a simulated cluster's setup, it also carries the preset leader.
+/// [`Behaviour`] applies. In a simulated cluster's setup, it also carries the preset leader. In a violation, it
+/// carries the doubt about the run's starting state.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Rules {
     /// One bit for each rule that is off, at the rule's position in [`RULES`].
@@ -177,12 +178,29 @@ pub struct Rules {
     /// The id of a simulated cluster's initial leader, or 0 for none. No node reads it. It is stored here because a new
     /// field in `Setup` or `Preset` would break the public API.
     preset_leader: u8,
+    /// No node reads this either. It is stored here because `Violation` cannot get a new field.
+    #[cfg(feature = "sim")]
+    pub(crate) start_doubt: Option<StartDoubt>,
+}
+
+/// Why the state in which a simulated run began may be the cause of a violation.
+#[cfg(feature = "sim")]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub(crate) enum StartDoubt {
+    Impossible,
+    Unchecked,
 }
 
 impl Rules {
     /// All rules on, with pipelining and the latest behaviour.
-    pub const ALL: Self =
-        Self { off_bits: 0, behaviour: Behaviour::LATEST, is_pipelining: true, preset_leader: 0 };
+    pub const ALL: Self = Self {
+        off_bits: 0,
+        behaviour: Behaviour::LATEST,
+        is_pipelining: true,
+        preset_leader: 0,
+        #[cfg(feature = "sim")]
+        start_doubt: None,
+    };
 
     /// Whether no rule is off, whatever the behaviour.
     #[doc(hidden)]

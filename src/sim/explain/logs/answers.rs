@@ -1,93 +1,22 @@
-//! Computes and formats the three answers about given logs: whether they can occur, who can win the next election, and
-//! which entries are safe. The command line and the window show the same rows.
+//! Formats the three answers about given logs: whether they can occur, who can win the next election, and which entries
+//! are safe. The command line and the window show the same rows.
 
 use super::elections::election_row;
-use super::given::{ConsistentLogs, Logs, SERVERS_MAX, StatedLeader};
-use super::occurrence::{Occurrence, OccurrenceCheck};
-use super::start::Start;
-use super::tree::{LogEnd, LogTree};
+use super::given::{ConsistentLogs, Logs};
+use super::moment::RunFacts;
+use super::occurrence::Occurrence;
+use super::safety::entry_rows;
+use super::search::History;
+use super::state_check::StateVerdict;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::node::event::words::entries;
 use crate::raft::text::join_with;
-
-/// The work budget for each of the three phases of an [`OccurrenceCheck`].
-const SEARCH_WORK: u64 = 100_000_000;
-/// The work budget for each attempt with a larger cluster. It is small, because such an attempt only looks for an
-/// example run, and need not prove that none exists.
-const LARGER_CLUSTER_WORK: u64 = 2_000_000;
-
-/// An incremental computation of the [`Answers`]. It takes small steps, so that the window stays responsive.
-#[derive(Clone, Debug)]
-pub struct Analysis {
-    answers: Answers,
-    /// `None` once the answers are complete.
-    check: Option<OccurrenceCheck>,
-    /// The size of the cluster that `check` is about.
-    servers: usize,
-}
-
-impl Analysis {
-    /// An amount of work that takes less than a millisecond.
-    pub const SLICE: u64 = 100_000;
-
-    pub fn new(logs: Logs) -> Self {
-        let (consistent, occurrence) = match logs.to_consistent() {
-            Ok(consistent) => (Some(consistent), Occurrence::Unknown),
-            Err(reason) => (None, Occurrence::Never(reason)),
-        };
-        let check = consistent.as_ref().map(|it| OccurrenceCheck::new(&it.tree, SEARCH_WORK));
-        let servers = logs.servers.len();
-        let answers = Answers { logs, consistent, occurrence, larger_cluster: None };
-        Self { answers, check, servers }
-    }
-
-    /// Does about `work` units of work, and returns the answers if they are complete. The answers do not depend on
-    /// `work`.
-    pub fn advance(&mut self, work: u64) -> Option<&Answers> {
-        let mut done = 0;
-        while let Some(check) = &mut self.check {
-            if let Some(occurrence) = check.step(&mut done) {
-                self.check = self.record(occurrence);
-            } else if done >= work {
-                return None;
-            }
-        }
-        Some(&self.answers)
-    }
-
-    /// Records a search's result. If the logs cannot occur at this cluster size, returns a search for the next larger
-    /// size.
-    fn record(&mut self, occurrence: Occurrence) -> Option<OccurrenceCheck> {
-        let answers = &mut self.answers;
-        if self.servers == answers.logs.servers.len() {
-            answers.occurrence = occurrence;
-        } else if matches!(occurrence, Occurrence::Yes { .. }) {
-            answers.larger_cluster = Some(self.servers);
-            return None;
-        }
-        // Skip even sizes: the extra server adds one vote, but also raises the majority by one.
-        self.servers += 1 + self.servers % 2;
-        if answers.occurs() != Verdict::No || self.servers > SERVERS_MAX {
-            return None;
-        }
-        Some(OccurrenceCheck::new(
-            &answers.consistent.as_ref()?.tree.with_servers(self.servers),
-            LARGER_CLUSTER_WORK,
-        ))
-    }
-
-    pub fn finish(mut self) -> Answers {
-        self.advance(u64::MAX);
-        self.answers
-    }
-}
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Verdict {
     Yes,
     No,
-    /// The search ran out of budget.
+    /// The question is not fully checked, usually because the search ran out of budget.
     Unknown,
 }
 
@@ -129,6 +58,8 @@ pub struct Row {
     pub verdict_words: &'static str,
     /// Whether the row is about entries that no future leader can have.
     pub will_be_lost: bool,
+    /// A shorter form of `text`, for a pane that has no room for it.
+    pub(crate) brief: Option<String>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -137,33 +68,56 @@ pub struct Answers {
     /// `None` if the logs contradict each other.
     pub(super) consistent: Option<ConsistentLogs>,
     pub(super) occurrence: Occurrence,
-    larger_cluster: Option<usize>,
+    pub(super) larger_cluster: Option<usize>,
+    /// `None` if only logs are given, or if there was no need to search.
+    pub(super) state: Option<StateVerdict>,
+    /// If the state cannot occur, a run to the part of it with which the servers start.
+    pub(super) history_of_start: Option<History>,
+    pub(super) run: RunFacts,
+    /// The rows about entries in the given state. They are kept, because stale leaders make them costly.
+    pub(super) entry_rows: Vec<Row>,
 }
 
 impl Answers {
-    pub const ASSUMPTIONS: &str = "This assumes fixed members, no lost disks, no compulsory no-op, and that \
-        all servers first restart, so there is no leader and no message in flight.";
+    pub const ASSUMPTIONS: &str = "The answers about elections and entries assume fixed members, no lost disks, no \
+        compulsory no-op, and that all servers first restart, so there is no leader and no message in flight.";
 
     /// What the [`Self::rows_in_state`] assume.
     pub fn assumptions(&self) -> &'static str {
-        if self.logs.has_state() || self.logs.has_faults() {
-            "This assumes fixed members, no lost disks, no compulsory no-op and no message in flight. Each election starts from \
-             this state, as if no server led. The answers about entries cover every future after all servers restart and reconnect."
+        if self.run.moment.is_some() {
+            "Each election starts from this state, as if no server led and no message were in flight, lost or held. The \
+             answers about entries cover every future in which the members stay the same and no disk is lost."
+        } else if self.has_given_state() || self.logs.has_faults() {
+            "Each election starts from this state, as if no server led. The answers about entries cover every future with \
+             fixed members, no lost disks and no compulsory no-op, if no message is in flight now. Values that you did not \
+             give are assumed."
         } else {
             Self::ASSUMPTIONS
         }
+    }
+
+    pub(super) fn has_given_state(&self) -> bool {
+        self.logs.has_state() || self.logs.leader.is_some() || self.logs.contradiction().is_some()
     }
 
     pub fn logs(&self) -> &Logs {
         &self.logs
     }
 
+    /// Whether the logs alone can occur. The first of the [`Self::rows_in_state`] judges the whole state.
     pub fn occurs(&self) -> Verdict {
         match self.occurrence {
             Occurrence::Yes { .. } => Verdict::Yes,
+            _ if self.run.has_reached_state() => Verdict::Yes,
+            _ if self.run.obstacle.is_some() || self.run.has_slow_disks => Verdict::Unknown,
             Occurrence::Never(_) | Occurrence::NotUpTo(_) => Verdict::No,
             Occurrence::Unknown => Verdict::Unknown,
         }
+    }
+
+    /// Whether a run that produces the logs was found.
+    pub(crate) fn has_origin(&self) -> bool {
+        matches!(self.occurrence, Occurrence::Yes { .. })
     }
 
     /// If the logs cannot occur as a whole cluster, returns a larger size at which they can. The added servers' logs
@@ -200,45 +154,105 @@ impl Answers {
     /// Returns the answers about the logs alone. The first row says whether they can occur. Unless the answer is no, one
     /// row per server follows, and then the rows about entries.
     pub fn rows(&self) -> Vec<Row> {
-        self.rows_with(None, &[])
-    }
-
-    /// Like [`Self::rows`], but the elections also respect the given terms, votes, crashes and cuts.
-    pub fn rows_in_state(&self) -> Vec<Row> {
-        let leader = self.logs.leader.filter(|_| self.start().leader.is_some());
-        self.rows_with(
-            Some(&self.election_start()),
-            &[leader.as_slice(), &self.logs.stale_leaders].concat(),
-        )
-    }
-
-    fn rows_with(&self, start: Option<&Start>, leaders: &[StatedLeader]) -> Vec<Row> {
         let mut text = self.occurrence_text();
-        if self.occurs() == Verdict::No && self.logs.guess().is_some() {
-            text.push_str(" Your text may have been misread: check the line \"Read as\".");
-        }
         if self.occurs() != Verdict::No
             && let Some(objection) = self.logs.leader().and_then(|leader| self.objection_to(leader))
         {
-            text = match start.and_then(|_| self.start().leader) {
-                Some(stale) => format!("{text} {} is a stale leader.", self.logs.name(stale)),
-                None => format!("{text} But {objection}"),
-            };
+            text = format!("{text} But {objection}");
         }
-        let mut rows = vec![Row {
+        let mut rows = vec![self.occurrence_row(self.occurs(), text)];
+        if let Ok(ConsistentLogs { tree, .. }) = self.possible_logs() {
+            rows.extend(tree.servers().map(|server| election_row(&self.logs, tree, None, server)));
+            rows.extend(entry_rows(&self.logs, tree, &[], &self.run));
+        }
+        rows
+    }
+
+    /// Like [`Self::rows`], but about the whole state. The first row also judges the given terms, votes, commit indexes and
+    /// leader. The elections respect them, and the crashes and cuts. The rows about entries allow for a stale leader.
+    pub fn rows_in_state(&self) -> Vec<Row> {
+        let (verdict, text) = self.state_verdict();
+        let mut rows = vec![self.occurrence_row(verdict, text)];
+        if let Ok(ConsistentLogs { tree, .. }) = self.possible_logs()
+            && self.run.obstacle.is_none()
+        {
+            let start = self.election_start();
+            rows.extend(tree.servers().map(|it| election_row(&self.logs, tree, Some(&start), it)));
+        }
+        rows.extend(self.entry_rows.iter().cloned());
+        rows
+    }
+
+    fn occurrence_row(&self, verdict: Verdict, mut text: String) -> Row {
+        if verdict == Verdict::No && self.logs.guess().is_some() {
+            text.push_str(" Your text may have been misread: check the line \"Read as\".");
+        }
+        Row {
             subject: Subject::Occurrence,
-            verdict: self.occurs(),
+            verdict,
             heading: None,
             label: String::new(),
             verdict_words: "",
             will_be_lost: false,
             text,
-        }];
-        if let Ok(ConsistentLogs { tree, .. }) = self.possible_logs() {
-            rows.extend(tree.servers().map(|server| election_row(&self.logs, tree, start, server)));
-            rows.extend(entry_rows(&self.logs, tree, leaders));
+            brief: None,
         }
-        rows
+    }
+
+    fn state_verdict(&self) -> (Verdict, String) {
+        let reached = match &self.run.moment {
+            Some(moment) if moment.has_presets => "This state can occur.",
+            _ => "This state can occur: this run has reached it.",
+        };
+        let logs_clause = match self.occurrence {
+            Occurrence::Yes { .. } if self.term() > Term::ZERO => {
+                format!(" The logs alone can occur by term {}.", self.term())
+            }
+            _ => String::new(),
+        };
+        let not_checked = |cause: &str| {
+            (Verdict::Unknown, format!("This state is not fully checked: {cause}.{logs_clause}"))
+        };
+        match (self.run.has_reached_state(), self.run.obstacle) {
+            (true, None) => return (Verdict::Yes, reached.to_owned()),
+            (true, Some(obstacle)) => {
+                let rest = "There is no verdict on elections or uncommitted entries";
+                return (Verdict::Yes, format!("{reached} {rest}, because {obstacle}."));
+            }
+            (false, Some(obstacle)) => {
+                return (
+                    Verdict::Unknown,
+                    format!("There is no verdict on this state, because {obstacle}."),
+                );
+            }
+            (false, None) => {}
+        }
+        match &self.state {
+            Some(StateVerdict::Yes(_)) => {
+                (Verdict::Yes, format!("This state can occur{}.{logs_clause}", self.stale_clause()))
+            }
+            Some(StateVerdict::Unknown) => not_checked("the search reached its limit"),
+            None if self.occurs() == Verdict::Yes => (Verdict::Yes, self.occurrence_text()),
+            _ if self.run.has_slow_disks && self.consistent.is_some() => {
+                not_checked("the search found no run to it, but does not model slow disks")
+            }
+            Some(StateVerdict::No(reason)) => {
+                let although = if logs_clause.is_empty() { "" } else { ", although its logs can" };
+                (Verdict::No, format!("This state cannot occur{although}: {reason}."))
+            }
+            None if self.consistent.is_none() => (Verdict::No, self.occurrence_text()),
+            None => (self.occurs(), self.occurrence_text()),
+        }
+    }
+
+    /// Returns `, with s1 as a stale leader of term 2` if some server has a higher term than the leader.
+    fn stale_clause(&self) -> String {
+        let logs = self.logs_as_started();
+        let clause = logs.leader().filter(|_| logs.has_stale_leader()).map(|leader| {
+            let term = logs.log(leader).state.term.unwrap_or_default();
+            format!(", with {} as a stale leader of term {term}", logs.name(leader))
+        });
+        clause.unwrap_or_default()
     }
 
     pub(super) fn occurrence_text(&self) -> String {
@@ -268,12 +282,12 @@ impl Answers {
                     format!(" They can occur in a cluster of {larger} whose other logs are empty.")
                 });
                 format!(
-                    "No run up to term {term} produces these logs. Later terms were not searched in full.{}",
+                    "No run up to term {term} produces these logs. Later terms are not fully checked.{}",
                     larger.unwrap_or_default()
                 )
             }
             Occurrence::Unknown => {
-                "Whether these logs can occur is unknown: the search reached its limit.".to_owned()
+                "These logs are not fully checked: the search reached its limit.".to_owned()
             }
         }
     }
@@ -282,80 +296,4 @@ impl Answers {
 /// `s1`, `s1 and s2`, or `s1, s2 and s3`.
 pub(crate) fn joined(servers: NodeSet) -> String {
     join_with("and", servers.iter())
-}
-
-/// Up to four rows for each term: its safe entries, the unsafe ones that every possible winner has, the others that can
-/// survive, and the rest.
-fn entry_rows(logs: &Logs, tree: &LogTree, leaders: &[StatedLeader]) -> Vec<Row> {
-    let safe = tree.safe_prefix();
-    let trunk = tree.trunk();
-    let mut groups = Vec::new();
-    let survivors = tree.eventual_winners();
-    for (term, end) in tree.term_ends() {
-        let mut first = tree.base(term).index.next();
-        let surviving = survivors.iter().map(|it| tree.common_prefix(tree.log(it), end)).max();
-        for limit in [safe, trunk, surviving.unwrap_or(end), end] {
-            let last = tree.common_prefix(limit, end).index;
-            if last >= first {
-                groups.push((first, term, last));
-                first = last.next();
-            }
-        }
-    }
-    groups.sort_unstable();
-    let mut rows = Vec::new();
-    for (first, term, last) in groups {
-        let entry = LogEnd { term, index: first };
-        let them = if first == last { "it" } else { "them" };
-        let will_be_lost = !survivors.iter().any(|it| tree.has(tree.log(it), entry));
-        let is_safe = tree.has(safe, entry);
-        let (verdict_words, reason) = if is_safe {
-            let exception = unless_leader_appends(logs, tree, leaders, |it| {
-                !it.has(it.safe_prefix(), LogEnd { term, index: last })
-            });
-            ("safe", format!("every future leader will have {them}{exception}"))
-        } else if will_be_lost {
-            let exception = unless_leader_appends(logs, tree, leaders, |it| it.can_survive(entry));
-            ("will be lost", format!("no future leader can have {them}{exception}"))
-        } else {
-            let winners = tree.winners_without(entry);
-            let reason = match tree.eventual_winner_without(entry) {
-                Some(winner) if winners.is_empty() => format!(
-                    "{} can win without {them}, once other leaders have replaced its voters' newer entries",
-                    logs.name(winner)
-                ),
-                _ => format!("{} can win without {them}", logs.join_names(winners)),
-            };
-            ("can be lost", reason)
-        };
-        rows.push(Row {
-            subject: Subject::Entries(term, first, last),
-            verdict: if is_safe { Verdict::Yes } else { Verdict::No },
-            heading: rows.is_empty().then(|| "Which entries are safe?".to_owned()),
-            label: format!("{} (term {term})", entries(first, last)),
-            text: format!("{verdict_words}: {reason}"),
-            verdict_words,
-            will_be_lost,
-        });
-    }
-    rows
-}
-
-/// Returns a clause if a leader could change an answer by appending the first entry of its term, and otherwise nothing.
-fn unless_leader_appends(
-    logs: &Logs,
-    tree: &LogTree,
-    leaders: &[StatedLeader],
-    changes_answer: impl Fn(&LogTree) -> bool,
-) -> String {
-    let clause = leaders.iter().find_map(|&StatedLeader { server, term }| {
-        let term = term
-            .filter(|term| tree.log(server).term < *term && !tree.term_ends().contains_key(term))?;
-        let mut tree = tree.clone();
-        tree.append(server, term, 1);
-        changes_answer(&tree).then(|| {
-            format!(", unless {} appends an entry while it leads term {term}", logs.name(server))
-        })
-    });
-    clause.unwrap_or_default()
 }

@@ -3,10 +3,11 @@
 //! An earlier log has two parts. Its *surviving prefix* is still in some given log. The rest is its *lost tail*: entries
 //! that have since been overwritten on every server. There are infinitely many possible tails, but few differences matter.
 //!
-//! - A *boundary* is the last entry of a term in some given log. Surviving prefixes are alike if they end at the same
-//!   boundary, or between the same two boundaries.
+//! - A *boundary* is the last entry of a term in some given log, or the entry at a given commit index. Surviving prefixes
+//!   are alike if they end at the same boundary, or between the same two boundaries.
 //! - Lost tails are alike if their last entries, which decide votes, are from the same [`Stage`]. A stage is either a term
-//!   that has entries in the given logs, or a *gap*: a run of terms that have none.
+//!   that has entries in the given logs, or a *gap*: a run of terms that have none. A server's given term has a stage to
+//!   itself.
 //!
 //! For example, the given logs `1 1 1 3 / 1 1 1` have the boundaries #3 and #4. Their stages are the start, term 1, the gap
 //! of term 2, term 3, and the gap from term 4 on. Some of their classes are:
@@ -22,8 +23,9 @@
 //! impossible one, and must check each result with real logs.
 
 use super::class_set::{ClassId, ClassSet};
+use super::constraints::Constraints;
 use super::tree::{LogEnd, LogTree};
-use crate::raft::ids::Term;
+use crate::raft::ids::{NodeId, Term};
 use std::collections::BTreeSet;
 
 /// One term, or several consecutive terms that the given logs cannot tell apart.
@@ -38,7 +40,7 @@ pub(super) enum Stage {
 }
 
 impl Stage {
-    fn first_term(self) -> Term {
+    pub(super) fn first_term(self) -> Term {
         match self {
             Self::Start => Term::ZERO,
             Self::Term { end } => end.term,
@@ -65,17 +67,24 @@ pub(super) struct Class {
 #[derive(Clone, Debug)]
 pub(super) struct Classes {
     pub(super) tree: LogTree,
+    pub(super) constraints: Constraints,
     pub(super) stages: Vec<Stage>,
     pub(super) all: Vec<Class>,
 }
 
 impl Classes {
     /// Lists the classes, optionally with those that have lost tails. Returns `None` if they do not fit in a [`ClassSet`].
-    pub(super) fn new(tree: &LogTree, with_lost_tails: bool) -> Option<Self> {
-        let stages = stages_of(tree);
-        let mut classes = Self { tree: tree.clone(), stages, all: Vec::new() };
+    pub(super) fn new(
+        tree: &LogTree,
+        constraints: &Constraints,
+        with_lost_tails: bool,
+    ) -> Option<Self> {
+        let stages = stages_of(tree, constraints);
+        let mut classes =
+            Self { tree: tree.clone(), constraints: constraints.clone(), stages, all: Vec::new() };
         let runs = tree.logs.iter().flat_map(|log| tree.runs(*log));
-        let mut all_surviving: BTreeSet<_> = runs.chain([LogEnd::EMPTY]).collect();
+        let committed = tree.servers().map(|server| classes.last_committed(server));
+        let mut all_surviving: BTreeSet<_> = runs.chain(committed).chain([LogEnd::EMPTY]).collect();
         // A prefix that ends between boundaries matters only as the start of a lost tail. The longest one represents
         // all that end between the same two boundaries. `merged` lists the representatives of more than one prefix.
         let mut merged = Vec::new();
@@ -96,9 +105,11 @@ impl Classes {
             for &surviving in all_surviving.iter().filter(|surviving| surviving.term == term) {
                 classes.push(surviving, false, stage, parent(tree, &all_surviving, surviving))?;
             }
+            let present = tree.logs.len() - constraints.below(term).len();
+            let has_tails = with_lost_tails && present >= constraints.votes_needed;
             let tail_starts = match classes.stages[stage] {
-                Stage::Term { end } if with_lost_tails => vec![end],
-                Stage::Gap { .. } if with_lost_tails => all_surviving
+                Stage::Term { end } if has_tails => vec![end],
+                Stage::Gap { .. } if has_tails => all_surviving
                     .iter()
                     .copied()
                     .filter(|surviving| surviving.term < term)
@@ -159,6 +170,22 @@ impl Classes {
         }
     }
 
+    /// The entry at a server's given commit index.
+    pub(super) fn last_committed(&self, server: NodeId) -> LogEnd {
+        let index = self.constraints.commit_index(server).filter(|index| index.0 > 0);
+        index.map_or(LogEnd::EMPTY, |index| self.tree.entry_at(self.tree.log(server), index))
+    }
+
+    /// The classes whose logs begin with this one.
+    pub(super) fn holders(&self, prefix: ClassId) -> ClassSet {
+        self.set_where(|class| class.prefixes.contains(prefix))
+    }
+
+    /// The classes that a leader can turn into one of `copies`, which are prefixes of its own log.
+    pub(super) fn repairable_to(&self, copies: ClassSet) -> ClassSet {
+        copies.last().map_or(ClassSet::EMPTY, |longest| self.all[longest].repairable)
+    }
+
     pub(super) fn set_where(&self, is_wanted: impl Fn(&Class) -> bool) -> ClassSet {
         let wanted = self.all.iter().enumerate().filter(|(_, class)| is_wanted(class));
         wanted.fold(ClassSet::EMPTY, |set, (id, _)| set.union(ClassSet::only(id)))
@@ -189,14 +216,18 @@ fn parent(tree: &LogTree, all_surviving: &BTreeSet<LogEnd>, surviving: LogEnd) -
     }
 }
 
-fn stages_of(tree: &LogTree) -> Vec<Stage> {
+fn stages_of(tree: &LogTree, constraints: &Constraints) -> Vec<Stage> {
+    let ends = tree.term_ends();
+    let given_terms = constraints.states.iter().filter_map(|state| state.term);
+    let terms: BTreeSet<_> = given_terms.chain(ends.keys().copied()).collect();
     let mut stages = vec![Stage::Start];
     let mut first = Term(1);
-    for (term, end) in tree.term_ends() {
+    for &term in terms.range(first..) {
         if first < term {
             stages.push(Stage::Gap { first, terms: term.0 - first.0 });
         }
-        stages.push(Stage::Term { end });
+        let without_entries = Stage::Gap { first: term, terms: 1 };
+        stages.push(ends.get(&term).map_or(without_entries, |&end| Stage::Term { end }));
         first = term.next();
     }
     stages.push(Stage::Gap { first, terms: u64::MAX });

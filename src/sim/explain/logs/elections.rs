@@ -50,7 +50,7 @@ impl Answers {
     /// The state in which an election begins. A leader takes part like any other server.
     pub(super) fn election_start(&self) -> Start {
         if self.logs.has_state() {
-            Start { leader: None, ..self.start() }
+            Start { leader: None, ..self.present_state() }
         } else {
             Start::in_term(self.logs.servers.len(), self.preset_term())
         }
@@ -69,19 +69,22 @@ pub(super) fn election_row(
     let election =
         start.filter(|_| by_logs.is_enough()).map(|it| Election::of(logs, tree, it, server));
     let has_faults = start.is_some() && logs.has_faults();
+    let refusals = describe_refusals(tree, server, |it| logs.join_names(it));
+    let mut brief = election.is_none().then(|| refusals.clone()).filter(|_| !by_logs.is_enough());
     let (wins, reason) = match (election, logs.log(server).outage) {
-        (None, _) if has_faults => (
-            false,
-            format!(
-                "not even if it reached everyone: {}",
-                describe_refusals(tree, server, |it| logs.join_names(it))
-            ),
-        ),
+        (None, _) if has_faults => (false, format!("not even if it reached everyone: {refusals}")),
         (None, _) => (by_logs.is_enough(), describe_votes(logs, tree, by_logs)),
         (Some(_), Some(outage)) => {
             (false, format!("it is {}, but its log is up to date enough to win", outage.word()))
         }
         (Some(election), None) if election.votes.is_enough() => {
+            let ahead = logs.join_names(election.ahead);
+            brief = (!ahead.is_empty()).then(|| {
+                format!(
+                    "in term {}, unless it first hears a higher term from {ahead}",
+                    election.term
+                )
+            });
             (true, describe_win(logs, tree, &election))
         }
         (Some(election), None) => {
@@ -108,6 +111,7 @@ pub(super) fn election_row(
         verdict_words: verdict.word(),
         will_be_lost: false,
         text: format!("{:<3}  {reason}", verdict.word()),
+        brief: brief.map(|reason| format!("{:<3}  {reason}", verdict.word())),
     }
 }
 

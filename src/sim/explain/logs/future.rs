@@ -14,6 +14,9 @@
 //!
 //! In `1 2 6 / 1 5 / 1 5 / 3 / -`, the first three servers can win. The trunk is `1`, and the pivot is #2 from term 2.
 //! If s1 wins and gives s2 and s3 only `1 2`, they will vote for s4, so even #1 can be lost.
+//!
+//! All this assumes that no server leads. A server that does, even a stale leader, can first change some logs without an
+//! election: see [`LogTree::openings`].
 
 use super::tree::{LogEnd, LogTree, Round};
 use crate::raft::ids::{NodeId, NodeSet, Term};
@@ -51,9 +54,31 @@ impl LogTree {
         winners
     }
 
-    /// Whether some future leader can have this entry.
-    pub(super) fn can_survive(&self, entry: LogEnd) -> bool {
-        self.eventual_winners().iter().any(|server| self.has(self.log(server), entry))
+    /// The ways in which the present leaders can end their terms, beginning with the one that changes nothing. `terms` has
+    /// the current term of each server. A new election needs a higher term than any leader's, so it comes after these.
+    ///
+    /// A leader that can win again could do all this in a later term too. For any other leader, only two actions
+    /// matter: appending one entry, and sending a follower the first entry that it lacks.
+    pub(super) fn openings(&self, leaders: NodeSet, terms: &[Term]) -> Vec<Future> {
+        let mut leaders: Vec<_> = leaders.iter().map(|it| (terms[it.slot()], it)).collect();
+        leaders.sort_unstable();
+        let mut openings = vec![Future::after(self, Term::ZERO)];
+        for &(term, leader) in &leaders {
+            let is_last = leaders.last() == Some(&(term, leader));
+            let followers = self.servers().filter(|it| *it != leader && terms[it.slot()] <= term);
+            let followers = followers.collect();
+            for opening in openings.clone() {
+                let tree = &opening.tree;
+                let can_win_again = term >= tree.last_term() && tree.winners().contains(leader);
+                // After an impossible start, a leader may lack entries from its own term.
+                let has_own_entries =
+                    tree.term_ends().get(&term).is_none_or(|end| *end == tree.log(leader));
+                if has_own_entries && !(is_last && can_win_again) {
+                    openings.extend(opening.endings(leader, term, followers).skip(1));
+                }
+            }
+        }
+        openings
     }
 
     /// The lowest entry that directly follows the trunk in a winner's log. Returns `None` if all winners have the same log.
@@ -88,10 +113,11 @@ impl LogTree {
 }
 
 /// The logs after some more rounds.
-struct Future {
-    tree: LogTree,
+#[derive(Clone)]
+pub(super) struct Future {
+    pub(super) tree: LogTree,
     term: Term,
-    rounds: Vec<Round>,
+    pub(super) rounds: Vec<Round>,
 }
 
 /// A plan to let one more server win, by lowering its voters' logs to the pivot.
@@ -109,6 +135,39 @@ struct Lowering {
 impl Future {
     fn after(tree: &LogTree, term: Term) -> Self {
         Self { tree: tree.clone(), term, rounds: Vec::new() }
+    }
+
+    /// The logs after a leader has appended at most one entry, and has given some followers the first entry that they lack.
+    fn endings(
+        &self,
+        leader: NodeId,
+        term: Term,
+        followers: NodeSet,
+    ) -> impl Iterator<Item = Self> {
+        let mut rounds = Vec::new();
+        for appended in 0..=1 {
+            let mut tree = self.tree.clone();
+            let log = tree.append(leader, term, appended);
+            let mut choices = vec![Vec::new()];
+            for follower in followers.iter() {
+                let Some(entry) = tree.first_missing(tree.log(follower), log) else { continue };
+                let extended: Vec<_> =
+                    choices.iter().map(|it| [it, &[(follower, entry)][..]].concat()).collect();
+                choices.extend(extended);
+            }
+            rounds.extend(choices.into_iter().map(|copies| Round {
+                term,
+                leader,
+                appended,
+                copies,
+            }));
+        }
+        rounds.into_iter().map(|round| {
+            let mut future = self.clone();
+            future.tree.apply(&round);
+            future.rounds.push(round);
+            future
+        })
     }
 
     fn next_lowering(&self) -> Option<Lowering> {

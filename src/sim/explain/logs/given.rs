@@ -130,6 +130,18 @@ impl Logs {
         self.servers.iter().any(|log| log.state != GivenState::default())
     }
 
+    /// Whether some server has a higher term than the stated leader.
+    pub(crate) fn has_stale_leader(&self) -> bool {
+        let term = self.leader().and_then(|leader| self.log(leader).state.term);
+        term.is_some() && self.servers.iter().any(|log| log.state.term > term)
+    }
+
+    /// Whether the servers have the same terms, votes and commit indexes as in `other`, and no other leader.
+    pub(crate) fn has_state_of(&self, other: &Self) -> bool {
+        self.servers.iter().map(|log| log.state).eq(other.servers.iter().map(|log| log.state))
+            && (self.leader.is_none() || self.leader() == other.leader())
+    }
+
     pub(super) fn longest_length(&self) -> usize {
         self.servers.iter().map(|log| log.entries.len()).max().unwrap_or_default()
     }
@@ -142,6 +154,10 @@ impl Logs {
     #[must_use]
     pub fn with_servers(&self, servers: usize) -> Self {
         let mut logs = self.clone();
+        // The guess lists the logs, so it no longer describes them.
+        if logs.guess.take().is_some() {
+            logs.reading_notes.remove(0);
+        }
         let has_labels = self.servers.iter().all(|log| log.label.is_some());
         let first_number = usize::from(!self.name(NodeId(1)).ends_with('0'));
         for slot in self.servers.len()..servers.min(SERVERS_MAX) {
@@ -271,6 +287,10 @@ pub(super) struct ConsistentLogs {
 }
 
 impl GivenLog {
+    pub(crate) fn commit_index(&self) -> Index {
+        self.state.commit_index.unwrap_or_default()
+    }
+
     pub(super) fn last(&self) -> LogEnd {
         self.ends().last().map_or(LogEnd::EMPTY, |(end, _)| end)
     }
@@ -289,7 +309,7 @@ impl GivenLog {
     }
 
     /// The first index at which both logs have an entry, but with different terms or different commands.
-    pub(super) fn first_difference(&self, other: &Self) -> Option<Index> {
+    pub(crate) fn first_difference(&self, other: &Self) -> Option<Index> {
         self.ends().zip(&other.entries).find_map(|((end, own), other)| {
             let commands = own.command.as_ref().zip(other.command.as_ref());
             (own.term != other.term || commands.is_some_and(|(own, other)| own != other))

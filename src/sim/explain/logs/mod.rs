@@ -1,5 +1,5 @@
 //! Answers exam-style questions about a given set of logs: can they occur, which servers can win the next election,
-//! which entries are safe, and how does a leader repair the others? Everything here is a pure function of the logs.
+//! which entries are safe, and how does a leader repair the others? Everything here is a pure function.
 //!
 //! [`Logs::parse`] reads the logs, and an [`Analysis`] computes the [`Answers`] incrementally. These provide a sentence
 //! for each answer, and the plays (scripts for the simulator) that demonstrate it.
@@ -9,19 +9,24 @@
 //! of its log. Every run with fixed members and atomic writes can be reordered into such rounds, because a server never
 //! returns to a lower term.
 //!
-//! Read [`tree`] next. [`future`] decides what can still happen, and [`occurrence`] what can have happened. [`repair`]
-//! needs neither. [`start`] chooses the initial state of simulated servers that are given these logs.
-//! [`moment`] takes the logs from a running cluster, and [`edit`] applies the user's changes to them.
+//! Read [`tree`] next. [`future`] decides what can still happen, and [`search`] what can have happened: to the logs alone
+//! for [`occurrence`], and to the whole state for [`state_check`]. [`repair`] and [`live_repair`] describe a
+//! leader's repair. [`start`] chooses the initial
+//! state of simulated servers that are given these logs. [`moment`] takes the logs from a running cluster, together with
+//! what that run knows, and [`edit`] applies the user's changes to them.
 
+mod analysis;
 mod answers;
 mod class_set;
 mod classes;
 mod command;
+mod constraints;
 mod edit;
 mod elections;
 mod faults;
 mod future;
 mod given;
+mod live_repair;
 mod moment;
 mod names;
 pub(crate) mod notation;
@@ -31,17 +36,22 @@ mod plays;
 mod presets;
 mod read;
 mod repair;
+mod safety;
 mod search;
 mod start;
+mod state_check;
 mod tree;
 
+pub use analysis::Analysis;
 pub(crate) use answers::joined;
-pub use answers::{Analysis, Answers, Row, Subject, Verdict};
+pub use answers::{Answers, Row, Subject, Verdict};
 pub(crate) use command::GivenCommand;
+pub(crate) use faults::Outage;
 pub(crate) use given::GivenEntry;
 pub use given::Logs;
-pub(crate) use moment::{caveats, omissions};
+pub(super) use moment::is_from_former_leader;
+pub(crate) use moment::{RunFacts, omissions};
 pub use parse::LogsError;
-pub(crate) use presets::preset_warning;
+pub(crate) use presets::{preset_warning, start_doubt};
 pub use repair::{FollowerRepair, Repair};
 pub(super) use tree::{LogEnd, LogTree};

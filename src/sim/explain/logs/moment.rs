@@ -1,4 +1,5 @@
-//! Captures the state of a running cluster as given logs, and lists what they cannot express.
+//! Captures the state of a running cluster as given logs, lists what they cannot express, and keeps what the run itself
+//! knows about that state.
 
 use super::command::GivenCommand;
 use super::faults::Outage;
@@ -6,9 +7,14 @@ use super::given::{
     ENTRIES_MAX, GivenEntry, GivenLog, GivenState, GivenVote, Logs, SERVERS_MAX, StatedLeader,
     TERM_MAX,
 };
+use super::live_repair;
+use super::presets::term_with_open_votes;
+use super::repair::Repair;
+use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::{Index, NodeSet, Term};
 use crate::raft::log::Entry;
-use crate::raft::node::Role;
+use crate::raft::node::{NodeSettings, Role};
+use crate::raft::transport::{Envelope, Message, MessageKind};
 use crate::sim::cluster::{ClusterView, NORMAL_CLOCK_RATE, NodeView};
 use crate::sim::explain::Facts;
 
@@ -60,6 +66,7 @@ impl Logs {
         let mut logs = Self::with_compacted(view, compacted)?;
         logs.cuts = logs.links_where(|from, to| view.network().is_cut(from, to));
         let has_terms = view.nodes().any(|node| node.hard_state().term > Term::ZERO);
+        let open_term = term_with_open_votes(view.setup());
         for (node, log) in view.nodes().zip(&mut logs.servers) {
             log.outage = if node.is_up() {
                 node.is_paused().then_some(Outage::Paused)
@@ -67,10 +74,11 @@ impl Logs {
                 Some(Outage::Down)
             };
             let state = node.hard_state();
+            let no_vote = (Some(state.term) != open_term).then_some(GivenVote::Nobody);
             if has_terms {
                 log.state = GivenState {
                     term: Some(state.term),
-                    vote: Some(state.vote.map_or(GivenVote::Nobody, GivenVote::For)),
+                    vote: state.vote.map(GivenVote::For).or(no_vote),
                     commit_index: node.is_up().then(|| node.commit_index()),
                 };
             }
@@ -133,33 +141,150 @@ pub(crate) fn omissions(view: ClusterView<'_>) -> Vec<String> {
         .collect()
 }
 
-/// Warns wherever a running cluster may behave differently from the answers about its state.
-pub(crate) fn caveats(facts: &Facts<'_>) -> Vec<String> {
-    let view = facts.view;
-    let settings = view.setup().node;
-    let has_other_faults =
-        !view.network().is_reliable() || view.nodes().any(|it| !it.syncs() && !view.is_replay());
-    let caveats = [
-        (
-            view.sync_ticks() > 0,
-            "These answers assume instant disks. Here, a crash can also lose entries that are not synced yet.",
-        ),
-        (
-            !facts.has_guarantees,
-            "These answers may not hold here, because a rule was off or a disk has failed.",
-        ),
-        (
-            view.has_changed_members(),
-            "These answers may not hold here, because they ignore membership changes.",
-        ),
-        (
-            has_other_faults,
-            "The elections ignore lost or held messages, and disks that do not sync.",
-        ),
-        (
-            settings.prevote || settings.checkquorum,
-            "The elections assume that the voters no longer hear from a leader.",
-        ),
+const SLOW_DISKS: &str = "the timing of slow disks";
+
+/// What a run says about a state that was taken from it. The default is for logs that belong to no run.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct RunFacts {
+    /// Why the model of the answers does not describe this cluster.
+    pub(super) obstacle: Option<&'static str>,
+    pub(super) has_slow_disks: bool,
+    /// Something outside the logs that may still decide the fate of an uncommitted entry.
+    pub(super) uncertainty: Option<&'static str>,
+    /// `None` if the state has been edited.
+    pub(super) moment: Option<MomentFacts>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct MomentFacts {
+    logs: Logs,
+    /// Whether correct Raft has reached the state: the start was possible, no rule was off, and no disk has failed.
+    is_reached: bool,
+    pub(super) has_presets: bool,
+    pub(super) committed: Index,
+    /// The last entry that the run is certain to keep.
+    pub(super) safe: LogEnd,
+    pub(super) settings: NodeSettings,
+    /// The last index in each server's snapshot.
+    pub(super) compacted: Vec<Index>,
+    /// The repair by each server that leads.
+    pub(super) repairs: Vec<Repair>,
+}
+
+impl RunFacts {
+    /// `logs` must be the result of [`Logs::of_moment`] for the same cluster.
+    pub(crate) fn of(facts: &Facts<'_>, logs: &Logs) -> Self {
+        let view = facts.view;
+        let is_reached = facts.has_guarantees && facts.start_doubt.is_none();
+        let tree = logs.to_consistent().ok().map(|consistent| consistent.tree);
+        // The most up-to-date log has every safe entry.
+        let newest = view.nodes().map(NodeView::log).max_by_key(|log| log.last().recency());
+        let safe = newest.filter(|_| is_reached).map_or(LogEnd::EMPTY, |log| {
+            let safe = log.iter().filter(|entry| facts.is_safe(*entry)).last();
+            let last = safe.map_or(log.base(), Entry::position);
+            LogEnd { term: last.term, index: last.index }
+        });
+        let obstacles = [
+            (view.has_changed_members(), "the members have changed"),
+            (!view.rules().all_hold(), "a rule is off"),
+        ];
+        Self {
+            obstacle: obstacles.into_iter().find(|(applies, _)| *applies).map(|(_, text)| text),
+            has_slow_disks: view.sync_ticks() > 0,
+            uncertainty: tree.and_then(|tree| uncertainty(view, &tree)),
+            moment: Some(MomentFacts {
+                logs: logs.clone(),
+                is_reached,
+                has_presets: !view.setup().presets.is_empty(),
+                committed: facts.committed(),
+                safe,
+                settings: view.setup().node,
+                compacted: view.nodes().map(|node| node.log().base().index).collect(),
+                repairs: Vec::new(),
+            }),
+        }
+    }
+
+    /// Adds the repairs of the servers that lead, by running copies of the cluster.
+    pub(crate) fn with_repairs(mut self, view: ClusterView<'_>) -> Self {
+        if let Some(moment) = &mut self.moment {
+            let leaders = view.nodes().filter(|node| node.role() == Some(Role::Leader));
+            moment.repairs = leaders.map(|leader| live_repair::observe(view, leader)).collect();
+        }
+        self
+    }
+
+    /// The facts that still hold after an edit. Crashes and cuts can happen at any moment, so they change none.
+    pub(crate) fn after_edit(&self, edited: &Logs) -> Self {
+        let is_same = |MomentFacts { logs, .. }: &MomentFacts| {
+            let mut pairs = logs.servers.iter().zip(&edited.servers);
+            edited.has_state_of(logs) && pairs.all(|(old, new)| old.entries == new.entries)
+        };
+        if self.moment.as_ref().is_some_and(is_same) {
+            return self.clone();
+        }
+        Self { uncertainty: self.has_slow_disks.then_some(SLOW_DISKS), moment: None, ..*self }
+    }
+
+    pub(super) fn has_reached_state(&self) -> bool {
+        self.moment.as_ref().is_some_and(|moment| moment.is_reached)
+    }
+
+    pub(super) fn stale_leaders(&self) -> &[StatedLeader] {
+        self.moment.as_ref().map_or(&[], |moment| &moment.logs.stale_leaders)
+    }
+}
+
+/// Names something that can change the logs in a way that neither a present leader nor a new election could.
+fn uncertainty(view: ClusterView<'_>, tree: &LogTree) -> Option<&'static str> {
+    let messages = || view.messages_in_flight().map(|flight| &flight.envelope);
+    let has_late_append = messages().any(|envelope| {
+        let is_accepted =
+            view.node(envelope.to).is_some_and(|it| it.hard_state().term <= envelope.term);
+        is_accepted && is_from_former_leader(view, envelope)
+    });
+    // A candidate keeps the votes that it got before its voters' logs changed.
+    let has_late_winner =
+        view.nodes().filter(|it| it.role() == Some(Role::Candidate)).any(|node| {
+            let (id, term) = (node.id(), node.hard_state().term);
+            let may_vote = |voter: &NodeView<'_>| {
+                let state = voter.hard_state();
+                let is_free = state.term < term || (state.term == term && state.vote.is_none());
+                let has_replied = messages().any(|it| {
+                    let is_granted =
+                        matches!(it.message, Message::RequestVoteReply(reply) if reply.granted);
+                    is_granted && (it.from, it.to, it.term) == (voter.id(), id, term)
+                });
+                has_replied
+                    || (state.term, state.vote) == (term, Some(id))
+                    || (is_free && tree.log(voter.id()) <= tree.log(id))
+            };
+            let voters =
+                node.votes().union(view.nodes().filter(may_vote).map(NodeView::id).collect());
+            let can_win_again = term > tree.last_term() && tree.winners().contains(id);
+            tree.votes(id).of(voters).is_enough() && !can_win_again
+        });
+    let causes = [
+        (view.is_replay(), "what the server processes have not reported yet"),
+        (view.nodes().any(|it| it.damage().is_some()), "a damaged disk"),
+        (view.sync_ticks() > 0 || view.nodes().any(|it| it.saves_pending() > 0), SLOW_DISKS),
+        (has_late_append, "an earlier leader's messages in flight"),
+        (has_late_winner, "an election that is not over"),
     ];
-    caveats.into_iter().filter(|(applies, _)| *applies).map(|(_, text)| text.to_owned()).collect()
+    causes.into_iter().find(|(applies, _)| *applies).map(|(_, cause)| cause)
+}
+
+/// Whether a message has entries from a server that has since stopped leading. There is no telling which log they came from.
+pub(in crate::sim::explain) fn is_from_former_leader(
+    view: ClusterView<'_>,
+    envelope: &Envelope,
+) -> bool {
+    let has_entries = match &envelope.message {
+        Message::AppendEntries(append) => !append.entries.is_empty(),
+        message => message.kind() == MessageKind::Snapshot,
+    };
+    let is_from_leader = view.node(envelope.from).is_some_and(|sender| {
+        sender.role() == Some(Role::Leader) && sender.hard_state().term == envelope.term
+    });
+    has_entries && !is_from_leader
 }

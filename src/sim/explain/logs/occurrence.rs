@@ -5,7 +5,8 @@
 //! 3. The full search decides the rest, and proves that no run ends in an earlier term than the one that was found.
 
 use super::classes::Classes;
-use super::search::{Progress, Search};
+use super::constraints::Constraints;
+use super::search::{History, Progress, SETUP_WORK, Search};
 use super::tree::{LogEnd, LogTree, Round};
 use crate::raft::ids::{NodeId, Term};
 use crate::raft::log::LogPosition;
@@ -14,8 +15,6 @@ use std::sync::Arc;
 
 /// If the search cannot cover all terms, it answers "no" only after trying this many terms beyond the logs' highest.
 const LATE_TERMS_MIN: u64 = 3;
-/// The work of preparing a search, and of checking a run that it has found.
-const SETUP_WORK: u64 = 5_000;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) enum Occurrence {
@@ -59,11 +58,12 @@ pub(super) struct OccurrenceCheck {
 
 impl OccurrenceCheck {
     pub(super) fn new(tree: &LogTree, budget: u64) -> Self {
+        let constraints = Constraints::none(tree);
         Self {
             tree: tree.clone(),
-            classes: Classes::new(tree, true).map(Arc::new),
+            classes: Classes::new(tree, &constraints, true).map(Arc::new),
             phase: Phase::WithoutLostTails,
-            search: Classes::new(tree, false).map(Arc::new).map(Search::new),
+            search: Classes::new(tree, &constraints, false).map(Arc::new).map(Search::new),
             budget,
             work: 0,
             found: None,
@@ -89,7 +89,7 @@ impl OccurrenceCheck {
                 Some(Occurrence::Never(self.describe_failed_election(term)))
             }
             (phase, Progress::Found(state)) => {
-                let Some(rounds) = search.rounds(state) else {
+                let Some(History { rounds, .. }) = search.history(state) else {
                     self.earliest_invalid_run.get_or_insert(late_elections);
                     return None;
                 };

@@ -10,17 +10,18 @@ use super::start::Start;
 use super::tree::{LogEnd, LogTree, Round};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{HardState, LogPosition};
+use crate::raft::node::NodeSettings;
 use crate::raft::node::event::words::{entries, nodes};
+use crate::raft::node::settings::Backtrack;
 use crate::raft::text::in_quotes;
 
-/// Settings for every play here. They match the answers' assumptions: no no-op entry, and nextIndex goes back by one.
-const COMMON_SETTINGS: [&str; 2] = ["set noop off", "set backtrack one"];
-/// The settings for a run that the user may continue from the given logs.
-const PRESET_SETTINGS: [&str; 1] = ["set pipeline off"];
+/// The settings for a run that the user may continue from the given logs. They match the answers' assumptions.
+const PRESET_SETTINGS: [&str; 3] = ["pipeline off", "noop off", "backtrack one"];
 /// The settings with which a play controls every election, and every entry that a follower gets.
-const ROUND_SETTINGS: [&str; 3] = ["set pipeline off", "set election off", "set batch 1"];
-/// The settings for a repair, in which one append can carry a whole log.
-const REPAIR_SETTINGS: [&str; 3] = ["set pipeline off", "set election off", "set batch 100"];
+const ROUND_SETTINGS: [&str; 5] =
+    ["pipeline off", "election off", "batch 1", "noop off", "backtrack one"];
+/// The settings for a repair, in which one append can carry a whole log and a no-op.
+const REPAIR_SETTINGS: [&str; 3] = ["pipeline off", "election off", "batch 101"];
 
 impl Answers {
     /// The title of [`Self::preset_play`].
@@ -162,12 +163,27 @@ impl Answers {
         if !end.is_some_and(|end| given.tree.base(end.term).index < first.index && first <= end) {
             return Err(format!("No log has {name}."));
         }
-        let rounds = given.tree.loss(first, self.term()).ok_or_else(|| {
-            format!("Every future leader will have {name}, so no run can cause this loss.")
-        })?;
         let mut script =
             Script::new(&self.logs, given, &format!("How to lose {name}"), &ROUND_SETTINGS);
-        script.begin_in(self.term());
+        if given.tree.has(given.tree.safe_prefix(), first) {
+            let openings = self.openings(&given.tree);
+            let losing = openings.iter().filter(|it| !it.tree.has(it.tree.safe_prefix(), first));
+            match losing.map(|opening| &opening.rounds[..]).min_by_key(|rounds| rounds.len()) {
+                Some([round]) => script.begin_with_leader(self.present_state(), round),
+                Some(_) => {
+                    return Err("This loss needs two leaders, but a play can begin with only one."
+                        .to_owned());
+                }
+                None => {
+                    return Err(format!(
+                        "Every future leader will have {name}, so no run can cause this loss."
+                    ));
+                }
+            }
+        } else {
+            script.begin_in(self.term());
+        }
+        let rounds = script.tree.loss(first, script.term).expect("the entry is not safe");
         for round in &rounds {
             script.round(round);
         }
@@ -195,7 +211,13 @@ impl Answers {
             commands: given.commands.clone(),
         };
         let title = format!("How {leader} repairs {follower}'s log");
-        let mut script = Script::new(&self.logs, &enlarged, &title, &REPAIR_SETTINGS);
+        let NodeSettings { noop, backtrack, .. } = self.repair_settings();
+        let own_settings = [
+            if noop { "noop on" } else { "noop off" },
+            if backtrack == Backtrack::One { "backtrack one" } else { "backtrack term" },
+        ];
+        let settings = [&REPAIR_SETTINGS[..], &own_settings].concat();
+        let mut script = Script::new(&self.logs, &enlarged, &title, &settings);
         if servers > tree.logs.len() {
             script
                 .preface
@@ -203,6 +225,7 @@ impl Answers {
         }
         script.establish_leader(leader, term);
         script.run_consistency_checks(leader, follower_repair);
+        script.tree.append(leader, term, noop.into());
         script.finish_repair(leader, term);
         Ok(script.text())
     }
@@ -210,7 +233,7 @@ impl Answers {
 
 fn header(title: &str, servers: usize, settings: &[&str]) -> Vec<String> {
     let mut lines = vec![format!("title \"{title}\""), format!("cluster {servers}")];
-    lines.extend(settings.iter().chain(&COMMON_SETTINGS).map(ToString::to_string));
+    lines.extend(settings.iter().map(|setting| format!("set {setting}")));
     lines
 }
 
@@ -334,9 +357,35 @@ impl<'a> Script<'a> {
     fn round(&mut self, round: &Round) {
         let Round { term, leader, .. } = *round;
         self.skip_to(term, leader);
+        let voters = nodes(self.tree.votes(leader).counted());
+        let needs_election = true;
+        self.lead(
+            round,
+            &format!("Term {term}: {leader} wins with votes from {voters}"),
+            needs_election,
+        );
+    }
+
+    /// Gives the servers their state, and acts out the rest of a leader's term. Then all servers enter one new term.
+    fn begin_with_leader(&mut self, state: Start, round: &Round) {
+        let Round { term, leader, .. } = *round;
+        let highest = self.tree.servers().max_by_key(|it| state.term(*it)).unwrap_or(leader);
+        let next_term = state.term(highest).next();
+        self.lines.extend(presets(self.given, &Start { leader: Some(leader), ..state }));
+        let needs_election = false;
+        self.lead(round, &format!("{leader} still leads term {term}"), needs_election);
+        self.note(&format!("{highest} asks for votes in term {next_term}, but crashes and restarts before it gets any."));
+        self.line(format!(
+            "elect {highest}; deliver {highest}->* vote all; crash {highest}; restart {highest}"
+        ));
+        self.term = next_term;
+    }
+
+    /// Acts out a leader's changes to the logs, after a note that begins with `prefix`.
+    fn lead(&mut self, round: &Round, prefix: &str, needs_election: bool) {
+        let Round { term, leader, .. } = *round;
         self.term = term;
         let base = self.tree.log(leader);
-        let voters = self.tree.votes(leader).counted();
         self.tree.apply(round);
         let last = self.tree.log(leader);
         let mut prefixes: Vec<_> = round.copies.iter().map(|(_, log)| *log).collect();
@@ -354,10 +403,7 @@ impl<'a> Script<'a> {
             0 => "nothing".to_owned(),
             _ => entries(base.index.next(), last.index),
         };
-        let mut sentences = vec![format!(
-            "Term {term}: {leader} wins with votes from {}, and appends {appended}.",
-            nodes(voters)
-        )];
+        let mut sentences = vec![format!("{prefix}, and appends {appended}.")];
         for &prefix in prefixes.iter().rev() {
             let followers = followers_where(&|log| log == prefix);
             let verb = if followers.len() == 1 { "gets" } else { "get" };
@@ -369,7 +415,9 @@ impl<'a> Script<'a> {
         }
         sentences.push(format!("Then {leader} crashes and restarts."));
         self.note(&sentences.join(" "));
-        self.election(leader);
+        if needs_election {
+            self.election(leader);
+        }
         // A follower that gets only part of the old entries must be cut off in the middle of its repair.
         let mut is_connected = false;
         for (follower, log) in round.copies.iter().filter(|(_, log)| *log < base) {
@@ -425,7 +473,8 @@ impl<'a> Script<'a> {
             last.index.next(),
             last.index
         ));
-        for &index in &repair.rejected {
+        let later_checks = repair.rejected.iter().skip(1).chain([&repair.agrees_to]);
+        for (&index, next_check) in repair.rejected.iter().zip(later_checks) {
             self.line(format!("deliver {leader}->* all"));
             let reason = if index > own.index {
                 format!("[{follower} has no #{index}]")
@@ -434,7 +483,8 @@ impl<'a> Script<'a> {
                 format!("[{follower}'s #{index}] is from term {own}, not {sent}")
             };
             self.note(&format!(
-                "{reason}, so {follower} rejects prevLogIndex {index}. {leader} will lower nextIndex to {index}."
+                "{reason}, so {follower} rejects prevLogIndex {index}. {leader} will lower nextIndex to {}.",
+                next_check.next()
             ));
             self.line(format!("deliver *->{leader} all"));
         }

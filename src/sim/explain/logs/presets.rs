@@ -1,135 +1,103 @@
-//! Warns if a play's `preset` lines give the servers logs or votes that no run of Raft can produce.
+//! Judges the state that a play's `preset` lines give the servers.
 
-use super::given::SERVERS_MAX;
+use super::constraints::Constraints;
+use super::given::{GivenState, GivenVote, SERVERS_MAX};
 use super::occurrence::{Occurrence, OccurrenceCheck};
+use super::state_check::{StateCheck, StateVerdict};
 use super::tree::{LogEnd, LogTree};
-use crate::raft::ids::{Index, NodeId, Term};
-use crate::raft::log::HardState;
+use crate::raft::ids::{Index, Term};
+use crate::raft::node::rules::StartDoubt;
 use crate::sim::cluster::Setup;
+use std::iter;
 
 /// The budget of each search. It is small, because the check runs for every play that has presets.
 const SEARCH_WORK: u64 = 200_000;
 /// Logs with more terms than this are not checked.
 const TERMS_MAX: usize = 10_000;
 
-/// Why no run leads to a setup's presets, if that is certain and quick to prove. Returns `None` if a rule is off, or
-/// if disks are slow, because a leader can then lose entries that it has already sent.
+/// Why no run leads to a setup's presets, if that is certain and quick to prove. A play's author rarely cares about the
+/// votes, so a preset without one may have voted for any server.
 pub(crate) fn preset_warning(setup: &Setup) -> Option<String> {
-    if setup.presets.is_empty() || !setup.rules.all_hold() || setup.sync_ticks > 0 {
-        return None;
-    }
-    let servers = usize::try_from(setup.nodes).ok()?;
-    let mut logs = vec![Vec::new(); servers];
-    let mut states = vec![HardState::default(); servers];
-    for preset in &setup.presets {
-        *logs.get_mut(preset.node.slot())? = LogEnd::runs_of(&preset.log, Index::ZERO);
-        states[preset.node.slot()] = preset.hard_state();
-    }
-    if logs.iter().map(Vec::len).sum::<usize>() > TERMS_MAX {
-        return None;
-    }
-    match LogTree::new(&logs) {
-        Ok(tree) => impossible_logs(&tree, &states).or_else(|| {
-            let VoteObjection { summary, reason } =
-                vote_objection(&tree, &states, |id| id.to_string())?;
-            Some(format!("the preset votes {summary}: {reason}"))
-        }),
-        Err(reason) => Some(format!("the preset logs cannot occur: {reason}")),
-    }
-}
-
-fn impossible_logs(tree: &LogTree, states: &[HardState]) -> Option<String> {
-    if states.len() > SERVERS_MAX {
-        return None;
-    }
-    let term = states.iter().map(|state| state.term).max()?;
-    let mut check = OccurrenceCheck::new(tree, SEARCH_WORK);
-    let occurrence = loop {
-        if let Some(occurrence) = check.step(&mut 0) {
-            break occurrence;
-        }
-    };
-    match occurrence {
-        Occurrence::Never(reason) => Some(format!("the preset logs cannot occur: {reason}")),
-        Occurrence::NotUpTo(bound) if bound >= term => Some(format!(
-            "the preset logs cannot occur by term {term}, which is the servers' highest term"
-        )),
-        Occurrence::Yes { rounds, is_earliest: true } => {
-            let needed = rounds.last()?.term;
-            let voters = tree.servers().filter(|server| states[server.slot()].term >= needed);
-            (!tree.votes(NodeId(1)).of(voters.collect()).is_enough()).then(|| {
-                format!(
-                    "the preset logs cannot occur before term {needed}, so a majority needs `term={needed}` or higher"
-                )
-            })
-        }
+    match judge(setup, |_| true) {
+        StateVerdict::No(warning) if setup.rules.all_hold() => Some(warning),
         _ => None,
     }
 }
 
-pub(super) struct VoteObjection {
-    /// Completes the sentence "the preset votes ...", for example with `cannot occur`.
-    summary: &'static str,
-    pub(super) reason: String,
+/// Whether the state in which a run really starts may cause a violation. A preset without a vote has not voted.
+pub(crate) fn start_doubt(setup: &Setup) -> Option<StartDoubt> {
+    if setup.presets.is_empty() {
+        return None;
+    }
+    let open_term = term_with_open_votes(setup);
+    match judge(setup, |term| Some(term) == open_term) {
+        StateVerdict::Yes(_) => None,
+        StateVerdict::No(_) => Some(StartDoubt::Impossible),
+        StateVerdict::Unknown => Some(StartDoubt::Unchecked),
+    }
 }
 
-/// Checks the votes that are given. A preset without a vote may have voted for any server.
-pub(super) fn vote_objection(
-    tree: &LogTree,
-    states: &[HardState],
-    name: impl Fn(NodeId) -> String,
-) -> Option<VoteObjection> {
-    let may_have_voted = |voter: NodeId, candidate: NodeId, term: Term| {
-        states.get(voter.slot()).is_some_and(|state| {
-            state.term > term
-                || (state.term == term && state.vote.is_none_or(|vote| vote == candidate))
-        })
+/// The lowest term of the presets, unless it has a leader. No server can ask for a vote in that term any more, so the
+/// run is the same whatever the missing votes were.
+pub(super) fn term_with_open_votes(setup: &Setup) -> Option<Term> {
+    let lowest = setup.presets.iter().map(|preset| preset.term).min()?;
+    let has_leader = setup.preset_leader().is_some_and(|leader| leader.term == lowest);
+    (setup.presets.len() as u64 == setup.nodes && !has_leader).then_some(lowest)
+}
+
+fn judge(setup: &Setup, is_vote_open: impl Fn(Term) -> bool) -> StateVerdict {
+    // With slow disks, a leader can lose entries that it has already sent, which the search does not model.
+    let no = |subject: &str, reason: String| match setup.sync_ticks {
+        0 => StateVerdict::No(format!("the preset {subject} cannot occur: {reason}")),
+        _ => StateVerdict::Unknown,
     };
-    let ends = tree.term_ends();
-    for (voter, &HardState { term, vote }) in tree.servers().zip(states) {
-        let Some(vote) = vote else { continue };
-        let (voter_name, candidate) = (name(voter), name(vote));
-        if !may_have_voted(vote, vote, term) {
-            let reason = format!(
-                "{voter_name} voted for {candidate} in term {term}, but {candidate} has not voted for itself in that term"
-            );
-            return Some(VoteObjection { summary: "cannot occur", reason });
-        }
-        let may_have_won = |leader: NodeId| {
-            let voters = tree.servers().filter(|voter| may_have_voted(*voter, leader, term));
-            may_have_voted(leader, leader, term)
-                && tree.votes(leader).of(voters.collect()).is_enough()
+    let servers = usize::try_from(setup.nodes).unwrap_or_default();
+    if setup.presets.is_empty() || setup.presets.iter().any(|it| it.node.slot() >= servers) {
+        return StateVerdict::Unknown;
+    }
+    let mut logs = vec![Vec::new(); servers];
+    for preset in &setup.presets {
+        logs[preset.node.slot()] = LogEnd::runs_of(&preset.log, Index::ZERO);
+    }
+    if logs.iter().map(Vec::len).sum::<usize>() > TERMS_MAX {
+        return StateVerdict::Unknown;
+    }
+    let tree = match LogTree::new(&logs) {
+        Ok(tree) => tree,
+        Err(reason) => return no("logs", reason),
+    };
+    let mut constraints = Constraints::none(&tree);
+    constraints.states.fill(GivenState { term: Some(Term::ZERO), ..GivenState::default() });
+    constraints.leaders = setup.preset_leader().iter().map(|leader| leader.node).collect();
+    for preset in &setup.presets {
+        let no_vote = (!is_vote_open(preset.term)).then_some(GivenVote::Nobody);
+        let commit_index = preset.commit_index.min(preset.log.last_index());
+        constraints.states[preset.node.slot()] = GivenState {
+            term: Some(preset.term),
+            vote: preset.vote.filter(|it| it.slot() < servers).map(GivenVote::For).or(no_vote),
+            commit_index: (commit_index > Index::ZERO).then_some(commit_index),
         };
-        // Since the vote, only another leader of this term can have put the voter's log ahead of the candidate's.
-        let may_have_changed_logs = |leader: NodeId| {
-            let has_either_log =
-                [voter, vote].iter().any(|id| tree.has(tree.log(leader), tree.log(*id)));
-            leader != vote
-                && may_have_won(leader)
-                && (states[leader.slot()].term > term || has_either_log)
-        };
-        let before_term = |server| tree.runs(tree.log(server)).find(|end| end.term < term);
-        if states[vote.slot()].term == term
-            && before_term(voter) > before_term(vote)
-            && !tree.servers().any(may_have_changed_logs)
-        {
-            let reason = format!(
-                "{voter_name} voted for {candidate} in term {term}, although {candidate}'s log was behind {voter_name}'s"
-            );
-            return Some(VoteObjection { summary: "contradict the logs", reason });
-        }
-        let Some(&end) = ends.get(&term) else { continue };
-        let may_have_led = |leader: NodeId| {
-            let has_own_entries = states[leader.slot()].term > term || tree.log(leader) == end;
-            has_own_entries && may_have_won(leader)
-        };
-        if !tree.servers().any(may_have_led) {
-            let reason = format!(
-                "there are entries from term {term}, but no server that could have created them has a majority of that \
-                 term's votes"
-            );
-            return Some(VoteObjection { summary: "contradict the logs", reason });
+    }
+    let mut check = StateCheck::new(&tree, constraints.clone(), None, SEARCH_WORK);
+    let verdict = finish(|| check.step(&mut 0));
+    // The logs alone may give a simpler reason, or decide what the larger search could not.
+    if servers <= SERVERS_MAX && !matches!(verdict, StateVerdict::Yes(_)) {
+        let mut check = OccurrenceCheck::new(&tree, SEARCH_WORK);
+        match finish(|| check.step(&mut 0)) {
+            Occurrence::Never(reason) => return no("logs", reason),
+            occurrence => {
+                if let Some(reason) = occurrence.objection_to(&constraints) {
+                    return no("state", reason);
+                }
+            }
         }
     }
-    None
+    match verdict {
+        StateVerdict::No(reason) => no("state", reason),
+        verdict => verdict,
+    }
+}
+
+fn finish<T>(step: impl FnMut() -> Option<T>) -> T {
+    iter::repeat_with(step).flatten().next().expect("the iterator has no end")
 }

@@ -1,19 +1,21 @@
 //! Works out how a leader repairs the other logs (§5.3), and whether that server can be the leader at all.
 //!
 //! The node's own rules decide each step. As in an exam, each `prevLogIndex` is tried once, although a real leader
-//! repeats a check if the reply is slow.
+//! repeats a check if the reply is slow. For a server that leads a running cluster, see [`super::live_repair`].
 
 use super::answers::{Answers, Verdict};
-use super::given::GivenLog;
+use super::given::{ConsistentLogs, GivenLog};
+use super::state_check::StateVerdict;
 use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::entry::NOOP;
 use crate::raft::log::{LogPosition, RaftLog};
-use crate::raft::node::Rules;
 use crate::raft::node::event::words::entries;
 use crate::raft::node::rules::replication::{self, AppendRejection};
 use crate::raft::node::settings::Backtrack;
+use crate::raft::node::{NodeSettings, Rules};
 use crate::raft::transport::AppendOutcome;
+use crate::sim::cluster::Setup;
 use std::collections::BTreeSet;
 
 /// How one leader repairs the other logs.
@@ -33,6 +35,8 @@ pub struct Repair {
     pub followers: Vec<FollowerRepair>,
     /// The sentences that follow the rows, such as what the leader can commit.
     pub conclusions: Vec<String>,
+    /// Whether it comes from running a copy of the cluster.
+    pub(crate) is_observed: bool,
 }
 
 /// The repair of one follower's log.
@@ -64,41 +68,85 @@ impl Answers {
     ///
     /// If there is no log for `leader`.
     pub fn repair(&self, leader: NodeId) -> Repair {
+        let moment = self.run.moment.as_ref();
+        if let Some(observed) =
+            moment.and_then(|it| it.repairs.iter().find(|it| it.leader == leader))
+        {
+            return observed.clone();
+        }
         let name = self.logs.name(leader);
         let term = self.term_led_by(leader);
-        let last = self.logs.log(leader).last();
-        let has_changed_logs = term == last.term || self.earliest_term() == Some(term);
-        let leads = if has_changed_logs { "already leads" } else { "has just won" };
-        let objection = self.objection_to(leader);
-        let premise = if objection.is_some() { "a larger cluster, in which" } else { "that" };
-        let reach = if self.logs.has_faults() { ", and reaches every server" } else { "" };
+        let obstacle = self.run.obstacle.map(|it| {
+            format!("{name} does not lead, and its repair cannot be predicted, because {it}.")
+        });
+        let mut objection = obstacle.or_else(|| self.objection_to(leader));
+        if self.logs.leader() == Some(leader) && matches!(self.state, Some(StateVerdict::Yes(_))) {
+            objection = objection.map(|it| format!("Here, {name} is a stale leader. {it}"));
+        }
         let mut repair = Repair {
             leader,
             term,
             question: format!("How does {name} repair the other logs?"),
+            assumption: self.describe_premise(leader, term, objection.is_some()),
             objection,
-            assumption: format!(
-                "Now assume {premise} {name} {leads} term {term}{reach}. nextIndex starts at {}, and goes back by one.",
-                last.index.next()
-            ),
             followers: Vec::new(),
             conclusions: Vec::new(),
+            is_observed: false,
         };
-        if self.term_objection(leader, term).is_some() {
+        if self.run.obstacle.is_some() || self.term_objection(leader, term).is_some() {
             return repair;
         }
+        let compacted = moment.map_or(Index::ZERO, |it| it.compacted[leader.slot()]);
         for server in self.logs.servers().filter(|server| *server != leader) {
-            match self.repair_follower(leader, server) {
-                Some(follower) => repair.followers.push(follower),
+            let other = self.logs.name(server);
+            match self.repair_follower(leader, term, server) {
+                Some(follower) if follower.agrees_to >= compacted => {
+                    repair.followers.push(follower);
+                }
+                Some(_) => repair.conclusions.push(format!(
+                    "{other} needs entries that {name} has compacted, so it gets {name}'s snapshot."
+                )),
                 None => repair.conclusions.push(format!(
-                    "{} is left out, because its log cannot occur beside {name}'s.",
-                    self.logs.name(server)
+                    "{other} is left out, because its log cannot occur beside {name}'s."
                 )),
             }
         }
         repair.conclusions.extend(self.describe_savings(&repair.followers));
         repair.conclusions.extend(self.describe_commit(leader, term));
         repair
+    }
+
+    /// The settings with which a new leader repairs: those of the running cluster, or else those of Figure 2.
+    pub(super) fn repair_settings(&self) -> NodeSettings {
+        self.run.moment.as_ref().map_or(Setup::textbook().node, |moment| moment.settings)
+    }
+
+    fn describe_premise(&self, leader: NodeId, term: Term, needs_more_servers: bool) -> String {
+        let name = self.logs.name(leader);
+        let last = self.logs.log(leader).last();
+        let next = last.index.next();
+        let step =
+            if self.repair_settings().backtrack == Backtrack::One { "one" } else { "a whole term" };
+        if self.logs.leader() != Some(leader) {
+            let cluster = if needs_more_servers { " of a larger cluster" } else { "" };
+            let reach = if self.logs.has_faults() { " and reached every server" } else { "" };
+            return format!(
+                "If {name} were elected in term {term}{cluster}{reach}, nextIndex would start at {next}, and go back by {step}."
+            );
+        }
+        let has_changed_logs = term == last.term || self.earliest_term() == Some(term);
+        let leads = if has_changed_logs { "already leads" } else { "has just won" };
+        let premise = if needs_more_servers { "a larger cluster, in which" } else { "that" };
+        let reach = if self.logs.has_faults() { ", and reaches every server" } else { "" };
+        let ahead = self.logs.by_server().filter(|(_, log)| log.state.term > Some(term));
+        let ahead = self.logs.join_names(ahead.map(|(server, _)| server).collect());
+        let mut text = format!(
+            "Now assume {premise} {name} {leads} term {term}{reach}. nextIndex starts at {next}, and goes back by {step}."
+        );
+        text.extend((!ahead.is_empty()).then(|| {
+            format!(" This ignores the higher term of {ahead}, which would make {name} step down.")
+        }));
+        text
     }
 
     /// The term that `leader` is assumed to lead. If the user calls it the leader but gives no term, that is the term
@@ -116,7 +164,14 @@ impl Answers {
         let can_still_lead = last_term > Term::ZERO
             && last_term == self.term()
             && self.term_objection(leader, last_term).is_none();
-        stated.term.unwrap_or(if can_still_lead { last_term } else { next_term })
+        let assumed = if can_still_lead { last_term } else { next_term };
+        match &self.state {
+            // The other given values may need a higher term.
+            Some(StateVerdict::Yes(history)) => {
+                stated.term.unwrap_or(assumed.max(history.terms[&leader]))
+            }
+            _ => stated.term.unwrap_or(assumed),
+        }
     }
 
     /// Why a server cannot be the current leader, if that is certain.
@@ -157,7 +212,7 @@ impl Answers {
         let servers = tree.logs.len();
         if !tree.votes(leader).is_enough() {
             return Some(format!(
-                "{name} cannot be the current leader in term {term}: with these logs, {} would have refused to vote for it. It needs a cluster of at least {}.",
+                "{name} cannot be the current leader in term {term}: with these logs, {} would have refused to vote for it. To be the current leader, it needs a cluster of at least {}.",
                 self.logs.join_names(tree.votes(leader).uncounted()),
                 tree.servers_to_elect(leader)
             ));
@@ -169,38 +224,43 @@ impl Answers {
     }
 
     /// Returns `None` if the follower's log breaks the rules on which the consistency check relies.
-    fn repair_follower(&self, leader: NodeId, server: NodeId) -> Option<FollowerRepair> {
-        let leader_log = raft_log(self.logs.log(leader))?;
+    fn repair_follower(
+        &self,
+        leader: NodeId,
+        term: Term,
+        server: NodeId,
+    ) -> Option<FollowerRepair> {
+        let settings = self.repair_settings();
+        let mut leader_log = raft_log(self.logs.log(leader))?;
         let log = raft_log(self.logs.log(server))?;
-        let (rejected, agrees_to) = find_match(&leader_log, &log, Backtrack::One);
+        let (rejected, agrees_to) = find_match(&leader_log, &log, settings.backtrack);
         let (rejected_by_term, _) = find_match(&leader_log, &log, Backtrack::Term);
         let difference = self.logs.log(leader).first_difference(self.logs.log(server));
         if difference.is_some_and(|index| index <= agrees_to) {
             return None;
         }
+        if settings.noop {
+            leader_log.append(term, &[NOOP]);
+        }
         let last = log.last_index();
         let leader_last = leader_log.last_index();
-        let indexes = |first: Option<Index>, last: Index| -> Vec<Index> {
-            first.into_iter().flat_map(|first| first.0..=last.0).map(Index).collect()
-        };
         let mut repair = FollowerRepair {
-            server,
             agrees_to,
-            checks: describe_checks(&rejected, agrees_to),
+            checks: describe_checks(&rejected, Some(agrees_to)),
             rejected,
             rejected_by_term,
-            deletes: Vec::new(),
-            appends: Vec::new(),
-            deletes_later: Vec::new(),
-            changes: String::new(),
+            ..FollowerRepair::new(server)
         };
-        if agrees_to == leader_last {
-            repair.deletes_later = indexes(Some(leader_last.next()), last);
-        } else {
+        if agrees_to < leader_last {
             let sent = leader_log.slice(agrees_to.next(), leader_last.0, usize::MAX);
             let splice = replication::splice(Rules::ALL, log.compare(&sent), last, leader_last);
-            repair.deletes = indexes(splice.cut_from, last);
-            repair.appends = indexes(splice.write_from, leader_last);
+            repair.deletes.extend(splice.cut_from.into_iter().flat_map(|it| indexes(it, last)));
+            repair
+                .appends
+                .extend(splice.write_from.into_iter().flat_map(|it| indexes(it, leader_last)));
+        }
+        if repair.deletes.is_empty() {
+            repair.deletes_later = indexes(leader_last.next(), last);
         }
         repair.changes = repair.describe_changes(&self.logs.name(leader), ", ");
         Some(repair)
@@ -219,24 +279,47 @@ impl Answers {
         })
     }
 
+    /// The last index of a server's log that is known to be committed.
+    fn committed_in_log_of(&self, server: NodeId) -> Index {
+        let is_trusted = !matches!(self.state, Some(StateVerdict::No(_)));
+        let Some(ConsistentLogs { tree, .. }) = self.consistent.as_ref().filter(|_| is_trusted)
+        else {
+            return Index::ZERO;
+        };
+        let servers = tree.logs.iter().zip(self.present_state().servers);
+        let by_servers = servers.map(|(log, (_, commit_index))| (*log, commit_index));
+        let by_run = self.run.moment.as_ref().map(|moment| (moment.safe, moment.committed));
+        let shared = |(log, index)| tree.common_prefix(log, tree.log(server)).index.min(index);
+        by_servers.chain(by_run).map(shared).max().unwrap_or_default()
+    }
+
     fn describe_commit(&self, leader: NodeId, term: Term) -> Option<String> {
         let name = self.logs.name(leader);
         let last = Some(self.logs.log(leader).last()).filter(|last| *last != LogEnd::EMPTY)?;
-        let all = entries(Index::FIRST, last.index);
+        let committed = self.committed_in_log_of(leader);
+        if committed >= last.index {
+            return Some(format!("The logs are already committed up to #{committed}."));
+        }
+        let all = entries(committed.next(), last.index);
         if last.term < term {
+            let entry = if self.repair_settings().noop {
+                "its no-op on a majority"
+            } else {
+                "an entry from its own term"
+            };
             return Some(format!(
-                "{name} cannot commit {all} by counting copies: it first needs an entry from its own term."
+                "{name} cannot commit {all} by counting copies: it first needs {entry}."
             ));
         }
         // If the logs are only part of a cluster, the size of a majority is unknown.
         let is_whole_cluster = self.occurs() != Verdict::No && self.objection_to(leader).is_none();
         let consistent = self.consistent.as_ref().filter(|_| is_whole_cluster);
         Some(match consistent.and_then(|consistent| consistent.tree.last_committable(leader)) {
-            Some(index) => format!(
+            Some(index) if index > committed => format!(
                 "{name} can already commit {}: #{index} is from its own term, and a majority has it.",
-                entries(Index::FIRST, index)
+                entries(committed.next(), index)
             ),
-            None => format!(
+            _ => format!(
                 "{name} can commit {all} once a majority has #{}, which is from its own term.",
                 last.index
             ),
@@ -245,6 +328,20 @@ impl Answers {
 }
 
 impl FollowerRepair {
+    pub(super) fn new(server: NodeId) -> Self {
+        Self {
+            server,
+            agrees_to: Index::ZERO,
+            rejected: Vec::new(),
+            rejected_by_term: Vec::new(),
+            deletes: Vec::new(),
+            appends: Vec::new(),
+            deletes_later: Vec::new(),
+            checks: String::new(),
+            changes: String::new(),
+        }
+    }
+
     pub(super) fn describe_changes(&self, leader: &str, separator: &str) -> String {
         let range = |indexes: &[Index]| Some(entries(*indexes.first()?, *indexes.last()?));
         match (range(&self.deletes), range(&self.appends), range(&self.deletes_later)) {
@@ -317,11 +414,18 @@ fn find_match(leader: &RaftLog, follower: &RaftLog, backtrack: Backtrack) -> (Ve
     (rejected, prev)
 }
 
-fn describe_checks(rejected: &[Index], accepted: Index) -> String {
+pub(super) fn indexes(first: Index, last: Index) -> Vec<Index> {
+    (first.0..=last.0).map(Index).collect()
+}
+
+pub(super) fn describe_checks(rejected: &[Index], accepted: Option<Index>) -> String {
     let rejected = match rejected {
-        [] => return format!("accepts prevLogIndex {accepted}"),
-        [first, _, _, .., last] => format!("{first} to {last}"),
+        [] => return accepted.map(|it| format!("accepts prevLogIndex {it}")).unwrap_or_default(),
+        [first, _, _, .., last] if rejected.windows(2).all(|pair| pair[0] == pair[1].next()) => {
+            format!("{first} to {last}")
+        }
         _ => rejected.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "),
     };
-    format!("rejects prevLogIndex {rejected}; accepts {accepted}")
+    let accepts = accepted.map(|it| format!("; accepts {it}")).unwrap_or_default();
+    format!("rejects prevLogIndex {rejected}{accepts}")
 }

@@ -1,12 +1,14 @@
 //! Chooses the initial state of a cluster that starts from the given logs: each server's term, vote and commit index,
 //! and the leader.
 //!
-//! The user's values are kept unless the servers could not hold them, or they would violate an invariant. Missing
-//! values are chosen to fit. Of the answers, only the elections depend on this state.
+//! If the state can occur, the run that was found supplies the missing values. Otherwise a given value is dropped only
+//! if a play's `preset` would refuse it. The missing values then come from a run to what is left, or else are defaults.
 
 use super::answers::{Answers, Verdict};
+use super::constraints::Constraints;
 use super::given::{GivenState, GivenVote, Logs};
-use super::presets::vote_objection;
+use super::search::History;
+use super::state_check::{StateCheck, StateVerdict};
 use super::tree::LogTree;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::HardState;
@@ -16,10 +18,8 @@ pub(super) struct Start {
     /// The term, the vote and the commit index of each server.
     pub(super) servers: Vec<(HardState, Index)>,
     pub(super) leader: Option<NodeId>,
-    /// Notes on the values that were ignored or assumed.
+    /// Notes on the values that were ignored.
     pub(super) notes: Vec<String>,
-    /// A sentence on why no run produces this state, if that is known.
-    pub(super) objection: Option<String>,
 }
 
 impl Start {
@@ -29,7 +29,6 @@ impl Start {
             servers: vec![(HardState { term, vote: None }, Index::ZERO); servers],
             leader: None,
             notes: Vec::new(),
-            objection: None,
         }
     }
 
@@ -41,6 +40,60 @@ impl Start {
         }
         start
     }
+
+    pub(super) fn term(&self, server: NodeId) -> Term {
+        self.servers[server.slot()].0.term
+    }
+
+    /// The state at the end of a run that meets the `given` constraints.
+    fn after(history: &History, given: &Constraints, leader: Option<NodeId>) -> Self {
+        let terms = final_terms(history, given, leader);
+        let servers = || (1..).map(NodeId).zip(terms.iter().copied());
+        // No server can ask for a vote in the lowest term any more, so only a leader needs that term's votes.
+        let lowest = terms.iter().copied().min();
+        let open_term = lowest.filter(|_| lowest != leader.map(|it| terms[it.slot()]));
+        let mut start = Self { leader, ..Self::in_term(0, Term::ZERO) };
+        for (server, term) in servers() {
+            let is_candidate =
+                servers().any(|(voter, its)| its == term && given.candidate(voter) == Some(server));
+            let win = history.wins.get(&term);
+            let vote = match given.vote(server) {
+                Some(_) => given.candidate(server),
+                None if is_candidate => Some(server),
+                None if Some(term) == open_term => None,
+                None => win.filter(|win| win.voters.contains(server)).map(|win| win.leader),
+            };
+            let own_win = win.filter(|_| leader == Some(server));
+            let commit_index = given.commit_index(server).or(own_win.map(|win| win.commit_index));
+            start.servers.push((HardState { term, vote }, commit_index.unwrap_or_default()));
+        }
+        // Some server has started an election for the highest term.
+        let highest = terms.iter().copied().max().filter(|term| Some(*term) != lowest);
+        let in_highest = given.servers_where(|it| Some(terms[it.slot()]) == highest);
+        if in_highest.iter().all(|it| start.servers[it.slot()].0.vote.is_none())
+            && let Some(candidate) = in_highest.iter().find(|it| given.vote(*it).is_none())
+        {
+            start.servers[candidate.slot()].0.vote = Some(candidate);
+        }
+        start
+    }
+}
+
+/// Each server's term at the end of a run. A server that the constraints leave free has heard of the last leader.
+fn final_terms(history: &History, given: &Constraints, leader: Option<NodeId>) -> Vec<Term> {
+    let own_term = |server: NodeId| history.terms.get(&server).copied();
+    let last_won = history.rounds.last().map_or(Term::ZERO, |round| round.term);
+    let highest = history.terms.values().copied().fold(last_won, Term::max);
+    let has_candidate =
+        |it: NodeId| own_term(it) == Some(highest) && given.vote(it) != Some(GivenVote::Nobody);
+    let follows_leader = leader.is_some() && !given.servers_where(has_candidate).is_empty();
+    let default = if follows_leader { last_won } else { highest };
+    let term_of = |server: NodeId| {
+        let voters = given.servers_where(|it| given.candidate(it) == Some(server));
+        let lowest = if given.bound().contains(server) { Term::ZERO } else { default };
+        own_term(server).unwrap_or(voters.iter().filter_map(own_term).fold(lowest, Term::max))
+    };
+    (0..given.states.len()).map(NodeId::at_slot).map(term_of).collect()
 }
 
 impl LogTree {
@@ -51,24 +104,20 @@ impl LogTree {
 }
 
 impl Answers {
-    /// The [`Logs::reading_notes`], and then a sentence for each given value that does not fit the other servers.
+    /// The [`Logs::reading_notes`], and then a sentence for each given value with which the servers cannot start.
     pub fn notes(&self) -> Vec<String> {
         [self.logs.reading_notes(), &self.start_notes()].concat()
     }
 
+    /// The notes give reasons that hold only in the model, so there are none for a state that it does not judge.
     pub(crate) fn start_notes(&self) -> Vec<String> {
-        let Start { mut notes, objection, .. } = self.start();
-        notes.extend(objection);
-        notes
+        let is_judged = self.run.obstacle.is_none() && !self.run.has_reached_state();
+        if is_judged { self.start().notes } else { Vec::new() }
     }
 
-    /// The reason for the first value that was ignored or assumed.
-    pub(crate) fn first_start_note(&self) -> Option<String> {
-        self.start().notes.into_iter().next()
-    }
-
-    pub(crate) fn objection_to_state(&self) -> Option<String> {
-        self.start().objection
+    /// Whether the state cannot occur, but can once the servers have dropped the values that they cannot start with.
+    pub(crate) fn can_occur_with_changes(&self) -> bool {
+        self.history_of_start.is_some()
     }
 
     pub(super) fn start(&self) -> Start {
@@ -77,35 +126,82 @@ impl Answers {
             let notes = self.logs.has_state().then(|| note.to_owned()).into_iter().collect();
             return Start { notes, ..Start::in_term(self.logs.servers.len(), self.preset_term()) };
         };
-        let first = self.draft(&consistent.tree, self.preset_term());
-        let objection = first.objection();
-        // If the state is impossible, try one term later: votes given without a term may be from an election that left
-        // no entries.
-        let later =
-            objection.is_some().then(|| self.draft(&consistent.tree, self.preset_term().next()));
-        if let Some(later) = later.filter(|later| later.objection().is_none()) {
-            return later.finish();
+        if let Some(StateVerdict::Yes(history)) = &self.state {
+            return Start::after(history, &self.constraints(&consistent.tree), self.logs.leader());
         }
-        Start { objection, ..first.finish() }
+        let draft = self.draft(&consistent.tree).accepted_by_presets();
+        match &self.history_of_start {
+            Some(history) => {
+                let leader = draft.leader.map(|leader| leader.server);
+                Start {
+                    notes: draft.notes.clone(),
+                    ..Start::after(history, &draft.constraints(), leader)
+                }
+            }
+            None => draft.finish(),
+        }
     }
 
-    fn draft<'a>(&'a self, tree: &'a LogTree, lowest_term: Term) -> Draft<'a> {
-        let mut draft = Draft {
+    /// The logs without the commit indexes and the leader that the servers cannot start with, and with every term.
+    pub(crate) fn logs_as_started(&self) -> Logs {
+        let start = self.start();
+        let mut logs = self.logs.clone();
+        logs.leader.take_if(|_| start.leader.is_none());
+        for (log, (state, commit_index)) in logs.servers.iter_mut().zip(start.servers) {
+            log.state.term = Some(state.term);
+            log.state.commit_index = log.state.commit_index.and(Some(commit_index));
+        }
+        logs
+    }
+
+    /// The state that the answers are about. A running cluster has its values even if no run could start with them.
+    pub(super) fn present_state(&self) -> Start {
+        match &self.consistent {
+            Some(it) if self.run.moment.is_some() => self.draft(&it.tree).finish(),
+            _ => self.start(),
+        }
+    }
+
+    /// The given values, as constraints for the search.
+    pub(super) fn constraints(&self, tree: &LogTree) -> Constraints {
+        let logs = &self.logs;
+        let mut states: Vec<_> = logs.servers.iter().map(|log| log.state).collect();
+        let mut leaders = NodeSet::EMPTY;
+        for leader in logs.leader.iter().chain(self.run.stale_leaders()) {
+            leaders.insert(leader.server);
+            let term = &mut states[leader.server.slot()].term;
+            *term = leader.term.or(*term);
+        }
+        let names = logs.servers().map(|it| logs.name(it)).collect();
+        Constraints { states, leaders, names, ..Constraints::none(tree) }
+    }
+
+    /// Checks the given state.
+    pub(super) fn check_of_state(&self, tree: &LogTree, budget: u64) -> StateCheck {
+        let draft = self.draft(tree);
+        let keeps_leader = draft.leader.is_some() || self.logs.leader().is_none();
+        let preferred = keeps_leader.then(|| draft.with_defaults(self.constraints(tree)));
+        StateCheck::new(tree, self.constraints(tree), preferred, budget)
+    }
+
+    /// If the given state cannot occur, checks what is left of it once `preset` accepts it. Returns `None` if that is the
+    /// same state.
+    pub(super) fn check_of_start(&self, tree: &LogTree, budget: u64) -> Option<StateCheck> {
+        let draft = self.draft(tree).accepted_by_presets();
+        let rest = draft.constraints();
+        (rest != self.constraints(tree) || self.logs.contradiction().is_some())
+            .then(|| StateCheck::new(tree, rest.clone(), Some(draft.with_defaults(rest)), budget))
+    }
+
+    fn draft<'a>(&'a self, tree: &'a LogTree) -> Draft<'a> {
+        Draft {
             answers: self,
             logs: &self.logs,
             tree,
-            states: self.logs.servers.iter().map(|log| log.state).collect(),
+            states: self.constraints(tree).states,
             leader: self.starting_leader(tree),
-            lowest_term,
             notes: Vec::new(),
-        };
-        draft.infer_terms_of_voters();
-        draft.check_terms();
-        draft.elect_leader();
-        draft.complete_votes();
-        draft.check_commit_indexes();
-        draft.warn_if_leader_is_stale();
-        draft
+        }
     }
 
     /// The servers' initial term if they start without a leader. If a label gives the leader's term, the next election
@@ -152,19 +248,53 @@ struct Leader {
     followers_term: Term,
 }
 
-/// A [`Start`] under construction: the user's values while they are checked and completed.
+/// A [`Start`] under construction: the user's values while they get their defaults, and are made acceptable to `preset`.
 struct Draft<'a> {
     answers: &'a Answers,
     logs: &'a Logs,
     tree: &'a LogTree,
     states: Vec<GivenState>,
     leader: Option<Leader>,
-    /// Without a leader, a server whose term is not given starts in this term or a later one.
-    lowest_term: Term,
     notes: Vec<String>,
 }
 
 impl Draft<'_> {
+    fn accepted_by_presets(mut self) -> Self {
+        let dropped_leader = self.logs.leader().filter(|_| self.leader.is_none());
+        if let Some(leader) = dropped_leader.filter(|_| self.answers.occurs() != Verdict::No) {
+            let name = self.logs.name(leader);
+            self.notes.push(format!(
+                "{name} starts as a follower, because it cannot lead these servers."
+            ));
+        }
+        self.check_terms();
+        self.elect_leader();
+        self.check_commit_indexes();
+        self
+    }
+
+    fn constraints(&self) -> Constraints {
+        let mut states = self.states.clone();
+        let mut leaders = NodeSet::EMPTY;
+        if let Some(Leader { server, term, .. }) = self.leader {
+            states[server.slot()].term = Some(term);
+            leaders.insert(server);
+        }
+        Constraints { states, leaders, ..self.answers.constraints(self.tree) }
+    }
+
+    /// Adds the default terms, and the default commit index of the leader.
+    fn with_defaults(&self, mut constraints: Constraints) -> Constraints {
+        for (server, state) in self.tree.servers().zip(&mut constraints.states) {
+            state.term.get_or_insert(self.term(server));
+        }
+        if let Some(Leader { server, .. }) = self.leader {
+            let index = self.commit_index(server).min(self.tree.log(server).index);
+            constraints.states[server.slot()].commit_index = Some(index);
+        }
+        constraints
+    }
+
     fn term(&self, server: NodeId) -> Term {
         match (self.leader, self.states[server.slot()].term) {
             (Some(leader), _) if leader.server == server => leader.term,
@@ -177,7 +307,7 @@ impl Draft<'_> {
             }
             (None, None) => {
                 let has_vote = self.servers_where(|server| self.vote(server).is_some());
-                let lowest = self.lowest_term.max(Term(u64::from(!has_vote.is_empty())));
+                let lowest = self.answers.preset_term().max(Term(u64::from(!has_vote.is_empty())));
                 self.states.iter().filter_map(|state| state.term).fold(lowest, Term::max)
             }
         }
@@ -215,9 +345,7 @@ impl Draft<'_> {
         let text = values.text(|server| self.logs.name(server));
         let name = self.logs.name(server);
         let size = self.size_clause();
-        self.notes.push(format!(
-            "{name}'s `{text}` was ignored. It is impossible{size}, because {reason}."
-        ));
+        self.notes.push(format!("{name}'s `{text}` was ignored{size}, because {reason}."));
     }
 
     /// Returns ` in a cluster of only 2` if the other answers consider a larger cluster, and otherwise nothing.
@@ -241,20 +369,6 @@ impl Draft<'_> {
             GivenState { commit_index: None, ..self.states[server.slot()] },
             reason,
         );
-    }
-
-    /// If a server has a vote but no term, gives it the term in which its candidate voted for itself.
-    fn infer_terms_of_voters(&mut self) {
-        for voter in self.tree.servers() {
-            if self.states[voter.slot()].term.is_none()
-                && self.leader.is_none()
-                && let Some(candidate) = self.vote(voter)
-                && self.vote(candidate) == Some(candidate)
-            {
-                let term = self.states[candidate.slot()].term;
-                self.states[voter.slot()].term = term.filter(|term| *term >= self.tree.last_term());
-            }
-        }
     }
 
     /// Drops votes in term 0, and terms that are too low for the logs.
@@ -306,56 +420,14 @@ impl Draft<'_> {
         }
     }
 
-    /// Fills in the missing votes of `term` with `candidate`, where the logs allow that. Returns those voters.
-    fn assume_votes(&mut self, candidate: NodeId, term: Term) -> NodeSet {
+    /// Fills in the missing votes of `term` with `candidate`, where the logs allow that.
+    fn assume_votes(&mut self, candidate: NodeId, term: Term) {
         let without_vote =
             self.servers_where(|it| self.term(it) == term && self.states[it.slot()].vote.is_none());
         let voters = without_vote.intersection(self.tree.possible_voters(candidate, term));
         for voter in voters.iter() {
             self.states[voter.slot()].vote = Some(GivenVote::For(candidate));
         }
-        voters
-    }
-
-    /// Adds the votes that the given values imply: each candidate's own vote, and votes that stop a second server from
-    /// winning a term that already had a leader.
-    fn complete_votes(&mut self) {
-        for voter in self.tree.servers() {
-            if let Some(candidate) = self.vote(voter)
-                && self.term(candidate) == self.term(voter)
-            {
-                self.states[candidate.slot()].vote.get_or_insert(GivenVote::For(candidate));
-            }
-        }
-        if self.second_winner().is_none() {
-            return;
-        }
-        let term = self.tree.last_term();
-        let holders = self.tree.servers_where(|log| Some(&log) == self.tree.logs.iter().max());
-        let may_have_led = |server: &NodeId| {
-            self.term(*server) > term || self.vote(*server).is_none_or(|vote| vote == *server)
-        };
-        let Some(leader) = holders.iter().find(may_have_led) else { return };
-        let voters = self.assume_votes(leader, term);
-        if !voters.is_empty() {
-            self.notes.push(format!(
-                "The logs show that term {term} had a leader. The cluster assumes that it was {}, with votes from {}.",
-                self.logs.name(leader),
-                self.logs.join_names(voters)
-            ));
-        }
-    }
-
-    /// A server that could win the term of the newest entries, although that term has had a leader.
-    fn second_winner(&self) -> Option<NodeId> {
-        let term = self.tree.last_term();
-        let voters = self.servers_where(|it| {
-            self.term(it) < term || (self.term(it) == term && self.vote(it).is_none())
-        });
-        self.tree.servers().find(|candidate| {
-            self.term(*candidate) < term
-                && self.is_majority(self.tree.votes(*candidate).counted().intersection(voters))
-        })
     }
 
     /// Discards impossible commit indexes. A committed entry must be on a majority, and in the log of every leader that
@@ -379,47 +451,6 @@ impl Draft<'_> {
                 continue;
             };
             self.ignore(server, GivenState { commit_index, ..GivenState::default() }, &reason);
-        }
-    }
-
-    /// Returns a note if no run produces these values. They are used anyway, because exercises often give impossible
-    /// states.
-    fn objection(&self) -> Option<String> {
-        if !self.logs.has_state() {
-            return None;
-        }
-        let lacks_majority =
-            |term: &Term| !self.is_majority(self.servers_where(|it| self.term(it) >= *term));
-        let states: Vec<_> = self.tree.servers().map(|server| self.hard_state(server)).collect();
-        let name = |server| self.logs.name(server);
-        let reason = if let Some(term) = self.answers.earliest_term().filter(lacks_majority) {
-            format!("these logs need a majority in term {term} or later")
-        } else if let Some(winner) = self.second_winner() {
-            format!("{} could win term {} a second time", name(winner), self.tree.last_term())
-        } else {
-            vote_objection(self.tree, &states, name)?.reason
-        };
-        let lacks_terms = self.logs.servers.iter().any(|log| log.state.term.is_none());
-        let assumption = if lacks_terms { " with the terms that were assumed for it" } else { "" };
-        Some(format!(
-            "The given state is used, but it cannot occur{}{assumption}: {reason}.",
-            self.size_clause()
-        ))
-    }
-
-    /// Adds a note if a follower has a higher term than the leader, because the answer about log repair assumes that
-    /// none has.
-    fn warn_if_leader_is_stale(&mut self) {
-        let Some(leader) = self.leader.filter(|leader| leader.followers_term == leader.term) else {
-            return;
-        };
-        let later = self.servers_where(|server| self.term(server) > leader.term);
-        if !later.is_empty() {
-            self.notes.push(format!(
-                "In the given state, {} is a stale leader: it steps down when it hears of a later term from {}. The answer about log repair assumes that it still leads.",
-                self.logs.name(leader.server),
-                self.logs.join_names(later)
-            ));
         }
     }
 
@@ -449,6 +480,6 @@ impl Draft<'_> {
     fn finish(self) -> Start {
         let servers = self.tree.servers().map(|it| (self.hard_state(it), self.commit_index(it)));
         let leader = self.leader.map(|leader| leader.server);
-        Start { servers: servers.collect(), leader, notes: self.notes, objection: None }
+        Start { servers: servers.collect(), leader, notes: self.notes }
     }
 }

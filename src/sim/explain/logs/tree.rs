@@ -164,6 +164,12 @@ impl LogTree {
         LogEnd { term: run.map_or(Term::ZERO, |run| run.term), index }
     }
 
+    /// The first entry of `other` that `log` lacks.
+    pub(super) fn first_missing(&self, log: LogEnd, other: LogEnd) -> Option<LogEnd> {
+        let shared = self.common_prefix(log, other);
+        (shared != other).then(|| self.entry_at(other, shared.index.next()))
+    }
+
     pub(super) fn servers_where(&self, is_wanted: impl Fn(LogEnd) -> bool) -> NodeSet {
         self.servers().filter(|server| is_wanted(self.log(*server))).collect()
     }
@@ -184,7 +190,9 @@ impl LogTree {
     pub(crate) fn append(&mut self, leader: NodeId, term: Term, count: u64) -> LogEnd {
         let log = &mut self.logs[leader.slot()];
         if count > 0 {
-            self.bases.insert(term, *log);
+            if log.term != term {
+                self.bases.insert(term, *log);
+            }
             *log = LogEnd { term, index: log.index.plus(count) };
         }
         *log

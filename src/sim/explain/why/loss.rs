@@ -9,11 +9,12 @@
 use super::Answer;
 use crate::raft::ids::{Index, Term};
 use crate::raft::log::{Entry, RaftLog};
+use crate::raft::node::rules::StartDoubt;
 use crate::raft::node::{Role, RuleName};
-use crate::raft::transport::{Envelope, Message, MessageKind};
+use crate::raft::transport::Envelope;
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::Facts;
-use crate::sim::explain::logs::{LogEnd, LogTree, joined};
+use crate::sim::explain::logs::{LogEnd, LogTree, is_from_former_leader, joined};
 
 /// A definite prediction about whether an entry can be lost.
 pub(super) enum Outlook {
@@ -32,6 +33,13 @@ pub(super) fn add_reason(index: Index, outlook: Option<Outlook>, answer: &mut An
         None => return,
     };
     answer.add_rule_reason(RuleName::CandidateUpToDate, text);
+}
+
+impl Facts<'_> {
+    /// Whether an entry can certainly no longer be lost, if the run began in a possible state.
+    pub(in crate::sim::explain) fn is_safe(&self, entry: Entry<'_>) -> bool {
+        self.is_committed(entry) || matches!(outlook(self, entry), Some(Outlook::Safe))
+    }
 }
 
 /// Returns `None` if it is not certain whether the entry can be lost.
@@ -71,8 +79,12 @@ pub(super) fn outlook(facts: &Facts<'_>, entry: Entry<'_>) -> Option<Outlook> {
 }
 
 /// The last entry that a leader committed during this run. Returns the empty log unless that entry's term is above all
-/// terms in the preset logs, because a preset can merely declare entries committed.
+/// terms in the preset logs, because a preset can merely declare entries committed. After an impossible start, even a
+/// committed entry can be lost.
 fn last_committed(facts: &Facts<'_>) -> LogEnd {
+    if facts.start_doubt == Some(StartDoubt::Impossible) {
+        return LogEnd::EMPTY;
+    }
     let presets = facts.view.setup().presets.iter();
     let preset_term = presets.map(|preset| preset.log.last().term).max().unwrap_or(Term::ZERO);
     let index = facts.committed();
@@ -150,17 +162,8 @@ fn is_safe_in_cluster(view: ClusterView<'_>, tree: &LogTree, entry: LogEnd) -> b
         // After a crash, a server with unfinished writes has a different log.
         node.saves_pending() == 0 && (tree.has(log, entry) || (log < entry && !may_lead))
     };
-    // Once its sender has stopped leading, there is no telling which log a message came from.
-    let may_overwrite = |envelope: &Envelope| {
-        let has_entries = match &envelope.message {
-            Message::AppendEntries(append) => !append.entries.is_empty(),
-            message => message.kind() == MessageKind::Snapshot,
-        };
-        let is_from_leader = view.node(envelope.from).is_some_and(|sender| {
-            sender.role() == Some(Role::Leader) && sender.hard_state().term == envelope.term
-        });
-        has_entries && envelope.term > entry.term && !is_from_leader
-    };
+    let may_overwrite =
+        |envelope: &Envelope| envelope.term > entry.term && is_from_former_leader(view, envelope);
     view.nodes().all(is_harmless)
         && !view.messages_in_flight().any(|flight| may_overwrite(&flight.envelope))
 }

@@ -2,8 +2,9 @@
 
 use crate::raft::ids::NodeId;
 use crate::session::{OpenPlay, Simulation, given_state};
-use crate::sim::cluster::Setup;
-use crate::sim::explain::logs::{Analysis, Answers, Logs, caveats};
+use crate::sim::cluster::action::{Heal, NetworkAction};
+use crate::sim::cluster::{Action, Setup};
+use crate::sim::explain::logs::{Analysis, Answers, Logs, RunFacts};
 use crate::sim::play::{parse_play, parse_play_with_defaults};
 use crate::tui::app::refusal::KeyResult;
 use crate::tui::log_answers::{AnswersPane, Canvas, Command, Request};
@@ -35,7 +36,18 @@ impl App {
         if !matches!(purpose, LogsPurpose::Editor) {
             self.ui.say_about(StatusTopic::Analysis, COMPUTING);
         }
-        self.pending_logs = Some(PendingLogs { analysis: Analysis::new(logs), purpose });
+        let editor = match &purpose {
+            LogsPurpose::NewRun(editor) => editor.as_deref(),
+            _ => self.ui.log_panes.editor.as_deref(),
+        };
+        let run = match (&purpose, editor.and_then(LogEditor::original)) {
+            (LogsPurpose::Moment(_), _) => {
+                RunFacts::of(&self.simulation.facts(), &logs).with_repairs(self.simulation.view())
+            }
+            (_, Some(original)) => original.run.after_edit(&logs),
+            (_, None) => RunFacts::default(),
+        };
+        self.pending_logs = Some(PendingLogs { analysis: Analysis::in_run(logs, run), purpose });
     }
 
     /// Does one slice of the work on the answers, and shows them if they are complete.
@@ -63,8 +75,7 @@ impl App {
                     self.simulation.setup(),
                     self.ui.preferences.hides_log_answers,
                 );
-                self.ui.log_panes.answers =
-                    Some(Box::new(pane.about(moment, caveats(&self.simulation.facts()))));
+                self.ui.log_panes.answers = Some(Box::new(pane.about(moment)));
                 self.update_log_answers();
             }
         }
@@ -163,10 +174,22 @@ impl App {
         let area = below_heading(self.layout.reading_area.unwrap_or_default());
         match pane.handle(command, Canvas { theme: &self.ui.preferences.theme, area }) {
             Some(Request::Play(text, selected)) => self.play_answer(&text, selected),
+            Some(Request::Repair(follower)) => self.begin_repair(follower),
             Some(Request::Analyse(logs)) => self.analyse(logs, LogsPurpose::NewRun(None)),
             Some(Request::Say(message)) => self.ui.say(message),
             None => {}
         }
+    }
+
+    fn begin_repair(&mut self, follower: NodeId) {
+        self.ui.log_panes.close_answers();
+        self.ui.select(follower, self.simulation.view().node_count());
+        let has_cuts = self.simulation.view().network().has_cuts();
+        if has_cuts {
+            self.act(Action::Network(NetworkAction::Heal(Heal::Everything)));
+        }
+        let healed = if has_cuts { "the network is healed: " } else { "" };
+        self.ui.say(format!("{healed}J steps to the next message for {follower}"));
     }
 
     fn play_answer(&mut self, text: &str, selected: Option<NodeId>) {

@@ -1,7 +1,7 @@
 //! Opens [`LogEditor`], passes input to it, and carries out its requests.
 
 use crate::session::given_state;
-use crate::sim::explain::logs::omissions;
+use crate::sim::explain::logs::{RunFacts, omissions};
 use crate::tui::context::keymap;
 use crate::tui::log_editor::{LogEditor, Original, Request};
 use crate::tui::state::prompt::LineKind;
@@ -30,6 +30,7 @@ impl App {
             return Ok(Original {
                 logs: logs.clone(),
                 setup,
+                run: RunFacts::default(),
                 omissions: Vec::new(),
                 is_typed: true,
             });
@@ -37,7 +38,8 @@ impl App {
         let logs = given_state::current_logs(&self.simulation)?;
         let mut omissions = omissions(view);
         omissions.extend(self.simulation.chaos.is_some().then(|| "chaos".to_owned()));
-        Ok(Original { logs, setup, omissions, is_typed: false })
+        let run = RunFacts::of(&self.simulation.facts(), &logs);
+        Ok(Original { logs, setup, run, omissions, is_typed: false })
     }
 
     /// Continues `:logs ` in the editor, which previews the logs and accepts several lines.

@@ -123,7 +123,9 @@ pub(super) fn cell(
     } else {
         [theme.entry(entry.term), theme.command(entry.term, knows_commit)]
     };
-    if view.points_at_entry(node.id(), entry.index) {
+    let is_answered =
+        view.ui.shown_answers().is_some_and(|it| it.points_at(node.id(), entry.position()));
+    if is_answered || view.points_at_entry(node.id(), entry.index) {
         fills = fills.map(|fill| fill.underlined().bold());
     }
     let [fill, command_fill] = fills;

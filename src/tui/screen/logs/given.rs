@@ -7,20 +7,20 @@ use super::style::{TableKind, TableStyle};
 use super::table::{Row, Table};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::LogPosition;
-use crate::sim::explain::logs::Logs;
+use crate::sim::explain::logs::{Logs, Outage};
 use crate::tui::context::{Target, View};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
+use crate::tui::toolkit::theme::Theme;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
-use ratatui::style::Style;
 
 /// The columns around a log's name.
 const NAME_MARGINS: u16 = 3;
 
-/// Returns the typed logs if the Answers pane is open. They replace the server table, whose state would give answers
-/// away.
+/// Returns the typed logs if the Answers pane is about them. They replace the server table, whose assumed state would
+/// give answers away.
 pub(super) fn shown<'a>(view: &View<'a>) -> Option<&'a Logs> {
-    view.ui.shown_answers()?.current_logs()
+    view.ui.shown_answers().filter(|pane| pane.moment().is_none())?.current_logs()
 }
 
 pub(super) fn hit(view: &View<'_>, logs: &Logs, area: Rect, position: Position) -> Option<Target> {
@@ -56,7 +56,8 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
     let is_padded = false;
     let shape =
         CellShape::new(terms.iter().flatten().copied().max().unwrap_or_default(), is_padded);
-    let name_width = servers().map(|server| columns(&row_name(logs, server))).max().unwrap_or(0);
+    let name_width =
+        servers().map(|server| columns(&row_name(logs, server, theme))).max().unwrap_or(0);
     let logs_x = name_width.min(area.width / 3) + NAME_MARGINS;
     let lines = placed.first().map_or(1, |(_, lines)| lines.height);
     let shape = shape.for_lines(lines);
@@ -94,23 +95,21 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
 
     let row = |server: NodeId| {
         let cell = |column: &Column| {
-            let (term, command) = entry(server, column.index)?;
-            let is_committed = false;
-            let mut fills = [theme.entry(term); 2];
-            if column.width > shape.compact_width() || !command.is_empty() {
-                fills[1] = theme.command(term, is_committed);
+            let is_expanded = column.width > shape.compact_width();
+            let mut cell = cell(view, logs, server, column.index, is_expanded)?;
+            if is_marked(server, column.index, cell.term) {
+                cell.fill = cell.fill.underlined();
+                cell.command_fill = cell.command_fill.underlined();
             }
-            if is_marked(server, column.index, term) {
-                fills = fills.map(Style::underlined);
-            }
-            let [fill, command_fill] = fills;
-            Some((
-                *column,
-                EntryCell { term, command, mark: ' ', is_conflict: false, fill, command_fill },
-            ))
+            Some((*column, cell))
         };
         let cells = grid.columns.iter().filter_map(cell).collect();
-        Row { name: row_name(logs, server), server: None, last_index: last_index(server), cells }
+        Row {
+            name: row_name(logs, server, theme),
+            server: None,
+            last_index: last_index(server),
+            cells,
+        }
     };
     let rows = servers().map(row).collect();
     Table { area, style, grid, notes: LogNotes::default(), rows }.draw(view, buffer);
@@ -122,15 +121,51 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
     }
 }
 
+/// The cell for a server's entry, marked as in the Logs pane.
+fn cell(
+    view: &View<'_>,
+    logs: &Logs,
+    server: NodeId,
+    index: Index,
+    is_expanded: bool,
+) -> Option<EntryCell> {
+    let theme = view.theme;
+    let (term, command) = entry_at(logs, server, index)?;
+    let log = logs.log(server);
+    let is_down = log.outage == Some(Outage::Down);
+    let is_committed = !is_down && index <= log.commit_index();
+    let [fill, command_fill] = if is_down {
+        [theme.dimmed_entry(term), theme.on_disk()]
+    } else if is_expanded || !command.is_empty() {
+        [theme.entry(term), theme.command(term, is_committed)]
+    } else {
+        [theme.entry(term); 2]
+    };
+    let (_, committer) = logs.by_server().max_by_key(|(_, log)| log.commit_index())?;
+    let is_conflict = !view.hides_log_verdict()
+        && !view.ui.log_panes.has_hidden_answers()
+        && committer
+            .first_difference(log)
+            .is_some_and(|it| it <= index.min(committer.commit_index()));
+    let mark = if is_committed { theme.committed_sign() } else { ' ' };
+    Some(EntryCell { term, command, mark, is_conflict, fill, command_fill })
+}
+
 /// The term and the command of an entry.
 fn entry_at(logs: &Logs, server: NodeId, index: Index) -> Option<(Term, String)> {
     let entry = logs.log(server).entries.get(usize::try_from(index.prev().0).ok()?)?;
     Some((entry.term, entry.command.as_ref().map(ToString::to_string).unwrap_or_default()))
 }
 
-fn row_name(logs: &Logs, server: NodeId) -> String {
+fn row_name(logs: &Logs, server: NodeId, theme: &Theme) -> String {
+    let name = logs.name(server);
+    let signs = theme.signs;
     match logs.log(server).outage {
-        Some(outage) => format!("{} {}", logs.name(server), outage.word()),
-        None => logs.name(server),
+        Some(Outage::Down) => format!("{name} {} down", signs.down),
+        Some(Outage::Paused) => format!("{name} {} paused", signs.held),
+        None if logs.leader() != Some(server) => name,
+        None if logs.has_stale_leader() => format!("{name} {} stale leader", signs.stale),
+        None if name.eq_ignore_ascii_case("leader") => format!("{name} {}", signs.leader),
+        None => format!("{name} {} leader", signs.leader),
     }
 }

@@ -173,9 +173,7 @@ pub(super) fn draw_panes(
 ) {
     let (title_line, inner) = split_top(area, 1);
     if let Some(logs) = given::shown(view) {
-        let is_moment = view.ui.shown_answers().is_some_and(|pane| pane.moment().is_some());
-        let title = if is_moment { "Logs" } else { "Your logs" };
-        Heading::default().draw(title, is_focused, view.theme, area, buffer);
+        Heading::default().draw("Your logs", is_focused, view.theme, area, buffer);
         given::draw(view, logs, inner, buffer);
         return;
     }

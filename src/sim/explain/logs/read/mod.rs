@@ -270,7 +270,7 @@ fn in_server_order(rows: &[Row]) -> Result<Vec<&Row>, Refusal> {
         };
         if rows[..position].iter().any(is_same) {
             return Err(if row.has_colon {
-                row.error("two logs have the same label or number")
+                row.error(format!("two logs have the same label or number as {}", quote(label)))
             } else {
                 row.unreadable(label)
             });

@@ -1,6 +1,6 @@
 //! The last step of parsing logs: turns the [`super::variables`] beside each log into that server's state.
 //!
-//! A value is checked only against its own row here. [`crate::sim::explain::logs::start`] compares the servers.
+//! A value is checked only against its own row here. [`crate::sim::explain::logs::state_check`] judges the whole state.
 
 use super::Refusal;
 use super::labels::{bare, term_in_label};

@@ -1,0 +1,160 @@
+//! The terms, votes, commit indexes and leaders in which a [searched](super::search) run must end.
+//!
+//! A value that is not given is free. A server takes part in no term above its own, and its vote in that term is the given
+//! one. Its votes in earlier terms are forgotten, so they are free too.
+
+use super::given::{GivenState, GivenVote};
+use super::tree::LogTree;
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::text::join_with;
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Constraints {
+    pub(super) states: Vec<GivenState>,
+    /// The servers that lead their own terms. Any other server may have led its term and restarted.
+    pub(super) leaders: NodeSet,
+    pub(super) names: Vec<String>,
+    pub(super) votes_needed: usize,
+}
+
+/// For each server, those that may vote for it in one term, whatever the logs are. The set is empty if the server cannot
+/// win.
+pub(super) type Ballot = Vec<NodeSet>;
+
+impl Constraints {
+    pub(super) fn none(tree: &LogTree) -> Self {
+        Self {
+            states: vec![GivenState::default(); tree.logs.len()],
+            leaders: NodeSet::EMPTY,
+            names: tree.servers().map(|server| server.to_string()).collect(),
+            votes_needed: tree.votes(NodeId(1)).needed(),
+        }
+    }
+
+    pub(super) fn servers_where(&self, is_wanted: impl Fn(NodeId) -> bool) -> NodeSet {
+        (0..self.states.len()).map(NodeId::at_slot).filter(|server| is_wanted(*server)).collect()
+    }
+
+    pub(super) fn name(&self, server: NodeId) -> &str {
+        &self.names[server.slot()]
+    }
+
+    pub(super) fn term(&self, server: NodeId) -> Option<Term> {
+        self.states[server.slot()].term
+    }
+
+    pub(super) fn vote(&self, server: NodeId) -> Option<GivenVote> {
+        self.states[server.slot()].vote
+    }
+
+    pub(super) fn commit_index(&self, server: NodeId) -> Option<Index> {
+        self.states[server.slot()].commit_index
+    }
+
+    /// The server that this one has voted for in its own term, if that is known.
+    pub(super) fn candidate(&self, server: NodeId) -> Option<NodeId> {
+        match self.vote(server) {
+            Some(GivenVote::For(candidate)) => Some(candidate),
+            _ => self.leaders.contains(server).then_some(server),
+        }
+    }
+
+    /// The servers whose own terms matter. The others can take part in every term.
+    pub(super) fn bound(&self) -> NodeSet {
+        self.servers_where(|it| self.term(it).is_some() || self.vote(it).is_some())
+            .union(self.leaders)
+    }
+
+    /// The servers whose given terms are below `term`.
+    pub(super) fn below(&self, term: Term) -> NodeSet {
+        self.servers_where(|it| self.term(it).is_some_and(|own| own < term))
+    }
+
+    pub(super) fn in_term(&self, term: Term) -> NodeSet {
+        self.servers_where(|it| self.term(it) == Some(term))
+    }
+
+    /// Applies the constraints to a term that the `absent` servers never reach, and the `ending` servers never leave. The
+    /// error says why their votes cannot occur. A term that `has_entries` needs a winner.
+    pub(super) fn ballot(
+        &self,
+        term: Term,
+        absent: NodeSet,
+        ending: NodeSet,
+        has_entries: bool,
+    ) -> Result<Ballot, String> {
+        let present = self.servers_where(|it| !absent.contains(it));
+        let mut votes = vec![None; self.states.len()];
+        for server in ending.iter() {
+            votes[server.slot()] = self.vote(server);
+        }
+        for server in ending.iter() {
+            let name = self.name(server);
+            let own = self.leaders.contains(server).then_some(server);
+            for candidate in own.into_iter().chain(self.candidate(server)) {
+                let other = self.name(candidate);
+                let vote = *votes[candidate.slot()].get_or_insert(GivenVote::For(candidate));
+                let fault = if term == Term::ZERO {
+                    "there is no election in term 0".to_owned()
+                } else if absent.contains(candidate) {
+                    format!("{other} has not reached that term")
+                } else if vote != GivenVote::For(candidate) && candidate == server {
+                    "has not voted for itself".to_owned()
+                } else if vote != GivenVote::For(candidate) {
+                    format!("{other} has not voted for itself in that term")
+                } else {
+                    continue;
+                };
+                return Err(match own {
+                    Some(_) => format!("{name} leads term {term}, but {fault}"),
+                    None => format!("{name} voted for {other} in term {term}, but {fault}"),
+                });
+            }
+        }
+        if term > Term::ZERO && present.iter().all(|it| votes[it.slot()] == Some(GivenVote::Nobody))
+        {
+            return Err(format!(
+                "no server has voted for itself in term {term}, so none has started an election for it"
+            ));
+        }
+        let leaders = ending.intersection(self.leaders);
+        let leader = leaders.iter().next();
+        let supporters_of = |candidate: NodeId| {
+            let may_vote =
+                |it: &NodeId| votes[it.slot()].is_none_or(|vote| vote == GivenVote::For(candidate));
+            let voters: NodeSet = present.iter().filter(may_vote).collect();
+            let may_win = voters.contains(candidate)
+                && voters.len() >= self.votes_needed
+                && leaders.iter().all(|leader| leader == candidate);
+            if may_win { voters } else { NodeSet::EMPTY }
+        };
+        let supporters: Vec<_> = (0..votes.len()).map(NodeId::at_slot).map(supporters_of).collect();
+        if (has_entries || leader.is_some()) && supporters.iter().all(|it| it.is_empty()) {
+            return Err(self.describe_lack_of_votes(term, present, leader));
+        }
+        Ok(supporters)
+    }
+
+    fn describe_lack_of_votes(
+        &self,
+        term: Term,
+        present: NodeSet,
+        leader: Option<NodeId>,
+    ) -> String {
+        let needed = self.votes_needed;
+        let claim = match leader {
+            Some(leader) => format!("{} leads term {term}", self.name(leader)),
+            None => format!("there are entries from term {term}"),
+        };
+        if present.len() < needed {
+            let names = join_with("and", present.iter().map(|it| self.name(it)));
+            format!(
+                "{claim}, but a leader needs {needed} votes, and only {names} can have voted in that term"
+            )
+        } else if leader.is_some() {
+            format!("{claim}, but cannot have received {needed} votes in that term")
+        } else {
+            format!("{claim}, but no server can have received {needed} votes in that term")
+        }
+    }
+}
