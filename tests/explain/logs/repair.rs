@@ -153,7 +153,7 @@ fn only_the_committed_entries_of_the_leaders_own_log_need_no_counting() {
 
 #[test]
 fn the_repair_of_a_stale_leader_agrees_with_the_verdict() {
-    let objection = stated_repair("A: 1 leader term=3 / B: 1 2 / C: 1 2").objection;
+    let objection = stated_repair("A: 1 leader term=3 / B: 1 2 term=4 / C: 1 2").objection;
     assert!(
         objection.expect("A is not the current leader").starts_with("Here, A is a stale leader.")
     );

@@ -95,3 +95,12 @@ fn an_entry_that_a_stale_leader_can_save_will_not_certainly_be_lost() {
     assert!(rows.iter().all(|row| !row.will_be_lost), "{rows:#?}");
     assert_eq!(row_about(&rows, 12).map(|row| row.verdict), Some(Verdict::No));
 }
+
+#[test]
+fn a_leader_is_stale_only_if_the_text_shows_a_higher_term() {
+    let rows = analyse("leader for term 6: 2 / a: 2 4 / b: 2 4").rows_in_state();
+    assert!(rows[0].text.contains("treat leader as a follower"), "{rows:#?}");
+    assert_eq!(row_about(&rows, 24).map(|row| row.verdict), Some(Verdict::Yes));
+    let rows = analyse("2 leader term=6 / 2 4 term=7 / 2 4").rows_in_state();
+    assert_eq!(row_about(&rows, 24).map(|row| row.verdict), Some(Verdict::No));
+}

@@ -203,7 +203,7 @@ fn a_named_leader_starts_in_its_term() {
         ("leader: 1 2 / 1 2 commitIndex=2 / 1 term=3", "*2 s1 2 / 2 s1 2 / 3 s3 0"),
         ("A (leader, term 2): 1 2 / B: 1 3 / C: 1 3", "*2 s1 0 / 3 s2 0 / 3 s2 0"),
         ("leader: 1 1", "*1 s1 2"),
-        ("leader for term 6: 2 / 2 4 / 2 4", "*6 s1 0 / 7 s2 0 / 7 s2 0"),
+        ("leader for term 6: 2 / 2 4 / 2 4", "6 - 0 / 6 - 0 / 6 - 0"),
         ("leader for term 4: 2 / 2 4 / 2 4", "4 - 0 / 4 - 0 / 4 - 0"),
     ];
     for (text, start) in cases {

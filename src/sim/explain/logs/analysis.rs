@@ -129,7 +129,8 @@ impl Answers {
                 Occurrence::Yes { rounds: history.rounds.clone(), is_earliest: false };
         }
         self.state = verdict;
-        if matches!(self.state, Some(StateVerdict::No(_)))
+        if matches!(self.state, Some(StateVerdict::No(_) | StateVerdict::Yes(_)))
+            && self.history_of_state().is_none()
             && let Some(check) = self.check_of_start(&self.consistent.as_ref()?.tree, MINOR_WORK)
         {
             return Some(Check::Start(Box::new(check)));

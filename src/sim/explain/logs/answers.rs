@@ -71,7 +71,7 @@ pub struct Answers {
     pub(super) larger_cluster: Option<usize>,
     /// `None` if only logs are given, or if there was no need to search.
     pub(super) state: Option<StateVerdict>,
-    /// If the state cannot occur, a run to the part of it with which the servers start.
+    /// If the servers start with only a part of the given state, a run to that part.
     pub(super) history_of_start: Option<History>,
     pub(super) run: RunFacts,
     /// The rows about entries in the given state. They are kept, because stale leaders make them costly.
@@ -247,6 +247,12 @@ impl Answers {
 
     /// Returns `, with s1 as a stale leader of term 2` if some server has a higher term than the leader.
     fn stale_clause(&self) -> String {
+        if let Some(leader) = self.logs.leader().filter(|_| self.history_of_state().is_none()) {
+            let name = self.logs.name(leader);
+            return format!(
+                ", but only if {name} is stale. You gave no higher term, so the other answers treat {name} as a follower"
+            );
+        }
         let logs = self.logs_as_started();
         let clause = logs.leader().filter(|_| logs.has_stale_leader()).map(|leader| {
             let term = logs.log(leader).state.term.unwrap_or_default();

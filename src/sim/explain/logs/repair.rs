@@ -80,7 +80,7 @@ impl Answers {
             format!("{name} does not lead, and its repair cannot be predicted, because {it}.")
         });
         let mut objection = obstacle.or_else(|| self.objection_to(leader));
-        if self.logs.leader() == Some(leader) && matches!(self.state, Some(StateVerdict::Yes(_))) {
+        if self.logs.leader() == Some(leader) && self.history_of_state().is_some() {
             objection = objection.map(|it| format!("Here, {name} is a stale leader. {it}"));
         }
         let mut repair = Repair {

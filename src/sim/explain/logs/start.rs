@@ -6,7 +6,7 @@
 
 use super::answers::{Answers, Verdict};
 use super::constraints::Constraints;
-use super::given::{GivenState, GivenVote, Logs};
+use super::given::{GivenLog, GivenState, GivenVote, Logs};
 use super::search::History;
 use super::state_check::{StateCheck, StateVerdict};
 use super::tree::LogTree;
@@ -120,13 +120,25 @@ impl Answers {
         self.history_of_start.is_some()
     }
 
+    /// The run that supplies the missing values. A stated leader is taken to be the current one unless the text shows a
+    /// higher term, so a run in which only a missing term makes it stale is not used.
+    pub(super) fn history_of_state(&self) -> Option<&History> {
+        let Some(StateVerdict::Yes(history)) = &self.state else { return None };
+        let needs_missing_term = self.logs.leader().is_some_and(|leader| {
+            let term = history.terms[&leader];
+            let is_higher = |log: &GivenLog| log.state.term.unwrap_or(log.last().term) > term;
+            !self.logs.servers.iter().any(is_higher) && self.objection_to(leader).is_some()
+        });
+        (!needs_missing_term).then_some(history)
+    }
+
     pub(super) fn start(&self) -> Start {
         let Some(consistent) = &self.consistent else {
             let note = "The given state was ignored, because servers cannot hold these logs.";
             let notes = self.logs.has_state().then(|| note.to_owned()).into_iter().collect();
             return Start { notes, ..Start::in_term(self.logs.servers.len(), self.preset_term()) };
         };
-        if let Some(StateVerdict::Yes(history)) = &self.state {
+        if let Some(history) = self.history_of_state() {
             return Start::after(history, &self.constraints(&consistent.tree), self.logs.leader());
         }
         let draft = self.draft(&consistent.tree).accepted_by_presets();
@@ -184,7 +196,7 @@ impl Answers {
         StateCheck::new(tree, self.constraints(tree), preferred, budget)
     }
 
-    /// If the given state cannot occur, checks what is left of it once `preset` accepts it. Returns `None` if that is the
+    /// Checks what is left of the given state once `preset` accepts it. Returns `None` if that is the
     /// same state.
     pub(super) fn check_of_start(&self, tree: &LogTree, budget: u64) -> Option<StateCheck> {
         let draft = self.draft(tree).accepted_by_presets();
