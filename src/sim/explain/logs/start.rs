@@ -127,7 +127,8 @@ impl Answers {
         let needs_missing_term = self.logs.leader().is_some_and(|leader| {
             let term = history.terms[&leader];
             let is_higher = |log: &GivenLog| log.state.term.unwrap_or(log.last().term) > term;
-            !self.logs.servers.iter().any(is_higher) && self.objection_to(leader).is_some()
+            let shows_higher_term = self.term() > term || self.logs.servers.iter().any(is_higher);
+            !shows_higher_term && self.objection_to(leader).is_some()
         });
         (!needs_missing_term).then_some(history)
     }
