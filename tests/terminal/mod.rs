@@ -64,6 +64,25 @@ fn the_cursor_is_at_the_caret_of_a_text_field_and_hidden_otherwise() {
 }
 
 #[test]
+fn the_cell_under_the_cursor_is_not_inverted_because_the_terminal_inverts_it() {
+    for (theme, inverted) in [("dark", 231), ("light", 16), ("16", 231), ("none", 231)] {
+        for keys in [":tick", ":tick\x1b[D", "?", "?term", "I"] {
+            let mut pty = Pty::opened(&["--theme", theme]);
+            pty.press(keys);
+            pty.wait_until("the cursor is shown", |screen| !screen.hide_cursor());
+            pty.wait_for_silence(Duration::from_millis(50));
+            pty.wait_until(&format!("a plain cell after {keys:?} in {theme}"), |screen| {
+                let (row, column) = screen.cursor_position();
+                let cell = screen.cell(row, column).expect("the cursor is on the screen");
+                !screen.hide_cursor()
+                    && !cell.inverse()
+                    && cell.bgcolor() != vt100::Color::Idx(inverted)
+            });
+        }
+    }
+}
+
+#[test]
 fn running_moves_the_clock_and_pausing_stops_it() {
     let mut pty = Pty::opened(&[]);
     pty.press(" ");

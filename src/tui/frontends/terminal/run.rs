@@ -210,7 +210,7 @@ impl Device for Terminal<'_> {
             prepare_help_search();
         }
         self.files.run_files.close_all_but(&open_runs(app));
-        self.screen.put_cursor(app.caret());
+        self.screen.put_cursor(app.caret(), &app.ui.preferences.theme);
         self.screen.show(|| self.files.run_files.write(&mut app.simulation))
     }
 
