@@ -1,8 +1,10 @@
-//! The character set and the mouse mode that the window chooses from the environment.
+//! The colours, the character set and the mouse mode that the window chooses from the environment.
 
 use crate::support::cli::Folder;
 use crate::support::pty::Pty;
 use crate::support::shell::shell;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt;
 use vt100::MouseProtocolMode;
 
 fn open(variables: &str, options: &str) -> Pty {
@@ -50,5 +52,37 @@ fn in_gnu_screen_the_mouse_is_captured_only_on_request() {
         assert_eq!(has_mouse(pty.screen()), is_captured, "{variables}");
         pty.press("M");
         pty.wait_until("the other mode", |screen| has_mouse(screen) != is_captured);
+    }
+}
+
+#[test]
+fn in_tmux_the_window_uses_256_colours_unless_tmux_would_reduce_them() {
+    for (tmux, options, has_256_colors) in [
+        ("echo xterm bpaste,title", "", false),
+        ("echo putty", "", false),
+        ("echo xterm bpaste,title", "--theme dark", true),
+        ("echo xterm 256,bpaste", "", true),
+        ("echo xterm bpaste,RGB", "", true),
+        ("echo xterm-256color bpaste,title", "", true),
+        ("echo alacritty", "", true),
+        // No client is attached, there is no server, or it hangs.
+        ("echo ' '", "", true),
+        ("echo no server; exit 1", "", true),
+        ("exec sleep 600", "", true),
+    ] {
+        let folder = Folder::with(&[("tmux", format!("#!/bin/sh\n{tmux}\n").as_bytes())]);
+        fs::set_permissions(folder.path("tmux"), Permissions::from_mode(0o755))
+            .expect("it is the test's own file");
+        let variables = format!(
+            "PATH={}:\"$PATH\" TERM=tmux-256color COLORTERM=truecolor TMUX=default,1,0",
+            folder.path_string("")
+        );
+        let pty = open(&variables, options);
+        let mut cells = (0..24).flat_map(|row| (0..80).map(move |column| (row, column)));
+        let has_high_index = cells.any(|(row, column)| {
+            let cell = pty.screen().cell(row, column).expect("it is on the screen");
+            [cell.fgcolor(), cell.bgcolor()].iter().any(|it| matches!(it, vt100::Color::Idx(16..)))
+        });
+        assert_eq!(has_high_index, has_256_colors, "{tmux} {options}");
     }
 }

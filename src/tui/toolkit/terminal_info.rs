@@ -133,6 +133,21 @@ impl TerminalInfo {
         self.locale().is_none() && (term.starts_with("xterm") || term.starts_with("putty"))
     }
 
+    /// tmux announces 256 colours whatever terminal it runs in. If it takes that terminal to have fewer, it reduces them
+    /// to eight, and text becomes unreadable on its fill. `describe_client` gives that terminal's `TERM` and features.
+    #[cfg(unix)]
+    pub(crate) fn limit_colors_to_tmux_client(&mut self, describe_client: fn() -> Option<String>) {
+        if self.detected_depth() != ColorDepth::Many {
+            return;
+        }
+        let client = describe_client().unwrap_or_default();
+        let has_256_colors = names_256_colors(&client) || client.contains("RGB");
+        if !client.trim().is_empty() && !has_256_colors {
+            self.term = Some("tmux".to_owned());
+            self.colorterm = None;
+        }
+    }
+
     fn locale(&self) -> Option<&str> {
         let variables = [&self.lc_all, &self.lc_ctype, &self.lang].into_iter().flatten();
         variables.map(String::as_str).find(|name| !name.is_empty())
@@ -145,9 +160,7 @@ impl TerminalInfo {
         let has_generic_name = term == "xterm" || term.starts_with("putty");
         let has_256_colors = matches!(colorterm, "truecolor" | "24bit")
             || has_generic_name
-            || term.contains("256")
-            || term.contains("direct")
-            || TERMS_WITH_256_COLORS.iter().any(|name| term.contains(name));
+            || names_256_colors(term);
         let has_monochrome_suffix = term.ends_with("-mono") || term.ends_with("-m");
         if !self.can_move_a_cursor() || has_monochrome_suffix {
             ColorDepth::Never
@@ -159,6 +172,10 @@ impl TerminalInfo {
             ColorDepth::Sixteen
         }
     }
+}
+
+fn names_256_colors(term: &str) -> bool {
+    ["256", "direct"].iter().chain(&TERMS_WITH_256_COLORS).any(|name| term.contains(name))
 }
 
 /// Whether an environment variable is set and not empty.

@@ -1,7 +1,8 @@
 //! Unix: the tty, signals, job control and file modes.
 
 use super::Notice;
-use crate::tui::frontends::terminal::clipboard::pipe_into;
+use crate::tui::frontends::terminal::clipboard::{pipe_into, wait_briefly};
+use crate::tui::frontends::terminal::environment::is_set;
 use crate::tui::toolkit::terminal_info::TerminalInfo;
 use rustix::fs::{FlockOperation, flock};
 use rustix::io::Errno;
@@ -14,12 +15,12 @@ use signal_hook::consts::{SIGCONT, SIGINT, SIGQUIT, SIGTERM, SIGTSTP, SIGWINCH};
 use signal_hook::iterator::Signals;
 use std::fmt::Display;
 use std::fs::{self, DirBuilder, File};
-use std::io::{self, IsTerminal};
+use std::io::{self, BufRead, BufReader, IsTerminal};
 use std::os::fd::AsFd;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, ExitStatus, Stdio};
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
@@ -127,6 +128,20 @@ pub(crate) fn complete_info(info: &mut TerminalInfo) {
         // xterm exports its own locale, which may not be UTF-8. Assume UTF-8 for other terminals.
         info.charmap = Some(std::env::var("XTERM_LOCALE").unwrap_or_else(|_| "UTF-8".to_owned()));
     }
+    if is_set("TMUX") && io::stdout().is_terminal() {
+        info.limit_colors_to_tmux_client(describe_tmux_client);
+    }
+}
+
+/// The `TERM` of the terminal that tmux runs in, and the features that tmux has detected in it, on one line.
+fn describe_tmux_client() -> Option<String> {
+    let mut command = background_command("tmux");
+    command.args(["display-message", "-p", "#{client_termname} #{client_termfeatures}"]);
+    command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());
+    let mut child = command.spawn().ok()?;
+    wait_briefly(&mut child, "tmux").ok().filter(ExitStatus::success)?;
+    // tmux's server gets the pipe too, so do not wait for it to be closed.
+    BufReader::new(child.stdout?).lines().next()?.ok()
 }
 
 pub(crate) fn below_home(home: &Path, subfolder: &str) -> PathBuf {
