@@ -86,10 +86,40 @@ fn it_says_what_a_leader_needs_and_why_it_stays_at_every_size() {
 }
 
 #[test]
-fn it_is_absent_where_it_is_not_sure_or_would_be_in_the_way() {
-    for fault in ["break majority", "set election off", "wipe s1", "add s6", "be s1"] {
-        after(5, "tick 20").sees("─ Now ─").line(fault).misses("─ Now ─");
+fn after_a_lost_disk_it_states_facts_but_predicts_nothing() {
+    for servers in [3, 4, 7] {
+        let mut window = after(servers, "elect s1; settle; submit pet=cat; settle; wipe s3");
+        window.line("restart s3; tick 60").sees("s1 won with a majority").misses("to prevent");
+        window.line("submit pet=dog").sees("s1 copies pet=dog to the others.");
+        window.line("settle; isolate s1; submit s1 pet=eel; elect s2; tick 5");
+        window.sees("─ Now ─").misses("will delete").line("heal").misses("must go");
     }
+}
+
+#[test]
+fn with_a_rule_off_or_other_members_it_names_the_leader_and_the_candidates() {
+    for fault in ["break majority", "add s4; tick 20", "remove s3"] {
+        let mut window = after(3, "elect s1; settle");
+        window.line(fault).line("settle");
+        let text = now_lines(&window.frame()).join(" ");
+        assert!(text.contains("s1 acts as leader."), "{text}");
+        let text = now_lines(&window.line("crash s1; sync s2 off; elect s2").frame()).join(" ");
+        assert!(text.contains("There is no leader."), "{text}");
+    }
+    let mut window = after(4, "break one-vote-per-term; elect s2");
+    assert!(now_lines(&window.frame()).join(" ").contains("s2 is a candidate in term 1."));
+}
+
+#[test]
+fn without_election_timers_it_does_not_speak_of_them() {
+    let mut window = after(3, "set election off");
+    window.sees("There is no leader to send heartbeats.").misses("run down");
+    window.line("elect s2; settle").sees("s2 won with a majority").misses("restart the timers");
+}
+
+#[test]
+fn it_is_absent_where_it_would_be_in_the_way() {
+    after(5, "tick 20").sees("─ Now ─").line("be s1").misses("─ Now ─");
     after(5, "tick 20").keys("space +").sees("─ Now ─").keys("+").misses("─ Now ─");
     after(9, "tick 20").sized(60, 20).misses("─ Now ─");
     let mut lesson = TestWindow::shipped("lessons/first-election");
@@ -330,8 +360,9 @@ fn it_explains_the_store_of_a_restarted_server() {
 }
 
 #[test]
-fn it_stays_after_a_refused_change_of_members() {
-    after(5, "remove s2; elect s1; tick 30").sees("─ Now ─").line("remove s2").misses("─ Now ─");
+fn it_still_predicts_after_a_refused_change_of_members() {
+    let mut window = after(5, "remove s2; elect s1; tick 30");
+    window.sees("Heartbeats restart").line("remove s2; settle").misses("Heartbeats restart");
 }
 
 #[test]

@@ -20,6 +20,8 @@ pub(crate) enum Disturbance {
     PartialCut,
     /// A timer may run out before the next heartbeat has been sent and answered.
     ShortTimeout,
+    /// The cluster does not run [standard Raft](Facts::is_standard_raft), and no other summary is certain.
+    Irregular,
 }
 
 /// Settings with which a candidate's timer can run out before its votes arrive. Displays as a clause.
@@ -59,11 +61,15 @@ impl Facts<'_> {
     /// Whether the cluster runs Raft with all of its rules, election timers, its original members and sound disks.
     pub(crate) fn is_standard_raft(&self) -> bool {
         let view = self.view;
-        view.rules().all_hold()
+        self.has_standard_quorum()
             && view.setup().node.election_ticks.is_some()
-            && self.has_original_members()
             && view.setup().disk_flaw.is_none()
             && view.nodes().all(|node| !node.has_lost_disk() && node.damage().is_none())
+    }
+
+    /// Whether all rules are on, and a majority means more than half of all servers.
+    pub(crate) fn has_standard_quorum(&self) -> bool {
+        self.view.rules().all_hold() && self.has_original_members()
     }
 
     /// Whether no server has ever been added or removed. A refused removal does not count.
@@ -76,6 +82,7 @@ impl Facts<'_> {
 
     /// Returns one of the current disturbances, or `None` if there are none.
     pub(super) fn disturbance(&self) -> Option<Disturbance> {
+        let timeouts = self.view.setup().node.election_ticks;
         if let Some(round_trip) = self.slow_round_trip() {
             Some(Disturbance::SlowRoundTrip(round_trip))
         } else if let Some(disturbance) = self.view.nodes().find_map(disturbance_of) {
@@ -84,7 +91,7 @@ impl Facts<'_> {
             Some(Disturbance::UnreliableNetwork)
         } else if !self.are_partitions_clean() {
             Some(Disturbance::PartialCut)
-        } else if self.view.setup().node.election_ticks_min() <= self.round_ticks() {
+        } else if timeouts.is_some_and(|(shortest, _)| shortest <= self.round_ticks()) {
             Some(Disturbance::ShortTimeout)
         } else {
             None

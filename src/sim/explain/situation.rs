@@ -1,7 +1,7 @@
 //! Summarises what the cluster as a whole is doing, from its current state alone.
 //!
-//! The summaries apply only to [standard Raft](Facts::is_standard_raft). The window turns them into sentences, which
-//! `tests/spec/claims/now.rs` checks on random runs.
+//! Only in [standard Raft](Facts::is_standard_raft) do the summaries include predictions. The window turns them into
+//! sentences, which `tests/spec/claims/now.rs` checks on random runs.
 
 use super::conflict::Divergence;
 use super::disturbance::Disturbance;
@@ -69,6 +69,24 @@ pub(crate) enum Situation<'a> {
     Led { votes: Tally, reached: Tally, is_secure: bool },
 }
 
+impl Situation<'_> {
+    /// Removes all that relies on election timers, or on disks keeping their votes and entries. `None` if nothing is left.
+    fn without_predictions(mut self) -> Option<Self> {
+        match &mut self {
+            Self::Conflict { .. }
+            | Self::Diverged { .. }
+            | Self::SplitVote { .. }
+            | Self::Defeat { .. }
+            | Self::OldEntries { .. }
+            | Self::Surplus { .. } => return None,
+            Self::Led { is_secure, .. } => *is_secure = false,
+            Self::NoLeader { are_timers_undisturbed, .. } => *are_timers_undisturbed = false,
+            _ => {}
+        }
+        Some(self)
+    }
+}
+
 /// How far a candidate's requests have got.
 #[derive(Clone, Copy)]
 pub(crate) enum Phase {
@@ -88,10 +106,29 @@ impl<'a> Facts<'a> {
         split_vote: Option<Term>,
         last_won_term: Term,
     ) -> Option<Situation<'a>> {
+        let disturbed = |disturbance| Situation::Disturbed {
+            disturbance,
+            reached: self.leader.map(|leader| self.reached(leader)),
+        };
         if let Some(disturbance) = self.disturbance() {
-            let reached = self.leader.map(|leader| self.reached(leader));
-            return Some(Situation::Disturbed { disturbance, reached });
+            return Some(disturbed(disturbance));
         }
+        let undisturbed = || self.undisturbed_situation(topics, split_vote, last_won_term);
+        if self.is_standard_raft() {
+            return undisturbed();
+        }
+        let situation = if self.has_standard_quorum() { undisturbed() } else { None };
+        situation
+            .and_then(Situation::without_predictions)
+            .or_else(|| Some(disturbed(Disturbance::Irregular)))
+    }
+
+    fn undisturbed_situation(
+        &self,
+        topics: &Topics,
+        split_vote: Option<Term>,
+        last_won_term: Term,
+    ) -> Option<Situation<'a>> {
         let best_connected =
             self.view.nodes().max_by_key(|node| self.reach.around(node.id()).len())?;
         let largest = self.reached(best_connected);

@@ -279,6 +279,15 @@ const SENTENCES: &[(&str, Judge)] = &[
     ("There is no leader", |m, _| m.leaders().count() == 0),
 ];
 
+/// The sentences that appear only if the cluster does not run standard Raft.
+const IRREGULAR_SENTENCES: &[(&str, Judge)] = &[
+    ("sN acts as leader", |m, n| m.truth.leader().is_some_and(|s| n.ends_with(&[s.id]))),
+    ("sN is a candidate in term N", |m, n| {
+        let [id, term] = n[n.len() - 2..] else { return false };
+        m.is_candidate(id) && m.s(id).term() == term
+    }),
+];
+
 const STALL_SENTENCES: &[(&str, Judge)] = &[
     ("sN's vote does not reach sN, so sN keeps asking", keeps_asking),
     ("sN's disk does not sync, so sN keeps asking", |m, n| {
@@ -658,7 +667,8 @@ pub fn check(
     let mut numbers_so_far = Vec::new();
     for sentence in text.trim().split_terminator('.').map(str::trim) {
         let pattern = pattern_of(sentence);
-        let known = SENTENCES.iter().chain(STALL_SENTENCES).find(|(known, _)| *known == pattern);
+        let mut judges = SENTENCES.iter().chain(STALL_SENTENCES).chain(IRREGULAR_SENTENCES);
+        let known = judges.find(|(known, _)| *known == pattern);
         let (_, is_true) = known.ok_or(format!("`{sentence}` has no judge"))?;
         numbers_so_far.extend(numbers(sentence));
         if truth.follows {

@@ -91,6 +91,13 @@ const STALLS: &[&str] = &[
     "step; step; step",
 ];
 
+/// Moves after which Now must not rely on Raft's guarantees, or on election timers.
+const IRREGULAR: [&[&str]; 3] = [
+    &["wipe A; restart A", "wipe A", "elect A; elect B; tick; wipe THIRD; restart THIRD"],
+    &["set election off", "set election off; elect A"],
+    &["remove A", "add s4", "break one-vote-per-term", "wipe A; restart A"],
+];
+
 /// Faults with which most sentences would be false, each with its end.
 const FAULTS: &[(&str, &str)] = &[
     ("cut A->B", "heal"),
@@ -199,6 +206,22 @@ fn now_and_the_client_line_are_true_in_random_runs() {
     let kinds = now::kinds().chain([clients::STUCK, clients::WAITS, clients::COMMITTED]);
     let missing: Vec<_> = kinds.filter(|kind| !coverage.has_judged(kind)).collect();
     assert!(missing.is_empty(), "never judged: {missing:?}");
+}
+
+#[test]
+fn now_is_true_after_lost_disks_without_timers_and_with_other_members() {
+    let mut coverage = Coverage::default();
+    let mut wrong = Vec::new();
+    for seed in super::seeds_or(short_or_long(0..8, 0..100)) {
+        for irregular in IRREGULAR {
+            let moves = [MOVES, INTERRUPTIONS, &irregular.repeat(3)].concat();
+            let header = [PIPELINED, PAPER, TEXTBOOK][usize::try_from(seed % 3).expect("small")];
+            wrong.extend(judge_lines(seed, header, &moves, 20, &[now::check], &mut coverage).err());
+        }
+    }
+    println!("{coverage}");
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    assert!(coverage.has_judged("sN is a candidate in term N"));
 }
 
 #[test]

@@ -41,7 +41,8 @@ pub(super) fn is_wanted(view: &View<'_>) -> bool {
         && (is_readable(view.ui.preferences.speed()) || !view.ui.is_running)
         && (2..=SERVERS_MAX).contains(&(view.cluster.node_count() as u64))
         && view.simulation.violations().is_empty()
-        && view.facts.is_standard_raft()
+        // The keys that Now offers do not act on server processes.
+        && !view.is_replay()
 }
 
 /// The height of the Now pane in a column of this width.

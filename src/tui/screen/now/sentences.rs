@@ -17,11 +17,12 @@ const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
 
 pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
     match situation {
-        Situation::Disturbed { disturbance, reached } => view
-            .facts
-            .stall()
-            .and_then(|stall| describe_stall(view, stall))
-            .unwrap_or_else(|| describe_disturbed(disturbance, reached)),
+        Situation::Disturbed { disturbance, reached } => {
+            let stall = if view.facts.is_standard_raft() { view.facts.stall() } else { None };
+            stall
+                .and_then(|stall| describe_stall(view, stall))
+                .unwrap_or_else(|| describe_disturbed(view, disturbance, reached))
+        }
         Situation::NoMajority { largest } => vec![
             describe_largest_group(view, largest),
             "Without a majority, a new write cannot be committed.".to_owned(),
@@ -197,8 +198,30 @@ fn describe_stall(view: &View<'_>, Stall { candidate, voters }: Stall) -> Option
     ])
 }
 
-fn describe_disturbed(disturbance: Disturbance, reached: Option<Tally>) -> Vec<String> {
+fn describe_disturbed(
+    view: &View<'_>,
+    disturbance: Disturbance,
+    reached: Option<Tally>,
+) -> Vec<String> {
+    let leader = match reached {
+        None => Some("There is no leader.".to_owned()),
+        // A paused leader does nothing, and reaches no server.
+        Some(reached) if reached.counted().is_empty() => None,
+        // The tally may count other servers than the reader would.
+        Some(reached) if !view.facts.has_standard_quorum() => {
+            Some(format!("{} acts as leader.", reached.server()))
+        }
+        Some(reached) => {
+            Some(format!("{} acts as leader, and reaches {reached} both ways.", reached.server()))
+        }
+    };
     let fault = match disturbance {
+        Disturbance::Irregular => {
+            let candidates = view.cluster.nodes().filter(|it| it.role() == Some(Role::Candidate));
+            let candidacies = candidates
+                .map(|it| format!("{} is a candidate in term {}.", it.id(), it.hard_state().term));
+            return leader.into_iter().chain(candidacies).collect();
+        }
         Disturbance::SlowRoundTrip(round_trip) => sentence(&round_trip.to_string()),
         Disturbance::Paused(id) => format!("{id} is paused."),
         Disturbance::StoppedDisk(id) => format!("{id}'s disk does not sync."),
@@ -211,15 +234,7 @@ fn describe_disturbed(disturbance: Disturbance, reached: Option<Tally>) -> Vec<S
             "The election timeout leaves little time for a heartbeat and its reply.".to_owned()
         }
     };
-    let leader = match reached {
-        None => "There is no leader.".to_owned(),
-        // A paused leader does nothing, and reaches no server.
-        Some(reached) if reached.counted().is_empty() => return vec![fault],
-        Some(reached) => {
-            format!("{} acts as leader, and reaches {reached} both ways.", reached.server())
-        }
-    };
-    vec![fault, leader]
+    [fault].into_iter().chain(leader).collect()
 }
 
 fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<String> {
