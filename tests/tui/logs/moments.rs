@@ -233,7 +233,7 @@ fn a_real_state_can_occur_and_its_entries_keep_their_fate() {
 #[test]
 fn a_server_that_does_not_lead_repairs_with_the_settings_of_the_run() {
     let mut window = after(5, CONFLICT).sized(160, 60);
-    window.keys("X 4").sees("If s4 were elected in term 3").sees("go back by a whole term");
+    window.keys("X 4").sees("If s4 were elected in term 3").sees("go back by up to a whole term");
     window.sees("s1 rejects prevLogIndex 5; accepts 2 deletes #3-5, appends #3-6");
     window.sees("already committed up to #5").keys("Right Enter");
     super::own_logs::read_to_end(&mut window);

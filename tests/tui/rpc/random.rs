@@ -82,11 +82,20 @@ const CLAIMS: &[Claim] = &[
         n[1] < n[2] && (n[1]..=n[2]).all(|index| term_at(it.before, index) == Some(n[3]))
     }),
     ("hint: s_'s log ends at #_", |it, n| it.before.log().last_index().0 == n[1]),
-    ("s_ skips all of term _", |it, n| it.skips(n[0], n[1])),
+    ("s_ skips all of term _", |it, n| {
+        let checked_term = match &it.envelope.message {
+            Message::AppendEntries(append) => Some(append.prev.term.0),
+            _ => term_at(it.after, it.next()[1] - 1),
+        };
+        it.skips(n[0], n[1]) && checked_term != Some(n[1])
+    }),
     ("s_ skips entries that s_ lacked", |it, n| it.skips(n[0], 0)),
-    ("skips all of term _ (§5.3), back to #_", |it, n| match &it.envelope.message {
-        Message::AppendEntries(append) => [append.prev.index.0, append.prev.term.0] == [n[1], n[0]],
-        _ => term_at(it.after, n[1]) == Some(n[0]),
+    ("s_ skips to #_, its last of term _", |it, n| {
+        let is_last = match &it.envelope.message {
+            Message::AppendEntries(append) => [append.prev.index.0, append.prev.term.0] == n[1..3],
+            _ => term_at(it.after, n[1]) == Some(n[2]) && term_at(it.after, n[1] + 1) != Some(n[2]),
+        };
+        it.skips(n[0], n[2]) && is_last
     }),
     ("installs s_'s snapshot up to #_", |it, n| it.after.log().base().index.0 == n[1]),
     ("s_ resets its election timer", |it, _| {

@@ -125,8 +125,11 @@ impl Answers {
         let name = self.logs.name(leader);
         let last = self.logs.log(leader).last();
         let next = last.index.next();
-        let step =
-            if self.repair_settings().backtrack == Backtrack::One { "one" } else { "a whole term" };
+        let step = if self.repair_settings().backtrack == Backtrack::One {
+            "one"
+        } else {
+            "up to a whole term"
+        };
         if self.logs.leader() != Some(leader) {
             let cluster = if needs_more_servers { " of a larger cluster" } else { "" };
             let reach = if self.logs.has_faults() { " and reached every server" } else { "" };

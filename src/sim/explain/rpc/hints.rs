@@ -63,8 +63,9 @@ fn describe_skip(
         let leader = event.node.filter(|_| peer == follower && to < from.prev())?;
         let text = match conflict_term {
             Term::ZERO => format!("{leader} skips entries that {follower} lacked (§5.3)"),
+            // The entries of that term that both logs share are not skipped.
             term if leader_term_at(to.prev()) == Some(term) => {
-                format!("{leader} skips all of term {term} (§5.3), back to #{}", to.prev())
+                format!("{leader} skips to #{}, its last of term {term} (§5.3)", to.prev())
             }
             term => format!("{leader} skips all of term {term} (§5.3)"),
         };
