@@ -15,8 +15,8 @@ fn footer(window: &mut TestWindow) -> String {
 /// The keys that the footer recommends for a split vote.
 fn recommended(window: &mut TestWindow) -> Option<String> {
     let footer = footer(window);
-    let (_, keys) =
-        footer.split_once("split vote, press ").or_else(|| footer.split_once("Press "))?;
+    let starts = ["split vote, press ", "steps), first press ", "Press "];
+    let (_, keys) = starts.into_iter().find_map(|start| footer.split_once(start))?;
     Some(
         keys.split([':', '.']).next()?.trim_end_matches(" to let time pass").replace(" then ", " "),
     )
@@ -34,6 +34,35 @@ fn the_footer_alone_leads_from_two_candidates_to_a_split_vote() {
                 }
             }
             window.sees("split vote in term 1").keys("s s s").sees("split vote in term 1");
+        }
+    }
+}
+
+#[test]
+fn the_footer_says_how_many_steps_a_split_vote_takes() {
+    TestWindow::of(5)
+        .keys("1 t 3 t")
+        .sees("s2 will hear s1 first. For a split vote (2 steps), first press 5 then t.");
+    for servers in 3..=9 {
+        for (width, height) in SIZES {
+            let mut window = TestWindow::of(servers).sized(width, height);
+            window.keys("1 t 3 t");
+            let mut footers = Vec::new();
+            // Bounded: each step uses up a voter.
+            while footer(&mut window).contains("a split vote") {
+                footers.push(footer(&mut window));
+                let keys = recommended(&mut window).expect("it names keys");
+                window.keys(&keys);
+            }
+            for (steps, text) in (1..).zip(footers.iter().rev()) {
+                let is_true = if steps == 1 {
+                    text.contains("For a split vote, press")
+                } else {
+                    text.contains(&format!("({steps} steps)"))
+                        || (width < 80 && text.contains("Towards a split vote"))
+                };
+                assert!(is_true, "{servers} servers, {steps} steps: {text}");
+            }
         }
     }
 }

@@ -32,10 +32,11 @@ pub(crate) struct Advice {
 pub(crate) enum Choice {
     /// The vote will be split without any intervention.
     Wait,
-    /// The voter could hear `rival` first, which leads to a split vote, perhaps with more such deliveries.
-    Split { rival: NodeId },
+    /// The voter could hear `rival` first, which is the first of `steps` such deliveries that split the vote.
+    Split { rival: NodeId, steps: usize },
     /// The voter could hear `rival` first, but a split vote needs one more candidate, such as `new_candidate`.
-    AddCandidate { rival: NodeId, new_candidate: NodeId },
+    /// `steps` counts the start of its election, and the deliveries after that.
+    AddCandidate { rival: NodeId, new_candidate: NodeId, steps: usize },
     /// The voter could hear `rival` first, but that leads to no split vote.
     Prefer { rival: NodeId },
 }
@@ -59,24 +60,21 @@ pub(crate) fn advice(election: Election<'_>) -> Option<Advice> {
     }
     let (Ballot { voter, candidate: first_candidate }, rival) = forecast.vote_to_redirect(view)?;
     let redirected = fork_after(view, &deliver_oldest(rival, voter))?;
-    if can_be_split(redirected, election.term) {
-        return Some(Advice { voter, first_candidate, choice: Choice::Split { rival } });
+    if let Some(deliveries) = deliveries_to_split(redirected, election.term) {
+        let choice = Choice::Split { rival, steps: 1 + deliveries };
+        return Some(Advice { voter, first_candidate, choice });
     }
     let is_follower =
         |id: &NodeId| view.node(*id).is_some_and(|node| node.role() == Some(Role::Follower));
-    let splits_as_candidate = |id: NodeId| {
-        let elect = Action::Node(NodeSelector::These(vec![id]), NodeAction::Elect);
-        fork_after(view, &elect).is_some_and(|cluster| can_be_split(cluster, election.term))
+    let add_candidate = |new_candidate: NodeId| {
+        let elect = Action::Node(NodeSelector::These(vec![new_candidate]), NodeAction::Elect);
+        let deliveries = deliveries_to_split(fork_after(view, &elect)?, election.term)?;
+        Some(Choice::AddCandidate { rival, new_candidate, steps: 1 + deliveries })
     };
     // Of the followers that have yet to vote, only the one with the highest id is tried as another candidate.
     let highest_follower =
         forecast.ballots.iter().map(|ballot| ballot.voter).filter(is_follower).max();
-    let choice = match highest_follower {
-        Some(new_candidate) if splits_as_candidate(new_candidate) => {
-            Choice::AddCandidate { rival, new_candidate }
-        }
-        _ => Choice::Prefer { rival },
-    };
+    let choice = highest_follower.and_then(add_candidate).unwrap_or(Choice::Prefer { rival });
     Some(Advice { voter, first_candidate, choice })
 }
 
@@ -104,20 +102,20 @@ pub(crate) fn voters_to_ask_again(candidate: NodeView<'_>) -> NodeSet {
     candidate.raft().map_or(NodeSet::EMPTY, RaftNode::voters_to_ask_again)
 }
 
-/// Whether the vote of `term` ends up split if the front runner's voters are given to its rivals, one after another.
-fn can_be_split(mut cluster: Cluster, term: Term) -> bool {
+/// Gives the front runner's voters to its rivals, one after another, and counts those deliveries until the vote of `term`
+/// will be split. `None` if it never is.
+fn deliveries_to_split(mut cluster: Cluster, term: Term) -> Option<usize> {
+    let mut deliveries = 0;
     // The loop ends, because one more voter has voted after each iteration.
     loop {
         let view = cluster.view();
         let forecast = Forecast::run(view, term);
         if forecast.is_split {
-            return true;
+            return Some(deliveries);
         }
-        let Some((ballot, rival)) = forecast.vote_to_redirect(view) else { return false };
-        let Some(next) = fork_after(view, &deliver_oldest(rival, ballot.voter)) else {
-            return false;
-        };
-        cluster = next;
+        let (ballot, rival) = forecast.vote_to_redirect(view)?;
+        cluster = fork_after(view, &deliver_oldest(rival, ballot.voter))?;
+        deliveries += 1;
     }
 }
 

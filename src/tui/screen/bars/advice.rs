@@ -64,29 +64,37 @@ fn wordings(view: &View<'_>, advice: Advice) -> Vec<String> {
             format!("{prediction}, and the vote will be split. Press `s`."),
             format!("{prediction}, and the vote splits. Press `s`."),
         ],
-        Choice::Split { rival } => {
-            let split_advice = format!("For a split vote, press {}", keys(rival));
+        Choice::Split { rival, steps } => {
+            let split_advice = split_advice(&keys(rival), steps);
             vec![
                 format!("{prediction}. {split_advice}: it hears {rival} first."),
                 format!("{prediction}. {split_advice}."),
                 format!("{split_advice}."),
+                format!("Towards a split vote, press {}.", keys(rival)),
             ]
         }
-        Choice::AddCandidate { rival, new_candidate } => {
-            let split_advice = format!(
-                "For a split vote, press `{}`.",
-                keys_for_server(view, new_candidate, view.keymap.binding(BindingId::Elect))
-            );
+        Choice::AddCandidate { rival, new_candidate, steps } => {
+            let elect = keys_for_server(view, new_candidate, view.keymap.binding(BindingId::Elect));
+            let split_advice = split_advice(&format!("`{elect}`"), steps);
             vec![
-                format!("{prediction}, or {rival} after {}. {split_advice}", keys(rival)),
-                format!("{} lets {voter} hear {rival}. {split_advice}", keys(rival)),
-                split_advice,
+                format!("{prediction}, or {rival} after {}. {split_advice}.", keys(rival)),
+                format!("{} lets {voter} hear {rival}. {split_advice}.", keys(rival)),
+                format!("{prediction}. {split_advice}."),
+                format!("{split_advice}."),
             ]
         }
         Choice::Prefer { rival } => vec![
             format!("{prediction}. Press {} to let it hear {rival} first.", keys(rival)),
             format!("Press {} to let {voter} hear {rival} first.", keys(rival)),
         ],
+    }
+}
+
+/// Recommends `keys` as the first of the `steps` after which only time has to pass.
+fn split_advice(keys: &str, steps: usize) -> String {
+    match steps {
+        1 => format!("For a split vote, press {keys}"),
+        _ => format!("For a split vote ({steps} steps), first press {keys}"),
     }
 }
 
