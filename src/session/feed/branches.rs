@@ -145,6 +145,21 @@ impl<T: Dated> Branches<T> {
         None
     }
 
+    /// How many items of the path are older than an event. A binary search, because filtering the feed needs this for
+    /// every event.
+    pub(super) fn count_before(&self, id: EventId) -> usize {
+        let mut undecided = 0..self.len();
+        while !undecided.is_empty() {
+            let middle = undecided.start.midpoint(undecided.end);
+            if self.get(middle).is_some_and(|item| item.event() < id) {
+                undecided.start = middle + 1;
+            } else {
+                undecided.end = middle;
+            }
+        }
+        undecided.start
+    }
+
     /// The items of the path, newest first.
     pub fn newest_first(&self) -> impl Iterator<Item = &T> {
         self.path.iter().rev().flat_map(|prefix| self.items_of(*prefix).rev())

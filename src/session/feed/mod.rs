@@ -48,6 +48,8 @@ pub struct LostMessage {
 #[derive(Clone, Debug)]
 pub struct Feed {
     events: Branches<ClusterEvent>,
+    /// The messages of the events that delay or copy one. Those events have only its number.
+    names: Branches<(EventId, String)>,
     timeline: Timeline,
     lost: VecDeque<LostMessage>,
     sent: VecDeque<SentMessage>,
@@ -59,6 +61,18 @@ struct SentMessage {
     number: MessageNumber,
     term: Term,
     summary: MessageSummary,
+    link: (NodeId, NodeId),
+}
+
+/// Identifies a message for a reader: `s1's vote request to s2`.
+pub(crate) fn message_name((from, to): (NodeId, NodeId), kind: MessageKind) -> String {
+    format!("{from}'s {} to {to}", kind.name())
+}
+
+impl Dated for (EventId, String) {
+    fn event(&self) -> EventId {
+        self.0
+    }
 }
 
 /// The kind of run, which decides which lost messages are routine.
@@ -88,6 +102,7 @@ impl Default for Feed {
     fn default() -> Self {
         Self {
             events: Branches::new(FEED_MAX),
+            names: Branches::new(FEED_MAX),
             timeline: Timeline::default(),
             lost: VecDeque::new(),
             sent: VecDeque::new(),
@@ -136,13 +151,14 @@ impl Feed {
     pub(crate) fn observe_unlisted(&mut self, branch: BranchId, events: &[ClusterEvent]) {
         self.timeline.observe(branch, events);
         for event in events {
-            self.track_message(&event.fact);
+            self.track_message(branch, event);
         }
     }
 
     /// Records that a branch begins after an event.
     pub fn begin_branch(&mut self, branch: BranchId, fork_event: EventId) {
         self.events.begin(branch, fork_event);
+        self.names.begin(branch, fork_event);
         self.timeline.begin_branch(branch, fork_event);
     }
 
@@ -153,12 +169,15 @@ impl Feed {
     /// Switches to the path that ends on this branch with this event.
     pub(crate) fn switch_path(&mut self, history: &History, branch: BranchId, last: EventId) {
         self.events.switch_path(history.tree(), branch, last);
+        self.names.switch_path(history.tree(), branch, last);
         self.timeline.switch_path(history.tree(), branch, last);
         self.lost.clear();
         self.sent.clear();
         for flight in history.view().messages_in_flight() {
             let summary = MessageSummary::of(&flight.envelope);
-            let sent = SentMessage { number: flight.number, term: flight.envelope.term, summary };
+            let link = (flight.envelope.from, flight.envelope.to);
+            let sent =
+                SentMessage { number: flight.number, term: flight.envelope.term, summary, link };
             push_bounded(&mut self.sent, sent, SENT_MAX);
         }
     }
@@ -177,16 +196,27 @@ impl Feed {
         &self.timeline
     }
 
-    fn track_message(&mut self, fact: &Fact) {
-        match *fact {
-            Fact::Sent { number, term, brief: summary, .. } => {
-                push_bounded(&mut self.sent, SentMessage { number, term, summary }, SENT_MAX);
+    fn sent_message(&self, number: MessageNumber) -> Option<SentMessage> {
+        let index = self.sent.binary_search_by_key(&number, |sent| sent.number).ok()?;
+        Some(self.sent[index])
+    }
+
+    fn track_message(&mut self, branch: BranchId, event: &ClusterEvent) {
+        if let Fact::Delayed { number, .. } | Fact::Copied { original: number, .. } = event.fact
+            && let Some(sent) = self.sent_message(number)
+        {
+            self.names.push(branch, (event.id, message_name(sent.link, sent.summary.kind())));
+            if let Fact::Copied { number, .. } = event.fact {
+                push_bounded(&mut self.sent, SentMessage { number, ..sent }, SENT_MAX);
+            }
+        }
+        match event.fact {
+            Fact::Sent { number, to, term, brief: summary } => {
+                let Some(link) = event.node.map(|from| (from, to)) else { return };
+                push_bounded(&mut self.sent, SentMessage { number, term, summary, link }, SENT_MAX);
             }
             Fact::Lost { number, from, to, kind, why } => {
-                let contents = match self.sent.binary_search_by_key(&number, |sent| sent.number) {
-                    Ok(index) => Some((self.sent[index].term, self.sent[index].summary)),
-                    Err(_) => None,
-                };
+                let contents = self.sent_message(number).map(|sent| (sent.term, sent.summary));
                 let lost = LostMessage { number, from, to, kind, why, said: contents };
                 push_bounded(&mut self.lost, lost, LOST_MAX);
             }
@@ -235,17 +265,14 @@ impl Feed {
 
     /// The events before this one, newest first, back to the first gap.
     pub(crate) fn contiguous_before(&self, id: EventId) -> impl Iterator<Item = &ClusterEvent> {
-        // Use a binary search, because filtering the feed calls this method for every event.
-        let mut undecided = 0..self.len();
-        while !undecided.is_empty() {
-            let middle = undecided.start.midpoint(undecided.end);
-            if self.get(middle).is_some_and(|event| event.id < id) {
-                undecided.start = middle + 1;
-            } else {
-                undecided.end = middle;
-            }
-        }
-        (self.contiguous_from()..undecided.start).rev().filter_map(|position| self.get(position))
+        let positions = self.contiguous_from()..self.events.count_before(id);
+        positions.rev().filter_map(|position| self.get(position))
+    }
+
+    /// The name of the message that an event delayed or copied, if that is known.
+    pub(crate) fn message_of(&self, id: EventId) -> Option<String> {
+        let (event, name) = self.names.get(self.names.count_before(id))?;
+        (*event == id).then(|| name.clone())
     }
 
     pub fn newest(&self) -> Option<&ClusterEvent> {

@@ -24,6 +24,8 @@ pub(super) fn condense(
     pinned: Option<EventId>,
 ) {
     let mut has_moved = false;
+    let is_rejection_or_delay =
+        |event: &ClusterEvent| is_rejection(event) || matches!(event.fact, Fact::Delayed { .. });
     let first_skips = events.first_uses(Extension::Skip);
     rows.retain_mut(|row| {
         if row.step_events(events).any(|event| first_skips.contains(&event.id)) {
@@ -34,7 +36,7 @@ pub(super) fn condense(
         if is_routine_row && last_position(row) < newest {
             return pinned.is_some_and(|pinned| has_event(row, feed, pinned));
         }
-        if row.count > 1 && (is_routine_row || row.step_events(events).all(is_rejection)) {
+        if row.count > 1 && (is_routine_row || row.step_events(events).all(is_rejection_or_delay)) {
             // Show the newest of the repeats instead of the oldest.
             row.place = Some(row.newest);
             row.events = 1;

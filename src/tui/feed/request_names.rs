@@ -26,6 +26,8 @@ pub(crate) fn explain_with_request_names(
                 event::answered(&request_name(simulation, *request, display), outcome);
             Explanation { what, brief, ..explanation }
         }
+        // Only the simulation can name the message.
+        Fact::Delayed { .. } | Fact::Copied { .. } => simulation.explain_as(event, wording),
         _ => explanation,
     }
 }

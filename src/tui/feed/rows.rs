@@ -13,7 +13,7 @@ use crate::raft::log::LogPosition;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
 use crate::raft::node::event::{AppendDenial, PrevoteDenial};
-use crate::raft::transport::MessageKind;
+use crate::raft::transport::{MessageKind, MessageNumber};
 use crate::session::{Feed, Simulation};
 use crate::sim::check::Invariant;
 use crate::sim::cluster::ClusterEvent;
@@ -51,6 +51,7 @@ enum FoldKey {
     Refused { follower: Option<NodeId>, leader: NodeId, prev_index: Index, why: AppendDenial },
     BackedOff { leader: Option<NodeId>, peer: NodeId, next_index: Index },
     Lost { from: NodeId, to: NodeSet, kind: MessageKind, why: Loss },
+    Delayed(MessageNumber),
 }
 
 /// The rows of a simulation's feed, oldest first. `walked` is the current event of a cause walk, in which the user steps from
@@ -238,7 +239,8 @@ impl RowBuilder<'_> {
         }
         if matches!(event.fact, Fact::Node(Event::Campaign { .. })) || is_intervention(event) {
             // Messages lost from here on belong to this election, or to this fault.
-            self.folds.clear();
+            let is_delay = matches!(event.fact, Fact::Delayed { .. });
+            self.folds.retain(|(key, _)| is_delay && matches!(key, FoldKey::Delayed(_)));
         }
         self.series.retain(|(series, _)| !series.is_ended_by(event));
     }
@@ -595,6 +597,7 @@ fn fold_key(event: &ClusterEvent) -> Option<FoldKey> {
         Fact::Lost { from, to, kind, why, .. } => {
             Some(FoldKey::Lost { from, to: NodeSet::from_iter([to]), kind, why })
         }
+        Fact::Delayed { number, .. } => Some(FoldKey::Delayed(number)),
         _ => None,
     }
 }

@@ -183,3 +183,27 @@ fn a_held_commit_is_reported_again_only_when_the_number_of_copies_grows() {
     });
     assert_eq!(held.collect::<Vec<_>>(), [1, 2, 3]);
 }
+
+#[test]
+fn a_delayed_message_is_named_and_its_delays_share_a_row() {
+    let mut window = TestWindow::of(3).sized(200, 50);
+    window
+        .keys("2 t Tab >")
+        .sees("s2's vote request to s1 is delayed until tick 2")
+        .misses("m1 is");
+    window.line("delay s2->s3 4").line("delay s2->s1 1").line("delay s2->s1 3");
+    for line in ["tick 9", "tick 300"] {
+        window.line(line).sees("s2's vote request to s3 is delayed until tick 5");
+        window.keys("b").sees("s2's vote request to s1 is delayed 3 times, until tick 6");
+        assert_eq!(window.shown().matches("is delayed").count(), 2);
+    }
+}
+
+#[test]
+fn a_copied_heartbeat_keeps_its_name_after_it_has_arrived() {
+    let mut window = after(3, "elect s3; settle").sized(200, 50);
+    window.press_until("s", |window| window.view().flight_count() > 0);
+    window.line("dup s3->s1").line("delay s3->s1 2 all").line("tick 9").keys("b");
+    window.sees("a second copy of s3's heartbeat to s1 is in flight");
+    assert_eq!(window.shown().matches("s3's heartbeat to s1 is delayed until").count(), 2);
+}

@@ -101,6 +101,14 @@ impl<'a> StepWords<'a> {
         if let Some(invariant) = row.alarm {
             return without_clauses(format!("{} {}", view.theme.signs.no, invariant.row().word));
         }
+        if is_delay_series(row, first) {
+            // Only the newest delay says when the message is due.
+            let newest = view.simulation.feed().get(row.newest).unwrap_or(first);
+            let text = view.simulation.explain(newest).what;
+            return without_clauses(
+                text.replace(" until", &format!(" {} times, until", row.count)),
+            );
+        }
         let repeat_note = if row.count == 1 || is_rejection_series(view, row, first) {
             String::new()
         } else if hides_retries(view, first) {
@@ -133,6 +141,10 @@ impl<'a> StepWords<'a> {
     /// Returns the line below the row in the Why pane: the reason, if it adds a fact, or the leader's next move after a
     /// rejection.
     pub(crate) fn second_line(&self) -> Option<CitedReason> {
+        // The user and a play may each have asked for some of the delays.
+        if is_delay_series(self.row, self.first) {
+            return None;
+        }
         // An event that is due to a rule being off always shows its reason.
         let Some(main) = self.main_clause().filter(|clause| clause.event.off.is_none()) else {
             return Some(self.cited_reason());
@@ -451,6 +463,11 @@ fn deleted_entries(deletion: Deletion<'_>) -> String {
 /// Whether a row stands for a series of rejections. Its count is then part of the clause: `rejects 2 appends`.
 fn is_rejection_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> bool {
     row.count > 1 && is_rejection(first) && view.ui.filter == FeedFilter::Off
+}
+
+/// Whether a row stands for several delays of one message.
+fn is_delay_series(row: &FeedRow, first: &ClusterEvent) -> bool {
+    row.count > 1 && matches!(first.fact, Fact::Delayed { .. })
 }
 
 /// Counts a series of rejections as `6 appends` or `6 appends and 2 repeats`. Returns `more appends` if the count is
