@@ -163,7 +163,7 @@ fn a_lesson_shows_one_store_pane_with_all_keys() {
 fn the_strip_says_that_hidden_keys_differ() {
     for (write, heading) in [
         ("del y", "│ +2 differ"),
-        ("y=7", "│ +2 (1 ≠)"),
+        ("y=7", "│+2, 1 differs"),
         ("z=1", "│ +3, 2 differ"),
         ("x=5", "│ +2 keys"),
     ] {

@@ -145,7 +145,14 @@ impl<'a> StoreStrip<'a> {
             pen.text(&column.name, theme.loud().bold()).skip(1);
         }
         let text = if (1..self.key_count).contains(&self.columns.len()) {
-            self.hidden_keys_text(view, &self.columns, pen.room())
+            // Words matter more than the space after the separator.
+            let margin = u16::from(named.is_none());
+            let text = self.hidden_keys_text(view, &self.columns, pen.room() + margin);
+            if named.is_none() && columns(&text) > pen.room() {
+                pen = Pen::on(buffer, area, 0, theme);
+                pen.skip(1);
+            }
+            text
         } else if named.is_some() {
             // After a key, any other word would read as part of it.
             return;
