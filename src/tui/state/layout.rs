@@ -43,6 +43,9 @@ const WHY_HEIGHT_USEFUL: u16 = 3;
 const RPC_HEIGHT_FULL: u16 = 13;
 const RPC_HEIGHT_BRIEF: u16 = 7;
 pub(crate) const RPC_HEIGHT_MIN: u16 = 6;
+/// On the largest screens: the least height of the Now pane with an RPC, and the height of the Why pane below it.
+const RPC_HEIGHT_LARGE: u16 = 11;
+const WHY_HEIGHT_LARGE: u16 = 7;
 /// Maximum height of the Time pane with spaced lanes.
 const TIME_HEIGHT_MAX: u16 = 16;
 /// Rows of the Time pane besides its lanes: the heading and the axis.
@@ -238,10 +241,10 @@ impl Layout {
     /// pane does not move between steps.
     pub(crate) fn make_room_for_rpc(&mut self) {
         let spare = |why_height| self.completions.height.saturating_sub(why_height);
-        // On the largest screens, the Time pane leaves the Why pane fewer rows.
-        let why_height =
-            if self.class == SizeClass::Full { WHY_HEIGHT_USEFUL } else { WHY_HEIGHT_RESERVED };
-        let wanted = spare(why_height).clamp(RPC_HEIGHT_BRIEF, RPC_HEIGHT_FULL);
+        let wanted = match self.class {
+            SizeClass::Full => spare(WHY_HEIGHT_LARGE).clamp(RPC_HEIGHT_LARGE, RPC_HEIGHT_FULL),
+            _ => spare(WHY_HEIGHT_RESERVED).clamp(RPC_HEIGHT_BRIEF, RPC_HEIGHT_FULL),
+        };
         let height = wanted.min(spare(WHY_HEIGHT_USEFUL)).max(RPC_HEIGHT_MIN);
         self.split_why(height, WHY_HEIGHT_USEFUL);
     }
@@ -366,7 +369,7 @@ impl Layout {
         let (_, mut third_column) = split_left(both, column.width + THIRD_COLUMN_GAP);
         let height = match needs.diagram {
             Some(Pane::States) => STATES_HEIGHT_LABELLED,
-            _ => time_height(servers),
+            _ => time_height(servers, column.height),
         };
         let height_max = column.height.saturating_sub(WHY_HEIGHT_RESERVED);
         let (column, mut diagram) = split_bottom(column, height.min(height_max));
@@ -518,21 +521,27 @@ fn text_height(class: SizeClass, needed: u16, column_height: u16) -> u16 {
     if takes_whole_column { column_height } else { needed.max(usual_height).min(height_max) }
 }
 
-/// Height of the Time pane, including clients and messages. Lanes are three rows apart if that fits, otherwise
-/// adjacent.
-fn time_height(servers: u16) -> u16 {
+/// Height of the Time pane, including clients and messages. Lanes are three rows apart, or two if the Now and Why panes
+/// need the room in the column. The lanes of many servers are adjacent.
+fn time_height(servers: u16, column_height: u16) -> u16 {
     let spaced_height = servers.saturating_mul(3).saturating_add(1);
-    if spaced_height <= TIME_HEIGHT_MAX { spaced_height } else { servers.saturating_add(3) }
+    if spaced_height > TIME_HEIGHT_MAX {
+        servers.saturating_add(3)
+    } else if spaced_height + RPC_HEIGHT_LARGE + WHY_HEIGHT_LARGE > column_height {
+        2 * servers + TIME_EXTRA_HEIGHT
+    } else {
+        spaced_height
+    }
 }
 
 /// Rows per server in the logs. Uses two if that leaves enough height for the Network pane, and three if it also leaves
-/// enough for the Time pane and a page.
+/// enough for the Time, Now and Why panes.
 fn lines_per_server(class: SizeClass, height: u16, servers: u16) -> u16 {
     let fits = |lines: u16, height_below: u16| {
         lines <= class.lines_per_server_max()
             && LOGS_HEADER_HEIGHT + lines * servers + height_below <= height
     };
-    if fits(3, 1 + time_height(servers) + PAGE_HEIGHT_MAX) {
+    if fits(3, 1 + time_height(servers, 0) + RPC_HEIGHT_LARGE + WHY_HEIGHT_LARGE) {
         3
     } else if fits(2, if servers < 8 { 16 } else { 23 }) {
         2

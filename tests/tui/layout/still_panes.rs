@@ -134,3 +134,16 @@ fn in_a_large_window_an_entry_has_its_command_below_its_term() {
         assert_eq!(above, "▏1✓", "{}", window.shown());
     }
 }
+
+#[test]
+fn in_a_large_window_why_has_several_lines_at_every_step_of_an_election() {
+    for (servers, lines_min) in [(3, 6), (5, 6), (7, 6), (9, 3)] {
+        let mut window = TestWindow::of(servers).sized(200, 50);
+        let first = (places(window.keys("3 t e")), window.layout().inner(Pane::Why));
+        assert!(first.1.height >= lines_min, "{}", window.shown());
+        window.press_until("e", |window| {
+            assert_eq!((places(window), window.layout().inner(Pane::Why)), first);
+            window.view().nodes().all(|node| node.log().last_index().0 == 1)
+        });
+    }
+}

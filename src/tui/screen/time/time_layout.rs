@@ -18,8 +18,8 @@ use std::ops::Range;
 pub(super) const NAMES_WIDTH: u16 = 6;
 /// Their width if there is a row for clients.
 pub(super) const NAMES_WIDTH_WITH_CLIENTS: u16 = 8;
-/// The distance between lanes that leaves room for the messages between them.
-const SPACING_WITH_MESSAGES: u16 = 3;
+/// The distances between lanes that leave room for the messages between them, best first.
+const SPACINGS_WITH_MESSAGES: [u16; 2] = [3, 2];
 /// From this width on, each tick has two columns even without messages.
 const WIDTH_FOR_DOUBLE_TICKS: u16 = 60;
 /// From this width on, a diagram with messages gives each tick three columns instead of two.
@@ -73,8 +73,9 @@ impl Diagram {
         let lanes_height = |spacing: u16| lane_gaps.saturating_mul(spacing).saturating_add(1);
         // The last row is the axis.
         let height = area.height.saturating_sub(1);
-        let shows_messages = height >= lanes_height(SPACING_WITH_MESSAGES);
-        let lane_spacing = if shows_messages { SPACING_WITH_MESSAGES } else { 1 };
+        let spacing = SPACINGS_WITH_MESSAGES.into_iter().find(|it| lanes_height(*it) <= height);
+        let shows_messages = spacing.is_some();
+        let lane_spacing = spacing.unwrap_or(1);
         let tick_width: i32 = if shows_messages && area.width >= WIDTH_FOR_WIDE_TICKS {
             3
         } else if shows_messages || area.width >= WIDTH_FOR_DOUBLE_TICKS {
@@ -215,7 +216,7 @@ impl Diagram {
 
     /// Whether there are rows between the lanes.
     pub(super) fn shows_messages(&self) -> bool {
-        self.lane_spacing == SPACING_WITH_MESSAGES
+        self.lane_spacing > 1
     }
 
     pub(super) fn row(&self, server: NodeId) -> u16 {
