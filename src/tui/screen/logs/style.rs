@@ -14,6 +14,7 @@ use ratatui::layout::Rect;
 pub(super) const WIDTH_FOR_TITLES: u16 = 80;
 /// The narrowest store: its separator, and the mark that says whether it differs.
 pub(super) const STRIP_WIDTH_MIN: u16 = 2;
+const STRIP_WIDTH_SMALL: u16 = 10;
 const STRIP_WIDTH_USUAL: u16 = 14;
 const STRIP_WIDTH_MAX: u16 = 24;
 const WIDTH_FOR_WIDEST_STRIP: u16 = 100;
@@ -55,7 +56,11 @@ impl TableStyle {
         let usual_strip_width = match width {
             _ if has_variables || kind == TableKind::LogsOnly => 0,
             ..60 => STRIP_WIDTH_MIN,
-            60..80 => 10,
+            // The logs stop growing at the width that they have once the timers appear.
+            60..WIDTH_FOR_TITLES => STRIP_WIDTH_SMALL.max(
+                STRIP_WIDTH_USUAL + ServerColumns::Timer.width() + width
+                    - (WIDTH_FOR_TITLES + ServerColumns::Term.width()),
+            ),
             // The strip grows one column at a time, so that the logs never shrink in a wider window.
             _ => STRIP_WIDTH_MAX
                 .saturating_sub(WIDTH_FOR_WIDEST_STRIP.saturating_sub(width))
