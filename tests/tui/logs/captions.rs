@@ -69,7 +69,7 @@ fn a_caption_below_a_log_points_at_its_own_entry() {
     let writes = "submit a=1 b=2 c=3 d=4 e=55555 f=666";
     let line = format!("elect s1; settle; crash s3; {writes}; settle; elect s2; until leader s2");
     let mut window = after(3, &format!("{line}; restart s3; tick")).sized(120, 30);
-    let (column, _) = window.position_of("#7      #8");
+    let (column, _) = window.position_of("#7       #8");
     assert_eq!(window.position_of("↑ s3 has no #7").0, column);
     assert_eq!(window.position_of("too ↑").0 + 4, column);
 }

@@ -102,7 +102,8 @@ fn the_title_shows_both_looks_of_a_command() {
 fn commands_lose_their_spaces_before_the_table_loses_a_command() {
     let writes = |count| format!("elect s1; settle; repeat {count}: submit x=$i; settle");
     after(3, &writes(3)).sees("▏1✓ no-op ▏1✓ x=1 ▏1✓ x=2 ▏1✓ x=3");
-    after(3, &writes(4)).sees("▏1✓no-op▏1✓x=1▏1✓x=2▏1✓x=3▏1✓x=4");
+    after(3, &writes(4)).sees("▏1✓no-op ▏1✓x=1 ▏1✓x=2 ▏1✓x=3 ▏1✓x=4");
+    after(3, &writes(4)).sized(66, 24).sees("▏1✓no-op▏1✓x=1▏1✓x=2▏1✓x=3▏1✓x=4");
 }
 
 #[test]
@@ -140,7 +141,7 @@ fn a_long_tail_loses_its_middle_and_the_title_says_so() {
 fn a_snapshot_is_a_box_that_drops_its_state_and_then_its_words() {
     let writes = "elect s1; settle; submit x=3 y=1 y=9 x=0; settle; snapshot s1";
     let mut window = after(3, writes);
-    assert!(window.row("s1").contains("▏snapshot  x=0 y=9    #5 term 1"), "{}", window.shown());
+    assert!(window.row("s1").contains("▏snapshot  x=0 y=9        #5 term 1"), "{}", window.shown());
     let mut window = after(3, "elect s1; settle; submit x=1; settle; snapshot s1").sized(60, 20);
     assert!(window.row("s1").contains("▏~      #2 term 1"), "{}", window.shown());
     let mut window = after(3, "elect s1; settle; snapshot s1; repeat 9: submit x=1").sized(60, 20);
@@ -154,7 +155,7 @@ fn the_mark_of_a_check_does_not_cut_into_a_snapshots_words() {
     let mut window =
         after(3, &format!("{writes}; {behind}; tick 5")).sized(120, 40).without_colors();
     let row = window.sees("prevLogIndex 5").row("s1");
-    assert!(row.contains("x=0 y=9        »1«   !1 a=1"), "{}", window.shown());
+    assert!(row.contains("x=0 y=9            »1«    !1 a=1"), "{}", window.shown());
 }
 
 #[test]

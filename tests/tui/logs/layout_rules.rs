@@ -227,13 +227,13 @@ fn six_entries_with_ordinary_words_are_readable() {
     let mut window = TestWindow::of(5);
     window
         .keys(OWN_CONFLICT)
-        .sees("▏1✓▏1✓ !1 city=paris!1 !1")
+        .sees("▏1✓▏1✓ !1 city=paris !1 !1")
         .sees("! conflict")
         .sees("z shows all");
     let mut window = window.sized(120, 30);
-    window.sees("!1 city=paris!1 fruit=apple!1 name=bob").sees("2✓name=carol");
+    window.sees("!1 city=paris !1 fruit=apple !1 name=bob").sees("2✓name=carol");
     window.keys("H 1").press_until("J", |window| window.shown().contains("← s1 deleted"));
-    window.sees("!1 city=paris!1 fruit=apple!1 name=bob").sees("z shows all");
+    window.sees("!1 city=paris !1 fruit=apple !1 name=bob").sees("z shows all");
 }
 
 #[test]

@@ -246,7 +246,7 @@ fn a_write_to_disk_says_what_is_written_and_what_waits_for_it() {
 fn every_entry_after_a_conflict_is_marked_as_one() {
     let mut window = with_committed_write();
     window.line("isolate s1; submit s1 x=2; submit s1 x=3; elect s2; settle");
-    assert!(window.row("s1").contains("!1 x=2  !1 x=3"), "{}", window.shown());
+    assert!(window.row("s1").contains("!1 x=2   !1 x=3"), "{}", window.shown());
     window.keys("1 Right").sees("#4").sees("a conflict");
 }
 

@@ -72,6 +72,21 @@ impl Grid {
         Self { columns, gaps: Vec::new(), is_abridged: self.is_abridged }
     }
 
+    /// The indexes that begin right after a command.
+    pub(super) fn touching_commands(&self) -> Vec<Index> {
+        let neighbours = self.columns.iter().zip(self.columns.iter().skip(1));
+        let touching = neighbours.filter(|(a, b)| a.form == Form::Expanded && a.right() == b.x);
+        touching.map(|(_, column)| column.index).collect()
+    }
+
+    pub(super) fn insert_space_before(&mut self, index: Index) {
+        let starts = self.columns.iter_mut().map(|column| (column.index, &mut column.x));
+        let ellipses = self.gaps.iter_mut().map(|(index, x)| (*index, x));
+        for (_, x) in starts.chain(ellipses).filter(|(other, _)| *other >= index) {
+            *x += 1;
+        }
+    }
+
     pub(super) fn column(&self, index: Index) -> Option<Column> {
         self.columns.iter().copied().find(|column| column.index == index)
     }

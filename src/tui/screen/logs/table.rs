@@ -10,7 +10,7 @@ use crate::raft::ids::Index;
 use crate::sim::cluster::NodeView;
 use crate::tui::context::{Target, View};
 use crate::tui::state::layout::{below_heading, split_left, split_top};
-use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::toolkit::pen::{Pen, cells, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
@@ -52,6 +52,8 @@ impl<'a> Table<'a> {
         let mut notes = LogNotes::new(view, &style);
         let reserved_width = notes.reserved_width(view, &outline, &style);
         let preferred_width = notes.preferred_width(view, &outline, &style);
+        // Tags need their room, but notes on a conflict can go into the caption.
+        let conflict = outline.conflict.clone().filter(|_| !view.simulation.narrator().has_texts());
         let mut grid = outline::grid(view, outline, &style, reserved_width);
         // Pad the commands with spaces only if all entries and notes still fit.
         let widened = grid.widened(PADDING_WIDTH);
@@ -59,6 +61,18 @@ impl<'a> Table<'a> {
         if !grid.is_abridged && needed_width <= style.logs_width() {
             grid = widened;
             style.shape = style.shape.padded();
+        } else if style.shape.height == 1 {
+            let spare = style.logs_width().saturating_sub(grid.end_of(Index(u64::MAX)));
+            let mut touching = grid.touching_commands();
+            if let Some(conflict) = conflict {
+                touching.sort_by_key(|index| index <= conflict.start());
+                touching.truncate(spare.checked_sub(reserved_width).unwrap_or(spare).into());
+            } else if cells(touching.len()) + preferred_width > spare {
+                touching.clear();
+            }
+            for index in touching {
+                grid.insert_space_before(index);
+            }
         }
         notes.place(view, &style, &grid, area.width);
         let row_count = usize::from(below_heading(area).height / style.lines);
