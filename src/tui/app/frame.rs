@@ -31,7 +31,8 @@ impl App {
     pub(crate) fn lay_out_frame(&mut self, width: u16, height: u16) -> Layout {
         self.ui.last_frame.note_size(width, height);
         // Library users cannot set `logs_only`, so they request it by setting both `presents` and `zoom`.
-        if self.ui.presents && self.ui.zoom {
+        self.ui.presents_zoomed &= self.ui.zoom;
+        if self.ui.presents && self.ui.zoom && !self.ui.presents_zoomed {
             self.ui.zoom = false;
             self.ui.logs_only = true;
         }

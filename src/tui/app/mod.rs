@@ -27,6 +27,7 @@ use crate::sim::explain::logs::preset_warning;
 use crate::sim::follow::News;
 use crate::sim::play::print::statement_text;
 use crate::sim::search::SearchStatus;
+use crate::tui::screen::presenter;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::{App, LoopRequest, Pane, PendingLogs, Run, StatusTopic, Ui};
@@ -333,7 +334,11 @@ impl App {
     }
 
     fn toggle_zoom(&mut self) {
-        if self.ui.presents {
+        if presenter::offers_zoom(&self.view(), &self.layout) {
+            self.ui.focus_pane(Pane::Logs);
+            self.ui.presents_zoomed = true;
+            self.ui.zoom = true;
+        } else if self.ui.presents && !self.ui.presents_zoomed {
             self.ui.logs_only = !self.ui.logs_only;
         } else {
             self.ui.zoom = !self.ui.zoom;

@@ -5,12 +5,14 @@
 
 use super::bars::{footer, header};
 use super::logs::{self, TableKind, clients};
+use super::now::offers::ZOOM_LABEL;
 use super::{now, store};
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
 use crate::session::Page;
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, NodeView};
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::rpc_lines::fitting_rpc_lines;
 use crate::tui::context::step_words::{is_turning_point, is_worth_showing, without_user};
 use crate::tui::context::{ServerStatus, View, words};
@@ -48,7 +50,7 @@ pub(crate) fn is_shown(view: &View<'_>, layout: &Layout) -> bool {
     let has_no_overlay_but_text = matches!(view.ui.top_pane(), None | Some(Pane::Text));
     view.shows_only_logs()
         || (view.ui.presents && view.ui.shown_answers().is_some())
-        || (view.ui.presents && has_no_overlay_but_text && fits(view, layout))
+        || (view.ui.presents && has_no_overlay_but_text && !view.ui.zoom && fits(view, layout))
 }
 
 /// Whether the screen is large enough for the presenter view.
@@ -63,6 +65,22 @@ fn server_count(view: &View<'_>) -> u16 {
     u16::try_from(view.server_rows()).unwrap_or(u16::MAX / 4)
 }
 
+fn logs_height(view: &View<'_>, layout: &Layout) -> u16 {
+    // The caption and the row of indexes come above the servers.
+    let height = |lines_per_server: u16| 2 + server_count(view) * lines_per_server;
+    let heights = (2..=layout.class.lines_per_server_max()).map(height);
+    heights.filter(|it| it + BOTTOM_HEIGHT_AMPLE < layout.footer.y).max().unwrap_or(height(1))
+}
+
+/// Whether the headline offers the zoomed logs, because a conflict's commands do not fit.
+pub(crate) fn offers_zoom(view: &View<'_>, layout: &Layout) -> bool {
+    let table = Rect { height: logs_height(view, layout) - 1, ..layout.area };
+    is_shown(view, layout)
+        && !view.ui.logs_only
+        && view.ui.shown_answers().is_none()
+        && logs::offers_zoom(view, TableKind::Presenter, table)
+}
+
 /// Draws the whole window except for the footer.
 pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     if view.ui.shown_answers().is_some() {
@@ -70,17 +88,13 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         return;
     }
     let area = Rect { height: layout.area.height - layout.footer.height, ..layout.area };
-    // The caption and the row of indexes come above the servers.
-    let logs_height = |lines_per_server: u16| 2 + server_count(view) * lines_per_server;
     if view.shows_only_logs() {
         logs::draw_untitled(view, TableKind::LogsOnly, area, buffer);
         return;
     }
     let (headline, rest) = split_top(area, 1);
-    draw_headline(view, headline, buffer);
-    let heights = (2..=layout.class.lines_per_server_max()).map(logs_height);
-    let ample = heights.filter(|height| height + BOTTOM_HEIGHT_AMPLE <= rest.height).max();
-    let (logs_area, below) = split_top(rest, ample.unwrap_or(logs_height(1)));
+    draw_headline(view, offers_zoom(view, layout), headline, buffer);
+    let (logs_area, below) = split_top(rest, logs_height(view, layout));
     logs::draw_untitled(view, TableKind::Presenter, logs_area, buffer);
     let (client_line, below) = split_top(below, 1);
     let network_width = network_width(view, layout, below);
@@ -163,7 +177,7 @@ fn draw_chapter(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 }
 
 /// Draws the headline: current and stale leaders or the state of the election, and the position in the play.
-fn draw_headline(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+fn draw_headline(view: &View<'_>, offers_zoom: bool, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let mut status = String::new();
     if let Some(mode) = header::mode_name(view, area.width) {
@@ -180,6 +194,9 @@ fn draw_headline(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     if let Some(texts) = view.simulation.text_counts() {
         let _ = write!(status, "{} of {} ", texts.told, texts.all);
+    }
+    if offers_zoom {
+        let _ = write!(status, "[{}] {} ", view.keymap.key_name(BindingId::Zoom), ZOOM_LABEL);
     }
     let mut status_with_clock = status.clone();
     if area.width >= WIDTH_FOR_CLOCK

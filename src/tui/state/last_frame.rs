@@ -2,11 +2,14 @@
 
 use super::Pane;
 use super::layout::{Layout, SizeClass};
+use ratatui::layout::Rect;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) struct LastFrame {
     size_class: SizeClass,
     has_store_pane: bool,
+    /// The area of the server table, below its titles.
+    pub(crate) logs_area: Rect,
 }
 
 impl LastFrame {
@@ -17,6 +20,7 @@ impl LastFrame {
 
     pub(crate) fn note_layout(&mut self, layout: &Layout) {
         self.has_store_pane = layout.place(Pane::Store).is_some();
+        self.logs_area = layout.inner(Pane::Logs);
     }
 
     pub(crate) fn size_class(self) -> SizeClass {

@@ -146,6 +146,8 @@ pub struct Ui {
     pub presents: bool,
     /// The presenter view is reduced to the logs.
     pub(crate) logs_only: bool,
+    /// The zoomed Logs pane replaces the presenter view, to show a conflict's commands.
+    pub(crate) presents_zoomed: bool,
     /// When the lecturer first turned a page, on the window's clock, and that page's minute in the lecture's plan.
     pub lecture: Option<(u64, u64)>,
     /// The lecture's current minute. `None` until the lecturer first turns a page.
@@ -213,6 +215,7 @@ impl Default for Ui {
             is_textbook_mode: false,
             presents: false,
             logs_only: false,
+            presents_zoomed: false,
             lecture: None,
             minute: None,
             room: LogSpace::default(),

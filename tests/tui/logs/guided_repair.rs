@@ -29,7 +29,7 @@ fn follow_hints(window: &mut TestWindow, view: &str, wants_rejection: bool) -> S
             }
         }
         let mut offers = offers(&shown);
-        offers.retain(|(keys, _)| keys != "e");
+        offers.retain(|(keys, _)| keys != "e" && keys != "z");
         let rejection = offers.iter().find(|it| wants_rejection && it.1.contains("rejection"));
         let keys = match rejection.or(offers.first()) {
             Some((keys, _)) => keys,

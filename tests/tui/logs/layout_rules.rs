@@ -10,7 +10,7 @@ use std::ops::RangeInclusive;
 const KEYS: [&str; 6] = ["n", "age", "city", "Fruit", "colour", "deadline"];
 const VALUES: [&str; 7] = ["7", "Bob", "oslo", "apple", "banana", "Wednesday", "New York"];
 /// The keys for the usual view, the presenter view, and the presenter view with only the logs.
-const VIEWS: [&str; 3] = ["", "V", "V z"];
+const VIEWS: [(&str, bool); 3] = [("", false), ("V", false), ("V", true)];
 /// The width of an entry without its command.
 const TERM_WIDTH: usize = 3;
 
@@ -60,7 +60,9 @@ impl Conflict {
             window.line(&format!("elect s{}; settle", servers - 1));
             logs[1].extend(no_op);
         }
-        window.keys(VIEWS[pick(0..=3) % 3]);
+        // The key `z` would open the zoomed logs if the commands do not fit, and those are not this table.
+        let (keys, shows_only_logs) = VIEWS[pick(0..=3) % 3];
+        window.keys(keys).app.ui.zoom = shows_only_logs;
         Self { window, positions: agreed + 1..=agreed + stale.len(), logs }
     }
 

@@ -10,6 +10,7 @@ mod long_logs;
 mod moments;
 mod own_logs;
 mod own_logs_in_class;
+mod readable_conflict;
 mod repair;
 mod server_table;
 mod what_if;

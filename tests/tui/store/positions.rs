@@ -202,11 +202,27 @@ impl<'a> Reader<'a> {
         keys
     }
 
+    /// Whether a server has a last entry that a server in a later term lacks.
+    fn has_conflict(&self) -> bool {
+        let nodes = || self.cluster.nodes();
+        nodes().any(|node| {
+            let last = node.log().last();
+            nodes().any(|it| {
+                it.hard_state().term > last.term && it.log().term_at(last.index) != Some(last.term)
+            })
+        })
+    }
+
     /// Checks the strip, which starts at the last vertical line in the row of headings.
     fn strip(&self, buffer: &Buffer) -> &'static str {
         let rows: Vec<_> = buffer.area.rows().map(|row| cells(buffer, row)).collect();
         let top = rows.iter().position(|row| text(row).starts_with("role")).expect(&self.screen);
-        let edge = rows[top].iter().rposition(|it| it == "│" || it == "|").expect(&self.screen);
+        let Some(edge) = rows[top].iter().rposition(|it| it == "│" || it == "|") else {
+            // Only the presenter view gives the strip's room away, and only to a conflict.
+            assert!(self.has_conflict() || self.screen.contains("deleted"), "\n{}", self.screen);
+            assert!(!self.screen.contains(" Servers "), "\n{}", self.screen);
+            return "nothing";
+        };
         let heading = text(&rows[top][edge + 1..]);
         let reference = self
             .stores

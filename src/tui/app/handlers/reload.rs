@@ -110,6 +110,7 @@ impl App {
         self.ui.lecture = old_ui.lecture;
         self.ui.zoom = old_ui.zoom;
         self.ui.logs_only = old_ui.logs_only;
+        self.ui.presents_zoomed = old_ui.presents_zoomed;
         if old_ui.opened_pane() == Some(Pane::Help) {
             self.open_help_on(&old_ui.opened.typed);
             *self.ui.pane_scroll_mut(Pane::Help) = old_ui.pane_scroll(Pane::Help);

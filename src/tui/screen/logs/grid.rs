@@ -49,6 +49,8 @@ pub(super) struct Grid {
     pub(super) gaps: Vec<(Index, u16)>,
     /// Whether an index or a command is left out.
     pub(super) is_abridged: bool,
+    /// There is a conflict, and its commands do not all fit together with the newest one.
+    pub(super) hides_main_command: bool,
 }
 
 impl Grid {
@@ -69,7 +71,7 @@ impl Grid {
                 shift += added_width;
             }
         }
-        Self { columns, gaps: Vec::new(), is_abridged: self.is_abridged }
+        Self { columns, gaps: Vec::new(), ..*self }
     }
 
     /// The indexes that begin right after a command.
@@ -112,6 +114,9 @@ pub(super) struct Outline {
     pub(super) newest: Index,
     /// From the first conflicting entry to the last one.
     pub(super) conflict: Option<RangeInclusive<Index>>,
+    /// Only writes from this index on get spare width. Otherwise a window that has no room for the store would show more
+    /// than a wider one that has.
+    pub(super) only_writes_from: Option<Index>,
     /// The entries that a play's text is about. They and the cursor take precedence over the rules.
     pub(super) mentioned: Vec<RangeInclusive<Index>>,
     /// The indexes whose terms are highlighted.
@@ -156,8 +161,9 @@ impl Outline {
         if !is_whole {
             self.fill_scrolling_logs(has_main_commands, &mut builder);
         } else if has_main_commands {
-            let writes = self.remaining().filter(|index| (widths.has_write)(*index));
-            if builder.show_in_order(writes, Form::Expanded) {
+            let first = self.only_writes_from.unwrap_or_default();
+            let writes = self.remaining().filter(|it| *it >= first && (widths.has_write)(*it));
+            if builder.show_in_order(writes, Form::Expanded) && self.only_writes_from.is_none() {
                 builder.leave_room_for_notes();
                 builder.show_in_order(self.remaining(), Form::Expanded);
             }
@@ -167,6 +173,7 @@ impl Outline {
         let hides_command =
             |it: &Column| it.form == Form::Compact && (widths.command)(it.index) > 0;
         grid.is_abridged = !grid.gaps.is_empty() || grid.columns.iter().any(hides_command);
+        grid.hides_main_command = self.conflict.is_some() && !has_main_commands;
         grid
     }
 

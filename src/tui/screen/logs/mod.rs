@@ -230,6 +230,11 @@ pub(super) fn draw_untitled(view: &View<'_>, kind: TableKind, area: Rect, buffer
     table.draw(view, buffer);
 }
 
+/// Whether the table in `area` has no room for a conflict's commands, so that the screen should offer the zoom.
+pub(super) fn offers_zoom(view: &View<'_>, kind: TableKind, area: Rect) -> bool {
+    outline::conflict(view).is_some() && Table::new(view, kind, area).offers_zoom(view)
+}
+
 /// Draws the program's name where the logs will be.
 fn draw_logo(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;

@@ -28,26 +28,53 @@ const TWO_ENTRIES_FRAME_WIDTH: u16 = 12;
 /// A long command is not shortened further than this.
 const SHORTENED_WIDTH_MIN: u16 = 9;
 
-pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
+/// The server with the most up-to-date log.
+fn newest<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
     // A leader's log prevails over all earlier terms, even before it has an entry of its own.
-    let newest = view.seen_nodes().max_by_key(|node| {
+    view.seen_nodes().max_by_key(|node| {
         let last = node.log().last();
         let leads = node.role() == Some(Role::Leader);
         (if leads { node.hard_state().term } else { last.term }, last.index)
-    });
+    })
+}
+
+/// From the first conflicting entry to the last one.
+pub(super) fn conflict(view: &View<'_>) -> Option<RangeInclusive<Index>> {
+    let newest = newest(view);
     let conflicting = view.seen_nodes().filter(|_| view.playing_as.is_none()).filter_map(|node| {
         let starts = [first_difference(node.log(), newest?.log()), view.facts.first_conflict(node)];
         Some((starts.into_iter().flatten().min()?, node.log().last_index()))
     });
     let replaced = view.deletions().filter(|it| !it.is_loss()).map(|it| (it.first.index, it.last));
-    let conflict = conflicting.chain(replaced).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
+    let (first, last) = conflicting.chain(replaced).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))?;
+    Some(first..=last)
+}
+
+/// Whether the grid omits or shortens a command of the conflict, or of the entries that replace it.
+pub(super) fn abridges_conflict(view: &View<'_>, grid: &Grid, style: &TableStyle) -> bool {
+    let Some(conflict) = conflict(view) else { return false };
+    let deletions: Vec<_> = view.deletions().collect();
+    let indexes = conflict.start().0..=view.last_index().max(*conflict.end()).0;
+    // No pane shows more indexes than it has columns.
+    indexes.take(style.store_x.into()).map(Index).any(|index| {
+        let room = grid.column(index).map_or(0, |it| style.shape.command_width(it.width));
+        let mut entries = distinct_entries_at(view, &deletions, index).into_iter();
+        entries.any(|it| {
+            it.payload != Payload::Noop && columns(&cell_text(view, it, style.store_x)) > room
+        })
+    })
+}
+
+pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
     let mut log_ends: Vec<_> = view.seen_nodes().map(|node| node.log().last_index()).collect();
     log_ends.extend(view.deletions().map(|deletion| deletion.last));
     log_ends.sort_unstable();
+    let conflict = conflict(view);
     Outline {
         last: log_ends.last().copied().unwrap_or_default(),
-        newest: newest.map_or(Index::ZERO, |node| node.log().last_index()).max(Index::FIRST),
-        conflict: conflict.map(|(first, last)| first..=last),
+        newest: newest(view).map_or(Index::ZERO, |node| node.log().last_index()).max(Index::FIRST),
+        only_writes_from: conflict.as_ref().filter(|_| style.replaces_store).map(|it| *it.start()),
+        conflict,
         mentioned: mentioned(view),
         marked: Vec::new(),
         log_ends,

@@ -45,6 +45,8 @@ pub(super) struct TableStyle {
     /// True in a play that is only about terms and fills the pane, such as Figure 7. Notes then take the room of the
     /// no-ops, and may cover their server's store.
     pub(super) is_crowded: bool,
+    /// The logs have taken the room of the store, for the commands of a conflict.
+    pub(super) replaces_store: bool,
 }
 
 impl TableStyle {
@@ -120,6 +122,7 @@ impl TableStyle {
             lines,
             shape: CellShape::new(highest_term, is_padded).for_lines(lines),
             is_crowded: !has_writes && entry_count > 0 && spare_width < STRIP_WIDTH_FOR_TITLE,
+            replaces_store: false,
         }
     }
 

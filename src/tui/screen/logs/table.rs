@@ -8,6 +8,7 @@ use super::style::{TableKind, TableStyle};
 use super::{deleted, entries, outline, servers};
 use crate::raft::ids::Index;
 use crate::sim::cluster::NodeView;
+use crate::tui::context::keymap::{self, BindingId};
 use crate::tui::context::{Target, View};
 use crate::tui::state::layout::{below_heading, split_left, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
@@ -47,7 +48,31 @@ impl<'a> Row<'a> {
 impl<'a> Table<'a> {
     /// The table of the cluster's servers.
     pub(super) fn new(view: &View<'a>, kind: TableKind, area: Rect) -> Self {
-        let mut style = TableStyle::new(view, kind, area);
+        let table = Self::with_style(view, TableStyle::new(view, kind, area), area);
+        // A play's pages are designed for the room that they have.
+        let may_drop_store =
+            kind == TableKind::Presenter && !view.simulation.narrator().has_texts();
+        let is_tight = || {
+            table.grid.hides_main_command
+                || outline::abridges_conflict(view, &table.grid, &table.style)
+        };
+        if may_drop_store && is_tight() {
+            let style = TableStyle { store_x: area.width, replaces_store: true, ..table.style };
+            return Self::with_style(view, style, area);
+        }
+        table
+    }
+
+    /// Whether the zoom is offered as the way to read a conflict's commands.
+    pub(super) fn offers_zoom(&self, view: &View<'_>) -> bool {
+        let key = view.keymap.key(BindingId::Zoom);
+        outline::abridges_conflict(view, &self.grid, &self.style)
+            && !(view.hides_majority() || view.hides_conflicts() || view.ui.room.is_lecture)
+            && view.ui.receiver.is_none()
+            && matches!(keymap::meaning(key, view), Some(Ok((row, _))) if row.is(BindingId::Zoom))
+    }
+
+    fn with_style(view: &View<'a>, mut style: TableStyle, area: Rect) -> Self {
         let outline = outline::of(view, &style);
         let mut notes = LogNotes::new(view, &style);
         let reserved_width = notes.reserved_width(view, &outline, &style);
@@ -65,7 +90,7 @@ impl<'a> Table<'a> {
             let spare = style.logs_width().saturating_sub(grid.end_of(Index(u64::MAX)));
             let mut touching = grid.touching_commands();
             if let Some(conflict) = conflict {
-                touching.sort_by_key(|index| index <= conflict.start());
+                touching.sort_by_key(|index| index < conflict.start());
                 touching.truncate(spare.checked_sub(reserved_width).unwrap_or(spare).into());
             } else if cells(touching.len()) + preferred_width > spare {
                 touching.clear();

@@ -3,9 +3,9 @@
 //! If the commands are too long for the servers' columns, they follow in a column of their own. Each different entry at an
 //! index then has its own lines.
 
-use super::entries;
 use super::entry_cell::CellShape;
 use super::entry_text::cell_text;
+use super::{entries, outline};
 use crate::raft::ids::Index;
 use crate::raft::log::Entry;
 use crate::tui::context::{Target, View, words};
@@ -17,6 +17,8 @@ use crate::tui::toolkit::scroll::Extent;
 use crate::tui::toolkit::wrap::wrap;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 /// From this width on, a command has a space on each side.
 const WIDTH_FOR_PADDING: u16 = 100;
@@ -46,7 +48,11 @@ impl<'a> ZoomedLogs<'a> {
     pub(super) fn new(view: &View<'a>, area: Rect) -> Self {
         let extent = extent(view, area);
         let scroll = view.ui.visible_scroll(Pane::Logs, extent);
-        let indexes = (scroll.top..extent.count).take(extent.page).map(|it| Index(it as u64 + 1));
+        // A conflict stays in view until the user moves the cursor.
+        let conflict = outline::conflict(view).filter(|_| !view.ui.on_entry);
+        let pinned = conflict.iter().flat_map(|it| it.start().0..=it.end().0).take(extent.page);
+        let page = (scroll.top..extent.count).take(extent.page).map(|it| it as u64 + 1);
+        let indexes = page.chain(pinned).map(Index).collect::<BTreeSet<_>>().into_iter();
         let deletions: Vec<_> = view.deletions().collect();
         let lines: Vec<_> = indexes
             .map(|index| ListLine {
@@ -63,8 +69,9 @@ impl<'a> ZoomedLogs<'a> {
         let mut logs = Self { area, shape, first_x, cell_width, lines };
         if logs.x_of(view.cluster.node_count()) > area.width {
             logs.cell_width = shape.compact_width();
-            logs.move_commands_to_own_column(view, Index(scroll.cursor as u64 + 1), extent.page);
+            logs.move_commands_to_own_column(view, extent.page);
         }
+        logs.fit_page(Index(scroll.cursor as u64 + 1), conflict, extent.page);
         logs
     }
 
@@ -72,8 +79,7 @@ impl<'a> ZoomedLogs<'a> {
         cells(usize::from(self.first_x) + slot * usize::from(self.cell_width + 1))
     }
 
-    /// Moves the commands into their own column, and scrolls down until all lines of the cursor's index show.
-    fn move_commands_to_own_column(&mut self, view: &View<'a>, cursor: Index, page: usize) {
+    fn move_commands_to_own_column(&mut self, view: &View<'a>, page: usize) {
         let width = self.area.width.saturating_sub(self.x_of(view.cluster.node_count())).max(1);
         for line in std::mem::take(&mut self.lines) {
             for entry in &line.entries {
@@ -89,11 +95,22 @@ impl<'a> ZoomedLogs<'a> {
                 self.lines.push(line);
             }
         }
-        while self.lines.get(page).is_some_and(|line| line.index <= cursor)
-            && self.lines[0].index < cursor
-        {
-            let first = self.lines[0].index;
-            self.lines.retain(|line| line.index > first);
+    }
+
+    /// Drops the earliest other indexes until the cursor's and the conflict show. If the logs scroll anyway, their agreed
+    /// beginning also makes room for an RPC.
+    fn fit_page(&mut self, cursor: Index, conflict: Option<RangeInclusive<Index>>, page: usize) {
+        let (first, last) = conflict.map_or((Index::ZERO, Index::ZERO), RangeInclusive::into_inner);
+        let scrolls =
+            self.lines.len() > page || self.lines.first().is_some_and(|it| it.index > Index::FIRST);
+        let mut indexes: Vec<_> = self.lines.iter().map(|line| line.index).collect();
+        indexes.retain(|index| *index < cursor && !(first..=last).contains(index));
+        for index in indexes {
+            let spare = if scrolls && index < first { RPC_HEIGHT_MIN + 1 } else { 0 };
+            let first_hidden = self.lines.get(page.saturating_sub(spare.into()));
+            if first_hidden.is_some_and(|line| line.index <= cursor.max(last)) {
+                self.lines.retain(|line| line.index != index);
+            }
         }
     }
 
@@ -123,9 +140,12 @@ impl<'a> ZoomedLogs<'a> {
         for (row, line) in (1..self.area.height).zip(&self.lines) {
             let mut pen = Pen::on(buffer, self.area, row, theme);
             let starts_index = line.index > previous;
+            if row > 1 && line.index > previous.next() {
+                pen.symbol(theme.signs.more, theme.label());
+            }
             previous = line.index;
             if starts_index || !line.entries.is_empty() {
-                pen.skip(1)
+                pen.go_to(1)
                     .text(&format!("#{}", line.index), entries::index_style(view, line.index));
             }
             for node in view.seen_nodes() {
@@ -153,10 +173,31 @@ impl<'a> ZoomedLogs<'a> {
             }
             pen.go_to(self.x_of(view.cluster.node_count())).text(&line.text, theme.loud());
         }
+        let (_, below) = split_top(self.area, cells(self.lines.len() + 1));
+        let deleted = wrap(&self.deleted_commands(view), below.width - 1);
+        for (row, line) in (0..below.height).zip(&deleted) {
+            Pen::on(buffer, below, row, theme).skip(1).text(line, theme.lost());
+        }
         // The zoom hides the Now pane, so the spare rows show the RPC.
-        let (_, spare) = split_top(self.area, cells(self.lines.len() + 2));
-        if let Some(report) = view.stepped_rpc().filter(|_| spare.height >= RPC_HEIGHT_MIN) {
+        let (_, spare) = split_top(below, cells(deleted.len()).max(1));
+        if let Some(report) = view.stepped_rpc().filter(|_| !spare.is_empty()) {
             now::rpc::draw(view, report, spare, buffer);
         }
+    }
+
+    /// Names the commands that no cell shows, because their entries are gone from every log.
+    fn deleted_commands(&self, view: &View<'a>) -> String {
+        let lines = self.lines.iter().filter(|line| line.text.is_empty());
+        let is_gone = |entry: &&Entry<'a>| {
+            view.seen_nodes().all(|node| node.log().entry(entry.index) != Some(**entry))
+                && view
+                    .deletions()
+                    .any(|it| !it.is_loss() && it.entry(entry.index) == Some(**entry))
+        };
+        let gone = lines.flat_map(|line| &line.entries).filter(is_gone);
+        let names =
+            gone.map(|it| format!("#{} {}", it.index, cell_text(view, *it, self.area.width)));
+        let list = names.map(|name| name.trim_end().to_owned()).collect::<Vec<_>>().join(", ");
+        if list.is_empty() { list } else { format!("{} deleted {list}", view.theme.signs.no) }
     }
 }

@@ -149,7 +149,7 @@ fn placed_offers<'a>(
         return placed;
     }
     let mut start = 1;
-    for offer in offers::of(view, situation) {
+    for offer in offers::of(view, situation).into_iter().chain(offers::zoom(view)) {
         let end = start + columns(&offer.keycap(view)) + 1 + columns(&offer.label);
         if end <= width {
             placed.push((offer, start..end));
@@ -159,9 +159,23 @@ fn placed_offers<'a>(
     placed
 }
 
+/// The offer of the zoom, if the line of offers does not have it.
+fn heading_offer(view: &View<'_>, width: u16) -> Option<Offer> {
+    let offer = offers::zoom(view)?;
+    let situation = situation(view).filter(|_| view.stepped_rpc().is_none());
+    let placed = situation.map(|it| placed_offers(view, it, width)).unwrap_or_default();
+    (!placed.iter().any(|(it, _)| it.is_zoom())).then_some(offer)
+}
+
 /// Returns the keys to press for a click at this position, or `None` if there is no offer there.
 pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
     let area = layout.place(Pane::Now)?.inner();
+    if position.y + 1 == area.y {
+        let offer = heading_offer(view, area.width)?;
+        let start = area.x + columns("─ Now ─ ");
+        let end = start + columns(&offer.keycap(view)) + 1 + columns(&offer.label);
+        return (start..end).contains(&position.x).then(|| offer.keys_for_click(view));
+    }
     let has_offers = view.stepped_rpc().is_none() && !super::presenter::is_shown(view, layout);
     if position.y + 1 != area.bottom() || !has_offers {
         return None;

@@ -11,7 +11,11 @@ use crate::sim::explain::situation::Situation;
 use crate::sim::explain::topics::Topic;
 use crate::tui::context::keymap::BindingId;
 use crate::tui::context::{View, words};
+use crate::tui::screen::logs::{self, TableKind};
+use crate::tui::state::{Pane, SERVERS_MAX};
 use crate::tui::toolkit::input::{Key, name};
+
+pub(in crate::tui::screen) const ZOOM_LABEL: &str = "full logs";
 
 /// A suggested key, and what it does.
 pub(super) struct Offer {
@@ -35,9 +39,17 @@ impl Offer {
         Self::new(BindingId::CommandPrompt, text)
     }
 
+    pub(super) fn is_zoom(&self) -> bool {
+        self.binding == BindingId::Zoom
+    }
+
     /// The server's digit, unless that server is already selected, and then the binding's key.
     fn keys(&self, view: &View<'_>) -> Vec<Key> {
-        let digit = self.server.and_then(|server| words::digit_to_select(view, server));
+        let digit = match self.server {
+            // The digit is needed to move the focus.
+            Some(server) if self.is_zoom() => Some(server.0.to_string()),
+            server => server.and_then(|server| words::digit_to_select(view, server)),
+        };
         let mut keys: Vec<_> = digit.unwrap_or_default().chars().map(Key::char).collect();
         keys.push(view.keymap.key(self.binding));
         keys
@@ -122,6 +134,16 @@ pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
         .chain(follow)
         .chain(offers)
         .collect()
+}
+
+/// Offers the zoomed logs if a conflict's commands do not fit. If another pane has the focus, the key alone would zoom
+/// that pane, so a server's digit comes first.
+pub(super) fn zoom(view: &View<'_>) -> Option<Offer> {
+    let digit = view.selected().id().min(NodeId(SERVERS_MAX));
+    let server = (view.ui.focused_pane() != Pane::Logs).then_some(digit);
+    let area = view.ui.last_frame.logs_area;
+    let is_offered = !view.ui.presents && logs::offers_zoom(view, TableKind::Panes, area);
+    is_offered.then(|| Offer { server, ..Offer::new(BindingId::Zoom, ZOOM_LABEL) })
 }
 
 fn restart(view: &View<'_>) -> Option<Offer> {

@@ -7,10 +7,17 @@ use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::Pen;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
+use ratatui::text::Span;
 
-pub(super) fn title(view: &View<'_>, _width: u16) -> Heading {
+pub(super) fn title(view: &View<'_>, width: u16) -> Heading {
     let source = view.stepped_rpc().and_then(RpcReport::source);
-    Heading::counting(view.theme, source.unwrap_or_default())
+    let mut heading = Heading::counting(view.theme, source.unwrap_or_default());
+    if let Some(offer) = super::heading_offer(view, width) {
+        let keycap = Span::styled(offer.keycap(view), view.theme.ask());
+        let label = Span::styled(format!(" {} ", offer.label), view.theme.text());
+        heading.says.extend([Span::raw(" "), keycap, label]);
+    }
+    heading
 }
 
 pub(in crate::tui::screen) fn draw(

@@ -1,0 +1,152 @@
+//! A conflict's commands are on the screen, or else the screen offers a key that shows them.
+
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
+use granary::tui::panes::Pane;
+
+const OFFER: &str = "z] full logs";
+const WORDS: [&str; 5] = ["cake=lemon", "pie=apple", "jam=plum", "soup=leek", "fish=cod"];
+const LONG_WORDS: [&str; 5] = [
+    "Destination=Johannesburg",
+    "City=New York",
+    "deadline=Wednesday",
+    "Greeting=Good morning to you",
+    "colour=ultramarine",
+];
+
+/// The minority of s1 has the first three commands. The last server has committed the other two, and the one before it leads.
+fn conflict(servers: u64, agreed_count: u64, commands: [&str; 5]) -> TestWindow {
+    let digits = |first, last| (first..=last).map(|it: u64| it.to_string()).collect::<String>();
+    let commands = commands.map(|it| format!("{}\"", it.replace('=', "=\"")));
+    let minority = (servers - 1) / 2;
+    let mut window = after(servers, "elect s1; settle");
+    window.line(&format!("repeat {agreed_count}: submit s1 tea=$i")).line("settle");
+    window.line(&format!("split {}|{}", digits(1, minority), digits(minority + 1, servers)));
+    window.line(&format!("submit s1 {}; settle", commands[..3].join(" ")));
+    window.line(&format!("elect s{servers}; settle"));
+    window.line(&format!("submit s{servers} {}; settle", commands[3..].join(" ")));
+    window.line(&format!("elect s{}; settle", servers - 1));
+    window
+}
+
+#[track_caller]
+fn press_offer(window: &mut TestWindow) {
+    let shown = window.sees(OFFER).shown();
+    let (before, _) = shown.split_once(OFFER).expect("it is on the screen");
+    let (_, keys) = before.rsplit_once('[').expect("keys are in brackets");
+    window.keys(&keys.replace(" then ", " ")).keys("z");
+}
+
+#[test]
+fn the_offered_key_shows_every_command_at_every_step_of_the_repair() {
+    for (servers, agreed_count) in [(3, 1), (5, 1), (5, 60), (7, 1), (9, 1), (9, 60)] {
+        for (commands, view) in [(WORDS, ""), (LONG_WORDS, ""), (LONG_WORDS, "V")] {
+            let mut window = conflict(servers, agreed_count, commands);
+            window.keys(view);
+            for keys in ["", "H 1", "J", "J", "J", "e", "e"] {
+                let before = window.keys(keys).position_of("role");
+                press_offer(&mut window);
+                for command in commands {
+                    window.sees(command);
+                }
+                assert_eq!(window.keys("z").position_of("role"), before);
+            }
+        }
+    }
+}
+
+#[test]
+fn the_zoomed_conflict_stays_still_and_shows_each_rpc() {
+    for (servers, agreed_count) in [(3, 1), (5, 1), (5, 60), (9, 60)] {
+        for (commands, view) in [(WORDS, ""), (LONG_WORDS, "V")] {
+            let mut window = conflict(servers, agreed_count, commands);
+            press_offer(window.keys(view));
+            // The repair adds the command to the logs on the left.
+            let place = |window: &mut TestWindow| {
+                let row = window.position_of(commands[4]).1;
+                let line = window.shown().lines().nth(row.into())?.to_owned();
+                Some((line.rsplit_once(commands[4])?.0.chars().count(), row))
+            };
+            let before = place(&mut window);
+            window.keys("H 1 J").press_until("J", |window| {
+                assert_eq!(place(window.sees(" → ")), before, "{}", window.shown());
+                window.shown().contains("s1 deletes #")
+            });
+        }
+    }
+}
+
+#[test]
+fn the_offer_works_whichever_pane_has_the_focus() {
+    for keys in ["Tab", "Tab Tab", "H 1 J Tab", "H 1 J Tab Tab", "Tab V"] {
+        let mut window = conflict(5, 1, LONG_WORDS);
+        press_offer(window.keys(keys));
+        for command in LONG_WORDS {
+            window.sees(command);
+        }
+    }
+    conflict(5, 1, WORDS).keys("Tab Tab z").sees(" Why ").misses(" Logs ");
+}
+
+#[test]
+fn a_click_on_the_offer_shows_the_commands() {
+    conflict(5, 1, WORDS).sees("[H] heal the network  [z] full logs").misses("─ [z]");
+    conflict(5, 1, WORDS).keys("H 1 J").sees("─ Now ─ [z] full logs ─");
+    for keys in ["", "H", "H 1 J Tab"] {
+        conflict(5, 1, WORDS).keys(keys).click_on(OFFER).sees("z returns").sees("jam=plum");
+    }
+}
+
+#[test]
+fn nothing_is_offered_if_the_commands_fit_or_the_key_would_be_typed() {
+    conflict(5, 1, WORDS).sized(120, 30).misses(OFFER).keys("H 1 J").misses(OFFER);
+    conflict(5, 1, WORDS)
+        .sees(OFFER)
+        .keys("c")
+        .misses(OFFER)
+        .keys("a=1 Enter")
+        .sees(OFFER)
+        .keys("5 <")
+        .misses(OFFER);
+    after(3, "elect s1; settle; submit name=alice city=paris color=blue day=monday").misses(OFFER);
+}
+
+#[test]
+fn the_presenter_view_gives_the_room_of_the_store_to_commands_that_need_it() {
+    let mut window = conflict(5, 1, WORDS);
+    let places = |window: &mut TestWindow| {
+        let row = window.misses(OFFER).row("s5");
+        ["soup=leek", "fish=cod"].map(|it| row.split_once(it).map(|it| it.0.chars().count()))
+    };
+    let before = places(window.keys("V").sees("cake=lemon").sees("pie=apple").sees("jam=plum"));
+    assert!(!before.contains(&None), "{}", window.shown());
+    window.keys("H 1").press_until("e", |window| {
+        assert_eq!(places(window), before, "{}", window.shown());
+        window.view().nodes().all(|node| node.commit_index().0 == 6)
+    });
+    let mut window = conflict(5, 1, ["a=1", "b=1", "c=1", "d=1", "e=1"]);
+    assert!(window.keys("V").row("s4").contains('│'), "{}", window.shown());
+}
+
+#[test]
+fn a_command_is_followed_by_a_gap_if_there_is_room() {
+    conflict(5, 1, WORDS).sees("!1 cake=lemon !1");
+    conflict(5, 1, WORDS).sized(120, 30).sees("!1 cake=lemon !1 pie=apple !1 jam=plum");
+    after(3, "elect s1; settle; submit city=Amsterdam pet=cat; settle").sized(86, 24).sees("m ▏1✓");
+}
+
+#[test]
+fn from_60_columns_on_a_wider_window_never_has_narrower_logs() {
+    let mut window = after(5, "elect s1; settle");
+    let mut narrower = 0;
+    for width in 60..=200 {
+        window.size = (width, 24);
+        let end = usize::from(window.layout().inner(Pane::Logs).width);
+        let row = window.row("s1");
+        let logs = row.chars().skip_while(|it| *it != '▏');
+        let start = row.chars().count() - logs.clone().count();
+        let logs_width = logs.take(end).position(|it| it == '│').unwrap_or(end - start);
+        assert!(logs_width >= narrower, "{width} columns:\n{}", window.shown());
+        narrower = logs_width;
+    }
+}
