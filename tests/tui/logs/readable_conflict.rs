@@ -132,6 +132,9 @@ fn the_presenter_view_gives_the_room_of_the_store_to_commands_that_need_it() {
 fn a_command_is_followed_by_a_gap_if_there_is_room() {
     conflict(5, 1, WORDS).sees("!1 cake=lemon !1");
     conflict(5, 1, WORDS).sized(120, 30).sees("!1 cake=lemon !1 pie=apple !1 jam=plum");
+    let mut words = WORDS;
+    words[0] = "cake=lemoncurd";
+    conflict(5, 1, words).sized(120, 30).sees("!1 cake=lemoncurd !1 pie=apple !1 jam=plum");
     after(3, "elect s1; settle; submit city=Amsterdam pet=cat; settle").sized(86, 24).sees("m ▏1✓");
 }
 

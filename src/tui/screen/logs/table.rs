@@ -79,7 +79,12 @@ impl<'a> Table<'a> {
         let preferred_width = notes.preferred_width(view, &outline, &style);
         // Tags need their room, but notes on a conflict can go into the caption.
         let conflict = outline.conflict.clone().filter(|_| !view.simulation.narrator().has_texts());
-        let mut grid = outline::grid(view, outline, &style, reserved_width);
+        // The gaps in a conflict matter more than the word in one no-op.
+        let gaps_width = match (&conflict, outline::spare_width(&outline, &style)) {
+            (Some(it), Some(_)) => cells(it.end().above(*it.start()) + 2).min(columns("no-op")),
+            _ => 0,
+        };
+        let mut grid = outline::grid(view, outline, &style, reserved_width + gaps_width);
         // Pad the commands with spaces only if all entries and notes still fit.
         let widened = grid.widened(PADDING_WIDTH);
         let needed_width = widened.end_of(Index(u64::MAX)) + preferred_width;
