@@ -96,7 +96,11 @@ impl<'a> Table<'a> {
             let mut touching = grid.touching_commands();
             if let Some(conflict) = conflict {
                 touching.sort_by_key(|index| index < conflict.start());
-                touching.truncate(spare.checked_sub(reserved_width).unwrap_or(spare).into());
+                // A note beside a log keeps its room if it has enough to name a deleted command.
+                let note_fits = style.lines == 1 && columns(" ✗ x=1 deleted") <= spare;
+                let note_width =
+                    if note_fits { preferred_width.min(spare) } else { reserved_width };
+                touching.truncate(spare.checked_sub(note_width).unwrap_or(spare).into());
             } else if cells(touching.len()) + preferred_width > spare {
                 touching.clear();
             }
