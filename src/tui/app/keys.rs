@@ -61,6 +61,9 @@ impl App {
             return Ok(());
         }
         let key = self.page_key(key).unwrap_or_else(|| self.normalize_key(key));
+        let step_key = self.step_key(key);
+        self.stepping_arrow = step_key.and(Some(key));
+        let key = step_key.unwrap_or(key);
 
         // 2. After `<` has asked whose message to deliver, the key may be the answer. Any other key closes that question and
         // keeps its usual meaning.
@@ -155,6 +158,29 @@ impl App {
         };
         let binding = if is_forward { BindingId::NextPage } else { BindingId::PreviousPage };
         turns_page.then(|| view.keymap.key(binding))
+    }
+
+    /// Translates Right and Left to the keys for a step forwards and back, unless the arrow has another use now.
+    fn step_key(&self, key: Key) -> Option<Key> {
+        let is_forward = key == Key::plain(KeyCode::Right);
+        if !is_forward && key != Key::plain(KeyCode::Left) {
+            return None;
+        }
+        let (ui, view) = (&self.ui, self.view());
+        if ui.top_pane().is_some() || ui.prompt.is_some() {
+            return None;
+        }
+        let steps = match ui.focused_pane() {
+            Pane::Logs if ui.on_entry || ui.zoom => false,
+            // Right must not stop stepping just because a step has added the first entry.
+            Pane::Logs if self.stepping_arrow.is_some() => true,
+            Pane::Logs if is_forward => view.pane_extent(Pane::Logs, &self.layout).count == 0,
+            // A user who runs past the start of a log does not mean to go back in time.
+            Pane::Logs => self.last_key() != Some(key),
+            pane => matches!(pane, Pane::Network | Pane::Store),
+        };
+        let binding = if is_forward { BindingId::Step } else { BindingId::StepBack };
+        steps.then(|| view.keymap.key(binding))
     }
 
     fn meaning_of(&self, key: Key) -> KeyMeaning {

@@ -67,6 +67,7 @@ impl App {
             unsaved_progress: None,
             now: 0,
             last_key: None,
+            stepping_arrow: None,
             layout: Layout::default(),
             request: LoopRequest::Nothing,
         };

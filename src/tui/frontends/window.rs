@@ -256,10 +256,9 @@ impl<D: Device> Window<D> {
         let steps_before = self.app.simulation.history().here().steps;
         let last_shown = newest_message(self.app.simulation.view());
         let was_animating = self.animation.is_some();
-        let is_held = self
-            .app
-            .last_key
-            .is_some_and(|(key, at)| *input == Input::Key(key) && now < at + HELD_MAX);
+        let is_held = self.app.last_key.is_some_and(|(key, at)| {
+            *input == Input::Key(self.app.stepping_arrow.unwrap_or(key)) && now < at + HELD_MAX
+        });
         let request = self.app.update(input);
         let simulation = &self.app.simulation;
         if was_animating && simulation.narrator().is_playing_to_text() {

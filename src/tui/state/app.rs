@@ -30,6 +30,8 @@ pub struct App {
     pub now: u64,
     /// The last key, and when it was pressed.
     pub(crate) last_key: Option<(Key, u64)>,
+    /// The arrow that was pressed, if `last_key` is the step that it stood for.
+    pub(crate) stepping_arrow: Option<Key>,
     /// The layout of the frame on the screen.
     pub(crate) layout: Layout,
     /// The last input's request to the event loop.

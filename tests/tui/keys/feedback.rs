@@ -249,3 +249,33 @@ fn with_timers_off_the_window_says_why_nothing_happens() {
     assert!(window.status_line().contains("only t starts an election"), "{}", window.status_line());
     window.keys("space t").line("settle").misses("timers off");
 }
+
+#[test]
+fn right_and_left_step_where_they_have_no_other_use() {
+    let moment = |window: &mut TestWindow| window.app.simulation.history().here();
+    for start in ["", "2 t", "2 t Tab"] {
+        let (mut arrows, mut letters) = (TestWindow::of(3), TestWindow::of(3));
+        arrows.keys(start);
+        letters.keys(start);
+        // The logs get their first entry on the way, and Right goes on stepping.
+        for (arrow, letter, count) in
+            [("Right ", "e ", 12), ("Left ", "E ", 3), ("Right ", "e ", 1)]
+        {
+            arrows.keys(&arrow.repeat(count));
+            letters.keys(&letter.repeat(count));
+            assert_eq!(moment(&mut arrows), moment(&mut letters), "{start}: {arrow}");
+        }
+    }
+}
+
+#[test]
+fn right_still_enters_a_log_and_too_many_lefts_stop_at_its_start() {
+    let mut window = TestWindow::of(3);
+    window.keys("t").keys(&"Right ".repeat(12));
+    let moment = window.app.simulation.history().here();
+    assert!(window.keys("1 Right").app.ui.on_entry);
+    assert_eq!(window.keys("Left Left Left").status_line(), "this is the start");
+    assert!(window.keys("Right").app.ui.on_entry);
+    window.keys("Left z Right");
+    assert_eq!(window.app.simulation.history().here(), moment);
+}

@@ -120,6 +120,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         &[char_key('E', |app| app.run_handler(App::step_back))],
         Always("step back"),
     )
+    .id(BindingId::StepBack)
     .help("go back one step, which is the reverse of e")
     .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
     .footer(21),
@@ -522,7 +523,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("move"),
     )
     .spelled("arrows")
-    .help("move in the pane with the focus, in a list or on a page")
+    .help("move in a pane, a list or a page; or else Right and Left step")
     .has_priority(|view| !shows_choices(view) && view.top_pane() != Some(Pane::Answers))
     .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
     row(

@@ -98,8 +98,8 @@ impl App {
         };
         let has_moved = self.ui.go(motion, self.simulation.view().node_count(), extent);
         if !has_moved {
-            let can_move_sideways =
-                matches!(pane, Pane::Help | Pane::Lessons) || (pane.is_fixed() && self.ui.on_entry);
+            let can_move_sideways = matches!(pane, Pane::Help | Pane::Lessons | Pane::Logs)
+                || (pane.is_fixed() && self.ui.on_entry);
             let reason = if extent.count == 0 {
                 "there is nothing to scroll here"
             } else if motion.is_sideways() && !can_move_sideways {
@@ -185,6 +185,7 @@ impl App {
             None => now::keys_at(&self.view(), &self.layout, position),
         };
         self.ui.clear_status();
+        self.stepping_arrow = None;
         if let Some(keys) = keys {
             for key in keys {
                 self.press(key);

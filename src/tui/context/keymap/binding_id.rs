@@ -10,6 +10,7 @@ pub(crate) enum BindingId {
     Step,
     FollowServer,
     Back,
+    StepBack,
     Undo,
     Redo,
     StartOver,
