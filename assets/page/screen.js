@@ -17,7 +17,7 @@ class Screen {
   /** The weight of a line's arms, from the middle of its cell: left, right, up and down. */
   static ARMS = {
     '─': '1100', '━': '2200', '│': '0011', '┃': '0022', '┌': '0101', '┏': '0202', '┐': '1001', '┓': '2002',
-    '└': '0110', '┘': '1010', '╸': '2000',
+    '└': '0110', '┗': '0220', '┘': '1010', '┛': '2020', '╸': '2000',
     '┬': '1101', '├': '0111', '┤': '1011', '┼': '1111',
   };
   /** Where the eight dots of a sign are, in the order of their bits. */

@@ -115,6 +115,14 @@ fn three_candidates_split_the_vote() {
 }
 
 #[test]
+fn one_step_shows_one_message() {
+    let mut window = TestWindow::of(5);
+    Instructions::below("Look inside an RPC").follow(&mut window, &["1 t e"]);
+    window.sees("vote?").sees("yes").sees("s1 → s2 RequestVote").sees("votes for s1");
+    check_screen("one-step", &mut window);
+}
+
+#[test]
 fn a_conflict_is_shown_before_and_after_its_repair() {
     let terms_at_index_2 = |window: &TestWindow| {
         let cluster = window.view();

@@ -30,6 +30,7 @@ mod rulebook;
 mod saving;
 mod server_processes;
 mod store;
+mod subject;
 mod textbook;
 mod time;
 mod welcome;

@@ -100,6 +100,13 @@ impl Simulation {
         if is_about_now && is_plain_text { self.narrator().text_at(previous) } else { None }
     }
 
+    /// Whether the page is a text, and the cluster has changed since the previous one.
+    pub(crate) fn is_first_text_of_moment(&self) -> bool {
+        let Some(Page::Text(index)) = self.page() else { return false };
+        let previous = self.narrator().texts_before(index).next();
+        !previous.and_then(|it| self.story.moment(it)).is_some_and(|it| self.history.is_at(it))
+    }
+
     /// The page for this moment. A text is shown only while the cluster is as it describes.
     pub fn page(&self) -> Option<Page> {
         let narrator = self.narrator();

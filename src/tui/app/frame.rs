@@ -45,7 +45,7 @@ impl App {
         self.update_preview();
         self.refresh_explanation();
         self.refresh_stepping();
-        self.refresh_past_delivery();
+        self.refresh_past_steps();
         self.update_log_answers();
         self.reserve_log_space();
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);

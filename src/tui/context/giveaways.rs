@@ -3,9 +3,8 @@
 use super::View;
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::event::MessageSummary;
-use crate::sim::explain::rpc::RpcReport;
 
-impl<'a> View<'a> {
+impl View<'_> {
     /// Whether the log editor leaves out its verdict.
     pub(crate) fn hides_log_verdict(&self) -> bool {
         self.ui.preferences.hides_log_answers || self.hides_majority()
@@ -56,10 +55,5 @@ impl<'a> View<'a> {
     pub(crate) fn hides_next_check(&self) -> bool {
         self.playing_as.is_some()
             || (self.hides_answers && self.simulation.text_before_question().is_none())
-    }
-
-    /// Returns the report on the RPC that the user has just stepped through, unless it could give an answer away.
-    pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
-        self.ui.rpcs.last_step().filter(|_| !self.hides_majority())
     }
 }

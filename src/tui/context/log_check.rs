@@ -1,19 +1,22 @@
-//! The consistency check of `AppendEntries` (§5.3), as the server table shows it during a log repair.
+//! The consistency check of `AppendEntries` (§5.3), for one message or for a whole log repair.
 //!
-//! Everything is read from the messages in flight and the two logs, so going back in time works. In `screen/logs`,
-//! `entries` marks the cells that are compared, and `log_notes` places the verdicts.
+//! Everything is read from the messages and the two logs, so going back in time works. The Logs pane draws the checks
+//! as a [`Comparison`].
 
-use super::{View, words};
+use super::View;
+use super::comparison::{Comparison, Verdict};
+use super::subject::SubjectMessage;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::LogPosition;
+use crate::raft::node::event::AppendDenial;
 use crate::raft::node::event::words::entries;
 use crate::raft::node::{Event, Role};
 use crate::raft::transport::{AppendEntriesReply, AppendOutcome, InFlight, Message, MessageNumber};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::topics::Topic;
+use crate::sim::play::pointing::Pointer;
 use crate::tui::toolkit::theme::Theme;
-use ratatui::style::Style;
 use std::collections::BTreeMap;
 
 /// The checks that are under way between one leader and its followers. There is at least one.
@@ -21,8 +24,6 @@ pub(crate) struct LogChecks {
     pub(crate) leader: NodeId,
     /// In server order.
     checks: Vec<LogCheck>,
-    /// The check that is marked in the leader's log and described in words.
-    described: LogCheck,
 }
 
 /// One follower's check of one append.
@@ -32,21 +33,15 @@ struct LogCheck {
     /// The append's `prevLogIndex` and `prevLogTerm`.
     prev: LogPosition,
     prev_entry: PrevEntry,
-    /// The leader's `matchIndex` for this follower.
-    match_index: Index,
-    /// The reply that carries the verdict; `None` until the append has arrived.
-    reply: Option<MessageNumber>,
+    /// The leader's `matchIndex` for this follower. `None` if the append's sender no longer leads.
+    match_index: Option<Index>,
+    /// The append, or the reply to it.
+    message: MessageNumber,
+    /// Whether the follower has made the check.
+    is_done: bool,
     is_heartbeat: bool,
     /// Whether the append is part of a log repair. Other checks are shown only for comparison.
     is_repair: bool,
-}
-
-/// The result of a follower's check, for the note beside its log.
-pub(crate) struct Verdict {
-    pub(crate) follower: NodeId,
-    /// From a sentence down to a single word.
-    pub(crate) wordings: Vec<String>,
-    pub(crate) style: Style,
 }
 
 /// What the follower has at `prevLogIndex`.
@@ -83,12 +78,12 @@ impl PrevEntry {
 }
 
 impl LogCheck {
-    fn wordings(&self) -> Vec<String> {
-        let Self { follower, prev: LogPosition { index, term }, match_index, .. } = *self;
+    fn verdict(&self, theme: &Theme) -> Option<Verdict> {
+        let Self { follower, prev: LogPosition { index, term }, .. } = *self;
         let prefix = format!("{follower}'s #{index} has term");
         let (sentence, short, word) = match self.prev_entry {
-            _ if self.reply.is_none() => {
-                let match_text = format!("matchIndex {match_index}");
+            _ if !self.is_done => {
+                let match_text = format!("matchIndex {}", self.match_index?);
                 (format!("{match_text} for {follower}"), match_text, "?")
             }
             PrevEntry::Missing => {
@@ -109,15 +104,65 @@ impl LogCheck {
                 (format!("{follower} found a match"), "ok: match".to_owned(), "ok")
             }
         };
-        let is_rejected = self.reply.is_some() && !self.prev_entry.is_match();
+        let is_rejected = self.is_done && !self.prev_entry.is_match();
         let shorter = is_rejected.then(|| format!("#{index}: no"));
-        [sentence, short].into_iter().chain(shorter).chain([word.to_owned()]).collect()
+        Some(Verdict {
+            follower,
+            wordings: [sentence, short]
+                .into_iter()
+                .chain(shorter)
+                .chain([word.to_owned()])
+                .collect(),
+            style: if is_rejected { theme.lost().bold() } else { theme.loud() },
+            is_pending: !self.is_done,
+        })
+    }
+
+    /// The check in the words of Figure 2, longest first:
+    /// `s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2`.
+    fn captions(&self, leader: NodeId, theme: &Theme) -> Vec<String> {
+        let Self { follower, prev, prev_entry, is_done, .. } = *self;
+        let LogPosition { index, term } = prev;
+        let (connective, verdict) = match prev_entry {
+            _ if !is_done => (";", format!("{follower} must check")),
+            PrevEntry::Missing => (", but", format!("{follower} has no #{index}")),
+            PrevEntry::OtherTerm(other_term) => {
+                (", but", format!("{follower}'s #{index} has term {other_term}"))
+            }
+            PrevEntry::SameTerm => (", and", format!("{follower}'s #{index} has term {term}")),
+            PrevEntry::LogStart => (", so", "any log matches".to_owned()),
+            PrevEntry::Compacted => (", and", format!("{follower} found a match")),
+        };
+        let short_verdict = match prev_entry {
+            PrevEntry::OtherTerm(other_term) if is_done => {
+                format!("{follower}'s is {other_term}")
+            }
+            PrevEntry::SameTerm if is_done => format!("{follower}'s is {term}"),
+            _ => verdict.clone(),
+        };
+        let link = format!("{leader}{}{follower}", theme.signs.next);
+        let fields = format!("prevLogIndex {index}, prevLogTerm {term}");
+        vec![
+            format!("{link}: {fields}{connective} {verdict}"),
+            format!("{fields}{connective} {verdict}"),
+            format!("{fields}; {short_verdict}"),
+            format!("#{index}, term {term}{connective} {verdict}"),
+            if is_done { verdict } else { format!("{verdict} #{index}") },
+        ]
+    }
+
+    /// Whether a pointer names the follower, and no entries or the one that is checked.
+    fn is_pointed_at(&self, pointers: &[Pointer]) -> bool {
+        pointers.iter().any(|pointer| {
+            pointer.servers.contains(self.follower)
+                && pointer.indexes.as_ref().is_none_or(|indexes| indexes.contains(&self.prev.index))
+        })
     }
 }
 
 impl LogChecks {
     /// `None` unless a repair is under way. Role play must not show other logs, and the lecture does not cover repairs.
-    pub(super) fn of(view: &View<'_>) -> Option<Self> {
+    pub(super) fn of_repair(view: &View<'_>) -> Option<Self> {
         if view.playing_as.is_some() || view.ui.room.is_lecture {
             return None;
         }
@@ -145,68 +190,77 @@ impl LogChecks {
                 || (!check.is_heartbeat && all_checks.iter().any(is_repair_at_same_entry))
         };
         let checks: Vec<_> = all_checks.iter().filter(is_shown).copied().collect();
-        let selected = checks.iter().find(|check| view.is_selected(check.follower));
-        let rpc = view.stepped_rpc();
-        let stepped =
-            rpc.and_then(|rpc| checks.iter().find(|it| rpc.servers.contains(it.follower)));
-        let described =
-            *selected.or(stepped).or_else(|| checks.iter().find(|check| check.is_repair))?;
-        Some(Self { leader: leader.id(), checks, described })
+        checks.iter().any(|check| check.is_repair).then(|| Self { leader: leader.id(), checks })
+    }
+
+    /// Returns the check that an append asks for, or that a rejection reports. `None` if the follower does not get as
+    /// far as the check, or if the logs no longer show its result.
+    pub(super) fn of_message(view: &View<'_>, message: SubjectMessage<'_>) -> Option<Self> {
+        let flight = message.flight;
+        let leader = view.cluster.node(message.requester())?;
+        let check = match flight.envelope.message {
+            Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
+                let is_rejection = matches!(reply.outcome, AppendOutcome::Refused { .. });
+                let is_in_term = flight.envelope.term == leader.hard_state().term;
+                if !is_rejection || !is_in_term || view.hides_verdict(flight) {
+                    return None;
+                }
+                check_of_reply(view, leader, flight, reply)?
+            }
+            _ if message.has_arrived => {
+                let is_accepted = message.decisions().find_map(|decision| match decision {
+                    Event::AppendRefused { why: AppendDenial::StaleTerm { .. }, .. } => None,
+                    Event::AppendRefused { .. } => Some(false),
+                    Event::Acknowledged { .. } => Some(true),
+                    _ => None,
+                })?;
+                let check = LogCheck { is_done: true, ..check_of_append(view, leader, flight)? };
+                Some(check).filter(|check| check.prev_entry.is_match() == is_accepted)?
+            }
+            _ => check_of_append(view, leader, flight).filter(|_| !view.hides_next_check())?,
+        };
+        // Outside a repair, a check is shown only if it compares an entry, and no page points somewhere else.
+        let pointers = view.pointers();
+        let is_pointed_at = pointers.is_empty() || check.is_pointed_at(pointers);
+        let is_shown = (check.prev.index > Index::ZERO && is_pointed_at)
+            || view.repair_checks().is_some_and(|repair| repair.has_follower(check.follower));
+        is_shown.then(|| Self { leader: leader.id(), checks: vec![check] })
+    }
+
+    /// The append in flight that asks for the check that a page points at, if it points at only one.
+    pub(super) fn append_pointed_at(&self, pointers: &[Pointer]) -> Option<MessageNumber> {
+        let mut checks = self.checks.iter().filter(|check| check.is_pointed_at(pointers));
+        let check = checks.next().filter(|_| checks.next().is_none())?;
+        (check.is_repair && !check.is_done).then_some(check.message)
     }
 
     fn of_follower(&self, node: NodeId) -> Option<&LogCheck> {
         self.checks.iter().find(|check| check.follower == node)
     }
 
-    /// The follower whose check the caption describes.
-    pub(crate) fn described_follower(&self) -> NodeId {
-        self.described.follower
-    }
-
-    /// The index that is marked in the leader's log.
-    pub(crate) fn described_index(&self) -> Index {
-        self.described.prev.index
-    }
-
-    /// The index that is marked in a server's log.
-    pub(crate) fn marked_index(&self, node: NodeId) -> Option<Index> {
-        if node == self.leader {
-            return Some(self.described_index());
+    /// Marks every check. The caption and the mark in the leader's log are those of the selected follower's check, or
+    /// else of the first repair.
+    pub(super) fn comparison(&self, view: &View<'_>) -> Comparison {
+        let selected = self.checks.iter().find(|check| view.is_selected(check.follower));
+        let repair = self.checks.iter().find(|check| check.is_repair);
+        let described = selected.or(repair).unwrap_or(&self.checks[0]);
+        let mut marks: Vec<_> = self.checks.iter().map(|it| (it.follower, it.prev.index)).collect();
+        // A former leader may have replaced the entry since it sent the append.
+        let leader = view.cluster.node(self.leader);
+        if leader.is_some_and(|leader| PrevEntry::in_log_of(leader, described.prev).is_match()) {
+            marks.push((self.leader, described.prev.index));
         }
-        self.of_follower(node).map(|check| check.prev.index)
-    }
-
-    /// The check in the words of Figure 2: `s1▸s7: prevLogIndex 5, prevLogTerm 4, but s7's #5 has term 2`.
-    pub(crate) fn caption(&self, theme: &Theme, width: u16) -> String {
-        let LogCheck { follower, prev, prev_entry, reply, .. } = self.described;
-        let LogPosition { index, term } = prev;
-        let (connective, verdict) = match prev_entry {
-            _ if reply.is_none() => (";", format!("{follower} must check")),
-            PrevEntry::Missing => (", but", format!("{follower} has no #{index}")),
-            PrevEntry::OtherTerm(other_term) => {
-                (", but", format!("{follower}'s #{index} has term {other_term}"))
-            }
-            PrevEntry::SameTerm => (", and", format!("{follower}'s #{index} has term {term}")),
-            PrevEntry::LogStart => (", so", "any log matches".to_owned()),
-            PrevEntry::Compacted => (", and", format!("{follower} found a match")),
-        };
-        let short_verdict = match prev_entry {
-            PrevEntry::OtherTerm(other_term) if reply.is_some() => {
-                format!("{follower}'s is {other_term}")
-            }
-            PrevEntry::SameTerm if reply.is_some() => format!("{follower}'s is {term}"),
-            _ => verdict.clone(),
-        };
-        let link = format!("{}{}{follower}", self.leader, theme.signs.next);
-        let fields = format!("prevLogIndex {index}, prevLogTerm {term}");
-        let wordings = [
-            format!("{link}: {fields}{connective} {verdict}"),
-            format!("{fields}{connective} {verdict}"),
-            format!("{fields}; {short_verdict}"),
-            format!("#{index}, term {term}{connective} {verdict}"),
-            if reply.is_none() { format!("{verdict} #{index}") } else { verdict },
-        ];
-        words::first_that_fits(wordings, width)
+        let with_notes = self
+            .checks
+            .iter()
+            .filter(|check| check.is_done || check.follower == described.follower);
+        Comparison {
+            marks,
+            receiver: described.follower,
+            index: described.prev.index,
+            captions: described.captions(self.leader, view.theme),
+            verdicts: with_notes.filter_map(|check| check.verdict(view.theme)).collect(),
+        }
     }
 
     pub(crate) fn has_follower(&self, node: NodeId) -> bool {
@@ -214,32 +268,12 @@ impl LogChecks {
     }
 
     /// Whether the append being checked repairs a follower's log from this index on. With pipelining, `nextIndex` can
-    /// be beyond that index.
-    pub(crate) fn tries(&self, follower: NodeId, index: Index) -> bool {
-        self.of_follower(follower)
-            .is_some_and(|check| check.is_repair && check.prev.index.next() == index)
-    }
-
-    /// Returns the verdicts of the followers that have replied. Until the described follower replies, its note shows
-    /// its `matchIndex` instead, unless the table has a column for that.
-    pub(crate) fn verdicts(
-        &self,
-        theme: &Theme,
-        has_match_column: bool,
-    ) -> impl Iterator<Item = Verdict> {
-        let is_shown = move |check: &&LogCheck| {
-            check.reply.is_some()
-                || (!has_match_column && check.follower == self.described.follower)
-        };
-        self.checks.iter().filter(is_shown).map(|check| {
-            let is_pending = check.reply.is_none();
-            let is_rejected = !is_pending && !check.prev_entry.is_match();
-            Verdict {
-                follower: check.follower,
-                wordings: check.wordings(),
-                style: if is_rejected { theme.lost().bold() } else { theme.loud() },
-            }
-        })
+    /// be beyond that index. False while the frame is about something other than this follower's check.
+    pub(crate) fn tries(&self, view: &View<'_>, follower: NodeId, index: Index) -> bool {
+        let is_marked = view.comparison().is_some_and(|it| it.marked_index(follower).is_some());
+        let is_leader_involved = view.subject_message().is_none_or(|it| it.involves(self.leader));
+        let check = self.of_follower(follower).filter(|_| is_marked && is_leader_involved);
+        check.is_some_and(|check| check.is_repair && check.prev.index.next() == index)
     }
 
     /// What the leader will do about a follower's rejection of the append after `prev`, if that reply is in flight.
@@ -249,8 +283,9 @@ impl LogChecks {
         follower: NodeId,
         prev: LogPosition,
     ) -> Option<String> {
-        let check = self.of_follower(follower).filter(|check| check.prev == prev)?;
-        let events = view.simulation.if_delivered(check.reply?);
+        let check =
+            self.of_follower(follower).filter(|check| check.prev == prev && check.is_done)?;
+        let events = view.simulation.if_delivered(check.message);
         let leader = self.leader;
         // The leader sends a snapshot if it lowers `nextIndex` to an entry that it has compacted.
         if events.iter().any(|event| matches!(event.fact, Fact::Node(Event::SnapshotSent { .. }))) {
@@ -305,7 +340,8 @@ fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
             Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. }
                 if envelope.to == leader.id() && !checks.contains_key(&envelope.from) =>
             {
-                if let Some(check) = check_of_reply(view, leader, flight, *reply) {
+                let check = check_of_reply(view, leader, flight, *reply);
+                if let Some(check) = check.filter(|check| is_news(check, *reply)) {
                     checks.insert(envelope.from, check);
                 }
             }
@@ -323,7 +359,8 @@ fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
     }
     if !view.hides_next_check() {
         for (follower, flight) in next_arrivals {
-            if let Some(check) = check_of_append(view, leader, flight) {
+            let is_up = view.cluster.node(follower).is_some_and(|it| it.is_up() && !it.is_paused());
+            if let Some(check) = check_of_append(view, leader, flight).filter(|_| is_up) {
                 checks.entry(follower).or_insert(check);
             }
         }
@@ -338,20 +375,24 @@ fn check_of_append(view: &View<'_>, leader: NodeView<'_>, flight: &InFlight) -> 
         return None;
     };
     let follower = flight.envelope.to;
-    let node = view.cluster.node(follower).filter(|node| node.is_up() && !node.is_paused())?;
+    let node = view.cluster.node(follower)?;
     // An append from a lower term is rejected without a look at the log.
-    if node.hard_state().term > leader.hard_state().term {
+    if node.hard_state().term > flight.envelope.term {
         return None;
     }
-    let prev = append.prev;
-    let prev_entry = PrevEntry::in_log_of(node, prev);
-    let is_repair = view.topics().is_repair(flight.number);
-    let is_heartbeat = append.entries.is_empty();
-    let match_index = leader.progress(follower)?.match_index;
-    Some(LogCheck { follower, prev, prev_entry, match_index, reply: None, is_heartbeat, is_repair })
+    Some(LogCheck {
+        follower,
+        prev: append.prev,
+        prev_entry: PrevEntry::in_log_of(node, append.prev),
+        match_index: leader.progress(follower).map(|progress| progress.match_index),
+        message: flight.number,
+        is_done: false,
+        is_heartbeat: append.entries.is_empty(),
+        is_repair: view.topics().is_repair(flight.number),
+    })
 }
 
-/// `None` if the reply is out of date: the leader has moved on, or the follower's log has changed since.
+/// `None` if the reply no longer describes the follower's log, or reports no check.
 fn check_of_reply(
     view: &View<'_>,
     leader: NodeView<'_>,
@@ -359,40 +400,35 @@ fn check_of_reply(
     reply: AppendEntriesReply,
 ) -> Option<LogCheck> {
     let follower = flight.envelope.from;
-    let node = view.cluster.node(follower)?;
-    let progress = leader.progress(follower)?;
     let index = reply.prev_index;
     let prev = LogPosition { index, term: leader.log().term_at(index)? };
-    let prev_entry = PrevEntry::in_log_of(node, prev);
-    let is_repair = view.topics().is_repair(flight.number);
+    let prev_entry = PrevEntry::in_log_of(view.cluster.node(follower)?, prev);
     let is_current = match reply.outcome {
-        AppendOutcome::Accepted { match_index } => {
-            let acknowledges_new_entries = match_index > progress.match_index.max(index);
-            (is_repair || acknowledges_new_entries) && prev_entry.is_match()
+        AppendOutcome::Accepted { .. } => prev_entry.is_match(),
+        // Term zero means that the reply names no conflicting term. If it names no missing entry either, the follower
+        // rejected the append for its stale term.
+        AppendOutcome::Refused { conflict_term: Term::ZERO, conflict_first } => {
+            conflict_first <= index && prev_entry == PrevEntry::Missing
         }
-        AppendOutcome::Refused { conflict_term, conflict_first } => {
-            // Term zero means that the reply names no conflicting term.
-            let reported_entry = match conflict_term {
-                Term::ZERO if conflict_first <= index => PrevEntry::Missing,
-                // The follower rejected the append for its stale term, without checking its log.
-                Term::ZERO => return None,
-                term => PrevEntry::OtherTerm(term),
-            };
-            is_repair && prev_entry == reported_entry
+        AppendOutcome::Refused { conflict_term, .. } => {
+            prev_entry == PrevEntry::OtherTerm(conflict_term)
         }
     };
-    if !is_current {
-        return None;
-    }
-    let reply = Some(flight.number);
-    let match_index = progress.match_index;
-    Some(LogCheck {
+    is_current.then_some(LogCheck {
         follower,
         prev,
         prev_entry,
-        match_index,
-        reply,
+        match_index: Some(leader.progress(follower)?.match_index),
+        message: flight.number,
+        is_done: true,
         is_heartbeat: false,
-        is_repair,
+        is_repair: view.topics().is_repair(flight.number),
     })
+}
+
+/// Whether a reply in flight continues a repair, or acknowledges entries that the leader does not know about yet.
+fn is_news(check: &LogCheck, reply: AppendEntriesReply) -> bool {
+    let known = check.match_index.unwrap_or_default().max(check.prev.index);
+    check.is_repair
+        || matches!(reply.outcome, AppendOutcome::Accepted { match_index } if match_index > known)
 }

@@ -4,10 +4,12 @@
 //! keys are defined in higher layers: reach them through `view.row(pane)` and `view.keymap`.
 //!
 //! - [`keymap`] says what a key means now, and [`window_verbs`] what a word at the prompt means.
+//! - [`subject`] decides which message a frame is about.
 //! - A [`sheet`] is a pane that consists of text rows.
 //! - [`wording`] turns values and events into text.
 //! - The other files compute what several panes show.
 
+pub(crate) mod comparison;
 pub(crate) mod deletions;
 mod giveaways;
 pub(crate) mod keymap;
@@ -16,6 +18,7 @@ mod pane_row;
 pub(crate) mod play_titles;
 pub(crate) mod sheet;
 pub(crate) mod store_keys;
+pub(crate) mod subject;
 pub(crate) mod timers;
 mod view;
 pub(crate) mod window_verbs;

@@ -3,6 +3,7 @@
 //! It is built for each frame, and has the queries that several panes share. Its facts about the cluster come from
 //! [`crate::sim::explain`].
 
+use super::comparison::Comparison;
 use super::keymap::Keymap;
 use super::log_check::LogChecks;
 use super::step_words::{events_of, is_deletion};
@@ -58,7 +59,8 @@ pub struct View<'a> {
     topics: OnceCell<Topics>,
     last_action: OnceCell<EventId>,
     pointers: OnceCell<Vec<Pointer>>,
-    log_checks: OnceCell<Option<LogChecks>>,
+    repair_checks: OnceCell<Option<LogChecks>>,
+    comparison: OnceCell<Option<Comparison>>,
     modes: OnceCell<Vec<Mode>>,
     pub(crate) released_modes: OnceCell<Vec<released::Mode>>,
     /// Set by [`Self::without_overlays`].
@@ -121,7 +123,8 @@ impl<'a> View<'a> {
             topics: OnceCell::new(),
             last_action: OnceCell::new(),
             pointers: OnceCell::new(),
-            log_checks: OnceCell::new(),
+            repair_checks: OnceCell::new(),
+            comparison: OnceCell::new(),
             modes: OnceCell::new(),
             released_modes: OnceCell::new(),
             ignores_overlays: false,
@@ -335,8 +338,13 @@ impl<'a> View<'a> {
     }
 
     /// The consistency checks of a log repair that is under way.
-    pub(crate) fn log_checks(&self) -> Option<&LogChecks> {
-        self.log_checks.get_or_init(|| LogChecks::of(self)).as_ref()
+    pub(crate) fn repair_checks(&self) -> Option<&LogChecks> {
+        self.repair_checks.get_or_init(|| LogChecks::of_repair(self)).as_ref()
+    }
+
+    /// The entries that the Logs pane highlights.
+    pub(crate) fn comparison(&self) -> Option<&Comparison> {
+        self.comparison.get_or_init(|| Comparison::of(self)).as_ref()
     }
 
     /// Returns the notable messages in flight, classified by purpose, such as a log repair.
@@ -552,10 +560,14 @@ impl<'a> View<'a> {
         format!("{id} has {}", self.votes(node))
     }
 
-    /// The leader whose view of its followers is shown: the one whose repair is marked, or else the selected server if it
-    /// leads, or else the leader of the highest term.
+    /// Returns the leader whose view of its followers is shown. Prefers, in this order: the one whose message is the
+    /// subject, the one that repairs a log, the selected one, and that of the highest term.
     pub(crate) fn shown_leader(&self) -> Option<NodeView<'a>> {
-        if let Some(checks) = self.log_checks() {
+        let requester = self.subject_message().and_then(|it| self.cluster.node(it.requester()));
+        if let Some(leader) = requester.filter(|node| node.role() == Some(Role::Leader)) {
+            return Some(leader);
+        }
+        if let Some(checks) = self.repair_checks() {
             return self.cluster.node(checks.leader);
         }
         let selected = self.selected();

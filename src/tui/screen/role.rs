@@ -134,12 +134,12 @@ fn shows_timers(view: &View<'_>) -> bool {
 pub(super) fn draw_timer_or_next_index(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>) {
     let theme = view.theme;
     if let Some(index) = shown_next_index(view, node) {
-        if view.log_checks().is_none_or(|checks| checks.tries(node.id(), index)) {
+        if view.repair_checks().is_none_or(|checks| checks.tries(view, node.id(), index)) {
             pen.cut(&format!("{}#{index}", theme.signs.next), TIMER_WIDTH, theme.loud().bold());
         } else {
             pen.cut(&format!(" #{index}"), TIMER_WIDTH, theme.text());
         }
-    } else if view.log_checks().is_none() || is_unaware_of_removal(view, node) {
+    } else if view.repair_checks().is_none() || is_unaware_of_removal(view, node) {
         draw_timer(view, node, pen);
     }
 }
@@ -166,7 +166,7 @@ fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
     if view.ui.room.is_lecture {
         return None;
     }
-    if let Some(checks) = view.log_checks() {
+    if let Some(checks) = view.repair_checks() {
         let next_index = view.cluster.node(checks.leader)?.next_index(follower.id());
         return checks.has_follower(follower.id()).then_some(next_index);
     }

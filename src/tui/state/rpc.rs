@@ -1,15 +1,46 @@
 //! Caches the descriptions of the RPCs on the screen, because computing one needs a replay.
 
+use crate::raft::transport::MessageNumber;
 use crate::session::Simulation;
-use crate::sim::cluster::EventId;
+use crate::sim::cluster::{ClusterEvent, EventId};
 use crate::sim::explain::rpc::RpcReport;
 use crate::sim::history::{BranchId, Moment};
 
-/// The reports on the step that the user has just taken, and on the delivery behind the open details.
+/// What the window has found out about earlier steps. The keys of the caches include the branch, because the numbers of
+/// events and messages are unique only within one.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct RpcReports {
-    stepping: Option<Stepping>,
-    past_delivery: Option<PastDelivery>,
+    stepping: Option<Box<Stepping>>,
+    /// The delivery that caused the event whose details are open.
+    pub(crate) past_delivery: Cache<(BranchId, EventId), RpcReport>,
+    /// The delivery that led to the open page of a play.
+    pub(crate) page_delivery: Cache<Moment, RpcReport>,
+    /// The events of the step that sent the frame's subject, if that is a message in flight.
+    pub(crate) sending: Cache<(BranchId, MessageNumber), Vec<ClusterEvent>>,
+}
+
+/// The value for the most recent key.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct Cache<K, V>(Option<Box<(K, Option<V>)>>);
+
+impl<K, V> Default for Cache<K, V> {
+    fn default() -> Self {
+        Self(None)
+    }
+}
+
+impl<K: Copy + PartialEq, V> Cache<K, V> {
+    pub(crate) fn get(&self) -> Option<&V> {
+        let (_, value) = self.0.as_deref()?;
+        value.as_ref()
+    }
+
+    /// Computes the value unless the key is unchanged. `None` discards the value.
+    pub(crate) fn refresh(&mut self, key: Option<K>, compute: impl FnOnce(K) -> Option<V>) {
+        if self.0.as_deref().map(|(cached_key, _)| *cached_key) != key {
+            self.0 = key.map(|key| Box::new((key, compute(key))));
+        }
+    }
 }
 
 /// The user is going through the run step by step.
@@ -21,35 +52,33 @@ struct Stepping {
     is_pending: bool,
     /// The report on the last step. `None` until a step delivers a message.
     report: Option<RpcReport>,
-}
-
-/// The delivery that caused the event whose details are open.
-#[derive(Clone, PartialEq, Eq, Debug)]
-struct PastDelivery {
-    /// Includes the branch, because event ids are unique only within one.
-    event: (BranchId, EventId),
-    report: RpcReport,
+    /// The message that has been selected ever since that step.
+    selected: Option<MessageNumber>,
 }
 
 impl RpcReports {
-    pub(crate) fn last_step(&self) -> Option<&RpcReport> {
-        self.stepping.as_ref()?.report.as_ref()
-    }
-
-    pub(crate) fn past_delivery(&self) -> Option<&RpcReport> {
-        self.past_delivery.as_ref().map(|delivery| &delivery.report)
+    /// The report on the last step, unless the user has selected the message `selected` after that step.
+    pub(crate) fn last_step(&self, selected: Option<MessageNumber>) -> Option<&RpcReport> {
+        let stepping = self.stepping.as_ref()?;
+        stepping.report.as_ref().filter(|_| selected.is_none() || selected == stepping.selected)
     }
 
     /// Expects a step from this moment. The previous report stays until the run has moved.
     pub(crate) fn expect_step(&mut self, moment: Moment) {
-        let report = self.stepping.take().and_then(|stepping| stepping.report);
-        self.stepping = Some(Stepping { moment, is_pending: true, report });
+        let previous = self.stepping.take();
+        let (report, selected) = previous.map(|it| (it.report, it.selected)).unwrap_or_default();
+        self.stepping = Some(Box::new(Stepping { moment, is_pending: true, report, selected }));
     }
 
     /// Continues after the step that led to this moment. Its report is shown only if it delivered a message.
-    pub(crate) fn resume_stepping(&mut self, moment: Moment, report: Option<RpcReport>) {
+    pub(crate) fn resume_stepping(
+        &mut self,
+        moment: Moment,
+        selected: Option<MessageNumber>,
+        report: Option<RpcReport>,
+    ) {
         let report = report.filter(|report| report.delivered.is_some());
-        self.stepping = Some(Stepping { moment, is_pending: false, report });
+        self.stepping = Some(Box::new(Stepping { moment, is_pending: false, report, selected }));
     }
 
     /// Hides the report until another step delivers a message.
@@ -65,6 +94,7 @@ impl RpcReports {
         &mut self,
         simulation: &Simulation,
         is_running: bool,
+        selected: Option<MessageNumber>,
         describe: impl FnOnce() -> Option<RpcReport>,
     ) -> bool {
         let here = simulation.history().here();
@@ -74,21 +104,11 @@ impl RpcReports {
             let was_shown = stepping.report.is_some();
             stepping.report = describe().filter(|report| was_shown || report.delivered.is_some());
             stepping.moment = here;
+            stepping.selected = selected;
+        } else if stepping.selected != selected {
+            stepping.selected = None;
         }
         stepping.is_pending &= simulation.has_requested_work();
         true
-    }
-
-    /// Describes the delivery that caused `event`, unless its report is cached. `None` discards the report.
-    pub(crate) fn refresh_past_delivery(
-        &mut self,
-        event: Option<(BranchId, EventId)>,
-        describe: impl FnOnce(EventId) -> Option<RpcReport>,
-    ) {
-        let cached = self.past_delivery.take();
-        let Some(event @ (_, id)) = event else { return };
-        self.past_delivery = cached
-            .filter(|cached| cached.event == event)
-            .or_else(|| Some(PastDelivery { event, report: describe(id)? }));
     }
 }

@@ -293,7 +293,9 @@ fn the_help_finds_keys_by_word_and_runs_only_active_ones() {
     let beneath = open.view().beneath();
     let all = help("", &beneath);
     let listed = BINDINGS.iter().filter(|row| row.is_listed()).count();
-    assert_eq!(all.len(), listed + KeyGroup::ALL.len() + LEGEND.len() + 1);
+    // The public legend has a fixed length, and lacks the sign of the message that a frame is about.
+    let sign_count = LEGEND.len() + 1;
+    assert_eq!(all.len(), listed + KeyGroup::ALL.len() + sign_count + 1);
     let found = help("CRASH S1", &beneath);
     let [heading, kill] = &found[..] else {
         panic!("one key crashes, not {}", found.len());

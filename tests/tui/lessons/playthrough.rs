@@ -189,22 +189,34 @@ fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, p
         let name = format!("{server} ");
         let own_refusal = format!("{server} refused");
         let row = window.row(&name);
+        let plain_row = plain.row(&name);
+        let has_store = has_strip && plain_row.matches('│').count() > 1;
+        // The note on a check may cover the store of the plain row.
+        let row = match row.rsplit_once('│') {
+            Some((without_store, _)) if has_strip && !has_store && row.matches('│').count() > 1 => {
+                without_store.to_owned()
+            }
+            _ => row,
+        };
         // A note on an election or a check is left out to make room for a tag.
         let cells = |row: &str| {
             // In a wide window, the row has no store.
-            let (row, store) = row.rsplit_once('│').filter(|_| has_strip).unwrap_or((row, ""));
+            let (row, store) = row.rsplit_once('│').filter(|_| has_store).unwrap_or((row, ""));
             let row = row.replace('│', " ");
             let notes = ["←", "┐", "┤", "┘", &own_refusal, "refused", "no to", "matchIndex", " ? "];
             let end = notes.iter().filter_map(|note| row.find(note)).min().unwrap_or(row.len());
             // Only the word `no-op` and the spaces around a command give way to a tag.
             let log = row[..end]
                 .replace("no-op", "")
+                // The marks of a check are drawn only if the page is about appends.
+                .replace('·', "")
+                .replace("▸#", "#")
                 .replace('▏', " ")
                 .replace('!', " !")
                 .replace('✓', "✓ ");
             in_one_line(&format!("{log} {store}"))
         };
-        assert_eq!(cells(&row), cells(&plain.row(&name)), "\n{}", window.shown());
+        assert_eq!(cells(&row), cells(&plain_row), "\n{}", window.shown());
     }
 }
 

@@ -65,7 +65,7 @@ fn the_mark_walks_left_with_each_rejection_in_both_logs() {
         let column = Some(32 + 3 * (index - 1));
         assert_eq!([mark(&mut window, "s1"), mark(&mut window, "s7")], [column; 2]);
         assert_eq!(window.row("s7").contains(" no"), index > 3, "{}", window.shown());
-        window.line("deliver s7->s1 append-reply");
+        window.line("deliver s7->s1 append-reply").keys("Esc");
     }
     window.line("settle").misses("»").misses("prevLogIndex");
     // The notes on the deletions cover the stores until the next action.
@@ -103,7 +103,10 @@ fn the_check_is_readable_in_a_small_window_in_ascii_and_in_the_presenter() {
     window.keys("7").sees("✗ s4 deleted old #11, s5 #11-12, s6 #6-7");
     assert!(window.row("s7").contains("!2«") && window.row("s7").contains(" no"));
     assert!(window.row("s3").contains("has no #5"));
-    window.line("deliver s6->s1 append-reply").sees("prevLogIndex 5, prevLogTerm 4; s7's is 2");
+    window
+        .line("deliver s6->s1 append-reply")
+        .keys("Esc")
+        .sees("prevLogIndex 5, prevLogTerm 4; s7's is 2");
     let mut window = window.sized(80, 24);
     window
         .keys("V")
@@ -188,7 +191,9 @@ fn a_long_log_scrolls_to_the_check() {
     let mut window = TestWindow::playing(&play).without_colors();
     window.line("elect s1; deliver s1->* vote all; deliver *->s1 vote-reply all");
     window.line("deliver s1->s3 append; deliver s3->s1 append-reply").keys("3");
-    window.sees("prevLogIndex 5,");
+    window.sees("prevLogIndex 35,");
+    assert!(window.row("s1").contains("»3«") && window.row("s3").contains("»2«"));
+    window.keys("Esc").sees("prevLogIndex 5,");
     assert!(window.row("s1").contains("»1«") && window.row("s3").contains("»1«"));
 }
 

@@ -8,14 +8,8 @@ use ratatui::layout::{Margin, Rect};
 
 const ARROWS: &str = "→↘↓↙←↖↑↗";
 
-/// The statements that drop what s1 has sent to all servers but one.
-fn drop_others(servers: u64, receiver: u64) -> String {
-    let others = (2..=servers).filter(|other| *other != receiver);
-    others.map(|other| format!("drop s1->s{other} all")).collect::<Vec<_>>().join("; ")
-}
-
 #[test]
-fn messages_of_one_kind_share_a_label_while_they_are_close_together() {
+fn messages_of_one_kind_on_a_link_share_a_label() {
     for (width, height) in SIZES {
         let labels = |line: &str| {
             let line = format!("elect s1; settle; {line}");
@@ -34,26 +28,19 @@ fn messages_of_one_kind_share_a_label_while_they_are_close_together() {
         let picture = labels("submit x=2; dup s1->s2 append");
         assert!(picture.contains("2× #2") && !picture.contains("×2"), "{picture}");
         let picture = labels("set delay 10; submit fig=1; tick 5; submit yam=2");
-        assert!(
-            picture.contains("#2") && picture.contains("#3") && !picture.contains("#2-3"),
-            "{picture}"
-        );
+        assert_eq!(picture.matches("#2-3").count(), 2, "{picture}");
     }
 }
 
 #[test]
-fn a_refusal_and_a_request_on_one_link_have_their_own_labels() {
+fn a_label_shows_the_message_that_arrives_first_and_counts_the_others_on_its_link() {
     for (width, height) in SIZES {
-        let line = "elect s1 s3; deliver s1->s3; drop s1->s2; drop s3->s2";
-        let lines = network_lines(&mut after(3, line).sized(width, height));
-        // Trails are made of braille dots.
-        let words =
-            lines.iter().flat_map(|line| line.split(|sign| matches!(sign, ' ' | '⠁'..='⣿')));
-        let labels = words.filter(|word| word.contains(|sign| ARROWS.contains(sign)));
-        let mut texts: Vec<_> =
-            labels.map(|it| it.trim_matches(|sign| ARROWS.contains(sign))).collect();
-        texts.sort_unstable();
-        assert_eq!(texts, ["no", "vote?"], "{lines:#?}");
+        for (delay, label) in [("", "vote? +1"), ("delay s3->s1 vote 5;", "no +1")] {
+            let line = format!("elect s1 s3; {delay} deliver s1->s3; drop s1->s2; drop s3->s2");
+            let picture = network_lines(&mut after(3, &line).sized(width, height)).concat();
+            assert!(picture.contains(label), "{picture}");
+            assert_eq!(picture.matches(|sign| ARROWS.contains(sign)).count(), 1, "{picture}");
+        }
     }
 }
 
@@ -90,28 +77,6 @@ fn the_heading_always_begins_with_the_name_of_the_pane() {
         ] {
             let mut window = after(7, line).sized(width, height);
             window.sees("─ Network ─").keys("p Ctrl-U 146|2357").sees("─ Network ─");
-        }
-    }
-}
-
-#[test]
-fn messages_on_a_link_are_in_their_order_of_arrival() {
-    for (servers, receiver) in [(3, 2), (4, 3), (5, 3), (5, 4), (7, 5)] {
-        for (writes, first, second) in [
-            ("set delay 2; submit a=1; tick; submit b=2", "#2", "#3"),
-            ("set delay 9; submit a=1; set delay 1; submit b=2", "#3", "#2"),
-        ] {
-            for (width, height) in SIZES {
-                let line =
-                    format!("elect s1; settle; {writes}; {}", drop_others(servers, receiver));
-                let mut window =
-                    pipelined_after(servers, &line).sized(width, height).without_colors();
-                let lines = network_lines(&mut window);
-                // The receiver is below s1.
-                let rows =
-                    [second, first].map(|label| places(&lines, label).first().map(|at| at.1));
-                assert!(rows[0].is_some() && rows[0] < rows[1], "{}", window.shown());
-            }
         }
     }
 }

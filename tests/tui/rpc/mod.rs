@@ -127,7 +127,7 @@ fn why_stays_in_place_while_stepping_and_going_back_shows_the_same() {
 fn the_rpc_stays_until_the_run_moves_in_another_way() {
     for key in ["space", "s", "b", "u", "x"] {
         let mut window = TestWindow::of(5);
-        window.keys("1 t 4 < 1 2 Tab").sees("s1 → s4 RequestVote");
+        window.keys("1 t 4 < 1 2 Tab Tab").sees("s1 → s4 RequestVote");
         window.keys(key).misses("lastLogIndex");
     }
 }

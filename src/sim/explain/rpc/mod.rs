@@ -10,10 +10,10 @@ mod requests;
 mod row;
 
 use super::Explanation;
-use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::ids::NodeId;
 use crate::raft::node::event::{AppendDenial, StepDown};
 use crate::raft::node::{Event, RuleName};
-use crate::raft::transport::{Envelope, Message, MessageKind, MessageNumber};
+use crate::raft::transport::{Envelope, InFlight, Message, MessageKind, MessageNumber};
 use crate::sim::cluster::event::{Cause, Fact};
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 pub(crate) use row::{Importance, RpcRow};
@@ -21,10 +21,9 @@ pub(crate) use row::{Importance, RpcRow};
 /// The description of a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct RpcReport {
-    /// The kind of message that was delivered. `None` for a step between deliveries, such as a timeout.
-    pub(crate) delivered: Option<MessageKind>,
-    /// The sender and the receiver of that message.
-    pub(crate) servers: NodeSet,
+    /// The message that was delivered. `None` for a step between deliveries, such as a timeout.
+    pub(crate) delivered: Option<InFlight>,
+    pub(crate) events: Vec<ClusterEvent>,
     pub(crate) rows: Vec<RpcRow>,
     is_pipelining: bool,
 }
@@ -33,7 +32,7 @@ impl RpcReport {
     /// The part of the paper or dissertation that specifies the delivered RPC. Returns `pipelined` instead of
     /// `Figure 2` if pipelining is on, because the indexes then differ from the figure's.
     pub(crate) fn source(&self) -> Option<&'static str> {
-        self.delivered.map(|kind| match kind {
+        self.delivered.as_ref().map(|flight| match flight.envelope.message.kind() {
             MessageKind::Vote
             | MessageKind::VoteReply
             | MessageKind::Append
@@ -91,11 +90,10 @@ impl<'a> ObservedStep<'a> {
         if let Some(crash) = self.events[1..].iter().find(|event| event.fact.is_crash()) {
             rows.push(self.sentence_row(crash, Importance::Decisive).warning());
         }
-        let servers = delivery.iter().flat_map(|it| [it.envelope.from, it.envelope.to]).collect();
-        let delivered = delivery.map(|delivery| delivery.envelope.message.kind());
+        let delivered = delivery.and_then(|it| self.before.message_in_flight(it.number)).cloned();
         RpcRow::mark_continuations(&mut rows);
         let is_pipelining = self.before.rules().is_pipelining();
-        Some(RpcReport { delivered, servers, rows, is_pipelining })
+        Some(RpcReport { delivered, events: self.events.to_vec(), rows, is_pipelining })
     }
 
     fn delivery(self) -> Option<Delivery<'a>> {

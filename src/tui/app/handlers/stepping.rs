@@ -74,36 +74,53 @@ impl App {
         {
             return;
         }
+        let is_by_hand = |action: &Action| matches!(action, Action::Step(_)) || is_delivery(action);
+        if self.last_action().is_some_and(is_by_hand) && !self.simulation.is_at_text() {
+            let moment = self.simulation.history().here();
+            let selected = self.view().listed_message().map(|flight| flight.number);
+            self.ui.rpcs.resume_stepping(moment, selected, describe_latest_step(&self.simulation));
+        }
+    }
+
+    /// The action that led to this moment.
+    fn last_action(&self) -> Option<&Action> {
         let history = self.simulation.history();
-        let moment = history.here();
-        let Some(record) = history.tree().before(moment) else { return };
-        let Instruction::Act { action, .. } = &**record.asked else { return };
-        let is_by_hand = matches!(
-            action,
-            Action::Step(_) | Action::Message(_, Pick::First | Pick::Last, MessageAction::Deliver)
-        );
-        if is_by_hand && !self.simulation.is_at_text() {
-            self.ui.rpcs.resume_stepping(moment, describe_latest_step(&self.simulation));
+        match &**history.tree().before(history.here())?.asked {
+            Instruction::Act { action, .. } => Some(action),
+            _ => None,
         }
     }
 
     /// Describes the step that was asked for, or ends the stepping if the run has moved in any other way.
     pub(in crate::tui::app) fn refresh_stepping(&mut self) {
         let describe = || describe_latest_step(&self.simulation);
+        let selected = self.view().listed_message().map(|flight| flight.number);
         let is_stepping =
-            self.ui.rpcs.refresh_stepping(&self.simulation, self.ui.is_running, describe);
+            self.ui.rpcs.refresh_stepping(&self.simulation, self.ui.is_running, selected, describe);
         // Wait until the statement ends, or every frame would rebuild the report.
         if !is_stepping && !self.has_work() {
             self.resume_stepping();
         }
     }
 
-    /// Describes the delivery that caused the event whose details are open, if there is one.
-    pub(in crate::tui::app) fn refresh_past_delivery(&mut self) {
-        let history = self.simulation.history();
-        let event = self.message_event_in_details().map(|id| (history.here().branch, id));
-        let describe = |id| describe_step(&self.simulation, &history.step_of(id).ok()?);
-        self.ui.rpcs.refresh_past_delivery(event, describe);
+    /// Replays the earlier steps that the details and the frame's subject refer to.
+    pub(in crate::tui::app) fn refresh_past_steps(&mut self) {
+        let simulation = &self.simulation;
+        let history = simulation.history();
+        let here = history.here();
+        let event = self.message_event_in_details().map(|id| (here.branch, id));
+        let describe = |(_, id)| describe_step(simulation, &history.step_of(id).ok()?);
+        self.ui.rpcs.past_delivery.refresh(event, describe);
+
+        let follows_delivery =
+            self.last_action().is_some_and(is_delivery) && simulation.is_first_text_of_moment();
+        let moment = follows_delivery.then_some(here);
+        self.ui.rpcs.page_delivery.refresh(moment, |_| describe_latest_step(simulation));
+
+        let in_flight = self.view().subject_message().filter(|message| !message.has_arrived);
+        let message = in_flight.map(|message| (here.branch, message.flight.number));
+        let events = |(_, number)| history.events_of_send_step(number).ok();
+        self.ui.rpcs.sending.refresh(message, events);
     }
 
     /// The event whose details are open, if a message caused it.
@@ -114,6 +131,11 @@ impl App {
         let selected = self.view().selected_event()?;
         matches!(selected.cause, Cause::Message(_)).then_some(selected.id)
     }
+}
+
+/// Whether an action delivers a single message.
+fn is_delivery(action: &Action) -> bool {
+    matches!(action, Action::Message(_, Pick::First | Pick::Last, MessageAction::Deliver))
 }
 
 fn describe_latest_step(simulation: &Simulation) -> Option<RpcReport> {

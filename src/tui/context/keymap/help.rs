@@ -1,6 +1,6 @@
 //! Key help: the bindings grouped by heading, searchable, each line with the action that Enter runs.
 
-use super::legend::{LEGEND, LEGEND_TITLE};
+use super::legend::{LEGEND_TITLE, SIGNS};
 use super::{BindingId, KeyBinding, KeyGroup, ResolvedKey, meaning};
 use crate::tui::context::View;
 use crate::tui::state::{Mode, Pane};
@@ -64,7 +64,7 @@ fn push_group(
 /// The legend entries that match a search.
 pub(crate) fn legend_rows(search: &str) -> Vec<HelpRow> {
     let mut rows = Vec::new();
-    for (sign, about) in LEGEND {
+    for (sign, about, _) in SIGNS {
         if has_words(&format!("{sign} {about}"), search) {
             let line = HelpLine::Key {
                 keys: sign.to_owned(),

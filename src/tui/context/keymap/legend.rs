@@ -7,7 +7,7 @@ pub const LEGEND_TITLE: &str = "Signs on the screen";
 /// Every sign with its meaning, and the texts by which it is recognised in a frame without colours. In those texts, `9`
 /// stands for any number.
 #[rustfmt::skip]
-const SIGNS: [(&str, &str, &[&str]); 26] = [
+pub(super) const SIGNS: [(&str, &str, &[&str]); 27] = [
     ("★ ☆", "a leader; a leader that is stale, or reaches no majority", &["★", "☆"]),
     ("◆ ● ✗", "a candidate; a follower; a server that is down", &["◆", "●", "DOWN"]),
     ("○ out", "a server without a vote; `out` if it does not know of its removal", &["○"]),
@@ -21,12 +21,12 @@ const SIGNS: [(&str, &str, &[&str]); 26] = [
     ("· ◂ ≠ =", "in a store: not set; ◂ or ≠: it lags or differs; =: it agrees", &["│◂", "≠", "·\n", "│="]),
     ("+s4 -s3", "in a log: s4 gets a vote; s3 is removed; ○s5 makes s5 a learner", &["+s9", " -s9", "○s9"]),
     ("next ▸7", "nextIndex; if pipelined, it rises on sending; ▸: a repair tries 7", &["▸#9", "next match"]),
-    ("»4«", "highlighted in colour: the term at prevLogIndex, which is compared", &["«"]),
+    ("»4«", "highlighted in colour: a term that an append or a vote request compares", &["«"]),
     ("▮▮▯··", "a candidate has two votes and needs one more", &["▮", "▯"]),
     ("▸s3", "beside a role, or on a card in Network: it voted for s3", &["▸s9 ", "voted s9", "CANDIDATE"]),
     ("• ·", "on a link: a heartbeat (an append without entries); its reply", &["•", "heartbeat"]),
     ("? #7-8", "on a link: a vote request; entries 7 and 8; #6? checks entry 6", &["vote?", "RequestVote", "AppendEntries", "#9↓", "↙#9", "#9↘", "↑#9", "←#9", "#9→", "↖#9", "#9↗"]),
-    ("yes no", "replies (short: y, n or a red arrow); ok7: has #7; ✗: lost; 2×: twice", &["yes", "has #9", "refusal", "rejection", "repl", " lost"]),
+    ("yes no", "replies (y, n or a red arrow); ok7: has #7; ✗: lost; 2× +3: counts", &["yes", "has #9", "refusal", "rejection", "repl", " lost"]),
     ("◇ 3?", "a pre-candidate; on a link: would you vote for me in term 3?", &["PRE", "PreVote"]),
     ("★ ▸ ✗", "in the lanes of Why: the sender; who acts on it; who never got it", &["─▸", "◂─"]),
     ("▪ ▴ //", "in Time: a commit; a restart; compressed idle ticks; ◇: a timeout", &["─ Time ", "━ Time "]),
@@ -34,20 +34,22 @@ const SIGNS: [(&str, &str, &[&str]); 26] = [
     ("off", "a rule of Raft is switched off: ! lists the rules", &["rule off", "rules off"]),
     ("SLOW", "the clock has slowed down for an election, a write or a repair", &["SLOW"]),
     ("#4 m26", "index 4 of a log; the 26th message; r1 is a client's first request", &["#9", " m9", " r9"]),
+    ("━━▶ ·", "in Network: the one message that all panes show; any other message", &["▶", "◀", "▲", "▼"]),
 ];
 
-/// Every sign with its meaning, in help order.
+/// The signs with their meanings, in help order. Its length is part of its type, so signs beyond these are only in the
+/// help.
 pub const LEGEND: [(&str, &str); 26] = {
-    let mut legend = [("", ""); SIGNS.len()];
+    let mut legend = [("", ""); 26];
     let mut row = 0;
-    while row < SIGNS.len() {
+    while row < legend.len() {
         legend[row] = (SIGNS[row].0, SIGNS[row].1);
         row += 1;
     }
     legend
 };
 
-/// The signs of [`LEGEND`] that occur in the text of a frame, which must be drawn in Unicode and without colours.
+/// The signs that occur in the text of a frame, which must be drawn in Unicode and without colours.
 pub(crate) fn signs_in(frame: &str) -> Vec<&'static str> {
     let mut text = String::with_capacity(frame.len());
     for character in frame.chars() {

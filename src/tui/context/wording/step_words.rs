@@ -173,7 +173,7 @@ impl<'a> StepWords<'a> {
                 let follower = event.node?;
                 let next_try = self
                     .view
-                    .log_checks()
+                    .repair_checks()
                     .and_then(|checks| checks.describe_next_attempt(self.view, follower, prev))
                     .or_else(|| describe_back_off(self.view, from, follower, prev.index))?;
                 Some(cited(next_try))

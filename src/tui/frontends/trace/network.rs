@@ -38,7 +38,7 @@ pub(super) fn draw(window: &TraceWindow, area: Rect, buffer: &mut Buffer) {
         Pen::on(buffer, area, 0, theme).text(" needs a larger window", theme.label());
         return;
     }
-    let traffic = Traffic::place(&ring, messages_in_flight(window), theme);
+    let traffic = Traffic::place(&ring, messages_in_flight(window), None, theme);
     let mut dots = Dots::new(area);
     traffic.add_trails(theme, &mut dots);
     dots.draw(|stroke| stroke, theme, buffer);

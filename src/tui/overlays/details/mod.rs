@@ -314,7 +314,7 @@ pub fn event(view: &View<'_>) -> Option<Sheet> {
         sheet.group(&format!("what it violated ({})", invariant.source));
         sheet.text(violation.sentence()).text(invariant.sentence);
     }
-    if let Some(report) = view.ui.rpcs.past_delivery()
+    if let Some(report) = view.ui.rpcs.past_delivery.get()
         && let Some(source) = report.source()
         && !view.hides_majority()
     {

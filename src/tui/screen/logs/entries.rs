@@ -1,4 +1,4 @@
-//! The parts of the Logs pane: the indexes, a server's entries and snapshot, and the mark of the consistency check.
+//! The parts of the Logs pane: the indexes, a server's entries and snapshot, and the mark of a compared entry.
 
 use super::entry_cell::{CellShape, EntryCell};
 use super::entry_text::cell_text;
@@ -33,7 +33,7 @@ pub(super) fn draw_indexes(
     let rank = |column: &Column| {
         let reasons = [
             view.chosen_index() == Some(column.index),
-            view.log_checks().is_some_and(|checks| checks.described_index() == column.index),
+            view.comparison().is_some_and(|comparison| comparison.index == column.index),
             digits(column.index.0) < column.width,
             grid.column(column.index.prev()).is_none(),
             column.index.0.is_multiple_of(INDEX_LABEL_INTERVAL),
@@ -70,7 +70,7 @@ pub(super) fn index_style(view: &View<'_>, index: Index) -> Style {
     }
 }
 
-/// Draws a server's snapshot, and the mark of its consistency check, over its row of entries.
+/// Draws a server's snapshot, and the mark of its compared entry, over its row of entries.
 pub(super) fn draw_snapshot_and_check(
     view: &View<'_>,
     node: NodeView<'_>,
@@ -81,7 +81,7 @@ pub(super) fn draw_snapshot_and_check(
 ) {
     let theme = view.theme;
     let base = node.log().base().index;
-    let marked = view.log_checks().and_then(|checks| grid.column(checks.marked_index(node.id())?));
+    let marked = view.comparison().and_then(|it| grid.column(it.marked_index(node.id())?));
     if let Some(last) = grid.columns.iter().rfind(|column| column.index <= base) {
         let x = grid.columns[0].x;
         let mut snapshot = SnapshotBox::of(node, last.right() - x, theme);
@@ -148,7 +148,7 @@ fn is_conflict(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>) -> bool {
     view.playing_as.is_none() && view.facts.conflicts_up_to(node, entry)
 }
 
-/// Highlights the term that the consistency check compares, or shows that there is none. Without colours, it is `»4«`.
+/// Highlights the term that a message compares, or shows that there is none. Without colours, it is `»4«`.
 fn draw_compared_term(
     view: &View<'_>,
     node: NodeView<'_>,

@@ -60,7 +60,7 @@ pub(super) fn draw_titles(
     let mut heading = caption_after("Logs", logs).unwrap_or_default();
     let used_width = columns("Logs") + TITLE_PADDING + cells(heading.says.width());
     let width = logs.width.saturating_sub(used_width);
-    if heading.says.width() == 0 || view.log_checks().is_none() {
+    if heading.says.width() == 0 || view.comparison().is_none() {
         heading.counts = legend(view, table, width);
     }
     // The hint for the zoom moves to the Servers title if the Logs title is full.
@@ -133,9 +133,9 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
     if view.ui.on_entry && !view.hides_answers {
         return padded(words::selected_entry_text(view, width), theme.loud());
     }
-    let checks = view.log_checks();
+    let checks = view.comparison();
     let checked_log_has_deletion = checks.is_some_and(|checks| {
-        view.deletions().any(|deletion| checks.has_follower(deletion.server))
+        view.deletions().any(|deletion| checks.marked_index(deletion.server).is_some())
     });
     // The logs-only view has no other pane for explanations. Describe the deletion, or the successful check would seem
     // to have caused it.
@@ -147,8 +147,8 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         }
     }
     // If the check is about a different follower, a deletion takes the caption only if its row has no note at all.
-    let is_check_elsewhere = checks
-        .is_some_and(|checks| view.deletions().all(|it| it.server != checks.described_follower()));
+    let is_check_elsewhere =
+        checks.is_some_and(|checks| view.deletions().all(|it| it.server != checks.receiver));
     let needs_label = if is_check_elsewhere {
         checked_log_has_deletion && table.notes.has_deletion_without_note()
     } else {
@@ -156,7 +156,7 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
     };
     if needs_label {
         let mut line = padded(deleted::caption(view, width), theme.lost().bold())?;
-        if let Some(check) = checks.map(|checks| format!(" {} ", checks.caption(theme, width)))
+        if let Some(check) = checks.map(|checks| format!(" {} ", checks.caption(width)))
             && columns(&check) + cells(line.width()) <= width
         {
             line.spans.insert(0, Span::styled(check, theme.loud()));
@@ -164,7 +164,7 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         return Some(line);
     }
     match checks {
-        Some(checks) => padded(checks.caption(theme, width), theme.loud()),
+        Some(checks) => padded(checks.caption(width), theme.loud()),
         None => padded(hidden_command_caption(view, table, width)?, theme.loud()),
     }
 }

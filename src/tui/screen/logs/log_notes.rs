@@ -67,7 +67,7 @@ struct PlacedNote {
 
 /// The last index that is drawn in a server's row. The mark of a check can lie beyond the end of the log.
 fn last_drawn(view: &View<'_>, node: NodeView<'_>) -> Index {
-    let marked = view.log_checks().and_then(|checks| checks.marked_index(node.id()));
+    let marked = view.comparison().and_then(|comparison| comparison.marked_index(node.id()));
     node.log().last_index().max(marked.unwrap_or_default())
 }
 
@@ -171,21 +171,25 @@ impl LogNotes {
         for pointer in tagged_pointers(view).filter(|pointer| pointer.servers.len() == 1) {
             wanted.extend(pointer.servers.iter().map(|server| Note::tag(view, pointer, server)));
         }
-        if let Some(checks) = view.log_checks() {
-            for verdict in checks.verdicts(theme, style.servers == ServerColumns::Variables) {
+        if let Some(comparison) = view.comparison() {
+            for verdict in comparison.verdicts(style.servers == ServerColumns::Variables) {
                 let server = verdict.follower;
-                let entry = checks.marked_index(server);
+                let entry = comparison.marked_index(server);
                 wanted.push(Note {
                     server,
                     kind: NoteKind::Verdict,
-                    wordings: verdict.wordings,
+                    wordings: verdict.wordings.clone(),
                     style: verdict.style,
                     entry,
                 });
             }
         }
         if !view.hides_answers && style.kind != TableKind::LogsOnly {
+            let subject = view.subject_message();
             for (server, wordings) in log_behind_notes(view.simulation) {
+                if subject.is_some_and(|message| !message.involves(server)) {
+                    continue;
+                }
                 wanted.push(Note {
                     server,
                     kind: NoteKind::Refusal,

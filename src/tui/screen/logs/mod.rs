@@ -154,7 +154,7 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
 fn caption_replaces_client_line(view: &View<'_>, width: u16) -> bool {
     let is_entry_selected = view.ui.on_entry && view.playing_as.is_none();
     let can_be_hidden = |record: &&RequestRecord| {
-        view.log_checks().is_some()
+        view.repair_checks().is_some()
             && matches!(record.outcome, Some((Outcome::Ok | Outcome::Unknown(_), _)))
     };
     is_entry_selected

@@ -15,7 +15,6 @@ use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::conflict::first_difference;
 use crate::tui::context::View;
-use crate::tui::context::log_check::LogChecks;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::{cells, columns};
 use crate::tui::toolkit::scroll::Extent;
@@ -140,8 +139,8 @@ pub(super) fn grid(view: &View<'_>, mut outline: Outline, style: &TableStyle, no
     let has_write = &|index| entries_at(index).iter().any(|entry| entry.payload != Payload::Noop);
     let widths = Widths { pane, compact: style.shape.compact_width(), command, has_write, notes };
     let grid = outline.grid(&widths);
-    // Long logs scroll to a consistency check only if it would be hidden.
-    match view.log_checks().map(LogChecks::described_index) {
+    // Long logs scroll to a compared entry only if it would be hidden.
+    match view.comparison().map(|comparison| comparison.index) {
         Some(index) if index > Index::ZERO && grid.column(index).is_none() => {
             outline.marked.push(index);
             outline.grid(&widths)

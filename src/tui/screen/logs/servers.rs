@@ -122,10 +122,12 @@ fn draw_progress(view: &View<'_>, follower: NodeView<'_>, pen: &mut Pen<'_>) {
     let theme = view.theme;
     let Some(leader) = shown_leader(view).filter(|it| it.id() != follower.id()) else { return };
     let Some(progress) = leader.progress(follower.id()) else { return };
-    let checks = view.log_checks().filter(|checks| checks.leader == leader.id());
+    let checks = view.repair_checks().filter(|checks| checks.leader == leader.id());
     let width = columns("next");
     let index = progress.next_index;
-    if digits(index.0) < width && checks.is_some_and(|checks| checks.tries(follower.id(), index)) {
+    if digits(index.0) < width
+        && checks.is_some_and(|checks| checks.tries(view, follower.id(), index))
+    {
         pen.right(&format!("{}{index}", theme.signs.next), width, theme.loud().bold());
     } else {
         pen.number(index.0, width, theme.text());

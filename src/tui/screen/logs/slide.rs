@@ -58,7 +58,7 @@ fn of_servers(view: &View<'_>) -> Slide {
     let mut sentences = view.deletion_sentences();
     // After a deletion, the successful check would seem to have caused it.
     if sentences.is_empty() {
-        sentences.extend(view.log_checks().map(|checks| checks.caption(view.theme, u16::MAX)));
+        sentences.extend(view.comparison().map(|comparison| comparison.caption(u16::MAX)));
     }
     if skipped > compacted {
         sentences.insert(0, format!("The entries up to #{skipped} are not shown."));
@@ -124,8 +124,8 @@ fn note(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
     }
     let has_match_column = false;
     let verdict = view
-        .log_checks()?
-        .verdicts(view.theme, has_match_column)
+        .comparison()?
+        .verdicts(has_match_column)
         .find(|verdict| verdict.follower == node.id())?;
-    verdict.wordings.into_iter().next()
+    verdict.wordings.first().cloned()
 }

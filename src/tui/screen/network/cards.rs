@@ -103,6 +103,37 @@ pub(super) fn draw(view: &View<'_>, ring: &Ring, buffer: &mut Buffer) {
     }
 }
 
+/// The areas that the cards cover, in server order. The selected card's area includes its mark.
+pub(super) fn covered_areas(view: &View<'_>, ring: &Ring) -> Vec<Rect> {
+    let mut areas = ring.cards.clone();
+    let selected = &mut areas[view.selected().id().slot()];
+    let (mark, card) = mark_and_card(*selected, ring.area, view.theme);
+    *selected = mark.union(card);
+    areas
+}
+
+/// Places the mark of the selection in the card's first column, or before it if that column has text. Returns the areas
+/// of both.
+fn mark_and_card(mut card: Rect, pane: Rect, theme: &Theme) -> (Rect, Rect) {
+    let mut mark = Rect { width: 1, height: 1, ..card };
+    if left_margin(card, theme) == 0 {
+        // The smallest cards may touch, but end in a blank column.
+        if card.width == SIZE_MIN.width {
+            card.x += 1;
+            card.width -= 1;
+        } else if card.x == pane.x {
+            card.x += 1;
+        } else {
+            mark.x -= 1;
+        }
+    }
+    (mark, card)
+}
+
+fn left_margin(card: Rect, theme: &Theme) -> u16 {
+    u16::from(card.height > 1 || theme.needs_brackets())
+}
+
 struct Card<'v, 'a> {
     view: &'v View<'a>,
     node: NodeView<'a>,
@@ -138,20 +169,10 @@ impl<'v, 'a> Card<'v, 'a> {
         Self { view, node, area, theme, status, title_style, body_style, votes, mixes_terms }
     }
 
-    /// Draws the card with the mark of the selection in its first column, or before it if that column has text.
+    /// Draws the card with the mark of the selection.
     fn draw_selected(mut self, pane: Rect, buffer: &mut Buffer) {
-        let mut mark = Rect { width: 1, height: 1, ..self.area };
-        if self.left_margin() == 0 {
-            // The smallest cards may touch, but end in a blank column.
-            if self.area.width == SIZE_MIN.width {
-                self.area.x += 1;
-                self.area.width -= 1;
-            } else if self.area.x == pane.x {
-                self.area.x += 1;
-            } else {
-                mark.x -= 1;
-            }
-        }
+        let mark;
+        (mark, self.area) = mark_and_card(self.area, pane, &self.theme);
         self.draw(buffer);
         let theme = self.view.theme;
         wipe(mark, buffer);
@@ -194,13 +215,9 @@ impl<'v, 'a> Card<'v, 'a> {
     /// first and the last column.
     fn pen<'b>(&self, row: u16, buffer: &'b mut Buffer) -> Pen<'b> {
         let has_brackets = self.theme.needs_brackets();
-        let left = self.left_margin();
+        let left = left_margin(self.area, &self.theme);
         let width = self.area.width.saturating_sub(left + u16::from(has_brackets));
         Pen::on(buffer, Rect { x: self.area.x + left, width, ..self.area }, row, &self.theme)
-    }
-
-    fn left_margin(&self) -> u16 {
-        u16::from(self.area.height > 1 || self.theme.needs_brackets())
     }
 
     /// The blank columns after a text that is aligned to the right.

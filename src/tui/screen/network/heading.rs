@@ -91,9 +91,13 @@ pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
         let says = Line::styled(words::first_that_fits(wordings, free_width), theme.loud());
         return Heading { says, ..Heading::default() };
     }
-    let counts = count_by_kind(view);
-    let is_routine = counts.keys().all(|kind| *kind >= Kind::Heartbeat);
     let total = view.cluster.flight_count();
+    let (wordings, is_routine) = if let Some(subject) = view.subject_message() {
+        (others_wordings(total - usize::from(!subject.has_arrived)), false)
+    } else {
+        let counts = count_by_kind(view);
+        (counter_wordings(&counts, total), counts.keys().all(|kind| *kind >= Kind::Heartbeat))
+    };
     let counter_width = free_width.saturating_sub(COUNTER_PADDING);
     let cuts = describe_cuts(view, width).map(|text| format!(" {text} "));
     // Show the cuts whole or not at all: a truncated list would name the wrong groups. The ring shows them too, so a
@@ -103,10 +107,7 @@ pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
         columns(text) + if is_routine { 0 } else { shortest_counter } <= free_width
     });
     let cuts_width = cuts.as_deref().map_or(0, |text| columns(text) + 1);
-    let counter = words::first_that_fits(
-        counter_wordings(&counts, total),
-        counter_width.saturating_sub(cuts_width),
-    );
+    let counter = words::first_that_fits(wordings, counter_width.saturating_sub(cuts_width));
     Heading {
         says: Line::styled(cuts.unwrap_or_default(), theme.lost().bold()),
         counts: Line::styled(counter, if is_routine { theme.label() } else { theme.loud() }),
@@ -144,6 +145,19 @@ fn counter_wordings(counts: &BTreeMap<Kind, u64>, total: usize) -> Vec<String> {
     }
     wordings.extend([format!("{total} in flight"), format!("{total} flying")]);
     wordings
+}
+
+/// The ways to count the messages in flight besides the frame's subject, longest first.
+fn others_wordings(count: usize) -> Vec<String> {
+    if count == 0 {
+        return ["nothing else in flight", "no others", "+0"].map(str::to_owned).into();
+    }
+    vec![
+        format!("and {count} more in flight"),
+        format!("+{count} in flight"),
+        format!("+{count} more"),
+        format!("+{count}"),
+    ]
 }
 
 /// The cuts as they can be typed, `12│345` or `cut s1->s4`, or their number if they do not fit.

@@ -19,6 +19,10 @@ pub(crate) struct MessageSign {
     is_held: bool,
     /// How many equal messages it stands for.
     copies: usize,
+    /// How many further messages on its link it only counts.
+    others: usize,
+    /// How many messages it stands for in all. One range of entries may cover several.
+    total: usize,
 }
 
 #[derive(Clone, PartialEq, Eq)]
@@ -47,6 +51,8 @@ pub(crate) enum SignLook {
     MovingDot,
     /// A red cross, at the head of a red trail.
     Lost,
+    /// A faint mark without arrow or trail, for a message that the frame is not about.
+    Faint,
 }
 
 /// Whether a message is a heartbeat, or the acceptance of one, that is not part of anything notable such as a log
@@ -132,7 +138,7 @@ impl Content {
 
 impl MessageSign {
     fn with(content: Content, look: SignLook) -> Self {
-        Self { content, look, is_held: false, copies: 1 }
+        Self { content, look, is_held: false, copies: 1, others: 0, total: 1 }
     }
 
     pub(super) fn of(view: &View<'_>, flight: &InFlight) -> Self {
@@ -148,7 +154,8 @@ impl MessageSign {
             view.playing_as.is_some()
                 || view.pointing_text().is_some_and(|it| it.to_lowercase().contains("heartbeat"))
         };
-        if !is_held && is_routine(view, flight) && !is_about_heartbeats() {
+        let is_dot = !is_held && is_routine(view, flight) && view.subject_message().is_none();
+        if is_dot && !is_about_heartbeats() {
             let symbol = if kind == MessageKind::Heartbeat { signs.heartbeat } else { signs.free };
             let look = if view.ui.is_running { SignLook::MovingDot } else { SignLook::Dot };
             return Self::with(Content::symbol(symbol), look);
@@ -181,6 +188,33 @@ impl MessageSign {
         Self::with(Content::symbol(theme.signs.down), SignLook::Lost)
     }
 
+    pub(super) fn faint(symbol: char) -> Self {
+        Self::with(Content::symbol(symbol), SignLook::Faint)
+    }
+
+    /// The same sign without a coloured background.
+    pub(super) fn without_fill(self) -> Self {
+        let look = match self.look {
+            SignLook::Chip(term) => SignLook::Symbol(term),
+            SignLook::Refusal => SignLook::MinorRefusal,
+            look => look,
+        };
+        Self { look, ..self }
+    }
+
+    pub(super) fn is_dot(&self) -> bool {
+        matches!(self.look, SignLook::Dot | SignLook::MovingDot)
+    }
+
+    /// The number of its messages, such as `12×`. `None` for a single one.
+    pub(super) fn count(&self, theme: &Theme) -> Option<String> {
+        (self.total > 1).then(|| format!("{}{}", self.total, times_sign(theme)))
+    }
+
+    pub(super) fn is_single(&self) -> bool {
+        self.total == 1
+    }
+
     pub(super) fn is_append(&self) -> bool {
         matches!(self.content, Content::Entries { .. })
     }
@@ -195,29 +229,29 @@ impl MessageSign {
         matches!(&self.content, Content::Fixed([word, ..]) if word == "yes" || word == "no")
     }
 
-    /// Merges a later message on the same link into this sign, if both are of the same kind. Returns whether it did.
-    pub(super) fn absorb(&mut self, other: &Self) -> bool {
-        if (self.look, self.is_held) != (other.look, other.is_held) {
-            return false;
-        }
-        self.content = match (&self.content, &other.content) {
-            (own, later) if own == later => {
-                self.copies += 1;
-                return true;
-            }
+    /// Adds another message on the same link to this sign. It becomes part of the text if both are of the same kind, and
+    /// is only counted otherwise.
+    pub(super) fn absorb(&mut self, other: &Self) {
+        let is_same_look = (self.look, self.is_held) == (other.look, other.is_held);
+        match (&self.content, &other.content) {
+            (own, later) if is_same_look && own == later => self.copies += 1,
             (
                 &Content::Entries { first, last, .. },
                 &Content::Entries { first: from, last: to, .. },
-            ) if from <= last.next() && first <= to.next() => {
-                Content::Entries { first: first.min(from), last: last.max(to), command: None }
+            ) if is_same_look && from <= last.next() && first <= to.next() => {
+                self.content =
+                    Content::Entries { first: first.min(from), last: last.max(to), command: None };
+                self.copies = 1;
             }
-            (&Content::Stored { first, last }, &Content::Stored { last: index, .. }) => {
-                Content::Stored { first: first.min(index), last: last.max(index) }
+            (&Content::Stored { first, last }, &Content::Stored { last: index, .. })
+                if is_same_look =>
+            {
+                self.content = Content::Stored { first: first.min(index), last: last.max(index) };
+                self.copies = 1;
             }
-            _ => return false,
-        };
-        self.copies = 1;
-        true
+            _ => self.others += 1,
+        }
+        self.total += 1;
     }
 
     /// Returns the label's text in three lengths: full, short, and a single character.
@@ -226,7 +260,8 @@ impl MessageSign {
             Content::Entries { first, last, command } => {
                 let range = words::entries(*first, *last);
                 let word = command.as_ref().map(|command| format!("{range} {command}"));
-                let word = word.filter(|word| columns(word) <= ENTRY_WIDTH_MAX);
+                // After a command, a count would look like a part of its value.
+                let word = word.filter(|word| columns(word) <= ENTRY_WIDTH_MAX && self.others == 0);
                 [word.unwrap_or_else(|| range.clone()), range, "#".to_owned()]
             }
             Content::Stored { first, last } => [
@@ -240,10 +275,10 @@ impl MessageSign {
             if self.is_held {
                 wording.insert(0, theme.signs.held);
             }
-            if self.copies > 1 {
-                // After a command, the count would look like a part of its value.
-                let times = if theme.is_ascii() { '*' } else { '×' };
-                *wording = format!("{}{times}{gap}{wording}", self.copies);
+            if self.others > 0 {
+                *wording = format!("{wording}{gap}+{}", self.others + self.copies - 1);
+            } else if self.copies > 1 {
+                *wording = format!("{}{}{gap}{wording}", self.copies, times_sign(theme));
             }
         }
         if self.is_held {
@@ -251,4 +286,8 @@ impl MessageSign {
         }
         wordings
     }
+}
+
+fn times_sign(theme: &Theme) -> char {
+    if theme.is_ascii() { '*' } else { '×' }
 }

@@ -2,7 +2,8 @@
 //! link is not drawn, so every line is a message or a fault.
 //!
 //! [`crate::tui::toolkit::ring`] computes the positions, for both drawing and clicks. A server is one of the [`cards`]. A
-//! message is one of the [`message_signs`], and [`traffic`] draws them all. [`messages`] is the list below the ring.
+//! message is one of the [`message_signs`], and [`traffic`] draws them all. If the frame is about one message, that one
+//! is a [`subject_line`], and the others fade. [`messages`] is the list below the ring.
 
 mod card_text;
 mod cards;
@@ -11,13 +12,16 @@ pub(crate) mod inbox;
 pub(crate) mod message_signs;
 pub(super) mod messages;
 pub(crate) mod regions;
+mod subject_line;
 pub(crate) mod traffic;
 
 use crate::raft::ids::NodeId;
-use crate::raft::transport::{MessageKind, MessageNumber};
+use crate::raft::transport::{InFlight, MessageKind, MessageNumber};
+use crate::session::feed::LostMessage;
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::why::WhyQuestion;
+use crate::tui::context::subject::SubjectMessage;
 use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View};
 use crate::tui::overlays::details;
 use crate::tui::state::{Pane, Subject};
@@ -29,6 +33,8 @@ use message_signs::MessageSign;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect, Size};
 use regions::{Regions, current_groups};
+use std::collections::BTreeSet;
+use subject_line::SubjectLine;
 use traffic::{Stroke, Traffic};
 
 pub(crate) const PANE: PaneRow = PaneRow {
@@ -49,6 +55,9 @@ pub(crate) const PANE: PaneRow = PaneRow {
 
 /// In a smaller area, no ring is drawn.
 const RING_AREA_MIN: Size = Size::new(12, 4);
+/// Beside the frame's subject, the ring has at most one faint mark for this many cells, and at most this many marks.
+const CELLS_PER_FAINT_MARK: u32 = 32;
+const FAINT_MARKS_MAX: u32 = 20;
 /// The most lost messages that each get their own cross.
 const CROSSES_MAX: usize = 6;
 /// The fraction of a cut link that is drawn, starting at the blocked sender.
@@ -84,7 +93,7 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
     if let Some(slot) = ring.cards.iter().position(|card| card.contains(position)) {
         return Some(Target::Server(NodeId::at_slot(slot)));
     }
-    let (traffic, numbers) = place_messages(view, &ring);
+    let (traffic, numbers) = place_messages(view, &ring, SubjectLine::of(view, &ring).as_ref());
     let clicked = numbers[traffic.message_at(position)?];
     // The list has the messages in flight, then the lost ones.
     let in_flight = view.cluster.flights_by_arrival(0).map(|flight| flight.number);
@@ -103,7 +112,8 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let area = areas.ring;
     let regions = Regions::of(view);
     let mut ring = cards::arrange(view, &regions, area);
-    let (traffic, _) = place_messages(view, &ring);
+    let line = SubjectLine::of(view, &ring);
+    let (traffic, _) = place_messages(view, &ring, line.as_ref());
     // A previewed partition blocks nothing yet, so its walls are built after the messages are placed.
     if regions.is_preview && view.reseating.is_none() {
         ring.build_walls(&regions.groups);
@@ -119,49 +129,109 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         }
     }
     traffic.draw_labels(view.theme, buffer);
+    if let Some(line) = line {
+        line.draw(view.theme, buffer);
+    }
     cards::draw(view, &ring, buffer);
 }
 
+/// A message to be placed on the ring.
+type Placement = (MessageNumber, (FlightPath, MessageSign));
+
 /// Places the messages in flight, then those that the last action lost. Also returns their numbers, in that order.
-fn place_messages(view: &View<'_>, ring: &Ring) -> (Traffic, Vec<MessageNumber>) {
-    let mut flights: Vec<_> = if view.playing_as.is_some() {
-        view.seen_flights().collect()
-    } else {
-        view.cluster.flights_by_arrival(0).collect()
+fn place_messages(
+    view: &View<'_>,
+    ring: &Ring,
+    line: Option<&SubjectLine>,
+) -> (Traffic, Vec<MessageNumber>) {
+    let placements = match view.subject_message() {
+        Some(subject) => beside_subject(view, ring, subject, line.is_some()),
+        None => all_messages(view),
     };
+    let (numbers, messages) = placements.into_iter().unzip();
+    (Traffic::place(ring, messages, line.map(|line| &line.route), view.theme), numbers)
+}
+
+fn flight_path(view: &View<'_>, flight: &InFlight) -> FlightPath {
+    let elapsed = if flight.is_deliverable() { view.clock.elapsed } else { None };
+    let mut path = FlightPath::of(flight, view.cluster.now(), elapsed);
+    if let Some((glide, now)) = view.glide {
+        path.progress = glide.progress(now, flight.number, path.progress);
+    }
+    path
+}
+
+fn all_messages(view: &View<'_>) -> Vec<Placement> {
+    let placement = |it: &InFlight| (it.number, (flight_path(view, it), MessageSign::of(view, it)));
+    if view.playing_as.is_some() {
+        return view.seen_flights().map(placement).collect();
+    }
+    let mut placements: Vec<_> = view.cluster.flights_by_arrival(0).map(placement).collect();
     // A play may deliver messages ahead of their turn.
     if let Some((glide, _)) = view.glide {
-        flights.sort_by_cached_key(|flight| !glide.delivers(flight.number));
+        placements.sort_by_cached_key(|(number, _)| !glide.delivers(*number));
     }
-    let selected = view.focused_message().map(|flight| flight.number);
-    let mut numbers = Vec::new();
-    let mut messages = Vec::new();
-    for flight in flights {
-        let elapsed = if flight.is_deliverable() { view.clock.elapsed } else { None };
-        let mut path = FlightPath::of(flight, view.cluster.now(), elapsed);
-        if let Some((glide, now)) = view.glide {
-            path.progress = glide.progress(now, flight.number, path.progress);
-        }
-        if selected == Some(flight.number) {
-            path.rank = Rank::Selected;
-        }
-        numbers.push(flight.number);
-        messages.push((path, MessageSign::of(view, flight)));
+    placements
+        .extend(shown_losses(view).into_iter().map(|it| cross(it, MessageSign::lost(view.theme))));
+    placements
+}
+
+/// Returns the subject's reply with its word, and a faint mark for some other messages. A subject that has no line gets
+/// an ordinary label.
+fn beside_subject(
+    view: &View<'_>,
+    ring: &Ring,
+    subject: SubjectMessage<'_>,
+    has_line: bool,
+) -> Vec<Placement> {
+    let signs = view.theme.signs;
+    let mut placements = Vec::new();
+    let mut links = BTreeSet::from([(subject.flight.envelope.from, subject.flight.envelope.to)]);
+    let mut add_label = |flight: &InFlight, sign: MessageSign| {
+        let path = FlightPath { rank: Rank::Subject, ..flight_path(view, flight) };
+        links.insert((path.from, path.to));
+        placements.push((flight.number, (path, sign)));
+    };
+    if !has_line {
+        add_label(subject.flight, MessageSign::of(view, subject.flight));
     }
-    if view.playing_as.is_none() {
-        let all_lost = view.simulation.feed().lost();
-        let mut losses: Vec<_> = all_lost.filter(|it| it.kind != MessageKind::Heartbeat).collect();
-        // Many crosses would bury the walls, so each sender then gets only one.
-        if losses.len() > CROSSES_MAX {
-            losses.sort_by_key(|lost| lost.from);
-            losses.dedup_by_key(|lost| lost.from);
-        }
-        for lost in losses {
-            numbers.push(lost.number);
-            messages.push((FlightPath::lost(lost.from, lost.to), MessageSign::lost(view.theme)));
-        }
+    if let Some(reply) = subject.reply().and_then(|number| view.cluster.message_in_flight(number)) {
+        add_label(reply, MessageSign::of(view, reply).without_fill());
     }
-    (Traffic::place(ring, messages, view.theme), numbers)
+    let others = view
+        .cluster
+        .flights_by_arrival(0)
+        .filter(|it| links.insert((it.envelope.from, it.envelope.to)));
+    for flight in
+        others.take((ring.area.area() / CELLS_PER_FAINT_MARK).min(FAINT_MARKS_MAX) as usize)
+    {
+        placements
+            .push((flight.number, (flight_path(view, flight), MessageSign::faint(signs.free))));
+    }
+    placements.extend(shown_losses(view).into_iter().map(|lost| {
+        let is_reply = subject.reply() == Some(lost.number);
+        cross(
+            lost,
+            if is_reply { MessageSign::lost(view.theme) } else { MessageSign::faint(signs.down) },
+        )
+    }));
+    placements
+}
+
+fn cross(lost: &LostMessage, sign: MessageSign) -> Placement {
+    (lost.number, (FlightPath::lost(lost.from, lost.to), sign))
+}
+
+/// The messages that the last action lost, apart from heartbeats.
+fn shown_losses<'a>(view: &View<'a>) -> Vec<&'a LostMessage> {
+    let all_lost = view.simulation.feed().lost();
+    let mut losses: Vec<_> = all_lost.filter(|it| it.kind != MessageKind::Heartbeat).collect();
+    // Many crosses would bury the walls, so each sender then gets only one.
+    if losses.len() > CROSSES_MAX {
+        losses.sort_by_key(|lost| lost.from);
+        losses.dedup_by_key(|lost| lost.from);
+    }
+    losses
 }
 
 /// Adds the cut links and the walls. Returns the points at which links are cut.

@@ -28,7 +28,8 @@ pub(super) fn current_groups(view: &View<'_>) -> Vec<NodeSet> {
     let groups = view.facts.reach.apart();
     // Draw no walls while a message would cross them: `lose` does not affect messages already in flight.
     let is_crossed = || {
-        let mut envelopes = view.cluster.messages_in_flight().map(|flight| &flight.envelope);
+        let subject = view.subject_message().map(|message| message.flight);
+        let mut envelopes = view.cluster.messages_in_flight().chain(subject).map(|it| &it.envelope);
         envelopes.any(|envelope| are_apart(&groups, envelope.from, envelope.to))
     };
     // In role play, the server does not know which links are cut.

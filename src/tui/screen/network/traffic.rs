@@ -1,5 +1,5 @@
-//! The messages on a ring, as labels with arrows and trails. Messages of one kind share a label while they are close
-//! together on their link, and with many messages the labels become shorter and plainer.
+//! The messages on a ring, as labels with arrows and trails. A link has at most one label in each direction, and with
+//! many messages the labels become shorter and plainer.
 
 use super::message_signs::{MessageSign, SignLook};
 use crate::tui::context::words;
@@ -8,6 +8,7 @@ use crate::tui::toolkit::pen::{Pen, columns};
 use crate::tui::toolkit::ring::Ring;
 use crate::tui::toolkit::ring::arrows::Arrow;
 use crate::tui::toolkit::ring::flights::{self, FlightPath, Rank, Trail};
+use crate::tui::toolkit::ring::line::CardLine;
 use crate::tui::toolkit::theme::Theme;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position};
@@ -20,8 +21,11 @@ const CHIPS_MAX: usize = 6;
 const REFUSAL_CHIPS_MAX: usize = 4;
 /// Labels may cover one in this many of the cells between the cards.
 const FREE_CELLS_PER_LABEL_CELL: u32 = 5;
-/// The fraction of a link within which messages share a label.
-const SHARING_DISTANCE: f64 = 0.25;
+/// If even the shortest labels cover more than one in this many of those cells, the last to arrive are left out.
+const FREE_CELLS_PER_CROWDED_CELL: u32 = 2;
+/// Trails are drawn for this many labels, or in a large pane for one label in this many cells. More would be a tangle.
+const TRAILS_MAX: u32 = 12;
+const FREE_CELLS_PER_TRAIL: u32 = 40;
 
 /// The style of a line of dots, and the character that replaces them in ASCII.
 pub(crate) type Stroke = (Style, char);
@@ -30,42 +34,54 @@ pub(crate) struct Traffic {
     labels: Vec<Label>,
     /// The placements of the labels that fit, most important first.
     trails: Vec<Trail>,
+    /// There are too many labels to draw their trails.
+    is_crowded: bool,
 }
 
 struct Label {
     /// The index of the first message that it stands for.
     message: usize,
     sign: MessageSign,
-    is_selected: bool,
+    /// Whether it belongs to the frame's subject, and so is placed first and keeps its word.
+    is_subject: bool,
     /// The wordings that it may use, longest first.
     wordings: Vec<String>,
 }
 
 impl Traffic {
-    /// `messages` must be in order of arrival.
+    /// Places the labels around `line`. `messages` must be in order of arrival.
     pub(crate) fn place(
         ring: &Ring,
         messages: Vec<(FlightPath, MessageSign)>,
+        line: Option<&CardLine>,
         theme: &Theme,
     ) -> Self {
         let (mut paths, mut labels) = share_labels(messages);
         let free_cells = ring.area.area() * 100_u32.saturating_sub(ring.covered_percent()) / 100;
         remove_fills(&mut labels);
         shorten(&mut labels, free_cells / FREE_CELLS_PER_LABEL_CELL, theme);
+        let mut spare_cells = free_cells / FREE_CELLS_PER_CROWDED_CELL;
+        let fitting = labels.iter().take_while(|label| {
+            spare_cells = spare_cells.saturating_sub(label.cells());
+            spare_cells > 0 || label.is_subject
+        });
+        paths.truncate(fitting.count());
+        let trail_count = labels.iter().filter(|label| label.stroke(theme).is_some()).count();
+        let is_crowded = trail_count > TRAILS_MAX.max(free_cells / FREE_CELLS_PER_TRAIL) as usize;
         let arrows = Arrow::all(theme);
         for (path, label) in paths.iter_mut().zip(&labels) {
             path.rank = match label.sign.look {
-                _ if label.is_selected => Rank::Selected,
-                SignLook::Dot | SignLook::MovingDot => Rank::Routine,
+                _ if label.is_subject => Rank::Subject,
+                SignLook::Dot | SignLook::MovingDot | SignLook::Faint => Rank::Routine,
                 SignLook::MinorRefusal | SignLook::Lost => Rank::Minor,
                 SignLook::Chip(_) | SignLook::Symbol(_) | SignLook::Refusal => Rank::Notable,
             };
-            if !matches!(label.sign.look, SignLook::MovingDot | SignLook::Lost) {
+            if label.has_word() || label.sign.look == SignLook::Dot {
                 path.widths = label.texts(arrows[0], theme).map(|text| columns(&text)).collect();
                 path.widths.dedup();
             }
         }
-        Self { trails: flights::place(ring, paths, arrows), labels }
+        Self { trails: flights::place(ring, &paths, line, arrows), labels, is_crowded }
     }
 
     /// The index of the message at a cell. A click may miss a label by one column.
@@ -75,6 +91,9 @@ impl Traffic {
     }
 
     pub(crate) fn add_trails(&self, theme: &Theme, dots: &mut Dots<Stroke>) {
+        if self.is_crowded {
+            return;
+        }
         // Where trails share a cell, the most important one is drawn last and sets the colour.
         for trail in self.trails.iter().rev() {
             if let Some(stroke) = self.labels[trail.path].stroke(theme) {
@@ -96,7 +115,7 @@ impl Traffic {
                 .text(&text, label.style(theme));
             // A filled command would mean that the entry is committed.
             if let (SignLook::Chip(term), Some(command)) = (label.sign.look, label.sign.command())
-                && let Some(start) = text.rfind(command).filter(|_| !label.is_selected)
+                && let Some(start) = text.rfind(command)
             {
                 let is_committed = false;
                 Pen::on(buffer, trail.label, 0, theme)
@@ -108,27 +127,27 @@ impl Traffic {
     }
 }
 
-/// Creates a label for each message. A message that is close behind another of the same kind on its link shares that
-/// label.
+/// Creates a label for each direction of a link that has messages. It shows the next of them to arrive, and counts the
+/// others. Routine heartbeats and their replies are left out if there is anything else. Lost messages have a cross of
+/// their own.
 fn share_labels(messages: Vec<(FlightPath, MessageSign)>) -> (Vec<FlightPath>, Vec<Label>) {
-    let mut paths: Vec<FlightPath> = Vec::new();
-    let mut labels: Vec<Label> = Vec::new();
-    let mut last_on_link = BTreeMap::new();
+    let mut placed: Vec<(FlightPath, Label)> = Vec::new();
+    let mut index_by_link = BTreeMap::new();
     for (message, (path, sign)) in messages.into_iter().enumerate() {
-        let is_selected = path.rank == Rank::Selected;
-        let ahead: Option<usize> = last_on_link.get(&(path.from, path.to)).copied();
-        if let Some(ahead) = ahead
-            && !(is_selected || labels[ahead].is_selected)
-            && (paths[ahead].progress - path.progress).abs() < SHARING_DISTANCE
-            && labels[ahead].sign.absorb(&sign)
-        {
-            continue;
+        let is_cross = path.rank == Rank::Minor;
+        let index = *index_by_link.entry((path.from, path.to, is_cross)).or_insert(placed.len());
+        let is_subject = path.rank == Rank::Subject;
+        let label = Label { message, sign, is_subject, wordings: Vec::new() };
+        match placed.get_mut(index) {
+            None => placed.push((path, label)),
+            Some((_, shown)) if shown.sign.is_dot() == label.sign.is_dot() => {
+                shown.sign.absorb(&label.sign)
+            }
+            Some((_, shown)) if shown.sign.is_dot() => placed[index] = (path, label),
+            Some(_) => {}
         }
-        last_on_link.insert((path.from, path.to), labels.len());
-        paths.push(path);
-        labels.push(Label { message, sign, is_selected, wordings: Vec::new() });
     }
-    (paths, labels)
+    placed.into_iter().unzip()
 }
 
 /// Gives the labels their wordings, and shortens them until they fit into `cells_max` cells. The replies `yes` and
@@ -136,7 +155,8 @@ fn share_labels(messages: Vec<(FlightPath, MessageSign)>) -> (Vec<FlightPath>, V
 fn shorten(labels: &mut [Label], cells_max: u32, theme: &Theme) {
     type Filter = fn(&MessageSign) -> bool;
     for label in labels.iter_mut() {
-        label.wordings = label.sign.wordings(theme).into();
+        let [full, short, letter] = label.sign.wordings(theme);
+        label.wordings = vec![full, short, label.sign.count(theme).unwrap_or(letter)];
     }
     // Each step is `(cell limit, wordings to keep, labels affected)`, and applies only if the labels exceed its limit.
     // Appends lose their commands first, because the Logs pane shows those too.
@@ -148,16 +168,16 @@ fn shorten(labels: &mut [Label], cells_max: u32, theme: &Theme) {
         (cells_max, 1, |_| true),
     ];
     for (cells_max, kept_count, applies) in steps {
-        let with_words = labels.iter().filter(|label| label.has_word());
-        // Each label has an arrow and a gap.
-        let cells: u32 = with_words.map(|label| u32::from(columns(&label.wordings[0])) + 2).sum();
+        let cells: u32 = labels.iter().map(Label::cells).sum();
         if cells <= cells_max {
             return;
         }
-        for label in labels.iter_mut().filter(|it| applies(&it.sign) && !it.is_selected) {
+        for label in labels.iter_mut().filter(|it| applies(&it.sign) && !it.is_subject) {
             label.wordings.drain(..label.wordings.len().saturating_sub(kept_count));
             // A red arrow needs no letter.
-            if kept_count == 1 && label.sign.look == SignLook::MinorRefusal && theme.has_fills() {
+            let is_single_refusal =
+                label.sign.look == SignLook::MinorRefusal && label.sign.is_single();
+            if kept_count == 1 && is_single_refusal && theme.has_fills() {
                 label.wordings[0].clear();
             }
         }
@@ -183,7 +203,16 @@ fn remove_fills(labels: &mut [Label]) {
 
 impl Label {
     fn has_word(&self) -> bool {
-        !matches!(self.sign.look, SignLook::Dot | SignLook::MovingDot | SignLook::Lost)
+        match self.sign.look {
+            SignLook::Dot | SignLook::MovingDot => !self.sign.is_single(),
+            SignLook::Lost | SignLook::Faint => false,
+            _ => true,
+        }
+    }
+
+    /// The cells that its longest wording needs, with an arrow and a gap. A mere mark needs none.
+    fn cells(&self) -> u32 {
+        if self.has_word() { u32::from(columns(&self.wordings[0])) + 2 } else { 0 }
     }
 
     /// Its wordings, each with the arrow.
@@ -203,7 +232,6 @@ impl Label {
 
     fn style(&self, theme: &Theme) -> Style {
         match self.sign.look {
-            _ if self.is_selected => theme.ask(),
             SignLook::Chip(term) => theme.solid(term).bold(),
             SignLook::Symbol(term) => theme.line(term).bold(),
             // Without colours, only `yes` is in reverse video.
@@ -211,17 +239,17 @@ impl Label {
             SignLook::Refusal => theme.alarm(),
             SignLook::MinorRefusal | SignLook::Lost => theme.lost().bold(),
             SignLook::Dot | SignLook::MovingDot => theme.text(),
+            SignLook::Faint => theme.faint(),
         }
     }
 
     /// `None` if it has no trail.
     fn stroke(&self, theme: &Theme) -> Option<Stroke> {
         match self.sign.look {
-            _ if self.is_selected => Some((theme.loud().bold(), ':')),
             SignLook::Chip(term) | SignLook::Symbol(term) => Some((theme.line(term), ':')),
             SignLook::Refusal => Some((theme.lost(), ':')),
             SignLook::Lost => Some((theme.lost(), '#')),
-            SignLook::MinorRefusal | SignLook::Dot | SignLook::MovingDot => None,
+            SignLook::MinorRefusal | SignLook::Dot | SignLook::MovingDot | SignLook::Faint => None,
         }
     }
 }

@@ -1,5 +1,5 @@
-//! Picks the row whose reason the Why pane shows: the most important event of the user's last step, which may not be
-//! the newest.
+//! Picks the row whose reason the Why pane shows: the most important event of the frame's subject, or else of the
+//! user's last step. It may not be the newest.
 
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
@@ -9,8 +9,10 @@ use crate::sim::cluster::{Action, ClusterEvent};
 use crate::sim::play::statement::Instruction;
 use crate::tui::context::View;
 use crate::tui::context::step_words::{events_of, is_deletion};
+use crate::tui::context::subject::SubjectMessage;
+use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::refusals::short_reason;
-use crate::tui::feed::rows::leaves_client;
+use crate::tui::feed::rows::{FeedRow, leaves_client};
 use crate::tui::state::Pane;
 
 /// The most rows that are searched. Rows for abandoned client requests do not count.
@@ -86,28 +88,89 @@ impl UserStep {
     }
 }
 
+pub(super) enum MainRow<'a> {
+    /// The index of a row of the view.
+    Listed(usize),
+    /// The events of the frame's subject, which are too routine to have a row. Never empty.
+    Unlisted(Vec<&'a ClusterEvent>),
+}
+
 /// Returns the main row among those from `first_row` on. `None` if there are none, or if the user has focused the pane
 /// or moved its cursor.
-pub(super) fn main_row(view: &View<'_>, first_row: usize) -> Option<usize> {
+pub(super) fn main_row<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<'a>> {
     if !view.ui.follows_newest || view.ui.focused_pane() == Pane::Why {
         return None;
     }
+    let Some(message) = view.subject_message() else {
+        return row_of_last_step(view, first_row).map(MainRow::Listed);
+    };
+    if let Some(index) = row_of_message(view, message, first_row) {
+        return Some(MainRow::Listed(index));
+    }
+    let decisions = message.events.iter().filter(|event| matches!(event.fact, Fact::Node(_)));
+    let mut events: Vec<_> = decisions.filter(|event| is_about(message, event)).collect();
+    if events.is_empty() {
+        events.extend(message.events.iter().find(|event| is_about(message, event)));
+    }
+    // A filter asks for other events.
+    let is_shown = !events.is_empty() && view.ui.filter == FeedFilter::Off;
+    is_shown.then_some(MainRow::Unlisted(events))
+}
+
+/// Whether an event is the receiver's reaction to a message that has arrived, or else led to the message or held it up.
+fn is_about(message: SubjectMessage<'_>, event: &ClusterEvent) -> bool {
+    let envelope = &message.flight.envelope;
+    let actor = if message.has_arrived { envelope.to } else { envelope.from };
+    match event.fact {
+        Fact::Delayed { number, .. } | Fact::Copied { number, .. } | Fact::Sent { number, .. } => {
+            !message.has_arrived && number == message.flight.number
+        }
+        Fact::Lost { number, .. } => number == message.flight.number,
+        _ => event.node == Some(actor) && message.events.iter().any(|it| it.id == event.id),
+    }
+}
+
+fn row_of_message(view: &View<'_>, message: SubjectMessage<'_>, first_row: usize) -> Option<usize> {
+    let feed = view.simulation.feed();
+    let first_id = message.events.first()?.id;
+    let recent =
+        (0..feed.len()).rev().zip(feed.newest_first()).take_while(|(_, it)| it.id >= first_id);
+    let positions: Vec<_> = recent
+        .filter(|(_, event)| is_about(message, event))
+        .map(|(position, _)| position)
+        .collect();
+    let has_event = |row: &FeedRow| {
+        let steps =
+            row.place.iter().chain(&row.others).flat_map(|first| *first..first + row.events);
+        steps.chain([row.newest]).any(|position| positions.contains(&position))
+    };
+    if positions.is_empty() {
+        return None;
+    }
+    let rows = view.rows().iter().enumerate().skip(first_row).filter(|(_, row)| has_event(row));
+    rows.max_by_key(|(_, row)| row_rank(view, row)).map(|(index, _)| index)
+}
+
+fn row_rank(view: &View<'_>, row: &FeedRow) -> Option<Rank> {
+    match row.alarm {
+        Some(_) => Some(Rank::Violation),
+        None => events_of(view, row).into_iter().map(|event| rank(view, event)).max(),
+    }
+}
+
+fn row_of_last_step(view: &View<'_>, first_row: usize) -> Option<usize> {
     let step = UserStep::of(view);
     let mut main = None;
     let mut next = None;
     let mut row_count = 0;
     for (index, row) in view.rows().iter().enumerate().skip(first_row).rev() {
-        let events = events_of(view, row);
-        let first = *events.first()?;
+        let first = *events_of(view, row).first()?;
         row_count += usize::from(!leaves_client(first));
         if row_count > STEP_ROWS_MAX || next.is_some_and(|next| !step.includes(first, next)) {
             break;
         }
         next = Some(first);
-        let rank = match row.alarm {
-            Some(_) => Rank::Violation,
-            None => events.into_iter().map(|event| rank(view, event)).max()?,
-        };
+        let rank = row_rank(view, row)?;
         // Several rounds of messages can pass in one tick. A later commit or deletion then outranks the election win.
         let is_superseded =
             rank == Rank::NewLeader && matches!(main, Some((Rank::Commit | Rank::Deletion, _)));

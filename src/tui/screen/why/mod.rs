@@ -23,6 +23,7 @@ use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
 use crate::tui::toolkit::scroll::{Extent, Motion};
 use crate::tui::toolkit::wrap::{wrap, wrap_hanging};
+use main_row::MainRow;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
@@ -52,7 +53,7 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
     for row in &page.rows {
         row_end += row.height();
         if line < row_end {
-            return Some(Target::Row(row.index));
+            return row.index.map(Target::Row);
         }
     }
     None
@@ -187,8 +188,9 @@ fn first_row(view: &View<'_>) -> usize {
 
 /// A row, wrapped for drawing.
 struct WrappedRow<'a> {
-    /// Its index among the rows of the view.
-    index: usize,
+    /// Its index among the rows of the view. `None` for a [`MainRow::Unlisted`].
+    index: Option<usize>,
+    row: FeedRow,
     /// Its events. Never empty.
     step: Vec<&'a ClusterEvent>,
     /// The lines that say what happened.
@@ -205,9 +207,19 @@ impl<'a> WrappedRow<'a> {
         if step.is_empty() {
             return None;
         }
+        Some(Self { index: Some(index), ..Self::new(view, row.clone(), step, shows_reason, area) })
+    }
+
+    fn new(
+        view: &View<'_>,
+        row: FeedRow,
+        step: Vec<&'a ClusterEvent>,
+        shows_reason: bool,
+        area: Rect,
+    ) -> Self {
         let mark_width = if has_rule_off(&step) { RULE_OFF_WIDTH + 1 } else { 0 };
         let text_width = area.width.saturating_sub(text_column(view, area.width) + mark_width);
-        let step_words = StepWords::of(view, row, &step, text_width);
+        let step_words = StepWords::of(view, &row, &step, text_width);
         let second_line = if shows_reason { step_words.second_line() } else { None };
         // While a quiz answer is pending, hide reasons that say how many votes or copies are needed, unless the user
         // has moved the cursor there.
@@ -224,7 +236,7 @@ impl<'a> WrappedRow<'a> {
         let reason_lines_max = area.height.saturating_sub(cells(lines.len()));
         let mut reason = wrap(&second_line.full_text(), reason_width);
         truncate(view, &mut reason, reason_lines_max, reason_width, &second_line.citation());
-        Some(Self { index, step, lines, reason })
+        Self { index: None, row, step, lines, reason }
     }
 
     fn height(&self) -> usize {
@@ -260,7 +272,8 @@ fn truncate(view: &View<'_>, lines: &mut Vec<String>, lines_max: u16, width: u16
 /// The rows that fit around the cursor.
 struct Page<'a> {
     rows: Vec<WrappedRow<'a>>,
-    cursor: usize,
+    /// The [`WrappedRow::index`] of the row under the cursor.
+    cursor: Option<usize>,
 }
 
 impl<'a> Page<'a> {
@@ -270,11 +283,12 @@ impl<'a> Page<'a> {
         let first = first_row(view);
         let scroll = view.ui.visible_scroll(Pane::Why, extent);
         let main_row = main_row::main_row(view, first);
-        let cursor = main_row.unwrap_or(scroll.cursor);
+        let cursor = match main_row {
+            Some(MainRow::Listed(index)) => Some(index),
+            Some(MainRow::Unlisted(_)) => None,
+            None => Some(scroll.cursor),
+        };
         let mut rows = Vec::new();
-        if cursor < first {
-            return Self { rows, cursor };
-        }
         let mut fitter = RowFitter {
             view,
             area,
@@ -282,21 +296,36 @@ impl<'a> Page<'a> {
             free_lines: usize::from(area.height),
             explains_next_deletion: view.ui.follows_newest,
         };
-        if main_row.is_some() {
-            // A routine event, such as a late vote, would only distract from the main row.
-            let is_notable = |index: &usize| {
-                let step = events_of(view, &view.rows()[*index]);
-                view.ui.filter != FeedFilter::Off || !step.into_iter().all(is_routine)
-            };
-            let later = (cursor + 1..extent.count).rev().filter(is_notable);
-            let order = std::iter::once(cursor).chain(later).chain((first..cursor).rev());
-            rows.extend(order.map_while(|index| fitter.try_fit(index)));
-        } else {
-            let page_end = (scroll.top + extent.page).min(extent.count);
-            rows.extend((cursor..page_end).map_while(|index| fitter.try_fit(index)));
-            let next_index = cursor + rows.len();
-            rows.extend((first..cursor).rev().map_while(|index| fitter.try_fit(index)));
-            rows.extend((next_index..extent.count).map_while(|index| fitter.try_fit(index)));
+        match main_row {
+            Some(MainRow::Listed(cursor)) => {
+                // A routine event, such as a late vote, would only distract from the main row.
+                let is_notable = |index: &usize| {
+                    let step = events_of(view, &view.rows()[*index]);
+                    view.ui.filter != FeedFilter::Off || !step.into_iter().all(is_routine)
+                };
+                let later = (cursor + 1..extent.count).rev().filter(is_notable);
+                let order = std::iter::once(cursor).chain(later).chain((first..cursor).rev());
+                rows.extend(order.map_while(|index| fitter.try_fit(index)));
+            }
+            Some(MainRow::Unlisted(step)) => {
+                let shows_reason = true;
+                let main =
+                    WrappedRow::new(view, FeedRow::of_step(step.len()), step, shows_reason, area);
+                fitter.free_lines = fitter.free_lines.saturating_sub(main.height());
+                rows.extend((first..extent.count).rev().map_while(|index| fitter.try_fit(index)));
+                rows.reverse();
+                rows.insert(rows.partition_point(|row| row.step[0].id < main.step[0].id), main);
+                return Self { rows, cursor };
+            }
+            None if scroll.cursor < first => {}
+            None => {
+                let cursor = scroll.cursor;
+                let page_end = (scroll.top + extent.page).min(extent.count);
+                rows.extend((cursor..page_end).map_while(|index| fitter.try_fit(index)));
+                let next_index = cursor + rows.len();
+                rows.extend((first..cursor).rev().map_while(|index| fitter.try_fit(index)));
+                rows.extend((next_index..extent.count).map_while(|index| fitter.try_fit(index)));
+            }
         }
         rows.sort_by_key(|row| row.index);
         Self { rows, cursor }
@@ -307,7 +336,7 @@ impl<'a> Page<'a> {
 struct RowFitter<'a> {
     view: &'a View<'a>,
     area: Rect,
-    cursor: usize,
+    cursor: Option<usize>,
     free_lines: usize,
     /// Whether the next row with a deletion shows its reason even without the cursor. A deletion is the main step of a
     /// log repair, but the cursor moves on with the leader's next event.
@@ -320,7 +349,7 @@ impl<'a> RowFitter<'a> {
         if self.free_lines == 0 {
             return None;
         }
-        let has_cursor = index == self.cursor;
+        let has_cursor = Some(index) == self.cursor;
         let mut row = WrappedRow::of(self.view, index, has_cursor, self.area)?;
         if self.explains_next_deletion && row.step.iter().any(|event| is_deletion(self.view, event))
         {
@@ -385,7 +414,7 @@ fn draw_line(
     let is_first_line = line_in_row == 0;
     if let Some(lane_width) = lanes::width(view, pane_width) {
         if is_first_line {
-            lanes::draw(view, &view.rows()[row.index], &row.step, lane_width, pen);
+            lanes::draw(view, &row.row, &row.step, lane_width, pen);
         } else {
             lanes::draw_continuation(view, row.step[0], lane_width, pen);
         }
@@ -400,7 +429,7 @@ fn draw_line(
 }
 
 fn text_style(view: &View<'_>, row: &WrappedRow<'_>) -> Style {
-    if view.rows()[row.index].alarm.is_some() {
+    if row.row.alarm.is_some() {
         view.theme.lost().bold()
     } else if row.step.iter().any(|event| is_turning_point(event) || leaves_client(event)) {
         view.theme.loud().bold()

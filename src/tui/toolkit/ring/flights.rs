@@ -1,16 +1,18 @@
 //! Places message labels on the Network pane's ring of server cards. A label must not overlap a card or another label,
-//! must appear on its link in order of arrival, and should have an arrow that points at the receiver.
+//! and should have an arrow that points at the receiver.
 //!
 //! Each label goes to the position with the lowest cost. Moving it one dot sideways costs 1.
 
 use super::arrows::Arrow;
+use super::costs::{CellCosts, WALL};
+use super::line::CardLine;
 use super::{CELL_HEIGHT, CELL_WIDTH, Ring};
 use crate::raft::ids::{NodeId, Tick};
 use crate::raft::transport::InFlight;
-use crate::tui::toolkit::dots::{Bounds, Dots, Point, distance};
+use crate::tui::toolkit::dots::{Bounds, Point, distance};
 use crate::tui::toolkit::walls::Route;
-use ratatui::layout::{Margin, Rect};
-use std::collections::{BTreeMap, BTreeSet};
+use ratatui::layout::{Rect, Size};
+use std::collections::BTreeSet;
 
 /// How far along its link a lost message is drawn.
 const PROGRESS_LOST: f64 = 0.35;
@@ -21,8 +23,6 @@ const PROGRESS_DUE: f64 = 0.9;
 const STILL_MARGIN_TICKS: f64 = 0.5;
 /// The distance between a link and the lane of one direction, in dots.
 const LANE_OFFSET: f64 = 2.5;
-/// How much nearer to the receiver a message is drawn than the next one on its link, in dots.
-const GAP_MIN: f64 = 3.5;
 /// The cosine of the largest angle allowed between an arrow and the direction to the centre of the receiver's card.
 const ALIGNMENT_MIN: f64 = 0.75;
 
@@ -33,12 +33,6 @@ const ACROSS_COST: f64 = 1.0;
 const SHORTENING_COST: f64 = 24.0;
 /// The cost of a trail that passes behind a card, whose server would then seem to be the sender.
 const HIDDEN_TRAIL_COST: f64 = 30.0;
-/// The costs of a cell, by what it touches.
-const NEAR_LABEL_COST: u8 = 6;
-const CARD_CORNER_COST: u8 = 6;
-const ABOVE_OR_BELOW_CARD_COST: u8 = 18;
-const BESIDE_CARD_COST: u8 = 60;
-const TAKEN: u8 = u8::MAX;
 /// How many columns and rows a label may move from its ideal position. In a large pane, it may move by a third of the
 /// pane's size.
 const REACH_MIN: (u16, u16) = (12, 5);
@@ -56,7 +50,8 @@ pub(crate) struct Trail {
 /// A message's priority for placement, highest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Rank {
-    Selected,
+    /// The message that the frame is about, or its reply.
+    Subject,
     Notable,
     /// A lost message, or one of many refusals.
     Minor,
@@ -111,10 +106,6 @@ struct Lane {
     route: Route,
     /// The part of the route on which a label keeps its distance from the cards.
     label_route: Route,
-    /// The index of each placed path, and its distance from the receiver.
-    placed: Vec<(usize, f64)>,
-    /// Set once a message did not fit. The lane's remaining messages are skipped, which bounds the work under load.
-    is_full: bool,
 }
 
 impl Lane {
@@ -133,35 +124,7 @@ impl Lane {
         }
         let margin = (f64::from(width + 2) * CELL_WIDTH / 2.0, 1.5 * CELL_HEIGHT);
         let label_route = ring.trim_to_cards(route, from, to, margin);
-        Self { from, to, route, label_route, placed: Vec::new(), is_full: false }
-    }
-
-    /// Moves the lane's messages apart, so that each leaves room behind it for those that arrive later.
-    fn spread(&self, indexes: &[usize], width: u16, paths: &mut [FlightPath]) {
-        let Route { start, end, .. } = self.label_route;
-        let side_by_side = f64::from(width + 1) * CELL_WIDTH / (end.0 - start.0).abs().max(1.0);
-        // A blank row keeps two labels from looking like one.
-        let stacked = 2.0 * CELL_HEIGHT / (end.1 - start.1).abs().max(1.0);
-        let spacing = side_by_side.min(stacked).min(1.0 / (indexes.len() - 1).max(1) as f64);
-        let mut progress_max = 1.0;
-        for (later_count, index) in (0..indexes.len()).rev().zip(indexes) {
-            let progress = &mut paths[*index].progress;
-            let room_behind = later_count as f64 * spacing;
-            *progress = progress.max(room_behind + *progress / 2.0).min(progress_max);
-            progress_max = *progress - spacing;
-        }
-    }
-
-    /// Returns a point's distance from the receiver along the link's main axis, which is how a viewer judges the order
-    /// of labels.
-    fn distance_left(&self, (x, y): Point) -> f64 {
-        let (along_x, along_y) = self.direction();
-        let (end_x, end_y) = self.route.end;
-        if along_x.abs() > along_y.abs() {
-            (end_x - x) * along_x.signum()
-        } else {
-            (end_y - y) * along_y.signum()
-        }
+        Self { from, to, route, label_route }
     }
 
     /// The vector of length 1 from the sender towards the receiver.
@@ -170,51 +133,36 @@ impl Lane {
         let length = distance(start, end).max(f64::EPSILON);
         ((end.0 - start.0) / length, (end.1 - start.1) / length)
     }
-
-    /// Whether a message at this distance from the receiver is behind all earlier ones, and ahead of all later ones.
-    fn is_in_order(&self, index: usize, remaining: f64) -> bool {
-        self.placed.iter().all(|&(other, other_remaining)| {
-            let lag = remaining - other_remaining;
-            if other < index { lag >= GAP_MIN } else { lag <= -GAP_MIN }
-        })
-    }
 }
 
-/// Places the messages, most important first, so that the others give way. `paths` must be in order of arrival.
-pub(crate) fn place(ring: &Ring, mut paths: Vec<FlightPath>, arrows: &[Arrow]) -> Vec<Trail> {
+/// Places the messages around `line`, most important first, so that the others give way.
+pub(crate) fn place(
+    ring: &Ring,
+    paths: &[FlightPath],
+    line: Option<&CardLine>,
+    arrows: &[Arrow],
+) -> Vec<Trail> {
     if paths.is_empty() {
         return Vec::new();
     }
+    let cards = ring.cards.iter().map(|card| ring.bounds(*card)).collect();
+    let mut grid = CostGrid { ring, arrows, cards, costs: CellCosts::new(ring) };
+    if let Some(line) = line {
+        let cells = line.cells.iter().map(|cell| Rect::from((*cell, Size::new(1, 1))));
+        cells.chain([line.label]).for_each(|cells| grid.costs.reserve_label(cells));
+    }
     let with_trails = paths.iter().filter(|path| path.rank < Rank::Routine);
     let busy_links: BTreeSet<_> = with_trails.map(|path| (path.from, path.to)).collect();
-    let mut indexes_by_link: BTreeMap<_, Vec<usize>> = BTreeMap::new();
-    for (index, path) in paths.iter().enumerate() {
-        indexes_by_link.entry((path.from, path.to)).or_default().push(index);
-    }
-    let mut lanes = BTreeMap::new();
-    for ((from, to), indexes) in indexes_by_link {
-        let width = indexes.iter().map(|index| paths[*index].full_width()).max().unwrap_or(1);
-        let lane = Lane::new(ring, (from, to), width, busy_links.contains(&(to, from)));
-        lane.spread(&indexes, width, &mut paths);
-        lanes.insert((from, to), lane);
-    }
-
-    let mut grid = CostGrid::new(ring, arrows);
     let mut by_rank: Vec<_> = paths.iter().enumerate().collect();
     by_rank.sort_by_key(|(_, path)| path.rank);
     let mut trails = Vec::new();
     for (index, path) in by_rank {
-        let Some(lane) = lanes.get_mut(&(path.from, path.to)).filter(|it| !it.is_full) else {
-            continue;
-        };
-        let Some(trail) = grid.cheapest_trail(index, path, lane) else {
-            lane.is_full = true;
-            continue;
-        };
-        lane.placed.push((index, lane.distance_left(trail.route.end)));
-        grid.raise_cost(trail.label.outer(Margin::new(2, 1)), NEAR_LABEL_COST);
-        grid.raise_cost(trail.label.outer(Margin::new(1, 0)), TAKEN);
-        trails.push(trail);
+        let has_oncoming = busy_links.contains(&(path.to, path.from));
+        let lane = Lane::new(ring, (path.from, path.to), path.full_width(), has_oncoming);
+        if let Some(trail) = grid.cheapest_trail(index, path, &lane) {
+            grid.costs.reserve_label(trail.label);
+            trails.push(trail);
+        }
     }
     trails
 }
@@ -224,41 +172,10 @@ struct CostGrid<'a> {
     ring: &'a Ring,
     arrows: &'a [Arrow],
     cards: Vec<Bounds>,
-    /// Row by row.
-    costs: Vec<u8>,
+    costs: CellCosts,
 }
 
-impl<'a> CostGrid<'a> {
-    fn new(ring: &'a Ring, arrows: &'a [Arrow]) -> Self {
-        let mut walls = Dots::new(ring.area);
-        ring.walls.lines().for_each(|(from, to)| walls.line(from, to, ()));
-        let costs = walls.marked_cells().map(|is_wall| if is_wall { TAKEN } else { 0 }).collect();
-        let cards = ring.cards.iter().map(|card| ring.bounds(*card)).collect();
-        let mut grid = Self { ring, arrows, cards, costs };
-        for card in &ring.cards {
-            grid.raise_cost(card.outer(Margin::new(1, 1)), CARD_CORNER_COST);
-            grid.raise_cost(card.outer(Margin::new(0, 1)), ABOVE_OR_BELOW_CARD_COST);
-            grid.raise_cost(card.outer(Margin::new(1, 0)), BESIDE_CARD_COST);
-            grid.raise_cost(*card, TAKEN);
-        }
-        grid
-    }
-
-    /// The indexes in [`Self::costs`] of a row of cells inside the area.
-    fn indexes(&self, row: Rect) -> std::ops::Range<usize> {
-        let area = self.ring.area;
-        let start =
-            usize::from(row.y - area.y) * usize::from(area.width) + usize::from(row.x - area.x);
-        start..start + usize::from(row.width)
-    }
-
-    fn raise_cost(&mut self, cells: Rect, cost: u8) {
-        for row in cells.intersection(self.ring.area).rows() {
-            let indexes = self.indexes(row);
-            self.costs[indexes].iter_mut().for_each(|cell| *cell = cost.max(*cell));
-        }
-    }
-
+impl CostGrid<'_> {
     /// Finds the cheapest position for a message's label. If no label with an arrow fits, tries a single cell.
     fn cheapest_trail(&self, index: usize, path: &FlightPath, lane: &Lane) -> Option<Trail> {
         let travelled = lane.label_route.up_to(path.progress.clamp(0.0, 1.0));
@@ -318,12 +235,9 @@ impl<'a> CostGrid<'a> {
         cost: f64,
     ) {
         let lane = search.lane;
-        let cell_cost = self.costs[self.indexes(label)].iter().copied().max().unwrap_or(TAKEN);
+        let cell_cost = self.costs.of(label);
         let mut cost = cost + f64::from(cell_cost);
-        if cell_cost == TAKEN
-            || cost >= search.cost
-            || !lane.is_in_order(search.index, lane.distance_left(self.ring.bounds(label).centre()))
-        {
+        if cell_cost >= WALL || cost >= search.cost {
             return;
         }
         let arrow = if needs_arrow { self.best_arrow(label, lane.to) } else { None };

@@ -1,5 +1,6 @@
 //! Ring geometry of the network pane: the servers' cards, a partition's walls, and the links between the cards.
-//! [`seats`] places the cards, [`flights`] places the messages, and [`arrows`] chooses their arrows.
+//! [`seats`] places the cards, [`flights`] places the messages, and [`arrows`] chooses their arrows. [`mod@line`]
+//! routes the one message that is drawn from card to card.
 //!
 //! It works in dots and cells, without colours. [`crate::tui::screen::network`] uses it for drawing and for clicks.
 
@@ -7,7 +8,9 @@
 #![allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, clippy::cast_sign_loss)]
 
 pub(crate) mod arrows;
+mod costs;
 pub(crate) mod flights;
+pub(crate) mod line;
 pub(crate) mod seats;
 
 use super::dots::{Bounds, Point, ROUNDING, along};

@@ -1,0 +1,161 @@
+//! Decides the subject of a frame, so that the panes never show different messages.
+//!
+//! The Network pane draws the subject as a line, the Logs pane marks its [`super::comparison`], and the Why pane selects
+//! its event.
+
+use super::View;
+use crate::raft::ids::NodeId;
+use crate::raft::node::Event;
+use crate::raft::transport::{InFlight, MessageNumber};
+use crate::sim::cluster::ClusterEvent;
+use crate::sim::cluster::event::Fact;
+use crate::sim::explain::rpc::RpcReport;
+use crate::tui::state::Pane;
+
+/// The words by which a page's topic is recognised. At a page about an election, the new leader's first appends are
+/// usually in flight, and their checks would be mistaken for the comparison that the voters made.
+const ELECTION_WORDS: [&str; 3] = ["vote", "elect", "term"];
+#[rustfmt::skip]
+const APPEND_WORDS: [&str; 12] = [
+    "append", "heartbeat", "check", "accept", "reject", "match", "conflict", "delete", "repair", "nextindex",
+    "prevlog", "highlight",
+];
+
+/// What a frame is about.
+#[derive(Clone, Copy)]
+pub(crate) enum FrameSubject<'a> {
+    Message(SubjectMessage<'a>),
+    /// Something that no message or comparison belongs to: a step without a delivery, the details of an earlier step,
+    /// or a page that is not about appends.
+    Other,
+}
+
+#[derive(Clone, Copy)]
+pub(crate) struct SubjectMessage<'a> {
+    pub(crate) flight: &'a InFlight,
+    /// Whether it has reached its receiver, which may be down. Otherwise it is still in flight.
+    pub(crate) has_arrived: bool,
+    /// The events of the step that delivered it or, while it is in flight, of the step that sent it.
+    pub(crate) events: &'a [ClusterEvent],
+}
+
+impl<'a> SubjectMessage<'a> {
+    fn delivered(report: &'a RpcReport) -> Option<Self> {
+        Some(Self { flight: report.delivered.as_ref()?, has_arrived: true, events: &report.events })
+    }
+
+    /// Whether a server is the sender or the receiver.
+    pub(crate) fn involves(self, server: NodeId) -> bool {
+        [self.flight.envelope.from, self.flight.envelope.to].contains(&server)
+    }
+
+    /// The server that sent the request, which for a reply is the receiver.
+    pub(crate) fn requester(self) -> NodeId {
+        let envelope = &self.flight.envelope;
+        if envelope.message.kind().is_reply() { envelope.to } else { envelope.from }
+    }
+
+    /// Whether it was lost on arrival, because its receiver is down.
+    pub(crate) fn is_lost(self) -> bool {
+        self.events.iter().any(
+            |event| matches!(event.fact, Fact::Lost { number, .. } if number == self.flight.number),
+        )
+    }
+
+    /// What the receiver decided. Empty while the message is in flight.
+    pub(crate) fn decisions(self) -> impl Iterator<Item = Event> {
+        self.events.iter().filter_map(move |event| match event.fact {
+            Fact::Node(decision) if self.has_arrived => Some(decision),
+            _ => None,
+        })
+    }
+
+    /// The reply that the receiver sent in the same step.
+    pub(crate) fn reply(self) -> Option<MessageNumber> {
+        self.events.iter().rev().find_map(|event| match event.fact {
+            Fact::Sent { number, to, brief, .. } if self.has_arrived => {
+                (to == self.flight.envelope.from && brief.kind().is_reply()).then_some(number)
+            }
+            _ => None,
+        })
+    }
+}
+
+impl<'a> View<'a> {
+    /// Returns the subject of the frame. The user's last step or selection takes precedence over a page. Without a
+    /// subject, the panes show all messages alike.
+    pub(crate) fn subject(&self) -> Option<FrameSubject<'a>> {
+        if self.ui.is_running || self.playing_as.is_some() {
+            return None;
+        }
+        let step = self.stepped_rpc();
+        if let Some(past) = self.ui.rpcs.past_delivery.get()
+            && step.is_none_or(|step| step.delivered != past.delivered)
+        {
+            return Some(FrameSubject::Other);
+        }
+        if let Some(report) = step {
+            return Some(
+                SubjectMessage::delivered(report)
+                    .map_or(FrameSubject::Other, FrameSubject::Message),
+            );
+        }
+        if let Some(flight) = self.listed_message() {
+            return Some(FrameSubject::Message(self.subject_in_flight(flight)));
+        }
+        self.subject_of_page()
+    }
+
+    /// The subject of the frame, if it is a message.
+    pub(crate) fn subject_message(&self) -> Option<SubjectMessage<'a>> {
+        match self.subject()? {
+            FrameSubject::Message(message) => Some(message),
+            FrameSubject::Other => None,
+        }
+    }
+
+    /// Returns the report on the user's last step. `None` if the user has turned to a different message since then, or
+    /// if the report could give an answer away.
+    pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
+        let selected = self.listed_message().map(|flight| flight.number);
+        let has_details = selected.is_some() && self.top_pane() == Some(Pane::Details);
+        self.ui.rpcs.last_step(selected).filter(|_| !has_details && !self.hides_majority())
+    }
+
+    /// The message under the cursor of the Network pane's list, while keys go to that list.
+    pub(crate) fn listed_message(&self) -> Option<&'a InFlight> {
+        if self.is_in_message_list() { self.selected_message() } else { None }
+    }
+
+    fn subject_in_flight(&self, flight: &'a InFlight) -> SubjectMessage<'a> {
+        let events = self.ui.rpcs.sending.get().map_or(&[][..], Vec::as_slice);
+        SubjectMessage { flight, has_arrived: false, events }
+    }
+
+    /// A page is about the append in flight that will check the entry that it points at. Failing that, it is about the
+    /// message whose delivery led to it, unless it points at other servers too. `None` for a page about appends in
+    /// general, which needs all their checks, and for a page that names no topic.
+    fn subject_of_page(&self) -> Option<FrameSubject<'a>> {
+        let text = self.pointing_text()?;
+        // A question keeps the marks of the text before it, because new ones could give its answer away.
+        let text = self.simulation.text_before_question().unwrap_or(text).to_lowercase();
+        let mentions = |words: &[&str]| words.iter().any(|word| text.contains(word));
+        let is_about_appends = mentions(&APPEND_WORDS);
+        let pointers = self.pointers();
+
+        let checks = self.repair_checks().filter(|_| is_about_appends && !self.hides_answers);
+        if let Some(number) = checks.and_then(|checks| checks.append_pointed_at(pointers)) {
+            let flight = self.cluster.message_in_flight(number)?;
+            return Some(FrameSubject::Message(self.subject_in_flight(flight)));
+        }
+        let mut servers = pointers.iter().flat_map(|pointer| pointer.servers.iter());
+        if let Some(message) = self.ui.rpcs.page_delivery.get().and_then(SubjectMessage::delivered)
+            && !pointers.is_empty()
+            && servers.all(|server| message.involves(server))
+        {
+            return Some(FrameSubject::Message(message));
+        }
+        let has_other_topic = !pointers.is_empty() || mentions(&ELECTION_WORDS);
+        (has_other_topic && !is_about_appends).then_some(FrameSubject::Other)
+    }
+}

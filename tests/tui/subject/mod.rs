@@ -1,0 +1,6 @@
+//! A frame has one subject, and Network, Logs, Now and Why all show that one.
+
+mod pages;
+mod random;
+mod reader;
+mod steps;

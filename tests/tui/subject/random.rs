@@ -1,0 +1,239 @@
+//! Steps through random runs with `e` and `J`, and compares every pane with the message that was really delivered.
+
+use super::reader::{Line, Picture, line, marks, selected_row};
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::scenarios::after;
+use granary::cluster::ClusterEvent;
+use granary::cluster::event::{Cause, EventId, Fact, MessageSummary};
+use granary::node::Event;
+use granary::node::event::{AppendDenial, VoteDenial};
+use granary::rng::{Purpose, SeededRng};
+use granary::transport::{AppendOutcome, MessageKind, MessageNumber};
+use granary::tui::panes::Pane;
+use ratatui::layout::Rect;
+use std::collections::BTreeSet;
+
+const STEPS: usize = 60;
+const SIZES: [(u16, u16); 6] = [(80, 24), (100, 28), (120, 30), (120, 40), (150, 36), (200, 50)];
+const ACTIONS: [&str; 8] = [
+    "submit Fruit=kiwi",
+    "submit NODE Town=Ulm",
+    "elect NODE",
+    "isolate NODE",
+    "heal",
+    "crash NODE",
+    "heal; restart all; tick 2",
+    "tick 6",
+];
+
+/// The delivery that the last step made, from the run's events.
+struct Delivery {
+    from: u64,
+    to: u64,
+    summary: MessageSummary,
+    /// What the receiver decided.
+    decisions: Vec<Event>,
+    /// The receiver was down.
+    is_lost: bool,
+}
+
+impl Delivery {
+    fn last(window: &TestWindow) -> Option<Self> {
+        let count = usize::try_from(window.view().last_event().0).expect("it is small");
+        let history = window.app.simulation.history();
+        let events = history.events_from(EventId(1), count).expect("they happened");
+        let Cause::Message(number) = events.last()?.cause else { return None };
+        let (from, to, summary) = sending(&events, number);
+        let decisions = events.iter().filter_map(|event| match event.fact {
+            Fact::Node(decision) if event.cause == Cause::Message(number) => Some(decision),
+            _ => None,
+        });
+        let is_lost =
+            matches!(events.last()?.fact, Fact::Lost { number: lost, .. } if lost == number);
+        Some(Self { from, to, summary, decisions: decisions.collect(), is_lost })
+    }
+
+    fn has_word(&self, word: &str) -> bool {
+        let starts: &[&str] = match self.summary.kind() {
+            MessageKind::Vote => &["vote?"],
+            MessageKind::PreVote => &["pre-vote?", "pre?"],
+            MessageKind::Append => &["append", "#"],
+            MessageKind::Heartbeat => &["heartbeat", "beat"],
+            MessageKind::Snapshot => &["snapshot", "snap"],
+            MessageKind::SnapshotReply => &["snapshot: ok", "ok"],
+            MessageKind::AppendReply if self.summary.is_yes() == Some(true) => {
+                &["append: ok", "ok"]
+            }
+            MessageKind::AppendReply => &["append: no", "no"],
+            _ if self.summary.is_yes() == Some(true) => &["vote: yes", "pre-vote: yes", "yes"],
+            _ => &["vote: no", "pre-vote: no", "no"],
+        };
+        starts.iter().any(|start| word.starts_with(start))
+    }
+
+    /// The indexes that were compared in the sender's log and in the receiver's.
+    fn compared(&self) -> Option<[u64; 2]> {
+        self.decisions.iter().find_map(|decision| match (*decision, self.summary) {
+            (
+                Event::VoteGranted { mine, theirs, .. }
+                | Event::VoteDenied { why: VoteDenial::LogBehind { mine, theirs }, .. },
+                MessageSummary::Vote(_),
+            ) => Some([theirs.index.0, mine.index.0]),
+            (Event::AppendRefused { why: AppendDenial::StaleTerm { .. }, .. }, _) => None,
+            (
+                Event::Acknowledged { .. } | Event::AppendRefused { .. },
+                MessageSummary::Append { prev, .. },
+            ) => Some([prev.index.0; 2]),
+            _ => None,
+        })
+    }
+
+    /// The indexes that may be marked without having been compared in this step.
+    fn may_mark(&self, index: u64) -> bool {
+        match self.summary {
+            MessageSummary::AppendReply { prev, outcome: AppendOutcome::Refused { .. } } => {
+                prev.0 == index
+            }
+            summary => summary.kind() == MessageKind::PreVote,
+        }
+    }
+}
+
+fn sending(events: &[ClusterEvent], message: MessageNumber) -> (u64, u64, MessageSummary) {
+    let found = events.iter().find_map(|event| match event.fact {
+        Fact::Sent { number, to, brief, .. } if number == message => {
+            Some((event.node?.0, to.0, brief))
+        }
+        Fact::Copied { original, number } if number == message => Some(sending(events, original)),
+        _ => None,
+    });
+    found.expect("a message that arrives was sent")
+}
+
+fn pick<T: Copy>(rng: &mut SeededRng, choices: &[T]) -> T {
+    choices[usize::try_from(rng.range(1..=choices.len() as u64)).expect("it is small") - 1]
+}
+
+fn random_window(seed: u64, rng: &mut SeededRng) -> TestWindow {
+    let servers = 2 + seed % 8;
+    let mut lines = vec![format!("new cluster {servers}; seed {seed}")];
+    for setting in ["pipeline on", "delay 1..4", "duplicate 20", "loss 10", "prevote on", "batch 2"]
+    {
+        lines.extend(rng.percent(30).then(|| format!("set {setting}")));
+    }
+    for server in 1..=servers {
+        let log = pick(rng, &["1", "1 1 1 1", "1 2 2 2 2 2", "1 1 3 3"]);
+        lines.push(format!("preset s{server} term=3 log=[{log}]"));
+    }
+    let (width, height) = pick(rng, &SIZES);
+    after(3, &lines.join("; ")).sized(width, height)
+}
+
+#[track_caller]
+fn assert_panes_show(window: &mut TestWindow, delivery: &Delivery) {
+    let Delivery { from, to, .. } = *delivery;
+    let shown = window.shown();
+    if delivery.is_lost {
+        assert_eq!((line(window), marks(window)), (None, Vec::new()), "\n{shown}");
+        let text = Picture::of(window).expect("the cards are legible").text();
+        assert!(text.contains('✗') && text.contains(['━', '┃', '┏', '┓', '┗', '┛']), "{shown}");
+        assert!(selected_row(window).contains(" lost"), "{shown}");
+        return;
+    }
+    let line = line(window).unwrap_or_else(|| panic!("there is no line:\n{shown}"));
+    assert!(
+        (line.from, line.to) == (from, to) && delivery.has_word(&line.word),
+        "{line:?}\n{shown}"
+    );
+    let picture = Picture::of(window).expect("it has a line");
+    let reply_count = usize::from(!delivery.summary.kind().name().contains("reply"));
+    assert!(picture.label_count() <= reply_count, "{shown}");
+
+    let marks = marks(window);
+    let compared = delivery.compared().map(|[sender, receiver]| [(from, sender), (to, receiver)]);
+    for (server, index) in &marks {
+        let is_compared = |index| compared.is_some_and(|it| it.contains(&(*server, index)));
+        let is_right = index.is_none_or(|index| is_compared(index) || delivery.may_mark(index));
+        assert!([from, to].contains(server) && is_right, "{marks:?}\n{shown}");
+    }
+    if compared.is_some_and(|[_, (_, index)]| index > 0) {
+        assert!(marks.iter().any(|(server, _)| *server == to), "{marks:?}\n{shown}");
+    }
+
+    let row = selected_row(window);
+    let words: Vec<_> = row.split(' ').collect();
+    let is_name = |word: &&str| word.len() == 2 && word.starts_with('s');
+    let actors = words.iter().skip_while(|word| !is_name(word));
+    let mut actors = actors.take_while(|word| is_name(word) || **word == "and");
+    assert!(actors.any(|name| *name == format!("s{to}")), "`{row}` is selected in:\n{shown}");
+}
+
+#[test]
+fn every_pane_shows_the_message_that_a_step_delivered() {
+    let mut kinds = BTreeSet::new();
+    for seed in 0..short_or_long(16, 160) {
+        let mut rng = SeededRng::new(seed as u64, Purpose::Timers, 0, 0);
+        let mut window = random_window(seed as u64, &mut rng);
+        let servers = window.view().node_count() as u64;
+        let mut areas: Option<[Rect; 3]> = None;
+        for _ in 0..STEPS {
+            let server = rng.range(1..=servers);
+            if rng.percent(10) {
+                window.line(&pick(&mut rng, &ACTIONS).replace("NODE", &format!("s{server}")));
+                window.keys("Esc");
+            }
+            let before = window.view().last_event();
+            window.keys(&if rng.percent(30) { format!("{server} J") } else { "e".to_owned() });
+            window.app.ui.status = None;
+            let delivery = Delivery::last(&window).filter(|_| window.view().last_event() > before);
+            let Some(delivery) = delivery.filter(|_| window.app.ui.alarm.is_none()) else {
+                continue;
+            };
+            assert_panes_show(&mut window, &delivery);
+            kinds.insert(delivery.summary.kind().name());
+
+            let layout = window.layout();
+            let current = [Pane::Logs, Pane::Network, Pane::Why].map(|pane| layout.inner(pane));
+            assert_eq!(*areas.get_or_insert(current), current, "\n{}", window.shown());
+        }
+    }
+    assert!(kinds.len() >= 7, "{kinds:?}");
+}
+
+#[test]
+fn every_link_of_every_cluster_has_an_unbroken_line_with_a_word() {
+    for servers in 2..=9 {
+        let links = (1..=servers).flat_map(|from| (1..=servers).map(move |to| (from, to)));
+        for (from, to) in links.filter(|(from, to)| from != to) {
+            for split in [String::new(), format!("split {from}{to}")] {
+                if servers == 2 && !split.is_empty() {
+                    continue;
+                }
+                let mut window = after(servers, &split);
+                window.line(&format!("elect s{from}")).keys(&format!("{to} < {from}"));
+                for (size, is_presented) in SIZES.iter().flat_map(|it| [(*it, false), (*it, true)])
+                {
+                    window.size = size;
+                    window.app.ui.presents = is_presented;
+                    window.app.ui.status = None;
+                    let (width, height) = size;
+                    let top = 1 + window.position_of(&format!("s{servers}  ")).1;
+                    let picture = if is_presented {
+                        Picture::within(&mut window, Rect::new(0, top, width / 2, height - 1 - top))
+                    } else {
+                        Picture::of(&mut window)
+                    };
+                    let shown = window.shown();
+                    let picture = picture.unwrap_or_else(|| panic!("a card is missing:\n{shown}"));
+                    assert_eq!(picture.line(), Ok(Some(Line::new(from, to, "vote?"))), "\n{shown}");
+                    // The region of two servers may have no room beside the line.
+                    assert!(
+                        picture.text().contains("yes") || !split.is_empty(),
+                        "no reply:\n{shown}"
+                    );
+                }
+            }
+        }
+    }
+}
