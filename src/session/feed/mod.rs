@@ -48,7 +48,7 @@ pub struct LostMessage {
 #[derive(Clone, Debug)]
 pub struct Feed {
     events: Branches<ClusterEvent>,
-    /// The messages of the events that delay or copy one. Those events have only its number.
+    /// The name of each delayed or copied message, by event. The event itself has only its number.
     names: Branches<(EventId, String)>,
     timeline: Timeline,
     lost: VecDeque<LostMessage>,

@@ -100,10 +100,14 @@ impl Simulation {
         if is_about_now && is_plain_text { self.narrator().text_at(previous) } else { None }
     }
 
-    /// Whether the page is a text, and the cluster has changed since the previous one.
+    /// Whether the page is the first text since the cluster changed, or a question right after that text.
     pub(crate) fn is_first_text_of_moment(&self) -> bool {
-        let Some(Page::Text(index)) = self.page() else { return false };
-        let previous = self.narrator().texts_before(index).next();
+        let (index, skipped_texts) = match self.page() {
+            Some(Page::Text(index)) => (index, 0),
+            Some(Page::Question(index)) if self.text_before_question().is_some() => (index, 1),
+            _ => return false,
+        };
+        let previous = self.narrator().texts_before(index).nth(skipped_texts);
         !previous.and_then(|it| self.story.moment(it)).is_some_and(|it| self.history.is_at(it))
     }
 

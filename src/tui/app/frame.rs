@@ -30,8 +30,8 @@ impl App {
     /// Lays out a screen of this size in cells, and clamps the cursors.
     pub(crate) fn lay_out_frame(&mut self, width: u16, height: u16) -> Layout {
         self.ui.last_frame.note_size(width, height);
-        // Library users cannot set `logs_only`, so they request it by setting both `presents` and `zoom`.
         self.ui.presents_zoomed &= self.ui.zoom;
+        // Library users cannot set `logs_only`, so they request it by setting both `presents` and `zoom`.
         if self.ui.presents && self.ui.zoom && !self.ui.presents_zoomed {
             self.ui.zoom = false;
             self.ui.logs_only = true;

@@ -10,16 +10,26 @@ use crate::raft::transport::{InFlight, MessageNumber};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::rpc::RpcReport;
+use crate::sim::play::pointing::PointingText;
 use crate::tui::state::Pane;
 
-/// The words by which a page's topic is recognised. At a page about an election, the new leader's first appends are
-/// usually in flight, and their checks would be mistaken for the comparison that the voters made.
+/// The beginnings of the words by which a page's topic is recognised. At a page about an election, the new leader's first
+/// appends are usually in flight, and their checks would be mistaken for the comparison that the voters made.
 const ELECTION_WORDS: [&str; 3] = ["vote", "elect", "term"];
 #[rustfmt::skip]
-const APPEND_WORDS: [&str; 12] = [
-    "append", "heartbeat", "check", "accept", "reject", "match", "conflict", "delete", "repair", "nextindex",
+const APPEND_WORDS: [&str; 13] = [
+    "append", "heartbeat", "check", "accept", "reject", "match", "mismatch", "conflict", "delet", "repair", "nextindex",
     "prevlog", "highlight",
 ];
+
+/// What a play's page is about. Unlike a [`FrameSubject`] it borrows nothing, so a view can cache it.
+#[derive(Clone, Copy)]
+pub(super) enum PageSubject {
+    InFlight(MessageNumber),
+    /// The message whose delivery led to the page.
+    Delivered,
+    Other,
+}
 
 /// What a frame is about.
 #[derive(Clone, Copy)]
@@ -103,7 +113,15 @@ impl<'a> View<'a> {
         if let Some(flight) = self.listed_message() {
             return Some(FrameSubject::Message(self.subject_in_flight(flight)));
         }
-        self.subject_of_page()
+        Some(match self.page_subject()? {
+            PageSubject::InFlight(number) => FrameSubject::Message(
+                self.subject_in_flight(self.cluster.message_in_flight(number)?),
+            ),
+            PageSubject::Delivered => {
+                FrameSubject::Message(SubjectMessage::delivered(self.ui.rpcs.page_delivery.get()?)?)
+            }
+            PageSubject::Other => FrameSubject::Other,
+        })
     }
 
     /// The subject of the frame, if it is a message.
@@ -122,7 +140,8 @@ impl<'a> View<'a> {
         self.ui.rpcs.last_step(selected).filter(|_| !has_details && !self.hides_majority())
     }
 
-    /// The message under the cursor of the Network pane's list, while keys go to that list.
+    /// The message under the cursor of the Network pane's list, while keys go to that list. Unlike
+    /// [`Self::focused_message`], it is `None` while a page has the focus, and in role play.
     pub(crate) fn listed_message(&self) -> Option<&'a InFlight> {
         if self.is_in_message_list() { self.selected_message() } else { None }
     }
@@ -131,31 +150,36 @@ impl<'a> View<'a> {
         let events = self.ui.rpcs.sending.get().map_or(&[][..], Vec::as_slice);
         SubjectMessage { flight, has_arrived: false, events }
     }
+}
 
+impl PageSubject {
     /// A page is about the append in flight that will check the entry that it points at. Failing that, it is about the
     /// message whose delivery led to it, unless it points at other servers too. `None` for a page about appends in
     /// general, which needs all their checks, and for a page that names no topic.
-    fn subject_of_page(&self) -> Option<FrameSubject<'a>> {
-        let text = self.pointing_text()?;
-        // A question keeps the marks of the text before it, because new ones could give its answer away.
-        let text = self.simulation.text_before_question().unwrap_or(text).to_lowercase();
-        let mentions = |words: &[&str]| words.iter().any(|word| text.contains(word));
+    pub(super) fn of(view: &View<'_>) -> Option<Self> {
+        let text = view.pointing_text()?;
+        // A question keeps the subject of the text before it, because new marks could give its answer away.
+        let text = view.simulation.text_before_question().unwrap_or(text);
+        let pointers = PointingText::read(text, view.cluster.node_count() as u64).pointers;
+        let text = text.to_lowercase();
+        let mentions = |beginnings: &[&str]| {
+            let mut words = text.split(|character: char| !character.is_alphabetic());
+            words.any(|word| beginnings.iter().any(|beginning| word.starts_with(beginning)))
+        };
         let is_about_appends = mentions(&APPEND_WORDS);
-        let pointers = self.pointers();
 
-        let checks = self.repair_checks().filter(|_| is_about_appends && !self.hides_answers);
-        if let Some(number) = checks.and_then(|checks| checks.append_pointed_at(pointers)) {
-            let flight = self.cluster.message_in_flight(number)?;
-            return Some(FrameSubject::Message(self.subject_in_flight(flight)));
+        let checks = view.repair_checks().filter(|_| is_about_appends);
+        if let Some(number) = checks.and_then(|checks| checks.append_pointed_at(&pointers)) {
+            return Some(Self::InFlight(number));
         }
         let mut servers = pointers.iter().flat_map(|pointer| pointer.servers.iter());
-        if let Some(message) = self.ui.rpcs.page_delivery.get().and_then(SubjectMessage::delivered)
+        if let Some(message) = view.ui.rpcs.page_delivery.get().and_then(SubjectMessage::delivered)
             && !pointers.is_empty()
             && servers.all(|server| message.involves(server))
         {
-            return Some(FrameSubject::Message(message));
+            return Some(Self::Delivered);
         }
         let has_other_topic = !pointers.is_empty() || mentions(&ELECTION_WORDS);
-        (has_other_topic && !is_about_appends).then_some(FrameSubject::Other)
+        (has_other_topic && !is_about_appends).then_some(Self::Other)
     }
 }

@@ -7,6 +7,7 @@ use super::comparison::Comparison;
 use super::keymap::Keymap;
 use super::log_check::LogChecks;
 use super::step_words::{events_of, is_deletion};
+use super::subject::PageSubject;
 use super::timers::TimerRace;
 use super::{PaneRow, deletions, words};
 use crate::raft::ids::{Index, NodeId, Term};
@@ -61,6 +62,7 @@ pub struct View<'a> {
     pointers: OnceCell<Vec<Pointer>>,
     repair_checks: OnceCell<Option<LogChecks>>,
     comparison: OnceCell<Option<Comparison>>,
+    page_subject: OnceCell<Option<PageSubject>>,
     modes: OnceCell<Vec<Mode>>,
     pub(crate) released_modes: OnceCell<Vec<released::Mode>>,
     /// Set by [`Self::without_overlays`].
@@ -125,6 +127,7 @@ impl<'a> View<'a> {
             pointers: OnceCell::new(),
             repair_checks: OnceCell::new(),
             comparison: OnceCell::new(),
+            page_subject: OnceCell::new(),
             modes: OnceCell::new(),
             released_modes: OnceCell::new(),
             ignores_overlays: false,
@@ -340,6 +343,10 @@ impl<'a> View<'a> {
     /// The consistency checks of a log repair that is under way.
     pub(crate) fn repair_checks(&self) -> Option<&LogChecks> {
         self.repair_checks.get_or_init(|| LogChecks::of_repair(self)).as_ref()
+    }
+
+    pub(super) fn page_subject(&self) -> Option<PageSubject> {
+        *self.page_subject.get_or_init(|| PageSubject::of(self))
     }
 
     /// The entries that the Logs pane highlights.

@@ -57,7 +57,7 @@ struct Stepping {
 }
 
 impl RpcReports {
-    /// The report on the last step, unless the user has selected the message `selected` after that step.
+    /// The last step's report. `None` if the selection has moved to the message `selected` since that step.
     pub(crate) fn last_step(&self, selected: Option<MessageNumber>) -> Option<&RpcReport> {
         let stepping = self.stepping.as_ref()?;
         stepping.report.as_ref().filter(|_| selected.is_none() || selected == stepping.selected)

@@ -235,7 +235,7 @@ impl Theme {
             '«' => close,
             '┓' => self.ruler_end_sign(),
             '━' => self.signs.rules[1],
-            '▶' if self.is_ascii() => '>',
+            '▶' | '▷' if self.is_ascii() => '>',
             _ => match unicode_signs.iter().position(|sign| *sign == character) {
                 Some(index) => theme_signs[index],
                 None => character,

@@ -109,7 +109,7 @@ fn a_skip_of_next_index_is_explained_at_the_follower_and_at_the_leader() {
         for keys in ["", "1 J"] {
             window
                 .keys(keys)
-                .sees("s3 skips to #2, its last of term 1 (§5.3)")
+                .sees("s3 skips to #2, its last from term 1 (§5.3)")
                 .sees("Figure 2 and §5.3");
         }
         window.sees("s1 has #2 of term 1").sees("s1 deletes #3-5");
@@ -120,7 +120,10 @@ fn a_skip_of_next_index_is_explained_at_the_follower_and_at_the_leader() {
 fn a_leader_skips_all_of_a_term_only_if_it_has_no_entry_from_it() {
     for (start, skip) in [
         // s1 will have 1 1 1 1 1 1, and s3 will have 1 1 1 2 2 2 3.
-        ("elect s1; settle; submit a=1; submit b=1; settle", "s3 skips to #3, its last of term 1"),
+        (
+            "elect s1; settle; submit a=1; submit b=1; settle",
+            "s3 skips to #3, its last from term 1",
+        ),
         ("lose s1->* append; elect s1; tick 2; keep", "s3 skips all of term 1"),
     ] {
         let mut window = after(3, start);

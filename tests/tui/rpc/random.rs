@@ -90,7 +90,7 @@ const CLAIMS: &[Claim] = &[
         it.skips(n[0], n[1]) && checked_term != Some(n[1])
     }),
     ("s_ skips entries that s_ lacked", |it, n| it.skips(n[0], 0)),
-    ("s_ skips to #_, its last of term _", |it, n| {
+    ("s_ skips to #_, its last from term _", |it, n| {
         let is_last = match &it.envelope.message {
             Message::AppendEntries(append) => [append.prev.index.0, append.prev.term.0] == n[1..3],
             _ => term_at(it.after, n[1]) == Some(n[2]) && term_at(it.after, n[1] + 1) != Some(n[2]),

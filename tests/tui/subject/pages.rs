@@ -72,3 +72,24 @@ fn pages_about_votes_mark_the_last_entries_and_no_consistency_check() {
         assert_eq!(marks(window.misses("prevLogIndex")), []);
     }
 }
+
+#[test]
+fn a_question_keeps_the_subject_of_the_page_before_it() {
+    let mut window = TestWindow::playing(
+        "cluster 3; set backtrack one
+         preset s1 log=[1 3 3]; preset s2 log=[1 2 2]; preset s3 log=[1 2]
+         elect s1; deliver s1->* vote all; deliver *->s1 vote-reply all
+         note \"Select s2. Two logs need a repair.\"
+         deliver s1->s2 append
+         note \"[s2] has rejected it.\"
+         ask \"Will s3 reject its append too?\" | *\"Yes\" | \"No\" \"It has no #3.\"
+         answer \"Yes.\"",
+    );
+    window.press_until("PgDn", |window| page_text(window).contains("Select"));
+    assert_eq!(marks(&mut window).len(), 3, "{}", window.shown());
+    for is_question in [false, true] {
+        assert_eq!(window.keys("PgDn").is_at_question(), is_question);
+        assert_eq!(marks(&mut window), [(1, Some(3)), (2, Some(3))], "\n{}", window.shown());
+        assert_eq!(line(&mut window), Some(Line::new(1, 2, "append #4")));
+    }
+}

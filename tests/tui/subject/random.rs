@@ -173,8 +173,8 @@ fn assert_panes_show(window: &mut TestWindow, delivery: &Delivery) {
 fn every_pane_shows_the_message_that_a_step_delivered() {
     let mut kinds = BTreeSet::new();
     for seed in 0..short_or_long(16, 160) {
-        let mut rng = SeededRng::new(seed as u64, Purpose::Timers, 0, 0);
-        let mut window = random_window(seed as u64, &mut rng);
+        let mut rng = SeededRng::new(seed, Purpose::Timers, 0, 0);
+        let mut window = random_window(seed, &mut rng);
         let servers = window.view().node_count() as u64;
         let mut areas: Option<[Rect; 3]> = None;
         for _ in 0..STEPS {
@@ -227,9 +227,10 @@ fn every_link_of_every_cluster_has_an_unbroken_line_with_a_word() {
                     let shown = window.shown();
                     let picture = picture.unwrap_or_else(|| panic!("a card is missing:\n{shown}"));
                     assert_eq!(picture.line(), Ok(Some(Line::new(from, to, "vote?"))), "\n{shown}");
-                    // The region of two servers may have no room beside the line.
+                    // The region of two servers may have no room beside the line, and a full ring only for a letter.
+                    let reply = if servers > 7 && height == 24 { "y" } else { "yes" };
                     assert!(
-                        picture.text().contains("yes") || !split.is_empty(),
+                        picture.text().contains(reply) || !split.is_empty(),
                         "no reply:\n{shown}"
                     );
                 }

@@ -50,8 +50,8 @@ fn arms(symbol: &str) -> &'static [Direction] {
 }
 
 fn arrowhead(symbol: &str) -> Option<Direction> {
-    let heads = [("◀", LEFT), ("▶", RIGHT), ("▲", UP), ("▼", DOWN)];
-    heads.into_iter().find(|(head, _)| *head == symbol).map(|(_, direction)| direction)
+    let heads = [("◀◁", LEFT), ("▶▷", RIGHT), ("▲△", UP), ("▼▽", DOWN)];
+    heads.into_iter().find(|(heads, _)| heads.contains(symbol)).map(|(_, direction)| direction)
 }
 
 fn moved(cell: Position, (x, y): Direction) -> Position {

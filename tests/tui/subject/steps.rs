@@ -4,6 +4,7 @@ use super::reader::{Line, Picture, line, marks, selected_row};
 use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use crate::support::window::scenarios::{SIZES, after};
+use granary::tui::panes::Pane;
 use granary::tui::theme::{Palette, Theme};
 
 /// s1 and the stale leader s2 have three writes that conflict with the log of s4, which leads term 3.
@@ -61,7 +62,10 @@ fn the_selected_message_or_the_last_step_is_the_subject_whichever_is_newer() {
     assert_eq!(line(window.keys("Down Down")), Some(Line::new(1, 3, "vote: yes")));
     assert!(selected_row(&mut window).contains("votes for s3"), "{}", window.shown());
 
+    assert!(window.shown().contains(['◁', '▷', '△', '▽']), "{}", window.shown());
+
     window.keys("e").sees("s3 → s2 RequestVote");
+    assert!(window.shown().contains(['◀', '▶', '▲', '▼']), "{}", window.shown());
     assert_eq!(line(&mut window), Some(Line::new(3, 2, "vote?")));
     window.keys("Up").misses("s3 → s2 RequestVote");
     assert_eq!(line(&mut window), Some(Line::new(3, 4, "vote?")));
@@ -113,4 +117,17 @@ fn in_ascii_the_line_has_a_word_and_an_arrowhead() {
         "{}",
         window.shown()
     );
+}
+
+#[test]
+fn the_selected_message_stays_highlighted_while_the_clock_runs() {
+    let mut window = after(4, "set delay 9; elect s3");
+    window.keys("Tab Down space").app.ui.status = None;
+    assert_eq!(line(&mut window), None);
+    let area = window.layout().inner(Pane::Network);
+    let frame = window.frame();
+    let highlighted =
+        area.positions().filter(|it| Some(frame[*it].bg) == Theme::default().ask().bg);
+    let text: String = highlighted.map(|cell| frame[cell].symbol()).collect();
+    assert_eq!(text.matches("vote?").count(), 1, "{}", window.shown());
 }

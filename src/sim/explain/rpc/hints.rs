@@ -65,7 +65,7 @@ fn describe_skip(
             Term::ZERO => format!("{leader} skips entries that {follower} lacked (§5.3)"),
             // The entries of that term that both logs share are not skipped.
             term if leader_term_at(to.prev()) == Some(term) => {
-                format!("{leader} skips to #{}, its last of term {term} (§5.3)", to.prev())
+                format!("{leader} skips to #{}, its last from term {term} (§5.3)", to.prev())
             }
             term => format!("{leader} skips all of term {term} (§5.3)"),
         };

@@ -523,7 +523,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Always("move"),
     )
     .spelled("arrows")
-    .help("move in a pane, a list or a page; or else Right and Left step")
+    .help("move; Right and Left step if there is nothing to move")
     .has_priority(|view| !shows_choices(view) && view.top_pane() != Some(Pane::Answers))
     .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Help)]),
     row(

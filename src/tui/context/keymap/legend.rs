@@ -26,7 +26,7 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 27] = [
     ("▸s3", "beside a role, or on a card in Network: it voted for s3", &["▸s9 ", "voted s9", "CANDIDATE"]),
     ("• ·", "on a link: a heartbeat (an append without entries); its reply", &["•", "heartbeat"]),
     ("? #7-8", "on a link: a vote request; entries 7 and 8; #6? checks entry 6", &["vote?", "RequestVote", "AppendEntries", "#9↓", "↙#9", "#9↘", "↑#9", "←#9", "#9→", "↖#9", "#9↗"]),
-    ("yes no", "replies (y, n or a red arrow); ok7: has #7; ✗: lost; 2× +3: counts", &["yes", "has #9", "refusal", "rejection", "repl", " lost"]),
+    ("yes no", "replies (y, n, red arrow); ok7: has #7; ✗: lost; 2×: twice; +3: 3 more", &["yes", "has #9", "refusal", "rejection", "repl", " lost"]),
     ("◇ 3?", "a pre-candidate; on a link: would you vote for me in term 3?", &["PRE", "PreVote"]),
     ("★ ▸ ✗", "in the lanes of Why: the sender; who acts on it; who never got it", &["─▸", "◂─"]),
     ("▪ ▴ //", "in Time: a commit; a restart; compressed idle ticks; ◇: a timeout", &["─ Time ", "━ Time "]),
@@ -34,7 +34,7 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 27] = [
     ("off", "a rule of Raft is switched off: ! lists the rules", &["rule off", "rules off"]),
     ("SLOW", "the clock has slowed down for an election, a write or a repair", &["SLOW"]),
     ("#4 m26", "index 4 of a log; the 26th message; r1 is a client's first request", &["#9", " m9", " r9"]),
-    ("━━▶ ·", "in Network: the one message that all panes show; any other message", &["▶", "◀", "▲", "▼"]),
+    ("━▶ ━▷ ·", "the message that all panes show: arrived; in flight; any other", &["▶", "◀", "▲", "▼", "▷", "◁", "△", "▽"]),
 ];
 
 /// The signs with their meanings, in help order. Its length is part of its type, so signs beyond these are only in the

@@ -114,8 +114,7 @@ pub(super) struct Outline {
     pub(super) newest: Index,
     /// From the first conflicting entry to the last one.
     pub(super) conflict: Option<RangeInclusive<Index>>,
-    /// Only writes from this index on get spare width. Otherwise a window that has no room for the store would show more
-    /// than a wider one that has.
+    /// If set, only writes from this index on are expanded, so that hiding the store reveals no other commands.
     pub(super) only_writes_from: Option<Index>,
     /// The entries that a play's text is about. They and the cursor take precedence over the rules.
     pub(super) mentioned: Vec<RangeInclusive<Index>>,

@@ -145,7 +145,7 @@ impl<'a> StoreStrip<'a> {
             pen.text(&column.name, theme.loud().bold()).skip(1);
         }
         let text = if (1..self.key_count).contains(&self.columns.len()) {
-            // Words matter more than the space after the separator.
+            // Use the blank after the separator if the text needs it.
             let margin = u16::from(named.is_none());
             let text = self.hidden_keys_text(view, &self.columns, pen.room() + margin);
             if named.is_none() && columns(&text) > pen.room() {

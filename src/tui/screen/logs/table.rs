@@ -79,7 +79,7 @@ impl<'a> Table<'a> {
         let preferred_width = notes.preferred_width(view, &outline, &style);
         // Tags need their room, but notes on a conflict can go into the caption.
         let conflict = outline.conflict.clone().filter(|_| !view.simulation.narrator().has_texts());
-        // The gaps in a conflict matter more than the word in one no-op.
+        // Reserve room for the gaps in a conflict, even if that hides the word `no-op` in one entry.
         let gaps_width = match (&conflict, outline::spare_width(&outline, &style)) {
             (Some(it), Some(_)) => cells(it.end().above(*it.start()) + 2).min(columns("no-op")),
             _ => 0,

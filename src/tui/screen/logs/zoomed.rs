@@ -174,7 +174,7 @@ impl<'a> ZoomedLogs<'a> {
             pen.go_to(self.x_of(view.cluster.node_count())).text(&line.text, theme.loud());
         }
         let (_, below) = split_top(self.area, cells(self.lines.len() + 1));
-        let deleted = wrap(&self.deleted_commands(view), below.width - 1);
+        let deleted = wrap(&self.deleted_commands(view), below.width.saturating_sub(1));
         for (row, line) in (0..below.height).zip(&deleted) {
             Pen::on(buffer, below, row, theme).skip(1).text(line, theme.lost());
         }

@@ -53,6 +53,8 @@ pub(crate) enum SignLook {
     Lost,
     /// A faint mark without arrow or trail, for a message that the frame is not about.
     Faint,
+    /// Highlighted, at the head of a bright trail.
+    Selected,
 }
 
 /// Whether a message is a heartbeat, or the acceptance of one, that is not part of anything notable such as a log
@@ -70,6 +72,11 @@ pub(super) fn is_routine(view: &View<'_>, flight: &InFlight) -> bool {
             message.kind() == MessageKind::Heartbeat && (topic.is_none() || view.hides_next_check())
         }
     }
+}
+
+/// In a replay, every message is held until the records show that it arrived, so none counts as held there.
+fn is_held(view: &View<'_>, flight: &InFlight) -> bool {
+    !flight.is_deliverable() && !view.is_replay()
 }
 
 impl Content {
@@ -142,32 +149,45 @@ impl MessageSign {
     }
 
     pub(super) fn of(view: &View<'_>, flight: &InFlight) -> Self {
-        let signs = view.theme.signs;
-        let kind = flight.envelope.message.kind();
-        // A pre-vote belongs to no term yet.
-        let is_pre_vote = matches!(kind, MessageKind::PreVote | MessageKind::PreVoteReply);
-        let term = if is_pre_vote { Term::ZERO } else { flight.envelope.term };
-        // In a replay, every message is held until the records show that it arrived, so the `held` mark is omitted.
-        let is_held = !flight.is_deliverable() && !view.is_replay();
-        // Show heartbeats as chips when they are the subject: in role play, or if the play's text mentions them.
+        // Show heartbeats as chips when they matter: in role play, or if the play's text mentions them.
         let is_about_heartbeats = || {
             view.playing_as.is_some()
                 || view.pointing_text().is_some_and(|it| it.to_lowercase().contains("heartbeat"))
         };
-        let is_dot = !is_held && is_routine(view, flight) && view.subject_message().is_none();
-        if is_dot && !is_about_heartbeats() {
-            let symbol = if kind == MessageKind::Heartbeat { signs.heartbeat } else { signs.free };
-            let look = if view.ui.is_running { SignLook::MovingDot } else { SignLook::Dot };
-            return Self::with(Content::symbol(symbol), look);
+        if is_held(view, flight) || !is_routine(view, flight) || is_about_heartbeats() {
+            return Self::with_word(view, flight);
         }
+        let signs = view.theme.signs;
+        let is_heartbeat = flight.envelope.message.kind() == MessageKind::Heartbeat;
+        let look = if view.ui.is_running { SignLook::MovingDot } else { SignLook::Dot };
+        Self::with(Content::symbol(if is_heartbeat { signs.heartbeat } else { signs.free }), look)
+    }
+
+    /// Like [`Self::of`], but even a routine message gets a word.
+    pub(super) fn with_word(view: &View<'_>, flight: &InFlight) -> Self {
+        // A pre-vote belongs to no term yet.
+        let is_pre_vote = matches!(
+            flight.envelope.message.kind(),
+            MessageKind::PreVote | MessageKind::PreVoteReply
+        );
+        let term = if is_pre_vote { Term::ZERO } else { flight.envelope.term };
         let sign = if view.hides_verdict(flight) {
-            Self::with(Content::fixed("reply", "reply", signs.free), SignLook::Symbol(term))
+            Self::with(
+                Content::fixed("reply", "reply", view.theme.signs.free),
+                SignLook::Symbol(term),
+            )
         } else if MessageSummary::of(&flight.envelope).is_yes() == Some(false) {
             Self::reply(false, term)
         } else {
             Self::with(Content::of(view, flight), SignLook::Chip(term))
         };
+        let is_held = is_held(view, flight);
         if is_held { Self { look: SignLook::Symbol(term), is_held, ..sign } } else { sign }
+    }
+
+    /// The sign of the message that keys act on, where it has no line.
+    pub(super) fn selected(view: &View<'_>, flight: &InFlight) -> Self {
+        Self { look: SignLook::Selected, ..Self::with_word(view, flight) }
     }
 
     /// A request from this term. Its label is `word`, or `letter` if that does not fit.
@@ -208,7 +228,8 @@ impl MessageSign {
 
     /// The number of its messages, such as `12×`. `None` for a single one.
     pub(super) fn count(&self, theme: &Theme) -> Option<String> {
-        (self.total > 1).then(|| format!("{}{}", self.total, times_sign(theme)))
+        let held = if self.is_held { theme.signs.held.to_string() } else { String::new() };
+        (self.total > 1).then(|| format!("{}{}{held}", self.total, times_sign(theme)))
     }
 
     pub(super) fn is_single(&self) -> bool {

@@ -120,13 +120,17 @@ pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
     let in_flight = view.cluster.flights_by_arrival(scroll.top).map(|it| Row::in_flight(view, it));
     let lost_above = scroll.top.saturating_sub(view.cluster.flight_count());
     let lost = view.simulation.feed().lost().skip(lost_above).map(Row::lost);
+    // After a step, the ring shows the delivered message, and a highlighted row would compete with it.
+    let highlights_cursor = view.stepped_rpc().is_none();
     for (line, row) in (0..list.height).zip(in_flight.chain(lost).take(extent.page)) {
         let is_selected = scroll.top + usize::from(line) == scroll.cursor;
-        if is_selected {
+        let is_highlighted = is_selected && highlights_cursor;
+        if is_highlighted {
             Pen::on(buffer, list, line, theme).paint(list.width, theme.row());
         }
         let mut pen = Pen::on(buffer, list, line, theme);
-        draw_row(view, &row, is_selected, list.width >= WIDTH_WITH_DETAILS, &mut pen);
+        pen.symbol(if is_selected { theme.signs.selected } else { ' ' }, theme.loud());
+        draw_row(view, &row, is_highlighted, list.width >= WIDTH_WITH_DETAILS, &mut pen);
     }
     if extent.count > extent.page && list.height > 1 {
         let below = extent.count.saturating_sub(scroll.top + extent.page);
@@ -135,13 +139,18 @@ pub(super) fn draw(view: &View<'_>, list: Rect, buffer: &mut Buffer) {
     }
 }
 
-fn draw_row(view: &View<'_>, row: &Row<'_>, is_selected: bool, is_wide: bool, pen: &mut Pen<'_>) {
+fn draw_row(
+    view: &View<'_>,
+    row: &Row<'_>,
+    is_highlighted: bool,
+    is_wide: bool,
+    pen: &mut Pen<'_>,
+) {
     let theme = view.theme;
-    pen.symbol(if is_selected { theme.signs.selected } else { ' ' }, theme.loud());
     if is_wide {
         pen.left(&row.number.to_string(), NUMBER_WIDTH, theme.label());
     }
-    let style = if is_selected { theme.loud().bold() } else { theme.text() };
+    let style = if is_highlighted { theme.loud().bold() } else { theme.text() };
     pen.text(&format!("{}{}{}", row.from, theme.signs.next, row.to), style).skip(1);
 
     let status = match row.flight {

@@ -58,6 +58,10 @@ const RING_AREA_MIN: Size = Size::new(12, 4);
 /// Beside the frame's subject, the ring has at most one faint mark for this many cells, and at most this many marks.
 const CELLS_PER_FAINT_MARK: u32 = 32;
 const FAINT_MARKS_MAX: u32 = 20;
+/// The marks are chosen from this many messages, so that a flood does not slow a frame down.
+const FAINT_CANDIDATES_MAX: usize = 200;
+/// The subject's reply stays this close to its sender, so that it does not seem to come from a server on its way.
+const REPLY_PROGRESS_MAX: f64 = 0.2;
 /// The most lost messages that each get their own cross.
 const CROSSES_MAX: usize = 6;
 /// The fraction of a cut link that is drawn, starting at the blocked sender.
@@ -171,6 +175,12 @@ fn all_messages(view: &View<'_>) -> Vec<Placement> {
     if let Some((glide, _)) = view.glide {
         placements.sort_by_cached_key(|(number, _)| !glide.delivers(*number));
     }
+    // While the clock runs, the selected message has no line, but keys still act on it.
+    if let Some(flight) = view.listed_message() {
+        placements.retain(|(number, _)| *number != flight.number);
+        let path = FlightPath { rank: Rank::Subject, ..flight_path(view, flight) };
+        placements.insert(0, (flight.number, (path, MessageSign::selected(view, flight))));
+    }
     placements
         .extend(shown_losses(view).into_iter().map(|it| cross(it, MessageSign::lost(view.theme))));
     placements
@@ -188,19 +198,21 @@ fn beside_subject(
     let mut placements = Vec::new();
     let mut links = BTreeSet::from([(subject.flight.envelope.from, subject.flight.envelope.to)]);
     let mut add_label = |flight: &InFlight, sign: MessageSign| {
-        let path = FlightPath { rank: Rank::Subject, ..flight_path(view, flight) };
+        let mut path = FlightPath { rank: Rank::Subject, ..flight_path(view, flight) };
+        path.progress = path.progress.min(REPLY_PROGRESS_MAX);
         links.insert((path.from, path.to));
         placements.push((flight.number, (path, sign)));
     };
     if !has_line {
-        add_label(subject.flight, MessageSign::of(view, subject.flight));
+        add_label(subject.flight, MessageSign::selected(view, subject.flight));
     }
     if let Some(reply) = subject.reply().and_then(|number| view.cluster.message_in_flight(number)) {
-        add_label(reply, MessageSign::of(view, reply).without_fill());
+        add_label(reply, MessageSign::with_word(view, reply).without_fill());
     }
     let others = view
         .cluster
         .flights_by_arrival(0)
+        .take(FAINT_CANDIDATES_MAX)
         .filter(|it| links.insert((it.envelope.from, it.envelope.to)));
     for flight in
         others.take((ring.area.area() / CELLS_PER_FAINT_MARK).min(FAINT_MARKS_MAX) as usize)

@@ -17,8 +17,18 @@ pub(super) struct SubjectLine {
     pub(super) route: CardLine,
     word: String,
     word_style: Style,
-    /// The line ends in a cross instead of an arrowhead.
-    is_lost: bool,
+    end: End,
+}
+
+/// How a line ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum End {
+    /// In a hollow arrowhead.
+    InFlight,
+    /// In a solid arrowhead.
+    Arrived,
+    /// In a cross.
+    Lost,
 }
 
 impl SubjectLine {
@@ -39,7 +49,12 @@ impl SubjectLine {
             view.theme.ask()
         };
         let word = words::first_that_fits(wordings, route.label.width);
-        Some(Self { route, word, word_style, is_lost: message.is_lost() })
+        let end = match message.has_arrived {
+            false => End::InFlight,
+            true if message.is_lost() => End::Lost,
+            true => End::Arrived,
+        };
+        Some(Self { route, word, word_style, end })
     }
 
     pub(super) fn draw(&self, theme: &Theme, buffer: &mut Buffer) {
@@ -48,8 +63,8 @@ impl SubjectLine {
             let [previous, cell, next] = *window else { continue };
             let style = theme.loud().bold();
             let (symbol, style) = match index + 3 == cells.len() {
-                true if self.is_lost => (theme.signs.down, theme.lost().bold()),
-                true => (arrowhead(cell, next, theme), style),
+                true if self.end == End::Lost => (theme.signs.down, theme.lost().bold()),
+                true => (arrowhead(Side::of(cell, next), self.end, theme), style),
                 false => (joint(previous, cell, next, theme), style),
             };
             buffer[cell].reset();
@@ -109,9 +124,13 @@ impl Side {
     }
 }
 
-fn arrowhead(cell: Position, card: Position, theme: &Theme) -> char {
-    let heads = if theme.is_ascii() { ['<', '>', '^', 'V'] } else { ['◀', '▶', '▲', '▼'] };
-    heads[Side::of(cell, card) as usize]
+fn arrowhead(card_side: Side, end: End, theme: &Theme) -> char {
+    let heads = match end {
+        _ if theme.is_ascii() => ['<', '>', '^', 'V'],
+        End::InFlight => ['◁', '▷', '△', '▽'],
+        End::Arrived | End::Lost => ['◀', '▶', '▲', '▼'],
+    };
+    heads[card_side as usize]
 }
 
 /// The symbol that joins a cell to its two neighbours on the line.

@@ -22,7 +22,7 @@ const REFUSAL_CHIPS_MAX: usize = 4;
 /// Labels may cover one in this many of the cells between the cards.
 const FREE_CELLS_PER_LABEL_CELL: u32 = 5;
 /// If even the shortest labels cover more than one in this many of those cells, the last to arrive are left out.
-const FREE_CELLS_PER_CROWDED_CELL: u32 = 2;
+const FREE_CELLS_PER_CROWDED_CELL: u32 = 3;
 /// Trails are drawn for this many labels, or in a large pane for one label in this many cells. More would be a tangle.
 const TRAILS_MAX: u32 = 12;
 const FREE_CELLS_PER_TRAIL: u32 = 40;
@@ -72,6 +72,7 @@ impl Traffic {
         for (path, label) in paths.iter_mut().zip(&labels) {
             path.rank = match label.sign.look {
                 _ if label.is_subject => Rank::Subject,
+                SignLook::Selected => Rank::Subject,
                 SignLook::Dot | SignLook::MovingDot | SignLook::Faint => Rank::Routine,
                 SignLook::MinorRefusal | SignLook::Lost => Rank::Minor,
                 SignLook::Chip(_) | SignLook::Symbol(_) | SignLook::Refusal => Rank::Notable,
@@ -108,7 +109,7 @@ impl Traffic {
             let width = trail.label.width;
             let text = match trail.arrow {
                 Some(arrow) => words::first_that_fits(label.texts(arrow, theme), width),
-                None => label.sign.wordings(theme)[2].clone(),
+                None => words::first_that_fits(label.sign.wordings(theme), width),
             };
             Pen::on(buffer, trail.label, 0, theme)
                 .clear_ahead(width)
@@ -141,7 +142,7 @@ fn share_labels(messages: Vec<(FlightPath, MessageSign)>) -> (Vec<FlightPath>, V
         match placed.get_mut(index) {
             None => placed.push((path, label)),
             Some((_, shown)) if shown.sign.is_dot() == label.sign.is_dot() => {
-                shown.sign.absorb(&label.sign)
+                shown.sign.absorb(&label.sign);
             }
             Some((_, shown)) if shown.sign.is_dot() => placed[index] = (path, label),
             Some(_) => {}
@@ -232,6 +233,9 @@ impl Label {
 
     fn style(&self, theme: &Theme) -> Style {
         match self.sign.look {
+            SignLook::Selected => theme.ask(),
+            // A bare count may cover messages of any kind and term.
+            _ if self.wordings.len() == 1 && !self.sign.is_single() => theme.label(),
             SignLook::Chip(term) => theme.solid(term).bold(),
             SignLook::Symbol(term) => theme.line(term).bold(),
             // Without colours, only `yes` is in reverse video.
@@ -247,6 +251,8 @@ impl Label {
     fn stroke(&self, theme: &Theme) -> Option<Stroke> {
         match self.sign.look {
             SignLook::Chip(term) | SignLook::Symbol(term) => Some((theme.line(term), ':')),
+            SignLook::Selected => Some((theme.loud().bold(), ':')),
+            SignLook::MinorRefusal if self.is_subject => Some((theme.lost(), ':')),
             SignLook::Refusal => Some((theme.lost(), ':')),
             SignLook::Lost => Some((theme.lost(), '#')),
             SignLook::MinorRefusal | SignLook::Dot | SignLook::MovingDot | SignLook::Faint => None,

@@ -205,10 +205,12 @@ fn describe_disturbed(
 ) -> Vec<String> {
     let leader = match reached {
         None => Some("There is no leader.".to_owned()),
-        // A paused leader does nothing, and reaches no server.
-        Some(reached) if reached.counted().is_empty() => None,
+        // A paused leader does nothing.
+        Some(reached) if view.cluster.node(reached.server()).is_some_and(NodeView::is_paused) => {
+            None
+        }
         // The tally may count other servers than the reader would.
-        Some(reached) if !view.facts.has_standard_quorum() => {
+        Some(reached) if !view.facts.has_standard_quorum() || reached.counted().is_empty() => {
             Some(format!("{} acts as leader.", reached.server()))
         }
         Some(reached) => {

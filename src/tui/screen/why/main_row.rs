@@ -117,7 +117,8 @@ pub(super) fn main_row<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<
     is_shown.then_some(MainRow::Unlisted(events))
 }
 
-/// Whether an event is the receiver's reaction to a message that has arrived, or else led to the message or held it up.
+/// Whether an event belongs to a message. After its arrival, that is what the receiver did. While it is in flight, that is
+/// what the sender did in the step that sent it, and its delays and copies.
 fn is_about(message: SubjectMessage<'_>, event: &ClusterEvent) -> bool {
     let envelope = &message.flight.envelope;
     let actor = if message.has_arrived { envelope.to } else { envelope.from };

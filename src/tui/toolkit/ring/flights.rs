@@ -31,6 +31,8 @@ const ALONG_COST: f64 = 0.5;
 const ACROSS_COST: f64 = 1.0;
 /// The cost of each step to a shorter form of the label.
 const SHORTENING_COST: f64 = 24.0;
+/// The cost of a word without an arrow.
+const MISSING_ARROW_COST: f64 = 16.0;
 /// The cost of a trail that passes behind a card, whose server would then seem to be the sender.
 const HIDDEN_TRAIL_COST: f64 = 30.0;
 /// How many columns and rows a label may move from its ideal position. In a large pane, it may move by a third of the
@@ -42,7 +44,7 @@ pub(crate) struct Trail {
     /// The index of the message's [`FlightPath`] in the list given to [`place`].
     pub(crate) path: usize,
     pub(crate) route: Route,
-    /// The label's area. Its width is one of [`FlightPath::widths`], or 1 if the label has no arrow.
+    /// The label's area. If the label has an arrow, its width is one of [`FlightPath::widths`].
     pub(crate) label: Rect,
     pub(crate) arrow: Option<Arrow>,
 }
@@ -183,6 +185,10 @@ impl CostGrid<'_> {
             PlacementSearch { index, lane, travelled, cost: f64::INFINITY, best: None };
         for (step, width) in (0..).zip(&path.widths) {
             self.search(&mut search, *width, true, f64::from(step) * SHORTENING_COST);
+        }
+        // The subject's line shows where its reply goes, so the reply needs its word more than its arrow.
+        if path.rank == Rank::Subject && path.full_width() > 1 {
+            self.search(&mut search, path.full_width() - 1, false, MISSING_ARROW_COST);
         }
         if search.best.is_none() {
             self.search(&mut search, 1, false, 0.0);

@@ -12,8 +12,10 @@ const ROW_COST: u32 = 2;
 const BEND_COST: u32 = 4;
 /// The cost of each step to a shorter form of the label.
 const SHORTENING_COST: u32 = 40;
-/// The cost of a label that hides a bend, which makes the line harder to follow.
+/// The cost of each bend that a label hides, which makes the line harder to follow.
 const HIDDEN_BEND_COST: u32 = 12;
+/// The cost of a label right behind the arrowhead, which then seems to stand alone.
+const LONE_ARROWHEAD_COST: u32 = 6;
 /// A line may come closer to a card than its label may, so the cost of a cell is divided by these.
 const LINE_COST_DIVISOR: u32 = 6;
 const LABEL_COST_DIVISOR: u32 = 2;
@@ -218,5 +220,9 @@ fn cost_of_covering(label: Rect, cells: &[Position]) -> Option<u32> {
         return None;
     }
     let (before, after) = (cells[first - 1], cells[last + 1]);
-    Some(if before.x == after.x || before.y == after.y { 0 } else { HIDDEN_BEND_COST })
+    let vertical_end_count = [before, after].iter().filter(|cell| cell.y != label.y).count() as u32;
+    // A vertical line passes straight through a single cell of the label.
+    let bend_count = if first == last && vertical_end_count == 2 { 0 } else { vertical_end_count };
+    let touches_arrowhead = last + 3 == cells.len();
+    Some(bend_count * HIDDEN_BEND_COST + u32::from(touches_arrowhead) * LONE_ARROWHEAD_COST)
 }
