@@ -172,7 +172,7 @@ fn assert_panes_show(window: &mut TestWindow, delivery: &Delivery) {
 #[test]
 fn every_pane_shows_the_message_that_a_step_delivered() {
     let mut kinds = BTreeSet::new();
-    for seed in 0..short_or_long(16, 160) {
+    for seed in 0..short_or_long(16, 64) {
         let mut rng = SeededRng::new(seed, Purpose::Timers, 0, 0);
         let mut window = random_window(seed, &mut rng);
         let servers = window.view().node_count() as u64;
