@@ -49,7 +49,7 @@ pub struct LostMessage {
 pub struct Feed {
     events: Branches<ClusterEvent>,
     /// The name of each delayed or copied message, by event. The event itself has only its number.
-    names: Branches<(EventId, String)>,
+    names: Branches<MessageName>,
     timeline: Timeline,
     lost: VecDeque<LostMessage>,
     sent: VecDeque<SentMessage>,
@@ -69,9 +69,16 @@ pub(crate) fn message_name((from, to): (NodeId, NodeId), kind: MessageKind) -> S
     format!("{from}'s {} to {to}", kind.name())
 }
 
-impl Dated for (EventId, String) {
+/// The name of the message that an event delayed or copied.
+#[derive(Clone, Debug)]
+struct MessageName {
+    event: EventId,
+    name: String,
+}
+
+impl Dated for MessageName {
     fn event(&self) -> EventId {
-        self.0
+        self.event
     }
 }
 
@@ -205,7 +212,8 @@ impl Feed {
         if let Fact::Delayed { number, .. } | Fact::Copied { original: number, .. } = event.fact
             && let Some(sent) = self.sent_message(number)
         {
-            self.names.push(branch, (event.id, message_name(sent.link, sent.summary.kind())));
+            let name = message_name(sent.link, sent.summary.kind());
+            self.names.push(branch, MessageName { event: event.id, name });
             if let Fact::Copied { number, .. } = event.fact {
                 push_bounded(&mut self.sent, SentMessage { number, ..sent }, SENT_MAX);
             }
@@ -271,7 +279,7 @@ impl Feed {
 
     /// The name of the message that an event delayed or copied, if that is known.
     pub(crate) fn message_of(&self, id: EventId) -> Option<String> {
-        let (event, name) = self.names.get(self.names.count_before(id))?;
+        let MessageName { event, name } = self.names.get(self.names.count_before(id))?;
         (*event == id).then(|| name.clone())
     }
 
