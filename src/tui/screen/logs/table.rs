@@ -3,6 +3,7 @@
 use super::entry_cell::{CellShape, EntryCell, PADDING_WIDTH};
 use super::grid::{Column, Grid};
 use super::log_notes::LogNotes;
+use super::servers::ServerColumns;
 use super::store_strip::StoreStrip;
 use super::style::{TableKind, TableStyle};
 use super::{deleted, entries, outline, servers};
@@ -100,7 +101,11 @@ impl<'a> Table<'a> {
                 let note_fits = style.lines == 1 && columns(" ✗ x=1 deleted") <= spare;
                 let note_width =
                     if note_fits { preferred_width.min(spare) } else { reserved_width };
-                touching.truncate(spare.checked_sub(note_width).unwrap_or(spare).into());
+                // Beside a `match` column, a marked entry without a verdict reads as a pending check.
+                let needs_verdict = style.lines == 1 && style.servers == ServerColumns::Variables;
+                let verdict_width = if needs_verdict { columns(" ok") } else { 0 };
+                let gap_count = spare.checked_sub(note_width).or(spare.checked_sub(verdict_width));
+                touching.truncate(gap_count.unwrap_or(spare).into());
             } else if cells(touching.len()) + preferred_width > spare {
                 touching.clear();
             }
