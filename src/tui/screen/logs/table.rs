@@ -104,7 +104,9 @@ impl<'a> Table<'a> {
                 // Beside a `match` column, a marked entry without a verdict reads as a pending check.
                 let needs_verdict = style.lines == 1 && style.servers == ServerColumns::Variables;
                 let verdict_width = if needs_verdict { columns(" ok") } else { 0 };
-                let gap_count = spare.checked_sub(note_width).or(spare.checked_sub(verdict_width));
+                let gap_count = spare
+                    .checked_sub(note_width.max(verdict_width))
+                    .or(spare.checked_sub(verdict_width));
                 touching.truncate(gap_count.unwrap_or(spare).into());
             } else if cells(touching.len()) + preferred_width > spare {
                 touching.clear();
