@@ -15,6 +15,7 @@ use crate::tui::state::layout::{below_heading, split_left, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
+use std::ops::RangeInclusive;
 
 pub(super) struct Table<'a> {
     /// Includes the column headings, but not the titles.
@@ -93,27 +94,7 @@ impl<'a> Table<'a> {
             grid = widened;
             style.shape = style.shape.padded();
         } else if style.shape.height == 1 {
-            let spare = style.logs_width().saturating_sub(grid.end_of(Index(u64::MAX)));
-            let mut touching = grid.touching_commands();
-            if let Some(conflict) = conflict {
-                touching.sort_by_key(|index| index < conflict.start());
-                // A note beside a log keeps its room if it has enough to name a deleted command.
-                let note_fits = style.lines == 1 && columns(" ✗ x=1 deleted") <= spare;
-                let note_width =
-                    if note_fits { preferred_width.min(spare) } else { reserved_width };
-                // Beside a `match` column, a marked entry without a verdict reads as a pending check.
-                let needs_verdict = style.lines == 1 && style.servers == ServerColumns::Variables;
-                let verdict_width = if needs_verdict { columns(" ok") } else { 0 };
-                let gap_count = spare
-                    .checked_sub(note_width.max(verdict_width))
-                    .or(spare.checked_sub(verdict_width));
-                touching.truncate(gap_count.unwrap_or(spare).into());
-            } else if cells(touching.len()) + preferred_width > spare {
-                touching.clear();
-            }
-            for index in touching {
-                grid.insert_space_before(index);
-            }
+            insert_gaps(&mut grid, &style, conflict, reserved_width, preferred_width);
         }
         notes.place(view, &style, &grid, area.width);
         let row_count = usize::from(below_heading(area).height / style.lines);
@@ -224,5 +205,35 @@ impl<'a> Table<'a> {
             let (_, below_entries) = split_top(logs, self.style.shape.height);
             deleted::draw_below(view, deletion, self, below_entries, buffer);
         }
+    }
+}
+
+/// Puts a space after the commands that touch the next entry, as far as the notes beside the logs leave room. The notes need
+/// `reserved_width`, and can use `preferred_width`.
+fn insert_gaps(
+    grid: &mut Grid,
+    style: &TableStyle,
+    conflict: Option<RangeInclusive<Index>>,
+    reserved_width: u16,
+    preferred_width: u16,
+) {
+    let spare = style.logs_width().saturating_sub(grid.end_of(Index(u64::MAX)));
+    let mut touching = grid.touching_commands();
+    if let Some(conflict) = conflict {
+        touching.sort_by_key(|index| index < conflict.start());
+        // A note beside a log keeps its room if it has enough to name a deleted command.
+        let note_fits = style.lines == 1 && columns(" ✗ x=1 deleted") <= spare;
+        let note_width = if note_fits { preferred_width.min(spare) } else { reserved_width };
+        // Beside a `match` column, a marked entry without a verdict reads as a pending check.
+        let needs_verdict = style.lines == 1 && style.servers == ServerColumns::Variables;
+        let verdict_width = if needs_verdict { columns(" ok") } else { 0 };
+        let gap_count =
+            spare.checked_sub(note_width.max(verdict_width)).or(spare.checked_sub(verdict_width));
+        touching.truncate(gap_count.unwrap_or(spare).into());
+    } else if cells(touching.len()) + preferred_width > spare {
+        touching.clear();
+    }
+    for index in touching {
+        grid.insert_space_before(index);
     }
 }
