@@ -208,15 +208,18 @@ fn assert_only_tags_are_added(window: &mut TestWindow, plain: &mut TestWindow, p
             // Only the word `no-op` and the spaces around a command give way to a tag.
             let log = row[..end]
                 .replace("no-op", "")
-                // The marks of a check are drawn only if the page is about appends.
-                .replace('·', "")
-                .replace("▸#", "#")
                 .replace('▏', " ")
                 .replace('!', " !")
                 .replace('✓', "✓ ");
             in_one_line(&format!("{log} {store}"))
         };
-        assert_eq!(cells(&row), cells(&plain_row), "\n{}", window.shown());
+        // A page may leave out the marks of a check that it is not about, but it adds none.
+        let store_start = plain_row.rfind('│').filter(|_| has_store).unwrap_or(plain_row.len());
+        let (log, store) = plain_row.split_at(store_start);
+        let unmarked = log.replace('·', "").replace("▸#", "#") + store;
+        if cells(&row) != cells(&unmarked) {
+            assert_eq!(cells(&row), cells(&plain_row), "\n{}", window.shown());
+        }
     }
 }
 

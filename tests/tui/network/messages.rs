@@ -2,6 +2,7 @@
 
 use super::votes::places;
 use crate::support::card_reader::Card;
+use crate::support::window::TestWindow;
 use crate::support::window::network::{cards, network_lines};
 use crate::support::window::scenarios::{SIZES, after, pipelined_after};
 use ratatui::layout::{Margin, Rect};
@@ -77,6 +78,26 @@ fn the_heading_always_begins_with_the_name_of_the_pane() {
         ] {
             let mut window = after(7, line).sized(width, height);
             window.sees("─ Network ─").keys("p Ctrl-U 146|2357").sees("─ Network ─");
+        }
+    }
+}
+
+#[test]
+fn a_label_moves_towards_the_receiver_as_its_message_travels() {
+    for (servers, receiver) in [(3, 2), (4, 3), (5, 3), (5, 4), (7, 5)] {
+        let others = (2..=servers).filter(|other| *other != receiver);
+        let drops: Vec<_> = others.map(|other| format!("drop s1->s{other} all")).collect();
+        let line = "set heartbeat 20; set election off; set delay 10";
+        // At 80x24, seven cards leave only one place for the label.
+        for (width, height) in SIZES.into_iter().filter(|size| servers < 7 || *size != (80, 24)) {
+            let mut window = TestWindow::playing(&format!("cluster {servers}; {line}"));
+            window.line("elect s1; flush; submit A=b").line(&drops.join("; "));
+            let mut window = window.sized(width, height).without_colors();
+            let rows = ["tick 1", "tick 8"].map(|ticks| {
+                places(&network_lines(window.line(ticks)), "#2").first().map(|place| place.1)
+            });
+            // The receiver is below s1.
+            assert!(rows[0].is_some() && rows[0] < rows[1], "{rows:?}\n{}", window.shown());
         }
     }
 }

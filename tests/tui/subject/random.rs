@@ -3,6 +3,7 @@
 use super::reader::{Line, Picture, line, marks, selected_row};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
+use crate::support::window::frame_text::now_lines;
 use crate::support::window::scenarios::after;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::{Cause, EventId, Fact, MessageSummary};
@@ -149,6 +150,12 @@ fn assert_panes_show(window: &mut TestWindow, delivery: &Delivery) {
     let picture = Picture::of(window).expect("it has a line");
     let reply_count = usize::from(!delivery.summary.kind().name().contains("reply"));
     assert!(picture.label_count() <= reply_count, "{shown}");
+
+    // With nine servers at 80x24, Now has room for the decision but not for the title.
+    let now = now_lines(&window.frame()).join("\n");
+    let is_cramped = window.size == (80, 24) && window.view().node_count() == 9;
+    let has_title = now.contains(&format!("s{from} → s{to} "));
+    assert!(has_title || (is_cramped && !now.contains(" → s")), "{shown}");
 
     let marks = marks(window);
     let compared = delivery.compared().map(|[sender, receiver]| [(from, sender), (to, receiver)]);
