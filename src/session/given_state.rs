@@ -1,6 +1,7 @@
 //! Converts between a run and given logs: captures the current moment, and opens a run that starts in a given state.
 
 use super::{OpenPlay, Simulation};
+use crate::raft::node::rules::PresetRoles;
 use crate::sim::cluster::{ClusterView, Setup};
 use crate::sim::explain::logs::{Answers, GivenEntry, Logs};
 use crate::sim::history::{History, Moment};
@@ -11,10 +12,22 @@ use std::collections::BTreeMap;
 pub(crate) fn open(play: Play) -> Simulation {
     let mut simulation =
         Simulation::open(OpenPlay::new(play.title.clone().unwrap_or_default(), play));
+    run_to_given_state(&mut simulation);
+    simulation
+}
+
+/// Causes the crashes and cuts of a [`start_play`].
+pub(crate) fn run_to_given_state(simulation: &mut Simulation) {
     while simulation.queue_next_statement() {
         simulation.run_until_idle();
     }
+}
+
+/// Whether a run began with an edit of another run, even if it has been saved and opened since.
+pub(crate) fn is_what_if(simulation: &Simulation) -> bool {
     simulation
+        .play()
+        .is_some_and(|(open, _)| open.play.title.as_deref() == Some(Answers::WHAT_IF_TITLE))
 }
 
 /// The play of a run that began with the user's own logs, or with an edited moment.
@@ -54,7 +67,7 @@ pub(crate) fn current_setup(view: ClusterView<'_>) -> Setup {
     Setup {
         network: view.network().settings(),
         sync_ticks: view.sync_ticks(),
-        rules: view.rules().with_preset_leader(None),
+        rules: view.rules().with_preset_roles(PresetRoles::default()),
         presets: Vec::new(),
         ..view.setup().clone()
     }

@@ -107,17 +107,25 @@ async function study({ open, loadAgain, evaluate, press, click, requests, figure
   await until('an input method draws at the caret', () => evaluate(`document.getElementById('typed').offsetLeft > 0`));
   await press('Escape');
   await press('I');
-  await evaluate(`(() => {
-    const paste = Object.assign(new Event('paste'), { clipboardData: { getData: () => 'A: 1 1 2\\nB: 1 3\\nC: 1' } });
-    dispatchEvent(paste);
-  })()`);
+  const paste = text => evaluate(
+    `dispatchEvent(Object.assign(new Event('paste'), { clipboardData: { getData: () => ${JSON.stringify(text)} } }))`);
+  await paste('A: 1 1 2\nB: 1 3\nC: 1');
   await sees('pasted logs are previewed', 'Your labels: s1 = A, s2 = B, s3 = C.');
   await press('Enter');
   await sees('they get their answers', 'These logs can occur');
   for (const key of ['2', 'Enter', 's', 's', 's', 's', 's']) await press(key);
   await sees('the winner repairs the logs', 's1 deleted #2-3');
   for (const key of ['3', 'I', ' ', '4']) await press(key);
-  await sees('the moment on screen is edited', 's2 gets #3');
+  await sees('the moment on screen is edited', '+4');
+  const pressCtrl = key => evaluate(`dispatchEvent(new KeyboardEvent('keydown', { key: '${key}', ctrlKey: true }))`);
+  await paste(' paused');
+  await sees('a paste is inserted', 'paused term=4');
+  await pressCtrl('u');
+  await sees('the rows are cleared', 'All rows are removed');
+  await pressCtrl('z');
+  await sees('that is undone', 'paused term=4');
+  for (const key of ['Escape', 'I']) await press(key);
+  await sees('the draft is kept', 'your earlier draft');
   await press('Enter');
   await sees('the run goes on from the edit', 'this is the edited state');
   await evaluate(`(window.setItem = Storage.prototype.setItem, Storage.prototype.setItem = () => { throw new Error('full'); }, 0)`);

@@ -16,7 +16,13 @@ pub fn advance(spec: &mut Spec, view: ClusterView<'_>) -> Verdict {
             let has_timed_out = s.timer.is_some_and(|(left, _)| left <= tick);
             let is_due = match s.role {
                 Role::Leader => tick_leader(s),
-                Role::Candidate if !s.is_pipelining && !has_timed_out => tick_candidate(s),
+                Role::Candidate if has_timed_out => false,
+                Role::Candidate if s.preset_candidacy == Some(s.term()) => {
+                    s.preset_candidacy = None;
+                    elections::ask_for_votes(s);
+                    true
+                }
+                Role::Candidate if !s.is_pipelining => tick_candidate(s),
                 _ => false,
             };
             demand!(!is_due || tick == ticks, "s{} lets a tick pass in which it must send", s.id);

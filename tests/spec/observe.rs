@@ -41,14 +41,18 @@ impl Spec {
                 for (index, entry) in (1..).zip(s.memory.first(s.commit).to_vec()) {
                     commit::execute(&mut s, index, &entry.payload);
                 }
+                // These entries were applied before the run, so no event reports them.
+                s.duties.retries.clear();
             }
             s.read_members(false);
-            if let Some(seen) =
-                view.node(NodeId(*id)).filter(|_| view.leader() == Some(NodeId(*id)))
-            {
+            let seen = view.node(NodeId(*id)).expect("it is a member");
+            if seen.role() == Some(granary::node::Role::Leader) {
                 s.votes = seen.votes().iter().map(|voter| voter.0).collect();
                 assert!(s.is_majority(s.votes.len()), "a preset leader has won its term");
                 elections::take_office(&mut s);
+            } else if seen.role() == Some(granary::node::Role::Candidate) {
+                (s.role, s.votes) = (Role::Candidate, [*id].into_iter().collect());
+                s.preset_candidacy = Some(s.term());
             }
             spec.servers.insert(*id, s);
         }

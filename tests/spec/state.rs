@@ -271,6 +271,8 @@ pub struct Server {
     pub changed_at: u64,
     pub settings: NodeSettings,
     pub is_pipelining: bool,
+    /// The term in which it began as a candidate, until its first tick makes it ask for votes.
+    pub preset_candidacy: Option<u64>,
     /// Its own clock, and whether that has moved in this step.
     pub clock: u64,
     pub has_ticked: bool,

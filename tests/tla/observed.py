@@ -105,8 +105,8 @@ class Translator:
         self.log_change: Record | None = None
 
     def translate(self) -> Trace:
-        if any(state.get("role") == "leader" for state in self.path.start_states):
-            self.trace.cut = "at its start: raft.tla has no leader without an election"
+        if any(state.get("role") in ("leader", "candidate") for state in self.path.start_states):
+            self.trace.cut = "at its start: raft.tla has no leader or candidate without an election"
             return self.trace
         for index, event in enumerate(self.path.events):
             self.event_index = index

@@ -12,7 +12,7 @@ mod help;
 mod keys;
 mod layout;
 mod lessons;
-mod logs;
+pub mod logs;
 mod members;
 mod menu;
 mod network;

@@ -133,13 +133,13 @@ impl RaftNode {
         if let RoleState::Leader(leadership) = state {
             self.digest_leadership(leadership, digest);
         }
-        // A candidacy only controls the retries of vote requests, which need running clocks and no pipelining.
+        // A candidacy only controls when vote requests are sent, which needs running clocks.
         if let RoleState::Candidate(candidacy) = state
             && digest.clocks_run()
-            && !rules.is_pipelining()
+            && candidacy.will_ask(*rules)
         {
-            let Candidacy { refusals, waiting_ticks, must_override_leader } = candidacy;
-            digest.write((waiting_ticks, must_override_leader));
+            let Candidacy { refusals, waiting_ticks, must_override_leader, has_asked } = candidacy;
+            digest.write((has_asked.then_some(waiting_ticks), must_override_leader));
             digest.nodes(refusals.iter());
         }
         if settings.prevote || settings.checkquorum {

@@ -24,6 +24,15 @@ pub(super) struct Candidacy {
     pub(super) waiting_ticks: u64,
     /// Whether voters must answer even if they hear from a leader, as in a leadership transfer.
     pub(super) must_override_leader: bool,
+    /// False only for a candidate in a preset state, until its first tick.
+    pub(super) has_asked: bool,
+}
+
+impl Candidacy {
+    /// Whether the candidate will send more requests in this term. With pipelining, it asks only once.
+    pub(super) fn will_ask(self, rules: Rules) -> bool {
+        !self.has_asked || !rules.is_pipelining()
+    }
 }
 
 impl RaftNode {
@@ -49,8 +58,12 @@ impl RaftNode {
         // Under check-quorum, a server that hears the leader would ignore an ordinary vote request.
         let must_override_leader =
             self.settings.checkquorum && matches!(why, CampaignCause::Transfer { .. });
-        let candidacy =
-            Candidacy { refusals: NodeSet::EMPTY, waiting_ticks: 0, must_override_leader };
+        let candidacy = Candidacy {
+            refusals: NodeSet::EMPTY,
+            waiting_ticks: 0,
+            must_override_leader,
+            has_asked: true,
+        };
         self.state = RoleState::Candidate(candidacy);
         self.leader = None;
         self.clear_votes();
@@ -67,21 +80,35 @@ impl RaftNode {
         self.request_votes(candidacy, effects);
     }
 
-    /// One tick of a candidate's clock without pipelining. It repeats its requests after each heartbeat interval (§5.1).
+    /// Makes the node a candidate that has only its own vote, and asks for the others at its first tick. For runs that
+    /// start from a preset state.
+    #[cfg(feature = "sim")]
+    pub(crate) fn become_preset_candidate(&mut self) {
+        self.state = RoleState::Candidate(Candidacy {
+            refusals: NodeSet::EMPTY,
+            waiting_ticks: 0,
+            must_override_leader: false,
+            has_asked: false,
+        });
+        self.votes.insert(self.id);
+        self.grant_count = 1;
+    }
+
+    /// One tick of a candidate's clock. Without pipelining, it repeats its requests after each heartbeat interval (§5.1).
     pub(super) fn tick_candidate(&mut self, effects: &mut Effects) {
-        // The first requests are still waiting for the disk.
-        if self.pending_hard_state_save().is_some() {
-            return;
-        }
-        let RoleState::Candidate(candidacy) = &mut self.state else {
+        let RoleState::Candidate(mut candidacy) = self.state else {
             return;
         };
+        let waits_for_disk = self.pending_hard_state_save().is_some();
+        if waits_for_disk || !candidacy.will_ask(self.rules) {
+            return;
+        }
         candidacy.waiting_ticks += 1;
-        if candidacy.waiting_ticks >= self.settings.heartbeat_ticks {
-            candidacy.waiting_ticks = 0;
-            let candidacy = *candidacy;
+        if !candidacy.has_asked || candidacy.waiting_ticks >= self.settings.heartbeat_ticks {
+            candidacy = Candidacy { waiting_ticks: 0, has_asked: true, ..candidacy };
             self.request_votes(candidacy, effects);
         }
+        self.state = RoleState::Candidate(candidacy);
     }
 
     pub(super) fn voters_yet_to_reply(&self, candidacy: Candidacy) -> NodeSet {

@@ -165,7 +165,7 @@ impl RaftNode {
     pub fn pass_quiet_tick(&mut self) -> bool {
         let is_nothing_due = match &self.state {
             RoleState::Leader(leadership) => self.is_quiet_leader_tick(leadership),
-            RoleState::Candidate(_) if !self.rules.is_pipelining() => false,
+            RoleState::Candidate(candidacy) if candidacy.will_ask(self.rules) => false,
             _ => self.timer.is_none_or(|timer| timer.left > 1),
         };
         if !is_nothing_due || self.had_rule_off {
@@ -202,7 +202,7 @@ impl RaftNode {
             && timer.left == 0
         {
             self.seek_votes(CampaignCause::Timeout { after: timer.drawn }, rng, effects);
-        } else if !self.rules.is_pipelining() {
+        } else {
             self.tick_candidate(effects);
         }
         self.finish(effects);

@@ -58,12 +58,18 @@ impl RaftNode {
         self.votes
     }
 
-    /// The voters that have not answered this candidate, and are asked again at every heartbeat interval. Empty for
-    /// other roles, and with pipelining.
+    /// Whether this is a preset candidate that has not sent its requests yet.
+    #[cfg(feature = "sim")]
+    pub(crate) fn is_about_to_ask(&self) -> bool {
+        matches!(self.state, RoleState::Candidate(candidacy) if !candidacy.has_asked)
+    }
+
+    /// The voters that have not answered this candidate, and that it will still ask. Empty for other roles, and with
+    /// pipelining once the requests are sent.
     #[cfg(feature = "sim")]
     pub(crate) fn voters_to_ask_again(&self) -> NodeSet {
         match self.state {
-            RoleState::Candidate(candidacy) if !self.rules.is_pipelining() => {
+            RoleState::Candidate(candidacy) if candidacy.will_ask(self.rules) => {
                 self.voters_yet_to_reply(candidacy)
             }
             _ => NodeSet::EMPTY,

@@ -3,6 +3,7 @@
 use super::branches::{Branches, Dated};
 use crate::raft::ids::{NodeId, Term, Tick};
 use crate::raft::node::Event;
+use crate::raft::node::Role;
 use crate::raft::node::event::CommitCause;
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::Setup;
@@ -29,10 +30,10 @@ pub enum LaneState {
 impl LaneState {
     /// A server's state and term before its oldest known change. `term` is the best known term at that time.
     pub(crate) fn initial(setup: &Setup, server: NodeId, term: Term) -> (Self, Term) {
-        match setup.preset_leader() {
-            Some(leader) if leader.node == server && term <= leader.term => {
-                (Self::Leads, leader.term)
-            }
+        let preset = setup.presets.iter().find(|it| it.node == server && term <= it.term);
+        match preset.map(|preset| (setup.preset_role(server), preset.term)) {
+            Some((Role::Leader, term)) => (Self::Leads, term),
+            Some((Role::Candidate, term)) => (Self::Candidate, term),
             _ => (Self::Follows, term),
         }
     }

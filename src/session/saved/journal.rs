@@ -27,6 +27,7 @@ use super::repeating;
 use super::saving::{savable, saved_statement};
 use super::session_line::{FIRST_STATEMENT, Here, SessionLine};
 use crate::raft::text::visible;
+use crate::session::given_state;
 use crate::session::simulation::Simulation;
 use crate::sim::cluster::Action;
 use crate::sim::history::tree::{PathRecord, RunSummary, Tree};
@@ -237,8 +238,10 @@ impl Journal {
             )));
         }
         let tree = simulation.history.tree();
-        // Logs that the user has typed in are worth keeping, even if nothing was done with them.
-        let is_blank = tree.is_blank() && simulation.own_logs.is_none();
+        // Logs that the user has typed or edited are worth keeping, even if nothing was done with them.
+        let is_blank = tree.is_blank()
+            && simulation.own_logs.is_none()
+            && !given_state::is_what_if(simulation);
         // After a reload, write even an empty run, or the session file would keep the play's old version.
         let has_file = self.written.is_some() || self.file.is_some();
         if simulation.is_opening() || (!has_file && is_blank) {

@@ -80,9 +80,9 @@ impl Checker {
         let has_presets = !view.setup().presets.is_empty() && !view.is_replay();
         checker.rules.start_doubt = has_presets.then_some(StartDoubt::Unchecked);
         checker.presume_committed(view);
-        if let Some(leader) = view.setup().preset_leader() {
+        for leader in view.setup().preset_leaders() {
             checker.nodes[leader.node].led_term = Some(leader.term);
-            // This cannot fail, because no other leader is recorded yet.
+            // This cannot fail, because a vote in each term counts for only one preset leader.
             let _ = checker.ballots.record_leader(leader.term, leader.node);
         }
         checker

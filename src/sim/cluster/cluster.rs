@@ -13,6 +13,7 @@ use super::tick::{Load, TickPhase};
 use super::trace::{EventRecorder, Trace, TraceHash};
 use crate::raft::ids::{Index, NodeId, NodeMap, NodeSet, Tick};
 use crate::raft::log::{Config, Members};
+use crate::raft::node::rules::PresetRoles;
 use crate::raft::node::{Behaviour, Effects, MemberChange, RaftNode, Role, RuleName, Rules};
 use crate::raft::rng::{Purpose, SeededRng};
 use crate::raft::server::server::replay;
@@ -74,7 +75,7 @@ impl Cluster {
         let rng = SeededRng::new(setup.seed, Purpose::Network, 0, 0);
         let nodes = NodeSet::first(setup.nodes);
         let config = Config { voters: nodes };
-        let rules = setup.rules.with_preset_leader(None);
+        let rules = setup.rules.with_preset_roles(PresetRoles::default());
         let make_member = |id: NodeId| SharedMember::new(new_member(id, &setup, rules, config));
         Self {
             members: NodeMap::new(nodes, make_member),
@@ -294,8 +295,10 @@ fn new_member(id: NodeId, setup: &Setup, rules: Rules, config: Config) -> SimMem
     {
         running.server.node.presume_committed(preset.commit_index);
         running.server.store = preset_store(preset, running.server.node.applied_index());
-        if let Some(leader) = setup.preset_leader().filter(|leader| leader.node == id) {
+        if let Some(leader) = setup.preset_leaders().find(|leader| leader.node == id) {
             running.server.node.become_preset_leader(leader.votes);
+        } else if setup.preset_role(id) == Role::Candidate {
+            running.server.node.become_preset_candidate();
         }
     }
     if !rules.all_hold() {

@@ -6,6 +6,7 @@ use super::event::Setting;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::config::majority_of;
 use crate::raft::log::{HardState, RaftLog};
+use crate::raft::node::Role;
 use crate::raft::node::Rules;
 use crate::raft::node::settings::{Backtrack, NodeSettings};
 use crate::raft::storage::DiskFlaw;
@@ -66,9 +67,26 @@ impl Setup {
             && backtrack == Backtrack::One
     }
 
-    /// The server that leads from the start. Returns `None` unless the presets give it the votes of a majority.
-    pub(crate) fn preset_leader(&self) -> Option<PresetLeader> {
-        let node = self.rules.preset_leader()?;
+    /// The servers that lead from the start, without those to which the presets do not give the votes of a majority.
+    pub(crate) fn preset_leaders(&self) -> impl Iterator<Item = PresetLeader> {
+        self.rules.preset_roles().leaders.iter().filter_map(|node| self.as_preset_leader(node))
+    }
+
+    /// The role in which a server begins.
+    pub(crate) fn preset_role(&self, node: NodeId) -> Role {
+        let has_voted_for_itself = |it: &Preset| it.node == node && it.vote == Some(node);
+        if self.preset_leaders().any(|leader| leader.node == node) {
+            Role::Leader
+        } else if self.rules.preset_roles().candidates.contains(node)
+            && self.presets.iter().any(has_voted_for_itself)
+        {
+            Role::Candidate
+        } else {
+            Role::Follower
+        }
+    }
+
+    fn as_preset_leader(&self, node: NodeId) -> Option<PresetLeader> {
         let leader = self.presets.iter().find(|preset| preset.node == node)?;
         let leader_state = leader.hard_state();
         let needed = majority_of(usize::try_from(self.nodes).ok()?);

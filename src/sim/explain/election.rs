@@ -97,7 +97,11 @@ pub(super) fn grants_vote(message: &Message) -> bool {
     matches!(message, Message::RequestVoteReply(reply) if reply.granted)
 }
 
-/// The voters that a candidate keeps asking, because they have not answered. With pipelining there are none.
+pub(super) fn is_about_to_ask(candidate: NodeView<'_>) -> bool {
+    candidate.raft().is_some_and(RaftNode::is_about_to_ask)
+}
+
+/// The voters that a candidate will still ask, because they have not answered.
 pub(crate) fn voters_to_ask_again(candidate: NodeView<'_>) -> NodeSet {
     candidate.raft().map_or(NodeSet::EMPTY, RaftNode::voters_to_ask_again)
 }

@@ -5,7 +5,7 @@
 
 use super::conflict::Divergence;
 use super::disturbance::Disturbance;
-use super::election::{Election, grants_vote, voters_to_ask_again};
+use super::election::{Election, grants_vote, is_about_to_ask, voters_to_ask_again};
 use super::facts::Facts;
 use super::topics::{Topic, Topics};
 use super::why::leading::{is_granted, would_reply};
@@ -90,6 +90,8 @@ impl Situation<'_> {
 /// How far a candidate's requests have got.
 #[derive(Clone, Copy)]
 pub(crate) enum Phase {
+    /// The candidate comes from a preset, and has sent none yet.
+    Starting,
     /// Some have yet to arrive.
     Asking,
     Waiting,
@@ -316,6 +318,9 @@ impl<'a> Majority<'a, '_> {
     }
 
     fn phase(&self, candidate: NodeView<'a>) -> Phase {
+        if is_about_to_ask(candidate) {
+            return Phase::Starting;
+        }
         if !self.asked_by(candidate).is_empty() {
             return Phase::Asking;
         }

@@ -9,6 +9,8 @@ use crate::raft::log::config::majority_of;
 use crate::raft::log::entry::NOOP;
 use crate::raft::log::wire::encode_members;
 use crate::raft::log::{Config, LogPosition, RaftLog};
+use crate::raft::node::Role;
+use crate::raft::node::rules::PresetRoles;
 use crate::sim::cluster::settings::{Preset, Setup};
 use crate::sim::explain::logs::GivenCommand;
 use std::collections::BTreeMap;
@@ -33,7 +35,7 @@ pub(super) struct PresetLine {
     pub(super) vote: Option<PresetVote>,
     pub(super) log: Option<LogLiteral>,
     pub(super) commit: Option<u64>,
-    pub(super) is_leader: Option<bool>,
+    pub(super) role: Option<Role>,
     /// The commands that `log=` spells out, as in `2:x=3`.
     pub(super) commands: Vec<((Index, Term), GivenCommand)>,
 }
@@ -72,7 +74,7 @@ impl PresetLine {
             PresetField::Vote => self.vote.is_some(),
             PresetField::Log => self.log.is_some(),
             PresetField::Commit => self.commit.is_some(),
-            PresetField::Role => self.is_leader.is_some(),
+            PresetField::Role => self.role.is_some(),
         }
     }
 
@@ -95,7 +97,7 @@ struct InitialState {
     vote: Option<NodeId>,
     log: LogLiteral,
     commit: Index,
-    is_leader: bool,
+    role: Role,
 }
 
 /// Stores a preset in `setup` for each node that does not start blank. The error says why Raft could not reach this
@@ -107,14 +109,21 @@ pub(super) fn apply_presets(setup: &mut Setup, lines: &[PresetLine]) -> Result<(
     check_commits(&states)?;
     check_leader_completeness(&states)?;
     setup.presets = to_presets(&states, &merge_commands(lines)?);
-    let leader = check_leader(&states)?;
-    setup.rules = setup.rules.with_preset_leader(leader);
-    match leader {
-        Some(leader) if setup.preset_leader().is_none() => {
-            Err(format!("{leader} leads, so it and a majority need `vote={leader}` in its term"))
-        }
-        _ => Ok(()),
+    let in_role = |role| states.iter().filter(|it| it.role == role).map(|it| it.node).collect();
+    let roles =
+        PresetRoles { leaders: in_role(Role::Leader), candidates: in_role(Role::Candidate) };
+    setup.rules = setup.rules.with_preset_roles(roles);
+    if setup.rules.preset_roles() != roles {
+        return Err("only s1 to s16 can begin as candidates, or beside another leader".to_owned());
     }
+    for state in &states {
+        match state.role {
+            Role::Leader => check_leader(state, &states, setup)?,
+            Role::Candidate => check_candidate(state, states.len())?,
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 fn merge_commands(lines: &[PresetLine]) -> Result<Commands<'_>, String> {
@@ -142,7 +151,7 @@ fn merge_lines(nodes: u64, lines: &[PresetLine]) -> Vec<InitialState> {
             vote: None,
             log: LogLiteral::default(),
             commit: Index::ZERO,
-            is_leader: false,
+            role: Role::Follower,
         })
         .collect();
     for line in lines {
@@ -169,7 +178,7 @@ impl InitialState {
         if let Some(commit) = line.commit {
             self.commit = Index(commit);
         }
-        self.is_leader = line.is_leader.unwrap_or(self.is_leader);
+        self.role = line.role.unwrap_or(self.role);
         if let Some(log) = &line.log {
             self.log = log.clone();
         }
@@ -341,17 +350,18 @@ fn check_leader_completeness(states: &[InitialState]) -> Result<(), String> {
     Ok(())
 }
 
-/// Returns the preset leader, if any. Fails unless its log has every entry from its term, and every entry that a
+/// Checks that a leader has won its term, and that its log has every entry from that term, and every entry that a
 /// follower has committed.
-fn check_leader(states: &[InitialState]) -> Result<Option<NodeId>, String> {
-    let mut leaders = states.iter().filter(|state| state.is_leader);
-    let Some(leader) = leaders.next() else { return Ok(None) };
+fn check_leader(
+    leader: &InitialState,
+    states: &[InitialState],
+    setup: &Setup,
+) -> Result<(), String> {
     let InitialState { node, term, .. } = leader;
-    if let Some(other) = leaders.next() {
-        return Err(format!(
-            "only one server can begin as a leader, but {node} and {} do",
-            other.node
-        ));
+    let is_rival =
+        |it: &&InitialState| (it.role, it.term) == (Role::Leader, *term) && it.node != *node;
+    if let Some(InitialState { node: rival, .. }) = states.iter().find(is_rival) {
+        return Err(format!("only one server can lead term {term}, but {node} and {rival} do"));
     }
     for state in states {
         let runs = || state.log.runs().iter().take_while(|run| run.term <= *term);
@@ -363,7 +373,23 @@ fn check_leader(states: &[InitialState]) -> Result<Option<NodeId>, String> {
             return Err(format!("{node} leads term {term}, but lacks {}'s #{needed}", state.node));
         }
     }
-    Ok(Some(*node))
+    if setup.preset_role(*node) != Role::Leader {
+        return Err(format!("{node} leads, so it and a majority need `vote={node}` in its term"));
+    }
+    Ok(())
+}
+
+fn check_candidate(candidate: &InitialState, servers: usize) -> Result<(), String> {
+    let InitialState { node, term, vote, log, .. } = candidate;
+    if *vote != Some(*node) {
+        Err(format!("{node} is a candidate, so it needs `vote={node}`"))
+    } else if log.last_term() == *term {
+        Err(format!("{node} is a candidate in term {term}, but has an entry from that term"))
+    } else if servers == 1 {
+        Err(format!("{node} cannot be a candidate, because its own vote is a majority"))
+    } else {
+        Ok(())
+    }
 }
 
 fn to_presets(states: &[InitialState], commands: &Commands<'_>) -> Vec<Preset> {

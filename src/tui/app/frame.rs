@@ -80,7 +80,7 @@ impl App {
             return None;
         }
         if let Some(editor) = &self.ui.log_panes.editor {
-            return editor.caret(self.view().editor_canvas(&self.layout).area);
+            return editor.caret(self.view().editor_canvas(&self.layout));
         }
         match (&self.ui.prompt, self.ui.opened_pane()) {
             (Some(prompt), _) => Some(prompt::caret(&self.view(), prompt, &self.layout)),

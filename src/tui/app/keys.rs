@@ -50,10 +50,9 @@ impl App {
 
     /// Passes a key through these stages, until one of them consumes it.
     fn handle_key(&mut self, key: Key) -> KeyResult {
-        // 1. The log editor takes nearly every key, and an open prompt takes every character.
-        let is_consumed = self.press_in_editor(key);
-        if is_consumed {
-            return Ok(());
+        // 1. The log editor takes every key, and an open prompt takes every character.
+        if self.ui.log_panes.is_editing() {
+            return self.press_in_editor(script::to_ascii_key(key));
         }
         if key.types() && self.ui.prompt.is_some() {
             self.ui.edit(key);

@@ -15,6 +15,7 @@ use crate::raft::node::Role;
 use crate::raft::transport::InFlight;
 use crate::session::course::role_play::RolePlay;
 use crate::session::feed::LostMessage;
+use crate::session::given_state;
 use crate::session::{Page, Simulation};
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
@@ -185,7 +186,11 @@ impl<'a> View<'a> {
     pub(crate) fn key_modes(&self) -> &[Mode] {
         self.modes.get_or_init(|| {
             if self.is_typing() {
-                return vec![Mode::Prompt, Mode::Everywhere];
+                let is_editing = self.ui.log_panes.is_editing();
+                return vec![
+                    if is_editing { Mode::Editor } else { Mode::Prompt },
+                    Mode::Everywhere,
+                ];
             }
             let page = self.simulation.page();
             let has_question = self.open_choices().is_some();
@@ -222,6 +227,17 @@ impl<'a> View<'a> {
             Page::Question(index) => Some(self.simulation.quiz().question(index)?.choices.len()),
             _ => None,
         }
+    }
+
+    /// Whether the run began with an edit of another run.
+    pub(crate) fn is_what_if(&self) -> bool {
+        given_state::is_what_if(self.simulation)
+    }
+
+    pub(crate) fn can_leave_edit(&self) -> bool {
+        let panes = &self.ui.log_panes;
+        (panes.has_original_run && self.has_earlier_run())
+            || panes.last_fault_edit(self.simulation.history()).is_some()
     }
 
     /// Whether Esc has something to leave: an overlay, a prompt, a role play, a selection, or a display mode such as

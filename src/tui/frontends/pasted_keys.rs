@@ -1,6 +1,6 @@
 //! Recognises a paste in a terminal without bracketed paste, which sends the text as if it were typed very quickly.
 
-use crate::tui::log_editor::PASTE_BYTES_MAX;
+use crate::tui::log_editor::{LogEditor, PASTE_BYTES_MAX};
 use crate::tui::toolkit::input::{Input, Key, KeyCode};
 
 /// Keys that follow pasted ones within this many microseconds belong to the same paste.
@@ -10,21 +10,34 @@ const PAUSE_MAX: u64 = 100_000;
 pub(super) struct PastedKeys {
     /// Until this time, more keys belong to the same burst.
     continues_until: u64,
-    /// The keys of the burst so far. A paste replaces the editor's text, so each part is sent with those before it.
+    /// The keys of the burst so far, and the editor before them. A paste can be judged only as a whole, so each part is
+    /// pasted into that editor together with the parts before it.
     burst: String,
+    editor: Option<Box<LogEditor>>,
     is_paste: bool,
 }
 
 impl PastedKeys {
     /// Removes a paste from the front of `inputs`, which arrived in one batch. Keys count as a paste if more text
-    /// follows an Enter or a Tab, if they are too many to have been typed, or if they continue the last paste.
-    pub(super) fn take(&mut self, inputs: &mut &[Input], now: u64) -> Option<Input> {
+    /// follows an Enter or a Tab, if they are too many to have been typed, or if they continue the last paste. Also
+    /// returns the editor that should get the paste.
+    pub(super) fn take(
+        &mut self,
+        inputs: &mut &[Input],
+        now: u64,
+        editor: &LogEditor,
+    ) -> Option<(Box<LogEditor>, Input)> {
         let text: String = inputs.iter().map_while(character).collect();
         if now >= self.continues_until || text.is_empty() {
             *self = Self::default();
         }
+        if text.is_empty() {
+            return None;
+        }
         self.continues_until = now + PAUSE_MAX;
-        self.is_paste |= text.trim_end().contains(['\n', '\t']) || text.len() > PASTE_BYTES_MAX;
+        self.is_paste |= text.trim_end().contains(['\n', '\t'])
+            || self.burst.len() + text.len() > PASTE_BYTES_MAX;
+        let editor = self.editor.get_or_insert_with(|| Box::new(editor.clone()));
         if !self.is_paste {
             self.burst.extend(text.chars().next());
             return None;
@@ -34,7 +47,7 @@ impl PastedKeys {
             // CR LF arrives as two presses of Enter.
             self.burst.push_str(&text.replace("\n\n", "\n"));
         }
-        Some(Input::Paste(self.burst.clone()))
+        Some((editor.clone(), Input::Paste(self.burst.clone())))
     }
 }
 

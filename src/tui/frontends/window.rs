@@ -187,11 +187,15 @@ impl<D: Device> Window<D> {
         while let [input, rest @ ..] = inputs {
             // Only the log editor accepts several lines. Elsewhere, keys that follow Enter are ordinary
             // type-ahead.
-            if self.app.ui.log_panes.is_editing()
-                && let Some(paste) = self.pasted_keys.take(&mut inputs, start)
+            if let Some(editor) = &self.app.ui.log_panes.editor
+                && let Some((editor, paste)) = self.pasted_keys.take(&mut inputs, start, editor)
             {
+                self.app.set_editor(editor);
                 self.handle_input(&paste);
                 continue;
+            }
+            if !self.app.ui.log_panes.is_editing() {
+                self.pasted_keys = PastedKeys::default();
             }
             inputs = rest;
             let request = self.handle_input(input);

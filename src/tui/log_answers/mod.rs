@@ -97,7 +97,7 @@ impl AnswersPane {
             _ => None,
         });
         let mut start_notes = answers.start_notes();
-        if let Some(leader) = setup.preset_leader() {
+        if let Some(leader) = setup.preset_leaders().max_by_key(|leader| leader.term) {
             start_notes.push(format!(
                 "Press Esc to see the cluster, where {} already leads term {}.",
                 answers.logs().name(leader.node),

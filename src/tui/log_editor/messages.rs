@@ -1,13 +1,28 @@
-//! What the editor says about its text: an error or a verdict, what else Enter would change, and how to write a row.
+//! What the editor says about its text: an error or a verdict, what Enter will do, and how to write a row.
 
-use super::{LogEditor, Reading};
+use super::LogEditor;
+use super::draft::Reading;
 use crate::raft::text::join_with;
 use crate::sim::explain::logs::{Answers, Row, Subject, Verdict};
 
 const FORMAT_HELP: &str = "Type the term of each entry, with / between servers and - for an empty log, as in 1 1 2 / 1 1 / -. \
     You can also paste lines or a table.";
-const STATE_HELP: &str = "Each number is an entry's term. After a log, you can type leader, down, term=3, vote=s1 or commit=2. \
-    A new row can be a log, split 12|3 or cut s1 s2.";
+const STATE_HELP: &str = "Numbers are the terms of entries. After them, type leader, candidate, down, \
+    term=3, vote=s1 or commit=2. A new row can be a log, split 12|3 or cut s1 s2.";
+/// Rows describe a state, but users also try actions. These hints say how to write an action's result.
+const VERB_HINTS: [(&[&str], &str); 5] = [
+    (&["crash", "crashed", "kill", "dead"], "To crash a server, type `down` in its row."),
+    (
+        &["restart", "reboot", "resume"],
+        "To start a server that is down or paused, type `up` in its row.",
+    ),
+    (&["elect", "timeout"], "To start an election, type `candidate` in the server's row."),
+    (&["heal"], "To heal a split or a cut, remove its row with Ctrl-X."),
+    (
+        &["partition", "isolate", "drop"],
+        "To cut links, add a row such as `split 12|3` or `cut s1->s2`.",
+    ),
+];
 
 #[derive(Clone, Copy)]
 pub(super) enum Tone {
@@ -21,30 +36,39 @@ impl LogEditor {
     /// The messages, most important first. With `hides_answers`, none says whether the logs can occur or who can win.
     pub(super) fn messages(&self, hides_answers: bool) -> Vec<(Tone, String)> {
         let mut messages = Vec::new();
-        if let Some(obstacle) = &self.obstacle {
+        if let Some(obstacle) = self.obstacle.as_ref().filter(|_| !self.has_edits()) {
             let text = format!(
                 "This moment cannot be edited, because {obstacle}. You can type other logs."
             );
             messages.push((Tone::Problem, text));
         }
         match &self.reading {
-            Ok(reading) if !self.is_suggestion => {
+            Ok(reading) if !self.draft.is_suggestion => {
                 self.describe(reading, hides_answers, &mut messages);
             }
             Err(error) if !self.text().trim().is_empty() => {
-                // Rows that slashes separate are all on line 1.
-                let has_lines = self.text().contains('\n');
-                messages.push((
-                    Tone::Problem,
-                    if has_lines { error.to_string() } else { error.message.clone() },
-                ));
+                let text = self.text();
+                // Rows that slashes separate are all on line 1, and the rows of an edit have names.
+                let has_lines = text.contains('\n') && self.original().is_none();
+                let message = if has_lines { error.to_string() } else { error.message.clone() };
+                messages.push((Tone::Problem, message));
+                let word = text.get(error.span.start..).and_then(|it| it.split_whitespace().next());
+                let word = word.unwrap_or_default().to_ascii_lowercase();
+                let hint = VERB_HINTS.iter().find(|(verbs, _)| verbs.contains(&word.as_str()));
+                messages.extend(hint.map(|(_, hint)| (Tone::Important, (*hint).to_owned())));
             }
             _ => {}
+        }
+        if self.last_edit.is_some() && !self.has_edits() {
+            messages.push((Tone::Plain, "PgUp recalls your last edit.".to_owned()));
+        } else if self.has_edits() && self.text().is_empty() {
+            messages
+                .push((Tone::Important, "All rows are removed. Ctrl-Z restores them.".to_owned()));
         }
         if hides_answers {
             messages.push((Tone::Plain, "You are editing with the answers hidden.".to_owned()));
         }
-        if self.original.is_none() || self.is_suggestion {
+        if self.original().is_none() || self.draft.is_suggestion {
             messages.push((Tone::Plain, FORMAT_HELP.to_owned()));
         }
         messages.push((Tone::Help, STATE_HELP.to_owned()));
@@ -52,87 +76,72 @@ impl LogEditor {
     }
 
     fn describe(&self, reading: &Reading, hides_answers: bool, messages: &mut Vec<(Tone, String)>) {
-        let notes =
-            reading.adjusted.notes().into_iter().chain(self.surprises(reading, hides_answers));
-        messages.extend(notes.map(|note| (Tone::Important, note)));
-        let answers = reading.answers.as_ref().filter(|_| !hides_answers);
-        let rows = answers.map(Answers::rows_in_state).unwrap_or_default();
-        let is_repaired = answers.is_some_and(Answers::can_occur_with_changes);
-        let has_original_state = self.edits_moment()
-            && self.original.as_ref().is_some_and(|it| reading.typed.has_state_of(&it.logs));
-        if let Some(Row { verdict, text, .. }) = rows.first() {
-            messages.push(match verdict {
-                // The user is not to blame for values that merely lag behind the edited logs.
-                _ if is_repaired && has_original_state => (
-                    Tone::Important,
-                    "With the changes that Enter makes, this state can occur.".to_owned(),
-                ),
-                Verdict::No => (Tone::Problem, text.clone()),
-                _ => (Tone::Important, text.clone()),
-            });
-        } else if !hides_answers {
-            messages.push((Tone::Plain, "Checking whether this state can occur...".to_owned()));
-        }
-        match &self.original {
-            Some(original) if original.omissions.is_empty() => {}
-            Some(original) => messages.push((
-                Tone::Plain,
-                format!("Not kept: {}.", join_with("and", &original.omissions)),
-            )),
-            None => messages
-                .push((Tone::Plain, "These logs start a new cluster in textbook mode.".to_owned())),
-        }
-        let has_elections = rows.iter().any(|row| matches!(row.subject, Subject::Election(_)));
-        if let Some(answers) = answers.filter(|_| has_elections) {
-            messages.push((Tone::Important, summarize(answers, &rows)));
-            messages
-                .extend(answers.start_notes().into_iter().next().map(|note| (Tone::Help, note)));
-        }
-    }
-
-    /// Says how the new run will differ from what the rows suggest.
-    fn surprises(
-        &self,
-        Reading { typed, adjusted, answers }: &Reading,
-        hides_answers: bool,
-    ) -> Vec<String> {
-        let mut sentences = Vec::new();
-        // For typed logs, a value that has to change could give a hidden answer away.
-        let is_shown = !hides_answers || self.edits_moment() || typed.terms() != adjusted.terms();
-        let changes = answers
-            .as_ref()
-            .filter(|_| is_shown)
-            .map(|it| it.changes_from(typed))
-            .unwrap_or_default();
-        if !changes.is_empty() {
-            sentences.push(format!("Enter also changes this: {}.", changes.join("; ")));
-        }
-        let old_leader = self.original.as_ref().and_then(|original| original.logs.leader());
-        if let Some((old, _)) = old_leader.zip(typed.leader()).filter(|(old, new)| old != new) {
-            sentences.push(format!(
-                "{} no longer leads, because a run can begin with only one leader.",
-                typed.name(old)
-            ));
-        }
-        if let [cuts] = &typed.cut_statements()[..]
+        let mut notes = reading.logs.notes();
+        if let [cuts] = &reading.typed.cut_statements()[..]
             && !self.text().contains(cuts)
         {
-            sentences.push(format!("The network is `{cuts}`."));
+            notes.push(format!("The network is `{cuts}`."));
         }
-        sentences
+        messages.extend(notes.into_iter().map(|note| (Tone::Important, note)));
+        match self.answers.as_ref().filter(|_| !hides_answers) {
+            Some(answers) => {
+                let Row { verdict, text, .. } = answers.brief_verdict();
+                messages.push((
+                    if verdict == Verdict::No { Tone::Problem } else { Tone::Important },
+                    text,
+                ));
+                messages.extend(summarize(answers).map(|text| (Tone::Important, text)));
+                // The rows of an edit show such values themselves.
+                let note = answers.start_notes().into_iter().find(|_| reading.base.is_none());
+                messages.extend(note.map(|note| (Tone::Help, note)));
+            }
+            None if hides_answers => {}
+            None => {
+                messages.push((Tone::Plain, "Checking whether this state can occur...".to_owned()));
+            }
+        }
+        messages.extend(self.describe_enter().map(|text| (Tone::Plain, text)));
+    }
+
+    /// Says what Enter does, unless it only starts a run from what the rows show.
+    fn describe_enter(&self) -> Option<String> {
+        let Some(original) = self.original() else {
+            return Some("These logs start a new cluster in textbook mode.".to_owned());
+        };
+        match self.statements() {
+            Some(statements) if statements.is_empty() => None,
+            Some(_) => Some("Only crashes and cuts have changed, so this run goes on.".to_owned()),
+            None if original.omissions.is_empty() => None,
+            None => Some(format!("Not kept: {}.", join_with("and", &original.omissions))),
+        }
     }
 
     /// The current row and the messages, for a screen reader.
     pub(crate) fn spoken_text(&self, hides_answers: bool) -> String {
-        let name = self.name_of_row(self.rows.current());
+        let (index, _) = self.draft.rows.cursor();
+        let name = self.name_of_row(index);
+        let changed = self
+            .changes
+            .iter()
+            .zip(1..)
+            .filter(|(it, _)| !it.is_empty() && self.shows_changes(hides_answers));
+        let changes = changed.map(|(changes, number)| format!("s{number} gets {changes}.\n"));
         let messages: Vec<_> =
             self.messages(hides_answers).into_iter().map(|(_, text)| text).collect();
-        format!("{name} {}\n{}", self.rows.current_row(), messages.join("\n"))
+        let row = &self.draft.rows.current_row().text;
+        format!("{name} {row}\n{}{}", changes.collect::<String>(), messages.join("\n"))
+    }
+
+    /// For typed logs, a value that has to change could give a hidden answer away.
+    pub(super) fn shows_changes(&self, hides_answers: bool) -> bool {
+        !hides_answers || self.edits_moment()
     }
 }
 
-/// Says who can win, and which entries are not safe.
-fn summarize(answers: &Answers, rows: &[Row]) -> String {
+/// Says who can win, and which entries are not safe. Returns `None` if there is no verdict on elections.
+fn summarize(answers: &Answers) -> Option<String> {
+    let rows = &answers.rows_in_state();
+    rows.iter().find(|row| matches!(row.subject, Subject::Election(_)))?;
     let labels = |rows: &[Row], is_wanted: &dyn Fn(&Row) -> bool| {
         join_with("and", rows.iter().filter(|row| is_wanted(row)).map(|row| &row.label))
     };
@@ -140,10 +149,11 @@ fn summarize(answers: &Answers, rows: &[Row]) -> String {
         |row: &Row| matches!(row.subject, Subject::Election(_)) && row.verdict == Verdict::Yes;
     let winners = labels(rows, &wins);
     let winners_without_faults = labels(&answers.rows(), &wins);
-    let mut sentences = vec![format!(
+    let mut sentences = answers.candidate_sentences();
+    sentences.push(format!(
         "{} can win a new election.",
         if winners.is_empty() { "No server" } else { &winners }
-    )];
+    ));
     if winners != winners_without_faults {
         sentences.push(format!("With all up and connected, {winners_without_faults} can."));
     }
@@ -153,5 +163,5 @@ fn summarize(answers: &Answers, rows: &[Row]) -> String {
         });
         sentences.extend((!entries.is_empty()).then(|| format!("{heading}: {entries}.")));
     }
-    sentences.join(" ")
+    Some(sentences.join(" "))
 }

@@ -1,9 +1,10 @@
 //! The editor behind the key `I`: the cluster's state as text, with one row per server.
 //!
-//! [`LogEditor`] owns its state, decides what its keys do, and draws itself. It knows nothing about the rest of the
-//! window, which carries out each [`Request`]. Read [`rows`] for the text field, [`messages`] for what the editor says
-//! about the text, and [`draw`] for the drawing.
+//! [`LogEditor`] owns its state and draws itself. It knows nothing about the rest of the window, which calls a method for
+//! each key, and carries out the [`Request`] that it returns. Read [`draft`] for the content, [`rows`] for the text field,
+//! [`messages`] for what the editor says about the text, and [`draw`] for the drawing.
 
+mod draft;
 mod draw;
 mod messages;
 mod rows;
@@ -12,16 +13,15 @@ pub(crate) use draw::Canvas;
 
 use crate::raft::ids::NodeId;
 use crate::sim::cluster::Setup;
-use crate::sim::explain::logs::{Answers, Logs, LogsError, RunFacts};
-use crate::tui::toolkit::input::{Key, KeyCode};
-use crate::tui::toolkit::line_editor::Edit;
-use ratatui::layout::{Position, Rect};
-use rows::Rows;
+use crate::sim::explain::logs::{Analysis, Answers, Logs, LogsError, RowChanges, RunFacts};
+use crate::tui::toolkit::line_editor::{CursorMove, Edit};
+use draft::{Draft, Reading};
+use ratatui::layout::Position;
 
 /// The most bytes in a paste. The text is read again after every key.
 pub(crate) const PASTE_BYTES_MAX: usize = 4096;
-pub(crate) const REMOVE_ROW: Key = Key::ctrl('x');
-const CLEAR: Key = Key::ctrl('u');
+/// The most edits that can be undone.
+const UNDO_STEPS_MAX: usize = 200;
 const CORRECT_FIRST: &str = "correct the marked text first, or press Esc";
 
 /// The state that is being edited.
@@ -30,47 +30,41 @@ pub(crate) struct Original {
     pub(crate) logs: Logs,
     pub(crate) setup: Setup,
     pub(crate) run: RunFacts,
-    /// The parts of the run that the editor cannot keep.
+    /// The parts of the run that a new run would lack.
     pub(crate) omissions: Vec<String>,
     /// Whether the user typed these logs. The commands of other logs are kept without appearing in the text.
     pub(crate) is_typed: bool,
-}
-
-/// The meaning of a valid text.
-#[derive(Clone, PartialEq, Eq, Debug)]
-struct Reading {
-    typed: Logs,
-    /// The logs after the values that depend on the edits have been adjusted.
-    adjusted: Logs,
-    /// `None` while they are being computed.
-    answers: Option<Answers>,
 }
 
 /// What the window has to do after a key.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Request {
     Nothing,
-    /// Compute the answers about [`LogEditor::logs`], and pass them to [`LogEditor::set_answers`].
+    /// Complete [`LogEditor::analysis`], and pass the result to [`LogEditor::set_answers`].
     Analyse,
-    Accept,
-    Cancel,
-    ToggleHiddenAnswers,
     /// Say why the key does nothing now.
     Refuse(&'static str),
-    /// The key means nothing to the editor.
-    PassOn,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(crate) struct LogEditor {
-    rows: Rows,
-    /// `None` once the user has replaced the whole text.
-    original: Option<Original>,
+    draft: Draft,
+    /// The draft with which the editor opened.
+    initial: Draft,
+    /// The drafts before and after this one, each with the nearest last.
+    undo: Vec<Draft>,
+    redo: Vec<Draft>,
+    /// Whether the last edit was a typed character. The rest of its word is undone together with it.
+    is_in_word: bool,
     reading: Result<Reading, LogsError>,
+    /// `None` while they are being computed.
+    answers: Option<Answers>,
+    /// For each server, the values that follow from the edit. Empty without answers.
+    changes: Vec<RowChanges>,
     /// Why the moment on screen cannot be edited, if it cannot.
     obstacle: Option<String>,
-    /// Whether typing replaces the text, because the cluster is new and no key has been pressed.
-    is_suggestion: bool,
+    /// The rows of the last edit in this run, until they are recalled.
+    last_edit: Option<Draft>,
     /// The texts that were accepted earlier, newest last.
     history: Vec<String>,
 }
@@ -80,70 +74,93 @@ impl LogEditor {
     pub(crate) fn new(
         original: Result<Original, String>,
         selected: NodeId,
+        last_editor: Option<&Self>,
         history: Vec<String>,
     ) -> Self {
         let obstacle = original.as_ref().err().cloned();
-        let original = original.ok();
-        let shown = original.as_ref().map(|it| {
-            if it.is_typed { it.logs.clone() } else { it.logs.clone().without_commands() }
-        });
-        let text = shown.map(|logs| logs.readable_rows().join("\n")).unwrap_or_default();
-        let is_suggestion = text.split('\n').all(|row| row == "-");
-        let mut rows = Rows::new(text);
-        rows.go_to(selected.slot());
+        let mut draft = original.map_or_else(|_| Draft::of_text(""), Draft::of_original);
+        draft.rows.go_to(selected.slot());
         Self {
-            reading: read(&rows, original.as_ref()),
-            rows,
-            original,
+            reading: draft.read(),
+            last_edit: last_editor.map(|last| last.draft.rebased_on(&draft)),
+            initial: draft.clone(),
+            draft,
+            undo: Vec::new(),
+            redo: Vec::new(),
+            is_in_word: false,
+            answers: None,
+            changes: Vec::new(),
             obstacle,
-            is_suggestion,
             history,
         }
     }
 
-    pub(crate) fn handle(&mut self, key: Key) -> Request {
-        let before = self.rows.clone();
-        match key.code {
-            KeyCode::Enter => return self.accept(),
-            KeyCode::Esc => return Request::Cancel,
-            KeyCode::Tab => return Request::ToggleHiddenAnswers,
-            KeyCode::PageUp => return self.recall(),
-            _ if key == CLEAR && !self.text().is_empty() => return self.replace(""),
-            _ if key == REMOVE_ROW => return self.remove_row(),
-            KeyCode::Char('/')
-                if (self.original.is_some() || self.text().contains('\n'))
-                    && !self.rows.is_in_quotes() =>
-            {
-                self.rows.add_row();
+    pub(crate) fn has_edits(&self) -> bool {
+        !self.draft.has_content_of(&self.initial)
+    }
+
+    /// Prepares an editor that was closed with edits to be opened again. One undo then discards them all.
+    pub(crate) fn reopen(&mut self, selected: NodeId) {
+        self.initial.rows.go_to(selected.slot());
+        self.draft.rows.go_to(selected.slot());
+        self.remember(self.initial.clone());
+        self.is_in_word = false;
+    }
+
+    pub(crate) fn type_character(&mut self, character: char) -> Request {
+        let continues_word = self.is_in_word && !" /".contains(character);
+        let request = self.change(continues_word, |draft| draft.type_character(character));
+        self.is_in_word = request == Request::Analyse;
+        request
+    }
+
+    pub(crate) fn apply(&mut self, edit: Edit) -> Request {
+        let (index, _) = self.draft.rows.cursor();
+        let is_backspace = edit == Edit::CutTo(CursorMove::LetterBefore);
+        if is_backspace && self.draft.rows.current_row().text.is_empty() {
+            let request = self.remove_row();
+            if request == Request::Analyse {
+                self.draft.rows.go_to(index.saturating_sub(1));
+                self.draft.rows.apply(Edit::To(CursorMove::End));
             }
-            KeyCode::Up => self.rows.go_to(self.rows.current().saturating_sub(1)),
-            KeyCode::Down => self.rows.go_down(),
-            KeyCode::Char(character) if key.types() => {
-                if self.is_suggestion && character != ' ' {
-                    return self.replace(&character.to_string());
-                }
-                self.rows.insert(character);
-                if self.original.is_some() {
-                    self.rows.remove_superseded_word();
-                }
-            }
-            _ => match Edit::of_key(key) {
-                Some(edit) => self.rows.apply(edit),
-                None => return Request::PassOn,
-            },
+            return request;
         }
-        self.is_suggestion = false;
-        if self.text() != before.text() {
-            self.reread()
-        } else if self.rows.cursor() == before.cursor() {
-            Request::Refuse("there is nothing in that direction")
-        } else {
-            Request::Nothing
+        self.edit_rows(|rows| rows.apply(edit))
+    }
+
+    pub(crate) fn go_up(&mut self) -> Request {
+        self.edit_rows(|rows| rows.go_to(rows.cursor().0.saturating_sub(1)))
+    }
+
+    /// Adds a row if the cursor is in the last one.
+    pub(crate) fn go_down(&mut self) -> Request {
+        self.edit_rows(|rows| match rows.cursor().0 + 1 {
+            next if next < rows.list().len() => rows.go_to(next),
+            _ => rows.add_row(),
+        })
+    }
+
+    fn edit_rows(&mut self, edit: impl FnOnce(&mut rows::Rows)) -> Request {
+        let cursor = self.draft.rows.cursor();
+        self.draft.is_suggestion = false;
+        match self.change(false, |draft| edit(&mut draft.rows)) {
+            Request::Nothing if self.draft.rows.cursor() == cursor => {
+                Request::Refuse("there is nothing in that direction")
+            }
+            request => request,
         }
     }
 
-    /// Replaces everything, so that nothing of the original state is kept.
-    pub(crate) fn replace(&mut self, text: &str) -> Request {
+    pub(crate) fn remove_row(&mut self) -> Request {
+        let mut result = Ok(());
+        match (self.change(false, |draft| result = draft.remove_row()), result) {
+            (_, Err(reason)) => Request::Refuse(reason),
+            (Request::Nothing, _) => Request::Refuse("there is no row to remove"),
+            (request, _) => request,
+        }
+    }
+
+    pub(crate) fn paste(&mut self, text: &str) -> Request {
         // Refuse rather than truncate, because truncated text could be read as different logs.
         if text.len() > PASTE_BYTES_MAX {
             return Request::Refuse(
@@ -151,113 +168,131 @@ impl LogEditor {
             );
         }
         let text = text.replace("\r\n", "\n").replace(['\r', '\u{b}', '\u{c}'], "\n");
-        self.rows = Rows::new(text.trim_matches('\n').to_owned());
-        self.original = None;
-        self.obstacle = None;
-        self.is_suggestion = false;
+        self.change(false, |draft| draft.paste(text.trim_matches('\n')))
+    }
+
+    pub(crate) fn clear(&mut self) -> Request {
+        self.change(false, |draft| *draft = Draft::of_text(""))
+    }
+
+    pub(crate) fn recall(&mut self) -> Request {
+        match self.last_edit.take().or_else(|| Some(Draft::of_text(&self.history.pop()?))) {
+            Some(earlier) if earlier.rows.text() == self.text() => self.recall(),
+            Some(earlier) => self.change(false, |draft| *draft = earlier),
+            None => Request::Refuse("there are no earlier logs"),
+        }
+    }
+
+    pub(crate) fn undo(&mut self) -> Request {
+        let Some(draft) = self.undo.pop() else {
+            return Request::Refuse("there is nothing to undo");
+        };
+        self.redo.push(std::mem::replace(&mut self.draft, draft));
         self.reread()
     }
 
+    pub(crate) fn redo(&mut self) -> Request {
+        let Some(draft) = self.redo.pop() else {
+            return Request::Refuse("there is nothing to redo");
+        };
+        self.undo.push(std::mem::replace(&mut self.draft, draft));
+        self.reread()
+    }
+
+    /// Makes an edit that can be undone, either alone or together with the previous one.
+    fn change(&mut self, joins_previous: bool, edit: impl FnOnce(&mut Draft)) -> Request {
+        let before = self.draft.clone();
+        edit(&mut self.draft);
+        self.is_in_word = false;
+        if self.draft.has_content_of(&before) {
+            return Request::Nothing;
+        }
+        if !joins_previous {
+            self.remember(before);
+        }
+        self.reread()
+    }
+
+    fn remember(&mut self, draft: Draft) {
+        if self.undo.len() == UNDO_STEPS_MAX {
+            // The oldest draft stays, so that undoing everything still leads to the original.
+            self.undo.remove(1);
+        }
+        self.undo.push(draft);
+        self.redo.clear();
+    }
+
     fn reread(&mut self) -> Request {
-        self.reading = read(&self.rows, self.original.as_ref());
+        self.reading = self.draft.read();
+        (self.answers, self.changes, self.is_in_word) = (None, Vec::new(), false);
         Request::Analyse
     }
 
-    fn accept(&mut self) -> Request {
-        let Err(error) = &self.reading else { return Request::Accept };
-        self.rows.set_cursor(error.span.end);
-        Request::Refuse(if self.text().is_empty() {
+    /// If the text is invalid, moves the cursor to the mistake, and returns what the user has to do.
+    pub(crate) fn check_text(&mut self) -> Result<(), &'static str> {
+        let Err(error) = &self.reading else { return Ok(()) };
+        let rows = &mut self.draft.rows;
+        let parts = (0..rows.list().len()).map(|index| (index, rows.part_of(index, &error.span)));
+        if let Some((index, part)) = parts.into_iter().rfind(|(_, part)| !part.is_empty()) {
+            rows.set_cursor(index, part.end);
+        }
+        Err(if rows.text().is_empty() {
             "type some logs first, or press Esc"
         } else {
             CORRECT_FIRST
         })
     }
 
-    fn recall(&mut self) -> Request {
-        let Some(text) = self.history.pop() else {
-            return Request::Refuse("there are no earlier logs");
-        };
-        self.replace(&text)
-    }
-
-    /// Removes the current row. If it is a server's, the votes and cuts in the other rows are renumbered.
-    fn remove_row(&mut self) -> Request {
-        let row = self.rows.current();
-        match (self.rows.server_at(row), Logs::parse_strictly(self.text())) {
-            (Some(server), Ok(mut logs)) => {
-                logs.remove_server(server);
-                self.rows = Rows::new(logs.readable_rows().join("\n"));
-                if let Some(original) = &mut self.original {
-                    original.logs.remove_server(server);
-                }
-            }
-            (Some(server), Err(_))
-                if self
-                    .original
-                    .as_ref()
-                    .is_some_and(|it| server.slot() < it.logs.labels().len()) =>
-            {
-                return Request::Refuse(CORRECT_FIRST);
-            }
-            _ => self.rows.remove_current(),
-        }
-        self.rows.go_to(row);
-        self.is_suggestion = false;
-        self.reread()
-    }
-
     /// Moves the cursor to a click in the rows.
-    pub(crate) fn click(&mut self, area: Rect, position: Position) {
-        if let Some(offset) = self.offset_at(area, position) {
-            self.rows.set_cursor(offset);
-            self.is_suggestion = false;
+    pub(crate) fn click(&mut self, canvas: Canvas<'_>, position: Position) {
+        if let Some((index, offset)) = self.place_at(canvas, position) {
+            self.draft.rows.set_cursor(index, offset);
+            (self.draft.is_suggestion, self.is_in_word) = (false, false);
         }
     }
 
     /// Whether it edits a moment of a run, as opposed to logs that the user has typed.
     pub(crate) fn edits_moment(&self) -> bool {
-        self.original.as_ref().is_some_and(|original| !original.is_typed)
+        self.original().is_some_and(|original| !original.is_typed)
     }
 
-    pub(crate) fn text(&self) -> &str {
-        self.rows.text()
+    /// The statements that make the edit in the present run. Returns `None` if it needs a new run.
+    pub(crate) fn statements(&self) -> Option<Vec<String>> {
+        let original = &self.original().filter(|original| !original.is_typed)?.logs;
+        let logs = self.logs().filter(|logs| logs.differs_only_in_faults(original))?;
+        Some(logs.fault_statements_after(original))
+    }
+
+    pub(crate) fn text(&self) -> String {
+        self.draft.rows.text()
     }
 
     pub(crate) fn original(&self) -> Option<&Original> {
-        self.original.as_ref()
+        self.draft.original()
     }
 
-    /// The logs that Enter would start from. Returns `None` if the text is invalid.
+    /// The logs in the rows. Returns `None` if the text is invalid.
     pub(crate) fn logs(&self) -> Option<&Logs> {
-        self.reading.as_ref().ok().map(|reading| &reading.adjusted)
+        self.reading.as_ref().ok().map(|reading| &reading.logs)
+    }
+
+    /// Begins to compute the answers. Returns `None` if the text is invalid.
+    pub(crate) fn analysis(&self) -> Option<Analysis> {
+        let Reading { logs, base, .. } = self.reading.as_ref().ok()?;
+        Some(match base.as_ref().zip(self.original()) {
+            Some((base, original)) => Analysis::of_edit(logs.clone(), base, &original.run),
+            None => Analysis::new(logs.clone()),
+        })
     }
 
     pub(crate) fn answers(&self) -> Option<&Answers> {
-        self.reading.as_ref().ok()?.answers.as_ref()
+        self.answers.as_ref()
     }
 
     pub(crate) fn set_answers(&mut self, answers: Answers) {
-        if let Ok(reading) = &mut self.reading {
-            reading.answers = Some(answers);
+        if let Ok(Reading { typed, base: Some(_), .. }) = &self.reading {
+            self.changes = answers.changes_from(typed, self.edits_moment());
         }
+        self.answers = Some(answers);
     }
-}
-
-/// An edit of a running cluster must be in the strict notation, because a guess could change what was not edited.
-fn read(rows: &Rows, original: Option<&Original>) -> Result<Reading, LogsError> {
-    // A row that was just added is not a log yet.
-    let text = rows.text().trim_end_matches([' ', '/']);
-    let (typed, adjusted) = match (original, Logs::parse_strictly(text)) {
-        (Some(original), Ok(typed)) => {
-            let mut adjusted = typed.clone();
-            if !original.is_typed {
-                adjusted.inherit_commands(&original.logs);
-            }
-            adjusted.follow_edits(&original.logs);
-            (typed, adjusted)
-        }
-        (Some(Original { is_typed: false, .. }), Err(error)) => return Err(error),
-        _ => Logs::parse(text).map(|logs| (logs.clone(), logs))?,
-    };
-    Ok(Reading { typed, adjusted, answers: None })
 }

@@ -1,89 +1,190 @@
-//! The editor's text field. It holds one text, exactly as it was typed or pasted, and shows it in rows.
+//! The editor's text field: a list of rows that remember their servers, and a cursor.
 
 use crate::raft::ids::NodeId;
-use crate::sim::explain::logs::notation::{self, ServerRow, row_separator, span_in};
-use crate::tui::toolkit::line_editor::{CursorMove, Edit, LineCursor};
+use crate::sim::explain::logs::notation::{self, ServerRow, span_in};
+use crate::tui::toolkit::line_editor::{Edit, LineCursor};
 use std::ops::Range;
+
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(super) struct Row {
+    pub(super) text: String,
+    /// Set if the row came with the logs that are being edited. It stays that server's row, whatever is typed into it.
+    pub(super) origin: Option<Origin>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Origin {
+    /// The server's number before any row was removed.
+    pub(super) server: NodeId,
+    /// What the row means once its text is erased, such as `B: - `.
+    empty_row: String,
+    /// Words such as `term=` that the user has typed. Their values are the user's own, even if they are the old ones.
+    pub(super) retyped: Vec<String>,
+}
+
+impl Row {
+    pub(super) fn is_blank(&self) -> bool {
+        self.text.trim().is_empty()
+    }
+
+    fn is_server(&self) -> bool {
+        self.origin.is_some() || ServerRow::of(&self.text).is_some()
+    }
+
+    /// The text that is read before the row's own, so that an erased row is still a server.
+    fn prefix(&self) -> &str {
+        let origin = self.origin.as_ref().filter(|_| ServerRow::of(&self.text).is_none());
+        origin.map_or("", |origin| &origin.empty_row)
+    }
+}
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct Rows {
-    text: String,
-    /// A byte offset in the text.
+    /// There is always at least one row.
+    list: Vec<Row>,
+    /// What stands between the rows when they are read. Lines may be a table, but logs between slashes are not.
+    separator: char,
+    current: usize,
+    /// A byte offset in the current row.
     cursor: usize,
     /// Whether the cursor has just jumped to the end of a log. A typed digit is then a new entry, and not part of the last.
     has_jumped: bool,
 }
 
 impl Rows {
-    pub(super) fn new(text: String) -> Self {
-        Self { cursor: text.len(), text, has_jumped: false }
+    /// Splits a text of any notation. The cursor is at the end.
+    pub(super) fn of_text(text: &str) -> Self {
+        let list = notation::rows(text).map(|row| Row { text: row.to_owned(), origin: None });
+        Self::new(list.collect(), if text.contains('\n') { '\n' } else { '/' })
     }
 
-    pub(super) fn text(&self) -> &str {
-        &self.text
+    /// Makes rows from strict ones, which belong to these servers in order. Any further servers are new.
+    pub(super) fn of_servers(
+        texts: Vec<String>,
+        mut servers: impl Iterator<Item = NodeId>,
+        separator: char,
+    ) -> Self {
+        let list = texts.into_iter().map(|text| {
+            let origin = ServerRow::of(&text).and_then(|row| {
+                let label = row.label.map(|label| format!("{label}: ")).unwrap_or_default();
+                Some(Origin {
+                    server: servers.next()?,
+                    empty_row: label + "- ",
+                    retyped: Vec::new(),
+                })
+            });
+            Row { text, origin }
+        });
+        Self::new(list.collect(), separator)
     }
 
-    pub(super) fn cursor(&self) -> usize {
-        self.cursor
+    fn new(mut list: Vec<Row>, separator: char) -> Self {
+        if list.is_empty() {
+            list.push(Row::default());
+        }
+        let current = list.len() - 1;
+        Self { cursor: list[current].text.len(), list, separator, current, has_jumped: false }
     }
 
-    pub(super) fn set_cursor(&mut self, cursor: usize) {
-        self.cursor = cursor;
-        self.has_jumped = false;
+    pub(super) fn list(&self) -> &[Row] {
+        &self.list
     }
 
-    /// There is always at least one row.
-    pub(super) fn iter(&self) -> impl Iterator<Item = &str> {
-        notation::rows(&self.text)
+    pub(super) fn separator(&self) -> char {
+        self.separator
     }
 
-    /// The position of a slice of the text.
-    pub(super) fn span(&self, part: &str) -> Range<usize> {
-        span_in(&self.text, part)
+    /// The text that is read.
+    pub(super) fn text(&self) -> String {
+        self.text_and_starts().0
     }
 
-    /// The index of the cursor's row.
-    pub(super) fn current(&self) -> usize {
-        self.iter().take_while(|row| self.span(row).end < self.cursor).count()
+    /// Also returns the offset of each row's own text.
+    fn text_and_starts(&self) -> (String, Vec<usize>) {
+        let mut text = String::new();
+        let mut starts = Vec::new();
+        for (index, row) in self.list.iter().enumerate() {
+            // A row that was just added is not a log yet. Blank lines stay, because errors count them.
+            let is_read = self.separator == '\n' || row.origin.is_some() || !row.is_blank();
+            if is_read && index > 0 && (self.separator == '\n' || !text.is_empty()) {
+                text.push(self.separator);
+            }
+            text.push_str(row.prefix());
+            starts.push(text.len());
+            text.push_str(if is_read { &row.text } else { "" });
+        }
+        (text, starts)
     }
 
-    pub(super) fn current_row(&self) -> &str {
-        self.iter().nth(self.current()).expect("the cursor is within the text")
+    /// The bytes of a row that a span of [`Self::text`] covers.
+    pub(super) fn part_of(&self, index: usize, span: &Range<usize>) -> Range<usize> {
+        let start = self.text_and_starts().1[index];
+        let within = |offset: usize| offset.saturating_sub(start).min(self.list[index].text.len());
+        within(span.start)..within(span.end)
     }
 
+    /// The index of the cursor's row, and the cursor's byte offset in it.
+    pub(super) fn cursor(&self) -> (usize, usize) {
+        (self.current, self.cursor)
+    }
+
+    pub(super) fn set_cursor(&mut self, index: usize, offset: usize) {
+        (self.current, self.cursor, self.has_jumped) = (index, offset, false);
+    }
+
+    pub(super) fn current_row(&self) -> &Row {
+        &self.list[self.current]
+    }
+
+    /// The server that a row describes now, if each row describes at most one.
     pub(super) fn server_at(&self, index: usize) -> Option<NodeId> {
-        ServerRow::of(self.iter().nth(index)?)?;
-        Some(NodeId::at_slot(self.iter().take(index).filter_map(ServerRow::of).count()))
+        let earlier = self.list[..index].iter().filter(|row| row.is_server()).count();
+        self.list[index].is_server().then(|| NodeId::at_slot(earlier))
+    }
+
+    /// The original servers that still have their rows.
+    pub(super) fn origins(&self) -> impl Iterator<Item = NodeId> {
+        self.list.iter().filter_map(|row| Some(row.origin.as_ref()?.server))
     }
 
     /// Moves to the end of the log in this row, or in the last one. In a row without a log, moves to its end.
     pub(super) fn go_to(&mut self, index: usize) {
-        let Some(row) = self.iter().take(index + 1).last() else { return };
-        let log = ServerRow::of(row).map(|row| row.log).filter(|log| !log.is_empty());
-        (self.cursor, self.has_jumped) = (self.span(log.unwrap_or(row)).end, log.is_some());
+        self.current = index.min(self.list.len() - 1);
+        let log = self.current_log().filter(|log| !log.is_empty());
+        self.has_jumped = log.is_some();
+        self.cursor = log.map_or(self.current_row().text.len(), |log| log.end);
     }
 
-    pub(super) fn go_down(&mut self) {
-        let next = self.current() + 1;
-        if next < self.iter().count() { self.go_to(next) } else { self.add_row() }
-    }
-
+    /// Moves to a blank row at the end.
     pub(super) fn add_row(&mut self) {
-        if self.iter().last().is_some_and(|row| !row.trim().is_empty()) {
-            self.text.push(row_separator(&self.text));
+        if self.list.last().is_some_and(|row| row.origin.is_some() || !row.is_blank()) {
+            self.list.push(Row::default());
         }
-        self.set_cursor(self.text.len());
+        self.go_to(self.list.len());
     }
 
-    pub(super) fn remove_current(&mut self) {
-        let Range { start, end } = self.span(self.current_row());
-        let with_separator =
-            if start > 0 { start - 1..end } else { 0..self.text.len().min(end + 1) };
-        self.remove(with_separator);
+    /// Moves the text after the cursor into a row of its own.
+    pub(super) fn split_row(&mut self) {
+        let text = self.list[self.current].text.split_off(self.cursor);
+        self.list.insert(self.current + 1, Row { text, origin: None });
+        self.set_cursor(self.current + 1, 0);
+    }
+
+    /// Erases the text of the current row.
+    pub(super) fn erase_row(&mut self) {
+        self.remove(0..self.current_row().text.len());
+    }
+
+    /// Removes the current row, and leaves the text of the others as it is.
+    pub(super) fn remove_row(&mut self) {
+        self.list.remove(self.current);
+        let index = self.current;
+        *self = Self::new(std::mem::take(&mut self.list), self.separator);
+        self.go_to(index);
     }
 
     fn before_cursor(&self) -> &str {
-        &self.text[self.span(self.current_row()).start..self.cursor]
+        &self.current_row().text[..self.cursor]
     }
 
     pub(super) fn is_in_quotes(&self) -> bool {
@@ -92,68 +193,65 @@ impl Rows {
 
     pub(super) fn insert(&mut self, character: char) {
         let is_after_dash = self.before_cursor().trim_end().ends_with('-');
-        if let Some(log) = self
-            .current_log()
-            .filter(|log| *log == "-" && is_after_dash && character.is_ascii_digit())
-        {
-            self.remove(self.span(log).start..self.cursor.max(self.span(log).end));
+        let dash = self.current_log().filter(|log| &self.current_row().text[log.clone()] == "-");
+        let is_log = character.is_ascii_digit() || character == '-';
+        if let Some(dash) = dash.filter(|_| is_after_dash && is_log) {
+            self.remove(dash.start..self.cursor.max(dash.end));
         } else if self.has_jumped && character.is_alphanumeric() {
             self.put(' ');
+        } else if character == ' ' && self.current_row().text.is_empty() {
+            // The space after a slash belongs to the separator.
+            return;
         }
         self.put(character);
     }
 
-    /// After `term=` is typed, removes the row's other term, and likewise for the other values. After `leader`, removes
-    /// the other leader.
+    /// Once a word such as `term=` or `leader` is typed, removes the word that said something else about the same topic.
     pub(super) fn remove_superseded_word(&mut self) {
-        let typed = self.text[..self.cursor].rsplit(' ').next().unwrap_or_default();
-        let scope = match typed {
-            "term=" | "vote=" | "commit=" => self.current_row(),
-            "leader" => &self.text,
-            _ => return,
-        };
-        let words =
-            notation::rows(scope).filter_map(ServerRow::of).flat_map(|row| row.state.split(' '));
-        let other = words
-            .filter(|word| word.starts_with(typed))
-            .map(|word| self.span(word))
-            .find(|it| it.start != self.span(typed).start);
+        let text = &self.current_row().text;
+        let Some(typed) = notation::words(self.before_cursor()).last() else { return };
+        let is_complete =
+            !typed.trim_end_matches('=').contains('=') && span_in(text, typed).end == self.cursor;
+        let Some(topic) = notation::topic(typed).filter(|_| is_complete) else { return };
+        let others = notation::words(text).filter(|word| notation::topic(word) == Some(topic));
+        let start = span_in(text, typed).start;
+        let other = others.map(|word| span_in(text, word)).find(|span| span.start != start);
+        let word = typed.to_ascii_lowercase();
         if let Some(other) = other {
-            self.remove(self.text[..other.start].trim_end_matches(' ').len()..other.end);
+            self.remove(text[..other.start].trim_end_matches(' ').len()..other.end);
+        }
+        if let Some(origin) = &mut self.list[self.current].origin {
+            origin.retyped.push(word);
         }
     }
 
     pub(super) fn apply(&mut self, edit: Edit) {
-        let span = self.span(self.current_row());
-        if span.is_empty() && edit == Edit::CutTo(CursorMove::LetterBefore) {
-            self.remove_current();
-            return;
-        }
         let had_log = self.current_log().is_some_and(|log| !log.is_empty());
-        let mut row = self.current_row().to_owned();
-        let mut cursor = LineCursor::at(self.cursor - span.start, &row);
-        cursor.apply(edit, &mut row);
-        self.set_cursor(span.start + cursor.position(&row));
-        self.text.replace_range(span, &row);
+        let text = &mut self.list[self.current].text;
+        let mut cursor = LineCursor::at(self.cursor, text);
+        cursor.apply(edit, text);
+        (self.cursor, self.has_jumped) = (cursor.position(text), false);
         if had_log
-            && ServerRow::of(&row).is_some_and(|row| row.log.is_empty() && !row.state.is_empty())
+            && ServerRow::of(text).is_some_and(|row| row.log.is_empty() && !row.state.is_empty())
         {
             self.put('-');
             self.has_jumped = true;
         }
     }
 
-    fn current_log(&self) -> Option<&str> {
-        ServerRow::of(self.current_row()).map(|row| row.log)
+    fn current_log(&self) -> Option<Range<usize>> {
+        let text = &self.current_row().text;
+        ServerRow::of(text).map(|row| span_in(text, row.log))
     }
 
     fn put(&mut self, character: char) {
-        self.text.insert(self.cursor, character);
-        self.set_cursor(self.cursor + character.len_utf8());
+        self.list[self.current].text.insert(self.cursor, character);
+        self.set_cursor(self.current, self.cursor + character.len_utf8());
     }
 
     fn remove(&mut self, range: Range<usize>) {
-        self.set_cursor(self.cursor - (self.cursor.clamp(range.start, range.end) - range.start));
-        self.text.replace_range(range, "");
+        let removed_before = self.cursor.clamp(range.start, range.end) - range.start;
+        self.set_cursor(self.current, self.cursor - removed_before);
+        self.list[self.current].text.replace_range(range, "");
     }
 }

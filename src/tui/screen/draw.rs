@@ -75,8 +75,5 @@ fn draw_log_editor(view: &View<'_>, editor: &LogEditor, layout: &Layout, buffer:
             editor.answers().filter(|_| !canvas.hides_answers).map(Answers::logs_as_started);
         given::draw(view, started.as_ref().unwrap_or(logs), area, buffer);
     }
-    match &view.ui.status {
-        Some(status) => status_line::draw(status, view.theme, layout.footer, buffer),
-        None => LogEditor::draw_hints(canvas, layout.footer, buffer),
-    }
+    footer::draw(view, layout, buffer);
 }

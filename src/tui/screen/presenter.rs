@@ -179,6 +179,9 @@ fn draw_chapter(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 /// Draws the headline: current and stale leaders or the state of the election, and the position in the play.
 fn draw_headline(view: &View<'_>, offers_zoom: bool, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
+    let what_if = header::what_if_field(view, area.width);
+    let (area, right) = split_left(area, area.width - cells(what_if.width()));
+    Pen::on(buffer, right, 0, theme).line(&what_if);
     let mut status = String::new();
     if let Some(mode) = header::mode_name(view, area.width) {
         let _ = write!(status, "{mode}  ");

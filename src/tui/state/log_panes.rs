@@ -1,5 +1,6 @@
 //! The two panes about the user's own logs: the editor, and the answers. Each of them manages its own state.
 
+use crate::sim::history::{History, Moment};
 use crate::tui::log_answers::AnswersPane;
 use crate::tui::log_editor::LogEditor;
 
@@ -9,11 +10,30 @@ pub(crate) struct LogPanes {
     pub(crate) answers: Option<Box<AnswersPane>>,
     /// While it is open, it covers all panes and takes the keys.
     pub(crate) editor: Option<Box<LogEditor>>,
+    /// The last editor that was closed with edits.
+    pub(crate) last_editor: Option<Box<LogEditor>>,
+    /// The moment at which that editor opens again, unless its edit was made.
+    pub(crate) draft_moment: Option<Moment>,
+    /// Whether this run was entered or edited in the run before it, to which the user can return.
+    pub(crate) has_original_run: bool,
+    /// The edits of crashes and cuts that were made in this run, on any branch, oldest first.
+    pub(crate) fault_edits: Vec<FaultEdit>,
     /// This run demonstrates an answer from the Answers pane of an earlier run.
     pub(crate) demonstrates_answer: bool,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct FaultEdit {
+    pub(crate) before: Moment,
+    pub(crate) after: Moment,
+}
+
 impl LogPanes {
+    /// The last edit of crashes and cuts on the way to the present moment.
+    pub(crate) fn last_fault_edit(&self, history: &History) -> Option<FaultEdit> {
+        self.fault_edits.iter().rfind(|edit| history.has_passed(edit.after)).copied()
+    }
+
     pub(crate) fn is_editing(&self) -> bool {
         self.editor.is_some()
     }

@@ -15,7 +15,7 @@ mod hand_in;
 mod help;
 mod last_frame;
 pub(crate) mod layout;
-mod log_panes;
+pub(crate) mod log_panes;
 pub(crate) mod log_space;
 mod mode;
 mod pane;

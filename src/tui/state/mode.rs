@@ -29,6 +29,8 @@ pub(crate) enum Mode {
     /// One particular overlay.
     Of(Pane),
     Prompt,
+    /// The editor for logs is open.
+    Editor,
 }
 
 /// A list of modes. Public constants need it in the released form too, which only [`modes!`] can build at compile time.

@@ -110,7 +110,7 @@ impl super::Mode {
             Self::Task => Mode::Task,
             Self::Message => Mode::Message,
             Self::List => Mode::List,
-            Self::Prompt => Mode::Prompt,
+            Self::Prompt | Self::Editor => Mode::Prompt,
             Self::Of(pane) => Mode::Of(pane.released()),
         }
     }

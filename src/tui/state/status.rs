@@ -101,10 +101,6 @@ impl Ui {
         self.status.as_ref().is_some_and(|status| status.is_alarm)
     }
 
-    pub(crate) fn has_status(&self) -> bool {
-        self.status.is_some()
-    }
-
     pub(crate) fn status_topic(&self) -> Option<StatusTopic> {
         let (topic, line) = self.status_details.topic.as_ref()?;
         (self.status.as_ref() == Some(line)).then_some(*topic)

@@ -105,8 +105,27 @@ fn a_preset_leader_leads_without_an_election_and_is_printed() {
 }
 
 #[test]
-fn a_preset_leader_that_cannot_have_won_is_refused() {
+fn preset_candidates_and_stale_leaders_act_and_are_printed() {
+    for pipeline in ["on", "off"] {
+        let text = format!(
+            "cluster 4; set pipeline {pipeline}; preset all term=2 vote=s2 log=[1]
+            preset s1 term=1 vote=s1 role=leader; preset s2 role=leader
+            preset s4 term=3 vote=s4 role=candidate
+            expect leaders = 2; tick 4; expect s4 role=leader term=3; expect leaders = 1"
+        );
+        run_text(&text);
+        let play = parse_play(&text).expect("it is a play");
+        assert_eq!(parse_play(&play_text(&play)).expect("it is a play").setup, play.setup);
+    }
+}
+
+#[test]
+fn a_preset_role_that_contradicts_the_other_values_is_refused() {
     let cases = [
+        ("preset s2 term=2 role=candidate", "needs `vote=s2`"),
+        ("preset s2 log=[2] vote=s2 role=candidate", "has an entry from that term"),
+        ("cluster 1; preset s1 term=2 vote=s1 role=candidate", "its own vote is a majority"),
+        ("cluster 17; preset s17 term=2 vote=s17 role=candidate", "s1 to s16"),
         ("preset s1 term=2 vote=s1 role=leader", "need `vote=s1`"),
         ("preset all term=2 vote=s2; preset s1 role=leader", "need `vote=s1`"),
         ("preset s1 role=leader", "need `vote=s1`"),

@@ -325,7 +325,6 @@ fn a_refusal_names_the_word_or_the_limit() {
         (format!("A: 1 down / {long}: 1"), "40 characters"),
         (["[1] down"; 10].join(" / "), "more than 9 logs"),
         (format!("{:?} down", [1; 101]), "#100"),
-        ("[1] leader / [1] leader".to_owned(), "only one server"),
         ("A: [\n1,\n1,\n2?,\n]".to_owned(), "line 4: cannot read `2?,` at `2?`"),
         ("[1] / [1] / cut s1 s3".to_owned(), "`cut s1 s3`"),
     ] {

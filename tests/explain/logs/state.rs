@@ -179,8 +179,8 @@ fn a_value_that_cannot_be_used_gets_a_note_that_names_it() {
         ),
         (
             "A (leader, term 2): 2 / B (leader, term 3): 2 3 / C: 2",
-            "2 - 0 / *3 s2 0 / 3 s2 0",
-            "count as followers",
+            "2 s1 0 / *3 s2 0 / 3 s2 0",
+            "with A as a stale leader of term 2",
         ),
         ("A: 1 leader term=2 / B: 1 2 / C: 1 2", "2 - 0 / 2 - 0 / 2 - 0", "A starts as a follower"),
         ("leader: 2 votedFor=s2 / 2", "*2 s1 0 / 2 s1 0", "a leader has voted for itself"),

@@ -110,7 +110,7 @@ fn canonical(state: State) -> State {
     reordered.into_iter().min().expect("there are six")
 }
 
-/// All reachable states within the bounds. The notation has no candidates, and a server can always step down.
+/// All reachable states within the bounds. A server can always step down.
 fn reachable(term_max: u32, length_max: u32) -> HashSet<State> {
     let mut seen = HashSet::from([State::default()]);
     let mut open = vec![State::default()];
@@ -126,13 +126,7 @@ fn reachable(term_max: u32, length_max: u32) -> HashSet<State> {
             }
         }
     }
-    seen.retain(is_expressible);
     seen
-}
-
-fn is_expressible(state: &State) -> bool {
-    let count = |role| state.iter().filter(|it| it.role == role).count();
-    count(Role::Candidate) == 0 && count(Role::Leader) <= 1
 }
 
 /// Every server whose own values agree with each other.
@@ -148,11 +142,8 @@ fn all_servers(term_max: u32, length_max: u32) -> Vec<Server> {
                 let server = Server { log, term, commit, ..Server::default() };
                 for vote in [None, Some(0), Some(1), Some(2)] {
                     servers.push(Server { vote, ..server });
-                    servers.extend((term > 0).then_some(Server {
-                        vote,
-                        role: Role::Leader,
-                        ..server
-                    }));
+                    let roles = [Role::Candidate, Role::Leader].into_iter().filter(|_| term > 0);
+                    servers.extend(roles.map(|role| Server { vote, role, ..server }));
                 }
             }
         }
@@ -166,6 +157,7 @@ fn text_of(state: &State, mut is_given: impl FnMut() -> bool) -> String {
         let mut words: Vec<_> = lists(&[log])[0].iter().map(ToString::to_string).collect();
         words.extend(words.is_empty().then(|| "-".to_owned()));
         words.extend((role == Role::Leader).then(|| "leader".to_owned()));
+        words.extend((role == Role::Candidate).then(|| "candidate".to_owned()));
         let vote = vote.map_or("none".to_owned(), |vote| format!("s{}", vote + 1));
         let values = [format!("term={term}"), format!("vote={vote}"), format!("commit={commit}")];
         words.extend(values.into_iter().filter(|_| is_given()));
@@ -198,7 +190,7 @@ fn check_states(term_max: u32, length_max: u32, stride: usize) -> [usize; 2] {
     };
     let pairs = servers.iter().flat_map(|a| servers.iter().map(move |b| (*a, *b)));
     let states = pairs.flat_map(|(a, b)| servers.iter().map(move |c| [a, b, *c]));
-    let is_new = |state: &State| is_expressible(state) && canonical(*state) == *state;
+    let is_new = |state: &State| canonical(*state) == *state;
     states.step_by(stride).filter(is_new).for_each(|state| check(&state));
     println!("{} states cannot occur, and {} can", counts[0], counts[1]);
     counts
@@ -229,7 +221,11 @@ fn has_possible_start(answers: &Answers, possible: &HashSet<State>) -> Option<bo
         term: small(node.hard_state().term.0),
         vote: node.hard_state().vote.map(|vote| u8::try_from(vote.slot()).expect("it is small")),
         commit: small(node.commit_index().0),
-        role: if run.view().leader() == Some(node.id()) { Role::Leader } else { Role::Follower },
+        role: match node.role() {
+            Some(granary::node::Role::Leader) => Role::Leader,
+            Some(granary::node::Role::Candidate) => Role::Candidate,
+            _ => Role::Follower,
+        },
     });
     let state: State = servers.collect::<Vec<_>>().try_into().expect("there are three");
     let lowest = state.iter().map(|it| it.term).min();
@@ -259,7 +255,7 @@ fn a_value_that_is_not_given_is_free_and_the_start_supplies_a_possible_one() {
         let (verdict, sentence) = verdict(&answers);
         assert_eq!(verdict, Verdict::Yes, "{text}: {sentence}");
         assert!(!answers.notes().concat().contains("ignored"), "{text}");
-        let has_state = text.contains('=') || text.contains("leader");
+        let has_state = text.contains(char::is_alphabetic);
         if let Some(is_possible) = has_possible_start(&answers, &possible).filter(|_| has_state) {
             assert!(is_possible, "{text}\n{}", answers.start_play());
             starts += 1;

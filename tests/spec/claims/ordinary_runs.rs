@@ -7,6 +7,8 @@ use super::repair::finish;
 use super::truth::Truth;
 use super::{PictureJudge, clients, now, waiting};
 use crate::support::effort::short_or_long;
+use crate::tui::logs::what_if_roles::random_edit;
+use granary::play::print::{action_text, header_text};
 use granary::play::{Instruction, Run, parse_play};
 use granary::session::Simulation;
 use rand::rngs::Xoshiro256PlusPlus;
@@ -154,27 +156,53 @@ fn judge_lines(
     let settings = SETTINGS.iter().filter(|_| rng.random_range(0..5) == 0);
     let settings = settings.filter(|setting| !header.contains(**setting));
     lines.extend(settings.map(|setting| format!("set {setting}")));
-    let setup = parse_play(&lines.join("\n")).expect("a header").setup;
+    let random_lines: Vec<_> =
+        (0..line_count).map(|_| random_line(&mut rng, size, moves)).collect();
+    judge_play(lines.join("; "), &random_lines, judges, coverage)
+}
+
+fn judge_play(
+    header: String,
+    lines: &[String],
+    judges: &[PictureJudge],
+    coverage: &mut Coverage,
+) -> Verdict {
+    let setup = parse_play(&header).expect("a header").setup;
+    let mut done = vec![header];
     let mut run = Run::new(setup.clone());
     let mut simulation = Simulation::new(setup);
     let mut truth = Truth::new(run.view());
-    for _ in 0..line_count {
-        for action in actions(&simulation, &random_line(&mut rng, size, moves)) {
+    for line in lines {
+        for action in actions(&simulation, line) {
             if run.begin(&Instruction::act(action.clone())).is_err() {
                 continue;
             }
-            lines.push(granary::play::print::action_text(&action));
-            finish(&mut run, &mut truth)?;
+            done.push(action_text(&action));
+            let with_play = |why| format!("{why}, after {}", done.join("; "));
+            finish(&mut run, &mut truth).map_err(with_play)?;
             simulation.begin(action);
             simulation.run_until_idle();
             truth.look(&run);
             for judge in judges {
-                judge(&simulation, &run, &truth, coverage)
-                    .map_err(|why| format!("seed {seed}: {why}, after {}", lines.join("; ")))?;
+                judge(&simulation, &run, &truth, coverage).map_err(with_play)?;
             }
         }
     }
     Ok(())
+}
+
+/// Judges a run that begins with a random edit, and so may have candidates and stale leaders from the start.
+fn judge_edited_run(seed: u64, coverage: &mut Coverage) -> Verdict {
+    let (mut window, ..) = random_edit(seed);
+    let size = window.view().node_count();
+    if size < 3 || !window.shown().contains("This state can occur") {
+        return Ok(());
+    }
+    let header = header_text(None, None, window.keys("Ctrl-O").view().setup());
+    let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
+    let lines = [&["heal; step; step", "isolate A", "crash A"], MOVES];
+    let lines = lines.map(|moves| random_line(&mut rng, size, moves));
+    judge_play(header, &lines, &[now::check, waiting::check], coverage)
 }
 
 /// The runs of `fuzz` have so many faults at once that Now mostly just names one of them. Here they come and go.
@@ -185,6 +213,7 @@ fn now_and_the_client_line_are_true_in_random_runs() {
     let moves = [MOVES, INTERRUPTIONS].concat();
     let mut wrong = Vec::new();
     for seed in seeds {
+        wrong.extend(judge_edited_run(seed, &mut coverage).err());
         for header in [PIPELINED, if seed % 3 == 0 { TEXTBOOK } else { PAPER }] {
             wrong.extend(judge_run(seed, header, &moves, &mut coverage).err());
         }

@@ -45,7 +45,7 @@ impl Truth {
     pub fn new(view: ClusterView<'_>) -> Self {
         let presets = view.setup().presets.iter();
         let top = presets.map(|it| (it.commit_index, it.log.term_at(it.commit_index))).max();
-        let leaders = view.nodes().filter(|node| view.leader() == Some(node.id()));
+        let leaders = view.nodes().filter(|it| it.role() == Some(node::Role::Leader));
         let won = leaders.map(|it| (it.id().0, (ids(it.votes()), ids(it.members().voters))));
         Self {
             spec: Spec::new(view.setup(), view),

@@ -3,6 +3,7 @@
 mod captions;
 mod commands;
 mod deletions;
+mod editor_text;
 mod entries;
 mod guided_repair;
 mod layout_rules;
@@ -14,4 +15,5 @@ mod readable_conflict;
 mod repair;
 mod server_table;
 mod what_if;
+pub mod what_if_roles;
 mod with_store;

@@ -17,12 +17,12 @@ fn lecture() -> TestWindow {
     after(5, line).sized(80, 24)
 }
 
-fn node(window: &TestWindow, number: u64) -> NodeView<'_> {
+pub fn node(window: &TestWindow, number: u64) -> NodeView<'_> {
     window.view().node(NodeId(number)).expect("it exists")
 }
 
 /// Everything that the editor promises to keep.
-fn state(window: &TestWindow) -> Vec<String> {
+pub fn state(window: &TestWindow) -> Vec<String> {
     let view = window.view();
     let (setup, network) = (view.setup(), view.network());
     let settings = (
@@ -40,13 +40,15 @@ fn state(window: &TestWindow) -> Vec<String> {
             .iter()
             .map(|it| (it.term.0, it.payload.as_bytes().escape_ascii().to_string()))
             .collect();
-        let status = (node.is_up(), node.is_paused(), node.hard_state(), node.commit_index());
+        // A new run cannot begin with a pre-vote.
+        let role = node.role().map(|it| if it == Role::PreCandidate { Role::Follower } else { it });
+        let status = (role, node.is_paused(), node.hard_state(), node.commit_index());
         lines.push(format!("{status:?} {cuts:?} {log:?}"));
     }
     lines
 }
 
-fn restored(window: &TestWindow) -> TestWindow {
+pub fn restored(window: &TestWindow) -> TestWindow {
     let session = whole_text(&window.app.simulation);
     let mut window = TestWindow::at(Simulation::from_session(&session).expect("it is a session"));
     window.finish_work();
@@ -57,7 +59,11 @@ fn restored(window: &TestWindow) -> TestWindow {
 fn five_keys_add_an_entry_with_its_command_and_u_returns() {
     let mut window = lecture();
     let before = state(&window);
-    window.keys("3 I space 1").sees("can occur").sees("Not kept: ").keys("Enter");
+    window
+        .keys("3 I space 1")
+        .sees("can occur")
+        .sees("Not kept: messages in flight and nextIndex")
+        .keys("Enter");
     assert_eq!(node(&window, 3).log().iter().last(), node(&window, 1).log().iter().last());
     assert_eq!(window.app.ui.selected, NodeId(3));
     let mut after = state(&window);
@@ -69,29 +75,23 @@ fn five_keys_add_an_entry_with_its_command_and_u_returns() {
 #[test]
 fn values_that_depend_on_an_edit_follow_it_and_are_named() {
     let mut window = lecture();
-    window.keys("2 I space 1").sees("s1 gets #3").keys("Enter");
+    assert!(window.keys("2 I space 1").row("s1 ").contains("1 1 +1"), "{}", window.shown());
+    window.keys("Enter");
     assert_eq!((window.leader(), node(&window, 1).log().last_index().0), (NodeId(1), 3));
-    window
-        .keys("u 2 I space 4")
-        .sees("term=4")
-        .sees("With the changes that Enter makes, this state can occur")
-        .misses("cannot")
-        .keys("Enter");
+    window.keys("u 2 I space 4").sees("term=1→4").sees("This state can occur").misses("cannot");
+    window.keys("Enter");
     assert_eq!((window.leader(), node(&window, 2).hard_state().term.0), (NodeId(1), 4));
-    window.keys("u 2 I Backspace").sees("commit=1").keys("Enter");
+    window.keys("u 2 I Backspace").sees("commit=2→1").keys("Enter");
     assert_eq!([1, 2].map(|number| node(&window, number).commit_index().0), [1, 1]);
     window.keys("u 4 I term=7 Enter");
     assert_eq!(
         (node(&window, 4).hard_state().term.0, node(&window, 4).hard_state().vote),
         (7, Some(NodeId(4)))
     );
-    window
-        .keys("u 4 I leader")
-        .sees("s1 no longer leads")
-        .misses("cannot")
-        .keys("space term=2 Enter");
+    window.keys("u 4 I leader").sees("with s1 as a stale leader of term 1").misses("cannot");
+    window.keys("space term=1").sees("leader→follower").keys("Backspace 2 Enter");
     assert_eq!((window.leader(), node(&window, 4).hard_state().term.0), (NodeId(4), 2));
-    window.keys("u 1 I down").sees("s1 does not lead").keys("Enter");
+    window.keys("u 1 I down").sees("leader→crashed").keys("Enter");
     assert!(!node(&window, 1).is_up());
 }
 
@@ -117,7 +117,7 @@ fn invalid_text_stays_in_the_editor_and_is_marked() {
     window.keys("4 I dwon Up Enter").sees("cannot read `dwon`");
     let position = window.position_of("dwon");
     assert!(window.frame()[position].modifier.contains(ratatui::style::Modifier::UNDERLINED));
-    window.keys("Esc 2 I 3 space 2 Enter").sees("cannot decrease").keys("Esc");
+    window.keys("Esc 2 I Ctrl-Z 3 space 2 Enter").sees("cannot decrease").keys("Esc");
     assert_eq!(state(&window), before);
 }
 
@@ -126,20 +126,20 @@ fn what_cannot_be_kept_is_named_even_with_nine_servers() {
     let line = "elect s1; settle; split 12|3456789; elect s9; tick 4; submit s9 a=b; hold s1->s2";
     let mut window = after(9, line).sized(80, 24);
     window.keys("I").sees("s9  1 2 2").sees("s1  1").sees("split 12|3456789");
-    window.sees("the leader role of s1").sees("messages in flight").sees("can occur");
+    window.misses("Not kept").keys("Backspace").sees("messages in flight").sees("can occur");
 }
 
 #[test]
 fn the_entries_of_a_snapshot_are_restored() {
     let line = "elect s1; settle; submit a=1; settle; snapshot all; elect s2; settle; submit b=2; settle; snapshot all";
     let mut window = after(3, line);
-    window.keys("I").sees("snapshots").keys("Enter");
+    window.keys("I space term=3").sees("snapshots").keys("Enter");
     assert_eq!(logs(&window), ["1 1:a=1 2 2:b=2"; 3].join(" / "));
     for servers in [1, 4] {
         let [compacted, whole] = ["1", "off"].map(|interval| {
             let mut window =
                 TestWindow::playing(&format!("cluster {servers}; set snapshot {interval}"));
-            logs(window.line("elect s1; load 7; tick 300").keys("I Enter"))
+            logs(window.line("elect s1; load 7; tick 300").keys("I Ctrl-O"))
         });
         assert_eq!(compacted, whole);
     }
@@ -271,8 +271,10 @@ fn accepting_a_random_moment_unchanged_keeps_its_state() {
     for seed in 0..short_or_long(40, 600) {
         let mut window = random_moment(seed);
         let before = state(&window);
-        let editor = window.keys("I").misses("cannot").misses("also changes").shown();
-        assert_eq!(state(window.keys("Enter")), before, "seed {seed}:\n{editor}");
+        let editor = window.keys("I").misses("cannot").misses("→").shown();
+        let last_event = window.view().last_event();
+        assert_eq!(window.keys("Enter").view().last_event(), last_event, "seed {seed}");
+        assert_eq!(state(window.keys("I Ctrl-O")), before, "seed {seed}:\n{editor}");
         assert_eq!(
             (window.view().now().0, window.app.ui.earlier_runs),
             (0, 1),
@@ -344,7 +346,7 @@ fn neither_key_answers_the_question_of_a_lesson() {
 fn textbook_mode_says_how_to_keep_the_logs() {
     let mut window = lecture();
     let before = logs(&window);
-    window.keys(": textbook").sees("I and Enter").keys("Esc I Enter").line("textbook");
+    window.keys(": textbook").sees("I and Ctrl-O").keys("Esc I Ctrl-O").line("textbook");
     assert_eq!(logs(&window), before);
     assert!(!node(&window, 5).is_up() && !window.view().setup().node.noop);
 }

@@ -1,6 +1,9 @@
 //! Computes the [`Answers`] in small steps: first whether the logs can occur, and then whether the whole state can.
+//! For an edit, the values that follow from it are found between the two.
 
+use super::adjustment::{Adjusted, Adjustment};
 use super::answers::{Answers, Verdict};
+use super::constraints::Constraints;
 use super::given::{Logs, SERVERS_MAX};
 use super::moment::RunFacts;
 use super::occurrence::{Occurrence, OccurrenceCheck};
@@ -25,6 +28,7 @@ pub struct Analysis {
 enum Check {
     /// Can the logs occur in a cluster of this size?
     Logs(Box<OccurrenceCheck>, usize),
+    Adjustment(Box<Adjustment>),
     State(Box<StateCheck>),
     Start(Box<StateCheck>),
 }
@@ -53,10 +57,26 @@ impl Analysis {
             larger_cluster: None,
             state: None,
             history_of_start: None,
+            edit: None,
             run,
             entry_rows: Vec::new(),
         };
         Self { answers: Box::new(answers), check }
+    }
+
+    /// Analyses the result of [`Logs::as_edit_of`]. The answers are about that state with the values that follow from the
+    /// edit, unless only faults have changed.
+    pub(crate) fn of_edit(logs: Logs, original: &Logs, run: &RunFacts) -> Self {
+        let run = run.after_edit(&logs);
+        if logs.differs_only_in_faults(original) {
+            return Self::in_run(logs, run);
+        }
+        // These values remain if no search can judge the state.
+        let mut repaired = logs.clone();
+        repaired.forget_outdated_values(original);
+        let mut analysis = Self::in_run(repaired, run);
+        analysis.answers.edit = Some(Box::new((logs, original.clone())));
+        analysis
     }
 
     /// Does about `work` units of work, and returns the answers if they are complete. The answers do not depend on
@@ -67,6 +87,9 @@ impl Analysis {
             let next = match check {
                 Check::Logs(check, servers) => {
                     check.step(&mut done).map(|it| self.answers.record_occurrence(it, *servers))
+                }
+                Check::Adjustment(check) => {
+                    check.step(&mut done).map(|it| self.answers.record_adjustment(it))
                 }
                 Check::State(check) => {
                     check.step(&mut done).map(|it| self.answers.record_state(Some(it)))
@@ -114,11 +137,28 @@ impl Answers {
             return self.record_state(None);
         }
         let tree = &self.consistent.as_ref()?.tree;
-        let given = self.constraints(tree);
+        if let Some((logs, original)) = self.edit.take().map(|edit| *edit)
+            && self.logs.contradiction().is_none()
+        {
+            let adjustment = Adjustment::new(&logs, &original, tree, SEARCH_WORK);
+            return Some(Check::Adjustment(Box::new(adjustment)));
+        }
+        let given = Constraints::of(&self.logs, tree);
         if let Some(reason) = self.logs.contradiction().or(self.occurrence.objection_to(&given)) {
             return self.record_state(Some(StateVerdict::No(reason)));
         }
         Some(Check::State(Box::new(self.check_of_state(tree, SEARCH_WORK))))
+    }
+
+    fn record_adjustment(&mut self, adjusted: Adjusted) -> Option<Check> {
+        match adjusted {
+            Adjusted::Possible(logs) => {
+                self.logs = logs;
+                self.check_state()
+            }
+            Adjusted::Impossible(reason) => self.record_state(Some(StateVerdict::No(reason))),
+            Adjusted::Unknown => self.record_state(Some(StateVerdict::Unknown)),
+        }
     }
 
     fn record_state(&mut self, verdict: Option<StateVerdict>) -> Option<Check> {

@@ -9,6 +9,7 @@ use super::safety::entry_rows;
 use super::search::History;
 use super::state_check::StateVerdict;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::node::Role;
 use crate::raft::text::join_with;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -73,6 +74,8 @@ pub struct Answers {
     pub(super) state: Option<StateVerdict>,
     /// If the servers start with only a part of the given state, a run to that part.
     pub(super) history_of_start: Option<History>,
+    /// An edited state and its original, until the values that follow from the edit are searched for.
+    pub(super) edit: Option<Box<(Logs, Logs)>>,
     pub(super) run: RunFacts,
     /// The rows about entries in the given state. They are kept, because stale leaders make them costly.
     pub(super) entry_rows: Vec<Row>,
@@ -97,7 +100,7 @@ impl Answers {
     }
 
     pub(super) fn has_given_state(&self) -> bool {
-        self.logs.has_state() || self.logs.leader.is_some() || self.logs.contradiction().is_some()
+        self.logs.has_state() || self.logs.has_roles() || self.logs.contradiction().is_some()
     }
 
     pub fn logs(&self) -> &Logs {
@@ -171,7 +174,7 @@ impl Answers {
     /// Like [`Self::rows`], but about the whole state. The first row also judges the given terms, votes, commit indexes and
     /// leader. The elections respect them, and the crashes and cuts. The rows about entries allow for a stale leader.
     pub fn rows_in_state(&self) -> Vec<Row> {
-        let (verdict, text) = self.state_verdict();
+        let (verdict, text) = self.state_verdict(&self.logs_clause());
         let mut rows = vec![self.occurrence_row(verdict, text)];
         if let Ok(ConsistentLogs { tree, .. }) = self.possible_logs()
             && self.run.obstacle.is_none()
@@ -199,16 +202,30 @@ impl Answers {
         }
     }
 
-    fn state_verdict(&self) -> (Verdict, String) {
-        let reached = match &self.run.moment {
-            Some(moment) if moment.has_presets => "This state can occur.",
-            _ => "This state can occur: this run has reached it.",
-        };
-        let logs_clause = match self.occurrence {
+    /// The verdict on the whole state, without the one on the logs alone.
+    pub(crate) fn brief_verdict(&self) -> Row {
+        let (verdict, text) = self.state_verdict("");
+        self.occurrence_row(verdict, text)
+    }
+
+    fn logs_clause(&self) -> String {
+        match self.occurrence {
             Occurrence::Yes { .. } if self.term() > Term::ZERO => {
                 format!(" The logs alone can occur by term {}.", self.term())
             }
             _ => String::new(),
+        }
+    }
+
+    fn state_verdict(&self, logs_clause: &str) -> (Verdict, String) {
+        let reached = match &self.run.moment {
+            Some(moment)
+                if moment.has_presets
+                    || moment.logs.fault_statements() != self.logs.fault_statements() =>
+            {
+                "This state can occur."
+            }
+            _ => "This state can occur: this run has reached it.",
         };
         let not_checked = |cause: &str| {
             (Verdict::Unknown, format!("This state is not fully checked: {cause}.{logs_clause}"))
@@ -245,7 +262,7 @@ impl Answers {
         }
     }
 
-    /// Returns `, with s1 as a stale leader of term 2` if some server has a higher term than the leader.
+    /// Returns `, with s1 as a stale leader of term 2` if some server has a higher term than a leader.
     fn stale_clause(&self) -> String {
         if let Some(leader) = self.logs.leader().filter(|_| self.history_of_state().is_none()) {
             let name = self.logs.name(leader);
@@ -254,11 +271,13 @@ impl Answers {
             );
         }
         let logs = self.logs_as_started();
-        let clause = logs.leader().filter(|_| logs.has_stale_leader()).map(|leader| {
+        let stale = logs.in_role(Role::Leader).iter().filter(|it| logs.is_behind(*it));
+        let clauses = stale.map(|leader| {
             let term = logs.log(leader).state.term.unwrap_or_default();
-            format!(", with {} as a stale leader of term {term}", logs.name(leader))
+            format!("{} as a stale leader of term {term}", logs.name(leader))
         });
-        clause.unwrap_or_default()
+        let clauses = join_with("and", clauses);
+        if clauses.is_empty() { clauses } else { format!(", with {clauses}") }
     }
 
     pub(super) fn occurrence_text(&self) -> String {

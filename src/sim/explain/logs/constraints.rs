@@ -1,11 +1,12 @@
-//! The terms, votes, commit indexes and leaders in which a [searched](super::search) run must end.
+//! The terms, votes, commit indexes and roles in which a [searched](super::search) run must end.
 //!
 //! A value that is not given is free. A server takes part in no term above its own, and its vote in that term is the given
 //! one. Its votes in earlier terms are forgotten, so they are free too.
 
-use super::given::{GivenState, GivenVote};
+use super::given::{GivenState, GivenVote, Logs};
 use super::tree::LogTree;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::node::Role;
 use crate::raft::text::join_with;
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -13,6 +14,8 @@ pub(super) struct Constraints {
     pub(super) states: Vec<GivenState>,
     /// The servers that lead their own terms. Any other server may have led its term and restarted.
     pub(super) leaders: NodeSet,
+    /// The servers that have voted for themselves in their own terms, but have neither won nor heard from the winner.
+    pub(super) candidates: NodeSet,
     pub(super) names: Vec<String>,
     pub(super) votes_needed: usize,
 }
@@ -26,8 +29,25 @@ impl Constraints {
         Self {
             states: vec![GivenState::default(); tree.logs.len()],
             leaders: NodeSet::EMPTY,
+            candidates: NodeSet::EMPTY,
             names: tree.servers().map(|server| server.to_string()).collect(),
             votes_needed: tree.votes(NodeId(1)).needed(),
+        }
+    }
+
+    /// The values that are given with some logs.
+    pub(super) fn of(logs: &Logs, tree: &LogTree) -> Self {
+        let mut states: Vec<_> = logs.servers.iter().map(|log| log.state).collect();
+        for leader in logs.leader.iter().chain(&logs.stale_leaders) {
+            let term = &mut states[leader.server.slot()].term;
+            *term = leader.term.or(*term);
+        }
+        Self {
+            states,
+            leaders: logs.in_role(Role::Leader),
+            candidates: logs.in_role(Role::Candidate),
+            names: logs.servers().map(|server| logs.name(server)).collect(),
+            ..Self::none(tree)
         }
     }
 
@@ -55,14 +75,19 @@ impl Constraints {
     pub(super) fn candidate(&self, server: NodeId) -> Option<NodeId> {
         match self.vote(server) {
             Some(GivenVote::For(candidate)) => Some(candidate),
-            _ => self.leaders.contains(server).then_some(server),
+            _ => self.with_role().contains(server).then_some(server),
         }
+    }
+
+    /// The leaders and the candidates.
+    pub(super) fn with_role(&self) -> NodeSet {
+        self.leaders.union(self.candidates)
     }
 
     /// The servers whose own terms matter. The others can take part in every term.
     pub(super) fn bound(&self) -> NodeSet {
         self.servers_where(|it| self.term(it).is_some() || self.vote(it).is_some())
-            .union(self.leaders)
+            .union(self.with_role())
     }
 
     /// The servers whose given terms are below `term`.
@@ -84,13 +109,18 @@ impl Constraints {
         has_entries: bool,
     ) -> Result<Ballot, String> {
         let present = self.servers_where(|it| !absent.contains(it));
+        let leaders = ending.intersection(self.leaders);
+        if leaders.len() > 1 {
+            let names = join_with("and", leaders.iter().map(|it| self.name(it)));
+            return Err(format!("{names} lead term {term}, but only one server can win a term"));
+        }
         let mut votes = vec![None; self.states.len()];
         for server in ending.iter() {
             votes[server.slot()] = self.vote(server);
         }
         for server in ending.iter() {
             let name = self.name(server);
-            let own = self.leaders.contains(server).then_some(server);
+            let own = self.with_role().contains(server).then_some(server);
             for candidate in own.into_iter().chain(self.candidate(server)) {
                 let other = self.name(candidate);
                 let vote = *votes[candidate.slot()].get_or_insert(GivenVote::For(candidate));
@@ -106,6 +136,9 @@ impl Constraints {
                     continue;
                 };
                 return Err(match own {
+                    Some(_) if self.candidates.contains(server) => {
+                        format!("{name} is a candidate in term {term}, but {fault}")
+                    }
                     Some(_) => format!("{name} leads term {term}, but {fault}"),
                     None => format!("{name} voted for {other} in term {term}, but {fault}"),
                 });
@@ -117,13 +150,13 @@ impl Constraints {
                 "no server has voted for itself in term {term}, so none has started an election for it"
             ));
         }
-        let leaders = ending.intersection(self.leaders);
         let leader = leaders.iter().next();
         let supporters_of = |candidate: NodeId| {
             let may_vote =
                 |it: &NodeId| votes[it.slot()].is_none_or(|vote| vote == GivenVote::For(candidate));
             let voters: NodeSet = present.iter().filter(may_vote).collect();
             let may_win = voters.contains(candidate)
+                && !ending.intersection(self.candidates).contains(candidate)
                 && voters.len() >= self.votes_needed
                 && leaders.iter().all(|leader| leader == candidate);
             if may_win { voters } else { NodeSet::EMPTY }

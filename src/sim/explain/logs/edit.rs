@@ -1,10 +1,13 @@
-//! Applies an edit to a cluster's state, and adjusts the unedited values to fit it.
+//! Compares an edited state with the original one, and with the state in which the servers will start.
+//!
+//! [`super::adjustment`] finds the values that follow from an edit.
 
 use super::answers::Answers;
-use super::faults::Outage;
-use super::given::{GivenState, GivenVote, Logs};
+use super::given::{GivenLog, GivenState, GivenVote, Logs};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::node::event::words::entries;
+use crate::raft::node::Role;
+use crate::raft::text::join_with;
+use std::fmt;
 
 impl Logs {
     pub(crate) fn without_commands(mut self) -> Self {
@@ -32,72 +35,69 @@ impl Logs {
             return;
         }
         let renumber = |it: NodeId| (it != removed).then(|| NodeId(it.0 - u64::from(it > removed)));
+        let [leaders, candidates] = [Role::Leader, Role::Candidate]
+            .map(|role| self.in_role(role).iter().filter_map(renumber).collect());
         self.servers.remove(removed.slot());
         for log in &mut self.servers {
             if let Some(GivenVote::For(candidate)) = log.state.vote {
                 log.state.vote = renumber(candidate).map(GivenVote::For);
             }
         }
-        self.leader = self.leader.and_then(|mut leader| {
-            leader.server = renumber(leader.server)?;
-            Some(leader)
-        });
+        self.set_roles(leaders, candidates);
         self.cuts =
             self.cuts.iter().filter_map(|&(from, to)| renumber(from).zip(renumber(to))).collect();
     }
 
-    /// Adjusts the values that are still as in `original` to fit those that were edited.
-    pub(crate) fn follow_edits(&mut self, original: &Self) {
-        let typed = self.clone();
-        self.inherit_commands(&typed);
-        let before = |server: NodeId| original.servers.get(server.slot());
-        // An edited vote needs the voter and its candidate in one term.
-        let edited_votes: Vec<_> = typed
-            .by_server()
-            .filter_map(|(voter, log)| {
-                let Some(GivenVote::For(candidate)) = log.state.vote else { return None };
-                let term = log.state.term.max(typed.log(candidate).state.term)?.max(Term(1));
-                (log.state.vote != before(voter)?.state.vote).then_some(([voter, candidate], term))
-            })
-            .collect();
-        let replaced_leader = original.leader().filter(|old| {
-            typed.leader().is_some_and(|new| {
-                new != *old && typed.log(new).state.term == original.leader_term()
-            })
-        });
-        for (server, before) in typed.servers().zip(&original.servers) {
-            let log = &mut self.servers[server.slot()];
-            let term_before = original
-                .leader_term()
-                .filter(|_| original.leader() == Some(server))
-                .or(before.state.term);
-            if log.state.term == term_before {
-                let votes = edited_votes.iter().filter(|(servers, _)| servers.contains(&server));
-                let lowest = votes.map(|(_, term)| *term).fold(log.last().term, Term::max);
-                log.state.term = log.state.term.map(|term| term.max(lowest));
+    /// Removes the value that a word such as `term=` or `leader` gives a server.
+    pub(crate) fn forget_value(&mut self, server: NodeId, word: &str) {
+        let state = &mut self.servers[server.slot()].state;
+        match word {
+            "term=" => state.term = None,
+            "vote=" => state.vote = None,
+            "commit=" => state.commit_index = None,
+            "leader" | "candidate" => {
+                let [mut leaders, mut candidates] =
+                    [Role::Leader, Role::Candidate].map(|role| self.in_role(role));
+                leaders.remove(server);
+                candidates.remove(server);
+                self.set_roles(leaders, candidates);
             }
-            // A vote belongs to one term, and a term has one leader.
-            let is_outdated = log.state.term != term_before
-                || log.state.vote == replaced_leader.map(GivenVote::For);
-            if is_outdated && log.state.vote == before.state.vote {
-                log.state.vote = None;
-            }
+            _ => {}
         }
-        let is_edited = |server: &NodeId| {
-            before(*server).is_none_or(|it| it.last() != typed.log(*server).last())
-        };
-        let edited: NodeSet = typed.servers().filter(is_edited).collect();
-        for server in typed.servers().filter(|server| !edited.contains(*server)) {
-            self.extend_log_of_winner(server, edited);
-        }
-        if !edited.is_empty() {
-            self.lower_commit_indexes(original);
-        }
-        self.drop_contradictions();
     }
 
-    /// If a server has won its term, gives it the entries from that term that were added to `edited` logs. No other
-    /// server can have created them.
+    /// Whether these logs can follow from `original` by crashes, restarts, pauses and changes to the network.
+    pub(crate) fn differs_only_in_faults(&self, original: &Self) -> bool {
+        let is_same = |(server, log): (NodeId, &GivenLog)| {
+            let before = original.log(server);
+            let has_role = self.role(server) == original.role(server);
+            (&log.entries, log.state, log.dropped)
+                == (&before.entries, before.state, before.dropped)
+                && (has_role || self.crashed().contains(server))
+        };
+        self.servers.len() == original.servers.len() && self.by_server().all(is_same)
+    }
+
+    /// The logs as they are meant: with the commands that the text leaves out, and without contradictions within a row.
+    pub(crate) fn as_edit_of(&self, original: &Self) -> Self {
+        let mut logs = self.clone();
+        logs.inherit_commands(self);
+        // Only a leader creates entries, so it has those from its term that were added to another log.
+        for server in self.servers().filter(|it| original.is_unedited(self, *it)) {
+            let edited = self.servers().filter(|it| !original.is_unedited(self, *it));
+            logs.extend_log_of_winner(server, edited.collect());
+        }
+        logs.drop_contradictions();
+        logs.reading_notes.clear();
+        logs
+    }
+
+    /// Whether a server's log ends in `edited` as it does here.
+    fn is_unedited(&self, edited: &Self, server: NodeId) -> bool {
+        self.servers.get(server.slot()).is_some_and(|it| it.last() == edited.log(server).last())
+    }
+
+    /// If a server has won its term, gives it the longest of the `edited` logs that continue its own in that term.
     fn extend_log_of_winner(&mut self, server: NodeId, edited: NodeSet) {
         let Ok(consistent) = self.to_consistent() else { return };
         let tree = consistent.tree;
@@ -106,8 +106,10 @@ impl Logs {
             let state = self.log(*voter).state;
             state.term == term && state.vote == Some(GivenVote::For(server))
         });
-        let has_won =
-            self.leader() == Some(server) || tree.votes(server).of(voters.collect()).is_enough();
+        let has_won = match self.role(server) {
+            Role::Follower => tree.votes(server).of(voters.collect()).is_enough(),
+            role => role == Role::Leader,
+        };
         let longer =
             tree.servers_where(|log| Some(log.term) == term && tree.has(log, tree.log(server)));
         if has_won
@@ -118,80 +120,72 @@ impl Logs {
             self.servers[server.slot()].entries = entries;
         }
     }
+}
 
-    /// Lowers each unedited commit index to the last entry that can still have been committed.
-    fn lower_commit_indexes(&mut self, original: &Self) {
-        let Ok(consistent) = self.to_consistent() else { return };
-        let tree = consistent.tree;
-        let safe = tree.safe_prefix();
-        for (server, before) in self.servers().zip(&original.servers) {
-            let commit_index = &mut self.servers[server.slot()].state.commit_index;
-            let Some(given) = commit_index.filter(|it| Some(*it) == before.state.commit_index)
-            else {
-                continue;
-            };
-            let highest = given.min(tree.common_prefix(safe, tree.log(server)).index);
-            *commit_index = (0..=highest.0).map(Index).rfind(|index| {
-                let holders =
-                    tree.servers_where(|log| tree.common_prefix(log, safe).index >= *index);
-                tree.votes(server).of(holders).is_enough()
-            });
-        }
+/// How a server will start differently from what its row says.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct RowChanges {
+    /// The terms of the entries that are added to its log.
+    pub(crate) entries: Vec<Term>,
+    /// The words that replace the row's words on the same topic, or that the row lacks.
+    pub(crate) words: Vec<String>,
+}
+
+impl RowChanges {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.entries.is_empty() && self.words.is_empty()
+    }
+}
+
+impl fmt::Display for RowChanges {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let entries = self.entries.iter().map(|term| format!("an entry from term {term}"));
+        f.write_str(&join_with("and", entries.chain(self.words.iter().cloned())))
     }
 }
 
 impl Answers {
-    /// Lists how the cluster will start differently from what was `typed`, as in `s3 gets term=4 vote=none`.
-    pub(crate) fn changes_from(&self, typed: &Logs) -> Vec<String> {
-        if self.consistent.is_none() {
-            return Vec::new();
-        }
+    /// Compares each server's initial state with what was `typed`. With `is_complete`, a value that the text leaves out
+    /// counts as a change too, unless it is the default.
+    pub(crate) fn changes_from(&self, typed: &Logs, is_complete: bool) -> Vec<RowChanges> {
         let start = self.start();
-        let mut used = self.logs.clone();
-        used.leader = None;
-        let mut changes: Vec<(NodeSet, String)> = Vec::new();
-        for ((server, log), (state, commit_index)) in typed.by_server().zip(&start.servers) {
-            used.servers[server.slot()].state = GivenState {
-                term: log.state.term.and(Some(state.term)),
-                vote: log
-                    .state
-                    .vote
-                    .and(Some(state.vote.map_or(GivenVote::Nobody, GivenVote::For))),
-                commit_index: log
-                    .state
-                    .commit_index
-                    .filter(|_| log.outage != Some(Outage::Down))
-                    .and(Some(*commit_index)),
-            };
-            let mut words = used.state_words(server);
-            words.retain(|word| !typed.state_words(server).contains(word));
-            let (first, last) = (log.last().index.next(), used.log(server).last().index);
-            if first <= last {
-                words.push(format!(
-                    "{}, which only the leader of term {} can create",
-                    entries(first, last),
-                    state.term
-                ));
-            }
-            let text = words.join(" ");
-            if let Some((servers, _)) = changes.iter_mut().find(|(_, other)| *other == text) {
-                servers.insert(server);
-            } else if !text.is_empty() {
-                changes.push(([server].into_iter().collect(), text));
-            }
+        let mut started = self.logs.clone();
+        for (log, (state, _)) in started.servers.iter_mut().zip(&start.servers) {
+            log.state.term = Some(state.term);
         }
-        let deposed = typed.leader().filter(|_| start.leader.is_none());
-        let changes = changes.into_iter().map(|(servers, text)| {
-            format!(
-                "{} {} {text}",
-                typed.join_names(servers),
-                if servers.len() == 1 { "gets" } else { "get" }
-            )
-        });
-        deposed
-            .map(|leader| format!("{} does not lead", typed.name(leader)))
-            .into_iter()
-            .chain(changes)
-            .collect()
+        started.set_roles(start.roles.leaders, start.roles.candidates);
+        let changes =
+            typed.by_server().zip(&start.servers).map(|((server, log), (state, commit))| {
+                let given = log.state;
+                let is_shown =
+                    |is_given: bool, is_default: bool| is_given || (is_complete && !is_default);
+                let is_down = typed.crashed().contains(server);
+                let state = GivenState {
+                    term: is_shown(given.term.is_some(), state.term == Term::ZERO)
+                        .then_some(state.term),
+                    vote: is_shown(given.vote.is_some(), state.vote.is_none())
+                        .then_some(state.vote.map_or(GivenVote::Nobody, GivenVote::For)),
+                    commit_index: (is_shown(given.commit_index.is_some(), *commit == Index::ZERO)
+                        && !is_down)
+                        .then_some(*commit),
+                };
+                let mut words = started.words_for(server, state);
+                words.retain(|word| state.term.is_some() || !word.starts_with("term="));
+                words.retain(|word| !typed.words_for(server, given).contains(word));
+                let has_role = typed.role(server) != Role::Follower;
+                words.extend(
+                    (has_role && started.role(server) == Role::Follower)
+                        .then(|| "follower".to_owned()),
+                );
+                // A run that continues keeps its values.
+                words.retain(|_| self.run.moment.is_none());
+                if has_role && is_down {
+                    words.retain(|word| word != "follower");
+                    words.push("crashed".to_owned());
+                }
+                let added = started.log(server).entries.iter().skip(log.entries.len());
+                RowChanges { entries: added.map(|entry| entry.term).collect(), words }
+            });
+        changes.collect()
     }
 }

@@ -6,6 +6,7 @@ use super::start::Start;
 use super::tree::LogTree;
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::node::Tally;
+use crate::raft::node::rules::PresetRoles;
 use crate::raft::text::join_with;
 
 /// The result if a running server starts an election in the given state, and no other server does.
@@ -24,16 +25,10 @@ impl Election {
     pub(super) fn of(logs: &Logs, tree: &LogTree, start: &Start, candidate: NodeId) -> Self {
         let state = |server: NodeId| start.servers[server.slot()].0;
         let reached = logs.reached_by(candidate);
-        let by_logs = tree.votes(candidate);
         let in_term = |term: Term, failed_term| {
-            let is_free = |voter: &NodeId| {
-                let state = state(*voter);
-                state.term < term
-                    || (state.term == term && state.vote.is_none_or(|it| it == candidate))
-            };
-            let voters = by_logs.counted().intersection(reached).iter().filter(is_free).collect();
+            let votes = votes_in(term, reached, tree, start, candidate);
             let ahead = reached.iter().filter(|server| state(*server).term > term).collect();
-            Self { reached, failed_term, term, votes: by_logs.of(voters), ahead }
+            Self { reached, failed_term, term, votes, ahead }
         };
         let first = in_term(state(candidate).term.next(), None);
         let highest = reached.iter().map(|server| state(server).term).fold(first.term, Term::max);
@@ -46,11 +41,45 @@ impl Election {
     }
 }
 
+/// The votes that a candidate gets from the `asked` servers, if it is the first to ask in this term.
+fn votes_in(term: Term, asked: NodeSet, tree: &LogTree, start: &Start, candidate: NodeId) -> Tally {
+    let is_free = |voter: &NodeId| {
+        let (state, _) = start.servers[voter.slot()];
+        state.term < term || (state.term == term && state.vote.is_none_or(|it| it == candidate))
+    };
+    let by_logs = tree.votes(candidate);
+    let voters = by_logs.counted().intersection(asked);
+    by_logs.of(voters.iter().filter(is_free).collect())
+}
+
 impl Answers {
+    /// A sentence for each candidate of a new run, on whether it can win its present term.
+    pub(crate) fn candidate_sentences(&self) -> Vec<String> {
+        let is_new_run = self.run.moment.is_none() && self.run.obstacle.is_none();
+        let Some(given) = self.possible_logs().ok().filter(|_| is_new_run) else {
+            return Vec::new();
+        };
+        let start = self.start();
+        let running =
+            start.roles.candidates.iter().filter(|it| self.logs.log(*it).outage.is_none());
+        let sentences = running.map(|server| {
+            let (name, term) = (self.logs.name(server), start.term(server));
+            let wins_with = |asked| votes_in(term, asked, &given.tree, &start, server).is_enough();
+            if wins_with(self.logs.reached_by(server)) {
+                format!("{name} can still win term {term}.")
+            } else if wins_with(self.logs.servers().collect()) {
+                format!("{name} cannot win term {term} while voters are out of reach.")
+            } else {
+                format!("{name} cannot win term {term}.")
+            }
+        });
+        sentences.collect()
+    }
+
     /// The state in which an election begins. A leader takes part like any other server.
     pub(super) fn election_start(&self) -> Start {
-        if self.logs.has_state() {
-            Start { leader: None, ..self.present_state() }
+        if self.logs.has_state() || !self.logs.candidates.is_empty() {
+            Start { roles: PresetRoles::default(), ..self.present_state() }
         } else {
             Start::in_term(self.logs.servers.len(), self.preset_term())
         }

@@ -32,6 +32,10 @@ impl Logs {
         self.servers.iter().any(|log| log.outage.is_some())
     }
 
+    pub(super) fn crashed(&self) -> NodeSet {
+        self.servers().filter(|server| self.log(*server).outage == Some(Outage::Down)).collect()
+    }
+
     pub(super) fn links_where(&self, is_wanted: impl Fn(NodeId, NodeId) -> bool) -> Links {
         let pairs = self.servers().flat_map(|from| self.servers().map(move |to| (from, to)));
         pairs.filter(|&(from, to)| from != to && is_wanted(from, to)).collect()
@@ -83,11 +87,37 @@ impl Logs {
 
     /// The statements of a play that cause the faults.
     pub(crate) fn fault_statements(&self) -> Vec<String> {
-        let outages = self.by_server().filter_map(|(server, log)| match log.outage? {
-            Outage::Down => Some(format!("crash {server}")),
-            Outage::Paused => Some(format!("pause {server}")),
-        });
-        outages.chain(self.cuts_with(|server| server.to_string())).collect()
+        let mut healthy = self.clone();
+        healthy.clear_faults();
+        self.fault_statements_after(&healthy)
+    }
+
+    /// The statements that turn the faults of `before`, which has as many servers, into these.
+    pub(crate) fn fault_statements_after(&self, before: &Self) -> Vec<String> {
+        let mut statements = Vec::new();
+        for (server, log) in self.by_server() {
+            let verbs: &[&str] = match (before.log(server).outage, log.outage) {
+                (old, new) if old == new => &[],
+                (_, Some(Outage::Down)) => &["crash"],
+                (Some(Outage::Down), Some(Outage::Paused)) => &["restart", "pause"],
+                (_, Some(Outage::Paused)) => &["pause"],
+                (Some(Outage::Down), None) => &["restart"],
+                (_, None) => &["resume"],
+            };
+            statements.extend(verbs.iter().map(|verb| format!("{verb} {server}")));
+        }
+        if before.cuts.is_empty() {
+            statements.extend(self.cuts_with(|server| server.to_string()));
+        } else if self.cuts.is_empty() {
+            statements.push("heal".to_owned());
+        } else {
+            let changes = [("heal", &before.cuts, &self.cuts), ("cut", &self.cuts, &before.cuts)];
+            for (verb, links, others) in changes {
+                let changed = links.difference(others);
+                statements.extend(changed.map(|(from, to)| format!("{verb} {from}->{to}")));
+            }
+        }
+        statements
     }
 
     pub(crate) fn clear_faults(&mut self) {

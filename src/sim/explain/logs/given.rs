@@ -3,7 +3,8 @@
 use super::command::GivenCommand;
 use super::faults::{Links, Outage};
 use super::tree::{LogEnd, LogTree};
-use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::node::Role;
 use std::collections::BTreeMap;
 use std::fmt;
 use unicode_width::UnicodeWidthStr;
@@ -79,9 +80,11 @@ pub(super) struct StatedLeader {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Logs {
     pub(super) servers: Vec<GivenLog>,
+    /// The leader of the highest term.
     pub(super) leader: Option<StatedLeader>,
-    /// The servers of a running cluster that still act as the leaders of earlier terms.
+    /// The servers that still act as the leaders of earlier terms.
     pub(super) stale_leaders: Vec<StatedLeader>,
+    pub(super) candidates: NodeSet,
     pub(super) cuts: Links,
     /// The sentence on how the text was read, unless it was in the strict notation.
     pub(super) guess: Option<String>,
@@ -96,6 +99,7 @@ impl Logs {
             servers,
             leader: None,
             stale_leaders: Vec::new(),
+            candidates: NodeSet::EMPTY,
             cuts: Links::new(),
             guess: None,
             reading_notes: Vec::new(),
@@ -121,7 +125,12 @@ impl Logs {
         self.leader.map(|leader| leader.server)
     }
 
-    pub(crate) fn leader_term(&self) -> Option<Term> {
+    /// The term of a leader, stale or not, if the text gives it.
+    pub(crate) fn term_led_by(&self, server: NodeId) -> Option<Term> {
+        self.leader.iter().chain(&self.stale_leaders).find(|it| it.server == server)?.term
+    }
+
+    pub(super) fn leader_term(&self) -> Option<Term> {
         self.leader?.term
     }
 
@@ -130,16 +139,51 @@ impl Logs {
         self.servers.iter().any(|log| log.state != GivenState::default())
     }
 
-    /// Whether some server has a higher term than the stated leader.
-    pub(crate) fn has_stale_leader(&self) -> bool {
-        let term = self.leader().and_then(|leader| self.log(leader).state.term);
-        term.is_some() && self.servers.iter().any(|log| log.state.term > term)
+    /// A server's values, including those that were dropped.
+    pub(super) fn given_values(&self, server: NodeId) -> GivenState {
+        let GivenLog { state, dropped, .. } = self.log(server);
+        GivenState {
+            term: state.term.or(dropped.term),
+            commit_index: state.commit_index.or(dropped.commit_index),
+            ..*state
+        }
     }
 
-    /// Whether the servers have the same terms, votes and commit indexes as in `other`, and no other leader.
-    pub(crate) fn has_state_of(&self, other: &Self) -> bool {
-        self.servers.iter().map(|log| log.state).eq(other.servers.iter().map(|log| log.state))
-            && (self.leader.is_none() || self.leader() == other.leader())
+    pub(crate) fn role(&self, server: NodeId) -> Role {
+        if self.leader.iter().chain(&self.stale_leaders).any(|leader| leader.server == server) {
+            Role::Leader
+        } else if self.candidates.contains(server) {
+            Role::Candidate
+        } else {
+            Role::Follower
+        }
+    }
+
+    pub(super) fn in_role(&self, role: Role) -> NodeSet {
+        self.servers().filter(|server| self.role(*server) == role).collect()
+    }
+
+    pub(super) fn has_roles(&self) -> bool {
+        self.leader.is_some() || !self.candidates.is_empty()
+    }
+
+    /// Replaces all roles. Each leader leads its server's given term, if there is one.
+    pub(super) fn set_roles(&mut self, leaders: NodeSet, candidates: NodeSet) {
+        let stated = |server| {
+            let term = self.log(server).state.term.filter(|term| *term > Term::ZERO);
+            StatedLeader { server, term }
+        };
+        let mut leaders: Vec<_> = leaders.iter().map(stated).collect();
+        leaders.sort_by_key(|leader| leader.term.unwrap_or(self.log(leader.server).last().term));
+        self.leader = leaders.pop();
+        self.stale_leaders = leaders;
+        self.candidates = candidates;
+    }
+
+    /// Whether some server has a higher given term than this one.
+    pub(crate) fn is_behind(&self, server: NodeId) -> bool {
+        let term = self.log(server).state.term;
+        term.is_some() && self.servers.iter().any(|log| log.state.term > term)
     }
 
     pub(super) fn longest_length(&self) -> usize {
@@ -153,11 +197,8 @@ impl Logs {
     /// Adds servers with empty logs until the cluster has this size, or nine servers.
     #[must_use]
     pub fn with_servers(&self, servers: usize) -> Self {
-        let mut logs = self.clone();
         // The guess lists the logs, so it no longer describes them.
-        if logs.guess.take().is_some() {
-            logs.reading_notes.remove(0);
-        }
+        let mut logs = self.clone().without_guess();
         let has_labels = self.servers.iter().all(|log| log.label.is_some());
         let first_number = usize::from(!self.name(NodeId(1)).ends_with('0'));
         for slot in self.servers.len()..servers.min(SERVERS_MAX) {

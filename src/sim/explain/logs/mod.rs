@@ -13,8 +13,10 @@
 //! for [`occurrence`], and to the whole state for [`state_check`]. [`repair`] and [`live_repair`] describe a
 //! leader's repair. [`start`] chooses the initial
 //! state of simulated servers that are given these logs. [`moment`] takes the logs from a running cluster, together with
-//! what that run knows, and [`edit`] applies the user's changes to them.
+//! what that run knows, [`edit`] compares the user's changes with them, and [`adjustment`] finds the values that
+//! follow from those changes.
 
+mod adjustment;
 mod analysis;
 mod answers;
 mod class_set;
@@ -46,6 +48,7 @@ pub use analysis::Analysis;
 pub(crate) use answers::joined;
 pub use answers::{Answers, Row, Subject, Verdict};
 pub(crate) use command::GivenCommand;
+pub(crate) use edit::RowChanges;
 pub(crate) use faults::Outage;
 pub(crate) use given::GivenEntry;
 pub use given::Logs;

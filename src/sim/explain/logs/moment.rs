@@ -4,14 +4,13 @@
 use super::command::GivenCommand;
 use super::faults::Outage;
 use super::given::{
-    ENTRIES_MAX, GivenEntry, GivenLog, GivenState, GivenVote, Logs, SERVERS_MAX, StatedLeader,
-    TERM_MAX,
+    ENTRIES_MAX, GivenEntry, GivenLog, GivenState, GivenVote, Logs, SERVERS_MAX, TERM_MAX,
 };
 use super::live_repair;
 use super::presets::term_with_open_votes;
 use super::repair::Repair;
 use super::tree::{LogEnd, LogTree};
-use crate::raft::ids::{Index, NodeSet, Term};
+use crate::raft::ids::{Index, Term};
 use crate::raft::log::Entry;
 use crate::raft::node::{NodeSettings, Role};
 use crate::raft::transport::{Envelope, Message, MessageKind};
@@ -82,36 +81,36 @@ impl Logs {
                     commit_index: node.is_up().then(|| node.commit_index()),
                 };
             }
-            let leader = StatedLeader { server: node.id(), term: Some(state.term) };
-            if view.leader() == Some(node.id()) {
-                logs.leader = Some(leader);
-            } else if node.role() == Some(Role::Leader) {
-                logs.stale_leaders.push(leader);
-            }
         }
+        let in_role =
+            |role| view.nodes().filter(|it| it.role() == Some(role)).map(NodeView::id).collect();
+        logs.set_roles(in_role(Role::Leader), in_role(Role::Candidate));
         Some(logs)
     }
 }
 
-/// Names the parts of a cluster's state that [`Logs::of_moment`] leaves out.
+/// Names the parts of a cluster's state that [`Logs::of_moment`] leaves out, and that would make a difference to a run.
 pub(crate) fn omissions(view: ClusterView<'_>) -> Vec<String> {
-    let others_in = |name: &str, roles: &[Role]| {
-        let nodes =
-            view.nodes().filter(|node| node.role().is_some_and(|role| roles.contains(&role)));
-        let servers: NodeSet =
-            nodes.map(NodeView::id).filter(|id| view.leader() != Some(*id)).collect();
-        (!servers.is_empty()).then(|| format!("the {name} role of {}", servers.listed()))
+    // A new leader sends heartbeats, and a candidate asks for its votes, whatever was in flight.
+    let is_repeated = |envelope: &Envelope| match envelope.message.kind() {
+        MessageKind::Heartbeat | MessageKind::AppendReply => true,
+        MessageKind::Vote => view.node(envelope.from).is_some_and(|sender| {
+            sender.role() == Some(Role::Candidate) && sender.hard_state().term == envelope.term
+        }),
+        _ => false,
     };
-    let roles = [
-        others_in("leader", &[Role::Leader]),
-        others_in("candidate", &[Role::Candidate, Role::PreCandidate]),
-    ]
-    .into_iter()
-    .flatten();
+    let has_messages = view.messages_in_flight().any(|flight| !is_repeated(&flight.envelope));
+    let has_backed_off = |leader: NodeView<'_>| {
+        let followers = view.nodes().filter(|it| it.id() != leader.id());
+        let mut progress = followers.filter_map(|it| leader.progress(it.id()));
+        progress.any(|it| it.next_index <= leader.log().last_index())
+    };
     let any = |has_it: fn(NodeView<'_>) -> bool| view.nodes().any(has_it);
     let network = view.network();
-    let others = [
-        ("messages in flight", view.flight_count() > 0 || any(|it| it.messages_waiting() > 0)),
+    let parts = [
+        ("messages in flight", has_messages || any(|it| it.messages_waiting() > 0)),
+        ("nextIndex (it starts as after an election)", view.nodes().any(has_backed_off)),
+        ("pre-votes", any(|it| it.role() == Some(Role::PreCandidate))),
         (
             "snapshots (they become log entries again)",
             any(|it| it.log().base().index > Index::ZERO),
@@ -132,13 +131,8 @@ pub(crate) fn omissions(view: ClusterView<'_>) -> Vec<String> {
         ("clock rates", any(|it| it.clock_rate() != NORMAL_CLOCK_RATE)),
         ("fixed timeouts", any(|it| it.forced_timeout().is_some())),
         ("the settings of the server processes", view.is_replay()),
-        ("nextIndex", view.leader().is_some()),
-        ("matchIndex", view.leader().is_some()),
-        ("timers", view.last_event().0 > 0),
     ];
-    roles
-        .chain(others.iter().filter(|(_, applies)| *applies).map(|(name, _)| (*name).to_owned()))
-        .collect()
+    parts.iter().filter(|(_, applies)| *applies).map(|(name, _)| (*name).to_owned()).collect()
 }
 
 const SLOW_DISKS: &str = "the timing of slow disks";
@@ -157,7 +151,7 @@ pub(crate) struct RunFacts {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub(super) struct MomentFacts {
-    logs: Logs,
+    pub(super) logs: Logs,
     /// Whether correct Raft has reached the state: the start was possible, no rule was off, and no disk has failed.
     is_reached: bool,
     pub(super) has_presets: bool,
@@ -216,11 +210,7 @@ impl RunFacts {
 
     /// The facts that still hold after an edit. Crashes and cuts can happen at any moment, so they change none.
     pub(crate) fn after_edit(&self, edited: &Logs) -> Self {
-        let is_same = |MomentFacts { logs, .. }: &MomentFacts| {
-            let mut pairs = logs.servers.iter().zip(&edited.servers);
-            edited.has_state_of(logs) && pairs.all(|(old, new)| old.entries == new.entries)
-        };
-        if self.moment.as_ref().is_some_and(is_same) {
+        if self.moment.as_ref().is_some_and(|it| edited.differs_only_in_faults(&it.logs)) {
             return self.clone();
         }
         Self { uncertainty: self.has_slow_disks.then_some(SLOW_DISKS), moment: None, ..*self }
@@ -228,10 +218,6 @@ impl RunFacts {
 
     pub(super) fn has_reached_state(&self) -> bool {
         self.moment.as_ref().is_some_and(|moment| moment.is_reached)
-    }
-
-    pub(super) fn stale_leaders(&self) -> &[StatedLeader] {
-        self.moment.as_ref().map_or(&[], |moment| &moment.logs.stale_leaders)
     }
 }
 

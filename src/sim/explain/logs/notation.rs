@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! A: 1 1:x=3 2 leader term=2 vote=A commit=2
-//! B: 1 1 vote=none
+//! B: 1 1 candidate term=3
 //! C: - down
 //! split 12|3
 //! ```
@@ -18,14 +18,22 @@ use super::given::{
 };
 use super::read::{LINE_ENDS, is_heading_or_range};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::node::Role;
 use crate::raft::text::TEXT_CHARS_MAX;
 use std::ops::Range;
 
-const EXPECTED_WORD: &str = "expected an entry such as 2 or 2:x=3, or one of leader, down, paused, term=2, vote=s1 and commit=1";
+const EXPECTED_WORD: &str = "expected an entry such as 2 or 2:x=3, or one of leader, candidate, down, paused, term=2, vote=s1 and commit=1";
 pub(super) const EXPECTED_CUTS: &str =
     "expected `split 12|3`, `cut s1 s2` or `cut s1->s2`, with servers that exist";
-pub(super) const SECOND_LEADER: &str =
-    "only one server can begin as the leader; remove the other `leader`";
+/// The words for a server's state, by what they describe. A row has at most one word from each group. `follower` and `up`
+/// are the defaults.
+const STATE_WORDS: [&[&str]; 5] = [
+    &["leader", "candidate", "follower"],
+    &["down", "paused", "up"],
+    &["term="],
+    &["vote="],
+    &["commit="],
+];
 
 /// The part of a text that breaks the notation, and the reason.
 pub(super) struct Mistake<'a> {
@@ -43,7 +51,7 @@ pub(crate) fn span_in(text: &str, part: &str) -> Range<usize> {
     start..start + part.len()
 }
 
-pub(crate) fn row_separator(text: &str) -> char {
+fn row_separator(text: &str) -> char {
     if text.contains('\n') { '\n' } else { '/' }
 }
 
@@ -57,7 +65,7 @@ pub(super) fn is_space(character: char) -> bool {
     character.is_whitespace() && character != '\t' && !LINE_ENDS.contains(&character)
 }
 
-fn words(text: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
     split_outside_quotes(text, is_space).filter(|word| !word.is_empty())
 }
 
@@ -102,15 +110,21 @@ impl<'a> ServerRow<'a> {
     }
 }
 
-pub(super) fn is_about_network(row: &str) -> bool {
+pub(crate) fn is_about_network(row: &str) -> bool {
     let first = words(row).next().unwrap_or_default();
     ["split", "cut"].iter().any(|verb| first.eq_ignore_ascii_case(verb))
+}
+
+/// What a word such as `down` or `term=3` describes. Two words with the same topic contradict each other.
+pub(crate) fn topic(word: &str) -> Option<usize> {
+    let name = word.split_inclusive('=').next()?.to_ascii_lowercase();
+    STATE_WORDS.iter().position(|group| group.contains(&name.as_str()))
 }
 
 /// Whether a word is part of a server's state. This excludes `term=2`, which other notations have too.
 pub(super) fn is_own_word(word: &str) -> bool {
     let name = word.split_inclusive('=').next().unwrap_or(word).to_ascii_lowercase();
-    ["leader", "down", "paused", "vote=", "commit="].contains(&name.as_str())
+    ["leader", "candidate", "down", "paused", "vote=", "commit="].contains(&name.as_str())
 }
 
 /// Whether a text has one of the strict notation's own words, such as `down` after a log.
@@ -150,10 +164,14 @@ impl Logs {
             for word in words(row.log).filter(|_| row.log != "-") {
                 self.read_entry(server, word).map_err(|reason| mistake(word, reason))?;
             }
-            for word in words(row.state) {
+            for (position, word) in words(row.state).enumerate() {
                 self.read_state(server, word).map_err(|reason| mistake(word, reason))?;
+                if words(row.state).take(position).any(|earlier| topic(earlier) == topic(word)) {
+                    return Err(mistake(word, "this row says that twice"));
+                }
             }
         }
+        self.set_roles(self.in_role(Role::Leader), self.candidates);
         for row in rows(text).filter(|row| ServerRow::of(row).is_none()).map(str::trim) {
             if !row.is_empty() {
                 let links = self.read_cuts(row).ok_or_else(|| mistake(row, EXPECTED_CUTS))?;
@@ -236,20 +254,22 @@ impl Logs {
         };
         let number = number(value).ok_or("expected a number");
         let log = &mut self.servers[server.slot()];
-        let was_given = match name.as_str() {
-            "term=" => log.state.term.replace(Term(number?)).is_some(),
-            "commit=" => log.state.commit_index.replace(Index(number?)).is_some(),
-            "vote=" => log.state.vote.replace(vote.ok_or("expected a server or `none`")?).is_some(),
-            "down" => log.outage.replace(Outage::Down).is_some(),
-            "paused" => log.outage.replace(Outage::Paused).is_some(),
-            "leader" if self.leader.is_some() => return Err(SECOND_LEADER),
-            "leader" => self.leader.replace(StatedLeader { server, term: None }).is_some(),
+        match name.as_str() {
+            "term=" => log.state.term = Some(Term(number?)),
+            "commit=" => log.state.commit_index = Some(Index(number?)),
+            "vote=" => log.state.vote = Some(vote.ok_or("expected a server or `none`")?),
+            "down" => log.outage = Some(Outage::Down),
+            "paused" => log.outage = Some(Outage::Paused),
+            // The leaders are ordered once all terms are known.
+            "leader" => self.stale_leaders.push(StatedLeader { server, term: None }),
+            "candidate" => _ = self.candidates.insert(server),
+            "follower" | "up" => {}
             _ if starts_with_entry(word) => {
                 return Err("the entries come before the server's state");
             }
             _ => return Err(EXPECTED_WORD),
-        };
-        if was_given { Err("this row says that twice") } else { Ok(()) }
+        }
+        Ok(())
     }
 
     pub(super) fn read_cuts(&self, row: &str) -> Option<Links> {
@@ -324,11 +344,7 @@ impl Logs {
         let has_labels = self.servers.iter().any(|log| log.label.is_some());
         let rows = self.by_server().map(|(server, log)| {
             let label = has_labels.then(|| format!("{}:", self.name(server)));
-            let state = GivenState {
-                term: log.state.term.or(log.dropped.term),
-                commit_index: log.state.commit_index.or(log.dropped.commit_index),
-                ..log.state
-            };
+            let state = self.given_values(server);
             let words =
                 label.into_iter().chain([log.to_string()]).chain(self.words_for(server, state));
             words.collect::<Vec<_>>().join(" ")
@@ -336,17 +352,12 @@ impl Logs {
         rows.chain(self.cut_statements()).collect()
     }
 
-    /// The words for the values that are in use.
-    pub(super) fn state_words(&self, server: NodeId) -> Vec<String> {
-        self.words_for(server, self.log(server).state)
-    }
-
-    fn words_for(&self, server: NodeId, state: GivenState) -> Vec<String> {
-        let leader = self.leader.filter(|leader| leader.server == server);
+    pub(super) fn words_for(&self, server: NodeId, state: GivenState) -> Vec<String> {
         let words = [
-            leader.map(|_| "leader".to_owned()),
+            (self.role(server) == Role::Leader).then(|| "leader".to_owned()),
+            self.candidates.contains(server).then(|| "candidate".to_owned()),
             self.log(server).outage.map(|outage| outage.word().to_owned()),
-            leader.and_then(|it| it.term).or(state.term).map(|term| format!("term={term}")),
+            self.term_led_by(server).or(state.term).map(|term| format!("term={term}")),
             state.vote.map(|vote| match vote {
                 GivenVote::Nobody => "vote=none".to_owned(),
                 GivenVote::For(it) => format!("vote={}", self.reference_to(it, &self.name(it))),

@@ -1,12 +1,12 @@
 //! Turns a text into logs: by the strict [`super::notation`] if possible, and otherwise by a guess that is marked as one.
 
-use super::faults::Outage;
 use super::given::{GivenLog, Logs, StatedLeader};
 use super::notation::{
     self, Mistake, has_own_words, is_about_network, is_space, number_in, span_in,
 };
 use super::read::{self, Cause, LINE_ENDS, Refusal, is_reserved};
 use crate::raft::ids::NodeId;
+use crate::raft::node::Role;
 use crate::raft::node::event::words::count;
 use crate::raft::text::visible;
 use std::ops::Range;
@@ -114,7 +114,7 @@ impl Logs {
             Ok(logs) => logs,
             Err(strict) => return guess().map_err(|it| LogsError::of_both(text, strict, &it)),
         };
-        let has_state_word = logs.has_state() || logs.leader.is_some() || logs.has_outages();
+        let has_state_word = logs.has_state() || logs.has_roles() || logs.has_outages();
         let has_clear_labels =
             if has_state_word { logs.has_neutral_labels() } else { logs.has_plain_labels() };
         let labelled = logs.servers().find(|it| logs.name(*it).eq_ignore_ascii_case("leader"));
@@ -147,6 +147,14 @@ impl Logs {
     pub(crate) fn parse_saved(text: &str) -> Option<Self> {
         let (Reading::Exact(logs) | Reading::Guessed(logs)) = Self::read(text).ok()?;
         Some(logs)
+    }
+
+    /// The same reading, as if its text had been in the strict notation.
+    pub(super) fn without_guess(mut self) -> Self {
+        if self.guess.take().is_some() {
+            self.reading_notes.remove(0);
+        }
+        self
     }
 
     /// Says how the text was read, unless it is in the strict notation. This is the first of the [`Self::reading_notes`].
@@ -218,19 +226,19 @@ impl Logs {
         }
     }
 
-    /// Drops each value that contradicts its own server's row, and adds a note. Also records the leader's term.
+    /// Drops each value that contradicts its own server's row, and adds a note. Also records the leaders' terms.
     pub(super) fn drop_contradictions(&mut self) {
         for server in self.servers() {
             self.drop_values_of(server, None, None);
         }
-        let Some(StatedLeader { server, .. }) = self.leader else { return };
-        if self.log(server).outage == Some(Outage::Down) {
-            self.note_ignored(server, "leader", "it is down");
-            self.leader = None;
-        } else {
-            let term = self.log(server).state.term.filter(|term| term.0 > 0);
-            self.leader = Some(StatedLeader { server, term });
+        let down = self.crashed();
+        let [leaders, candidates] = [Role::Leader, Role::Candidate].map(|role| self.in_role(role));
+        for (servers, word) in [(leaders, "leader"), (candidates, "candidate")] {
+            for server in servers.intersection(down).iter() {
+                self.note_ignored(server, word, "it is down");
+            }
         }
+        self.set_roles(leaders.difference(down), candidates.difference(down));
     }
 
     /// Drops a server's term and commit index if they contradict its log. The notes quote the given spellings, if any.

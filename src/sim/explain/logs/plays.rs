@@ -12,6 +12,7 @@ use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::{HardState, LogPosition};
 use crate::raft::node::NodeSettings;
 use crate::raft::node::event::words::{entries, nodes};
+use crate::raft::node::rules::PresetRoles;
 use crate::raft::node::settings::Backtrack;
 use crate::raft::text::in_quotes;
 
@@ -40,7 +41,7 @@ impl Answers {
     }
 
     /// Like [`Self::preset_play`], but each server has the term, the vote and the commit index that were given for it, and
-    /// the stated leader leads. Its statements cause the given faults. [`Self::notes`] names the values that cannot be used.
+    /// each stated leader and candidate has its role. Its statements cause the given faults. [`Self::notes`] names the values that cannot be used.
     pub fn start_play(&self) -> String {
         self.start_play_after(header(Self::TITLE, self.logs.servers.len(), &PRESET_SETTINGS))
     }
@@ -171,8 +172,10 @@ impl Answers {
             match losing.map(|opening| &opening.rounds[..]).min_by_key(|rounds| rounds.len()) {
                 Some([round]) => script.begin_with_leader(self.present_state(), round),
                 Some(_) => {
-                    return Err("This loss needs two leaders, but a play can begin with only one."
-                        .to_owned());
+                    return Err(
+                        "This loss needs two stale leaders to act, which Granary cannot play."
+                            .to_owned(),
+                    );
                 }
                 None => {
                     return Err(format!(
@@ -254,7 +257,8 @@ fn preset_lines(start: &Start, log_of: impl Fn(NodeId) -> String) -> Vec<String>
         let mut line = format!("preset {server} term={term} log={log}");
         line.extend(vote.map(|vote| format!(" vote={vote}")));
         line.extend((*commit_index > Index::ZERO).then(|| format!(" commit={commit_index}")));
-        line.extend((start.leader == Some(server)).then_some(" role=leader"));
+        line.extend(start.roles.leaders.contains(server).then_some(" role=leader"));
+        line.extend(start.roles.candidates.contains(server).then_some(" role=candidate"));
         lines.push(line);
     }
     lines
@@ -371,7 +375,9 @@ impl<'a> Script<'a> {
         let Round { term, leader, .. } = *round;
         let highest = self.tree.servers().max_by_key(|it| state.term(*it)).unwrap_or(leader);
         let next_term = state.term(highest).next();
-        self.lines.extend(presets(self.given, &Start { leader: Some(leader), ..state }));
+        let roles =
+            PresetRoles { leaders: [leader].into_iter().collect(), ..PresetRoles::default() };
+        self.lines.extend(presets(self.given, &Start { roles, ..state }));
         let needs_election = false;
         self.lead(round, &format!("{leader} still leads term {term}"), needs_election);
         self.note(&format!("{highest} asks for votes in term {next_term}, but crashes and restarts before it gets any."));

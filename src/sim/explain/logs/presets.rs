@@ -6,8 +6,10 @@ use super::occurrence::{Occurrence, OccurrenceCheck};
 use super::state_check::{StateCheck, StateVerdict};
 use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::{Index, Term};
+use crate::raft::node::Role;
 use crate::raft::node::rules::StartDoubt;
 use crate::sim::cluster::Setup;
+use crate::sim::cluster::settings::Preset;
 use std::iter;
 
 /// The budget of each search. It is small, because the check runs for every play that has presets.
@@ -37,12 +39,13 @@ pub(crate) fn start_doubt(setup: &Setup) -> Option<StartDoubt> {
     }
 }
 
-/// The lowest term of the presets, unless it has a leader. No server can ask for a vote in that term any more, so the
-/// run is the same whatever the missing votes were.
+/// The lowest term of the presets, unless it has a leader or a candidate. No server can ask for a vote in that term
+/// any more, so the run is the same whatever the missing votes were.
 pub(super) fn term_with_open_votes(setup: &Setup) -> Option<Term> {
     let lowest = setup.presets.iter().map(|preset| preset.term).min()?;
-    let has_leader = setup.preset_leader().is_some_and(|leader| leader.term == lowest);
-    (setup.presets.len() as u64 == setup.nodes && !has_leader).then_some(lowest)
+    let has_role = |it: &Preset| it.term == lowest && setup.preset_role(it.node) != Role::Follower;
+    (setup.presets.len() as u64 == setup.nodes && !setup.presets.iter().any(has_role))
+        .then_some(lowest)
 }
 
 fn judge(setup: &Setup, is_vote_open: impl Fn(Term) -> bool) -> StateVerdict {
@@ -68,7 +71,9 @@ fn judge(setup: &Setup, is_vote_open: impl Fn(Term) -> bool) -> StateVerdict {
     };
     let mut constraints = Constraints::none(&tree);
     constraints.states.fill(GivenState { term: Some(Term::ZERO), ..GivenState::default() });
-    constraints.leaders = setup.preset_leader().iter().map(|leader| leader.node).collect();
+    constraints.leaders = constraints.servers_where(|it| setup.preset_role(it) == Role::Leader);
+    constraints.candidates =
+        constraints.servers_where(|it| setup.preset_role(it) == Role::Candidate);
     for preset in &setup.presets {
         let no_vote = (!is_vote_open(preset.term)).then_some(GivenVote::Nobody);
         let commit_index = preset.commit_index.min(preset.log.last_index());

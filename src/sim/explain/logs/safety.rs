@@ -5,7 +5,8 @@ use super::future::Future;
 use super::given::Logs;
 use super::moment::RunFacts;
 use super::tree::{LogEnd, LogTree};
-use crate::raft::ids::{Index, NodeSet, Term};
+use crate::raft::ids::{Index, Term};
+use crate::raft::node::Role;
 use crate::raft::node::event::words::entries;
 use std::collections::BTreeSet;
 
@@ -13,9 +14,9 @@ impl Answers {
     /// The ways in which the servers that lead can change the logs before any new election.
     pub(super) fn openings(&self, tree: &LogTree) -> Vec<Future> {
         let state = self.present_state();
-        let leaders: NodeSet = match self.run.moment {
-            Some(_) => self.constraints(tree).leaders,
-            None => state.leader.into_iter().collect(),
+        let leaders = match self.run.moment {
+            Some(_) => self.logs.in_role(Role::Leader),
+            None => state.roles.leaders,
         };
         let terms: Vec<_> = tree.servers().map(|server| state.term(server)).collect();
         tree.openings(leaders, &terms).split_off(1)

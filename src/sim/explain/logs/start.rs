@@ -1,5 +1,5 @@
 //! Chooses the initial state of a cluster that starts from the given logs: each server's term, vote and commit index,
-//! and the leader.
+//! and role.
 //!
 //! If the state can occur, the run that was found supplies the missing values. Otherwise a given value is dropped only
 //! if a play's `preset` would refuse it. The missing values then come from a run to what is left, or else are defaults.
@@ -12,12 +12,14 @@ use super::state_check::{StateCheck, StateVerdict};
 use super::tree::LogTree;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::HardState;
+use crate::raft::node::Role;
+use crate::raft::node::rules::PresetRoles;
 
 /// The servers' initial state apart from their logs, as written in a play's `preset` lines.
 pub(super) struct Start {
     /// The term, the vote and the commit index of each server.
     pub(super) servers: Vec<(HardState, Index)>,
-    pub(super) leader: Option<NodeId>,
+    pub(super) roles: PresetRoles,
     /// Notes on the values that were ignored.
     pub(super) notes: Vec<String>,
 }
@@ -27,14 +29,15 @@ impl Start {
     pub(super) fn in_term(servers: usize, term: Term) -> Self {
         Self {
             servers: vec![(HardState { term, vote: None }, Index::ZERO); servers],
-            leader: None,
+            roles: PresetRoles::default(),
             notes: Vec::new(),
         }
     }
 
     /// All servers are in the leader's term, and have voted for it if their logs allow that.
     pub(super) fn led_by(tree: &LogTree, leader: NodeId, term: Term) -> Self {
-        let mut start = Self { leader: Some(leader), ..Self::in_term(tree.logs.len(), term) };
+        let mut start = Self::in_term(tree.logs.len(), term);
+        start.roles.leaders.insert(leader);
         for voter in tree.possible_voters(leader, term).iter() {
             start.servers[voter.slot()].0.vote = Some(leader);
         }
@@ -46,13 +49,16 @@ impl Start {
     }
 
     /// The state at the end of a run that meets the `given` constraints.
-    fn after(history: &History, given: &Constraints, leader: Option<NodeId>) -> Self {
-        let terms = final_terms(history, given, leader);
+    pub(super) fn after(history: &History, given: &Constraints) -> Self {
+        let terms = final_terms(history, given);
         let servers = || (1..).map(NodeId).zip(terms.iter().copied());
-        // No server can ask for a vote in the lowest term any more, so only a leader needs that term's votes.
+        // No server can ask for a vote in the lowest term any more, so its votes matter only if it has a leader or a
+        // candidate.
         let lowest = terms.iter().copied().min();
-        let open_term = lowest.filter(|_| lowest != leader.map(|it| terms[it.slot()]));
-        let mut start = Self { leader, ..Self::in_term(0, Term::ZERO) };
+        let open_term =
+            lowest.filter(|term| given.with_role().iter().all(|it| terms[it.slot()] != *term));
+        let roles = PresetRoles { leaders: given.leaders, candidates: given.candidates };
+        let mut start = Self { roles, ..Self::in_term(0, Term::ZERO) };
         for (server, term) in servers() {
             let is_candidate =
                 servers().any(|(voter, its)| its == term && given.candidate(voter) == Some(server));
@@ -63,7 +69,7 @@ impl Start {
                 None if Some(term) == open_term => None,
                 None => win.filter(|win| win.voters.contains(server)).map(|win| win.leader),
             };
-            let own_win = win.filter(|_| leader == Some(server));
+            let own_win = win.filter(|_| given.leaders.contains(server));
             let commit_index = given.commit_index(server).or(own_win.map(|win| win.commit_index));
             start.servers.push((HardState { term, vote }, commit_index.unwrap_or_default()));
         }
@@ -80,13 +86,14 @@ impl Start {
 }
 
 /// Each server's term at the end of a run. A server that the constraints leave free has heard of the last leader.
-fn final_terms(history: &History, given: &Constraints, leader: Option<NodeId>) -> Vec<Term> {
+fn final_terms(history: &History, given: &Constraints) -> Vec<Term> {
     let own_term = |server: NodeId| history.terms.get(&server).copied();
     let last_won = history.rounds.last().map_or(Term::ZERO, |round| round.term);
     let highest = history.terms.values().copied().fold(last_won, Term::max);
     let has_candidate =
         |it: NodeId| own_term(it) == Some(highest) && given.vote(it) != Some(GivenVote::Nobody);
-    let follows_leader = leader.is_some() && !given.servers_where(has_candidate).is_empty();
+    let follows_leader =
+        !given.leaders.is_empty() && !given.servers_where(has_candidate).is_empty();
     let default = if follows_leader { last_won } else { highest };
     let term_of = |server: NodeId| {
         let voters = given.servers_where(|it| given.candidate(it) == Some(server));
@@ -115,11 +122,6 @@ impl Answers {
         if is_judged { self.start().notes } else { Vec::new() }
     }
 
-    /// Whether the state cannot occur, but can once the servers have dropped the values that they cannot start with.
-    pub(crate) fn can_occur_with_changes(&self) -> bool {
-        self.history_of_start.is_some()
-    }
-
     /// The run that supplies the missing values. A stated leader is taken to be the current one unless the text shows a
     /// higher term, so a run in which only a missing term makes it stale is not used.
     pub(super) fn history_of_state(&self) -> Option<&History> {
@@ -140,30 +142,26 @@ impl Answers {
             return Start { notes, ..Start::in_term(self.logs.servers.len(), self.preset_term()) };
         };
         if let Some(history) = self.history_of_state() {
-            return Start::after(history, &self.constraints(&consistent.tree), self.logs.leader());
+            return Start::after(history, &self.constraints(&consistent.tree));
         }
         let draft = self.draft(&consistent.tree).accepted_by_presets();
         match &self.history_of_start {
             Some(history) => {
-                let leader = draft.leader.map(|leader| leader.server);
-                Start {
-                    notes: draft.notes.clone(),
-                    ..Start::after(history, &draft.constraints(), leader)
-                }
+                Start { notes: draft.notes.clone(), ..Start::after(history, &draft.constraints()) }
             }
             None => draft.finish(),
         }
     }
 
-    /// The logs without the commit indexes and the leader that the servers cannot start with, and with every term.
+    /// The logs without the commit indexes and the roles that the servers cannot start with, and with every term.
     pub(crate) fn logs_as_started(&self) -> Logs {
         let start = self.start();
         let mut logs = self.logs.clone();
-        logs.leader.take_if(|_| start.leader.is_none());
         for (log, (state, commit_index)) in logs.servers.iter_mut().zip(start.servers) {
             log.state.term = Some(state.term);
             log.state.commit_index = log.state.commit_index.and(Some(commit_index));
         }
+        logs.set_roles(start.roles.leaders, start.roles.candidates);
         logs
     }
 
@@ -175,18 +173,8 @@ impl Answers {
         }
     }
 
-    /// The given values, as constraints for the search.
-    pub(super) fn constraints(&self, tree: &LogTree) -> Constraints {
-        let logs = &self.logs;
-        let mut states: Vec<_> = logs.servers.iter().map(|log| log.state).collect();
-        let mut leaders = NodeSet::EMPTY;
-        for leader in logs.leader.iter().chain(self.run.stale_leaders()) {
-            leaders.insert(leader.server);
-            let term = &mut states[leader.server.slot()].term;
-            *term = leader.term.or(*term);
-        }
-        let names = logs.servers().map(|it| logs.name(it)).collect();
-        Constraints { states, leaders, names, ..Constraints::none(tree) }
+    fn constraints(&self, tree: &LogTree) -> Constraints {
+        Constraints::of(&self.logs, tree)
     }
 
     /// Checks the given state.
@@ -213,6 +201,10 @@ impl Answers {
             tree,
             states: self.constraints(tree).states,
             leader: self.starting_leader(tree),
+            other_roles: PresetRoles {
+                leaders: self.logs.stale_leaders.iter().map(|leader| leader.server).collect(),
+                candidates: self.logs.in_role(Role::Candidate),
+            },
             notes: Vec::new(),
         }
     }
@@ -268,6 +260,8 @@ struct Draft<'a> {
     tree: &'a LogTree,
     states: Vec<GivenState>,
     leader: Option<Leader>,
+    /// The candidates, and the leaders of earlier terms.
+    other_roles: PresetRoles,
     notes: Vec<String>,
 }
 
@@ -283,23 +277,68 @@ impl Draft<'_> {
         self.check_terms();
         self.elect_leader();
         self.check_commit_indexes();
+        self.check_other_roles();
         self
+    }
+
+    /// Drops each candidate and stale leader that does not fit the other values.
+    fn check_other_roles(&mut self) {
+        let PresetRoles { leaders, candidates } = std::mem::take(&mut self.other_roles);
+        for server in leaders.union(candidates).iter() {
+            let term = self.term(server);
+            let state = self.states[server.slot()];
+            let has_own_vote =
+                term > Term::ZERO && state.vote.is_none_or(|it| it == GivenVote::For(server));
+            self.states[server.slot()].vote = Some(GivenVote::For(server));
+            let is_leader = leaders.contains(server);
+            let can_campaign = self.tree.log(server).term < term && self.states.len() > 1;
+            if has_own_vote && is_leader && self.can_be_stale_leader(server) {
+                self.other_roles.leaders.insert(server);
+            } else if has_own_vote && !is_leader && can_campaign {
+                self.other_roles.candidates.insert(server);
+            } else {
+                self.states[server.slot()] = state;
+                let name = self.logs.name(server);
+                self.notes.push(format!(
+                    "{name} starts as a follower, because its role does not fit the other values."
+                ));
+            }
+        }
+    }
+
+    /// Whether a server has the votes of its term, and every entry that its followers can have got or committed.
+    fn can_be_stale_leader(&self, leader: NodeId) -> bool {
+        let (tree, term) = (self.tree, self.term(leader));
+        let has = |entry| tree.has(tree.log(leader), entry);
+        let supporters = self.servers_where(|it| {
+            self.term(it) > term || (self.term(it) == term && self.vote(it) == Some(leader))
+        });
+        let mut leaders = self.other_roles.leaders.iter().chain(self.leader.map(|it| it.server));
+        let mut followers = tree.servers().filter(|it| self.term(*it) <= term);
+        self.is_majority(supporters)
+            && leaders.all(|other| self.term(other) != term)
+            && tree.term_ends().get(&term).is_none_or(|end| has(*end))
+            && followers.all(|it| has(tree.entry_at(tree.log(it), self.commit_index(it))))
     }
 
     fn constraints(&self) -> Constraints {
         let mut states = self.states.clone();
-        let mut leaders = NodeSet::EMPTY;
+        let PresetRoles { mut leaders, candidates } = self.other_roles;
         if let Some(Leader { server, term, .. }) = self.leader {
             states[server.slot()].term = Some(term);
             leaders.insert(server);
         }
-        Constraints { states, leaders, ..self.answers.constraints(self.tree) }
+        Constraints { states, leaders, candidates, ..self.answers.constraints(self.tree) }
     }
 
     /// Adds the default terms, and the default commit index of the leader.
     fn with_defaults(&self, mut constraints: Constraints) -> Constraints {
+        let others = self.other_roles.leaders.union(self.other_roles.candidates);
         for (server, state) in self.tree.servers().zip(&mut constraints.states) {
-            state.term.get_or_insert(self.term(server));
+            // The default is the leader's term, which need not suit a server with another role.
+            if !others.contains(server) {
+                state.term.get_or_insert(self.term(server));
+            }
         }
         if let Some(Leader { server, .. }) = self.leader {
             let index = self.commit_index(server).min(self.tree.log(server).index);
@@ -492,7 +531,9 @@ impl Draft<'_> {
 
     fn finish(self) -> Start {
         let servers = self.tree.servers().map(|it| (self.hard_state(it), self.commit_index(it)));
-        let leader = self.leader.map(|leader| leader.server);
-        Start { servers: servers.collect(), leader, notes: self.notes }
+        let leader = self.leader.iter().map(|leader| leader.server).collect();
+        let roles =
+            PresetRoles { leaders: self.other_roles.leaders.union(leader), ..self.other_roles };
+        Start { servers: servers.collect(), roles, notes: self.notes }
     }
 }

@@ -1,11 +1,11 @@
-//! Decides whether a whole state can occur: its logs, terms, votes, commit indexes and leaders together.
+//! Decides whether a whole state can occur: its logs, terms, votes, commit indexes and roles together.
 //!
 //! One [`Search`] gives the verdict. If it is no, further searches add the given values one at a time, to name the first
 //! that does not fit.
 
 use super::classes::Classes;
 use super::constraints::Constraints;
-use super::given::{GivenState, SERVERS_MAX};
+use super::given::{GivenState, GivenVote, SERVERS_MAX};
 use super::occurrence::Occurrence;
 use super::search::{History, NO_RUN, Progress, SETUP_WORK, Search};
 use super::tree::LogTree;
@@ -29,6 +29,8 @@ enum Purpose {
     /// To try the values that a reader would assume for those that are not given.
     Preference,
     Verdict,
+    /// To decide only whether they can be met.
+    Test,
     /// To find the reason for a no. If these constraints fail, this reason is reported, or with `None` the search's own.
     Reason(Option<String>),
 }
@@ -73,6 +75,14 @@ impl StateCheck {
         }
     }
 
+    /// Like [`Self::new`], but the reason for a no may be wrong, which saves the searches for it.
+    pub(super) fn without_reason(tree: &LogTree, given: Constraints, budget: u64) -> Self {
+        Self {
+            trials: vec![(Purpose::Test, given.clone())],
+            ..Self::new(tree, given, None, budget)
+        }
+    }
+
     /// Takes a small step, and adds its cost to `work`. Returns the result after the last step.
     pub(super) fn step(&mut self, work: &mut u64) -> Option<StateVerdict> {
         if self.trials.is_empty() {
@@ -87,7 +97,8 @@ impl StateCheck {
             ((Purpose::Reason(blame), _), StateVerdict::No(reason)) => {
                 return Some(StateVerdict::No(blame.unwrap_or(reason)));
             }
-            ((Purpose::Preference | Purpose::Verdict, _), result @ StateVerdict::Yes(_)) => {
+            ((Purpose::Preference | Purpose::Verdict, _), result @ StateVerdict::Yes(_))
+            | ((Purpose::Test, _), result) => {
                 return Some(result);
             }
             // The value that this trial added may be the cause, so a later one cannot be blamed.
@@ -122,7 +133,11 @@ impl StateCheck {
             }
         }
         self.work += *work - work_before;
-        let divisor = if matches!(purpose, Purpose::Verdict) { 1 } else { MINOR_BUDGET_DIVISOR };
+        let divisor = if matches!(purpose, Purpose::Verdict | Purpose::Test) {
+            1
+        } else {
+            MINOR_BUDGET_DIVISOR
+        };
         let is_exhausted = matches!(progress, Progress::Exhausted);
         if !is_exhausted && self.work <= self.budget / divisor {
             None
@@ -136,8 +151,8 @@ impl StateCheck {
         }
     }
 
-    /// Plans the trials that find the value to blame. The first omits the commit indexes, and any vote or role without a
-    /// term. Each later trial restores one of them.
+    /// Plans the trials that find the value to blame. The first omits the commit indexes, the candidates' roles, and any
+    /// vote or role without a term. Each later trial restores one of them.
     fn seek_reason(&mut self, mut constraints: Constraints, reason: String) {
         let mut steps = Vec::new();
         let mut servers: Vec<_> = self.tree.servers().collect();
@@ -159,6 +174,21 @@ impl StateCheck {
                 constraints.states[server.slot()].commit_index = None;
             }
         }
+        for server in constraints.candidates.iter() {
+            // A candidate without a vote for itself gets a more specific reason from the ballot.
+            if constraints.vote(server).is_none_or(|vote| vote == GivenVote::For(server)) {
+                let blame = format!("{} cannot still be a candidate", constraints.name(server));
+                let blame = match constraints.term(server) {
+                    Some(term) if self.tree.log(server).term == term => {
+                        format!("{blame}, because it has an entry from its own term")
+                    }
+                    _ => blame,
+                };
+                steps.push((Purpose::Reason(Some(blame)), constraints.clone()));
+                constraints.states[server.slot()].vote = Some(GivenVote::For(server));
+                constraints.candidates.remove(server);
+            }
+        }
         for server in constraints.bound().iter() {
             if constraints.term(server).is_some() {
                 continue;
@@ -166,6 +196,9 @@ impl StateCheck {
             let name = constraints.name(server);
             let blame = match constraints.candidate(server) {
                 _ if constraints.leaders.contains(server) => format!("{name} cannot lead"),
+                _ if constraints.candidates.contains(server) => {
+                    format!("{name} cannot be a candidate without its own vote")
+                }
                 Some(other) => format!("{name} cannot have voted for {}", constraints.name(other)),
                 None => format!("{name} must have voted"),
             };
@@ -173,6 +206,7 @@ impl StateCheck {
             steps.push((Purpose::Reason(Some(blame)), constraints.clone()));
             constraints.states[server.slot()] = GivenState::default();
             constraints.leaders.remove(server);
+            constraints.candidates.remove(server);
         }
         self.verdict = StateVerdict::No(match steps.first() {
             Some((Purpose::Reason(Some(blame)), _)) => blame.clone(),
@@ -188,6 +222,9 @@ impl StateCheck {
 
 /// Checks the given terms and their votes, without comparing logs. This needs no search, so it works for states of any size.
 fn check_ballots(tree: &LogTree, constraints: &Constraints) -> Result<(), String> {
+    if tree.logs.len() == 1 && !constraints.candidates.is_empty() {
+        return Err("a server that is alone wins at once, so it cannot be a candidate".to_owned());
+    }
     let ends = tree.term_ends();
     let given_terms = constraints.states.iter().filter_map(|state| state.term);
     for term in given_terms.chain([tree.last_term()]) {

@@ -17,7 +17,7 @@ use crate::raft::transport::{Message, MessageKind};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::claim::Claim;
-use crate::sim::explain::election::voters_to_ask_again;
+use crate::sim::explain::election::{is_about_to_ask, voters_to_ask_again};
 use crate::sim::explain::explain;
 use crate::sim::explain::server_status::MemberStatus;
 
@@ -198,6 +198,12 @@ fn explain_candidate(
     });
 
     let candidate = node.id();
+    if is_about_to_ask(node) {
+        answer.add_reason(format!(
+            "this run began without messages in flight, so {candidate} has to ask for its votes again"
+        ));
+        return false;
+    }
     let term = if is_prevote { node.hard_state().term.next() } else { node.hard_state().term };
     let mut refusals = Vec::new();
     let mut silent_voters = Vec::new();

@@ -7,6 +7,7 @@ use super::outline::{Outline, OutlineItem, TokenSpan, is_keyword};
 use super::scope::Scope;
 use crate::raft::ids::{Index, NODES_MAX, NodeId};
 use crate::raft::node::Behaviour;
+use crate::raft::node::Role;
 use crate::raft::text::starts_with_words;
 use crate::sim::cluster::settings::Setup;
 use crate::sim::explain::logs::GivenCommand;
@@ -175,7 +176,7 @@ pub fn read_preset(cursor: &mut Cursor<'_>, draft: &mut HeaderDraft) -> Result<(
         vote: None,
         log: None,
         commit: None,
-        is_leader: None,
+        role: None,
         commands: Vec::new(),
     };
     while !cursor.is_at_end() {
@@ -220,7 +221,11 @@ fn read_preset_field(cursor: &mut Cursor<'_>, line: &mut PresetLine) -> Result<(
             });
         }
         PresetField::Role => {
-            line.is_leader = Some(cursor.need_choice(&[("leader", true), ("follower", false)])?);
+            line.role = Some(cursor.need_choice(&[
+                ("leader", Role::Leader),
+                ("candidate", Role::Candidate),
+                ("follower", Role::Follower),
+            ])?);
         }
         PresetField::Log => {
             let log_position = cursor.position();

@@ -17,6 +17,7 @@ use super::verbs::instruction_text;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::RaftLog;
 use crate::raft::node::Behaviour;
+use crate::raft::node::Role;
 use crate::sim::cluster::action::Action;
 use crate::sim::cluster::settings::{Preset, Setup};
 use crate::sim::explain::logs::GivenCommand;
@@ -97,10 +98,9 @@ fn optional_header_lines(setup: &Setup, has_behaviour_line: bool) -> Vec<String>
         lines.push(format!("break {rule}"));
     }
     if !setup.presets.is_empty() {
-        let leader = setup.preset_leader().map(|leader| leader.node);
         for node in (1..=setup.nodes).map(NodeId) {
             match setup.presets.iter().find(|preset| preset.node == node) {
-                Some(preset) => lines.push(preset_text(preset, leader == Some(node))),
+                Some(preset) => lines.push(preset_text(preset, setup.preset_role(node))),
                 // Without a line, the node would start in the highest term of the others.
                 None => lines.push(format!("preset {node} term=0")),
             }
@@ -109,7 +109,7 @@ fn optional_header_lines(setup: &Setup, has_behaviour_line: bool) -> Vec<String>
     lines
 }
 
-fn preset_text(preset: &Preset, is_leader: bool) -> String {
+fn preset_text(preset: &Preset, role: Role) -> String {
     let mut parts = vec![format!("preset {} term={}", preset.node, preset.term)];
     if let Some(vote) = preset.vote {
         parts.push(format!("vote={vote}"));
@@ -120,8 +120,10 @@ fn preset_text(preset: &Preset, is_leader: bool) -> String {
     if preset.commit_index > Index::ZERO {
         parts.push(format!("commit={}", preset.commit_index));
     }
-    if is_leader {
-        parts.push("role=leader".to_owned());
+    match role {
+        Role::Leader => parts.push("role=leader".to_owned()),
+        Role::Candidate => parts.push("role=candidate".to_owned()),
+        _ => {}
     }
     parts.join(" ")
 }

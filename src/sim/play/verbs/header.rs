@@ -29,8 +29,8 @@ pub(super) const VERBS: &[Verb] = &[
         "Changes a setting: election, delay, loss, duplicate, sync, noop and burst at any time, the others in the header.",
         "set loss 20", Form::HeaderOrAction(header::read_set, syntax!(
             |setting: SETTING| Instruction::Act { action: Action::Set(setting), name: None }))),
-    verb("preset", &["preset NODES [term=T] [vote=s1] [log=[..]] [commit=N] [role=leader]"],
-        "Gives servers a state to begin with; an entry may name its command. A leader needs a majority's votes.",
+    verb("preset", &["preset NODES [term=T] [vote=s1] [log=[..]] [commit=N] [role=ROLE]"],
+        "Gives servers a state to begin with; an entry may name its command. A leader needs a majority's votes, and a candidate its own.",
         "preset s1 s2 s3 term=2 log=[1 1:x=3 2] commit=2", Form::Header(header::read_preset)),
 ];
 

@@ -2,6 +2,7 @@
 
 mod answers;
 pub(crate) mod conditions;
+mod editor;
 mod row;
 pub(crate) mod table;
 

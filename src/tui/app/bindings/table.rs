@@ -23,6 +23,7 @@ use super::conditions::{
     no_election_timer, no_message, no_next_statement, no_question_open, nothing_to_close,
     nothing_to_deliver, refuse_if, shows_choices, shows_story_page,
 };
+use super::editor;
 use super::row::{PANES_AND_LISTS, char_key, ctrl_key, digits, named_key, row};
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{Heal, MessageAction, NetworkAction, NodeAction};
@@ -208,6 +209,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(KeyGroup::Time, &[char_key('R', App::start_over)], Always("start over"))
         .id(BindingId::StartOver)
         .help("reset the run; in a lesson, restart its last question or task"),
+    editor::LEAVE_EDIT,
     row(KeyGroup::Lesson, ANSWERS, Always("answer"))
         .spelled("A-D")
         .id(BindingId::AnswerQuestion)
@@ -812,6 +814,16 @@ pub static BINDINGS: &[KeyBinding] = &[
     .keeps_walk()
     .within(modes![Mode::Prompt])
     .footer(3),
+    editor::ACCEPT,
+    editor::START_NEW_RUN,
+    editor::CLOSE,
+    editor::UNDO,
+    editor::CHOOSE_ROW,
+    editor::ADD_ROW,
+    editor::REMOVE_ROW,
+    editor::CLEAR,
+    editor::TOGGLE_ANSWERS,
+    editor::RECALL,
     row(KeyGroup::Window, &[char_key('L', App::open_lessons)], Always("lessons"))
         .id(BindingId::Lessons)
         .help("list all lessons, challenges, figures of the paper and plays")

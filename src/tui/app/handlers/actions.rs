@@ -203,7 +203,7 @@ impl App {
         self.ui.say(format!("speed {label}"));
     }
 
-    /// Returns to the last question or task of a lesson, or else to the start of the run.
+    /// Returns to the last question or task of a lesson, to the last edited state, or else to the start of the run.
     pub fn start_over(&mut self) {
         self.ui.alarm = None;
         let has_question = self.back_to_question();
@@ -211,9 +211,13 @@ impl App {
             self.offer_reload();
             return;
         }
-        self.simulation.start_over();
         self.ui.pause_clock();
         self.ui.follow();
+        let has_edit = self.restart_edit();
+        if has_edit {
+            return;
+        }
+        self.simulation.start_over();
         let can_undo = self.simulation.history().was_started_over();
         let undo_hint = if can_undo { ": u goes back to the run before" } else { "" };
         self.ui.say(format!("started again from the beginning{undo_hint}"));

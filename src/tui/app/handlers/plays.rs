@@ -331,8 +331,11 @@ impl App {
     pub(in crate::tui::app) fn switch_to(&mut self, simulation: Simulation) {
         let previous = self.replace_simulation(simulation);
         self.earlier_runs.push(previous);
-        let excess = self.earlier_runs.len().saturating_sub(EARLIER_RUNS_MAX);
-        self.earlier_runs.drain(..excess);
+        while self.earlier_runs.len() > EARLIER_RUNS_MAX {
+            // A series of edits must not push out the run that it began with.
+            let oldest_edit = self.earlier_runs[..EARLIER_RUNS_MAX].iter().position(Run::is_edit);
+            self.earlier_runs.remove(oldest_edit.unwrap_or(0));
+        }
         self.ui.earlier_runs = self.earlier_runs.len();
     }
 

@@ -59,7 +59,7 @@ impl App {
             prompt.paste(text);
             self.completions_are_stale = true;
         } else if self.ui.log_panes.is_editing() {
-            self.paste_into_editor(text);
+            self.send_to_editor(|editor| editor.paste(text));
         } else if self.ui.opened_pane() == Some(Pane::Help) {
             self.paste_into_search(text)?;
         } else {

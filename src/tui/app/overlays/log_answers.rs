@@ -25,29 +25,14 @@ impl PendingLogs {
 impl App {
     /// Starts to compute the answers about these logs. The open run stays until they are complete.
     pub(in crate::tui::app) fn enter_logs(&mut self, text: &str) -> Result<(), String> {
-        self.analyse(
-            Logs::parse(text).map_err(|error| error.to_string())?,
-            LogsPurpose::NewRun(None),
-        );
+        let logs = Logs::parse(text).map_err(|error| error.to_string())?;
+        self.analyse(Analysis::new(logs), LogsPurpose::NewRun(None));
         Ok(())
     }
 
-    pub(super) fn analyse(&mut self, logs: Logs, purpose: LogsPurpose) {
-        if !matches!(purpose, LogsPurpose::Editor) {
-            self.ui.say_about(StatusTopic::Analysis, COMPUTING);
-        }
-        let editor = match &purpose {
-            LogsPurpose::NewRun(editor) => editor.as_deref(),
-            _ => self.ui.log_panes.editor.as_deref(),
-        };
-        let run = match (&purpose, editor.and_then(LogEditor::original)) {
-            (LogsPurpose::Moment(_), _) => {
-                RunFacts::of(&self.simulation.facts(), &logs).with_repairs(self.simulation.view())
-            }
-            (_, Some(original)) => original.run.after_edit(&logs),
-            (_, None) => RunFacts::default(),
-        };
-        self.pending_logs = Some(PendingLogs { analysis: Analysis::in_run(logs, run), purpose });
+    pub(super) fn analyse(&mut self, analysis: Analysis, purpose: LogsPurpose) {
+        self.ui.say_about(StatusTopic::Analysis, COMPUTING);
+        self.pending_logs = Some(PendingLogs { analysis, purpose });
     }
 
     /// Does one slice of the work on the answers, and shows them if they are complete.
@@ -93,18 +78,16 @@ impl App {
             // the problem.
             let nodes = answers.logs().by_server().count() as u64;
             let empty = |_| Simulation::new(Setup { nodes, ..Setup::textbook() });
-            self.switch_to(play.map_or_else(empty, given_state::open));
+            self.switch_to_entered(play.map_or_else(empty, given_state::open));
             self.show_log_answers(answers);
             return;
         }
         match play {
             Ok(play) => {
                 let selected = NodeId(self.ui.selected.0.min(play.setup.nodes));
-                self.switch_to(given_state::open(play));
+                self.switch_to_entered(given_state::open(play));
                 self.ui.select(selected, self.simulation.view().node_count());
-                self.ui.say_as_fallback(
-                    "this is the edited state: X shows its answers, u returns to the original run",
-                );
+                self.say_how_to_return("this is the edited state: X shows its answers");
             }
             Err(error) => {
                 self.ui.warn(format!("servers cannot start like this: {}", error.fault));
@@ -175,7 +158,9 @@ impl App {
         match pane.handle(command, Canvas { theme: &self.ui.preferences.theme, area }) {
             Some(Request::Play(text, selected)) => self.play_answer(&text, selected),
             Some(Request::Repair(follower)) => self.begin_repair(follower),
-            Some(Request::Analyse(logs)) => self.analyse(logs, LogsPurpose::NewRun(None)),
+            Some(Request::Analyse(logs)) => {
+                self.analyse(Analysis::new(logs), LogsPurpose::NewRun(None));
+            }
             Some(Request::Say(message)) => self.ui.say(message),
             None => {}
         }
@@ -233,11 +218,14 @@ impl App {
         {
             pane.open();
         } else if let Some(logs) = given_state::own_logs(&self.simulation) {
-            self.analyse(logs.clone(), LogsPurpose::OwnLogs);
+            self.analyse(Analysis::new(logs.clone()), LogsPurpose::OwnLogs);
         } else {
             match given_state::current_logs(&self.simulation) {
                 Ok(logs) => {
-                    self.analyse(logs, LogsPurpose::Moment(self.simulation.history().here()));
+                    let run = RunFacts::of(&self.simulation.facts(), &logs)
+                        .with_repairs(self.simulation.view());
+                    let purpose = LogsPurpose::Moment(self.simulation.history().here());
+                    self.analyse(Analysis::in_run(logs, run), purpose);
                 }
                 Err(reason) => self.ui.say(format!("there are no answers, because {reason}")),
             }

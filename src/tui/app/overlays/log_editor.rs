@@ -1,26 +1,70 @@
-//! Opens [`LogEditor`], passes input to it, and carries out its requests.
+//! Opens [`LogEditor`], passes input to it, makes its edit, and returns from that edit.
 
-use crate::session::given_state;
+use crate::session::{Simulation, given_state};
 use crate::sim::explain::logs::{RunFacts, omissions};
-use crate::tui::context::keymap;
+use crate::sim::history::Moment;
+use crate::tui::app::refusal::KeyResult;
+use crate::tui::context::keymap::{self, BindingId};
 use crate::tui::log_editor::{LogEditor, Original, Request};
+use crate::tui::screen::bars::footer;
+use crate::tui::state::log_panes::FaultEdit;
 use crate::tui::state::prompt::LineKind;
-use crate::tui::state::{App, LogsPurpose};
-use crate::tui::toolkit::input::{self, Key, script};
+use crate::tui::state::{App, LogsPurpose, PendingLogs, Run};
+use crate::tui::toolkit::input::{self, Key, KeyCode};
+use crate::tui::toolkit::line_editor::Edit;
 use ratatui::layout::Position;
 
 /// Typing this at the `:` prompt opens an empty editor.
 const LOGS_COMMAND: &str = "logs ";
+/// How many slices of work Enter waits for the values that follow from an edit. A user who types ahead gets no chance to see
+/// them, but one who has to wait longer does.
+const TYPE_AHEAD_SLICES: usize = 200;
+
+impl Run {
+    /// Whether this run began with an edit of the run before it.
+    pub(in crate::tui::app) fn is_edit(&self) -> bool {
+        given_state::is_what_if(&self.simulation) && self.ui.log_panes.has_original_run
+    }
+}
 
 impl App {
-    /// Opens the editor with the moment on screen.
+    /// Opens the editor with the moment on screen, or with the draft that was left at this moment.
     pub(in crate::tui::app) fn open_log_editor(&mut self) {
         self.ui.pause_clock();
         self.ui.prompt = None;
-        let history = self.ui.preferences.entered_logs.lines().to_vec();
-        self.ui.log_panes.editor =
-            Some(Box::new(LogEditor::new(self.original_state(), self.ui.selected, history)));
-        self.run_editor_request(Request::Analyse);
+        let history = self.simulation.history();
+        let panes = &mut self.ui.log_panes;
+        let has_draft = panes.draft_moment.is_some_and(|moment| history.is_at(moment));
+        if let Some(mut editor) = panes.last_editor.take_if(|_| has_draft) {
+            editor.reopen(self.ui.selected);
+            self.set_editor(editor);
+            self.ui.say("this is your earlier draft: Ctrl-Z discards it");
+        } else {
+            let history = self.ui.preferences.entered_logs.lines().to_vec();
+            let last = self.ui.log_panes.last_editor.as_deref();
+            let editor = LogEditor::new(self.original_state(), self.ui.selected, last, history);
+            self.set_editor(Box::new(editor));
+        }
+    }
+
+    pub(crate) fn set_editor(&mut self, editor: Box<LogEditor>) {
+        self.ui.log_panes.editor = Some(editor);
+        self.send_to_editor(|_| Request::Analyse);
+    }
+
+    pub(in crate::tui::app) fn close_log_editor(&mut self) {
+        self.take_editor(Some(self.simulation.history().here()));
+    }
+
+    /// Closes the editor, and keeps a copy if it has edits.
+    fn take_editor(&mut self, draft_moment: Option<Moment>) -> Option<Box<LogEditor>> {
+        self.pending_logs = None;
+        let panes = &mut self.ui.log_panes;
+        let editor = panes.editor.take()?;
+        if editor.has_edits() {
+            (panes.last_editor, panes.draft_moment) = (Some(editor.clone()), draft_moment);
+        }
+        Some(editor)
     }
 
     fn original_state(&self) -> Result<Original, String> {
@@ -51,74 +95,160 @@ impl App {
         {
             let logs = logs.to_owned();
             self.open_log_editor();
-            self.paste_into_editor(&logs);
+            self.send_to_editor(LogEditor::clear);
+            self.send_to_editor(|editor| editor.paste(&logs));
         }
     }
 
-    /// Returns whether the editor is open and has consumed the key. It leaves keys such as Ctrl-C to the window.
-    pub(in crate::tui::app) fn press_in_editor(&mut self, key: Key) -> bool {
-        let Some(editor) = &mut self.ui.log_panes.editor else { return false };
-        let request = editor.handle(script::to_ascii_key(key));
-        self.run_editor_request(request);
-        if request == Request::PassOn {
-            if keymap::meaning(key, &self.view()).is_some() {
-                return false;
-            }
-            self.ui.say(format!("{} does nothing while you type", input::name(key)));
-        }
-        true
-    }
-
-    pub(in crate::tui::app) fn paste_into_editor(&mut self, text: &str) {
-        if let Some(request) = self.ui.log_panes.editor.as_mut().map(|editor| editor.replace(text))
+    pub(in crate::tui::app) fn press_in_editor(&mut self, key: Key) -> KeyResult {
+        if let Some(meaning) = keymap::meaning(key, &self.view()) {
+            self.ui.clear_status();
+            self.run_binding(meaning?);
+        } else if let KeyCode::Char(character) = key.code
+            && key.types()
         {
-            self.run_editor_request(request);
+            self.send_to_editor(|editor| editor.type_character(character));
+        } else if let Some(edit) = Edit::of_key(key) {
+            self.send_to_editor(|editor| editor.apply(edit));
+        } else {
+            return Err(format!("{} does nothing while you type", input::name(key)).into());
         }
+        Ok(())
     }
 
     pub(in crate::tui::app) fn click_in_editor(&mut self, position: Position) {
-        let view = self.view();
-        let canvas = view.editor_canvas(&self.layout);
-        let area = canvas.area;
-        // A status covers the key hints.
-        let is_on_hints = self.layout.footer.contains(position) && !self.ui.has_status();
-        if let Some(key) = LogEditor::hint_at(canvas, position.x).filter(|_| is_on_hints) {
+        if let Some(key) = footer::hit(&self.view(), &self.layout, position) {
             self.press(key);
-        } else if let Some(editor) = &mut self.ui.log_panes.editor {
-            editor.click(area, position);
+        } else if let Some(mut editor) = self.ui.log_panes.editor.take() {
+            editor.click(self.view().editor_canvas(&self.layout), position);
+            self.ui.log_panes.editor = Some(editor);
             self.ui.clear_status();
         }
     }
 
-    fn run_editor_request(&mut self, request: Request) {
+    /// Lets the editor do something, and carries out its request.
+    pub(in crate::tui::app) fn send_to_editor(
+        &mut self,
+        act: impl FnOnce(&mut LogEditor) -> Request,
+    ) {
         self.ui.clear_status();
-        let Some(editor) = &self.ui.log_panes.editor else { return };
-        match request {
-            Request::Nothing | Request::PassOn => {}
-            Request::Analyse => match editor.logs() {
-                Some(logs) => self.analyse(logs.clone(), LogsPurpose::Editor),
-                None => self.pending_logs = None,
-            },
-            Request::Accept => self.accept_edit(),
-            Request::Cancel => {
-                self.ui.log_panes.editor = None;
-                self.pending_logs = None;
+        let Some(editor) = &mut self.ui.log_panes.editor else { return };
+        match act(editor) {
+            Request::Nothing => {}
+            Request::Analyse => {
+                let purpose = LogsPurpose::Editor;
+                self.pending_logs =
+                    editor.analysis().map(|analysis| PendingLogs { analysis, purpose });
             }
-            Request::ToggleHiddenAnswers => self.ui.preferences.hides_log_answers ^= true,
             Request::Refuse(reason) => self.ui.say(reason),
         }
     }
 
+    /// Makes the edit in this run if it only changes faults, and otherwise starts a new run.
+    pub(in crate::tui::app) fn accept_edit(&mut self) -> KeyResult {
+        let Some(statements) = self.ui.log_panes.editor.as_ref().and_then(|it| it.statements())
+        else {
+            return self.start_edited_run();
+        };
+        let line = statements.join("; ");
+        if line.is_empty() {
+            self.ui.say("nothing was changed, so this run goes on");
+        } else {
+            self.check_idle()?;
+            let before = self.simulation.history().here();
+            self.run_statements(&line)?;
+            self.simulation.run_until_idle();
+            let after = self.simulation.history().here();
+            self.ui.log_panes.fault_edits.push(FaultEdit { before, after });
+            self.say_how_to_return("the edit is made in this run");
+        }
+        self.take_editor(None);
+        Ok(())
+    }
+
+    pub(super) fn say_how_to_return(&mut self, news: &str) {
+        let key = self.view().keymap.key_name(BindingId::LeaveEdit);
+        let hint = self.view().can_leave_edit().then(|| format!("; {key} returns to the original"));
+        self.ui.say_as_fallback(format!("{news}{}", hint.unwrap_or_default()));
+    }
+
     /// Closes the editor, and opens the new run as soon as its answers are complete.
-    fn accept_edit(&mut self) {
-        let Some(editor) = self.ui.log_panes.editor.take() else { return };
+    pub(in crate::tui::app) fn start_edited_run(&mut self) -> KeyResult {
+        let Some(editor) = &mut self.ui.log_panes.editor else { return Ok(()) };
+        editor.check_text()?;
+        if editor.edits_moment() {
+            (0..TYPE_AHEAD_SLICES).for_each(|_| self.continue_analysis());
+            if self.pending_logs.is_some() {
+                return Err(
+                    "other values may have to change: press Enter once the verdict is there".into(),
+                );
+            }
+        }
+        let Some(editor) = self.take_editor(None) else { return Ok(()) };
         if !editor.edits_moment() {
-            self.ui.preferences.entered_logs.remember(editor.text());
+            self.ui.preferences.entered_logs.remember(&editor.text());
         }
-        match (editor.answers().cloned(), editor.logs().cloned()) {
-            (Some(answers), _) => self.open_given_state(answers, Some(editor)),
-            (None, Some(logs)) => self.analyse(logs, LogsPurpose::NewRun(Some(editor))),
-            (None, None) => {}
+        if let Some(answers) = editor.answers().cloned() {
+            self.open_given_state(answers, Some(editor));
+        } else if let Some(analysis) = editor.analysis() {
+            self.analyse(analysis, LogsPurpose::NewRun(Some(editor)));
         }
+        Ok(())
+    }
+
+    /// Opens a run that the user has entered, and remembers how to return from it.
+    pub(super) fn switch_to_entered(&mut self, simulation: Simulation) {
+        let is_worth_returning =
+            given_state::is_what_if(&simulation) || !self.simulation.history().tree().is_blank();
+        self.switch_to(simulation);
+        self.ui.log_panes.has_original_run = is_worth_returning;
+    }
+
+    /// Returns to the moment before the last edit. A series of edited runs is left as a whole.
+    pub(in crate::tui::app) fn leave_edit(&mut self) -> KeyResult {
+        let panes = &self.ui.log_panes;
+        let is_edited_run = self.view().is_what_if() && panes.has_original_run;
+        if let Some(edit) =
+            panes.last_fault_edit(self.simulation.history()).filter(|_| !is_edited_run)
+        {
+            self.move_in_time(|simulation| simulation.go_to(edit.before))?;
+            if edit.before.branch == edit.after.branch {
+                // Otherwise the next tick would repeat the edit.
+                self.simulation.fork();
+            }
+        } else {
+            while is_edited_run
+                && self.earlier_runs.len() > 1
+                && self.earlier_runs.last().is_some_and(Run::is_edit)
+            {
+                self.earlier_runs.pop();
+            }
+            self.go_back_to_earlier_run();
+        }
+        let key = self.view().keymap.key_name(BindingId::LeaveEdit);
+        let more =
+            self.view().can_leave_edit().then(|| format!("; {key} returns from an earlier one"));
+        self.ui.say(format!("back at the moment before the edit{}", more.unwrap_or_default()));
+        Ok(())
+    }
+
+    /// Returns to the state that the user last entered or edited in this run. Returns `false` if there is none.
+    pub(in crate::tui::app) fn restart_edit(&mut self) -> bool {
+        if let Some(edit) = self.ui.log_panes.last_fault_edit(self.simulation.history()) {
+            self.simulation.stop();
+            let result = self.simulation.go_to(edit.after);
+            self.report_travel(result);
+            if self.simulation.is_in_past() {
+                self.simulation.fork();
+            }
+        } else if given_state::start_play(&self.simulation).is_some() {
+            self.simulation.start_over();
+            given_state::run_to_given_state(&mut self.simulation);
+        } else {
+            return false;
+        }
+        self.ui.clear_status();
+        self.say_how_to_return("started again from the state that you entered");
+        true
     }
 }

@@ -73,6 +73,13 @@ impl App {
         Ok(())
     }
 
+    /// Runs statements as if they had been typed at the prompt.
+    pub(in crate::tui::app) fn run_statements(&mut self, line: &str) -> Result<(), String> {
+        let plan = Plan::Statements(self.read_as_play(line)?);
+        self.check_plan(&plan)?;
+        self.run_plan(plan)
+    }
+
     fn queue_statements(&mut self, statements: Vec<Statement>) {
         // Run `be` at once, because the queue is blocked until the role play's question is answered.
         if self.is_paused_for_role_play()

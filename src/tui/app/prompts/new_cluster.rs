@@ -67,14 +67,14 @@ impl App {
         if can_keep_logs && !current.presets.is_empty() {
             cluster.setup.presets.clone_from(&current.presets);
             cluster.setup.rules =
-                cluster.setup.rules.with_preset_leader(current.rules.preset_leader());
+                cluster.setup.rules.with_preset_roles(current.rules.preset_roles());
             cluster.own_logs.clone_from(&self.simulation.own_logs);
             cluster.description.push_str(", from the same logs");
             cluster.start_play = given_state::start_play(&self.simulation)
                 .filter(|it| !it.statements.is_empty())
                 .cloned();
         } else if can_keep_logs && self.view().last_index().0 > 0 {
-            cluster.advice = ". To keep the logs, press I and Enter before :textbook";
+            cluster.advice = ". To keep the logs, press I and Ctrl-O before :textbook";
         }
         Ok(Plan::NewCluster(Box::new(cluster)))
     }

@@ -43,6 +43,7 @@ pub(crate) enum BindingId {
     Explain,
     Lessons,
     EnterLogs,
+    LeaveEdit,
     Answers,
     Stores,
     Invariants,

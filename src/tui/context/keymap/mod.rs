@@ -12,7 +12,6 @@ use super::View;
 use crate::raft::ids::NodeId;
 use crate::session::given_state;
 use crate::sim::play::verbs::{Verb, verb_named};
-use crate::tui::log_editor::REMOVE_ROW;
 use crate::tui::state::prompt::{EDITS, Edit};
 use crate::tui::state::{App, Mode, released};
 use crate::tui::toolkit::input::{Key, name};
@@ -376,6 +375,5 @@ pub fn chords(view: &View<'_>) -> String {
         let editing_keys = EDITS.iter().map(|(key, _)| *key);
         names.extend(editing_keys.filter(|key| is_chord(*key)).map(name));
     }
-    names.extend(view.ui.log_panes.is_editing().then(|| name(REMOVE_ROW)));
     names.join(" ")
 }

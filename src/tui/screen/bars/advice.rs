@@ -31,7 +31,9 @@ fn can_follow_advice(view: &View<'_>) -> bool {
         || simulation.chaos.as_ref().is_some_and(Chaos::is_about_to_act);
     // With a client that writes all the time, looking ahead would make each key slow.
     let is_busy = view.ui.is_running || simulation.is_busy() || view.cluster.load().is_some();
-    let needs_other_keys = view.top_pane().is_some() || view.ui.focused_pane() == Pane::Network;
+    let needs_other_keys = view.top_pane().is_some()
+        || view.ui.log_panes.is_editing()
+        || view.ui.focused_pane() == Pane::Network;
     !has_script && !is_busy && !needs_other_keys && !view.hides_answers && !view.is_replay()
 }
 

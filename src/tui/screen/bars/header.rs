@@ -3,6 +3,7 @@
 use crate::raft::ids::NodeSet;
 use crate::session::reloading::{self, PlayFile};
 use crate::sim::cluster::NodeView;
+use crate::tui::context::keymap::BindingId;
 use crate::tui::context::words::{self, split_in_short, stale_badge};
 use crate::tui::context::{ServerStatus, View};
 use crate::tui::state::layout::SIZE_MIN;
@@ -21,6 +22,8 @@ const WIDTH_WITH_SAFETY_TEXT: u16 = 78;
 
 /// From this width on, the header names the mode.
 const WIDTH_WITH_MODE: u16 = 80;
+/// From this width on, the header names the key that leaves an edited run.
+const WIDTH_WITH_RETURN_KEY: u16 = 60;
 
 /// Where the fields start, counted from the end of the program's name.
 const RUN_STATE_COLUMN: u16 = 1;
@@ -37,16 +40,16 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     if reloading::file_of(view.simulation).is_some_and(PlayFile::has_changed) {
         safety.spans.splice(..0, [Span::styled(" OLD VERSION ", theme.ask()), Span::raw(" ")]);
     }
-    let mut mode_width = 0;
-    if let Some(mode) = mode_name(view, area.width) {
-        let field = Span::styled(format!("  {mode}"), theme.loud().bold());
-        mode_width = cells(field.width());
-        safety.push_span(field);
+    let mut mode = what_if_field(view, area.width);
+    if let Some(name) = mode_name(view, area.width.saturating_sub(cells(mode.width()))) {
+        mode.spans.insert(0, Span::styled(format!("  {name}"), theme.loud().bold()));
     }
+    let mode_width = cells(mode.width());
+    safety.extend(mode);
     let left_width = area.width.saturating_sub(cells(safety.width()) + 1);
     let mut pen = Pen::on(buffer, Rect { width: left_width, ..area }, 0, theme);
     let mut name_width = 0;
-    if area.width - mode_width >= WIDTH_WITH_NAME {
+    if area.width.saturating_sub(mode_width) >= WIDTH_WITH_NAME {
         pen.skip(1).text("granary", theme.loud().bold());
         name_width = NAME_WIDTH;
     }
@@ -70,6 +73,19 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let right_area = Rect { x: area.x + left_width, width: area.width - left_width, ..area };
     Pen::on(buffer, right_area, 0, theme).line(&safety);
+}
+
+/// Marks an edited run, and names the key that leaves it. Empty for other runs.
+pub(in crate::tui::screen) fn what_if_field(view: &View<'_>, width: u16) -> Line<'static> {
+    let mut spans = Vec::new();
+    if view.is_what_if() {
+        spans.extend([Span::raw(" "), Span::styled(" What if ", view.theme.ask())]);
+        if view.can_leave_edit() && width >= WIDTH_WITH_RETURN_KEY {
+            let key = view.keymap.key_name(BindingId::LeaveEdit);
+            spans.push(Span::styled(format!(" {key} returns"), view.theme.loud().bold()));
+        }
+    }
+    Line::from(spans)
 }
 
 /// The name of the replication mode. `None` for the default mode, or if the header is too narrow.

@@ -7,6 +7,7 @@ use super::style::{TableKind, TableStyle};
 use super::table::{Row, Table};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::LogPosition;
+use crate::raft::node::Role;
 use crate::sim::explain::logs::{Logs, Outage};
 use crate::tui::context::{Target, View};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
@@ -163,8 +164,11 @@ fn row_name(logs: &Logs, server: NodeId, theme: &Theme) -> String {
     match logs.log(server).outage {
         Some(Outage::Down) => format!("{name} {} down", signs.down),
         Some(Outage::Paused) => format!("{name} {} paused", signs.held),
-        None if logs.leader() != Some(server) => name,
-        None if logs.has_stale_leader() => format!("{name} {} stale leader", signs.stale),
+        None if logs.role(server) == Role::Follower => name,
+        None if logs.role(server) == Role::Candidate => {
+            format!("{name} {} candidate", signs.candidate)
+        }
+        None if logs.is_behind(server) => format!("{name} {} stale leader", signs.stale),
         None if name.eq_ignore_ascii_case("leader") => format!("{name} {}", signs.leader),
         None => format!("{name} {} leader", signs.leader),
     }

@@ -2,6 +2,7 @@
 
 use super::entry_text::cell_text;
 use crate::raft::ids::Index;
+use crate::raft::node::Role;
 use crate::session::given_state;
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::logs::Logs;
@@ -36,11 +37,13 @@ fn of_given_logs(logs: &Logs, theme: &Theme) -> Slide {
         // A label such as `A (crashed)` already says so.
         let outage = log.outage.filter(|_| label == logs.name(server));
         let mut details = Vec::from_iter(outage.map(|outage| outage.word().to_owned()));
-        if logs.leader() == Some(server) {
-            details.push("leader".to_owned());
-            details.extend(logs.leader_term().map(|term| format!("term {term}")));
-            details.retain(|detail| !label.to_lowercase().contains(detail));
+        match logs.role(server) {
+            Role::Leader => details.push("leader".to_owned()),
+            Role::Candidate => details.push("candidate".to_owned()),
+            _ => {}
         }
+        details.extend(logs.term_led_by(server).map(|term| format!("term {term}")));
+        details.retain(|detail| !label.to_lowercase().contains(detail));
         slide.rows.push(SlideRow {
             label,
             detail: details.join(", "),

@@ -184,6 +184,12 @@ pub(super) fn outage(row: &Row) -> Option<Outage> {
     if is_down(row) { Some(Outage::Down) } else { is_paused.then_some(Outage::Paused) }
 }
 
+/// Whether a remark says that the server is a candidate, and nothing says that it is down or leads.
+pub(super) fn is_candidate(row: &Row) -> bool {
+    let says = |word: &str| clauses(row).any(|clause| bare(clause) == word);
+    says("candidate") && !says("leader") && !is_down(row)
+}
+
 /// Whether a label or a remark says that the server is down.
 fn is_down(row: &Row) -> bool {
     let is_back = row
@@ -246,6 +252,7 @@ pub(super) fn stated_leaders(
         let is_understood = |clause: &str| {
             bare(clause).trim_end_matches('s') == "follower"
                 || means_down(clause)
+                || (bare(clause) == "candidate" && is_candidate(row))
                 || bare(clause) == if is_down(row) { "leader" } else { "paused" }
                 || (is_leader && has_only_leader_words(&clause) && !may_hide_log(clause))
         };

@@ -23,11 +23,12 @@ mod variables;
 use super::given::{ENTRIES_MAX, GivenEntry, GivenLog, Logs, StatedLeader, TERM_MAX};
 use super::notation::EXPECTED_CUTS;
 use super::parse::quote;
-use crate::raft::ids::{Index, Term};
+use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::event::words::{count, entries};
 use layout::Header;
 use lines::{Bars, Piece};
 use rows::Row;
+use std::collections::BTreeSet;
 use variables::{Name, Variable, Variables};
 
 pub(super) use decoration::LINE_ENDS;
@@ -171,7 +172,7 @@ impl Reading {
             pieces.iter().find(|piece| piece.mentions_followers()).map(|piece| piece.line);
         let mut notes = Vec::new();
         let header = layout::find_logs(&mut rows, followers_line, &mut ignored, &mut notes)?;
-        state::add_statuses_to_remarks(&mut rows)?;
+        state::add_statuses_to_remarks(&mut rows);
         let first_own_index = records::resolve(&mut rows, &mut notes)?;
         let first_index = first_own_index.or(header.as_ref().map(|header| header.first));
         let splits_digits = splits_digits(&rows);
@@ -188,21 +189,29 @@ impl Reading {
                 ..GivenLog::default()
             });
         }
-        let leaders = labels::stated_leaders(&ordered, &logs, &mut ignored)?;
-        let leader = current_leader(&leaders);
-        if leader.is_none() && !leaders.is_empty() {
+        let mut leaders = labels::stated_leaders(&ordered, &logs, &mut ignored)?;
+        if !are_distinct(&leaders, &ordered) {
+            leaders.clear();
             notes
                 .push("Several servers are called the leader, so no leader is assumed.".to_owned());
-        } else if leaders.len() > 1 {
-            notes.push(
-                "Several servers are called the leader, so all but that of the latest term count as followers.".to_owned(),
-            );
         }
+        leaders.sort_by_key(|it| it.term.unwrap_or(logs[it.server.slot()].last().term));
+        let leader = leaders.pop();
+        let candidates =
+            (1..).map(NodeId).zip(&ordered).filter(|(_, row)| labels::is_candidate(row));
+        let candidates = candidates.map(|(server, _)| server).collect();
         if let Some(first) = first_index {
             notes.extend(start_at_one(&mut logs, first, header.is_some()));
         }
         let assumed_entries = first_index.unwrap_or(1).saturating_sub(1);
-        let mut logs = Logs { leader, reading_notes: notes, assumed_entries, ..Logs::new(logs) };
+        let mut logs = Logs {
+            leader,
+            stale_leaders: leaders,
+            candidates,
+            reading_notes: notes,
+            assumed_entries,
+            ..Logs::new(logs)
+        };
         if first_index.is_none() {
             logs.note_possible_indexes();
         }
@@ -217,11 +226,12 @@ impl Reading {
     }
 }
 
-/// The only leader, or the one whose term is known to be the highest.
-fn current_leader(leaders: &[StatedLeader]) -> Option<StatedLeader> {
-    let latest = leaders.iter().max_by_key(|leader| leader.term)?;
-    let is_earlier = |other: &StatedLeader| other.term.is_some() && other.term < latest.term;
-    leaders.iter().all(|other| other == latest || is_earlier(other)).then_some(*latest)
+/// Whether the text means that all these servers lead at once: it gives each a term of its own, or the strict word.
+fn are_distinct(leaders: &[StatedLeader], rows: &[&Row]) -> bool {
+    let terms: BTreeSet<_> = leaders.iter().filter_map(|leader| leader.term).collect();
+    leaders.len() == 1
+        || terms.len() == leaders.len()
+        || leaders.iter().all(|leader| state::has_word_leader(rows[leader.server.slot()]))
 }
 
 /// Whether each digit is a term, as in `1122/112`. That does not apply to `10` or `[12]`.

@@ -9,7 +9,6 @@ use super::tokens::is_blank;
 use super::variables::{Name, Variable, after_word};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::sim::explain::logs::given::{GivenState, GivenVote, Logs, StatedLeader, TERM_MAX};
-use crate::sim::explain::logs::notation::SECOND_LEADER;
 use crate::sim::explain::logs::parse::quote;
 
 /// The words for "no value", besides those for an empty cell.
@@ -23,18 +22,14 @@ enum Unused {
 }
 
 /// Lets a word such as `down` after a log count like the remark `(down)`.
-pub(super) fn add_statuses_to_remarks(rows: &mut [Row]) -> Result<(), Refusal> {
-    if let Some(row) = rows.iter().filter(|row| has_word_leader(row)).nth(1) {
-        return Err(row.error(SECOND_LEADER));
-    }
+pub(super) fn add_statuses_to_remarks(rows: &mut [Row]) {
     for row in rows {
         let statuses = row.variables.iter().filter(|variable| variable.name == Name::Status);
         row.remarks.extend(statuses.map(|status| status.text.clone()));
     }
-    Ok(())
 }
 
-fn has_word_leader(row: &Row) -> bool {
+pub(super) fn has_word_leader(row: &Row) -> bool {
     row.variables.iter().any(|variable| variable.text.eq_ignore_ascii_case("leader"))
 }
 
@@ -68,7 +63,8 @@ pub(super) fn assign(
             Some(leader) => leader.term.take_if(|term| *term < last_term),
             None => row.label.as_deref().and_then(term_in_label),
         };
-        state.term = state.term.or(term_in_label);
+        let stale_term = logs.term_led_by(server).filter(|_| logs.leader() != Some(server));
+        state.term = state.term.or(term_in_label).or(stale_term);
         logs.servers[server.slot()].state = state;
         let term = row.variables.iter().find(|variable| variable.is_term());
         let commit = row.variables.iter().find(|variable| variable.name == Name::CommitIndex);

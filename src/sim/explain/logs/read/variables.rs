@@ -22,7 +22,7 @@ const SPAN_BYTES_MAX: usize = 400;
 const VARIABLES_MAX: usize = 200;
 /// These words can stand beside a variable without making it part of a sentence.
 const CONNECTIVES: [&str; 5] = ["and", "with", "has", "already", "log"];
-const STATUSES: [&str; 3] = ["leader", "down", "paused"];
+const STATUSES: [&str; 4] = ["leader", "candidate", "down", "paused"];
 const OPERATORS: [&str; 6] = ["==", ":=", "=", ":", "<-", "->"];
 const SEPARATORS: [char; 5] = [' ', '\t', ',', ';', '|'];
 
@@ -33,7 +33,7 @@ pub(super) enum Name {
     CurrentTerm,
     VotedFor,
     CommitIndex,
-    /// `leader`, `down` or `paused` after a log. It has no value.
+    /// One of the [`STATUSES`] after a log. It has no value.
     Status,
     /// `lastApplied`, or an argument of an RPC.
     Other,
@@ -317,7 +317,7 @@ fn is_command(before: &str, after: &str) -> bool {
     follows_term && (is_other_command(earlier) || (!is_term(earlier) && starts_with_digit(next)))
 }
 
-/// Like [`variable_at`], for `leader`, `down` or `paused` after a log. Elsewhere, such a word is part of a label.
+/// Like [`variable_at`], for one of the [`STATUSES`] after a log. Elsewhere, such a word is part of a label.
 fn status_at<'a>(before: &str, text: &'a str, is_only_line: bool) -> Option<Match<'a>> {
     let (status, after) = STATUSES.iter().find_map(|it| Some((*it, after_word(text, it)?)))?;
     if !first_word(after).is_empty() {
@@ -346,7 +346,7 @@ fn status_at<'a>(before: &str, text: &'a str, is_only_line: bool) -> Option<Matc
         Some('(') => up_to_closing(&rest[1..]).is_some_and(|inner| {
             inner.is_empty() || starts_with_digit(inner) || rest[inner.len() + 2..].starts_with(':')
         }),
-        _ if is_server_id(next) => status == "leader",
+        _ if is_server_id(next) => matches!(status, "leader" | "candidate"),
         _ => {
             !(next.is_empty()
                 || is_own_word(next)

@@ -27,7 +27,7 @@ impl Search {
         if !matches!(self.classes.stages[depth.stage], Stage::Term { .. }) {
             return;
         }
-        let present = self.present(&context);
+        let present = self.reachable(&context);
         let known = |server: NodeId| context.known[server.slot()];
         // The leader commits up to the highest required entry, unless its own commit index is given.
         let entries: BTreeSet<_> = context
@@ -92,6 +92,12 @@ impl Search {
         self.group(state).ballot.as_ref().map_or(NodeSet::EMPTY, |ballot| ballot[leader])
     }
 
+    /// The servers that may hear from the term's leader. A candidate that did would have become a follower.
+    fn reachable(&self, context: &Context) -> NodeSet {
+        let candidates = context.ending.intersection(self.classes.constraints.candidates);
+        self.present(context).difference(candidates)
+    }
+
     /// Steps 2 and 3: adds the states before an election, one for each choice of voters.
     fn undo(&mut self, task: Task, election: Election, voters: NodeSet) {
         let classes = Arc::clone(&self.classes);
@@ -101,9 +107,14 @@ impl Search {
         let State { sets: later_sets, context: later, .. } = self.states[task.state];
         let Some((_, context)) = self.pass_on_commits(task.state, election) else { return };
         let mut sets = later_sets;
+        let reachable = self.reachable(&later);
         for slot in self.present(&later).iter().map(NodeId::slot) {
             // A follower may have had any log that the leader could repair.
-            let copies = sets[slot].intersection(classes.all[election.after].prefixes);
+            let copies = if reachable.contains(NodeId::at_slot(slot)) {
+                sets[slot].intersection(classes.all[election.after].prefixes)
+            } else {
+                ClassSet::EMPTY
+            };
             sets[slot] = if slot == election.leader {
                 ClassSet::only(election.before)
             } else {
@@ -144,12 +155,13 @@ impl Search {
             || (still_leads && classes.constraints.commit_index(server).is_some());
         let limit = if is_limited { context.known[leader] } else { ClassId::MAX };
         let mut highest = NO_ENTRY;
+        let reachable = self.reachable(&context);
         for follower in self.present(&context).iter() {
             let entry = context.known[follower.slot()];
             if !classes.all[after].prefixes.contains(entry) {
                 return None;
             }
-            if entry <= limit {
+            if entry <= limit && reachable.contains(follower) {
                 highest = highest.max(entry);
                 context.known[follower.slot()] = NO_ENTRY;
                 if follower != server || context.committed != NO_ENTRY {

@@ -129,6 +129,9 @@ fn status(view: &View<'_>) -> Option<StatusLine> {
 }
 
 fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
+    if view.ui.log_panes.is_editing() {
+        return editor_hints(view, layout.footer.width);
+    }
     if presenter::is_shown(view, layout) {
         return Vec::new();
     }
@@ -151,6 +154,16 @@ fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
         view.ui.top_pane().is_some() || view.simulation.history().is_at_start() || is_repeating;
     if let Some(first) = hints.first_mut() {
         first.is_next = waits_for_user && !(is_exploring && view.ui.is_running);
+    }
+    hints
+}
+
+/// The editor's keys in the order of their ranks, as many as fit.
+fn editor_hints(view: &View<'_>, width: u16) -> Vec<KeyHint> {
+    let mut hints: Vec<_> =
+        keymap::footer(view).into_iter().map(|it| KeyHint::new(view, it, None)).collect();
+    while hints.iter().map(padded_width).sum::<u16>() > width + HINT_GAP - gap_before(0) {
+        hints.pop();
     }
     hints
 }

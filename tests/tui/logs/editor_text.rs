@@ -1,0 +1,175 @@
+//! The editor's text: its rows, pastes, undo, and the draft that Esc keeps.
+
+use super::own_logs::{logs, paste};
+use super::what_if::{node, state};
+use crate::support::window::TestWindow;
+use crate::support::window::live::{LiveWindow, SECOND};
+use crate::support::window::scenarios::after;
+use granary::ids::NodeId;
+use granary::node::Role;
+use granary::tui::input::Input;
+use granary::tui::keymap::chords;
+
+fn written() -> TestWindow {
+    after(5, "elect s3; settle; submit Town=Ulm; settle").sized(100, 30)
+}
+
+/// The rows of the editor, without the cursor's mark.
+fn rows(shown: &str) -> Vec<String> {
+    let rows = shown.lines().skip(2).map(|row| row.trim_matches([' ', '▌']));
+    let rows = rows.take_while(|row| !row.is_empty());
+    rows.map(|row| row.split_whitespace().collect::<Vec<_>>().join(" ")).collect()
+}
+
+#[test]
+fn one_key_undoes_any_edit_and_another_redoes_it() {
+    for keys in ["Ctrl-U", "Ctrl-X", "Backspace", "space down", "space term=", "/", "Ctrl-K", ""] {
+        let mut window = written();
+        let before = rows(&window.keys("2 I").shown());
+        if keys.is_empty() {
+            window.send(&Input::Paste("A: 1 1\nB: 2".to_owned()));
+        }
+        let edited = window.keys(keys).shown();
+        assert_eq!(rows(&window.keys("Ctrl-Z").shown()), before, "{keys}");
+        assert_eq!(window.keys("Ctrl-Y").shown(), edited, "{keys}");
+        window.keys("Ctrl-Z Ctrl-Z").sees("there is nothing to undo").keys("space 1 Enter");
+        assert!(logs(&window).starts_with("1 1:Town=Ulm / 1 1:Town=Ulm 1"), "{keys}");
+    }
+}
+
+#[test]
+fn esc_keeps_the_draft_for_the_same_moment() {
+    let mut window = written();
+    let original = rows(&window.keys("2 I").shown());
+    let draft = rows(&window.keys("space dwon").shown());
+    assert_eq!(rows(&window.keys("Esc I").sees("Ctrl-Z").shown()), draft);
+    window.keys("Esc s I").misses("dwon").keys("Esc u I");
+    assert_eq!(rows(&window.shown()), draft);
+    assert_eq!(rows(&window.keys("Ctrl-Z").shown()), original);
+}
+
+#[test]
+fn the_last_edit_can_be_recalled_at_any_moment() {
+    for keys in ["Esc s", "Enter s s Y"] {
+        let mut window = written();
+        let draft = rows(&window.keys("2 I space 1:Pet=owl").shown());
+        window.keys(keys).keys("I").misses("owl").sees("PgUp recalls your last edit");
+        assert_eq!(rows(&window.keys("PgUp").shown()), draft);
+        assert!(logs(window.keys("Enter").sees("What if")).contains("1:Town=Ulm 1:Pet=owl"));
+    }
+}
+
+#[test]
+fn a_command_in_a_row_gets_a_hint_and_replaces_nothing() {
+    for (text, hint) in [
+        ("kill S3\nheal\nelect S1", "type `down`"),
+        ("/Heal", "remove its row"),
+        ("/timeout s5", "type `candidate`"),
+        ("/partition 1 2 | 3", "`split 12|3`"),
+    ] {
+        let mut window = written();
+        paste(&mut window, text);
+        window.sees(hint).sees("leader term=1").misses("line ").misses("s6");
+    }
+}
+
+#[test]
+fn a_typed_dash_is_not_added_to_the_one_of_an_erased_log() {
+    let mut window = written();
+    window.keys("2 I Backspace Backspace Backspace -").sees("s2  - ").sees("can occur");
+}
+
+#[test]
+fn a_paste_is_inserted_unless_it_has_whole_logs() {
+    for (text, line) in [
+        (" down", "crash s2"),
+        ("down\r\n", "crash s2"),
+        ("split 14|235", "split 14|235"),
+        ("cut s1 s2\ncut s4->s5\n", "cut s1 s2; cut s4->s5"),
+    ] {
+        let mut window = written();
+        paste(window.keys("2"), text);
+        assert_eq!(state(window.keys("Enter")), state(written().line(line)), "{text}");
+    }
+    let mut window = written();
+    paste(window.keys("2"), " 1:path=\"a/b\"");
+    assert!(logs(window.keys("Enter")).contains(" / 1 1:Town=Ulm 1:path=\"a/b\" / "));
+}
+
+#[test]
+fn a_paste_that_is_too_long_changes_nothing_even_if_it_arrives_as_keys() {
+    let line = "1 ".repeat(500);
+    for chunk in [line.clone(), line + "\r1"] {
+        let mut window = LiveWindow::of(written().app);
+        let before = rows(&window.press("I").run_for(SECOND).shown());
+        for _ in 0..6 {
+            window.press(&chunk);
+        }
+        let shown = window.run_for(SECOND).shown();
+        assert!(shown.contains("too long to paste") && shown.contains("can occur"), "{shown}");
+        assert_eq!(rows(&shown), before);
+    }
+}
+
+#[test]
+fn pasted_logs_in_another_notation_become_strict_rows() {
+    let mut window = written();
+    paste(&mut window, "S1: [1, 1]\nS2: [1, 1]\nS3: [1]");
+    assert_eq!(rows(&window.sees("Read as 3 logs").shown()), ["S1: 1 1", "S2: 1 1", "S3: 1"]);
+    window.keys("space down").misses("cannot").keys("Enter");
+    assert!(!node(&window, 3).is_up());
+}
+
+#[test]
+fn candidates_and_two_leaders_can_be_pasted() {
+    for text in [
+        "1 leader term=1 / 1 2 leader term=2 / 1 2 / 1 candidate term=3 / 1 2",
+        "1 leader / 1 2 leader / 1 2 / 1 candidate / 1 2",
+        "A: [1] leader\nB: [1,2] leader\nC: [1,2]\nD: [1] candidate\nE: [1,2]",
+        "S1 (leader, term 1): 1\nS2 (leader, term 2): 1 2\nS3: 1 2\nS4 (candidate): 1\nS5: 1 2",
+    ] {
+        let mut window = written();
+        paste(&mut window, text);
+        window.keys("Enter").sees("This state can occur");
+        let roles = [1, 2, 3, 4].map(|it| node(&window, it).role().expect("it is up"));
+        assert_eq!(roles, [Role::Leader, Role::Leader, Role::Follower, Role::Candidate], "{text}");
+    }
+}
+
+#[test]
+fn a_row_that_is_erased_keeps_its_server_until_it_is_removed() {
+    let mut window = written();
+    window.keys("2 I Ctrl-A Ctrl-K");
+    assert!(window.row("s3 ").contains("leader"), "{}", window.shown());
+    window.keys("Backspace").misses("→").misses("s5");
+    assert!(window.row("s2 ").contains("leader term=1 vote=s2"), "{}", window.shown());
+    assert_eq!((window.keys("Enter").leader(), window.view().node_count()), (NodeId(2), 4));
+}
+
+#[test]
+fn removing_a_row_keeps_the_meaning_of_the_others() {
+    let mut window = TestWindow::of(5);
+    assert_eq!(
+        logs(window.keys("I 11 space / space 12 space / space 1 Ctrl-X Enter")),
+        "1 1 / 1 2"
+    );
+}
+
+#[test]
+fn a_word_in_quotes_is_only_text() {
+    let mut window = written();
+    window.keys("2 I space 1:msg=\"new space leader space term=4\" Enter");
+    assert_eq!((window.leader(), node(&window, 2).hard_state().term.0), (NodeId(3), 1));
+    assert!(logs(&window).contains("1:msg=\"new leader term=4\""), "{}", logs(&window));
+}
+
+#[test]
+fn the_help_and_the_web_page_know_the_keys_of_the_editor() {
+    let mut window = written();
+    window.keys("? editor").sees("Ctrl-X");
+    let chords = chords(&written().keys("I").sees("Ctrl-Z undo").app.view());
+    assert!(
+        ["Ctrl-Z", "Ctrl-Y", "Ctrl-X", "Ctrl-O"].iter().all(|it| chords.contains(it)),
+        "{chords}"
+    );
+}
