@@ -23,6 +23,8 @@ use granary::tui::ui::Ui;
 use granary::tui::view::View;
 
 pub const NOW: &str = "sentence of Now";
+/// Only a run that begins with a candidate has this sentence.
+pub const PRESET_CANDIDATE: &str = "sN is about to ask for votes again";
 const ELECTION_OFFER: &str = "offer of an election";
 const HEAL_OFFER: &str = "offer to heal";
 const REJECTION_OFFER: &str = "offer of an election that leads to a rejection";
@@ -107,7 +109,7 @@ const SENTENCES: &[(&str, Judge)] = &[
         candidates.iter().all(|id| m.is_candidate(*id) && m.s(*id).term() == *term)
             && m.is_lost_without(absent, |s| candidates.contains(&s.id) && s.term() == *term)
     }),
-    ("sN is about to ask for votes again", |m, n| !m.is_asking(n[0]) && m.asks_again(n[0])),
+    (PRESET_CANDIDATE, |m, n| !m.is_asking(n[0]) && m.asks_again(n[0])),
     ("sN will ask again if no reply comes", |m, n| !m.is_asking(n[0]) && m.asks_again(n[0])),
     ("sN leads, but cannot commit #N from before its term", |m, n| {
         m.waits_for_write(n[0], n[n.len() - 1]) && n[1] == m.truth.committed_index() + 1

@@ -213,7 +213,6 @@ fn now_and_the_client_line_are_true_in_random_runs() {
     let moves = [MOVES, INTERRUPTIONS].concat();
     let mut wrong = Vec::new();
     for seed in seeds {
-        wrong.extend(judge_edited_run(seed, &mut coverage).err());
         for header in [PIPELINED, if seed % 3 == 0 { TEXTBOOK } else { PAPER }] {
             wrong.extend(judge_run(seed, header, &moves, &mut coverage).err());
         }
@@ -232,9 +231,23 @@ fn now_and_the_client_line_are_true_in_random_runs() {
     assert_eq!(judge_run(0, PIPELINED, &[restart], &mut coverage), Ok(()));
     println!("{coverage}");
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
-    let kinds = now::kinds().chain([clients::STUCK, clients::WAITS, clients::COMMITTED]);
+    let kinds = now::kinds().filter(|kind| *kind != now::PRESET_CANDIDATE).chain([
+        clients::STUCK,
+        clients::WAITS,
+        clients::COMMITTED,
+    ]);
     let missing: Vec<_> = kinds.filter(|kind| !coverage.has_judged(kind)).collect();
     assert!(missing.is_empty(), "never judged: {missing:?}");
+}
+
+#[test]
+fn now_and_the_answers_are_true_in_edited_runs() {
+    let mut coverage = Coverage::default();
+    let seeds = super::seeds_or(short_or_long(0..40, 0..400));
+    let wrong: Vec<_> =
+        seeds.filter_map(|seed| judge_edited_run(seed, &mut coverage).err()).collect();
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
+    assert!(coverage.has_judged(now::PRESET_CANDIDATE));
 }
 
 #[test]

@@ -122,8 +122,10 @@ fn the_verdict_blames_no_fault_wrongly_and_claims_none_that_has_not_happened() {
 
 #[test]
 fn a_typed_candidate_moves_to_the_next_term_if_it_can() {
-    let mut window =
-        after(3, "elect s1; settle; isolate s1; submit s1 a=b; elect s3; settle; heal");
+    let mut window = after(
+        3,
+        "elect s1; settle; isolate s1; submit s1 a=b; elect s2; settle; elect s3; settle; heal",
+    );
     assert!(window.keys("1 I candidate").row("s1 ").contains("term=1→2"), "{}", window.shown());
 }
 

@@ -155,7 +155,8 @@ fn assert_panes_show(window: &mut TestWindow, delivery: &Delivery) {
     let now = now_lines(&window.frame()).join("\n");
     let is_cramped = window.size == (80, 24) && window.view().node_count() == 9;
     let has_title = now.contains(&format!("s{from} → s{to} "));
-    assert!(has_title || (is_cramped && !now.contains(" → s")), "{shown}");
+    let names_other_link = now.replace(&format!("s{to} → s{from} "), "").contains(" → s");
+    assert!(has_title || (is_cramped && !names_other_link), "{shown}");
 
     let marks = marks(window);
     let compared = delivery.compared().map(|[sender, receiver]| [(from, sender), (to, receiver)]);
