@@ -521,11 +521,12 @@ impl<'a> Majority<'a, '_> {
         let is_voting = self.topics.iter().any(|(_, topic)| topic == Topic::Election);
         let best = self.nodes().max_by_key(rank)?;
         // A pre-vote can still fail: voters refuse it after a heartbeat, and a reply from a higher term cancels it.
-        // Without timers, a voter never forgets the last heartbeat.
+        // Without timers, a voter never forgets the last heartbeat. A slow disk can hold a reply back for too long.
         let settings = &self.facts.view.setup().node;
         let may_be_refused = settings.prevote
             && (!are_timers_undisturbed
                 || settings.election_ticks.is_none()
+                || self.nodes().any(|node| node.saves_pending() > 0)
                 || best.hard_state().term < self.term());
         let is_ready = !is_voting && !may_be_refused && self.would_get_majority(best);
         let favourite = if is_ready { Some(best.id()) } else { None };

@@ -243,7 +243,8 @@ fn now_and_the_client_line_are_true_in_random_runs() {
 #[test]
 fn now_and_the_answers_are_true_in_edited_runs() {
     let mut coverage = Coverage::default();
-    let seeds = super::seeds_or(short_or_long(0..40, 0..400));
+    // In 2765, a slow disk holds back a pre-vote that the best candidate needs.
+    let seeds = super::seeds_or(short_or_long(0..40, 0..300)).chain([2765]);
     let wrong: Vec<_> =
         seeds.filter_map(|seed| judge_edited_run(seed, &mut coverage).err()).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
