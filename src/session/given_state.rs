@@ -23,7 +23,7 @@ pub(crate) fn run_to_given_state(simulation: &mut Simulation) {
     }
 }
 
-/// Whether a run began with an edit of another run, even if it has been saved and opened since.
+/// Whether a run began with an edit of another run. A session keeps this mark, but a play with its own title does not.
 pub(crate) fn is_what_if(simulation: &Simulation) -> bool {
     simulation
         .play()

@@ -2,9 +2,8 @@
 
 use super::branches::{Branches, Dated};
 use crate::raft::ids::{NodeId, Term, Tick};
-use crate::raft::node::Event;
-use crate::raft::node::Role;
 use crate::raft::node::event::CommitCause;
+use crate::raft::node::{Event, Role};
 use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::Setup;
 use crate::sim::cluster::event::{Cause, ClusterEvent, EventId, Fact};

@@ -6,9 +6,8 @@ use super::event::Setting;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::log::config::majority_of;
 use crate::raft::log::{HardState, RaftLog};
-use crate::raft::node::Role;
-use crate::raft::node::Rules;
 use crate::raft::node::settings::{Backtrack, NodeSettings};
+use crate::raft::node::{Role, Rules};
 use crate::raft::storage::DiskFlaw;
 
 /// A cluster's initial configuration. The same setup and actions give the same run, byte for byte.

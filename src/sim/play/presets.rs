@@ -114,7 +114,7 @@ pub(super) fn apply_presets(setup: &mut Setup, lines: &[PresetLine]) -> Result<(
         PresetRoles { leaders: in_role(Role::Leader), candidates: in_role(Role::Candidate) };
     setup.rules = setup.rules.with_preset_roles(roles);
     if setup.rules.preset_roles() != roles {
-        return Err("only s1 to s16 can begin as candidates, or beside another leader".to_owned());
+        return Err("candidates and additional leaders must be among s1 to s16".to_owned());
     }
     for state in &states {
         match state.role {

@@ -12,6 +12,7 @@ use super::timers::TimerRace;
 use super::{PaneRow, deletions, words};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
+use crate::raft::node::rules::PresetRoles;
 use crate::raft::transport::InFlight;
 use crate::session::course::role_play::RolePlay;
 use crate::session::feed::LostMessage;
@@ -510,7 +511,10 @@ impl<'a> View<'a> {
         let is_column_free = self.ui.top_pane().is_none()
             && self.ui.diagram == DiagramChoice::Automatic
             && !self.ui.stores;
-        self.is_start() || (is_new_run && is_column_free && self.playing_as.is_none())
+        let has_only_followers =
+            self.cluster.setup().rules.preset_roles() == PresetRoles::default();
+        has_only_followers
+            && (self.is_start() || (is_new_run && is_column_free && self.playing_as.is_none()))
     }
 
     /// Whether election timers are on.

@@ -1,6 +1,6 @@
 //! One version of the editor's content: its rows, where they came from, what they mean, and the edits that change them.
 
-use super::rows::Rows;
+use super::rows::{Origin, Rows};
 use super::{CORRECT_FIRST, Original};
 use crate::raft::ids::NodeId;
 use crate::sim::explain::logs::notation::{self, ServerRow};
@@ -43,7 +43,7 @@ impl Draft {
         let texts = shown.readable_rows();
         Self {
             is_suggestion: texts.iter().all(|row| row == "-"),
-            rows: Rows::of_servers(texts, (1..).map(NodeId), separator),
+            rows: Rows::of_servers(texts, (1..).map(|id| Origin::of(NodeId(id))), separator),
             source: Source::Original(Arc::new(original)),
         }
     }
@@ -61,11 +61,11 @@ impl Draft {
                 .map(str::to_owned)
                 .collect(),
         };
-        let rows = Rows::of_servers(texts, (1..).map(NodeId), '/');
+        let rows = Rows::of_servers(texts, (1..).map(|id| Origin::of(NodeId(id))), '/');
         Self { source: Source::Pasted(Arc::new((rows.text(), logs))), rows, is_suggestion: false }
     }
 
-    /// These rows as an edit of the state that `other` edits. If that has other servers, they become typed logs.
+    /// Applies these rows to the original of `other`. If the cluster sizes differ, they become typed logs.
     pub(super) fn rebased_on(&self, other: &Self) -> Self {
         let size = |draft: &Self| draft.original().map(|it| it.logs.by_server().count());
         if size(self).is_some() && size(self) == size(other) {
@@ -101,7 +101,9 @@ impl Draft {
             Source::Original(original) if typed.guess().is_none() => {
                 let mut base = original.logs.clone();
                 let servers = (1..=base.by_server().count() as u64).rev().map(NodeId);
-                for removed in servers.filter(|it| self.rows.origins().all(|kept| kept != *it)) {
+                for removed in
+                    servers.filter(|it| self.rows.origins().all(|kept| kept.server != *it))
+                {
                     base.remove_server(removed);
                 }
                 if !original.is_typed {
@@ -109,8 +111,7 @@ impl Draft {
                 }
                 let logs = logs.as_edit_of(&base);
                 if !logs.differs_only_in_faults(&base) {
-                    let origins = self.rows.list().iter().filter_map(|row| row.origin.as_ref());
-                    for (server, origin) in (1..).map(NodeId).zip(origins) {
+                    for (server, origin) in (1..).map(NodeId).zip(self.rows.origins()) {
                         origin.retyped.iter().for_each(|word| base.forget_value(server, word));
                     }
                 }
@@ -124,9 +125,11 @@ impl Draft {
 
     pub(super) fn type_character(&mut self, character: char) {
         if character == '/' && !self.rows.is_in_quotes() {
-            match self.source {
-                Source::Typed if self.rows.separator() == '/' => self.rows.split_row(),
-                _ => self.rows.add_row(),
+            let splits_log = self.original().is_none() && self.rows.is_within_log();
+            if splits_log || (self.source == Source::Typed && self.rows.separator() == '/') {
+                self.rows.split_row();
+            } else {
+                self.rows.add_row();
             }
         } else {
             if self.is_suggestion && character != ' ' {
@@ -151,9 +154,12 @@ impl Draft {
             ServerRow::of(line).is_some()
                 && (is_empty || words.any(|word| word.starts_with(char::is_numeric)))
         };
-        if (has_logs && !text.trim_start().starts_with('/'))
-            || text.lines().filter(may_be_log).count() > 1
-        {
+        let continues_row = text.trim_start().starts_with('/')
+            || self.rows.is_in_quotes()
+            || notation::words(&self.rows.current_row().text)
+                .last()
+                .is_some_and(notation::is_about_network);
+        if (has_logs && !continues_row) || text.lines().filter(may_be_log).count() > 1 {
             *self = Self::of_text(text);
             return;
         }
@@ -179,7 +185,7 @@ impl Draft {
         match (self.rows.server_at(index), logs) {
             (Some(server), Some(mut logs)) => {
                 logs.remove_server(server);
-                let others = self.rows.origins().filter(|it| Some(*it) != origin);
+                let others = self.rows.origins().filter(|it| Some(it.server) != origin).cloned();
                 self.rows = Rows::of_servers(logs.readable_rows(), others, self.rows.separator());
                 self.rows.go_to(index);
             }

@@ -57,7 +57,10 @@ impl LogEditor {
         let legend = if has_changes {
             format!("{arrow} and + mark what follows from your edit")
         } else {
-            "Up Down: choose a row".to_owned()
+            format!(
+                "Up Down: choose a row  Tab: {} the answers",
+                if hides_answers { "show" } else { "hide" }
+            )
         };
         Heading::counting(theme, &legend).draw(title, is_focused, theme, area, buffer);
         let marked = self.reading.as_ref().err().map_or(0..0, |error| error.span.clone());

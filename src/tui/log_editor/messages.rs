@@ -149,13 +149,14 @@ fn summarize(answers: &Answers) -> Option<String> {
         |row: &Row| matches!(row.subject, Subject::Election(_)) && row.verdict == Verdict::Yes;
     let winners = labels(rows, &wins);
     let winners_without_faults = labels(&answers.rows(), &wins);
-    let mut sentences = answers.candidate_sentences();
+    let prospects = answers.candidate_prospects().into_iter();
+    let mut sentences: Vec<_> = prospects.map(|(_, text)| text + ".").collect();
     sentences.push(format!(
         "{} can win a new election.",
         if winners.is_empty() { "No server" } else { &winners }
     ));
     if winners != winners_without_faults {
-        sentences.push(format!("With all up and connected, {winners_without_faults} can."));
+        sentences.push(format!("If all were up and connected, {winners_without_faults} could."));
     }
     for (verdict, heading) in [(Verdict::No, "Not safe"), (Verdict::Unknown, "Not certain")] {
         let entries = labels(rows, &|row| {

@@ -34,6 +34,8 @@ pub(crate) struct Original {
     pub(crate) omissions: Vec<String>,
     /// Whether the user typed these logs. The commands of other logs are kept without appearing in the text.
     pub(crate) is_typed: bool,
+    /// Whether any crash or cut can be made in the present run. A task, for example, may forbid some.
+    pub(crate) allows_faults: bool,
 }
 
 /// What the window has to do after a key.
@@ -63,7 +65,7 @@ pub(crate) struct LogEditor {
     changes: Vec<RowChanges>,
     /// Why the moment on screen cannot be edited, if it cannot.
     obstacle: Option<String>,
-    /// The rows of the last edit in this run, until they are recalled.
+    /// The rows of the last edit, until they are recalled.
     last_edit: Option<Draft>,
     /// The texts that were accepted earlier, newest last.
     history: Vec<String>,
@@ -258,9 +260,10 @@ impl LogEditor {
 
     /// The statements that make the edit in the present run. Returns `None` if it needs a new run.
     pub(crate) fn statements(&self) -> Option<Vec<String>> {
-        let original = &self.original().filter(|original| !original.is_typed)?.logs;
-        let logs = self.logs().filter(|logs| logs.differs_only_in_faults(original))?;
-        Some(logs.fault_statements_after(original))
+        let original = self.original().filter(|original| !original.is_typed)?;
+        let logs = self.logs().filter(|logs| logs.differs_only_in_faults(&original.logs))?;
+        let statements = logs.fault_statements_after(&original.logs);
+        (original.allows_faults || statements.is_empty()).then_some(statements)
     }
 
     pub(crate) fn text(&self) -> String {

@@ -22,6 +22,12 @@ pub(super) struct Origin {
     pub(super) retyped: Vec<String>,
 }
 
+impl Origin {
+    pub(super) fn of(server: NodeId) -> Self {
+        Self { server, empty_row: String::new(), retyped: Vec::new() }
+    }
+}
+
 impl Row {
     pub(super) fn is_blank(&self) -> bool {
         self.text.trim().is_empty()
@@ -61,17 +67,13 @@ impl Rows {
     /// Makes rows from strict ones, which belong to these servers in order. Any further servers are new.
     pub(super) fn of_servers(
         texts: Vec<String>,
-        mut servers: impl Iterator<Item = NodeId>,
+        mut servers: impl Iterator<Item = Origin>,
         separator: char,
     ) -> Self {
         let list = texts.into_iter().map(|text| {
             let origin = ServerRow::of(&text).and_then(|row| {
                 let label = row.label.map(|label| format!("{label}: ")).unwrap_or_default();
-                Some(Origin {
-                    server: servers.next()?,
-                    empty_row: label + "- ",
-                    retyped: Vec::new(),
-                })
+                Some(Origin { empty_row: label + "- ", ..servers.next()? })
             });
             Row { text, origin }
         });
@@ -143,8 +145,8 @@ impl Rows {
     }
 
     /// The original servers that still have their rows.
-    pub(super) fn origins(&self) -> impl Iterator<Item = NodeId> {
-        self.list.iter().filter_map(|row| Some(row.origin.as_ref()?.server))
+    pub(super) fn origins(&self) -> impl Iterator<Item = &Origin> {
+        self.list.iter().filter_map(|row| row.origin.as_ref())
     }
 
     /// Moves to the end of the log in this row, or in the last one. In a row without a log, moves to its end.
@@ -185,6 +187,10 @@ impl Rows {
 
     fn before_cursor(&self) -> &str {
         &self.current_row().text[..self.cursor]
+    }
+
+    pub(super) fn is_within_log(&self) -> bool {
+        self.current_log().is_some_and(|log| log.start < self.cursor && self.cursor < log.end)
     }
 
     pub(super) fn is_in_quotes(&self) -> bool {

@@ -14,7 +14,7 @@ pub(crate) struct LogPanes {
     pub(crate) last_editor: Option<Box<LogEditor>>,
     /// The moment at which that editor opens again, unless its edit was made.
     pub(crate) draft_moment: Option<Moment>,
-    /// Whether this run was entered or edited in the run before it, to which the user can return.
+    /// Whether the previous run is the one in which this run's state was edited or typed.
     pub(crate) has_original_run: bool,
     /// The edits of crashes and cuts that were made in this run, on any branch, oldest first.
     pub(crate) fault_edits: Vec<FaultEdit>,

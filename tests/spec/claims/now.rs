@@ -24,7 +24,7 @@ use granary::tui::view::View;
 
 pub const NOW: &str = "sentence of Now";
 /// Only a run that begins with a candidate has this sentence.
-pub const PRESET_CANDIDATE: &str = "sN is about to ask for votes again";
+pub const PRESET_CANDIDATE: &str = "sN is about to ask for votes";
 const ELECTION_OFFER: &str = "offer of an election";
 const HEAL_OFFER: &str = "offer to heal";
 const REJECTION_OFFER: &str = "offer of an election that leads to a rejection";

@@ -2,11 +2,13 @@
 
 use super::own_logs::{logs, paste};
 use super::what_if::{node, state};
+use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::live::{LiveWindow, SECOND};
 use crate::support::window::scenarios::after;
 use granary::ids::NodeId;
 use granary::node::Role;
+use granary::rng::{Purpose, SeededRng};
 use granary::tui::input::Input;
 use granary::tui::keymap::chords;
 
@@ -57,6 +59,29 @@ fn the_last_edit_can_be_recalled_at_any_moment() {
         assert_eq!(rows(&window.keys("PgUp").shown()), draft);
         assert!(logs(window.keys("Enter").sees("What if")).contains("1:Town=Ulm 1:Pet=owl"));
     }
+}
+
+#[test]
+fn a_draft_outlasts_the_edited_run_and_an_empty_one_is_not_kept() {
+    let mut window = written();
+    window.keys("2 I space 1 Enter s I space 1:Pet=owl Esc Y I PgUp").sees("1:Pet=owl");
+    written().keys(": logs space Esc I").sees("leader term=1");
+}
+
+#[test]
+fn a_paste_in_a_split_or_in_quotes_is_never_taken_for_logs() {
+    for (keys, text) in [("/split space", "12|345"), ("space 1:day=\"", "1 / 2")] {
+        let mut window = written();
+        window.keys("I").keys(keys).send(&Input::Paste(text.to_owned()));
+        window.sees(text).sees("leader term=1");
+    }
+}
+
+#[test]
+fn a_slash_splits_a_pasted_log() {
+    let mut window = written();
+    window.keys("I Ctrl-U").send(&Input::Paste("1 1 2 1 1".to_owned()));
+    assert_eq!(logs(window.keys("Left Left Left Left / Enter")), "1 1 2 / 1 1");
 }
 
 #[test]
@@ -172,4 +197,33 @@ fn the_help_and_the_web_page_know_the_keys_of_the_editor() {
         ["Ctrl-Z", "Ctrl-Y", "Ctrl-X", "Ctrl-O"].iter().all(|it| chords.contains(it)),
         "{chords}"
     );
+}
+
+#[test]
+fn undo_restores_the_original_after_any_keys_and_pastes() {
+    let keys = "Up Down Left Right Home End Backspace Backspace Delete Ctrl-X Ctrl-U Ctrl-K Ctrl-W Ctrl-Z Ctrl-Y PgUp \
+        space space 1 2 / - \" : é 日本 leader candidate down up term= vote=s2 commit= split 12|3";
+    let keys: Vec<_> = keys.split(' ').collect();
+    let pastes =
+        ["Ann: [1,2]\nBob: [1] down", "11 / 12 / 1", "\tcut s1 s2\r\n", "1 1\n2 ?", " 1:ß=\"a/b\""];
+    for seed in 0..short_or_long(20, 200) {
+        let mut rng = SeededRng::new(seed, Purpose::Timers, 0, 0);
+        let mut pick =
+            |count: usize| usize::try_from(rng.range(1..=count as u64)).expect("it is small") - 1;
+        let (width, height) = [(60, 20), (80, 24), (120, 30)][pick(3)];
+        let mut window = written().sized(width, height);
+        // Each round can recall the edit of the round before.
+        for _ in 0..3 {
+            let original = rows(&window.keys("s I").shown());
+            for _ in 0..25 {
+                if pick(12) == 0 {
+                    window.send(&Input::Paste(pastes[pick(pastes.len())].to_owned()));
+                }
+                window.keys(keys[pick(keys.len())]).frame();
+            }
+            window.press_until("Ctrl-Z", |window| window.shown().contains("nothing to undo"));
+            assert_eq!(rows(&window.shown()), original, "seed {seed}");
+            window.keys(&"Ctrl-Y ".repeat(pick(20))).keys("Esc");
+        }
+    }
 }

@@ -28,7 +28,7 @@ fn a_candidate_asks_again_and_wins_with_a_typed_vote() {
             window.line("deliver *->* prevote all; deliver *->* prevote-reply all");
         }
         window.line("deliver s3->s2 vote").keys("4 I vote=s3").sees("s3 can still win term 1");
-        window.keys("Enter").sees("s3 is about to ask for votes again");
+        window.keys("Enter").sees("s3 is about to ask for votes");
         window.line("why s3 is not leader").sees("s3 has to ask").misses("repeats").keys("Esc");
         assert_eq!([1, 3].map(|it| node(&window, it).role()), [Some(Role::Candidate); 2]);
         assert_eq!(roles(&restored(&window)), roles(&window));
@@ -108,7 +108,47 @@ fn edits_within_a_run_are_repeated_by_starting_over_and_left_one_by_one() {
     assert_eq!(moment(window.keys("5 I down Enter s Y")), later);
     assert_eq!(moment(window.sees("Y returns").keys("Y")), original);
     window.keys("Y").sees("there is no edit");
-    assert_eq!(window.keys("R").view().now().0, 0);
+    assert_eq!(window.keys("1 I down Enter s R").sees("R again").keys("R").view().now().0, 0);
+}
+
+#[test]
+fn a_fault_that_a_task_forbids_starts_a_new_run() {
+    let mut window = TestWindow::shipped("challenges/two-leaders");
+    window.keys("PgDn PgDn");
+    window.keys("2 I space paused").misses("goes on").keys("Enter").sees("Y returns");
+    assert!(node(&window, 2).is_paused() && !node(window.keys("Y"), 2).is_paused());
+}
+
+#[test]
+fn textbook_mode_keeps_the_mark_and_the_way_back() {
+    let mut window = after(3, "elect s1; settle").sized(80, 24);
+    let before = state(&window);
+    window.keys("2 I space 1 Enter").line("textbook").sees("Figure 2  What if  Y returns");
+    assert_eq!(state(window.keys("Y")), before);
+    window.line("new preset all term=1 vote=s1; preset s1 role=leader").misses("no leader yet");
+}
+
+#[test]
+fn a_typed_value_that_contradicts_its_log_is_blamed_and_replaced_by_a_possible_one() {
+    let mut window = after(5, "elect s1; settle; submit a=b; settle");
+    window.keys("3 I space 2 space term=1").sees("s3 is in term 1, but");
+    window.keys("Down Ctrl-X").sees("s3 is in term 1, but").keys("Enter X");
+    window.sees("This state can occur");
+}
+
+#[test]
+fn no_election_is_invented_for_a_leader_whose_log_is_erased() {
+    let mut window = after(5, "elect s1; settle; submit a=b; settle");
+    window.keys("1 I Backspace Backspace Backspace").sees("leader→follower").sees("can occur");
+}
+
+#[test]
+fn pasted_labels_may_name_a_former_leader_and_a_candidate() {
+    let former = ["S1 (leader of term 1): 1 2", "S2 (leader of term 3): 1 3", "S3: 1 3"];
+    assert_eq!(verdict(&former.map(str::to_owned)), Verdict::Yes);
+    let logs = Logs::parse("S1 (candidate, term 3): 1 1 2 / S2: 1 1 / S3: 1 1").expect("logs");
+    let rows = Analysis::new(logs).finish().rows_in_state();
+    assert!(rows[1].text.contains("S1 can still win term 3"), "{}", rows[1].text);
 }
 
 #[test]

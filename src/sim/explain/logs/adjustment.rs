@@ -21,11 +21,11 @@ const TRIAL_WORK: u64 = 3_000_000;
 enum OldValue {
     /// A role, in a particular term or in any.
     Role(Role, Option<Term>),
-    /// A term, or a higher one to try if the server has none yet.
+    /// A term to try, unless one is already chosen.
     Term(Term),
     /// A vote belongs to the term in which it was cast.
     Vote(GivenVote, Option<Term>),
-    /// A commit index, or a lower one to try if the server has none yet.
+    /// A commit index to try, unless one is already chosen.
     CommitIndex(Index),
 }
 
@@ -58,7 +58,7 @@ impl Adjustment {
     pub(super) fn new(logs: &Logs, original: &Logs, tree: &LogTree, budget: u64) -> Self {
         let mut kept = Constraints::of(logs, tree);
         let edited: NodeSet = logs.servers().filter(|it| is_edited(logs, original, *it)).collect();
-        // A server that cannot have heard of the edit has the best claim to its values.
+        // Try first the servers that no edited server can reach, because the edit is least likely to affect them.
         let near = edited.iter().fold(edited, |near, it| near.union(logs.reached_by(it)));
         let mut servers: Vec<_> = logs.servers().take(original.servers.len()).collect();
         servers.sort_by_key(|it| {
@@ -89,10 +89,6 @@ impl Adjustment {
                 kept.leaders.remove(server);
                 kept.candidates.remove(server);
                 roles.push((server, OldValue::Role(role, logs.log(server).state.term)));
-                // The user may have moved this server to another term, but no other server changes its term to keep a role.
-                roles.extend(
-                    edited.contains(server).then_some((server, OldValue::Role(role, None))),
-                );
             }
         }
         let groups = vec![[roles, terms, votes, commits, next_terms].concat(), Vec::new()];
@@ -165,7 +161,6 @@ impl Adjustment {
             let was_given = log.state.term.or(log.dropped.term).is_some();
             let term = was_given.then(|| start.term(server));
             log.state = GivenState { term, ..self.kept.states[server.slot()] };
-            log.dropped = GivenState::default();
         }
         logs.set_roles(self.kept.leaders, self.kept.candidates);
         Adjusted::Possible(logs)

@@ -137,9 +137,7 @@ impl Answers {
             return self.record_state(None);
         }
         let tree = &self.consistent.as_ref()?.tree;
-        if let Some((logs, original)) = self.edit.take().map(|edit| *edit)
-            && self.logs.contradiction().is_none()
-        {
+        if let Some((logs, original)) = self.edit.take().map(|edit| *edit) {
             let adjustment = Adjustment::new(&logs, &original, tree, SEARCH_WORK);
             return Some(Check::Adjustment(Box::new(adjustment)));
         }
@@ -152,7 +150,11 @@ impl Answers {
 
     fn record_adjustment(&mut self, adjusted: Adjusted) -> Option<Check> {
         match adjusted {
-            Adjusted::Possible(logs) => {
+            Adjusted::Possible(mut logs) => {
+                // A typed value that contradicts its own log still decides the verdict.
+                for (adjusted, typed) in logs.servers.iter_mut().zip(&self.logs.servers) {
+                    adjusted.dropped = typed.dropped;
+                }
                 self.logs = logs;
                 self.check_state()
             }

@@ -78,7 +78,8 @@ impl Logs {
         self.servers.len() == original.servers.len() && self.by_server().all(is_same)
     }
 
-    /// The logs as they are meant: with the commands that the text leaves out, and without contradictions within a row.
+    /// Completes edited logs: copies of an entry share its command, a leader gets the new entries from its term, and values
+    /// that contradict their own log are dropped.
     pub(crate) fn as_edit_of(&self, original: &Self) -> Self {
         let mut logs = self.clone();
         logs.inherit_commands(self);
@@ -149,11 +150,7 @@ impl Answers {
     /// counts as a change too, unless it is the default.
     pub(crate) fn changes_from(&self, typed: &Logs, is_complete: bool) -> Vec<RowChanges> {
         let start = self.start();
-        let mut started = self.logs.clone();
-        for (log, (state, _)) in started.servers.iter_mut().zip(&start.servers) {
-            log.state.term = Some(state.term);
-        }
-        started.set_roles(start.roles.leaders, start.roles.candidates);
+        let started = self.logs_as_started();
         let changes =
             typed.by_server().zip(&start.servers).map(|((server, log), (state, commit))| {
                 let given = log.state;

@@ -53,8 +53,8 @@ fn votes_in(term: Term, asked: NodeSet, tree: &LogTree, start: &Start, candidate
 }
 
 impl Answers {
-    /// A sentence for each candidate of a new run, on whether it can win its present term.
-    pub(crate) fn candidate_sentences(&self) -> Vec<String> {
+    /// Says for each candidate of a new run whether it can win its present term.
+    pub(crate) fn candidate_prospects(&self) -> Vec<(NodeId, String)> {
         let is_new_run = self.run.moment.is_none() && self.run.obstacle.is_none();
         let Some(given) = self.possible_logs().ok().filter(|_| is_new_run) else {
             return Vec::new();
@@ -65,13 +65,14 @@ impl Answers {
         let sentences = running.map(|server| {
             let (name, term) = (self.logs.name(server), start.term(server));
             let wins_with = |asked| votes_in(term, asked, &given.tree, &start, server).is_enough();
-            if wins_with(self.logs.reached_by(server)) {
-                format!("{name} can still win term {term}.")
+            let text = if wins_with(self.logs.reached_by(server)) {
+                format!("{name} can still win term {term}")
             } else if wins_with(self.logs.servers().collect()) {
-                format!("{name} cannot win term {term} while voters are out of reach.")
+                format!("{name} cannot win term {term} while voters are out of reach")
             } else {
-                format!("{name} cannot win term {term}.")
-            }
+                format!("{name} cannot win term {term}")
+            };
+            (server, text)
         });
         sentences.collect()
     }

@@ -167,7 +167,10 @@ impl Logs {
             for (position, word) in words(row.state).enumerate() {
                 self.read_state(server, word).map_err(|reason| mistake(word, reason))?;
                 if words(row.state).take(position).any(|earlier| topic(earlier) == topic(word)) {
-                    return Err(mistake(word, "this row says that twice"));
+                    return Err(mistake(
+                        word,
+                        "this repeats or contradicts an earlier word in the row",
+                    ));
                 }
             }
         }

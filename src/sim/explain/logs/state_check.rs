@@ -75,7 +75,7 @@ impl StateCheck {
         }
     }
 
-    /// Like [`Self::new`], but the reason for a no may be wrong, which saves the searches for it.
+    /// Like [`Self::new`], but skips the searches for a reason. Use only the verdict.
     pub(super) fn without_reason(tree: &LogTree, given: Constraints, budget: u64) -> Self {
         Self {
             trials: vec![(Purpose::Test, given.clone())],
@@ -174,8 +174,8 @@ impl StateCheck {
                 constraints.states[server.slot()].commit_index = None;
             }
         }
-        for server in constraints.candidates.iter() {
-            // A candidate without a vote for itself gets a more specific reason from the ballot.
+        for server in constraints.candidates.iter().filter(|_| servers.len() > 1) {
+            // A candidate that is alone, or without a vote for itself, gets a more specific reason from the ballot.
             if constraints.vote(server).is_none_or(|vote| vote == GivenVote::For(server)) {
                 let blame = format!("{} cannot still be a candidate", constraints.name(server));
                 let blame = match constraints.term(server) {

@@ -200,7 +200,7 @@ fn explain_candidate(
     let candidate = node.id();
     if is_about_to_ask(node) {
         answer.add_reason(format!(
-            "this run began without messages in flight, so {candidate} has to ask for its votes again"
+            "this run began without messages in flight, so {candidate} has to ask for its votes first"
         ));
         return false;
     }

@@ -208,7 +208,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .not_in_browser(),
     row(KeyGroup::Time, &[char_key('R', App::start_over)], Always("start over"))
         .id(BindingId::StartOver)
-        .help("reset the run; in a lesson, restart its last question or task"),
+        .help("reset the run, or restart the last edit, question or task"),
     editor::LEAVE_EDIT,
     row(KeyGroup::Lesson, ANSWERS, Always("answer"))
         .spelled("A-D")

@@ -16,8 +16,7 @@ use ratatui::layout::Position;
 
 /// Typing this at the `:` prompt opens an empty editor.
 const LOGS_COMMAND: &str = "logs ";
-/// How many slices of work Enter waits for the values that follow from an edit. A user who types ahead gets no chance to see
-/// them, but one who has to wait longer does.
+/// Enter does this many slices of analysis, so that typing ahead works. If more are needed, it refuses.
 const TYPE_AHEAD_SLICES: usize = 200;
 
 impl Run {
@@ -61,7 +60,7 @@ impl App {
         self.pending_logs = None;
         let panes = &mut self.ui.log_panes;
         let editor = panes.editor.take()?;
-        if editor.has_edits() {
+        if editor.has_edits() && !editor.text().is_empty() {
             (panes.last_editor, panes.draft_moment) = (Some(editor.clone()), draft_moment);
         }
         Some(editor)
@@ -77,13 +76,17 @@ impl App {
                 run: RunFacts::default(),
                 omissions: Vec::new(),
                 is_typed: true,
+                allows_faults: false,
             });
         }
         let logs = given_state::current_logs(&self.simulation)?;
         let mut omissions = omissions(view);
         omissions.extend(self.simulation.chaos.is_some().then(|| "chaos".to_owned()));
         let run = RunFacts::of(&self.simulation.facts(), &logs);
-        Ok(Original { logs, setup, run, omissions, is_typed: false })
+        let allows_faults = self.simulation.attempt().is_none()
+            && self.view().playing_as.is_none()
+            && !view.is_replay();
+        Ok(Original { logs, setup, run, omissions, is_typed: false, allows_faults })
     }
 
     /// Continues `:logs ` in the editor, which previews the logs and accepts several lines.
@@ -168,8 +171,7 @@ impl App {
 
     pub(super) fn say_how_to_return(&mut self, news: &str) {
         let key = self.view().keymap.key_name(BindingId::LeaveEdit);
-        let hint = self.view().can_leave_edit().then(|| format!("; {key} returns to the original"));
-        self.ui.say_as_fallback(format!("{news}{}", hint.unwrap_or_default()));
+        self.ui.say_as_fallback(format!("{news}; {key} returns to the original"));
     }
 
     /// Closes the editor, and opens the new run as soon as its answers are complete.
@@ -180,7 +182,7 @@ impl App {
             (0..TYPE_AHEAD_SLICES).for_each(|_| self.continue_analysis());
             if self.pending_logs.is_some() {
                 return Err(
-                    "other values may have to change: press Enter once the verdict is there".into(),
+                    "still checking this state: press Enter when the verdict appears".into()
                 );
             }
         }
@@ -200,7 +202,9 @@ impl App {
     pub(super) fn switch_to_entered(&mut self, simulation: Simulation) {
         let is_worth_returning =
             given_state::is_what_if(&simulation) || !self.simulation.history().tree().is_blank();
+        let last_editor = self.ui.log_panes.last_editor.clone();
         self.switch_to(simulation);
+        self.ui.log_panes.last_editor = last_editor;
         self.ui.log_panes.has_original_run = is_worth_returning;
     }
 
@@ -223,32 +227,41 @@ impl App {
             {
                 self.earlier_runs.pop();
             }
+            let last_editor = self.ui.log_panes.last_editor.take();
             self.go_back_to_earlier_run();
+            if last_editor.is_some() {
+                (self.ui.log_panes.last_editor, self.ui.log_panes.draft_moment) =
+                    (last_editor, None);
+            }
         }
         let key = self.view().keymap.key_name(BindingId::LeaveEdit);
-        let more =
-            self.view().can_leave_edit().then(|| format!("; {key} returns from an earlier one"));
+        let more = self
+            .view()
+            .can_leave_edit()
+            .then(|| format!("; {key} returns from the previous edit too"));
         self.ui.say(format!("back at the moment before the edit{}", more.unwrap_or_default()));
         Ok(())
     }
 
     /// Returns to the state that the user last entered or edited in this run. Returns `false` if there is none.
     pub(in crate::tui::app) fn restart_edit(&mut self) -> bool {
-        if let Some(edit) = self.ui.log_panes.last_fault_edit(self.simulation.history()) {
+        let history = self.simulation.history();
+        let edit = self.ui.log_panes.last_fault_edit(history);
+        if let Some(edit) = edit.filter(|edit| !history.is_at(edit.after)) {
             self.simulation.stop();
             let result = self.simulation.go_to(edit.after);
             self.report_travel(result);
             if self.simulation.is_in_past() {
                 self.simulation.fork();
             }
+            self.ui.say("back at the edited state: press R again to start from the beginning");
         } else if given_state::start_play(&self.simulation).is_some() {
             self.simulation.start_over();
             given_state::run_to_given_state(&mut self.simulation);
+            self.ui.say("started again from the state that you entered");
         } else {
             return false;
         }
-        self.ui.clear_status();
-        self.say_how_to_return("started again from the state that you entered");
         true
     }
 }

@@ -8,7 +8,7 @@ use crate::sim::cluster::Setup;
 use crate::sim::explain::logs::Logs;
 use crate::sim::play::parse_play_with_defaults;
 use crate::sim::play::statement::Play;
-use crate::tui::state::{App, SERVERS_MAX};
+use crate::tui::state::{App, Run, SERVERS_MAX};
 
 impl App {
     /// Starts textbook mode, without changing the current run.
@@ -38,6 +38,8 @@ impl App {
         };
         simulation.own_logs = cluster.own_logs;
         self.switch_to(simulation);
+        self.ui.log_panes.has_original_run =
+            self.view().is_what_if() && self.earlier_runs.last().is_some_and(Run::is_edit);
         self.ui.is_textbook_mode = cluster.is_textbook_mode;
         self.ui.say_as_fallback(format!(
             "{description}: u goes back to the run before{}",
@@ -71,7 +73,7 @@ impl App {
             cluster.own_logs.clone_from(&self.simulation.own_logs);
             cluster.description.push_str(", from the same logs");
             cluster.start_play = given_state::start_play(&self.simulation)
-                .filter(|it| !it.statements.is_empty())
+                .filter(|it| !it.statements.is_empty() || self.view().is_what_if())
                 .cloned();
         } else if can_keep_logs && self.view().last_index().0 > 0 {
             cluster.advice = ". To keep the logs, press I and Ctrl-O before :textbook";

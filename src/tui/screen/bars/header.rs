@@ -41,7 +41,7 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
         safety.spans.splice(..0, [Span::styled(" OLD VERSION ", theme.ask()), Span::raw(" ")]);
     }
     let mut mode = what_if_field(view, area.width);
-    if let Some(name) = mode_name(view, area.width.saturating_sub(cells(mode.width()))) {
+    if let Some(name) = mode_name(view, area.width) {
         mode.spans.insert(0, Span::styled(format!("  {name}"), theme.loud().bold()));
     }
     let mode_width = cells(mode.width());

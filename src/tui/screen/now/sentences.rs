@@ -242,7 +242,7 @@ fn describe_disturbed(
 fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<String> {
     let (singular, plural) = vote_nouns(node);
     let activity = match phase {
-        Phase::Starting => "is about to ask for votes again".to_owned(),
+        Phase::Starting => "is about to ask for votes".to_owned(),
         Phase::Asking => format!("asks for {plural}"),
         Phase::Waiting => "waits for the replies".to_owned(),
         Phase::Retrying => "will ask again if no reply comes".to_owned(),

@@ -197,6 +197,8 @@ impl Reading {
         }
         leaders.sort_by_key(|it| it.term.unwrap_or(logs[it.server.slot()].last().term));
         let leader = leaders.pop();
+        // A server with an entry from a higher term is only a former leader.
+        leaders.retain(|it| it.term.is_none_or(|term| term >= logs[it.server.slot()].last().term));
         let candidates =
             (1..).map(NodeId).zip(&ordered).filter(|(_, row)| labels::is_candidate(row));
         let candidates = candidates.map(|(server, _)| server).collect();
@@ -226,7 +228,7 @@ impl Reading {
     }
 }
 
-/// Whether the text means that all these servers lead at once: it gives each a term of its own, or the strict word.
+/// Whether the text means that all these servers lead at once: each has a different term, or `leader` after its log.
 fn are_distinct(leaders: &[StatedLeader], rows: &[&Row]) -> bool {
     let terms: BTreeSet<_> = leaders.iter().filter_map(|leader| leader.term).collect();
     leaders.len() == 1
