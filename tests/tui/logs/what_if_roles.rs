@@ -5,6 +5,7 @@ use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::scenarios::after;
 use crate::support::window::sessions::write_session;
+use granary::cluster::NodeView;
 use granary::explain::logs::{Analysis, Logs, Verdict};
 use granary::ids::NodeId;
 use granary::node::Role;
@@ -16,7 +17,7 @@ const CONFLICT: &str = "elect s2; settle; submit tea=green; settle; split 12|345
     submit s2 cake=lemon pie=apple jam=plum; tick 2; elect s3; tick 5; submit s3 soup=leek fish=cod; tick 4";
 
 fn roles(window: &TestWindow) -> Vec<Option<Role>> {
-    window.view().nodes().map(|node| node.role()).collect()
+    window.view().nodes().map(NodeView::role).collect()
 }
 
 #[test]
