@@ -207,7 +207,7 @@ fn small_states_occur_exactly_as_the_enumeration_says() {
 }
 
 #[test]
-#[ignore = "it takes minutes"]
+#[ignore = "it takes most of an hour"]
 fn every_state_with_three_terms_and_two_entries_occurs_as_the_enumeration_says() {
     assert!(check_states(3, 2, 1).iter().all(|count| *count > 10_000));
 }
