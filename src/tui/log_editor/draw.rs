@@ -63,10 +63,10 @@ impl LogEditor {
             )
         };
         Heading::counting(theme, &legend).draw(title, is_focused, theme, area, buffer);
-        let marked = self.reading.as_ref().err().map_or(0..0, |error| error.span.clone());
+        let error = self.reading.as_ref().err();
         let state_column = self.state_column(canvas);
         for (line, index) in (1..).zip(self.visible_rows(area)) {
-            let marked = rows.part_of(index, &marked);
+            let marked = error.map_or(0..0, |error| rows.part_of(index, &error.span));
             let mut pen = Pen::on(buffer, area, line, theme);
             if index == rows.cursor().0 {
                 pen.symbol(theme.signs.selected, theme.loud());
@@ -163,6 +163,7 @@ impl LogEditor {
         };
         let row = ServerRow::of(text);
         let empty_log = if row.is_none() { "-" } else { "" };
+        let state = row.as_ref().map_or("", |row| row.state);
         let entries =
             changes.entries.iter().fold(empty_log.to_owned(), |all, it| format!("{all} +{it}"));
         let mut values = vec![(row.map_or(text.len(), |row| span_in(text, row.log).end), entries)];
@@ -171,7 +172,7 @@ impl LogEditor {
             // `crashed` is no word of the notation, and replaces a role.
             let topic = notation::topic(word).or(notation::topic("leader"));
             let value = word.split_once('=').map_or(word.as_str(), |(_, value)| value);
-            values.push(match notation::words(text).find(|old| notation::topic(old) == topic) {
+            values.push(match notation::words(state).find(|old| notation::topic(old) == topic) {
                 Some(old) => (span_in(text, old).end, format!("{arrow}{value}")),
                 None => (text.len(), format!(" +{word}")),
             });
