@@ -67,8 +67,8 @@ impl CardLine {
                 continue;
             };
             if cost < best_cost
-                && let Some((label_cost, label)) = best_label(&cells, widths, ring.area, &costs)
-                && cost + label_cost < best_cost
+                && let Some((label_cost, label)) =
+                    best_label(&cells, widths, ring.area, &costs, best_cost - cost)
             {
                 best_cost = cost + label_cost;
                 best = Some(Self { cells, label });
@@ -180,30 +180,36 @@ fn cost_of_cells(cells: &[Position], costs: &CellCosts) -> Option<u32> {
 }
 
 /// Returns the best place for the label, and its cost. That is near the middle of the line, and centred on it.
+/// Only places that cost less than `cost_limit` count.
 fn best_label(
     cells: &[Position],
     widths: &[u16],
     area: Rect,
     costs: &CellCosts,
+    mut cost_limit: u32,
 ) -> Option<(u32, Rect)> {
     let last = cells.len() - 1;
-    let mut best: Option<(u32, Rect)> = None;
+    let mut best = None;
     for (step, width) in (0..).zip(widths) {
         for (index, cell) in cells.iter().enumerate().take(last - 1).skip(2) {
-            for offset in 0..(*width).min(cell.x + 1) {
-                let label = Rect::new(cell.x - offset, cell.y, *width, 1);
-                let off_centre =
-                    u32::from(offset.abs_diff(width / 2)) + (2 * index).abs_diff(last) as u32 / 2;
-                let cost = step * SHORTENING_COST + off_centre;
-                if label.intersection(area) != label || best.is_some_and(|(best, _)| best <= cost) {
+            let cost = step * SHORTENING_COST + (2 * index).abs_diff(last) as u32 / 2;
+            if cost >= cost_limit {
+                continue;
+            }
+            for offset in 0..(*width).min(cell.x - area.x + 1) {
+                let label = Rect { x: cell.x - offset, y: cell.y, width: *width, height: 1 };
+                let cost = cost + u32::from(offset.abs_diff(width / 2));
+                if cost >= cost_limit || label.right() > area.right() {
                     continue;
                 }
                 let cell_cost = costs.of(label);
                 let cost = cost + u32::from(cell_cost) / LABEL_COST_DIVISOR;
-                let is_better = cell_cost < WALL && best.is_none_or(|(best, _)| cost < best);
-                if is_better && let Some(cost) = cost_of_covering(label, cells).map(|it| it + cost)
+                if cell_cost < WALL
+                    && cost < cost_limit
+                    && let Some(cost) = cost_of_covering(label, cells).map(|it| it + cost)
+                    && cost < cost_limit
                 {
-                    best = best.filter(|(best, _)| *best <= cost).or(Some((cost, label)));
+                    (best, cost_limit) = (Some((cost, label)), cost);
                 }
             }
         }
