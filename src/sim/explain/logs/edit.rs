@@ -5,7 +5,6 @@
 use super::answers::Answers;
 use super::given::{GivenLog, GivenState, GivenVote, Logs};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::log::config::majority_of;
 use crate::raft::node::Role;
 use crate::raft::text::join_with;
 use std::fmt;
@@ -101,24 +100,28 @@ impl Logs {
 
     /// If a server has won its term, gives it the longest of the `edited` logs that continue its own in that term.
     fn extend_log_of_winner(&mut self, server: NodeId, edited: NodeSet) {
-        let term = self.log(server).state.term;
+        let GivenState { term, vote, .. } = self.log(server).state;
+        // The tree is costly, so it is built only for a server that may have won.
+        let may_have_won =
+            vote == Some(GivenVote::For(server)) || self.role(server) == Role::Leader;
+        if !may_have_won || edited.is_empty() {
+            return;
+        }
+        let Ok(consistent) = self.to_consistent() else { return };
+        let tree = consistent.tree;
         let voters = self.servers().filter(|voter| {
             let state = self.log(*voter).state;
             state.term == term && state.vote == Some(GivenVote::For(server))
         });
         let has_won = match self.role(server) {
-            Role::Follower => voters.count() >= majority_of(self.servers.len()),
+            Role::Follower => tree.votes(server).of(voters.collect()).is_enough(),
             role => role == Role::Leader,
         };
-        if !has_won || edited.is_empty() {
-            return;
-        }
-        let Ok(consistent) = self.to_consistent() else { return };
-        let tree = consistent.tree;
         let longer =
             tree.servers_where(|log| Some(log.term) == term && tree.has(log, tree.log(server)));
-        if let Some(longest) =
-            longer.intersection(edited).iter().max_by_key(|other| tree.log(*other))
+        if has_won
+            && let Some(longest) =
+                longer.intersection(edited).iter().max_by_key(|other| tree.log(*other))
         {
             let entries = self.log(longest).entries.clone();
             self.servers[server.slot()].entries = entries;
