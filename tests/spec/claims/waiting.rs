@@ -292,6 +292,12 @@ mod cases {
     }
 
     #[test]
+    fn requests_to_a_paused_leader_are_no_reason_to_wait() {
+        let mut window = window("cluster 3", "elect s2; settle; crash s1 s3; pause s2; load 3");
+        window.line("why nothing").misses("time has to pass").sees("waiting changes no log");
+    }
+
+    #[test]
     fn a_write_that_lacks_a_majority_is_no_reason_to_wait() {
         let line = "elect s1; settle; sync s3 off; crash s4; crash s5; submit s1 Fruit=kiwi";
         let mut window = window("cluster 5", line);

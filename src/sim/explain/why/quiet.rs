@@ -74,7 +74,7 @@ fn describe_futile_wait(cx: &AnswerContext<'_>) -> Option<String> {
     Some(format!("waiting changes no log in the next {}", ticks(ticks_searched)))
 }
 
-/// Whether an event changes who leads, a log, a process or a client's request.
+/// Whether an event changes who leads, a log, or a process, or answers a client.
 fn is_progress(event: &ClusterEvent) -> bool {
     matches!(
         event.fact,
@@ -82,20 +82,20 @@ fn is_progress(event: &ClusterEvent) -> bool {
             Event::Leader { .. }
                 | Event::SteppedDown { was: Role::Leader, .. }
                 | Event::Commit { .. }
+                | Event::Appended { .. }
                 | Event::Taken { .. }
                 | Event::Truncated { .. }
                 | Event::Installed { .. }
                 | Event::Compacted { .. }
                 | Event::TransferEnded { .. }
-        ) | Fact::Asked { .. }
-            | Fact::Answered { .. }
+        ) | Fact::Answered { .. }
             | Fact::Crashed { .. }
             | Fact::Torn { .. }
     )
 }
 
-/// Whether an event is more than routine traffic. Unlike [`is_progress`], this includes elections and refusals, which
-/// can repeat for ever without any progress.
+/// Whether an event is more than routine traffic. Unlike [`is_progress`], this includes requests, elections and
+/// refusals, which can repeat for ever without any progress.
 fn is_significant(event: &ClusterEvent) -> bool {
     let is_attempt = matches!(
         event.fact,
@@ -105,7 +105,7 @@ fn is_significant(event: &ClusterEvent) -> bool {
                 | Event::VoteGranted { .. }
                 | Event::VoteDenied { .. }
                 | Event::AppendRefused { .. }
-        )
+        ) | Fact::Asked { .. }
     );
     is_attempt || is_progress(event)
 }
