@@ -91,8 +91,19 @@ fn after_a_lost_disk_it_states_facts_but_predicts_nothing() {
         let mut window = after(servers, "elect s1; settle; submit pet=cat; settle; wipe s3");
         window.line("restart s3; tick 60").sees("s1 won with a majority").misses("to prevent");
         window.line("submit pet=dog").sees("s1 copies pet=dog to the others.");
-        window.line("settle; isolate s1; submit s1 pet=eel; elect s2; tick 5");
-        window.sees("─ Now ─").misses("will delete").line("heal").misses("must go");
+        window.line(CONFLICT_AT_S1).sees("Their logs differ from");
+        window.misses("will delete").line("crash s1; restart s1; heal").misses("must go");
+    }
+}
+
+const CONFLICT_AT_S1: &str = "settle; isolate s1; submit s1 pet=eel; elect s2; tick 5";
+
+#[test]
+fn with_intact_disks_it_predicts_a_repair_with_or_without_timers() {
+    for setting in ["tick 1", "set election off"] {
+        let mut window = TestWindow::playing(&format!("cluster 3; {setting}")).sized(120, 30);
+        window.line("elect s1").line(CONFLICT_AT_S1).sees("will delete");
+        window.line("crash s1; restart s1; heal").sees("must go");
     }
 }
 
@@ -103,7 +114,7 @@ fn with_a_rule_off_or_other_members_it_names_the_leader_and_the_candidates() {
         window.line(fault).line("settle");
         let text = now_lines(&window.frame()).join(" ");
         assert!(text.contains("s1 acts as leader."), "{text}");
-        let text = now_lines(&window.line("crash s1; sync s2 off; elect s2").frame()).join(" ");
+        let text = now_lines(&window.line("crash s1").frame()).join(" ");
         assert!(text.contains("There is no leader."), "{text}");
     }
     let mut window = after(4, "break one-vote-per-term; elect s2");

@@ -60,11 +60,13 @@ impl fmt::Display for SlowRoundTrip {
 impl Facts<'_> {
     /// Whether the cluster runs Raft with all of its rules, election timers, its original members and sound disks.
     pub(crate) fn is_standard_raft(&self) -> bool {
-        let view = self.view;
-        self.has_standard_quorum()
-            && view.setup().node.election_ticks.is_some()
-            && view.setup().disk_flaw.is_none()
-            && view.nodes().all(|node| !node.has_lost_disk() && node.damage().is_none())
+        let has_timers = self.view.setup().node.election_ticks.is_some();
+        self.has_standard_quorum() && has_timers && self.has_intact_disks()
+    }
+
+    pub(super) fn has_intact_disks(&self) -> bool {
+        self.view.setup().disk_flaw.is_none()
+            && self.view.nodes().all(|node| !node.has_lost_disk() && node.damage().is_none())
     }
 
     /// Whether all rules are on, and a majority means more than half of all servers.

@@ -1,6 +1,6 @@
 //! Summarises what the cluster as a whole is doing, from its current state alone.
 //!
-//! Only in [standard Raft](Facts::is_standard_raft) do the summaries include predictions. The window turns them into
+//! Outside [standard Raft](Facts::is_standard_raft), the summaries lack some predictions. The window turns them into
 //! sentences, which `tests/spec/claims/now.rs` checks on random runs.
 
 use super::conflict::Divergence;
@@ -70,20 +70,33 @@ pub(crate) enum Situation<'a> {
 }
 
 impl Situation<'_> {
-    /// Removes all that relies on election timers, or on disks keeping their votes and entries. `None` if nothing is left.
-    fn without_predictions(mut self) -> Option<Self> {
+    /// Removes all that relies on election timers.
+    fn without_timers(mut self) -> Self {
         match &mut self {
-            Self::Conflict { .. }
-            | Self::Diverged { .. }
-            | Self::SplitVote { .. }
-            | Self::Defeat { .. }
-            | Self::OldEntries { .. }
-            | Self::Surplus { .. } => return None,
+            Self::SplitVote { needs_timeout, .. } | Self::Defeat { needs_timeout, .. } => {
+                *needs_timeout = false;
+            }
             Self::Led { is_secure, .. } => *is_secure = false,
             Self::NoLeader { are_timers_undisturbed, .. } => *are_timers_undisturbed = false,
             _ => {}
         }
-        Some(self)
+        self
+    }
+
+    /// Removes all that relies on disks keeping their votes and entries. `None` if nothing is left.
+    fn without_intact_disks(self) -> Option<Self> {
+        match self {
+            Self::Conflict { .. }
+            | Self::SplitVote { .. }
+            | Self::Defeat { .. }
+            | Self::OldEntries { .. }
+            | Self::Surplus { .. } => None,
+            Self::Diverged { divergence, .. } => Some(Self::Diverged {
+                divergence: Divergence { is_decided: false, ..divergence },
+                next_leader: None,
+            }),
+            _ => Some(self.without_timers()),
+        }
     }
 }
 
@@ -120,9 +133,12 @@ impl<'a> Facts<'a> {
             return undisturbed();
         }
         let situation = if self.has_standard_quorum() { undisturbed() } else { None };
-        situation
-            .and_then(Situation::without_predictions)
-            .or_else(|| Some(disturbed(Disturbance::Irregular)))
+        let situation = if self.has_intact_disks() {
+            situation.map(Situation::without_timers)
+        } else {
+            situation.and_then(Situation::without_intact_disks)
+        };
+        situation.or_else(|| Some(disturbed(Disturbance::Irregular)))
     }
 
     fn undisturbed_situation(

@@ -209,7 +209,7 @@ fn describe_disturbed(
         Some(reached) if view.cluster.node(reached.server()).is_some_and(NodeView::is_paused) => {
             None
         }
-        // The tally may count other servers than the reader would.
+        // With a rule off or with changed members, the count could mislead.
         Some(reached) if !view.facts.has_standard_quorum() || reached.counted().is_empty() => {
             Some(format!("{} acts as leader.", reached.server()))
         }
