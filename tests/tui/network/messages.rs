@@ -29,7 +29,9 @@ fn messages_of_one_kind_on_a_link_share_a_label() {
         let picture = labels("submit x=2; dup s1->s2 append");
         assert!(picture.contains("2× #2") && !picture.contains("×2"), "{picture}");
         let picture = labels("set delay 10; submit fig=1; tick 5; submit yam=2");
-        assert_eq!(picture.matches("#2-3").count(), 2, "{picture}");
+        assert_eq!(picture.matches("#2 +1").count(), 2, "{picture}");
+        let picture = labels("set delay 9; submit fig=1; set delay 1; submit yam=2");
+        assert_eq!(picture.matches("#3 +1").count(), 2, "{picture}");
     }
 }
 

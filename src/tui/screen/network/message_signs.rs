@@ -1,7 +1,7 @@
 //! Chooses the text and the look of a message in the Network pane. Votes, entries and their replies are *chips*: short
 //! labels on a coloured background. Routine heartbeats and their replies are dots, so that they do not draw attention.
 
-use crate::raft::ids::{Index, Term};
+use crate::raft::ids::{Index, Term, Tick};
 use crate::raft::transport::{AppendOutcome, InFlight, Message, MessageKind};
 use crate::sim::cluster::event::MessageSummary;
 use crate::sim::explain::topics::Topic;
@@ -17,6 +17,8 @@ pub(crate) struct MessageSign {
     content: Content,
     pub(super) look: SignLook,
     is_held: bool,
+    /// When its first message arrives, if that is known.
+    due: Option<Tick>,
     /// How many equal messages it stands for.
     copies: usize,
     /// How many further messages on its link it only counts.
@@ -145,7 +147,7 @@ impl Content {
 
 impl MessageSign {
     fn with(content: Content, look: SignLook) -> Self {
-        Self { content, look, is_held: false, copies: 1, others: 0, total: 1 }
+        Self { content, look, is_held: false, due: None, copies: 1, others: 0, total: 1 }
     }
 
     pub(super) fn of(view: &View<'_>, flight: &InFlight) -> Self {
@@ -182,7 +184,8 @@ impl MessageSign {
             Self::with(Content::of(view, flight), SignLook::Chip(term))
         };
         let is_held = is_held(view, flight);
-        if is_held { Self { look: SignLook::Symbol(term), is_held, ..sign } } else { sign }
+        let look = if is_held { SignLook::Symbol(term) } else { sign.look };
+        Self { look, is_held, due: Some(flight.due), ..sign }
     }
 
     /// The sign of the message that keys act on, where it has no line.
@@ -250,22 +253,23 @@ impl MessageSign {
         matches!(&self.content, Content::Fixed([word, ..]) if word == "yes" || word == "no")
     }
 
-    /// Adds another message on the same link to this sign. It becomes part of the text if both are of the same kind, and
-    /// is only counted otherwise.
+    /// Adds another message on the same link to this sign. Its indexes become part of the text if both are of the same
+    /// kind and arrive in the same tick. Otherwise it is only counted.
     pub(super) fn absorb(&mut self, other: &Self) {
         let is_same_look = (self.look, self.is_held) == (other.look, other.is_held);
+        let can_merge = is_same_look && self.due == other.due;
         match (&self.content, &other.content) {
             (own, later) if is_same_look && own == later => self.copies += 1,
             (
                 &Content::Entries { first, last, .. },
                 &Content::Entries { first: from, last: to, .. },
-            ) if is_same_look && from <= last.next() && first <= to.next() => {
+            ) if can_merge && from <= last.next() && first <= to.next() => {
                 self.content =
                     Content::Entries { first: first.min(from), last: last.max(to), command: None };
                 self.copies = 1;
             }
             (&Content::Stored { first, last }, &Content::Stored { last: index, .. })
-                if is_same_look =>
+                if can_merge =>
             {
                 self.content = Content::Stored { first: first.min(index), last: last.max(index) };
                 self.copies = 1;
