@@ -1,6 +1,7 @@
 //! Keeps a bounded list of items for each branch of the history, and presents those on the current path as one list.
 
 use crate::sim::cluster::event::EventId;
+use crate::sim::explain::conflict::partition_index;
 use crate::sim::history::tree::{BranchId, Tree};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -148,16 +149,7 @@ impl<T: Dated> Branches<T> {
     /// How many items of the path are older than an event. A binary search, because filtering the feed needs this for
     /// every event.
     pub(super) fn count_before(&self, id: EventId) -> usize {
-        let mut undecided = 0..self.len();
-        while !undecided.is_empty() {
-            let middle = undecided.start.midpoint(undecided.end);
-            if self.get(middle).is_some_and(|item| item.event() < id) {
-                undecided.start = middle + 1;
-            } else {
-                undecided.end = middle;
-            }
-        }
-        undecided.start
+        partition_index(0..self.len(), |index| self.get(index).is_some_and(|it| it.event() < id))
     }
 
     /// The items of the path, newest first.

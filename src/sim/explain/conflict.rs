@@ -51,6 +51,12 @@ fn first_failure(first: Index, last: Index, agrees: impl Fn(Index) -> bool) -> O
     has_failure.then(|| Index(partition_point(first.0..last.0, |index| agrees(Index(index)))))
 }
 
+/// [`partition_point`] for positions in a list.
+pub(crate) fn partition_index(range: Range<usize>, is_before: impl Fn(usize) -> bool) -> usize {
+    let as_index = |position| usize::try_from(position).unwrap_or(usize::MAX);
+    as_index(partition_point(range.start as u64..range.end as u64, |it| is_before(as_index(it))))
+}
+
 /// Like [`slice::partition_point`], for a range of numbers.
 pub(crate) fn partition_point(mut range: Range<u64>, is_before: impl Fn(u64) -> bool) -> u64 {
     while !range.is_empty() {

@@ -7,9 +7,8 @@ use crate::raft::log::Payload;
 use crate::raft::log::wire::decode_command;
 use crate::raft::state::store::StoreEntry;
 use crate::sim::cluster::NodeView;
-use crate::sim::explain::conflict::partition_point;
+use crate::sim::explain::conflict::partition_index;
 use std::cmp::Reverse;
-use std::ops::Range;
 
 /// The most characters that are shown of a value.
 const VALUE_CHARS_MAX: usize = 60;
@@ -124,12 +123,6 @@ impl<'a> Keys<'a> {
             partition_index(self.leading().len()..self.count(), |row| self.in_row(row) < Some(key))
         })
     }
-}
-
-/// [`partition_point`] for positions in a list.
-fn partition_index(range: Range<usize>, is_before: impl Fn(usize) -> bool) -> usize {
-    let as_index = |position| usize::try_from(position).unwrap_or(usize::MAX);
-    as_index(partition_point(range.start as u64..range.end as u64, |it| is_before(as_index(it))))
 }
 
 /// The live server that has applied most. The other stores are compared with its store.
