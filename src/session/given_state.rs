@@ -1,11 +1,13 @@
 //! Converts between a run and given logs: captures the current moment, and opens a run that starts in a given state.
 
-use super::{OpenPlay, Simulation};
+use super::why::facts_of;
+use super::{OpenPlay, Simulation, reloading};
 use crate::raft::node::rules::PresetRoles;
-use crate::sim::cluster::{ClusterView, Setup};
-use crate::sim::explain::logs::{Answers, GivenEntry, Logs};
+use crate::sim::cluster::action::NodeAction;
+use crate::sim::cluster::{Action, ClusterView, Setup};
+use crate::sim::explain::logs::{Analysis, Answers, GivenEntry, Logs, RunFacts};
 use crate::sim::history::{History, Moment};
-use crate::sim::play::statement::Play;
+use crate::sim::play::statement::{Instruction, Play, Statement};
 use std::collections::BTreeMap;
 
 /// Opens a play of presets and faults, and runs it to its end.
@@ -23,20 +25,30 @@ pub(crate) fn run_to_given_state(simulation: &mut Simulation) {
     }
 }
 
-/// Whether a run began with an edit of another run. A session keeps this mark, but a play with its own title does not.
+/// Whether a run began with an edit of another run. A restored session still counts, but a saved play does not.
 pub(crate) fn is_what_if(simulation: &Simulation) -> bool {
-    simulation
-        .play()
-        .is_some_and(|(open, _)| open.play.title.as_deref() == Some(Answers::WHAT_IF_TITLE))
+    start_play(simulation).is_some_and(|play| play.title.as_deref() == Some(Answers::WHAT_IF_TITLE))
 }
 
 /// The play of a run that began with the user's own logs, or with an edited moment.
 pub(crate) fn start_play(simulation: &Simulation) -> Option<&Play> {
     let (OpenPlay { play, .. }, _) = simulation.play()?;
+    // The user's own plays can have these titles too.
     let is_generated =
-        matches!(play.title.as_deref(), Some(Answers::TITLE | Answers::WHAT_IF_TITLE));
-    (is_generated && !simulation.narrator().has_pages() && !simulation.narrator().is_saved_run())
-        .then_some(play)
+        matches!(play.title.as_deref(), Some(Answers::TITLE | Answers::WHAT_IF_TITLE))
+            && reloading::file_of(simulation).is_none()
+            && play.statements.iter().all(is_fault);
+    (is_generated && !simulation.narrator().is_saved_run()).then_some(play)
+}
+
+fn is_fault(statement: &Statement) -> bool {
+    matches!(
+        statement.what,
+        Instruction::Act {
+            action: Action::Network(_) | Action::Node(_, NodeAction::Crash | NodeAction::Pause),
+            ..
+        }
+    )
 }
 
 /// The logs that the user gave, if the run is exactly in their state.
@@ -57,6 +69,15 @@ pub(crate) fn current_logs(simulation: &Simulation) -> Result<Logs, String> {
     let compacted = compacted_entries(simulation.history()).unwrap_or_default();
     Logs::of_moment(simulation.view(), &compacted)
         .ok_or_else(|| "the entries that a snapshot has replaced are no longer known".to_owned())
+}
+
+/// Starts to analyse the state that a line of crashes and cuts would lead to. `logs` are the [`current_logs`].
+pub(crate) fn analysis_after(simulation: &Simulation, logs: &Logs, line: &str) -> Option<Analysis> {
+    let copy = simulation.copy_after(line)?;
+    let most_compacted = simulation.view().nodes().max_by_key(|node| node.log().base().index)?;
+    let logs = Logs::of_moment(copy.view(), &logs.log(most_compacted.id()).entries)?;
+    let run = RunFacts::of_copy(&facts_of(&copy), &logs);
+    Some(Analysis::in_run(logs, run))
 }
 
 /// The seed, and the settings and rules that apply now.

@@ -136,6 +136,15 @@ impl Simulation {
         carry_out(&mut self.trial_copy(), statement, &mut EventBuffer::default()).is_ok()
     }
 
+    /// A copy of the run that has carried out the statements of a line. Returns `None` if one of them fails.
+    pub(super) fn copy_after(&self, line: &str) -> Option<Run> {
+        let mut copy = self.trial_copy();
+        for statement in self.parse(line).ok()? {
+            carry_out(&mut copy, &statement, &mut EventBuffer::default()).ok()?;
+        }
+        Some(copy)
+    }
+
     /// The consequences of a statement: a copy carries it out, and then runs for [`WHAT_IF_TICKS`] ticks.
     pub fn what_if(&self, statement: &Statement) -> Answer {
         let text = statement_text(statement);

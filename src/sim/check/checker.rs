@@ -82,7 +82,7 @@ impl Checker {
         checker.presume_committed(view);
         for leader in view.setup().preset_leaders() {
             checker.nodes[leader.node].led_term = Some(leader.term);
-            // This cannot fail, because a vote in each term counts for only one preset leader.
+            // This cannot fail, because a play may have only one preset leader per term.
             let _ = checker.ballots.record_leader(leader.term, leader.node);
         }
         checker

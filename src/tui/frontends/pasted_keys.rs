@@ -10,9 +10,10 @@ const PAUSE_MAX: u64 = 100_000;
 pub(super) struct PastedKeys {
     /// Until this time, more keys belong to the same burst.
     continues_until: u64,
-    /// The keys of the burst so far, and the editor before them. A paste can be judged only as a whole, so each part is
-    /// pasted into that editor together with the parts before it.
+    /// The keys of the burst so far.
     burst: String,
+    /// The editor before the burst. A paste can be judged only as a whole, so each new part restores this editor, and
+    /// pastes the whole burst again.
     editor: Option<Box<LogEditor>>,
     is_paste: bool,
 }

@@ -29,7 +29,7 @@ pub(super) struct Reading {
     /// What the rows say, word for word.
     pub(super) typed: Logs,
     pub(super) logs: Logs,
-    /// If the rows are an edit, the original logs without the servers that were removed and the values that were retyped.
+    /// The original logs, without removed servers and retyped values. `None` unless the rows are an edit.
     pub(super) base: Option<Logs>,
 }
 
@@ -112,7 +112,9 @@ impl Draft {
                 let logs = logs.as_edit_of(&base);
                 if !logs.differs_only_in_faults(&base) {
                     for (server, origin) in (1..).map(NodeId).zip(self.rows.origins()) {
-                        origin.retyped.iter().for_each(|word| base.forget_value(server, word));
+                        for word in &origin.retyped {
+                            base.forget_value(server, word);
+                        }
                     }
                 }
                 return Ok(Reading { typed, logs, base: Some(base) });

@@ -3,6 +3,7 @@
 use super::LogEditor;
 use super::messages::Tone;
 use crate::raft::text::visible;
+use crate::sim::explain::logs::Verdict;
 use crate::sim::explain::logs::notation::{self, ServerRow, span_in};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
@@ -51,11 +52,11 @@ impl LogEditor {
             "Your logs"
         };
         let is_focused = true;
-        let has_changes =
-            self.shows_changes(hides_answers) && self.changes.iter().any(|it| !it.is_empty());
         let [_, arrow] = theme.arrows();
-        let legend = if has_changes {
-            format!("{arrow} and + mark what follows from your edit")
+        let legend = if self.shows_changes(hides_answers) && self.has_changes() {
+            let is_possible = !hides_answers && self.verdict() == Some(Verdict::Yes);
+            let values = if is_possible { "follows from your edit" } else { "Enter changes" };
+            format!("{arrow} and + mark what {values}")
         } else {
             format!(
                 "Up Down: choose a row  Tab: {} the answers",
@@ -164,10 +165,14 @@ impl LogEditor {
         let row = ServerRow::of(text);
         let empty_log = if row.is_none() { "-" } else { "" };
         let state = row.as_ref().map_or("", |row| row.state);
-        let entries =
-            changes.entries.iter().fold(empty_log.to_owned(), |all, it| format!("{all} +{it}"));
-        let mut values = vec![(row.map_or(text.len(), |row| span_in(text, row.log).end), entries)];
         let [_, arrow] = canvas.theme.arrows();
+        let entries = match &changes.log {
+            Some(log) => format!(" {arrow} {log}"),
+            None => {
+                changes.entries.iter().fold(empty_log.to_owned(), |all, it| format!("{all} +{it}"))
+            }
+        };
+        let mut values = vec![(row.map_or(text.len(), |row| span_in(text, row.log).end), entries)];
         for word in &changes.words {
             // `crashed` is no word of the notation, and replaces a role.
             let topic = notation::topic(word).or(notation::topic("leader"));

@@ -10,7 +10,7 @@ const FORMAT_HELP: &str = "Type the term of each entry, with / between servers a
 const STATE_HELP: &str = "Numbers are the terms of entries. After them, type leader, candidate, down, \
     term=3, vote=s1 or commit=2. A new row can be a log, split 12|3 or cut s1 s2.";
 /// Rows describe a state, but users also try actions. These hints say how to write an action's result.
-const VERB_HINTS: [(&[&str], &str); 5] = [
+const VERB_HINTS: [(&[&str], &str); 7] = [
     (&["crash", "crashed", "kill", "dead"], "To crash a server, type `down` in its row."),
     (
         &["restart", "reboot", "resume"],
@@ -18,9 +18,15 @@ const VERB_HINTS: [(&[&str], &str); 5] = [
     ),
     (&["elect", "timeout"], "To start an election, type `candidate` in the server's row."),
     (&["heal"], "To heal a split or a cut, remove its row with Ctrl-X."),
+    (&["partition", "isolate"], "To cut links, add a row such as `split 12|3` or `cut s1->s2`."),
     (
-        &["partition", "isolate", "drop"],
-        "To cut links, add a row such as `split 12|3` or `cut s1->s2`.",
+        &["drop", "lose"],
+        "To lose a single message, leave the editor, select the message with Tab, and press d. To lose all on a link, \
+        add a row such as `cut s1->s2`.",
+    ),
+    (
+        &["wipe", "forget"],
+        "To erase a server's disk, leave the editor and type, for example, `:wipe s2`.",
     ),
 ];
 
@@ -91,9 +97,12 @@ impl LogEditor {
                     text,
                 ));
                 messages.extend(summarize(answers).map(|text| (Tone::Important, text)));
-                // The rows of an edit show such values themselves.
-                let note = answers.start_notes().into_iter().find(|_| reading.base.is_none());
-                messages.extend(note.map(|note| (Tone::Help, note)));
+                if reading.base.is_some() {
+                    messages
+                        .extend(self.explain_changes(reading, answers).map(|it| (Tone::Plain, it)));
+                } else if let Some(note) = answers.start_notes().into_iter().next() {
+                    messages.push((Tone::Help, note));
+                }
             }
             None if hides_answers => {}
             None => {
@@ -101,6 +110,28 @@ impl LogEditor {
             }
         }
         messages.extend(self.describe_enter().map(|text| (Tone::Plain, text)));
+    }
+
+    /// Says where the marked values come from.
+    fn explain_changes(&self, reading: &Reading, answers: &Answers) -> Option<String> {
+        if self.statements().is_some() {
+            let has_crash =
+                reading.typed.by_server().zip(&self.changes).any(|((_, log), changes)| {
+                    log.is_down()
+                        && (changes.log.is_some()
+                            || changes.words.iter().any(|it| it.contains('=')))
+                });
+            return has_crash.then(|| "A crash loses what is not on the disk yet.".to_owned());
+        }
+        if !self.can_start(answers) {
+            return Some("Servers cannot start with these logs.".to_owned());
+        }
+        if self.replaces_values() {
+            return Some("Enter starts with the marked values instead.".to_owned());
+        }
+        let wins = join_with("and", answers.wins_behind_changes(&reading.typed));
+        (self.has_changes() && !wins.is_empty())
+            .then(|| format!("The marked values come from a run in which {wins}."))
     }
 
     /// Says what Enter does, unless it only starts a run from what the rows show.
@@ -111,7 +142,9 @@ impl LogEditor {
         match self.statements() {
             Some(statements) if statements.is_empty() => None,
             Some(_) => Some("Only crashes and cuts have changed, so this run goes on.".to_owned()),
-            None if original.omissions.is_empty() => None,
+            None if original.omissions.is_empty() => {
+                self.wants_new_run.then(|| "Enter starts a new run.".to_owned())
+            }
             None => Some(format!("Not kept: {}.", join_with("and", &original.omissions))),
         }
     }
@@ -132,7 +165,7 @@ impl LogEditor {
         format!("{name} {row}\n{}{}", changes.collect::<String>(), messages.join("\n"))
     }
 
-    /// For typed logs, a value that has to change could give a hidden answer away.
+    /// Changed values would reveal the hidden answers about typed logs.
     pub(super) fn shows_changes(&self, hides_answers: bool) -> bool {
         !hides_answers || self.edits_moment()
     }
@@ -156,7 +189,8 @@ fn summarize(answers: &Answers) -> Option<String> {
         if winners.is_empty() { "No server" } else { &winners }
     ));
     if winners != winners_without_faults {
-        sentences.push(format!("If all were up and connected, {winners_without_faults} could."));
+        sentences
+            .push(format!("If all were up and connected, {winners_without_faults} could win."));
     }
     for (verdict, heading) in [(Verdict::No, "Not safe"), (Verdict::Unknown, "Not certain")] {
         let entries = labels(rows, &|row| {

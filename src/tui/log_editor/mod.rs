@@ -13,7 +13,10 @@ pub(crate) use draw::Canvas;
 
 use crate::raft::ids::NodeId;
 use crate::sim::cluster::Setup;
-use crate::sim::explain::logs::{Analysis, Answers, Logs, LogsError, RowChanges, RunFacts};
+use crate::sim::explain::logs::{
+    Analysis, Answers, Logs, LogsError, RowChanges, RunFacts, Verdict,
+};
+use crate::sim::play::parse_play_with_defaults;
 use crate::tui::toolkit::line_editor::{CursorMove, Edit};
 use draft::{Draft, Reading};
 use ratatui::layout::Position;
@@ -63,6 +66,8 @@ pub(crate) struct LogEditor {
     answers: Option<Answers>,
     /// For each server, the values that follow from the edit. Empty without answers.
     changes: Vec<RowChanges>,
+    /// Whether the user has asked for a new run, even if only crashes and cuts have changed.
+    wants_new_run: bool,
     /// Why the moment on screen cannot be edited, if it cannot.
     obstacle: Option<String>,
     /// The rows of the last edit, until they are recalled.
@@ -82,9 +87,10 @@ impl LogEditor {
         let obstacle = original.as_ref().err().cloned();
         let mut draft = original.map_or_else(|_| Draft::of_text(""), Draft::of_original);
         draft.rows.go_to(selected.slot());
+        let last_edit = last_editor.map(|last| last.draft.rebased_on(&draft));
         Self {
             reading: draft.read(),
-            last_edit: last_editor.map(|last| last.draft.rebased_on(&draft)),
+            last_edit: last_edit.filter(|last| last.rows.text() != draft.rows.text()),
             initial: draft.clone(),
             draft,
             undo: Vec::new(),
@@ -92,6 +98,7 @@ impl LogEditor {
             is_in_word: false,
             answers: None,
             changes: Vec::new(),
+            wants_new_run: false,
             obstacle,
             history,
         }
@@ -154,12 +161,27 @@ impl LogEditor {
     }
 
     pub(crate) fn remove_row(&mut self) -> Request {
-        let mut result = Ok(());
-        match (self.change(false, |draft| result = draft.remove_row()), result) {
-            (_, Err(reason)) => Request::Refuse(reason),
-            (Request::Nothing, _) => Request::Refuse("there is no row to remove"),
-            (request, _) => request,
+        let mut edited = self.draft.clone();
+        if let Err(reason) = edited.remove_row() {
+            return Request::Refuse(reason);
         }
+        match self.change(false, |draft| *draft = edited) {
+            Request::Nothing => Request::Refuse("there is no row to remove"),
+            request => request,
+        }
+    }
+
+    /// Switches between continuing the present run and starting a new one.
+    pub(crate) fn toggle_new_run(&mut self) -> Request {
+        if !self.wants_new_run && self.logs().is_some() && self.statements().is_none() {
+            return Request::Refuse("this edit starts a new run in any case: press Enter");
+        }
+        self.wants_new_run = !self.wants_new_run;
+        self.reread()
+    }
+
+    pub(crate) fn wants_new_run(&self) -> bool {
+        self.wants_new_run
     }
 
     pub(crate) fn paste(&mut self, text: &str) -> Request {
@@ -260,7 +282,7 @@ impl LogEditor {
 
     /// The statements that make the edit in the present run. Returns `None` if it needs a new run.
     pub(crate) fn statements(&self) -> Option<Vec<String>> {
-        let original = self.original().filter(|original| !original.is_typed)?;
+        let original = self.original().filter(|it| !it.is_typed && !self.wants_new_run)?;
         let logs = self.logs().filter(|logs| logs.differs_only_in_faults(&original.logs))?;
         let statements = logs.fault_statements_after(&original.logs);
         (original.allows_faults || statements.is_empty()).then_some(statements)
@@ -293,9 +315,37 @@ impl LogEditor {
     }
 
     pub(crate) fn set_answers(&mut self, answers: Answers) {
-        if let Ok(Reading { typed, base: Some(_), .. }) = &self.reading {
-            self.changes = answers.changes_from(typed, self.edits_moment());
-        }
+        self.changes = match &self.reading {
+            Ok(Reading { typed, .. }) if self.statements().is_some() => {
+                answers.changes_in_run(typed)
+            }
+            Ok(Reading { typed, base: Some(_), .. }) if self.can_start(&answers) => {
+                answers.changes_at_start(typed, self.edits_moment())
+            }
+            _ => Vec::new(),
+        };
         self.answers = Some(answers);
+    }
+
+    /// Whether servers can start with the edited logs, if necessary with other values.
+    fn can_start(&self, answers: &Answers) -> bool {
+        answers.occurs() != Verdict::No
+            || self.original().is_none_or(|original| {
+                parse_play_with_defaults(&answers.what_if_play(), &original.setup).is_ok()
+            })
+    }
+
+    fn has_changes(&self) -> bool {
+        self.changes.iter().any(|changes| !changes.is_empty())
+    }
+
+    /// Whether the edited state cannot occur, and Enter starts a different one.
+    pub(crate) fn replaces_values(&self) -> bool {
+        self.has_changes() && self.verdict() == Some(Verdict::No)
+    }
+
+    /// Whether the edited state can occur. `None` until the answers are complete.
+    fn verdict(&self) -> Option<Verdict> {
+        Some(self.answers()?.brief_verdict().verdict)
     }
 }

@@ -48,7 +48,7 @@ impl Row {
 pub(super) struct Rows {
     /// There is always at least one row.
     list: Vec<Row>,
-    /// What stands between the rows when they are read. Lines may be a table, but logs between slashes are not.
+    /// Joins the rows for parsing. With line breaks, the parser may read them as a table.
     separator: char,
     current: usize,
     /// A byte offset in the current row.
@@ -197,13 +197,24 @@ impl Rows {
         self.before_cursor().matches('"').count() % 2 == 1
     }
 
+    /// Whether the cursor is right after a word such as `term=3` or `vote=s1`, which no letter can continue.
+    fn is_after_number_value(&self) -> bool {
+        let word = self.before_cursor().rsplit(' ').next().unwrap_or_default();
+        let value = word.split_once('=').map_or("", |(_, value)| value);
+        notation::topic(word).is_some()
+            && value.trim_start_matches(['s', 'S']).parse::<u64>().is_ok()
+            && !self.is_in_quotes()
+    }
+
     pub(super) fn insert(&mut self, character: char) {
         let is_after_dash = self.before_cursor().trim_end().ends_with('-');
         let dash = self.current_log().filter(|log| &self.current_row().text[log.clone()] == "-");
         let is_log = character.is_ascii_digit() || character == '-';
         if let Some(dash) = dash.filter(|_| is_after_dash && is_log) {
             self.remove(dash.start..self.cursor.max(dash.end));
-        } else if self.has_jumped && character.is_alphanumeric() {
+        } else if (self.has_jumped && character.is_alphanumeric())
+            || (character.is_alphabetic() && self.is_after_number_value())
+        {
             self.put(' ');
         } else if character == ' ' && self.current_row().text.is_empty() {
             // The space after a slash belongs to the separator.

@@ -12,7 +12,7 @@ pub(crate) struct LogPanes {
     pub(crate) editor: Option<Box<LogEditor>>,
     /// The last editor that was closed with edits.
     pub(crate) last_editor: Option<Box<LogEditor>>,
-    /// The moment at which that editor opens again, unless its edit was made.
+    /// At this moment, `I` reopens that editor. `None` once its edit is applied or discarded.
     pub(crate) draft_moment: Option<Moment>,
     /// Whether the previous run is the one in which this run's state was edited or typed.
     pub(crate) has_original_run: bool,

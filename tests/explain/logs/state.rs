@@ -297,3 +297,11 @@ fn the_answers_respect_crashes_cuts_terms_and_leaders() {
     let notes = analyse("Leader: term=3, log=[1,3]\nFollower: term=1, log=[1,1]").notes().concat();
     assert!(notes.contains("ignored in a cluster of only 2"), "{notes}");
 }
+
+#[test]
+fn two_leaders_without_terms_are_read_as_leaders_of_different_terms() {
+    let verdict = |text| analyse(text).rows_in_state()[0].verdict;
+    assert_eq!(verdict("[1] leader / [1] leader / [1]"), Verdict::Yes);
+    // Of two servers, the stale leader would have had to vote for its successor.
+    assert_eq!(verdict("[1] leader / [1] leader"), Verdict::No);
+}

@@ -109,8 +109,13 @@ const SENTENCES: &[(&str, Judge)] = &[
         candidates.iter().all(|id| m.is_candidate(*id) && m.s(*id).term() == *term)
             && m.is_lost_without(absent, |s| candidates.contains(&s.id) && s.term() == *term)
     }),
-    (PRESET_CANDIDATE, |m, n| !m.is_asking(n[0]) && m.asks_again(n[0])),
-    ("sN will ask again if no reply comes", |m, n| !m.is_asking(n[0]) && m.asks_again(n[0])),
+    (PRESET_CANDIDATE, |m, n| {
+        m.s(n[0]).preset_candidacy == Some(m.s(n[0]).term()) && m.asks_again(n[0])
+    }),
+    ("sN will ask again if no reply comes", |m, n| {
+        let has_asked = m.s(n[0]).preset_candidacy != Some(m.s(n[0]).term());
+        has_asked && !m.is_asking(n[0]) && m.asks_again(n[0])
+    }),
     ("sN leads, but cannot commit #N from before its term", |m, n| {
         m.waits_for_write(n[0], n[n.len() - 1]) && n[1] == m.truth.committed_index() + 1
     }),

@@ -8,7 +8,7 @@ use super::truth::Truth;
 use super::{PictureJudge, clients, now, waiting};
 use crate::support::effort::short_or_long;
 use crate::tui::logs::what_if_roles::random_edit;
-use granary::play::print::{action_text, header_text};
+use granary::play::print::{action_text, header_text, statement_text};
 use granary::play::{Instruction, Run, parse_play};
 use granary::session::Simulation;
 use rand::rngs::Xoshiro256PlusPlus;
@@ -198,10 +198,12 @@ fn judge_edited_run(seed: u64, coverage: &mut Coverage) -> Verdict {
     if size < 3 || !window.shown().contains("This state can occur") {
         return Ok(());
     }
-    let header = header_text(None, None, window.keys("Ctrl-O").view().setup());
+    let header = header_text(None, None, window.keys("Ctrl-O Enter").view().setup());
+    let (open, _) = window.app.simulation.play().expect("an edited run has a play");
+    let mut lines: Vec<_> = open.play.statements.iter().map(statement_text).collect();
     let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
-    let lines = [&["heal; step; step", "isolate A", "crash A"], MOVES];
-    let lines = lines.map(|moves| random_line(&mut rng, size, moves));
+    let moves = [&["heal; step; step", "isolate A", "crash A"], MOVES];
+    lines.extend(moves.map(|moves| random_line(&mut rng, size, moves)));
     judge_play(header, &lines, &[now::check, waiting::check], coverage)
 }
 

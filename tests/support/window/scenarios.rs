@@ -68,7 +68,7 @@ pub const LESSON: &str = "cluster 3\nask \"Who?\" | \"s1\" \"No.\" | *\"s2\"\nan
 pub const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (190, 50)];
 
 /// Keys that together show Now, Time, States, Store, Answers, a zoomed pane and the presenter view.
-pub const VIEWS: &[&str] = &["", "v", "v v", "K", "I Ctrl-O", "z", "V", "V z"];
+pub const VIEWS: &[&str] = &["", "v", "v v", "K", "I Ctrl-O Enter", "z", "V", "V z"];
 
 /// Three servers, led by s1, whose stores have `x=5`.
 pub fn with_stored_key() -> TestWindow {

@@ -69,6 +69,33 @@ fn a_draft_outlasts_the_edited_run_and_an_empty_one_is_not_kept() {
 }
 
 #[test]
+fn a_draft_outlasts_an_editor_that_is_cleared_and_closed() {
+    for keys in [": logs space Esc", "I Ctrl-U Esc"] {
+        written().keys("2 I space 1:Pet=owl Esc").keys(keys).keys("I").sees("1:Pet=owl");
+    }
+    let mut window = written();
+    window.keys("2 I space 1:Pet=owl Esc I Ctrl-Z Esc I").misses("owl").keys("PgUp").sees("owl");
+}
+
+#[test]
+fn an_edit_that_equals_the_moment_is_not_offered() {
+    written().keys("3 I space 1 Enter I").misses("PgUp recalls");
+}
+
+#[test]
+fn undo_reaches_the_original_after_more_edits_than_it_keeps() {
+    let mut window = written();
+    let original = rows(&window.keys("2 I").shown());
+    window.keys("space 1 space 1").keys(&"Backspace 1 ".repeat(110)).keys(&"Ctrl-Z ".repeat(200));
+    assert_eq!(rows(&window.keys("Ctrl-Z").sees("nothing to undo").shown()), original);
+}
+
+#[test]
+fn a_word_that_is_typed_right_after_a_number_gets_a_space() {
+    written().keys("2 I End term=3").sees("commit=2 term=3").sees("can occur");
+}
+
+#[test]
 fn a_paste_in_a_split_or_in_quotes_is_never_taken_for_logs() {
     for (keys, text) in [("/split space", "12|345"), ("space 1:day=\"", "1 / 2")] {
         let mut window = written();
@@ -91,6 +118,8 @@ fn a_command_in_a_row_gets_a_hint_and_replaces_nothing() {
         ("/Heal", "remove its row"),
         ("/timeout s5", "type `candidate`"),
         ("/partition 1 2 | 3", "`split 12|3`"),
+        ("/drop s1 s5", "To lose a single message"),
+        ("/wipe s4", "`:wipe s2`"),
     ] {
         let mut window = written();
         paste(&mut window, text);

@@ -290,7 +290,7 @@ fn the_suggested_logs_can_be_read_whatever_their_keys_are() {
     let mut window = TestWindow::of(3);
     window
         .line("elect s1; settle; submit set 1 3; settle")
-        .keys("I Ctrl-O")
+        .keys("I Ctrl-O Enter")
         .sees("this is the edited state")
         .keys("X");
     window.sees("This state can occur");

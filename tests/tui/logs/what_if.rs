@@ -139,7 +139,7 @@ fn the_entries_of_a_snapshot_are_restored() {
         let [compacted, whole] = ["1", "off"].map(|interval| {
             let mut window =
                 TestWindow::playing(&format!("cluster {servers}; set snapshot {interval}"));
-            logs(window.line("elect s1; load 7; tick 300").keys("I Ctrl-O"))
+            logs(window.line("elect s1; load 7; tick 300").keys("I Ctrl-O Enter"))
         });
         assert_eq!(compacted, whole);
     }
@@ -274,7 +274,7 @@ fn accepting_a_random_moment_unchanged_keeps_its_state() {
         let editor = window.keys("I").misses("cannot").misses("→").shown();
         let last_event = window.view().last_event();
         assert_eq!(window.keys("Enter").view().last_event(), last_event, "seed {seed}");
-        assert_eq!(state(window.keys("I Ctrl-O")), before, "seed {seed}:\n{editor}");
+        assert_eq!(state(window.keys("I Ctrl-O Enter")), before, "seed {seed}:\n{editor}");
         assert_eq!(
             (window.view().now().0, window.app.ui.earlier_runs),
             (0, 1),
@@ -346,7 +346,11 @@ fn neither_key_answers_the_question_of_a_lesson() {
 fn textbook_mode_says_how_to_keep_the_logs() {
     let mut window = lecture();
     let before = logs(&window);
-    window.keys(": textbook").sees("I and Ctrl-O").keys("Esc I Ctrl-O").line("textbook");
+    window
+        .keys(": textbook")
+        .sees("I, Ctrl-O and Enter")
+        .keys("Esc I Ctrl-O Enter")
+        .line("textbook");
     assert_eq!(logs(&window), before);
     assert!(!node(&window, 5).is_up() && !window.view().setup().node.noop);
 }

@@ -211,13 +211,95 @@ fn a_value_that_is_typed_again_does_not_give_way() {
 #[test]
 fn values_that_are_dropped_with_impossible_logs_are_shown() {
     let mut window = after(5, "elect s1; settle; isolate s1; submit s1 a=b; elect s2; settle");
-    window.keys("1 I space 2").sees("cannot occur");
+    window.keys("1 I space 2").sees("cannot occur").misses("what follows");
     let shown = shown_rows(&mut window);
     assert_eq!(started_rows(window.keys("Enter")), shown);
 }
 
-/// The servers' rows in the editor, with each value that follows from the edit in place of the old one.
+#[test]
+fn a_vote_that_follows_from_an_edit_is_one_that_can_occur() {
+    let mut window = after(5, "elect s1 s3; step 3").sized(120, 30);
+    window.keys("3 I term=2 Up Up term=2 Down Down Down Down 1 space 1").sees("can occur");
+    assert!(window.row("s5 ").contains("vote=none→s5"), "{}", window.shown());
+    assert_eq!(verdict(&shown_words(&mut window)), Verdict::Yes, "{}", window.shown());
+    window.sees("in which s5 won term 1");
+}
+
+#[test]
+fn values_that_replace_impossible_ones_are_not_said_to_follow_from_the_edit() {
+    let mut window = after(5, CONFLICT);
+    window.keys("2 I commit=5").sees("cannot occur").sees("commit=5→2").misses("what follows");
+    window.sees("Enter starts with the marked values instead.");
+    window.keys("Enter").sees("some values were changed to start this run");
+
+    let mut window = after(5, CONFLICT);
+    window.keys("1 I Backspace 1:jam=fig").sees("cannot occur").misses("→");
+    window.sees("Servers cannot start with these logs.").keys("Enter").sees("1:jam=fig");
+}
+
+#[test]
+fn a_crash_shows_what_the_disk_does_not_have_yet() {
+    let mut window = after(3, "elect s1; settle; sync s1 off; submit Pet=owl");
+    window.keys("1 I down").sees("A crash loses what is not on the disk yet.");
+    assert!(window.row("s1 ").contains("1 1 → 1 "), "{}", window.shown());
+    assert_eq!(node(window.keys("Enter"), 1).log().last_index().0, 1);
+
+    let mut window = after(3, "elect s1; settle; sync s2 off; elect s2");
+    assert!(window.keys("2 I down").row("s2 ").contains("term=2→1 vote=s2→s1"));
+}
+
+#[test]
+fn the_verdict_on_a_crash_is_the_one_that_the_run_gives_after_it() {
+    let answers = |window: &mut TestWindow| {
+        window.shown().lines().find(|line| line.contains("win a new election")).map(str::to_owned)
+    };
+    let more = ["submit A k=v; tick 1", "set delay 4; submit A k=v", "elect A; tick 1"];
+    let mut count = 0;
+    for seed in 0..short_or_long(60, 600) {
+        let mut window = random_moment_with(seed, &more).sized(200, 50);
+        let server = window.view().leader().unwrap_or(NodeId(1));
+        let before = answers(window.keys(&format!("{} I space down", server.0)));
+        assert_eq!(before, answers(window.keys("Enter I")), "seed {seed}:\n{}", window.shown());
+        count += usize::from(before.is_some());
+    }
+    assert!(count >= 30, "{count}");
+}
+
+#[test]
+fn a_new_run_from_an_unchanged_moment_says_what_it_lacks_before_it_starts() {
+    let mut window = after(3, "elect s1; settle; submit Pet=owl");
+    window.keys("I").misses("Not kept").keys("Ctrl-O").sees("Not kept: messages in flight");
+    window.keys("Ctrl-O").misses("Not kept").keys("Ctrl-O Enter").sees("What if");
+
+    let mut window = after(3, "break one-vote-per-term; elect s1 s2; tick 2").sized(200, 50);
+    window.keys("Esc I").misses("→").keys("Ctrl-O").sees("candidate→follower").misses("follows");
+    let shown = shown_rows(&mut window);
+    assert_eq!(started_rows(window.keys("Enter")), shown);
+}
+
+#[test]
+fn a_new_run_says_that_a_candidate_counts_its_votes_again() {
+    let mut window = after(5, "elect s3; deliver s3->s2; deliver s2->s3; crash s2");
+    window.keys("4 I vote=s3").sees("the votes that a candidate has counted");
+}
+
+#[test]
+fn a_play_that_only_has_the_title_of_an_edited_run_starts_over_as_usual() {
+    for title in ["What if", "Your logs"] {
+        let mut window = TestWindow::playing(&format!("title \"{title}\"; elect s1; tick 50"));
+        window.keys(". . R").sees("started again from the beginning");
+        assert_eq!(window.view().now().0, 0);
+    }
+}
+
+/// The [`shown_words`], in a form that can be compared with the [`started_rows`].
 fn shown_rows(window: &mut TestWindow) -> Vec<String> {
+    let rows = shown_words(window);
+    rows.iter().map(|row| normalize(row.split(' ').map(str::to_owned).collect())).collect()
+}
+
+/// The servers' rows in the editor, with each value that follows from the edit in place of the old one.
+fn shown_words(window: &mut TestWindow) -> Vec<String> {
     let count = window.view().node_count();
     let shown = window.shown();
     let rows = shown.lines().skip(2).take(count).map(|row| {
@@ -226,7 +308,10 @@ fn shown_rows(window: &mut TestWindow) -> Vec<String> {
             Some((old, new)) => format!("{}{new}", &old[..old.find('=').map_or(0, |it| it + 1)]),
             None => word.trim_start_matches('+').to_owned(),
         });
-        normalize(words.collect())
+        let words: Vec<_> = words.filter(|word| word != "crashed").collect();
+        // An empty log that gains entries is shown as `- +1`.
+        let has_dash = words.len() > 1 && words[0] == "-" && words[1].starts_with(char::is_numeric);
+        words[usize::from(has_dash)..].join(" ")
     });
     rows.collect()
 }
@@ -324,6 +409,9 @@ fn a_small_edit_keeps_every_role_that_is_still_possible_and_starts_what_it_showe
         let (typed, shown) = (typed_rows(&mut window), shown_rows(&mut window));
         let is_possible =
             ["This state can occur", "These logs can occur"].iter().any(|it| editor.contains(it));
+        if is_possible {
+            assert_eq!(verdict(&shown_words(&mut window)), Verdict::Yes, "seed {seed}:\n{editor}");
+        }
         let started = started_rows(window.keys("Enter"));
         if window.app.view().is_typing() {
             assert!(editor.contains("logs cannot occur"), "seed {seed}:\n{}", window.shown());
@@ -380,6 +468,11 @@ fn logs_that_can_occur_always_get_values_that_can_occur() {
             continue;
         }
         assert!(!editor.contains("state cannot occur"), "seed {seed}:\n{editor}");
+        if editor.contains("This state can occur") {
+            assert_eq!(verdict(&shown_words(&mut window)), Verdict::Yes, "seed {seed}:\n{editor}");
+        } else if window.view().sync_ticks() == 0 {
+            assert!(editor.contains("These logs can"), "seed {seed}:\n{editor}");
+        }
         count += usize::from(editor.contains("This state can occur") && editor.contains('→'));
     }
     assert!(count >= 10, "{count}");

@@ -58,14 +58,17 @@ impl Adjustment {
     pub(super) fn new(logs: &Logs, original: &Logs, tree: &LogTree, budget: u64) -> Self {
         let mut kept = Constraints::of(logs, tree);
         let edited: NodeSet = logs.servers().filter(|it| is_edited(logs, original, *it)).collect();
-        // Try first the servers that no edited server can reach, because the edit is least likely to affect them.
+        // Prefer the old values of servers that no edited server can reach, because the edit is least likely to affect them.
         let near = edited.iter().fold(edited, |near, it| near.union(logs.reached_by(it)));
         let mut servers: Vec<_> = logs.servers().take(original.servers.len()).collect();
         servers.sort_by_key(|it| {
             (edited.contains(*it), near.contains(*it), logs.role(*it) != Role::Leader)
         });
-        let [mut roles, mut terms, mut votes, mut commits, mut next_terms] =
-            [const { Vec::new() }; 5];
+        let mut roles = Group::new();
+        let mut terms = Group::new();
+        let mut votes = Group::new();
+        let mut commits = Group::new();
+        let mut next_terms = Group::new();
         for server in servers {
             let (before, state) = (original.given_values(server), logs.given_values(server));
             let fixed = &mut kept.states[server.slot()];
@@ -138,9 +141,11 @@ impl Adjustment {
             match value {
                 OldValue::Role(role, term) => {
                     state.term = state.term.or(term);
-                    let is_leader = role == Role::Leader;
-                    if is_leader { &mut constraints.leaders } else { &mut constraints.candidates }
-                        .insert(server);
+                    if role == Role::Leader {
+                        constraints.leaders.insert(server);
+                    } else {
+                        constraints.candidates.insert(server);
+                    }
                 }
                 OldValue::Term(term) => state.term = state.term.or(Some(term)),
                 OldValue::Vote(vote, term) if state.term == term => state.vote = Some(vote),
@@ -155,12 +160,17 @@ impl Adjustment {
 
     fn result(&self) -> Adjusted {
         let Some(history) = &self.history else { return Adjusted::Unknown };
-        let start = Start::after(history, &self.kept);
+        let start = Start::with_all_votes(history, &self.kept);
         let mut logs = self.logs.clone();
         for (server, log) in (1..).map(NodeId).zip(&mut logs.servers) {
             let was_given = log.state.term.or(log.dropped.term).is_some();
-            let term = was_given.then(|| start.term(server));
-            log.state = GivenState { term, ..self.kept.states[server.slot()] };
+            let (state, _) = start.servers[server.slot()];
+            log.state = GivenState {
+                term: was_given.then_some(state.term),
+                // The row shows this vote, so the verdict has to be about it too.
+                vote: log.state.vote.and(Some(GivenVote::of(state.vote))),
+                commit_index: self.kept.commit_index(server),
+            };
         }
         logs.set_roles(self.kept.leaders, self.kept.candidates);
         Adjusted::Possible(logs)
@@ -191,7 +201,7 @@ fn commit_indexes(tree: &LogTree, server: NodeId, old: Index) -> Vec<Index> {
 }
 
 impl Logs {
-    /// Forgets each value that contradicts its own log only because that log was edited.
+    /// Corrects each old term and commit index that the edited log contradicts.
     pub(super) fn forget_outdated_values(&mut self, original: &Self) {
         for (log, before) in self.servers.iter_mut().zip(&original.servers) {
             if log.dropped.term.take_if(|term| Some(*term) == before.state.term).is_some() {

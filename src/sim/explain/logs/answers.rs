@@ -223,7 +223,7 @@ impl Answers {
     fn state_verdict(&self, logs_clause: &str) -> (Verdict, String) {
         let reached = match &self.run.moment {
             Some(moment)
-                if moment.has_presets
+                if !moment.is_from_empty_logs
                     || moment.logs.fault_statements() != self.logs.fault_statements() =>
             {
                 "This state can occur."

@@ -1,13 +1,10 @@
-//! Compares an edited state with the original one, and with the state in which the servers will start.
+//! Compares an edited state with the original one, and completes it.
 //!
 //! [`super::adjustment`] finds the values that follow from an edit.
 
-use super::answers::Answers;
 use super::given::{GivenLog, GivenState, GivenVote, Logs};
-use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Role;
-use crate::raft::text::join_with;
-use std::fmt;
 
 impl Logs {
     pub(crate) fn without_commands(mut self) -> Self {
@@ -126,69 +123,5 @@ impl Logs {
             let entries = self.log(longest).entries.clone();
             self.servers[server.slot()].entries = entries;
         }
-    }
-}
-
-/// How a server will start differently from what its row says.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct RowChanges {
-    /// The terms of the entries that are added to its log.
-    pub(crate) entries: Vec<Term>,
-    /// The words that replace the row's words on the same topic, or that the row lacks.
-    pub(crate) words: Vec<String>,
-}
-
-impl RowChanges {
-    pub(crate) fn is_empty(&self) -> bool {
-        self.entries.is_empty() && self.words.is_empty()
-    }
-}
-
-impl fmt::Display for RowChanges {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let entries = self.entries.iter().map(|term| format!("an entry from term {term}"));
-        f.write_str(&join_with("and", entries.chain(self.words.iter().cloned())))
-    }
-}
-
-impl Answers {
-    /// Compares each server's initial state with what was `typed`. With `is_complete`, a value that the text leaves out
-    /// counts as a change too, unless it is the default.
-    pub(crate) fn changes_from(&self, typed: &Logs, is_complete: bool) -> Vec<RowChanges> {
-        let start = self.start();
-        let started = self.logs_as_started();
-        let changes =
-            typed.by_server().zip(&start.servers).map(|((server, log), (state, commit))| {
-                let given = log.state;
-                let is_shown =
-                    |is_given: bool, is_default: bool| is_given || (is_complete && !is_default);
-                let is_down = typed.crashed().contains(server);
-                let state = GivenState {
-                    term: is_shown(given.term.is_some(), state.term == Term::ZERO)
-                        .then_some(state.term),
-                    vote: is_shown(given.vote.is_some(), state.vote.is_none())
-                        .then_some(state.vote.map_or(GivenVote::Nobody, GivenVote::For)),
-                    commit_index: (is_shown(given.commit_index.is_some(), *commit == Index::ZERO)
-                        && !is_down)
-                        .then_some(*commit),
-                };
-                let mut words = started.words_for(server, state);
-                words.retain(|word| state.term.is_some() || !word.starts_with("term="));
-                words.retain(|word| !typed.words_for(server, given).contains(word));
-                let has_role = typed.role(server) != Role::Follower;
-                words.extend(
-                    (has_role && started.role(server) == Role::Follower)
-                        .then(|| "follower".to_owned()),
-                );
-                // A run that continues keeps its values.
-                words.retain(|_| self.run.moment.is_none());
-                if has_role && is_down {
-                    words.retain(|word| word != "follower");
-                    words.push("crashed".to_owned());
-                }
-                let added = started.log(server).entries.iter().skip(log.entries.len());
-                RowChanges { entries: added.map(|entry| entry.term).collect(), words }
-            });
-        changes.collect()
     }
 }

@@ -33,7 +33,7 @@ impl Logs {
     }
 
     pub(super) fn crashed(&self) -> NodeSet {
-        self.servers().filter(|server| self.log(*server).outage == Some(Outage::Down)).collect()
+        self.servers().filter(|server| self.log(*server).is_down()).collect()
     }
 
     pub(super) fn links_where(&self, is_wanted: impl Fn(NodeId, NodeId) -> bool) -> Links {

@@ -52,6 +52,12 @@ pub(super) enum GivenVote {
     For(NodeId),
 }
 
+impl GivenVote {
+    pub(super) fn of(vote: Option<NodeId>) -> Self {
+        vote.map_or(Self::Nobody, Self::For)
+    }
+}
+
 impl GivenState {
     /// `currentTerm=3, votedFor=S2`, or nothing if no value is given.
     pub(super) fn text(self, name: impl Fn(NodeId) -> String) -> String {
@@ -328,6 +334,10 @@ pub(super) struct ConsistentLogs {
 }
 
 impl GivenLog {
+    pub(crate) fn is_down(&self) -> bool {
+        self.outage == Some(Outage::Down)
+    }
+
     pub(crate) fn commit_index(&self) -> Index {
         self.state.commit_index.unwrap_or_default()
     }

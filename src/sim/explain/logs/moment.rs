@@ -105,11 +105,14 @@ pub(crate) fn omissions(view: ClusterView<'_>) -> Vec<String> {
         let mut progress = followers.filter_map(|it| leader.progress(it.id()));
         progress.any(|it| it.next_index <= leader.log().last_index())
     };
+    let has_counted_votes =
+        |node: NodeView<'_>| node.role() == Some(Role::Candidate) && node.votes().len() > 1;
     let any = |has_it: fn(NodeView<'_>) -> bool| view.nodes().any(has_it);
     let network = view.network();
     let parts = [
         ("messages in flight", has_messages || any(|it| it.messages_waiting() > 0)),
         ("nextIndex (it starts as after an election)", view.nodes().any(has_backed_off)),
+        ("the votes that a candidate has counted (it asks again)", any(has_counted_votes)),
         ("pre-votes", any(|it| it.role() == Some(Role::PreCandidate))),
         (
             "snapshots (they become log entries again)",
@@ -154,7 +157,8 @@ pub(super) struct MomentFacts {
     pub(super) logs: Logs,
     /// Whether correct Raft has reached the state: the start was possible, no rule was off, and no disk has failed.
     is_reached: bool,
-    pub(super) has_presets: bool,
+    /// Whether the user's run has itself come all the way from empty logs to this state.
+    pub(super) is_from_empty_logs: bool,
     pub(super) committed: Index,
     /// The last entry that the run is certain to keep.
     pub(super) safe: LogEnd,
@@ -189,7 +193,7 @@ impl RunFacts {
             moment: Some(MomentFacts {
                 logs: logs.clone(),
                 is_reached,
-                has_presets: !view.setup().presets.is_empty(),
+                is_from_empty_logs: view.setup().presets.is_empty(),
                 committed: facts.committed(),
                 safe,
                 settings: view.setup().node,
@@ -197,6 +201,15 @@ impl RunFacts {
                 repairs: Vec::new(),
             }),
         }
+    }
+
+    /// Like [`Self::of`], for a copy that has gone further than the user's run.
+    pub(crate) fn of_copy(facts: &Facts<'_>, logs: &Logs) -> Self {
+        let mut run = Self::of(facts, logs);
+        if let Some(moment) = &mut run.moment {
+            moment.is_from_empty_logs = false;
+        }
+        run
     }
 
     /// Adds the repairs of the servers that lead, by running copies of the cluster.
@@ -208,7 +221,7 @@ impl RunFacts {
         self
     }
 
-    /// The facts that still hold after an edit. Crashes and cuts can happen at any moment, so they change none.
+    /// The facts that still hold in a new run from an edited state. Adding crashes and cuts to its start changes none.
     pub(crate) fn after_edit(&self, edited: &Logs) -> Self {
         if self.moment.as_ref().is_some_and(|it| edited.differs_only_in_faults(&it.logs)) {
             return self.clone();

@@ -48,15 +48,23 @@ impl Start {
         self.servers[server.slot()].0.term
     }
 
-    /// The state at the end of a run that meets the `given` constraints.
+    /// The state at the end of a run that meets the `given` constraints. No server can ask for a vote in the lowest term
+    /// any more, so its missing votes stay open unless it has a leader or a candidate.
     pub(super) fn after(history: &History, given: &Constraints) -> Self {
         let terms = final_terms(history, given);
+        let has_role = |term: &Term| given.with_role().iter().any(|it| terms[it.slot()] == *term);
+        let open_term = terms.iter().copied().min().filter(|term| !has_role(term));
+        Self::with_open_term(history, given, open_term)
+    }
+
+    /// Like [`Self::after`], but with every vote of that run.
+    pub(super) fn with_all_votes(history: &History, given: &Constraints) -> Self {
+        Self::with_open_term(history, given, Some(Term::ZERO))
+    }
+
+    fn with_open_term(history: &History, given: &Constraints, open_term: Option<Term>) -> Self {
+        let terms = final_terms(history, given);
         let servers = || (1..).map(NodeId).zip(terms.iter().copied());
-        // No server can ask for a vote in the lowest term any more, so its votes matter only if it has a leader or a
-        // candidate.
-        let lowest = terms.iter().copied().min();
-        let open_term =
-            lowest.filter(|term| given.with_role().iter().all(|it| terms[it.slot()] != *term));
         let roles = PresetRoles { leaders: given.leaders, candidates: given.candidates };
         let mut start = Self { roles, ..Self::in_term(0, Term::ZERO) };
         for (server, term) in servers() {
@@ -74,7 +82,7 @@ impl Start {
             start.servers.push((HardState { term, vote }, commit_index.unwrap_or_default()));
         }
         // Some server has started an election for the highest term.
-        let highest = terms.iter().copied().max().filter(|term| Some(*term) != lowest);
+        let highest = terms.iter().copied().max().filter(|term| Some(*term) != open_term);
         let in_highest = given.servers_where(|it| Some(terms[it.slot()]) == highest);
         if in_highest.iter().all(|it| start.servers[it.slot()].0.vote.is_none())
             && let Some(candidate) = in_highest.iter().find(|it| given.vote(*it).is_none())
@@ -306,7 +314,8 @@ impl Draft<'_> {
         }
     }
 
-    /// Whether a server has the votes of its term, and every entry that its followers can have got or committed.
+    /// Whether a server can have won its term, and has all entries from that term and all that its followers have
+    /// committed.
     fn can_be_stale_leader(&self, leader: NodeId) -> bool {
         let (tree, term) = (self.tree, self.term(leader));
         let has = |entry| tree.has(tree.log(leader), entry);

@@ -29,7 +29,7 @@ enum Purpose {
     /// To try the values that a reader would assume for those that are not given.
     Preference,
     Verdict,
-    /// To decide only whether they can be met.
+    /// To get a verdict without a reason.
     Test,
     /// To find the reason for a no. If these constraints fail, this reason is reported, or with `None` the search's own.
     Reason(Option<String>),

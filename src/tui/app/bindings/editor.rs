@@ -30,10 +30,16 @@ pub(super) const ACCEPT: KeyBinding = editor_row(
 .help("in the editor: go on from the edited state")
 .footer(1);
 
-pub(super) const START_NEW_RUN: KeyBinding =
-    editor_row(&[ctrl_key('o', |app| app.run_handler(App::start_edited_run))], Always("new run"))
-        .help("in the editor: start a new run, even if only crashes or cuts have changed")
-        .footer(9);
+pub(super) const TOGGLE_NEW_RUN: KeyBinding = editor_row(
+    &[ctrl_key('o', |app| app.send_to_editor(LogEditor::toggle_new_run))],
+    Unless(
+        "new run",
+        |view| view.ui.log_panes.editor.as_deref().is_some_and(LogEditor::wants_new_run),
+        "same run",
+    ),
+)
+.help("in the editor: make Enter start a new run, even if only crashes or cuts have changed")
+.footer(9);
 
 pub(super) const CLOSE: KeyBinding =
     editor_row(&[named_key(KeyCode::Esc, App::close_log_editor)], Always("close"))

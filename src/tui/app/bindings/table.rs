@@ -815,7 +815,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .within(modes![Mode::Prompt])
     .footer(3),
     editor::ACCEPT,
-    editor::START_NEW_RUN,
+    editor::TOGGLE_NEW_RUN,
     editor::CLOSE,
     editor::UNDO,
     editor::CHOOSE_ROW,

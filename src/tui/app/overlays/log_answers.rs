@@ -87,7 +87,11 @@ impl App {
                 let selected = NodeId(self.ui.selected.0.min(play.setup.nodes));
                 self.switch_to_entered(given_state::open(play));
                 self.ui.select(selected, self.simulation.view().node_count());
-                self.say_how_to_return("this is the edited state: X shows its answers");
+                self.say_how_to_return(if editor.is_some_and(|it| it.replaces_values()) {
+                    "some values were changed to start this run"
+                } else {
+                    "this is the edited state: X shows its answers"
+                });
             }
             Err(error) => {
                 self.ui.warn(format!("servers cannot start like this: {}", error.fault));

@@ -1,7 +1,7 @@
 //! Opens [`LogEditor`], passes input to it, makes its edit, and returns from that edit.
 
 use crate::session::{Simulation, given_state};
-use crate::sim::explain::logs::{RunFacts, omissions};
+use crate::sim::explain::logs::{Analysis, RunFacts, omissions};
 use crate::sim::history::Moment;
 use crate::tui::app::refusal::KeyResult;
 use crate::tui::context::keymap::{self, BindingId};
@@ -16,7 +16,7 @@ use ratatui::layout::Position;
 
 /// Typing this at the `:` prompt opens an empty editor.
 const LOGS_COMMAND: &str = "logs ";
-/// Enter does this many slices of analysis, so that typing ahead works. If more are needed, it refuses.
+/// So that typing ahead works, Enter runs up to this many slices of analysis. It refuses if the verdict is still missing.
 const TYPE_AHEAD_SLICES: usize = 200;
 
 impl Run {
@@ -26,15 +26,21 @@ impl Run {
     }
 }
 
+/// Analyses an edit that is made in the present run, by making it in a copy of that run.
+fn analysis_of_faults(editor: &LogEditor, simulation: &Simulation) -> Option<Analysis> {
+    let statements = editor.statements().filter(|statements| !statements.is_empty())?;
+    given_state::analysis_after(simulation, &editor.original()?.logs, &statements.join("; "))
+}
+
 impl App {
     /// Opens the editor with the moment on screen, or with the draft that was left at this moment.
     pub(in crate::tui::app) fn open_log_editor(&mut self) {
         self.ui.pause_clock();
         self.ui.prompt = None;
         let history = self.simulation.history();
-        let panes = &mut self.ui.log_panes;
+        let panes = &self.ui.log_panes;
         let has_draft = panes.draft_moment.is_some_and(|moment| history.is_at(moment));
-        if let Some(mut editor) = panes.last_editor.take_if(|_| has_draft) {
+        if let Some(mut editor) = panes.last_editor.as_ref().filter(|_| has_draft).cloned() {
             editor.reopen(self.ui.selected);
             self.set_editor(editor);
             self.ui.say("this is your earlier draft: Ctrl-Z discards it");
@@ -60,7 +66,10 @@ impl App {
         self.pending_logs = None;
         let panes = &mut self.ui.log_panes;
         let editor = panes.editor.take()?;
-        if editor.has_edits() && !editor.text().is_empty() {
+        if !editor.has_edits() {
+            // If a draft was reopened, the user has discarded it.
+            panes.draft_moment.take_if(|moment| self.simulation.history().is_at(*moment));
+        } else if !editor.text().is_empty() {
             (panes.last_editor, panes.draft_moment) = (Some(editor.clone()), draft_moment);
         }
         Some(editor)
@@ -140,8 +149,10 @@ impl App {
             Request::Nothing => {}
             Request::Analyse => {
                 let purpose = LogsPurpose::Editor;
-                self.pending_logs =
-                    editor.analysis().map(|analysis| PendingLogs { analysis, purpose });
+                let analysis = analysis_of_faults(editor, &self.simulation);
+                self.pending_logs = analysis
+                    .or_else(|| editor.analysis())
+                    .map(|analysis| PendingLogs { analysis, purpose });
             }
             Request::Refuse(reason) => self.ui.say(reason),
         }
@@ -163,7 +174,7 @@ impl App {
             self.simulation.run_until_idle();
             let after = self.simulation.history().here();
             self.ui.log_panes.fault_edits.push(FaultEdit { before, after });
-            self.say_how_to_return("the edit is made in this run");
+            self.say_how_to_return("applied the edit to this run");
         }
         self.take_editor(None);
         Ok(())
@@ -175,7 +186,7 @@ impl App {
     }
 
     /// Closes the editor, and opens the new run as soon as its answers are complete.
-    pub(in crate::tui::app) fn start_edited_run(&mut self) -> KeyResult {
+    fn start_edited_run(&mut self) -> KeyResult {
         let Some(editor) = &mut self.ui.log_panes.editor else { return Ok(()) };
         editor.check_text()?;
         if editor.edits_moment() {
@@ -208,7 +219,7 @@ impl App {
         self.ui.log_panes.has_original_run = is_worth_returning;
     }
 
-    /// Returns to the moment before the last edit. A series of edited runs is left as a whole.
+    /// Returns to the moment before the last edit. After several edited runs in a row, returns to the run before the first.
     pub(in crate::tui::app) fn leave_edit(&mut self) -> KeyResult {
         let panes = &self.ui.log_panes;
         let is_edited_run = self.view().is_what_if() && panes.has_original_run;

@@ -76,7 +76,7 @@ impl App {
                 .filter(|it| !it.statements.is_empty() || self.view().is_what_if())
                 .cloned();
         } else if can_keep_logs && self.view().last_index().0 > 0 {
-            cluster.advice = ". To keep the logs, press I and Ctrl-O before :textbook";
+            cluster.advice = ". To keep the logs, press I, Ctrl-O and Enter before :textbook";
         }
         Ok(Plan::NewCluster(Box::new(cluster)))
     }
