@@ -59,7 +59,7 @@ fn the_footer_says_how_many_steps_a_split_vote_takes() {
                     text.contains("For a split vote, press")
                 } else {
                     text.contains(&format!("({steps} steps)"))
-                        || (width < 80 && text.contains("Towards a split vote"))
+                        || (width < 80 && text.contains("To start a split vote"))
                 };
                 assert!(is_true, "{servers} servers, {steps} steps: {text}");
             }

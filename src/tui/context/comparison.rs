@@ -3,7 +3,7 @@
 //! These belong to the frame's [`super::subject`]. Without one, they are those of the log repair that is under way.
 
 use super::log_check::LogChecks;
-use super::subject::{FrameSubject, SubjectMessage};
+use super::subject::{FrameSubject, SubjectMessage, decisions};
 use super::{View, words};
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::LogPosition;
@@ -38,7 +38,7 @@ impl Comparison {
     pub(super) fn of(view: &View<'_>) -> Option<Self> {
         let checks = match view.subject() {
             None => return Some(view.repair_checks()?.comparison(view)),
-            Some(FrameSubject::Other) => return None,
+            Some(FrameSubject::Step(_) | FrameSubject::Other) => return None,
             Some(FrameSubject::Message(message)) => {
                 match MessageSummary::of(&message.flight.envelope) {
                     MessageSummary::Vote(last)
@@ -54,7 +54,7 @@ impl Comparison {
     }
 
     /// Compares the candidate's last entry with the voter's (§5.4.1). `None` if both logs are empty, or if the voter
-    /// refused without looking at them.
+    /// refuses without looking at them.
     fn of_last_entries(
         view: &View<'_>,
         request: SubjectMessage<'_>,
@@ -62,19 +62,20 @@ impl Comparison {
     ) -> Option<Self> {
         let candidate = request.flight.envelope.from;
         let voter = request.flight.envelope.to;
-        let voter_last = if request.has_arrived {
-            request.decisions().find_map(|decision| match decision {
-                Event::VoteGranted { mine, .. }
-                | Event::VoteDenied { why: VoteDenial::LogBehind { mine, .. }, .. }
-                | Event::PrevoteGranted { mine, .. }
-                | Event::PrevoteDenied { why: PrevoteDenial::LogBehind { mine, .. }, .. } => {
-                    Some(mine)
-                }
-                _ => None,
-            })?
+        let voter_decisions: Vec<_> = if request.has_arrived {
+            request.decisions().collect()
+        } else if view.hides_answers {
+            return None;
         } else {
-            view.cluster.node(voter).filter(|_| !view.hides_answers)?.log().last()
+            decisions(&view.simulation.if_delivered(request.flight.number)).collect()
         };
+        let voter_last = voter_decisions.into_iter().find_map(|decision| match decision {
+            Event::VoteGranted { mine, .. }
+            | Event::VoteDenied { why: VoteDenial::LogBehind { mine, .. }, .. }
+            | Event::PrevoteGranted { mine, .. }
+            | Event::PrevoteDenied { why: PrevoteDenial::LogBehind { mine, .. }, .. } => Some(mine),
+            _ => None,
+        })?;
         // The candidate's log may have changed since it sent the request.
         let is_in_log = |(server, entry): &(NodeId, LogPosition)| {
             let term = view.cluster.node(*server).and_then(|node| node.log().term_at(entry.index));

@@ -151,7 +151,7 @@ impl LogCheck {
         ]
     }
 
-    /// Whether a pointer names the follower, and no entries or the one that is checked.
+    /// Whether a pointer names the follower, either alone or with the index that is checked.
     fn is_pointed_at(&self, pointers: &[Pointer]) -> bool {
         pointers.iter().any(|pointer| {
             pointer.servers.contains(self.follower)

@@ -13,8 +13,8 @@ use crate::sim::explain::rpc::RpcReport;
 use crate::sim::play::pointing::PointingText;
 use crate::tui::state::Pane;
 
-/// The beginnings of the words by which a page's topic is recognised. At a page about an election, the new leader's first
-/// appends are usually in flight, and their checks would be mistaken for the comparison that the voters made.
+/// Word prefixes that identify a page's topic. A page about an election hides the checks of the new leader's appends,
+/// which a reader could mistake for the comparison that the voters made.
 const ELECTION_WORDS: [&str; 3] = ["vote", "elect", "term"];
 #[rustfmt::skip]
 const APPEND_WORDS: [&str; 13] = [
@@ -35,8 +35,10 @@ pub(super) enum PageSubject {
 #[derive(Clone, Copy)]
 pub(crate) enum FrameSubject<'a> {
     Message(SubjectMessage<'a>),
-    /// Something that no message or comparison belongs to: a step without a delivery, the details of an earlier step,
-    /// or a page that is not about appends.
+    /// The events of a step that delivered no message, such as a timeout.
+    Step(&'a [ClusterEvent]),
+    /// Something else that no comparison belongs to: the details of an earlier step, or a page that is not about
+    /// appends.
     Other,
 }
 
@@ -74,10 +76,7 @@ impl<'a> SubjectMessage<'a> {
 
     /// What the receiver decided. Empty while the message is in flight.
     pub(crate) fn decisions(self) -> impl Iterator<Item = Event> {
-        self.events.iter().filter_map(move |event| match event.fact {
-            Fact::Node(decision) if self.has_arrived => Some(decision),
-            _ => None,
-        })
+        decisions(if self.has_arrived { self.events } else { &[] })
     }
 
     /// The reply that the receiver sent in the same step.
@@ -89,6 +88,14 @@ impl<'a> SubjectMessage<'a> {
             _ => None,
         })
     }
+}
+
+/// The decisions that servers made in these events.
+pub(super) fn decisions(events: &[ClusterEvent]) -> impl Iterator<Item = Event> {
+    events.iter().filter_map(|event| match event.fact {
+        Fact::Node(decision) => Some(decision),
+        _ => None,
+    })
 }
 
 impl<'a> View<'a> {
@@ -105,10 +112,10 @@ impl<'a> View<'a> {
             return Some(FrameSubject::Other);
         }
         if let Some(report) = step {
-            return Some(
-                SubjectMessage::delivered(report)
-                    .map_or(FrameSubject::Other, FrameSubject::Message),
-            );
+            return Some(match SubjectMessage::delivered(report) {
+                Some(message) => FrameSubject::Message(message),
+                None => FrameSubject::Step(&report.events),
+            });
         }
         if let Some(flight) = self.listed_message() {
             return Some(FrameSubject::Message(self.subject_in_flight(flight)));
@@ -128,14 +135,14 @@ impl<'a> View<'a> {
     pub(crate) fn subject_message(&self) -> Option<SubjectMessage<'a>> {
         match self.subject()? {
             FrameSubject::Message(message) => Some(message),
-            FrameSubject::Other => None,
+            FrameSubject::Step(_) | FrameSubject::Other => None,
         }
     }
 
     /// Returns the report on the user's last step. `None` if the user has turned to a different message since then, or
     /// if the report could give an answer away.
     pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
-        let selected = self.listed_message().map(|flight| flight.number);
+        let selected = self.listed_number();
         let has_details = selected.is_some() && self.top_pane() == Some(Pane::Details);
         self.ui.rpcs.last_step(selected).filter(|_| !has_details && !self.hides_majority())
     }
@@ -146,6 +153,10 @@ impl<'a> View<'a> {
         if self.is_in_message_list() { self.selected_message() } else { None }
     }
 
+    pub(crate) fn listed_number(&self) -> Option<MessageNumber> {
+        self.listed_message().map(|flight| flight.number)
+    }
+
     fn subject_in_flight(&self, flight: &'a InFlight) -> SubjectMessage<'a> {
         let events = self.ui.rpcs.sending.get().map_or(&[][..], Vec::as_slice);
         SubjectMessage { flight, has_arrived: false, events }
@@ -153,9 +164,10 @@ impl<'a> View<'a> {
 }
 
 impl PageSubject {
-    /// A page is about the append in flight that will check the entry that it points at. Failing that, it is about the
-    /// message whose delivery led to it, unless it points at other servers too. `None` for a page about appends in
-    /// general, which needs all their checks, and for a page that names no topic.
+    /// Prefers the append in flight that will check the entry that the page points at. The next choice is the message
+    /// whose delivery led to the page, unless the page points at other servers too.
+    ///
+    /// Returns `None` if the page has no topic, or is about appends in general and so needs all their checks.
     pub(super) fn of(view: &View<'_>) -> Option<Self> {
         let text = view.pointing_text()?;
         // A question keeps the subject of the text before it, because new marks could give its answer away.

@@ -97,9 +97,7 @@ fn last_position(row: &FeedRow) -> usize {
 
 /// Whether an event belongs to the row's step, on any of its servers.
 pub(crate) fn has_event(row: &FeedRow, feed: &Feed, id: EventId) -> bool {
-    let step_starts = row.place.into_iter().chain(row.others.iter().copied());
-    let mut positions = step_starts.flat_map(|first| first..first + row.events);
-    positions.any(|position| feed.get(position).is_some_and(|event| event.id == id))
+    row.step_positions().any(|position| feed.get(position).is_some_and(|event| event.id == id))
 }
 
 /// Whether an event is bookkeeping, or reports a temporary state such as a commit that waits for a majority.

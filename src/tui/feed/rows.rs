@@ -344,6 +344,11 @@ fn insert_walked(rows: &mut Vec<FeedRow>, feed: &Feed, walked: &ClusterEvent) {
 }
 
 impl FeedRow {
+    /// The feed positions of the events of the row's step, on all of its servers.
+    pub(crate) fn step_positions(&self) -> impl Iterator<Item = usize> {
+        self.place.iter().chain(&self.others).flat_map(|first| *first..first + self.events)
+    }
+
     /// A row for a step that is not in the feed.
     pub fn of_step(events: usize) -> Self {
         Self { place: None, events, ..Self::at(0) }

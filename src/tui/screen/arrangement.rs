@@ -51,9 +51,12 @@ impl View<'_> {
             needs.reading = ReadingSpace::Text(overlays::height(self, area.width));
             layout = Layout::of((width, height), &needs);
         }
-        if self.stepped_rpc().is_some() && !is_zoomed {
+        let has_situation = overlay_space == ReadingSpace::Nothing && now::is_wanted(self);
+        // The Now pane keeps its size while a selected message hides the last step's report.
+        let keeps_size = has_situation && self.ui.rpcs.last_step(None).is_some();
+        if (self.stepped_rpc().is_some() || keeps_size) && !is_zoomed {
             self.place_rpc(&mut layout, &needs);
-        } else if overlay_space == ReadingSpace::Nothing && !is_zoomed && now::is_wanted(self) {
+        } else if has_situation && !is_zoomed {
             layout.make_room_for_now(now::height(layout.completions.width));
         }
         layout

@@ -30,7 +30,7 @@ pub struct App {
     pub now: u64,
     /// The last key, and when it was pressed.
     pub(crate) last_key: Option<(Key, u64)>,
-    /// The arrow that was pressed, if `last_key` is the step that it stood for.
+    /// The arrow key, if the last key press was an arrow that stepped.
     pub(crate) stepping_arrow: Option<Key>,
     /// The layout of the frame on the screen.
     pub(crate) layout: Layout,

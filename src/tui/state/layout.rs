@@ -525,13 +525,14 @@ fn text_height(class: SizeClass, needed: u16, column_height: u16) -> u16 {
 /// need the room in the column. The lanes of many servers are adjacent.
 fn time_height(servers: u16, column_height: u16) -> u16 {
     let spaced_height = servers.saturating_mul(3).saturating_add(1);
-    if spaced_height > TIME_HEIGHT_MAX {
-        servers.saturating_add(3)
-    } else if spaced_height + RPC_HEIGHT_LARGE + WHY_HEIGHT_LARGE > column_height {
-        2 * servers + TIME_EXTRA_HEIGHT
-    } else {
-        spaced_height
-    }
+    let fits = spaced_height <= TIME_HEIGHT_MAX
+        && spaced_height + RPC_HEIGHT_LARGE + WHY_HEIGHT_LARGE <= column_height;
+    if fits { spaced_height } else { compact_time_height(servers) }
+}
+
+fn compact_time_height(servers: u16) -> u16 {
+    let has_many_lanes = servers.saturating_mul(3) >= TIME_HEIGHT_MAX;
+    if has_many_lanes { servers.saturating_add(3) } else { 2 * servers + TIME_EXTRA_HEIGHT }
 }
 
 /// Rows per server in the logs. Uses two if that leaves enough height for the Network pane, and three if it also leaves
@@ -541,7 +542,7 @@ fn lines_per_server(class: SizeClass, height: u16, servers: u16) -> u16 {
         lines <= class.lines_per_server_max()
             && LOGS_HEADER_HEIGHT + lines * servers + height_below <= height
     };
-    if fits(3, 1 + time_height(servers, 0) + RPC_HEIGHT_LARGE + WHY_HEIGHT_LARGE) {
+    if fits(3, 1 + compact_time_height(servers) + RPC_HEIGHT_LARGE + WHY_HEIGHT_LARGE) {
         3
     } else if fits(2, if servers < 8 { 16 } else { 23 }) {
         2

@@ -52,7 +52,7 @@ struct Stepping {
     is_pending: bool,
     /// The report on the last step. `None` until a step delivers a message.
     report: Option<RpcReport>,
-    /// The message that has been selected ever since that step.
+    /// The message that was selected at that step. It is cleared when the selection changes.
     selected: Option<MessageNumber>,
 }
 

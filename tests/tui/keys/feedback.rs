@@ -274,7 +274,10 @@ fn right_still_enters_a_log_and_too_many_lefts_stop_at_its_start() {
     window.keys("t").keys(&"Right ".repeat(12));
     let moment = window.app.simulation.history().here();
     assert!(window.keys("1 Right").app.ui.on_entry);
-    assert_eq!(window.keys("Left Left Left").status_line(), "this is the start");
+    assert_eq!(
+        window.keys("Left Left Left").status_line(),
+        "this is the start of the log: E steps back"
+    );
     assert!(window.keys("Right").app.ui.on_entry);
     window.keys("Left z Right");
     assert_eq!(window.app.simulation.history().here(), moment);

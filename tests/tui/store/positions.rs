@@ -202,14 +202,11 @@ impl<'a> Reader<'a> {
         keys
     }
 
-    /// Whether a server has a last entry that a server in a later term lacks.
+    /// Whether a server's log has an entry at whose index another server has a different term.
     fn has_conflict(&self) -> bool {
         let nodes = || self.cluster.nodes();
-        nodes().any(|node| {
-            let last = node.log().last();
-            nodes().any(|it| {
-                it.hard_state().term > last.term && it.log().term_at(last.index) != Some(last.term)
-            })
+        nodes().flat_map(|node| node.log().iter()).any(|entry| {
+            nodes().any(|it| it.log().term_at(entry.index).is_some_and(|term| term != entry.term))
         })
     }
 

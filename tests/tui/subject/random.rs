@@ -1,6 +1,6 @@
 //! Steps through random runs with `e` and `J`, and compares every pane with the message that was really delivered.
 
-use super::reader::{Line, Picture, line, marks, selected_row};
+use super::reader::{Line, Picture, line, marks, selected_row, selected_tick};
 use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::frame_text::now_lines;
@@ -8,7 +8,7 @@ use crate::support::window::scenarios::after;
 use granary::cluster::ClusterEvent;
 use granary::cluster::event::{Cause, EventId, Fact, MessageSummary};
 use granary::node::Event;
-use granary::node::event::{AppendDenial, VoteDenial};
+use granary::node::event::{AppendDenial, PrevoteDenial, VoteDenial};
 use granary::rng::{Purpose, SeededRng};
 use granary::transport::{AppendOutcome, MessageKind, MessageNumber};
 use granary::tui::panes::Pane;
@@ -59,7 +59,11 @@ impl Delivery {
         let starts: &[&str] = match self.summary.kind() {
             MessageKind::Vote => &["vote?"],
             MessageKind::PreVote => &["pre-vote?", "pre?"],
-            MessageKind::Append => &["append", "#"],
+            MessageKind::Append => {
+                let MessageSummary::Append { prev, .. } = self.summary else { return false };
+                let first = word.trim_start_matches("append ").split(['-', ' ']).next();
+                return word == "append" || first == Some(&format!("#{}", prev.index.0 + 1));
+            }
             MessageKind::Heartbeat => &["heartbeat", "beat"],
             MessageKind::Snapshot => &["snapshot", "snap"],
             MessageKind::SnapshotReply => &["snapshot: ok", "ok"],
@@ -80,6 +84,11 @@ impl Delivery {
                 Event::VoteGranted { mine, theirs, .. }
                 | Event::VoteDenied { why: VoteDenial::LogBehind { mine, theirs }, .. },
                 MessageSummary::Vote(_),
+            )
+            | (
+                Event::PrevoteGranted { mine, theirs, .. }
+                | Event::PrevoteDenied { why: PrevoteDenial::LogBehind { mine, theirs }, .. },
+                MessageSummary::PreVote(_),
             ) => Some([theirs.index.0, mine.index.0]),
             (Event::AppendRefused { why: AppendDenial::StaleTerm { .. }, .. }, _) => None,
             (
@@ -96,7 +105,7 @@ impl Delivery {
             MessageSummary::AppendReply { prev, outcome: AppendOutcome::Refused { .. } } => {
                 prev.0 == index
             }
-            summary => summary.kind() == MessageKind::PreVote,
+            _ => false,
         }
     }
 }
@@ -135,18 +144,17 @@ fn random_window(seed: u64, rng: &mut SeededRng) -> TestWindow {
 fn assert_panes_show(window: &mut TestWindow, delivery: &Delivery) {
     let Delivery { from, to, .. } = *delivery;
     let shown = window.shown();
+    let line = line(window).unwrap_or_else(|| panic!("there is no line:\n{shown}"));
+    assert!(
+        (line.from, line.to, line.is_lost) == (from, to, delivery.is_lost)
+            && delivery.has_word(&line.word),
+        "{line:?}\n{shown}"
+    );
     if delivery.is_lost {
-        assert_eq!((line(window), marks(window)), (None, Vec::new()), "\n{shown}");
-        let text = Picture::of(window).expect("the cards are legible").text();
-        assert!(text.contains('✗') && text.contains(['━', '┃', '┏', '┓', '┗', '┛']), "{shown}");
+        assert_eq!(marks(window), [], "\n{shown}");
         assert!(selected_row(window).contains(" lost"), "{shown}");
         return;
     }
-    let line = line(window).unwrap_or_else(|| panic!("there is no line:\n{shown}"));
-    assert!(
-        (line.from, line.to) == (from, to) && delivery.has_word(&line.word),
-        "{line:?}\n{shown}"
-    );
     let picture = Picture::of(window).expect("it has a line");
     let reply_count = usize::from(!delivery.summary.kind().name().contains("reply"));
     assert!(picture.label_count() <= reply_count, "{shown}");
@@ -156,7 +164,7 @@ fn assert_panes_show(window: &mut TestWindow, delivery: &Delivery) {
     let is_cramped = window.size == (80, 24) && window.view().node_count() == 9;
     let has_title = now.contains(&format!("s{from} → s{to} "));
     let names_other_link = now.replace(&format!("s{to} → s{from} "), "").contains(" → s");
-    assert!(has_title || (is_cramped && !names_other_link), "{shown}");
+    assert!(has_title || (is_cramped && !now.trim().is_empty() && !names_other_link), "{shown}");
 
     let marks = marks(window);
     let compared = delivery.compared().map(|[sender, receiver]| [(from, sender), (to, receiver)]);
@@ -171,6 +179,7 @@ fn assert_panes_show(window: &mut TestWindow, delivery: &Delivery) {
 
     let row = selected_row(window);
     let words: Vec<_> = row.split(' ').collect();
+    assert_eq!(selected_tick(window), Some(window.view().now().0), "`{row}` in:\n{shown}");
     let is_name = |word: &&str| word.len() == 2 && word.starts_with('s');
     let actors = words.iter().skip_while(|word| !is_name(word));
     let mut actors = actors.take_while(|word| is_name(word) || **word == "and");

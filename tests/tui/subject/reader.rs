@@ -22,11 +22,13 @@ pub struct Line {
     pub from: u64,
     pub to: u64,
     pub word: String,
+    /// It ends in a cross instead of an arrowhead.
+    pub is_lost: bool,
 }
 
 impl Line {
     pub fn new(from: u64, to: u64, word: &str) -> Self {
-        Self { from, to, word: word.to_owned() }
+        Self { from, to, word: word.to_owned(), is_lost: false }
     }
 }
 
@@ -104,11 +106,26 @@ impl Picture {
         self.cells_between_cards().map(|cell| self.frame[cell].symbol()).collect()
     }
 
+    /// The direction in which the line runs, if it ends at this cell.
+    fn end_at(&self, cell: Position) -> Option<Direction> {
+        if self.frame[cell].symbol() != "✗" {
+            return arrowhead(self.frame[cell].symbol());
+        }
+        [LEFT, RIGHT, UP, DOWN].into_iter().find(|&(x, y)| {
+            let previous = moved(cell, (-x, -y));
+            self.area.contains(previous)
+                && self.server_at(previous).is_none()
+                && (arms(self.frame[previous].symbol()).contains(&(x, y))
+                    || (self.frame[previous].modifier.contains(Modifier::REVERSED)
+                        && self.server_at(moved(cell, (x, y))).is_some()))
+        })
+    }
+
     /// Follows the line back from its arrowhead. `Err` says how the line is broken or ambiguous.
     pub fn line(&self) -> Result<Option<Line>, String> {
         let heads: Vec<_> = self
             .cells_between_cards()
-            .filter_map(|cell| Some((cell, arrowhead(self.frame[cell].symbol())?)))
+            .filter_map(|cell| Some((cell, self.end_at(cell)?)))
             .collect();
         let (head, direction) = match heads[..] {
             [] => return Ok(None),
@@ -147,7 +164,7 @@ impl Picture {
             return Err("the line does not begin at exactly one card".to_owned());
         };
         let word = label.iter().map(|cell| self.frame[*cell].symbol()).collect();
-        Ok(Some(Line { from, to, word }))
+        Ok(Some(Line { from, to, word, is_lost: self.frame[head].symbol() == "✗" }))
     }
 }
 
@@ -183,4 +200,17 @@ pub fn selected_row(window: &mut TestWindow) -> String {
     let selected = area.positions().filter(|it| Some(frame[*it].bg) == Theme::default().row().bg);
     let text: String = selected.map(|cell| frame[cell].symbol()).collect();
     text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+/// The tick of the row that the Why pane has selected. Only the first row of each tick shows it.
+pub fn selected_tick(window: &mut TestWindow) -> Option<u64> {
+    let area = window.layout().inner(Pane::Why);
+    let frame = window.frame();
+    let is_selected =
+        |row: &Rect| row.positions().any(|it| Some(frame[it].bg) == Theme::default().row().bg);
+    let selected = area.rows().find(is_selected)?;
+    area.rows().filter(|row| row.y <= selected.y).rev().find_map(|row| {
+        let margin: String = row.positions().take(5).map(|cell| frame[cell].symbol()).collect();
+        margin.trim().parse().ok()
+    })
 }

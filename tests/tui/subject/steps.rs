@@ -131,3 +131,40 @@ fn the_selected_message_stays_highlighted_while_the_clock_runs() {
     let text: String = highlighted.map(|cell| frame[cell].symbol()).collect();
     assert_eq!(text.matches("vote?").count(), 1, "{}", window.shown());
 }
+
+#[test]
+fn a_selected_vote_request_marks_no_entries_if_the_voter_will_not_compare_them() {
+    let mut window = after(3, "elect s1; settle; elect s2").sized(120, 40);
+    assert_eq!(line(window.line("drop s2->s1 all").keys("Tab")), Some(Line::new(2, 3, "vote?")));
+    assert_eq!(marks(&mut window), [(2, Some(1)), (3, Some(1))]);
+    // s3 first votes for itself in the same term, and then moves on to a higher one.
+    for _ in 0..2 {
+        window.line("elect s3; drop s3->* all");
+        assert_eq!(line(&mut window), Some(Line::new(2, 3, "vote?")));
+        assert_eq!(marks(&mut window), []);
+    }
+}
+
+#[test]
+fn selecting_a_message_after_a_step_moves_no_pane() {
+    for (width, height) in SIZES {
+        let mut window = TestWindow::of(4).sized(width, height);
+        let areas = |window: &mut TestWindow| {
+            window.app.ui.status = None;
+            [Pane::Why, Pane::Network].map(|pane| window.layout().inner(pane))
+        };
+        let before = areas(window.keys("2 t e"));
+        assert_eq!(areas(window.keys("Tab")), before, "{}", window.shown());
+    }
+}
+
+#[test]
+fn a_step_that_sends_a_heartbeat_shows_it_and_no_other_message() {
+    let mut window = TestWindow::shipped("log-conflict-repair");
+    window.press_until("e", |window| window.shown().contains("s2 sends AppendEntries to s3"));
+    let row = selected_row(&mut window);
+    assert!(row.contains("s2 sends"), "`{row}` is selected in:\n{}", window.shown());
+    let picture = Picture::of(&mut window).expect("the cards are legible");
+    assert_eq!(picture.label_count(), 1, "{}", window.shown());
+    assert!(picture.text().contains("beat"), "{}", window.shown());
+}

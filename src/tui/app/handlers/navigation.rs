@@ -89,7 +89,9 @@ impl App {
         let extent = self.view().pane_extent(pane, &self.layout);
         let cursor_before = self.ui.pane_scroll(pane).cursor;
         let is_upward = matches!(motion, Motion::Up | Motion::PageUp | Motion::HalfPageUp);
-        let edge_message = if motion == Motion::Left {
+        let edge_message = if motion == Motion::Left && pane == Pane::Logs {
+            "this is the start of the log: E steps back"
+        } else if motion == Motion::Left {
             "this is the start"
         } else if is_upward || motion == Motion::First {
             "this is the top"

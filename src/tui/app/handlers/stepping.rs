@@ -77,7 +77,7 @@ impl App {
         let is_by_hand = |action: &Action| matches!(action, Action::Step(_)) || is_delivery(action);
         if self.last_action().is_some_and(is_by_hand) && !self.simulation.is_at_text() {
             let moment = self.simulation.history().here();
-            let selected = self.view().listed_message().map(|flight| flight.number);
+            let selected = self.view().listed_number();
             self.ui.rpcs.resume_stepping(moment, selected, describe_latest_step(&self.simulation));
         }
     }
@@ -94,7 +94,7 @@ impl App {
     /// Describes the step that was asked for, or ends the stepping if the run has moved in any other way.
     pub(in crate::tui::app) fn refresh_stepping(&mut self) {
         let describe = || describe_latest_step(&self.simulation);
-        let selected = self.view().listed_message().map(|flight| flight.number);
+        let selected = self.view().listed_number();
         let is_stepping =
             self.ui.rpcs.refresh_stepping(&self.simulation, self.ui.is_running, selected, describe);
         // Wait until the statement ends, or every frame would rebuild the report.

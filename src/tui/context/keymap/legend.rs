@@ -34,11 +34,11 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 27] = [
     ("off", "a rule of Raft is switched off: ! lists the rules", &["rule off", "rules off"]),
     ("SLOW", "the clock has slowed down for an election, a write or a repair", &["SLOW"]),
     ("#4 m26", "index 4 of a log; the 26th message; r1 is a client's first request", &["#9", " m9", " r9"]),
-    ("━▶ ━▷ ·", "the message that all panes show: arrived; in flight; any other", &["▶", "◀", "▲", "▼", "▷", "◁", "△", "▽"]),
+    ("━▶ ━▷ ·", "the delivered message; the selected one, in flight; any other", &["▶", "◀", "▲", "▼", "▷", "◁", "△", "▽"]),
 ];
 
-/// The signs with their meanings, in help order. Its length is part of its type, so signs beyond these are only in the
-/// help.
+/// The first 26 signs with their meanings, in help order. The length is part of the public API, so further signs appear
+/// only in the help.
 pub const LEGEND: [(&str, &str); 26] = {
     let mut legend = [("", ""); 26];
     let mut row = 0;

@@ -141,7 +141,7 @@ impl<'a> StepWords<'a> {
     /// Returns the line below the row in the Why pane: the reason, if it adds a fact, or the leader's next move after a
     /// rejection.
     pub(crate) fn second_line(&self) -> Option<CitedReason> {
-        // The user and a play may each have asked for some of the delays.
+        // The delays may have different causes, so none is shown.
         if is_delay_series(self.row, self.first) {
             return None;
         }

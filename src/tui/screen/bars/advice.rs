@@ -72,7 +72,7 @@ fn wordings(view: &View<'_>, advice: Advice) -> Vec<String> {
                 format!("{prediction}. {split_advice}: it hears {rival} first."),
                 format!("{prediction}. {split_advice}."),
                 format!("{split_advice}."),
-                format!("Towards a split vote, press {}.", keys(rival)),
+                format!("To start a split vote, press {}.", keys(rival)),
             ]
         }
         Choice::AddCandidate { rival, new_candidate, steps } => {

@@ -114,7 +114,7 @@ pub(super) struct Outline {
     pub(super) newest: Index,
     /// From the first conflicting entry to the last one.
     pub(super) conflict: Option<RangeInclusive<Index>>,
-    /// If set, only writes from this index on are expanded, so that hiding the store reveals no other commands.
+    /// If set, only writes from this index on are expanded, so that the store's room goes to the conflict.
     pub(super) only_writes_from: Option<Index>,
     /// The entries that a play's text is about. They and the cursor take precedence over the rules.
     pub(super) mentioned: Vec<RangeInclusive<Index>>,

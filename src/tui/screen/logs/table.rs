@@ -224,12 +224,12 @@ fn insert_gaps(
         // A note beside a log keeps its room if it has enough to name a deleted command.
         let note_fits = style.lines == 1 && columns(" ✗ x=1 deleted") <= spare;
         let note_width = if note_fits { preferred_width.min(spare) } else { reserved_width };
-        // Beside a `match` column, a marked entry without a verdict reads as a pending check.
+        // Beside a `match` column, keep room for `ok`. Without it, a finished check looks pending.
         let needs_verdict = style.lines == 1 && style.servers == ServerColumns::Variables;
         let verdict_width = if needs_verdict { columns(" ok") } else { 0 };
-        let gap_count =
-            spare.checked_sub(note_width.max(verdict_width)).or(spare.checked_sub(verdict_width));
-        touching.truncate(gap_count.unwrap_or(spare).into());
+        let widths = [note_width.max(verdict_width), verdict_width];
+        let kept_width = widths.into_iter().find(|width| *width <= spare).unwrap_or(0);
+        touching.truncate((spare - kept_width).into());
     } else if cells(touching.len()) + preferred_width > spare {
         touching.clear();
     }

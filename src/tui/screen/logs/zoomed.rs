@@ -97,8 +97,8 @@ impl<'a> ZoomedLogs<'a> {
         }
     }
 
-    /// Drops the earliest other indexes until the cursor's and the conflict show. If the logs scroll anyway, their agreed
-    /// beginning also makes room for an RPC.
+    /// Drops early rows until the cursor and the conflict fit. If the logs scroll anyway, drops more of the rows before
+    /// the conflict, to make room for an RPC.
     fn fit_page(&mut self, cursor: Index, conflict: Option<RangeInclusive<Index>>, page: usize) {
         let (first, last) = conflict.map_or((Index::ZERO, Index::ZERO), RangeInclusive::into_inner);
         let scrolls =

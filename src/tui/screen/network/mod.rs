@@ -21,7 +21,7 @@ use crate::session::feed::LostMessage;
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::why::WhyQuestion;
-use crate::tui::context::subject::SubjectMessage;
+use crate::tui::context::subject::{FrameSubject, SubjectMessage};
 use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View};
 use crate::tui::overlays::details;
 use crate::tui::state::{Pane, Subject};
@@ -148,9 +148,10 @@ fn place_messages(
     ring: &Ring,
     line: Option<&SubjectLine>,
 ) -> (Traffic, Vec<MessageNumber>) {
-    let placements = match view.subject_message() {
-        Some(subject) => beside_subject(view, ring, subject, line.is_some()),
-        None => all_messages(view),
+    let placements = match view.subject() {
+        Some(FrameSubject::Message(subject)) => beside_subject(view, ring, subject, line.is_some()),
+        Some(FrameSubject::Step(events)) => sent_in_step(view, ring, events),
+        Some(FrameSubject::Other) | None => all_messages(view),
     };
     let (numbers, messages) = placements.into_iter().unzip();
     (Traffic::place(ring, messages, line.map(|line| &line.route), view.theme), numbers)
@@ -209,17 +210,7 @@ fn beside_subject(
     if let Some(reply) = subject.reply().and_then(|number| view.cluster.message_in_flight(number)) {
         add_label(reply, MessageSign::with_word(view, reply).without_fill());
     }
-    let others = view
-        .cluster
-        .flights_by_arrival(0)
-        .take(FAINT_CANDIDATES_MAX)
-        .filter(|it| links.insert((it.envelope.from, it.envelope.to)));
-    for flight in
-        others.take((ring.area.area() / CELLS_PER_FAINT_MARK).min(FAINT_MARKS_MAX) as usize)
-    {
-        placements
-            .push((flight.number, (flight_path(view, flight), MessageSign::faint(signs.free))));
-    }
+    placements.extend(faint_marks(view, ring, links));
     placements.extend(shown_losses(view).into_iter().map(|lost| {
         let is_reply = subject.reply() == Some(lost.number);
         cross(
@@ -228,6 +219,35 @@ fn beside_subject(
         )
     }));
     placements
+}
+
+/// Returns the messages that a step has sent with their words, and a faint mark for some others.
+fn sent_in_step(view: &View<'_>, ring: &Ring, events: &[ClusterEvent]) -> Vec<Placement> {
+    let sent = events.iter().filter_map(|event| match event.fact {
+        Fact::Sent { number, .. } => view.cluster.message_in_flight(number),
+        _ => None,
+    });
+    let mut placements: Vec<_> = sent
+        .map(|it| (it.number, (flight_path(view, it), MessageSign::with_word(view, it))))
+        .collect();
+    let links = placements.iter().map(|(_, (path, _))| (path.from, path.to)).collect();
+    placements.extend(faint_marks(view, ring, links));
+    placements
+        .extend(shown_losses(view).into_iter().map(|it| cross(it, MessageSign::lost(view.theme))));
+    placements
+}
+
+/// Returns a mark for the next message on some of the links that are not among `used_links`.
+fn faint_marks(
+    view: &View<'_>,
+    ring: &Ring,
+    mut used_links: BTreeSet<(NodeId, NodeId)>,
+) -> Vec<Placement> {
+    let count = (ring.area.area() / CELLS_PER_FAINT_MARK).min(FAINT_MARKS_MAX) as usize;
+    let candidates = view.cluster.flights_by_arrival(0).take(FAINT_CANDIDATES_MAX);
+    let flights = candidates.filter(|it| used_links.insert((it.envelope.from, it.envelope.to)));
+    let sign = MessageSign::faint(view.theme.signs.free);
+    flights.take(count).map(|it| (it.number, (flight_path(view, it), sign.clone()))).collect()
 }
 
 fn cross(lost: &LostMessage, sign: MessageSign) -> Placement {

@@ -49,10 +49,12 @@ impl SubjectLine {
             view.theme.ask()
         };
         let word = words::first_that_fits(wordings, route.label.width);
-        let end = match message.has_arrived {
-            false => End::InFlight,
-            true if message.is_lost() => End::Lost,
-            true => End::Arrived,
+        let end = if !message.has_arrived {
+            End::InFlight
+        } else if message.is_lost() {
+            End::Lost
+        } else {
+            End::Arrived
         };
         Some(Self { route, word, word_style, end })
     }
@@ -62,10 +64,13 @@ impl SubjectLine {
         for (index, window) in cells.windows(3).enumerate() {
             let [previous, cell, next] = *window else { continue };
             let style = theme.loud().bold();
-            let (symbol, style) = match index + 3 == cells.len() {
-                true if self.end == End::Lost => (theme.signs.down, theme.lost().bold()),
-                true => (arrowhead(Side::of(cell, next), self.end, theme), style),
-                false => (joint(previous, cell, next, theme), style),
+            let is_last = index + 3 == cells.len();
+            let (symbol, style) = if !is_last {
+                (joint(previous, cell, next, theme), style)
+            } else if self.end == End::Lost {
+                (theme.signs.down, theme.lost().bold())
+            } else {
+                (arrowhead(Side::of(cell, next), self.end, theme), style)
             };
             buffer[cell].reset();
             buffer[cell].set_char(symbol).set_style(style);

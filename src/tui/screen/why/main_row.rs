@@ -9,7 +9,7 @@ use crate::sim::cluster::{Action, ClusterEvent};
 use crate::sim::play::statement::Instruction;
 use crate::tui::context::View;
 use crate::tui::context::step_words::{events_of, is_deletion};
-use crate::tui::context::subject::SubjectMessage;
+use crate::tui::context::subject::{FrameSubject, SubjectMessage};
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::refusals::short_reason;
 use crate::tui::feed::rows::{FeedRow, leaves_client};
@@ -101,16 +101,32 @@ pub(super) fn main_row<'a>(view: &View<'a>, first_row: usize) -> Option<MainRow<
     if !view.ui.follows_newest || view.ui.focused_pane() == Pane::Why {
         return None;
     }
-    let Some(message) = view.subject_message() else {
-        return row_of_last_step(view, first_row).map(MainRow::Listed);
-    };
-    if let Some(index) = row_of_message(view, message, first_row) {
+    match view.subject() {
+        Some(FrameSubject::Message(message)) => {
+            row_of_events(view, message.events, &|event| is_about(message, event), first_row)
+        }
+        Some(FrameSubject::Step(events)) => {
+            let is_in_step = |event: &ClusterEvent| events.iter().any(|it| it.id == event.id);
+            row_of_events(view, events, &is_in_step, first_row)
+        }
+        Some(FrameSubject::Other) | None => row_of_last_step(view, first_row).map(MainRow::Listed),
+    }
+}
+
+/// Returns the most important row that has a wanted event from `step` on, or else the wanted events of that step.
+fn row_of_events<'a>(
+    view: &View<'a>,
+    step: &'a [ClusterEvent],
+    is_wanted: &dyn Fn(&ClusterEvent) -> bool,
+    first_row: usize,
+) -> Option<MainRow<'a>> {
+    if let Some(index) = listed_row(view, step.first()?.id, is_wanted, first_row) {
         return Some(MainRow::Listed(index));
     }
-    let decisions = message.events.iter().filter(|event| matches!(event.fact, Fact::Node(_)));
-    let mut events: Vec<_> = decisions.filter(|event| is_about(message, event)).collect();
+    let decisions = step.iter().filter(|event| matches!(event.fact, Fact::Node(_)));
+    let mut events: Vec<_> = decisions.filter(|event| is_wanted(event)).collect();
     if events.is_empty() {
-        events.extend(message.events.iter().find(|event| is_about(message, event)));
+        events.extend(step.iter().find(|event| is_wanted(event)));
     }
     // A filter asks for other events.
     let is_shown = !events.is_empty() && view.ui.filter == FeedFilter::Off;
@@ -131,19 +147,19 @@ fn is_about(message: SubjectMessage<'_>, event: &ClusterEvent) -> bool {
     }
 }
 
-fn row_of_message(view: &View<'_>, message: SubjectMessage<'_>, first_row: usize) -> Option<usize> {
+fn listed_row(
+    view: &View<'_>,
+    first_id: EventId,
+    is_wanted: &dyn Fn(&ClusterEvent) -> bool,
+    first_row: usize,
+) -> Option<usize> {
     let feed = view.simulation.feed();
-    let first_id = message.events.first()?.id;
     let recent =
         (0..feed.len()).rev().zip(feed.newest_first()).take_while(|(_, it)| it.id >= first_id);
-    let positions: Vec<_> = recent
-        .filter(|(_, event)| is_about(message, event))
-        .map(|(position, _)| position)
-        .collect();
+    let positions: Vec<_> =
+        recent.filter(|(_, event)| is_wanted(event)).map(|(position, _)| position).collect();
     let has_event = |row: &FeedRow| {
-        let steps =
-            row.place.iter().chain(&row.others).flat_map(|first| *first..first + row.events);
-        steps.chain([row.newest]).any(|position| positions.contains(&position))
+        row.step_positions().chain([row.newest]).any(|position| positions.contains(&position))
     };
     if positions.is_empty() {
         return None;

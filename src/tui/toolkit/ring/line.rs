@@ -192,24 +192,26 @@ fn best_label(
     let mut best = None;
     for (step, width) in (0..).zip(widths) {
         for (index, cell) in cells.iter().enumerate().take(last - 1).skip(2) {
-            let cost = step * SHORTENING_COST + (2 * index).abs_diff(last) as u32 / 2;
-            if cost >= cost_limit {
+            let position_cost = step * SHORTENING_COST + (2 * index).abs_diff(last) as u32 / 2;
+            if position_cost >= cost_limit {
                 continue;
             }
             for offset in 0..(*width).min(cell.x - area.x + 1) {
                 let label = Rect { x: cell.x - offset, y: cell.y, width: *width, height: 1 };
-                let cost = cost + u32::from(offset.abs_diff(width / 2));
-                if cost >= cost_limit || label.right() > area.right() {
+                let mut total = position_cost + u32::from(offset.abs_diff(width / 2));
+                if total >= cost_limit || label.right() > area.right() {
                     continue;
                 }
                 let cell_cost = costs.of(label);
-                let cost = cost + u32::from(cell_cost) / LABEL_COST_DIVISOR;
-                if cell_cost < WALL
-                    && cost < cost_limit
-                    && let Some(cost) = cost_of_covering(label, cells).map(|it| it + cost)
-                    && cost < cost_limit
-                {
-                    (best, cost_limit) = (Some((cost, label)), cost);
+                total += u32::from(cell_cost) / LABEL_COST_DIVISOR;
+                if cell_cost >= WALL || total >= cost_limit {
+                    continue;
+                }
+                let Some(covering_cost) = cost_of_covering(label, cells) else { continue };
+                total += covering_cost;
+                if total < cost_limit {
+                    best = Some((total, label));
+                    cost_limit = total;
                 }
             }
         }
