@@ -168,3 +168,14 @@ fn a_step_that_sends_a_heartbeat_shows_it_and_no_other_message() {
     assert_eq!(picture.label_count(), 1, "{}", window.shown());
     assert!(picture.text().contains("beat"), "{}", window.shown());
 }
+
+#[test]
+fn why_marks_the_event_of_a_step_in_themes_that_cannot_highlight_a_row() {
+    for palette in [Palette::Never, Palette::Sixteen, Palette::Any] {
+        let mut window = TestWindow::of(5).sized(200, 50);
+        window.app.ui.preferences.theme = Theme::new(palette, false);
+        let shown = window.keys("1 t 3 t 5 t eeeeeee").shown();
+        let row = shown.lines().find(|line| line.contains("refuse to vote for s3"));
+        assert!(row.is_some_and(|row| row.contains("│▌")), "{shown}");
+    }
+}

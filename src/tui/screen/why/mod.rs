@@ -370,6 +370,9 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     let page = Page::of(view, area);
     let tick_column_width = tick_column_width(view, area.width);
+    // In a theme that cannot highlight a row, only the mark shows which event belongs to the message.
+    let marks_cursor =
+        !view.ui.follows_newest || (theme.row().bg.is_none() && view.subject_message().is_some());
     let mut line = 0;
     let mut previous_tick = None;
     for row in &page.rows {
@@ -387,7 +390,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
                 previous_tick = Some(tick);
             }
             draw_line(view, row, line_in_row, style, area.width, &mut pen);
-            if line_in_row == 0 && has_cursor && !view.ui.follows_newest {
+            if line_in_row == 0 && has_cursor && marks_cursor {
                 Pen::on(buffer, area, line, theme)
                     .symbol(theme.signs.selected, theme.loud().not_dim());
             }
