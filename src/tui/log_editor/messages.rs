@@ -123,7 +123,7 @@ impl LogEditor {
                 });
             return has_crash.then(|| "A crash loses what is not on the disk yet.".to_owned());
         }
-        if !self.can_start(answers) {
+        if !self.can_start {
             return Some("Servers cannot start with these logs.".to_owned());
         }
         if self.replaces_values() {

@@ -20,6 +20,7 @@ use crate::sim::play::parse_play_with_defaults;
 use crate::tui::toolkit::line_editor::{CursorMove, Edit};
 use draft::{Draft, Reading};
 use ratatui::layout::Position;
+use std::sync::Arc;
 
 /// The most bytes in a paste. The text is read again after every key.
 pub(crate) const PASTE_BYTES_MAX: usize = 4096;
@@ -56,9 +57,10 @@ pub(crate) struct LogEditor {
     draft: Draft,
     /// The draft with which the editor opened.
     initial: Draft,
-    /// The drafts before and after this one, each with the nearest last.
-    undo: Vec<Draft>,
-    redo: Vec<Draft>,
+    /// The drafts before and after this one, each with the nearest last. They are shared, because the editor is copied
+    /// before each key that may begin a paste.
+    undo: Vec<Arc<Draft>>,
+    redo: Vec<Arc<Draft>>,
     /// Whether the last edit was a typed character. The rest of its word is undone together with it.
     is_in_word: bool,
     reading: Result<Reading, LogsError>,
@@ -66,6 +68,8 @@ pub(crate) struct LogEditor {
     answers: Option<Answers>,
     /// For each server, the values that follow from the edit. Empty without answers.
     changes: Vec<RowChanges>,
+    /// Whether servers can start with the logs that the answers are about.
+    can_start: bool,
     /// Whether the user has asked for a new run, even if only crashes and cuts have changed.
     wants_new_run: bool,
     /// Why the moment on screen cannot be edited, if it cannot.
@@ -98,6 +102,7 @@ impl LogEditor {
             is_in_word: false,
             answers: None,
             changes: Vec::new(),
+            can_start: true,
             wants_new_run: false,
             obstacle,
             history,
@@ -211,7 +216,7 @@ impl LogEditor {
         let Some(draft) = self.undo.pop() else {
             return Request::Refuse("there is nothing to undo");
         };
-        self.redo.push(std::mem::replace(&mut self.draft, draft));
+        self.redo.push(Arc::new(std::mem::replace(&mut self.draft, Arc::unwrap_or_clone(draft))));
         self.reread()
     }
 
@@ -219,7 +224,7 @@ impl LogEditor {
         let Some(draft) = self.redo.pop() else {
             return Request::Refuse("there is nothing to redo");
         };
-        self.undo.push(std::mem::replace(&mut self.draft, draft));
+        self.undo.push(Arc::new(std::mem::replace(&mut self.draft, Arc::unwrap_or_clone(draft))));
         self.reread()
     }
 
@@ -242,7 +247,7 @@ impl LogEditor {
             // The oldest draft stays, so that undoing everything still leads to the original.
             self.undo.remove(1);
         }
-        self.undo.push(draft);
+        self.undo.push(Arc::new(draft));
         self.redo.clear();
     }
 
@@ -315,24 +320,18 @@ impl LogEditor {
     }
 
     pub(crate) fn set_answers(&mut self, answers: Answers) {
+        self.can_start =
+            self.original().is_none_or(|original| can_start(&answers, &original.setup));
         self.changes = match &self.reading {
             Ok(Reading { typed, .. }) if self.statements().is_some() => {
                 answers.changes_in_run(typed)
             }
-            Ok(Reading { typed, base: Some(_), .. }) if self.can_start(&answers) => {
+            Ok(Reading { typed, base: Some(_), .. }) if self.can_start => {
                 answers.changes_at_start(typed, self.edits_moment())
             }
             _ => Vec::new(),
         };
         self.answers = Some(answers);
-    }
-
-    /// Whether servers can start with the edited logs, if necessary with other values.
-    fn can_start(&self, answers: &Answers) -> bool {
-        answers.occurs() != Verdict::No
-            || self.original().is_none_or(|original| {
-                parse_play_with_defaults(&answers.what_if_play(), &original.setup).is_ok()
-            })
     }
 
     fn has_changes(&self) -> bool {
@@ -348,4 +347,12 @@ impl LogEditor {
     fn verdict(&self) -> Option<Verdict> {
         Some(self.answers()?.brief_verdict().verdict)
     }
+}
+
+/// Whether servers can start with the analysed logs, if necessary with other values than the given ones.
+fn can_start(answers: &Answers, defaults: &Setup) -> bool {
+    // Parsing long logs is slow, so it is left for the cases that nothing else decides.
+    answers.occurs() != Verdict::No
+        || (!answers.logs().has_conflicting_commands()
+            && parse_play_with_defaults(&answers.what_if_play(), defaults).is_ok())
 }

@@ -196,6 +196,14 @@ impl Logs {
         self.servers.iter().map(|log| log.entries.len()).max().unwrap_or_default()
     }
 
+    /// Whether two entries with the same index and term have different commands.
+    pub(crate) fn has_conflicting_commands(&self) -> bool {
+        let mut commands = BTreeMap::new();
+        self.servers.iter().flat_map(GivenLog::ends).any(|(end, entry)| {
+            entry.command.as_ref().is_some_and(|it| *commands.entry(end).or_insert(it) != it)
+        })
+    }
+
     pub(super) fn has_quoted_commands(&self) -> bool {
         self.to_string().contains('"')
     }

@@ -12,6 +12,8 @@ use crate::tui::log_editor::LogEditor;
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::{App, LogsPurpose, PendingLogs, StatusTopic};
 
+/// A key has to wait for the end of the slice during which it arrives.
+const WORK_PER_SLICE: u64 = Analysis::SLICE / 2;
 const COMPUTING: &str = "computing the answers about these logs; Esc stops";
 
 impl PendingLogs {
@@ -38,7 +40,7 @@ impl App {
     /// Does one slice of the work on the answers, and shows them if they are complete.
     pub(in crate::tui::app) fn continue_analysis(&mut self) {
         let is_complete =
-            |pending: &mut PendingLogs| pending.analysis.advance(Analysis::SLICE).is_some();
+            |pending: &mut PendingLogs| pending.analysis.advance(WORK_PER_SLICE).is_some();
         let Some(PendingLogs { analysis, purpose }) = self.pending_logs.take_if(is_complete) else {
             return;
         };

@@ -17,7 +17,7 @@ use ratatui::layout::Position;
 /// Typing this at the `:` prompt opens an empty editor.
 const LOGS_COMMAND: &str = "logs ";
 /// So that typing ahead works, Enter runs up to this many slices of analysis. It refuses if the verdict is still missing.
-const TYPE_AHEAD_SLICES: usize = 200;
+const TYPE_AHEAD_SLICES: usize = 400;
 
 impl Run {
     /// Whether this run began with an edit of the run before it.
