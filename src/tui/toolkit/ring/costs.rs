@@ -2,7 +2,7 @@
 
 use super::Ring;
 use crate::tui::toolkit::dots::Dots;
-use ratatui::layout::{Margin, Rect};
+use ratatui::layout::{Margin, Position, Rect};
 use std::ops::Range;
 
 /// The costs of a cell, by what it touches.
@@ -35,9 +35,14 @@ impl CellCosts {
         grid
     }
 
-    /// The highest cost in a row of cells, which must be inside the area.
+    /// The cost of one cell. A cell outside the area is taken.
+    pub(super) fn at(&self, cell: Position) -> u8 {
+        if self.area.contains(cell) { self.costs[self.index(cell)] } else { TAKEN }
+    }
+
+    /// The highest cost in a row of one or more cells, which must be inside the area.
     pub(super) fn of(&self, row: Rect) -> u8 {
-        self.costs[self.indexes(row)].iter().copied().max().unwrap_or(TAKEN)
+        self.costs[self.indexes(row)].iter().copied().fold(0, u8::max)
     }
 
     pub(super) fn raise(&mut self, cells: Rect, cost: u8) {
@@ -53,10 +58,13 @@ impl CellCosts {
         self.raise(label.outer(Margin::new(1, 0)), TAKEN);
     }
 
-    fn indexes(&self, row: Rect) -> Range<usize> {
+    fn index(&self, cell: Position) -> usize {
         let area = self.area;
-        let start =
-            usize::from(row.y - area.y) * usize::from(area.width) + usize::from(row.x - area.x);
+        usize::from(cell.y - area.y) * usize::from(area.width) + usize::from(cell.x - area.x)
+    }
+
+    fn indexes(&self, row: Rect) -> Range<usize> {
+        let start = self.index(row.as_position());
         start..start + usize::from(row.width)
     }
 }

@@ -5,7 +5,8 @@
 
 use super::Ring;
 use super::costs::{CellCosts, TAKEN, WALL};
-use ratatui::layout::{Position, Rect, Size};
+use ratatui::layout::{Position, Rect};
+use std::ops::Range;
 
 /// A row is as high as two columns are wide.
 const ROW_COST: u32 = 2;
@@ -50,28 +51,26 @@ impl CardLine {
         for card in cards {
             costs.raise(*card, TAKEN);
         }
-        let mut routes = routes(from, to);
-        routes.retain(|(_, corners)| {
-            corners.iter().all(|it| position(*it).is_some_and(|it| ring.area.contains(it)))
-        });
+        let mut routes = routes(from, to, &costs);
         routes.sort_by_key(|(cost, _)| *cost);
 
         let mut best = None;
         let mut best_cost = u32::MAX;
+        let mut cells = Vec::new();
         for (shape_cost, corners) in routes {
             if shape_cost >= best_cost {
                 break;
             }
-            let cells = cells_through(corners);
-            let Some(cost) = cost_of_cells(&cells, &costs).map(|cost| cost + shape_cost) else {
+            let Some(cell_cost) = trace(corners, &costs, best_cost - shape_cost, &mut cells) else {
                 continue;
             };
-            if cost < best_cost
-                && let Some((label_cost, label)) =
-                    best_label(&cells, widths, ring.area, &costs, best_cost - cost)
+            let cost = shape_cost + cell_cost;
+            if let Some((label_cost, label)) =
+                best_label(&cells, widths, ring.area, &costs, best_cost - cost)
+                && !crosses_itself(&cells)
             {
                 best_cost = cost + label_cost;
-                best = Some(Self { cells, label });
+                best = Some(Self { cells: cells.clone(), label });
             }
         }
         best
@@ -107,30 +106,77 @@ fn exits(card: Rect, other: Rect) -> Vec<(Cell, Cell)> {
     exits
 }
 
-/// All routes between two cards that never turn back, each with the cost of its length and its bends.
-fn routes(from: Rect, to: Rect) -> Vec<(u32, Corners)> {
-    // The middle comes first, so that it wins among routes of equal cost.
-    let around = |one: i32, other: i32| {
-        let reach = (one - other).abs() / 2 + DETOUR_MAX;
-        (0..=reach)
-            .flat_map(move |step| [one.midpoint(other) - step, one.midpoint(other) + step + 1])
+/// One end of a route.
+struct Port {
+    /// The cell in the card, the cell next to it, and the first cell at which the line may bend.
+    cells: [Cell; 3],
+    /// The columns and the rows that a straight line from the last of these cells reaches without crossing a card.
+    columns: Range<i32>,
+    rows: Range<i32>,
+}
+
+/// Returns the ports of a card that are not blocked. The line may bend at `bend_distance` steps from the card.
+fn ports(card: Rect, other: Rect, bend_distance: i32, costs: &CellCosts) -> Vec<Port> {
+    let is_free = |cell: Cell| position(cell).is_some_and(|cell| costs.at(cell) != TAKEN);
+    let port = |((x, y), (dx, dy)): (Cell, Cell)| {
+        let cells = [0, 1, bend_distance].map(|steps| (x + steps * dx, y + steps * dy));
+        let (x, y) = cells[2];
+        cells[1..].iter().copied().all(is_free).then(|| Port {
+            cells,
+            columns: range_around(x, |x| is_free((x, y))),
+            rows: range_around(y, |y| is_free((x, y))),
+        })
     };
+    exits(card, other).into_iter().filter_map(port).collect()
+}
+
+/// Returns the longest range of free numbers that includes `middle`.
+fn range_around(middle: i32, is_free: impl Fn(i32) -> bool) -> Range<i32> {
+    let mut range = middle..middle + 1;
+    while is_free(range.start - 1) {
+        range.start -= 1;
+    }
+    while is_free(range.end) {
+        range.end += 1;
+    }
+    range
+}
+
+/// Returns the routes between two cards, each with the cost of its length and its bends. They never turn back, and only
+/// their middle part may cross a card.
+fn routes(from: Rect, to: Rect, costs: &CellCosts) -> Vec<(u32, Corners)> {
     let mut routes = Vec::new();
-    let entrances = exits(to, from);
-    for (source, (dx, dy)) in exits(from, to) {
-        let start = (source.0 + dx, source.1 + dy);
-        for &(target, (dx, dy)) in &entrances {
-            let head = (target.0 + dx, target.1 + dy);
-            let end = (head.0 + dx, head.1 + dy);
-            let by_column = around(start.0, end.0).map(|x| [(x, start.1), (x, end.1)]);
-            let by_row = around(start.1, end.1).map(|y| [(start.0, y), (end.0, y)]);
-            for [first, second] in by_column.chain(by_row) {
+    // The arrowhead needs a straight cell behind it.
+    let entrances = ports(to, from, 2, costs);
+    for exit in ports(from, to, 1, costs) {
+        let [source, _, start] = exit.cells;
+        for entrance in &entrances {
+            let [target, head, end] = entrance.cells;
+            let mut add = |first: Cell, second: Cell| {
                 let corners = [source, start, first, second, end, head, target];
                 routes.extend(cost_of_shape(corners).map(|cost| (cost, corners)));
+            };
+            for x in middle_positions(start.0, end.0, [&exit.columns, &entrance.columns]) {
+                add((x, start.1), (x, end.1));
+            }
+            for y in middle_positions(start.1, end.1, [&exit.rows, &entrance.rows]) {
+                add((start.0, y), (end.0, y));
             }
         }
     }
     routes
+}
+
+/// Returns the columns or rows in which the middle part of a route may lie, if both ends reach them. The one halfway
+/// between the ends comes first, so that it wins among routes of equal cost.
+fn middle_positions(start: i32, end: i32, reaches: [&Range<i32>; 2]) -> Vec<i32> {
+    let middle = start.midpoint(end);
+    let steps = (start - end).abs() / 2 + DETOUR_MAX;
+    let first = (middle - steps).max(reaches[0].start).max(reaches[1].start);
+    let last = (middle + steps + 1).min(reaches[0].end - 1).min(reaches[1].end - 1);
+    let mut positions: Vec<_> = (first..=last).collect();
+    positions.sort_by_key(|it| if *it > middle { it - middle - 1 } else { middle - it });
+    positions
 }
 
 /// `None` if the route turns back on itself.
@@ -149,34 +195,42 @@ fn cost_of_shape(corners: Corners) -> Option<u32> {
     Some(cost)
 }
 
-fn cells_through(corners: Corners) -> Vec<Position> {
-    let mut cell = corners[0];
-    let mut cells = Vec::from_iter(position(cell));
-    for corner in corners {
+/// Replaces `cells` with those of a route, and returns their cost. Gives up at a card, or once the cost reaches
+/// `cost_limit`.
+fn trace(
+    corners: Corners,
+    costs: &CellCosts,
+    cost_limit: u32,
+    cells: &mut Vec<Position>,
+) -> Option<u32> {
+    let [source, start, .., head, target] = corners;
+    cells.clear();
+    cells.push(position(source)?);
+    let mut cell = source;
+    let mut total = 0;
+    for &corner in &corners[1..corners.len() - 1] {
         let (dx, dy) = direction(cell, corner);
         while cell != corner {
             cell = (cell.0 + dx, cell.1 + dy);
-            cells.extend(position(cell));
+            let position = position(cell)?;
+            total += match costs.at(position) {
+                TAKEN => return None,
+                WALL => u32::from(WALL),
+                _ if cell == start || cell == head => 0,
+                cost => u32::from(cost) / LINE_COST_DIVISOR,
+            };
+            if total >= cost_limit {
+                return None;
+            }
+            cells.push(position);
         }
     }
-    cells
+    cells.push(position(target)?);
+    Some(total)
 }
 
-/// `None` if the line crosses a card or itself.
-fn cost_of_cells(cells: &[Position], costs: &CellCosts) -> Option<u32> {
-    let between_cards = &cells[1..cells.len() - 1];
-    let mut total = 0;
-    for (index, cell) in between_cards.iter().enumerate() {
-        let is_end = index == 0 || index + 1 == between_cards.len();
-        total += match costs.of(Rect::from((*cell, Size::new(1, 1)))) {
-            TAKEN => return None,
-            _ if between_cards[..index].contains(cell) => return None,
-            WALL => u32::from(WALL),
-            _ if is_end => 0,
-            cost => u32::from(cost) / LINE_COST_DIVISOR,
-        };
-    }
-    Some(total)
+fn crosses_itself(cells: &[Position]) -> bool {
+    cells.iter().enumerate().any(|(index, cell)| cells[..index].contains(cell))
 }
 
 /// Returns the best place for the label, and its cost. That is near the middle of the line, and centred on it.
@@ -193,7 +247,7 @@ fn best_label(
     for (step, width) in (0..).zip(widths) {
         for (index, cell) in cells.iter().enumerate().take(last - 1).skip(2) {
             let position_cost = step * SHORTENING_COST + (2 * index).abs_diff(last) as u32 / 2;
-            if position_cost >= cost_limit {
+            if position_cost + u32::from(costs.at(*cell)) / LABEL_COST_DIVISOR >= cost_limit {
                 continue;
             }
             for offset in 0..(*width).min(cell.x - area.x + 1) {
