@@ -268,6 +268,13 @@ fn a_wish_in_everyday_words_gets_a_line_that_runs() {
 }
 
 #[test]
+fn a_wish_to_go_back_is_not_advised_to_go_forward() {
+    for line in ["step back", "Step backwards", "tick back 3", "run backward", "step 2 back"] {
+        elected(4).line(line).sees("press Esc, then E for a step back, or b for a tick back");
+    }
+}
+
+#[test]
 fn a_wish_with_an_unknown_word_gets_no_advice_about_a_server() {
     for (line, wrong_advice) in [
         ("show figure 8", "s8"),

@@ -24,11 +24,19 @@ impl App {
     /// What to type instead of a line that was refused. `None` if its meaning is not clear.
     pub(super) fn suggest_command(&self, line: &str) -> Option<String> {
         let (verb, rest) = first_word(line);
-        if is_one_of(verb, TIME_VERBS) {
+        let has_any = |words| line.split(' ').any(|word| is_one_of(word, words));
+        let is_about_time = is_one_of(verb, TIME_VERBS);
+        if (is_about_time || is_one_of(verb, "step")) && has_any("back backward backwards") {
+            let keymap = self.view().keymap;
+            let [step, tick] = [BindingId::StepBack, BindingId::Back].map(|id| keymap.key_name(id));
+            return Some(format!(
+                "press Esc, then {step} for a step back, or {tick} for a tick back"
+            ));
+        }
+        if is_about_time {
             return self.advise_on_time(rest);
         }
         let view = self.simulation.view();
-        let has_any = |words| line.split(' ').any(|word| is_one_of(word, words));
         let is_delay = is_one_of(verb, DELAY_VERBS) && !line.contains('>');
         let is_election = is_one_of(verb, ELECTION_VERBS) && has_any("leader lead candidate");
         if is_one_of(verb, "random inject") && is_one_of(rest, "faults failures crashes") {
