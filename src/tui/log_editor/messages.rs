@@ -180,17 +180,18 @@ fn summarize(answers: &Answers) -> Option<String> {
     };
     let wins =
         |row: &Row| matches!(row.subject, Subject::Election(_)) && row.verdict == Verdict::Yes;
-    let winners = labels(rows, &wins);
-    let winners_without_faults = labels(&answers.rows(), &wins);
-    let prospects = answers.candidate_prospects().into_iter();
-    let mut sentences: Vec<_> = prospects.map(|(_, text)| text + ".").collect();
-    sentences.push(format!(
-        "{} can win a new election.",
-        if winners.is_empty() { "No server" } else { &winners }
-    ));
-    if winners != winners_without_faults {
-        sentences
-            .push(format!("If all were up and connected, {winners_without_faults} could win."));
+    let server_count = answers.logs().by_server().count();
+    let name_winners = |rows: &[Row], all: &str| match rows.iter().filter(|row| wins(row)).count() {
+        0 => "No server".to_owned(),
+        count if count == server_count && count > 1 => all.to_owned(),
+        _ => labels(rows, &wins),
+    };
+    let mut sentences = answers.summarize_prospects();
+    sentences.push(format!("{} can win a new election.", name_winners(rows, "Every server")));
+    let rows_without_faults = &answers.rows();
+    if labels(rows, &wins) != labels(rows_without_faults, &wins) {
+        let winners = name_winners(rows_without_faults, "every server");
+        sentences.push(format!("If all were up and connected, {winners} could win."));
     }
     for (verdict, heading) in [(Verdict::No, "Not safe"), (Verdict::Unknown, "Not certain")] {
         let entries = labels(rows, &|row| {

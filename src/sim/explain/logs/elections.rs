@@ -52,9 +52,17 @@ fn votes_in(term: Term, asked: NodeSet, tree: &LogTree, start: &Start, candidate
     by_logs.of(voters.iter().filter(is_free).collect())
 }
 
+/// Whether a candidate can win its present term.
+#[derive(PartialEq, Eq)]
+pub(super) struct Prospect {
+    can_win: bool,
+    /// The words that follow the candidate's name.
+    pub(super) text: String,
+}
+
 impl Answers {
     /// Says for each candidate of a new run whether it can win its present term.
-    pub(crate) fn candidate_prospects(&self) -> Vec<(NodeId, String)> {
+    pub(super) fn candidate_prospects(&self) -> Vec<(NodeId, Prospect)> {
         let is_new_run = self.run.moment.is_none() && self.run.obstacle.is_none();
         let Some(given) = self.possible_logs().ok().filter(|_| is_new_run) else {
             return Vec::new();
@@ -62,17 +70,36 @@ impl Answers {
         let start = self.start();
         let running =
             start.roles.candidates.iter().filter(|it| self.logs.log(*it).outage.is_none());
-        let sentences = running.map(|server| {
-            let (name, term) = (self.logs.name(server), start.term(server));
+        let prospects = running.map(|server| {
+            let term = start.term(server);
             let wins_with = |asked| votes_in(term, asked, &given.tree, &start, server).is_enough();
-            let text = if wins_with(self.logs.reached_by(server)) {
-                format!("{name} can still win term {term}")
+            let can_win = wins_with(self.logs.reached_by(server));
+            let text = if can_win {
+                format!("can still win term {term}")
             } else if wins_with(self.logs.servers().collect()) {
-                format!("{name} cannot win term {term} while voters are out of reach")
+                format!("cannot win term {term} while voters are out of reach")
             } else {
-                format!("{name} cannot win term {term}")
+                format!("cannot win term {term}")
             };
-            (server, text)
+            (server, Prospect { can_win, text })
+        });
+        prospects.collect()
+    }
+
+    /// Returns one sentence for each group of candidates with the same prospect.
+    pub(crate) fn summarize_prospects(&self) -> Vec<String> {
+        let mut groups: Vec<(Prospect, Vec<String>)> = Vec::new();
+        for (candidate, prospect) in self.candidate_prospects() {
+            let name = self.logs.name(candidate);
+            match groups.iter_mut().find(|(shared, _)| *shared == prospect) {
+                Some((_, names)) => names.push(name),
+                None => groups.push((prospect, vec![name])),
+            }
+        }
+        let sentences = groups.into_iter().map(|(Prospect { can_win, text }, names)| {
+            // A term has at most one winner.
+            let conjunction = if can_win { "or" } else { "and" };
+            format!("{} {text}.", join_with(conjunction, names))
         });
         sentences.collect()
     }
