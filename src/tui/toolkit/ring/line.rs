@@ -22,6 +22,9 @@ const LINE_COST_DIVISOR: u32 = 6;
 const LABEL_COST_DIVISOR: u32 = 2;
 /// How many columns or rows the middle of a U may lie beyond its ends.
 const DETOUR_MAX: i32 = 3;
+/// How many steps from a card the line may first bend. The arrowhead needs a straight cell behind it.
+const EXIT_BEND_DISTANCE: i32 = 1;
+const ENTRANCE_BEND_DISTANCE: i32 = 2;
 
 /// A column and a row, or a step from one cell to another. The numbers are signed, because a route that is only being
 /// tried may leave the screen.
@@ -108,29 +111,34 @@ fn exits(card: Rect, other: Rect) -> Vec<(Cell, Cell)> {
 
 /// One end of a route.
 struct Port {
-    /// The cell in the card, the cell next to it, and the first cell at which the line may bend.
-    cells: [Cell; 3],
-    /// The columns and the rows that a straight line from the last of these cells reaches without crossing a card.
+    inside: Cell,
+    outside: Cell,
+    /// The first cell at which the line may bend, which may be `outside`.
+    bend: Cell,
+    /// The columns that a horizontal line from `bend` can reach before a card or the edge of the area.
     columns: Range<i32>,
+    /// The same for a vertical line.
     rows: Range<i32>,
 }
 
-/// Returns the ports of a card that are not blocked. The line may bend at `bend_distance` steps from the card.
+/// Returns the ports of a card that are not blocked.
 fn ports(card: Rect, other: Rect, bend_distance: i32, costs: &CellCosts) -> Vec<Port> {
     let is_free = |cell: Cell| position(cell).is_some_and(|cell| costs.at(cell) != TAKEN);
-    let port = |((x, y), (dx, dy)): (Cell, Cell)| {
-        let cells = [0, 1, bend_distance].map(|steps| (x + steps * dx, y + steps * dy));
-        let (x, y) = cells[2];
-        cells[1..].iter().copied().all(is_free).then(|| Port {
-            cells,
-            columns: range_around(x, |x| is_free((x, y))),
-            rows: range_around(y, |y| is_free((x, y))),
+    let port = |(inside, (dx, dy)): (Cell, Cell)| {
+        let [outside, bend] =
+            [1, bend_distance].map(|steps| (inside.0 + steps * dx, inside.1 + steps * dy));
+        (is_free(outside) && is_free(bend)).then(|| Port {
+            inside,
+            outside,
+            bend,
+            columns: range_around(bend.0, |x| is_free((x, bend.1))),
+            rows: range_around(bend.1, |y| is_free((bend.0, y))),
         })
     };
     exits(card, other).into_iter().filter_map(port).collect()
 }
 
-/// Returns the longest range of free numbers that includes `middle`.
+/// Returns the unbroken range of free columns or rows around `middle`, which must be free.
 fn range_around(middle: i32, is_free: impl Fn(i32) -> bool) -> Range<i32> {
     let mut range = middle..middle + 1;
     while is_free(range.start - 1) {
@@ -142,18 +150,17 @@ fn range_around(middle: i32, is_free: impl Fn(i32) -> bool) -> Range<i32> {
     range
 }
 
-/// Returns the routes between two cards, each with the cost of its length and its bends. They never turn back, and only
-/// their middle part may cross a card.
+/// Returns the routes between two cards that never turn back, each with the cost of its length and its bends. The
+/// middle part of a route may still cross a card; [`trace`] rejects those routes.
 fn routes(from: Rect, to: Rect, costs: &CellCosts) -> Vec<(u32, Corners)> {
     let mut routes = Vec::new();
-    // The arrowhead needs a straight cell behind it.
-    let entrances = ports(to, from, 2, costs);
-    for exit in ports(from, to, 1, costs) {
-        let [source, _, start] = exit.cells;
+    let entrances = ports(to, from, ENTRANCE_BEND_DISTANCE, costs);
+    for exit in ports(from, to, EXIT_BEND_DISTANCE, costs) {
         for entrance in &entrances {
-            let [target, head, end] = entrance.cells;
+            let (start, end) = (exit.bend, entrance.bend);
             let mut add = |first: Cell, second: Cell| {
-                let corners = [source, start, first, second, end, head, target];
+                let corners =
+                    [exit.inside, start, first, second, end, entrance.outside, entrance.inside];
                 routes.extend(cost_of_shape(corners).map(|cost| (cost, corners)));
             };
             for x in middle_positions(start.0, end.0, [&exit.columns, &entrance.columns]) {
@@ -167,14 +174,14 @@ fn routes(from: Rect, to: Rect, costs: &CellCosts) -> Vec<(u32, Corners)> {
     routes
 }
 
-/// Returns the columns or rows in which the middle part of a route may lie, if both ends reach them. The one halfway
-/// between the ends comes first, so that it wins among routes of equal cost.
-fn middle_positions(start: i32, end: i32, reaches: [&Range<i32>; 2]) -> Vec<i32> {
+/// Returns the columns or rows for the middle part of a route, limited to those that both ends can reach.
+fn middle_positions(start: i32, end: i32, [one, other]: [&Range<i32>; 2]) -> Vec<i32> {
     let middle = start.midpoint(end);
-    let steps = (start - end).abs() / 2 + DETOUR_MAX;
-    let first = (middle - steps).max(reaches[0].start).max(reaches[1].start);
-    let last = (middle + steps + 1).min(reaches[0].end - 1).min(reaches[1].end - 1);
+    let distance_max = (start - end).abs() / 2 + DETOUR_MAX;
+    let first = (middle - distance_max).max(one.start).max(other.start);
+    let last = (middle + 1 + distance_max).min(one.end - 1).min(other.end - 1);
     let mut positions: Vec<_> = (first..=last).collect();
+    // Among routes of equal cost the first wins, so the order is middle, middle + 1, middle - 1, middle + 2, and so on.
     positions.sort_by_key(|it| if *it > middle { it - middle - 1 } else { middle - it });
     positions
 }
@@ -195,8 +202,8 @@ fn cost_of_shape(corners: Corners) -> Option<u32> {
     Some(cost)
 }
 
-/// Replaces `cells` with those of a route, and returns their cost. Gives up at a card, or once the cost reaches
-/// `cost_limit`.
+/// Fills `cells` with the cells of a route, and returns their cost. Returns `None`, and leaves `cells` incomplete, if the
+/// route crosses a card or its cost reaches `cost_limit`.
 fn trace(
     corners: Corners,
     costs: &CellCosts,
@@ -229,6 +236,7 @@ fn trace(
     Some(total)
 }
 
+/// This takes quadratic time, so it is checked only for a route that is the best so far.
 fn crosses_itself(cells: &[Position]) -> bool {
     cells.iter().enumerate().any(|(index, cell)| cells[..index].contains(cell))
 }
@@ -247,6 +255,7 @@ fn best_label(
     for (step, width) in (0..).zip(widths) {
         for (index, cell) in cells.iter().enumerate().take(last - 1).skip(2) {
             let position_cost = step * SHORTENING_COST + (2 * index).abs_diff(last) as u32 / 2;
+            // The label covers this cell, so it costs at least as much as the cell.
             if position_cost + u32::from(costs.at(*cell)) / LABEL_COST_DIVISOR >= cost_limit {
                 continue;
             }
