@@ -268,9 +268,14 @@ fn a_wish_in_everyday_words_gets_a_line_that_runs() {
 }
 
 #[test]
-fn a_wish_to_go_back_is_not_advised_to_go_forward() {
+fn a_wish_to_go_back_gets_the_keys_for_going_back() {
     for line in ["step back", "Step backwards", "tick back 3", "run backward", "step 2 back"] {
-        elected(4).line(line).sees("press Esc, then E for a step back, or b for a tick back");
+        elected(4)
+            .line(line)
+            .sees("press Esc, then E to go back one step, or b to go back one tick");
+    }
+    for line in ["run until s2 is back", "wait for s2 to come back"] {
+        elected(4).line("crash s2").line(line).misses("to go back");
     }
 }
 

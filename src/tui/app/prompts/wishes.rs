@@ -26,11 +26,15 @@ impl App {
         let (verb, rest) = first_word(line);
         let has_any = |words| line.split(' ').any(|word| is_one_of(word, words));
         let is_about_time = is_one_of(verb, TIME_VERBS);
-        if (is_about_time || is_one_of(verb, "step")) && has_any("back backward backwards") {
+        // In `wait until s2 is back`, it is a server that comes back.
+        let mut words = rest.split_whitespace().filter(|word| !is_number(word));
+        let wants_to_go_back =
+            words.next().is_some_and(|word| is_one_of(word, "back backward backwards"));
+        if (is_about_time || is_one_of(verb, "step")) && wants_to_go_back {
             let keymap = self.view().keymap;
             let [step, tick] = [BindingId::StepBack, BindingId::Back].map(|id| keymap.key_name(id));
             return Some(format!(
-                "press Esc, then {step} for a step back, or {tick} for a tick back"
+                "press Esc, then {step} to go back one step, or {tick} to go back one tick"
             ));
         }
         if is_about_time {
