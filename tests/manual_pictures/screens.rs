@@ -158,7 +158,7 @@ fn the_editor_answers_what_if() {
     let mut window = TestWindow::of(5);
     Instructions::below("Ask \"what if\"")
         .follow(&mut window, &["1 t s s s s", "c x=5 Enter s s s s", "3 I", "space 1"]);
-    window.sees("s1  1 1 +1").sees("Every server can win").sees("Not safe: #3");
+    window.sees("s1  1 1 +1").sees("Any server can win").sees("Not safe: #3");
     check_screen("what-if", &mut window);
 }
 

@@ -181,17 +181,22 @@ fn summarize(answers: &Answers) -> Option<String> {
     let wins =
         |row: &Row| matches!(row.subject, Subject::Election(_)) && row.verdict == Verdict::Yes;
     let server_count = answers.logs().by_server().count();
-    let name_winners = |rows: &[Row], all: &str| match rows.iter().filter(|row| wins(row)).count() {
-        0 => "No server".to_owned(),
-        count if count == server_count && count > 1 => all.to_owned(),
-        _ => labels(rows, &wins),
-    };
+    let winner_count = |rows: &[Row]| rows.iter().filter(|row| wins(row)).count();
+    let all_win = |rows: &[Row]| server_count > 1 && winner_count(rows) == server_count;
+    let winners = labels(rows, &wins);
     let mut sentences = answers.summarize_prospects();
-    sentences.push(format!("{} can win a new election.", name_winners(rows, "Every server")));
+    let subject = match winner_count(rows) {
+        0 => "No server",
+        _ if all_win(rows) => "Any server",
+        _ => &winners,
+    };
+    sentences.push(format!("{subject} can win a new election."));
     let rows_without_faults = &answers.rows();
-    if labels(rows, &wins) != labels(rows_without_faults, &wins) {
-        let winners = name_winners(rows_without_faults, "every server");
-        sentences.push(format!("If all were up and connected, {winners} could win."));
+    let winners_without_faults = labels(rows_without_faults, &wins);
+    if winners != winners_without_faults {
+        let subject =
+            if all_win(rows_without_faults) { "any server" } else { &winners_without_faults };
+        sentences.push(format!("If all were up and connected, {subject} could win."));
     }
     for (verdict, heading) in [(Verdict::No, "Not safe"), (Verdict::Unknown, "Not certain")] {
         let entries = labels(rows, &|row| {

@@ -479,13 +479,13 @@ fn logs_that_can_occur_always_get_values_that_can_occur() {
 }
 
 #[test]
-fn the_verdict_stays_short_with_many_candidates() {
+fn candidates_with_the_same_prospect_share_a_sentence() {
     let mut window = after(9, "elect s1 s2 s3 s4 s5 s6 s7 s8").sized(200, 50);
     window.keys("9 I vote=s1").sees("s1, s2, s3, s4, s5, s6, s7 and s8 cannot win term 1.");
-    window.sees("Every server can win a new election.");
+    window.sees("Any server can win a new election.");
 
     let mut window = after(7, "elect s2 s4 s6; cut s6 s1; cut s6 s3").sized(200, 50);
     window.keys("7 I term=1 space down").sees("s2 or s4 can still win term 1.");
     window.sees("s6 cannot win term 1 while voters are out of reach.");
-    window.sees("If all were up and connected, every server could win.");
+    window.sees("If all were up and connected, any server could win.");
 }

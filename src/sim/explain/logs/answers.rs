@@ -182,8 +182,8 @@ impl Answers {
             let start = self.election_start();
             rows.extend(tree.servers().map(|it| election_row(&self.logs, tree, Some(&start), it)));
             for (candidate, prospect) in self.candidate_prospects() {
-                let name = self.logs.name(candidate);
-                rows[1 + candidate.slot()].text.extend(["; ", &name, " ", &prospect.text]);
+                let text = prospect.describe(&[self.logs.name(candidate)]);
+                rows[1 + candidate.slot()].text.extend(["; ", &text]);
             }
         }
         rows.extend(self.entry_rows.iter().cloned());

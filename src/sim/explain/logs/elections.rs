@@ -53,11 +53,26 @@ fn votes_in(term: Term, asked: NodeSet, tree: &LogTree, start: &Start, candidate
 }
 
 /// Whether a candidate can win its present term.
-#[derive(PartialEq, Eq)]
-pub(super) struct Prospect {
-    can_win: bool,
-    /// The words that follow the candidate's name.
-    pub(super) text: String,
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Prospect {
+    CanWin(Term),
+    VotersOutOfReach(Term),
+    CannotWin(Term),
+}
+
+impl Prospect {
+    /// Says it about one or more candidates.
+    pub(super) fn describe(self, names: &[String]) -> String {
+        let all = join_with("and", names);
+        match self {
+            // A term has at most one winner.
+            Self::CanWin(term) => format!("{} can still win term {term}", join_with("or", names)),
+            Self::VotersOutOfReach(term) => {
+                format!("{all} cannot win term {term} while voters are out of reach")
+            }
+            Self::CannotWin(term) => format!("{all} cannot win term {term}"),
+        }
+    }
 }
 
 impl Answers {
@@ -73,15 +88,14 @@ impl Answers {
         let prospects = running.map(|server| {
             let term = start.term(server);
             let wins_with = |asked| votes_in(term, asked, &given.tree, &start, server).is_enough();
-            let can_win = wins_with(self.logs.reached_by(server));
-            let text = if can_win {
-                format!("can still win term {term}")
+            let prospect = if wins_with(self.logs.reached_by(server)) {
+                Prospect::CanWin(term)
             } else if wins_with(self.logs.servers().collect()) {
-                format!("cannot win term {term} while voters are out of reach")
+                Prospect::VotersOutOfReach(term)
             } else {
-                format!("cannot win term {term}")
+                Prospect::CannotWin(term)
             };
-            (server, Prospect { can_win, text })
+            (server, prospect)
         });
         prospects.collect()
     }
@@ -96,12 +110,7 @@ impl Answers {
                 None => groups.push((prospect, vec![name])),
             }
         }
-        let sentences = groups.into_iter().map(|(Prospect { can_win, text }, names)| {
-            // A term has at most one winner.
-            let conjunction = if can_win { "or" } else { "and" };
-            format!("{} {text}.", join_with(conjunction, names))
-        });
-        sentences.collect()
+        groups.into_iter().map(|(prospect, names)| prospect.describe(&names) + ".").collect()
     }
 
     /// The state in which an election begins. A leader takes part like any other server.
