@@ -61,7 +61,7 @@ pub(super) enum Prospect {
 }
 
 impl Prospect {
-    /// Says it about one or more candidates.
+    /// Returns a sentence about these candidates, without a full stop.
     pub(super) fn describe(self, names: &[String]) -> String {
         let all = join_with("and", names);
         match self {
