@@ -1,4 +1,22 @@
 //! An accusation is a verdict with its assumptions. It is either certain, or holds only if the trace omits no line.
+//!
+//! It is certain if:
+//!
+//! - a server votes for two other servers in one term, and the second of them has not won that term;
+//! - a term has two leaders;
+//! - a server accepts a request from a lower term than its own, as a reply with `in_reply_to` shows;
+//! - a server is in a lower term after a restart than before it;
+//! - two different commands are sent as the same entry, or applied at the same index;
+//! - a leader's message contradicts its own log, or a leader lacks a committed entry.
+//!
+//! A missing line could clear the server if:
+//!
+//! - it leads with too few votes or without having asked for any, or commits an entry with too few copies;
+//! - it acts as if it had an entry that it never received, or as if it lacked one that it must still have;
+//! - it applies an entry too early, or skips an index;
+//! - it seems to accept a request from a lower term, but its reply has no id, and so may answer an omitted request;
+//! - it gives a second vote in a term to that term's winner, and no line shows that an append from the winner reached
+//!   it first.
 
 use super::gaps::Gap;
 use super::{JudgingEnd, TraceFacts};

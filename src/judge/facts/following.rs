@@ -248,6 +248,9 @@ impl TraceFacts {
     }
 
     /// Checks the rejection of an append against the entries that the server must have.
+    ///
+    /// Rejecting a matching append is excused if its new entries may conflict with the server's log, if a snapshot may
+    /// have replaced the previous entry, or if it is a heartbeat and the program seems to reject all heartbeats.
     fn check_rejection(
         &mut self,
         id: NameId,
@@ -299,7 +302,8 @@ impl TraceFacts {
 
     /// Checks the rejection of an append that matches the server's log. Figure 2 does not allow such a rejection, but a
     /// single one is harmless. The rejection counts as proof of a lost entry if the reply hints at an earlier index, if
-    /// an earlier step may have deleted the entry, or if it happens again.
+    /// an earlier step may have deleted the entry, or if it happens again. The last two do not count for an outdated
+    /// append, which ends before an entry that the server has confirmed.
     fn check_rejected_match(
         &mut self,
         id: NameId,
