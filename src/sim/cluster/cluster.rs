@@ -210,6 +210,11 @@ impl Cluster {
     /// the reply. Slower paths begin in `Server::carry_out` if something must be saved, and in `SimTransport::send` if
     /// a fault may affect the reply.
     // The `inline` attributes on the delivery and tick paths save a fifth of an idle cluster's instructions.
+    //
+    // The `inline` attributes are measured in four groups, one for each hot path. The other three state their savings
+    // in `raft::log`, `sim::check::checker` and `raft::hash`. Keep a group if it saves at least 1% of the instructions
+    // in either of the profiles `dist` and `release`. Measure both, because `release` has no link-time optimisation and
+    // so depends more on the attributes.
     pub(super) fn deliver(&mut self, slot: SlotIndex, buffer: &mut EventBuffer) {
         self.work += 1;
         let EventBuffer { events, effects } = buffer;
