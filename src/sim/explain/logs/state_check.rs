@@ -2,6 +2,15 @@
 //!
 //! One [`Search`] gives the verdict. If it is no, further searches add the given values one at a time, to name the first
 //! that does not fit.
+//!
+//! The run that it looks for must meet these conditions:
+//!
+//! - Every entry was created by a leader, which needed the votes of a majority.
+//! - A server takes part in no term above its own, and its vote in that term is the given one. A server can be in a
+//!   term only if some server has started an election for it.
+//! - A leader, even a stale one, has won its term, and has every entry from that term.
+//! - A candidate has voted for itself, and has neither won its term nor heard from the winner.
+//! - A commit index comes from a leader that committed that entry, in a term that the server has reached.
 
 use super::classes::Classes;
 use super::constraints::Constraints;

@@ -237,6 +237,8 @@ fn are_distinct(leaders: &[StatedLeader], rows: &[&Row]) -> bool {
 }
 
 /// Whether each digit is a term, as in `1122/112`. That does not apply to `10` or `[12]`.
+///
+/// There is no term 0, so `20` on its own is one entry from term 20, and `110` is an error.
 fn splits_digits(rows: &[Row]) -> bool {
     let mut has_single_number_log = false;
     for row in rows {

@@ -315,6 +315,9 @@ pub(super) fn resolve(rows: &mut [Row], notes: &mut Vec<String>) -> Result<Optio
 }
 
 /// The column of the terms, and that of the indexes if there is one.
+///
+/// In a pair such as `(1,4)`, the index may come first or second. It is the number that counts 1, 2, 3 along the log.
+/// If neither number does, they are not read as indexes: `(2,5) (3,6)` is two logs.
 fn find_columns(
     rows: &[Row],
     sample: &Record,
