@@ -32,11 +32,35 @@ pub fn removed_message(id: NodeId) -> String {
     )
 }
 
+/// For a log of `bytes` that fills its own disk, which leaves nothing that the operator may delete.
+pub fn oversized_log_advice(id: NodeId, folder: &Path, bytes: u64) -> String {
+    format!(
+        "The log takes {}, and cannot be compacted without room for a copy of the store. Do not delete it. Enlarge \
+         the disk, or else copy the folder {} to a larger disk while {id} is down, and start {id} there once with \
+         --moved",
+        size_text(bytes),
+        folder.display()
+    )
+}
+
+/// Formats a size, such as `512 bytes`, `37 KiB` or `1024 MiB`.
+pub fn size_text(bytes: u64) -> String {
+    match bytes {
+        ..10_240 => format!("{bytes} bytes"),
+        10_240..10_485_760 => format!("{} KiB", bytes >> 10),
+        _ => format!("{} MiB", bytes >> 20),
+    }
+}
+
 /// Adds advice to a fatal error that is caused by a full or read-only disk, a resource limit or missing permissions.
-pub fn with_system_advice(error: Error, id: NodeId) -> Error {
+/// `log_advice` is the [`oversized_log_advice`], if it applies.
+pub fn with_system_advice(error: Error, id: NodeId, log_advice: Option<String>) -> Error {
     let mut causes = error.chain().filter_map(|cause| cause.downcast_ref::<io::Error>());
     let advice = match causes.find_map(Errno::from_io_error) {
         Some(Errno::NOSPC | Errno::DQUOT) => {
+            if let Some(advice) = log_advice {
+                return anyhow!("{error:#}. The disk is full, but no write is lost. {advice}");
+            }
             "The disk is full, but no write is lost. Free some space"
         }
         Some(Errno::FBIG) => "No write is lost. Raise the limit on a file's size (`ulimit -f`)",

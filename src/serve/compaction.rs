@@ -4,9 +4,13 @@
 //! entries that were committed meanwhile to a new log file. The node gets the snapshot once that file has nearly caught
 //! up. If clients saturate the disk, it would never catch up, so the event loop then throttles them: see
 //! [`Compactor::should_throttle`].
+//!
+//! Compaction itself needs disk space, so a log that fills the disk can never be shortened. Every write therefore asks
+//! [`Compactor::admit`] first.
 
-use super::disk::files::TempFile;
+use super::disk::files::{self, TempFile};
 use super::disk::log_file::{NewLog, StagedSnapshot};
+use super::disk::record_space::RecordSpace;
 use super::disk::snapshot_file;
 use super::mailbox::{Mailbox, in_background};
 use super::replica::Replica;
@@ -14,7 +18,8 @@ use crate::raft::ids::{Index, NodeSet};
 use crate::raft::log::Entries;
 use crate::raft::node::RaftNode;
 use crate::raft::snapshot::Snapshot;
-use anyhow::Result;
+use crate::raft::transport::{Envelope, Message};
+use anyhow::{Error, Result};
 use std::convert::identity;
 use std::time::{Duration, Instant};
 
@@ -27,7 +32,11 @@ const ROUNDS_MAX: u32 = 8;
 const CATCH_UP_FACTOR: u64 = 3;
 /// Clients are throttled if the log grows by more than `threshold / THROTTLE_DIVISOR` while a snapshot is written.
 const THROTTLE_DIVISOR: u64 = 8;
-const RETRY_AFTER: Duration = Duration::from_secs(5);
+/// The delays before a compaction is tried again, in milliseconds, after each failure in a row. The last one repeats.
+/// Once it is reached, writes that have no room are refused, so that clients do not wait forever.
+const RETRY_DELAYS_MS: [u64; 8] = [0, 100, 200, 400, 800, 1600, 3200, 5000];
+/// The disk space that is kept free for the small files, for votes, and for the unused parts of blocks.
+const SPARE_BYTES: u64 = 64 << 10;
 
 /// The result that a background thread sends to the compactor.
 pub type CompactorMail = Result<Box<WrittenSnapshot>>;
@@ -37,8 +46,31 @@ pub struct Compactor {
     /// The log may grow to this length, or to the size of the store if that is more.
     log_bytes: u64,
     stage: Stage,
-    retry_at: Option<Instant>,
+    /// The disk space for logs and snapshots, including the current ones, when it was last measured.
+    capacity: u64,
+    /// A write has found no room since the last compaction.
+    is_urgent: bool,
+    failures: Option<Failures>,
     mailbox: Mailbox<CompactorMail>,
+}
+
+/// The compactions that have failed since the last one succeeded.
+#[derive(Clone, Copy, Debug)]
+struct Failures {
+    count: usize,
+    retry_at: Instant,
+    /// The last one found the disk full. The disk may still report free space, for example under a quota.
+    was_disk_full: bool,
+}
+
+/// Whether the log has room for a write.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LogRoom {
+    Enough,
+    /// The write must wait for a compaction.
+    AfterCompaction,
+    /// Compaction keeps failing, or would not make enough room.
+    None,
 }
 
 #[derive(Debug)]
@@ -68,7 +100,63 @@ pub struct WrittenSnapshot {
 
 impl Compactor {
     pub fn new(log_bytes: u64, mailbox: Mailbox<CompactorMail>) -> Self {
-        Self { log_bytes, stage: Stage::Idle, retry_at: None, mailbox }
+        let stage = Stage::Idle;
+        Self { log_bytes, stage, capacity: 0, is_urgent: false, failures: None, mailbox }
+    }
+
+    /// Measures the disk, which other programs may fill or free at any time.
+    pub fn measure_disk(&mut self, replica: &Replica, space: &RecordSpace) {
+        let used_bytes = replica.log().durable_end().length + snapshot_bytes(replica);
+        self.capacity = space.available_bytes().unwrap_or(u64::MAX).saturating_add(used_bytes);
+    }
+
+    /// Decides whether the log may grow by `bytes`. If not, a compaction begins as soon as possible.
+    pub fn admit(&mut self, replica: &Replica, bytes: u64) -> LogRoom {
+        let length = replica.log_bytes_with_batch() + bytes;
+        if length <= self.log_bytes || length <= self.threshold(replica) {
+            return LogRoom::Enough;
+        }
+        // A compaction keeps the old log and snapshot until it has written the new ones, and the new log may be as
+        // long as the old.
+        let store_bytes = snapshot_file::estimate_length(replica.store());
+        let both_snapshots = snapshot_bytes(replica) + store_bytes;
+        let room_for_logs = self.capacity.saturating_sub(both_snapshots + SPARE_BYTES);
+        let was_disk_full = self.failures.is_some_and(|failures| failures.was_disk_full);
+        if length <= room_for_logs / 2 && !was_disk_full {
+            return LogRoom::Enough;
+        }
+        if self.needs_write_to_compact(replica) {
+            // The write may enlarge the store, which the manual allows a quarter of the disk.
+            let store_growth = bytes.min((self.capacity / 4).saturating_sub(store_bytes));
+            let fits = length + store_growth <= room_for_logs;
+            return if fits { LogRoom::Enough } else { LogRoom::None };
+        }
+        self.is_urgent = true;
+        match self.failures {
+            Some(failures) if failures.count >= RETRY_DELAYS_MS.len() => LogRoom::None,
+            _ => LogRoom::AfterCompaction,
+        }
+    }
+
+    /// Like [`Self::admit`], for the entries in a peer's message. A message that has no room can be dropped, because
+    /// the leader sends its entries again.
+    pub fn admit_message(&mut self, replica: &Replica, envelope: &Envelope) -> LogRoom {
+        match &envelope.message {
+            Message::AppendEntries(append) if !append.entries.is_empty() => {
+                self.admit(replica, bytes_of(&append.entries))
+            }
+            _ => LogRoom::Enough,
+        }
+    }
+
+    /// Whether there is nothing to compact until the log takes another write. A leader's entries commit by themselves,
+    /// but a follower may have to accept more entries before any of its own can commit.
+    fn needs_write_to_compact(&self, replica: &Replica) -> bool {
+        let node = replica.node();
+        let base = node.log().base().index;
+        let will_commit =
+            replica.is_leader() && (node.log().last_index() > base || replica.has_batch());
+        matches!(self.stage, Stage::Idle) && node.applied_index() == base && !will_commit
     }
 
     /// The length of the log at which a snapshot is due. It grows with the store, so that writing snapshots costs no
@@ -81,14 +169,16 @@ impl Compactor {
     pub fn advance(&mut self, replica: &mut Replica, reachable: NodeSet) {
         self.stage = match std::mem::replace(&mut self.stage, Stage::Idle) {
             Stage::Idle if self.is_snapshot_due(replica) => {
-                Stage::Due(replica.node().applied_index())
+                let index = replica.node().applied_index();
+                // By the next turn, the writes that made the snapshot due may be applied. But if writes are
+                // held back, the next turn may not come soon.
+                if self.is_urgent || self.failures.is_some() {
+                    self.advance_due(index, replica, reachable)
+                } else {
+                    Stage::Due(index)
+                }
             }
-            Stage::Due(index)
-                if self.should_wait_for_follower(replica, reachable, index, CATCH_UP_FACTOR) =>
-            {
-                Stage::Due(index)
-            }
-            Stage::Due(_) => self.begin_snapshot(replica),
+            Stage::Due(index) => self.advance_due(index, replica, reachable),
             Stage::Written(written) => self.advance_written(written, replica, reachable),
             unchanged @ (Stage::Idle | Stage::Writing { .. }) => unchanged,
         };
@@ -97,16 +187,15 @@ impl Compactor {
     fn is_snapshot_due(&self, replica: &Replica) -> bool {
         let threshold = self.threshold(replica);
         // After many deletes, the last snapshot takes most of the disk space.
-        let snapshot_bytes =
-            replica.node().snapshot().map_or(0, |snapshot| snapshot.point().length);
-        let is_too_large = replica.log().len() >= threshold || snapshot_bytes / 2 > threshold;
-        is_too_large
+        let is_too_large =
+            replica.log().len() >= threshold || snapshot_bytes(replica) / 2 > threshold;
+        (is_too_large || self.is_urgent)
             && !replica.recorder.needs_live_log()
-            && self.retry_at.is_none_or(|retry_at| retry_at <= Instant::now())
+            && self.failures.is_none_or(|failures| failures.retry_at <= Instant::now())
     }
 
     /// Whether to wait for a follower that would need a snapshot if the entries up to `index` were deleted. The wait
-    /// ends when the log reaches `factor` times [`Self::threshold`].
+    /// ends when the log reaches `factor` times [`Self::threshold`], or has no more room.
     fn should_wait_for_follower(
         &self,
         replica: &Replica,
@@ -114,18 +203,22 @@ impl Compactor {
         index: Index,
         factor: u64,
     ) -> bool {
-        replica.log().len() < self.threshold(replica).saturating_mul(factor)
+        !self.is_urgent
+            && replica.log().len() < self.threshold(replica).saturating_mul(factor)
             && match_indexes(replica.node(), reachable).any(|match_index| match_index < index)
     }
 
-    fn begin_snapshot(&self, replica: &Replica) -> Stage {
+    /// Begins the snapshot that became due at `index`, unless a follower still needs the entries.
+    fn advance_due(&self, index: Index, replica: &Replica, reachable: NodeSet) -> Stage {
+        if self.should_wait_for_follower(replica, reachable, index, CATCH_UP_FACTOR) {
+            return Stage::Due(index);
+        }
         let Some(snapshot) = replica.snapshot_now() else { return Stage::Idle };
         let path = replica.log().path.clone();
-        let salt = replica.log().next_salt();
         let log_bytes_before = replica.log().len();
         let write = move || {
             let file = snapshot_file::write(&path, &snapshot)?;
-            let log = NewLog::begin(&path, salt, snapshot.point())?;
+            let log = NewLog::begin(&path, snapshot.point())?;
             Ok(Box::new(WrittenSnapshot { snapshot, file, log, log_bytes_before, rounds: 0 }))
         };
         self.mailbox.spawn(write, identity);
@@ -185,11 +278,29 @@ impl Compactor {
         self.stage = Stage::Written(written);
     }
 
-    /// Abandons this compaction, and allows another after [`RETRY_AFTER`].
-    pub fn on_failure(&mut self) {
-        self.stage = Stage::Idle;
-        self.retry_at = Some(Instant::now() + RETRY_AFTER);
+    /// Notes that the log has a new snapshot, whether from this compactor or from the leader.
+    pub fn on_compacted(&mut self) {
+        self.is_urgent = false;
+        self.failures = None;
     }
+
+    /// Notes that the thread has failed, which ends this compaction.
+    pub fn on_write_failed(&mut self) {
+        self.stage = Stage::Idle;
+    }
+
+    /// Allows another compaction after the next of [`RETRY_DELAYS_MS`].
+    pub fn schedule_retry(&mut self, error: &Error) {
+        let earlier_count = self.failures.map_or(0, |failures| failures.count);
+        let count = (earlier_count + 1).min(RETRY_DELAYS_MS.len());
+        let retry_at = Instant::now() + Duration::from_millis(RETRY_DELAYS_MS[count - 1]);
+        let was_disk_full = files::is_disk_full(error);
+        self.failures = Some(Failures { count, retry_at, was_disk_full });
+    }
+}
+
+fn snapshot_bytes(replica: &Replica) -> u64 {
+    replica.node().snapshot().map_or(0, |snapshot| snapshot.point().length)
 }
 
 /// The match index of each of these peers; none unless the node leads.

@@ -11,10 +11,12 @@
 //! after `kill -9`.
 
 use super::backup::sender::{BackupCall, BackupSender};
-use super::compaction::{Compactor, CompactorMail};
+use super::compaction::{Compactor, CompactorMail, LogRoom};
 use super::descriptors::Descriptors;
+use super::disk::files::is_disk_full;
 use super::disk::folder::Folder;
 use super::disk::log_file::{StagedSnapshot, SyncOutcome};
+use super::disk::record_space::advise_on_log;
 use super::disk::server_file::RefusedBy;
 use super::handover::Handover;
 use super::identity::{Amnesia, Watermark};
@@ -147,8 +149,10 @@ impl EventLoop {
         )?;
         let now = Instant::now();
         let tick = Duration::from_millis(env.cluster.tick_ms);
+        let mut compactor = Compactor::new(options.log_bytes, mailbox.wrapping(Mail::Compactor));
+        compactor.measure_disk(&replica, folder.record_space());
         Ok(Self {
-            compactor: Compactor::new(options.log_bytes, mailbox.wrapping(Mail::Compactor)),
+            compactor,
             clients: Clients::new(descriptors.clients, options.store_bytes),
             roll_call: RollCall::new(2 * links.timeout()),
             backup_sender: BackupSender::default(),
@@ -168,8 +172,8 @@ impl EventLoop {
         })
     }
 
-    pub fn id(&self) -> NodeId {
-        self.folder.id()
+    pub fn folder(&self) -> &Folder {
+        &self.folder
     }
 
     /// Serves until the server stops. Every error is fatal: a failed write or sync is never retried, except once if the
@@ -215,12 +219,7 @@ impl EventLoop {
                 return Ok(Some(end));
             }
         }
-        self.links.receive(|arrival, envelope| {
-            self.roll_call.on_message(envelope);
-            self.folder.check_message(envelope, self.replica.node())?;
-            self.replica.receive(arrival, envelope);
-            Ok(())
-        })?;
+        self.receive_messages()?;
         self.links.directory.update(&self.replica, &self.env.cluster);
         let now = Instant::now();
         if self.tick_timer.is_due(now) {
@@ -233,13 +232,37 @@ impl EventLoop {
         }
         self.listener.serve(&mut self.clients);
         self.clients.take_answers(&mut self.replica, &self.links);
-        self.clients.serve(&mut Backend { replica: &mut self.replica, links: &self.links });
+        self.clients.serve(&mut Backend {
+            replica: &mut self.replica,
+            links: &self.links,
+            compactor: &mut self.compactor,
+        });
         self.compactor.advance(&mut self.replica, self.links.reachable());
         let is_removed = self.links.directory.removed.contains(self.folder.id());
         if is_removed && !self.replica.is_leader() {
             return Ok(Some(LifeEnd::Exit(Exit::Removed)));
         }
         Ok(self.advance_handover())
+    }
+
+    /// Hands the peers' messages to the replica, except for appends that the log has no room for.
+    fn receive_messages(&mut self) -> Result<()> {
+        let mut lacks_room = false;
+        self.links.receive(|arrival, envelope| {
+            let room = self.compactor.admit_message(&self.replica, envelope);
+            lacks_room |= room == LogRoom::None;
+            if room == LogRoom::Enough {
+                self.roll_call.on_message(envelope);
+                self.folder.check_message(envelope, self.replica.node())?;
+                self.replica.receive(arrival, envelope);
+            }
+            Ok(())
+        })?;
+        if lacks_room {
+            let id = self.folder.id();
+            self.warn_once_a_minute(format!("{id} falls behind, because its log has no room"));
+        }
+        Ok(())
     }
 
     fn on_stop(&mut self) -> Option<LifeEnd> {
@@ -297,9 +320,13 @@ impl EventLoop {
         }
         let sync_start = Instant::now();
         let is_large = self.replica.log().unsynced_bytes() >= LARGE_SYNC_BYTES;
-        let outcome = self.replica.sync(&mut self.folder)?;
-        if let SyncOutcome::NotShortened(error) = outcome {
-            self.on_compaction_failure(&error);
+        match self.replica.sync(&mut self.folder)? {
+            SyncOutcome::Synced => {}
+            SyncOutcome::Compacted => {
+                self.compactor.on_compacted();
+                self.clients.unpark();
+            }
+            SyncOutcome::NotShortened(error) => self.on_compaction_failure(&error),
         }
         self.flush_output();
         if is_large && self.compactor.should_throttle(&self.replica, self.links.reachable()) {
@@ -332,6 +359,7 @@ impl EventLoop {
         self.clients.upkeep();
         let reserve = self.compactor.threshold(&self.replica).saturating_mul(DISK_RESERVE_FACTOR);
         self.replica.upkeep(reserve);
+        self.compactor.measure_disk(&self.replica, self.folder.record_space());
         self.replica.save_progress(&mut self.folder);
     }
 
@@ -346,7 +374,10 @@ impl EventLoop {
                 }
             }
             Mail::Compactor(Ok(written)) => self.compactor.on_written(written),
-            Mail::Compactor(Err(error)) => self.on_compaction_failure(&error),
+            Mail::Compactor(Err(error)) => {
+                self.compactor.on_write_failed();
+                self.on_compaction_failure(&error);
+            }
         }
         Ok(None)
     }
@@ -373,7 +404,7 @@ impl EventLoop {
                 }
             }
             PeerMail::SnapshotReceived(Err(error)) => {
-                self.folder.record_space().empty_if_full(&error);
+                self.folder.record_space().make_room_if_full(&error);
                 self.warn_once_a_minute(format!("{error:#}"));
             }
         }
@@ -447,12 +478,21 @@ impl EventLoop {
     }
 
     fn on_compaction_failure(&mut self, error: &anyhow::Error) {
-        self.folder.record_space().empty_if_full(error);
-        self.compactor.on_failure();
-        self.warn_once_a_minute(format!(
-            "{} cannot compact its log, and will try again: {error:#}",
-            self.folder.id()
-        ));
+        let id = self.folder.id();
+        let mut warning = format!("{id} cannot compact its log, and will try again: {error:#}");
+        let has_freed_space = self.folder.record_space().make_room_if_full(error);
+        self.compactor.schedule_retry(error);
+        if has_freed_space {
+            // The next attempt probably succeeds. If it does not, its warning has the advice.
+            self.env.notifier.warn(warning);
+            return;
+        }
+        if is_disk_full(error) {
+            let advice = advise_on_log(id, &self.folder.path)
+                .unwrap_or_else(|| "Free some space".to_owned());
+            warning = format!("{warning}. It holds back writes until it succeeds. {advice}");
+        }
+        self.warn_once_a_minute(warning);
     }
 
     /// A failure that repeats at every attempt must not flood the terminal.

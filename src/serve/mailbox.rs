@@ -68,6 +68,6 @@ pub fn in_background(work: impl FnOnce() + Send + 'static) {
     let _ = thread_builder().spawn(work);
 }
 
-fn thread_builder() -> thread::Builder {
+pub fn thread_builder() -> thread::Builder {
     thread::Builder::new().stack_size(STACK_BYTES)
 }

@@ -70,6 +70,7 @@ use anyhow::{Result, anyhow, bail, ensure};
 use disk::cluster_file;
 use disk::folder::{self, Folder};
 use disk::inspection::Inspection;
+use disk::record_space::advise_on_log;
 use event_loop::{EventLoop, Mail};
 use mailbox::Mailbox;
 use replica::{Environment, Replica};
@@ -165,7 +166,10 @@ impl ServerProcess {
         notify: impl Fn(Notice) + Send + Sync + 'static,
     ) -> Result<Self> {
         let notifier = Notifier(Arc::new(notify));
-        Self::open(options, notifier).map_err(|error| with_system_advice(error, options.server))
+        let id = options.server;
+        let folder = options.data.join(id.to_string());
+        Self::open(options, notifier)
+            .map_err(|error| with_system_advice(error, id, advise_on_log(id, &folder)))
     }
 
     fn open(options: &Options, notifier: Notifier) -> Result<Self> {
@@ -222,8 +226,9 @@ impl ServerProcess {
     /// Serves until the server is stopped. Fails if a file cannot be written, or if a leader contradicts a committed
     /// entry.
     pub fn run(self) -> Result<Exit> {
-        let id = self.0.id();
-        self.0.run().map_err(|error| with_system_advice(error, id))
+        let id = self.0.folder().id();
+        let folder = self.0.folder().path.clone();
+        self.0.run().map_err(|error| with_system_advice(error, id, advise_on_log(id, &folder)))
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod growth;
 mod open_record;
+mod salt;
 
 use super::disk::server_file::ServerFile;
 use super::disk::{cluster_file, folder};
@@ -84,6 +85,12 @@ impl Recording {
     /// Whether a folder is that of a cluster.
     pub fn exists(data: &Path) -> bool {
         data.join("cluster").is_file()
+    }
+
+    /// Returns the log file of a server that was replayed from the cluster's folder `data`. Unlike
+    /// [`NodeView::disk_bytes`], it has the salt of the real file, so the two can be compared byte for byte.
+    pub fn log_bytes(data: &Path, server: NodeView<'_>) -> Vec<u8> {
+        salt::copy_salt(&data.join(server.id().to_string()).join("log"), &server.disk_bytes())
     }
 
     /// Opens the latest run in a folder. `rules` can switch off rules of Raft, to see whether the replay then diverges.

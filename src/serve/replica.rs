@@ -12,8 +12,8 @@ use super::mailbox::in_background;
 use super::{Notifier, now_ms};
 use crate::raft::command::Command;
 use crate::raft::ids::{NodeId, NodeSet};
-use crate::raft::log::Config;
 use crate::raft::log::wire::put_command;
+use crate::raft::log::{Config, wal};
 use crate::raft::node::{
     Decision, Effects, MemberChange, NodeConfig, NodeSettings, RaftNode, Role, RuleName, SaveNumber,
 };
@@ -237,6 +237,18 @@ impl Replica {
         &self.host.log
     }
 
+    /// Whether any `SET`s wait for [`Self::end_batch`].
+    pub fn has_batch(&self) -> bool {
+        !self.batch_requests.is_empty()
+    }
+
+    /// The length that the log will have once the batched `SET`s are in it.
+    pub fn log_bytes_with_batch(&self) -> u64 {
+        let has_hard_state = false;
+        let count = self.batch_requests.len() as u64;
+        self.log().len() + wal::save_bytes(has_hard_state, count, self.batch.len() as u64)
+    }
+
     pub fn is_leader(&self) -> bool {
         self.node().role() == Role::Leader
     }
@@ -312,7 +324,7 @@ impl Replica {
     }
 
     pub fn end_batch(&mut self) {
-        if self.batch_requests.is_empty() {
+        if !self.has_batch() {
             return;
         }
         // The buffers are taken out while `input` borrows `self`, and put back to be used again.

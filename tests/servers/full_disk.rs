@@ -1,4 +1,4 @@
-//! A full disk: the record gives way before the log does, and a server can start.
+//! A full disk: the record gives way before the log does, writes leave room for a snapshot, and a server can start.
 #![cfg(target_os = "linux")]
 
 use crate::support::environment::{clean_command, temp_folder};
@@ -6,8 +6,9 @@ use crate::support::left_out::left_out;
 use crate::support::process::OutputOrTimeout;
 use crate::support::servers::cluster::{Cluster, PROGRAM};
 use crate::support::servers::folder_copy::edit;
-use crate::support::servers::redis::Answer;
+use crate::support::servers::redis::{Answer, Connection};
 use crate::support::wait::{wait_for, wait_until};
+use rustix::process::{Pid, Resource, Rlimit, getrlimit, prlimit};
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::symlink;
@@ -29,8 +30,9 @@ impl SmallDisk {
     /// Puts a server's folder on a new disk. `None`: this system allows no such namespaces.
     fn under(cluster: &Cluster, server: usize, size: &str) -> Option<Self> {
         let mount_point = temp_folder();
-        let script =
-            format!("mount -t tmpfs -o size={size} tmpfs \"$0\" && echo mounted && exec cat");
+        let script = format!(
+            "mount -t tmpfs -o size={size},nr_inodes=64 tmpfs \"$0\" && echo mounted && exec cat"
+        );
         let mut command = clean_command("unshare");
         command.args(["--map-root-user", "--mount", "sh", "-c", &script]).arg(mount_point.path());
         let Ok(holder) = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn() else {
@@ -54,6 +56,16 @@ impl SmallDisk {
         let mut file = File::create(self.path.join("filler")).expect("a file can be made");
         // Bounded: the disk is small.
         while file.write_all(&[1; 4096]).is_ok() {}
+    }
+
+    /// Takes all inodes, so that files can still grow, but creating one fails as on a full disk. Returns the folder to
+    /// delete when the fault should end.
+    fn forbid_new_files(&self) -> PathBuf {
+        let folder = self.path.join("inodes");
+        fs::create_dir(&folder).expect("a folder can be made");
+        let has_failed = (0..64).any(|name| File::create(folder.join(name.to_string())).is_err());
+        assert!(has_failed);
+        folder
     }
 
     fn fill_except(&self, bytes: usize) {
@@ -125,6 +137,143 @@ fn a_snapshot_that_finds_the_disk_full_gets_the_room_of_the_record() {
     let cluster = cluster.start_with("--max-log 100K");
     cluster.wait_for_output(1, "cannot compact its log");
     cluster.wait_for_output(1, "it was emptied to make room for the log");
+    wait_until("the log to be compacted", || cluster.info_number(1, "log_bytes") < 100_000);
+}
+
+fn large_value(number: usize) -> String {
+    format!("{number:05}").repeat(20_000)
+}
+
+/// Overwrites one key with more bytes than the disk has, until a write is refused. Returns the last acknowledged value.
+fn overwrite_until_refused(connection: &mut Connection) -> String {
+    for number in 0..100 {
+        connection.send(&[["SET", "Big key", &large_value(number)]]).expect("it is sent");
+        let answer = connection.read().expect("the server still runs");
+        if answer != Answer::simple("OK") {
+            assert!(answer.is_error("OOM command not allowed: the leader's disk"), "{answer:?}");
+            return large_value(number - 1);
+        }
+    }
+    panic!("the log has outgrown its disk");
+}
+
+/// Checks that a server which refuses writes still reads, and takes writes again after `end_fault`.
+fn assert_survives_failing_compactions(
+    mut cluster: Cluster,
+    mut connection: Connection,
+    end_fault: impl FnOnce(),
+) {
+    let acknowledged = Answer::Bulk(overwrite_until_refused(&mut connection));
+    connection.send(&[["GET", "Big key"]]).expect("it is sent");
+    assert!(connection.read().expect("it answers") == acknowledged);
+    cluster.wait_for_output(1, "s1 cannot compact its log, and will try again");
+
+    end_fault();
+    wait_until("a write to be accepted", || {
+        cluster.ask(&["SET", "later", &large_value(7)]) == Answer::simple("OK")
+    });
+    cluster.kill(1);
+    cluster.start_server(1);
+    assert!(cluster.ask(&["GET", "Big key"]) == acknowledged);
+    assert!(cluster.ask(&["GET", "later"]) == Answer::Bulk(large_value(7)));
+}
+
+#[test]
+fn a_leader_whose_snapshots_find_the_disk_full_holds_writes_back_and_recovers() {
+    let cluster = Cluster::stopped(1);
+    let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
+    let cluster = cluster.start_with("--max-log 256K");
+    cluster.set("first", "1");
+    let connection = Connection::open(cluster.address(1)).expect("it listens");
+    let fault = disk.forbid_new_files();
+    assert_survives_failing_compactions(cluster, connection, || {
+        fs::remove_dir_all(fault).expect("it can be deleted");
+    });
+}
+
+#[test]
+fn a_leader_that_cannot_open_a_snapshot_leaves_room_for_it_and_recovers() {
+    let cluster = Cluster::stopped(1);
+    let Some(_disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
+    let cluster = cluster.start_with("--max-log 256K");
+    cluster.set("first", "1");
+    let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+    connection.send(&[["PING"]]).expect("it is sent");
+    assert_eq!(connection.read().expect("it answers"), Answer::simple("PONG"));
+    let pid = Pid::from_raw(cluster.pid(1).try_into().expect("it is small"));
+    let no_new_files = Rlimit { current: Some(0), ..getrlimit(Resource::Nofile) };
+    let usual_limit = prlimit(pid, Resource::Nofile, no_new_files).expect("it can be lowered");
+    // The record cannot be emptied without opening it, so the log's limit alone must keep the server running.
+    assert_survives_failing_compactions(cluster, connection, || {
+        prlimit(pid, Resource::Nofile, usual_limit).expect("it can be raised");
+    });
+}
+
+#[test]
+fn a_follower_whose_snapshots_find_the_disk_full_falls_behind_and_catches_up() {
+    let cluster = Cluster::stopped(3);
+    let Some(disk) = SmallDisk::under(&cluster, 3, "4m") else { return };
+    let mut cluster = cluster.start_with("--max-log 256K");
+    cluster.wait_until_all_have_met();
+    cluster.change_members("lead 1");
+    cluster.write_and_wait_until_applied();
+    let fault = disk.forbid_new_files();
+    (0..100).for_each(|number| cluster.set("Big key", &large_value(number)));
+    cluster.wait_for_output(3, "It holds back writes until it succeeds");
+    assert!(cluster.info_number(3, "log_bytes") < 2 << 20);
+
+    fs::remove_dir_all(fault).expect("it can be deleted");
+    cluster.wait_until_all_agree();
+    assert!(!cluster.has_ended(3));
+}
+
+#[test]
+fn a_store_of_almost_a_quarter_of_each_disk_is_overwritten_many_times() {
+    let cluster = Cluster::stopped(3);
+    let disks: Option<Vec<_>> = (1..=3).map(|id| SmallDisk::under(&cluster, id, "2m")).collect();
+    let Some(_disks) = disks else { return };
+    let mut cluster = cluster.start_with("--max-log 64K");
+    cluster.fill(6000, 380);
+    cluster.wait_until_all_agree();
+    assert_eq!(cluster.ask(&["GET", "k299"]), Answer::Bulk(format!("{:01000}", 5999)));
+    cluster.stop();
+}
+
+#[test]
+fn an_append_that_a_follower_has_no_room_for_is_replayed_as_a_lost_message() {
+    let cluster = Cluster::stopped(3);
+    let Some(_disk) = SmallDisk::under(&cluster, 3, "1m") else { return };
+    let mut cluster = cluster.start_with("--max-log 16K");
+    cluster.wait_until_all_have_met();
+    cluster.change_members("lead 1");
+    cluster.set("Big key", &"v".repeat(900_000));
+    cluster.wait_for_output(3, "s3 falls behind, because its log has no room");
+    cluster.set("Big key", "small again");
+    cluster.wait_until_all_agree();
+    cluster.stop();
+    cluster.assert_replay_matches_logs();
+}
+
+#[test]
+fn a_log_that_has_filled_its_disk_gets_advice_that_works() {
+    let cluster = Cluster::stopped(1);
+    let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
+    let mut cluster = cluster.start_with("--max-record 1K");
+    (0..35).for_each(|number| cluster.set("Big key", &large_value(number)));
+    cluster.kill(1);
+    fs::write(disk.path.join("record"), "").expect("it can be emptied");
+    disk.fill();
+    cluster.assert_refused(
+        1,
+        "to a larger disk while s1 is down, and start s1 there once with --moved",
+    );
+
+    let copy =
+        "rm granary/s1/filler && cp -R granary/s1/. copy && rm granary/s1 && mv copy granary/s1";
+    assert_eq!(cluster.shell(copy), (0, String::new()));
+    let cluster = cluster.start_with("--max-log 256K --moved");
+    assert!(cluster.ask(&["GET", "Big key"]) == Answer::Bulk(large_value(34)));
+    wait_until("the log to be compacted", || cluster.info_number(1, "log_bytes") < 100_000);
 }
 
 #[test]

@@ -21,6 +21,7 @@ mod records;
 mod recoveries;
 mod refusals;
 mod rescues;
+mod salts;
 mod salvage;
 mod snapshots;
 mod stops;

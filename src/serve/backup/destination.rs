@@ -1,9 +1,10 @@
 //! Writes a backup to standard output, or to a file that gets its final name only once it is complete and synced.
 
-use super::progress::{Progress, size_text};
+use super::progress::Progress;
 use super::streams;
 use crate::raft::log::wal;
 use crate::serve::Notice;
+use crate::serve::advice::size_text;
 use crate::serve::disk::backup_file::{Decoder, Encoder, Head, MAGIC};
 use crate::serve::disk::cluster_file;
 use crate::serve::disk::files::{self, TempFile, cannot};

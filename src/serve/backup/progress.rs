@@ -1,5 +1,6 @@
 //! Progress messages for a backup or a restore.
 
+use crate::serve::advice::size_text;
 use anyhow::{Result, ensure};
 use std::fmt;
 use std::ops::ControlFlow;
@@ -29,14 +30,5 @@ impl<'a> Progress<'a> {
 impl fmt::Debug for Progress<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("Progress")
-    }
-}
-
-/// Formats a size, such as `512 bytes`, `37 KiB` or `1024 MiB`.
-pub fn size_text(bytes: u64) -> String {
-    match bytes {
-        ..10_240 => format!("{bytes} bytes"),
-        10_240..10_485_760 => format!("{} KiB", bytes >> 10),
-        _ => format!("{} MiB", bytes >> 20),
     }
 }

@@ -12,7 +12,7 @@ use crate::raft::snapshot::{Snapshot, SnapshotReader};
 use crate::serve::admin::{AdminError, to_failure, to_refusal};
 use crate::serve::disk::backup_file::{Contents, Decoder, Settings};
 use crate::serve::disk::files::{self, TempFile, cannot};
-use crate::serve::disk::log_file::{self, NewLog};
+use crate::serve::disk::log_file::NewLog;
 use crate::serve::disk::server_file::ServerFile;
 use crate::serve::disk::{cluster_file, snapshot_file};
 use crate::serve::{Notice, Options};
@@ -177,9 +177,8 @@ fn write_folder(
     file.sync()?;
     file.persist_as(&snapshot_path)?;
 
-    let salt = log_file::salts(cluster.setup.seed, id).bits();
     let hard_state = HardState { term: point.last.term, vote: None };
-    let log_end = NewLog::create(&log, salt, point, hard_state)?;
+    let log_end = NewLog::create(&log, point, hard_state)?;
     let mut server = ServerFile::new(id);
     server.pin(cluster);
     server.stopped_at = Some(log_end);

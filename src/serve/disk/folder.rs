@@ -91,9 +91,8 @@ impl Folder {
             Some(log) => folder.cut_torn_end(log, notifier)?,
             None => 0,
         };
-        let salts = log_file::salts(setup.seed, id);
         let end = log.map(|log| log.end);
-        let log_file = LogFile::open(folder.path.join("log"), end, recovered.hard_state, salts)?;
+        let log_file = LogFile::open(folder.path.join("log"), end, recovered.hard_state)?;
         // Delete old snapshots only now that the log is synced. Before that, a power cut could bring back a log that
         // needs one.
         remove_earlier_snapshots(&log_file.path, recovered.log.base().index)?;

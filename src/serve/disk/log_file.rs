@@ -1,4 +1,5 @@
-//! Writes the write-ahead log to a file. The file matches a simulated disk byte for byte, even after compaction.
+//! Writes the write-ahead log to a file. The file matches a simulated disk byte for byte, even after compaction, except
+//! that its salt comes from the system's generator.
 //!
 //! Saves are buffered and written together. A save that includes a snapshot may instead replace the file with a
 //! [`NewLog`] that begins after the snapshot. The new snapshot is synced first and the old one is deleted last, so a
@@ -7,14 +8,13 @@
 use super::files::{self, TempFile, cannot};
 use super::folder::Folder;
 use super::log_reader::{BLOCK_BYTES, LogEnd};
+use super::record_space::RecordSpace;
 use super::snapshot_file;
-use crate::raft::ids::{Index, NodeId};
+use crate::raft::ids::Index;
 use crate::raft::log::wal;
 use crate::raft::log::wire::{SaveMark, SnapshotPoint, WalRecord};
 use crate::raft::log::{Entries, HardState, RaftLog};
-use crate::raft::rng::{Purpose, SeededRng};
 use crate::raft::storage::Save;
-use crate::serve::mailbox::in_background;
 use anyhow::{Context, Result};
 use std::fs::{self, File};
 use std::io::{self, Seek, SeekFrom, Write};
@@ -34,15 +34,11 @@ const SMALL_SAVE_BYTES: u64 = ZEROS_BYTES_MAX / 16;
 const ZEROS_PER_RECENT_BYTE: u64 = 8;
 /// A new log is written out whenever this many bytes of it are encoded.
 const NEW_LOG_WRITE_BYTES: usize = BLOCK_BYTES / 4;
-/// The maximum number of salts to draw when searching the sequence for an existing log's salt.
-const SALTS_MAX: usize = 1 << 22;
 
 #[derive(Debug)]
 pub struct LogFile {
     pub path: PathBuf,
     file: File,
-    /// Generates the salts that identify log files, as the simulated disk does. Its next value is the next file's salt.
-    salts: SeededRng,
     salt: u64,
     hard_state: HardState,
     buffered: Vec<u8>,
@@ -60,10 +56,12 @@ pub struct LogFile {
     buffered_snapshot: Option<(SnapshotPoint, StagedSnapshot)>,
 }
 
-/// The result of a successful sync. In both cases, all saves are durable.
+/// The result of a successful sync. In every case, all saves are durable.
 #[derive(Debug)]
 pub enum SyncOutcome {
     Synced,
+    /// The log has a new snapshot.
+    Compacted,
     /// The log could not be shortened, for this reason, and has grown instead.
     NotShortened(anyhow::Error),
 }
@@ -92,19 +90,11 @@ impl LogFile {
         path: PathBuf,
         existing_end: Option<LogEnd>,
         hard_state: HardState,
-        mut salts: SeededRng,
     ) -> Result<Self> {
         let end = if let Some(end) = existing_end {
-            // Advance the sequence past this file's salt.
-            for _ in 0..SALTS_MAX {
-                let salt = salts.bits();
-                if salt == end.salt {
-                    break;
-                }
-            }
             end
         } else {
-            let salt = salts.bits();
+            let salt = files::random();
             files::write(&path, &wal::new_file(salt))?;
             LogEnd { salt, base: 0, length: wal::NEW_FILE_BYTES }
         };
@@ -112,7 +102,6 @@ impl LogFile {
         Ok(Self {
             file: open_for_saves(&path)?,
             path,
-            salts,
             salt: end.salt,
             hard_state,
             buffered: Vec::new(),
@@ -136,10 +125,6 @@ impl LogFile {
 
     pub fn unsynced_bytes(&self) -> usize {
         self.buffered.len()
-    }
-
-    pub fn next_salt(&self) -> u64 {
-        self.salts.clone().bits()
     }
 
     /// Sets the files to use if a save includes a snapshot. Returns the previously staged files if they were not used.
@@ -176,16 +161,16 @@ impl LogFile {
         };
         snapshot.persist_as(&snapshot_file::path(&self.path, point.last.index))?;
         let (new_log, outcome) = match self.write_shorter_log(point, prepared_log, log, folder) {
-            Ok(new_log) => (new_log, SyncOutcome::Synced),
+            Ok(new_log) => (new_log, SyncOutcome::Compacted),
             Err(error) => (None, SyncOutcome::NotShortened(error)),
         };
         match new_log {
-            Some(new_log) => self.replace(new_log)?,
+            Some(new_log) => self.replace(new_log, folder.record_space())?,
             None => folder.record_space().retry_if_full(|| self.append())?,
         }
         let old_snapshot = snapshot_file::path(&self.path, self.base);
         self.base = point.last.index;
-        in_background(move || _ = fs::remove_file(old_snapshot));
+        folder.record_space().free_in_background(move || _ = fs::remove_file(old_snapshot));
         Ok(outcome)
     }
 
@@ -255,12 +240,12 @@ impl LogFile {
         let overhead_bytes =
             wal::NEW_FILE_BYTES + wal::SNAPSHOT_POINT_FRAME_BYTES + wal::MARK_FRAME_BYTES;
         if overhead_bytes + save_bytes > self.len() / 2 {
-            in_background(move || drop(prepared_log));
+            folder.record_space().free_in_background(move || drop(prepared_log));
             return Ok(None);
         }
         let mut new_log = match prepared_log {
             Some(new_log) => new_log,
-            None => NewLog::begin(&self.path, self.next_salt(), point)?,
+            None => NewLog::begin(&self.path, point)?,
         };
         new_log.append(&entries_after(new_log.last))?;
         new_log.finish(self.hard_state)?;
@@ -268,12 +253,12 @@ impl LogFile {
         Ok(Some(new_log))
     }
 
-    fn replace(&mut self, new_log: NewLog) -> Result<()> {
+    fn replace(&mut self, new_log: NewLog, space: &RecordSpace) -> Result<()> {
         new_log.file.persist_as(&self.path)?;
         let old_file = std::mem::replace(&mut self.file, open_for_saves(&self.path)?);
         // Closing the last handle frees the old file's blocks, which takes time.
-        in_background(move || drop(old_file));
-        self.salt = self.salts.bits();
+        space.free_in_background(move || drop(old_file));
+        self.salt = new_log.salt;
         self.synced_bytes = new_log.length;
         self.zeros_end = 0;
         self.buffered.clear();
@@ -285,7 +270,8 @@ impl NewLog {
     /// The offset of the hard state. It is written last, since it can change until then.
     const HARD_STATE_OFFSET: u64 = wal::NEW_FILE_BYTES + wal::MARK_FRAME_BYTES;
 
-    pub fn begin(log: &Path, salt: u64, point: SnapshotPoint) -> Result<Self> {
+    pub fn begin(log: &Path, point: SnapshotPoint) -> Result<Self> {
+        let salt = files::random();
         let mut bytes = wal::new_file(salt);
         let offset = wal::NEW_FILE_BYTES;
         let mark = SaveMark { own_offset: offset, synced: offset, salt };
@@ -303,16 +289,11 @@ impl NewLog {
     }
 
     /// Creates a log that holds nothing but a hard state and the name of a snapshot.
-    pub fn create(
-        log: &Path,
-        salt: u64,
-        point: SnapshotPoint,
-        hard_state: HardState,
-    ) -> Result<LogEnd> {
-        let mut new_log = Self::begin(log, salt, point)?;
+    pub fn create(log: &Path, point: SnapshotPoint, hard_state: HardState) -> Result<LogEnd> {
+        let mut new_log = Self::begin(log, point)?;
         new_log.finish(hard_state)?;
         new_log.file.persist_as(log)?;
-        Ok(LogEnd { salt, base: point.last.index.0, length: new_log.length })
+        Ok(LogEnd { salt: new_log.salt, base: point.last.index.0, length: new_log.length })
     }
 
     pub fn append(&mut self, entries: &Entries) -> Result<()> {
@@ -346,11 +327,6 @@ impl NewLog {
         bytes.clear();
         Ok(())
     }
-}
-
-/// Returns the generator of salts for a server's log files. The server's simulated disk uses the same sequence.
-pub fn salts(seed: u64, id: NodeId) -> SeededRng {
-    SeededRng::new(seed, Purpose::Disk, id.0, 0)
 }
 
 /// Cuts a file to `length`, and writes the bytes after `durable_length` once more: after a sync that failed, the system

@@ -1,15 +1,18 @@
-//! Manages the disk space of a server's input record. If the disk is full, the record is emptied to make room for the
-//! log.
+//! Manages the disk space that a server can reclaim: that of its input record, and of files that it is deleting. If the
+//! disk is full, the record is emptied to make room for the log.
 
 use super::files::{self, Lock, TempFile};
 use super::folder::local_servers;
 use super::snapshot_file;
-use crate::serve::mailbox::in_background;
+use crate::raft::ids::NodeId;
+use crate::serve::advice::oversized_log_advice;
+use crate::serve::mailbox::{in_background, thread_builder};
 use anyhow::{Error, Result};
 use std::fs::File;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::thread::JoinHandle;
 
 /// The file name for the copy of the log that a record began with. It is also the prefix of the copied snapshot's name.
 pub const FIRST_LOG: &str = "record.log";
@@ -22,30 +25,64 @@ pub struct RecordSpace {
     folder: PathBuf,
     /// The record was emptied, and the recorder does not know yet.
     was_emptied: Arc<AtomicBool>,
+    /// The threads that were started to delete files.
+    deletions: Arc<Mutex<Vec<JoinHandle<()>>>>,
 }
 
 impl RecordSpace {
     pub fn new(folder: &Path) -> Self {
-        Self { folder: folder.to_owned(), was_emptied: Arc::default() }
+        Self { folder: folder.to_owned(), was_emptied: Arc::default(), deletions: Arc::default() }
     }
 
-    /// Calls `write`. If the disk is full, empties the record and retries once. `write` must then write all its bytes
-    /// again, because the system may have dropped those of the failed attempt.
+    /// The bytes that would be free on the disk if the record were emptied, or `None` if the system cannot tell.
+    pub fn available_bytes(&self) -> Option<u64> {
+        // Some network file systems report a size of zero.
+        let disk = rustix::fs::statvfs(&self.folder).ok().filter(|disk| disk.f_blocks > 0)?;
+        let record_bytes = files::length(&self.folder.join("record")).ok().flatten().unwrap_or(0);
+        Some(free_bytes(&disk).saturating_add(record_bytes))
+    }
+
+    /// Deletes or closes files in a thread, because freeing their blocks is slow.
+    pub fn free_in_background(&self, delete: impl FnOnce() + Send + 'static) {
+        let mut deletions = self.deletions();
+        deletions.retain(|thread| !thread.is_finished());
+        // If no thread can be started, the next startup deletes the files.
+        deletions.extend(thread_builder().spawn(delete));
+    }
+
+    fn deletions(&self) -> MutexGuard<'_, Vec<JoinHandle<()>>> {
+        self.deletions.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Calls `write`. If the disk is full, makes room and retries once. `write` must then write all its bytes again,
+    /// because the system may have dropped those of the failed attempt.
     pub fn retry_if_full<T>(&self, mut write: impl FnMut() -> Result<T>) -> Result<T> {
         let error = match write() {
             Ok(value) => return Ok(value),
             Err(error) => error,
         };
-        let has_freed_space = self.empty_if_full(&error);
+        let has_freed_space = self.make_room_if_full(&error);
         if has_freed_space { write() } else { Err(error) }
     }
 
-    /// Empties the record if `error` means that the disk is full, and returns whether it did. The empty file is kept,
-    /// so that a restart does not begin a new record in the middle of the run.
-    pub fn empty_if_full(&self, error: &Error) -> bool {
+    /// If `error` means that the disk is full, waits for deletions and empties the record. Returns whether that may
+    /// have freed any space.
+    pub fn make_room_if_full(&self, error: &Error) -> bool {
         if !files::is_disk_full(error) {
             return false;
         }
+        let deletions = std::mem::take(&mut *self.deletions());
+        let has_deleted = !deletions.is_empty();
+        for thread in deletions {
+            let _ = thread.join();
+        }
+        let has_emptied = self.empty_record();
+        has_deleted || has_emptied
+    }
+
+    /// Returns whether there was anything to remove. The empty file is kept, so that a restart does not begin a new
+    /// record in the middle of the run.
+    fn empty_record(&self) -> bool {
         let Ok(record) = File::options().write(true).open(self.folder.join("record")) else {
             return false;
         };
@@ -128,8 +165,18 @@ impl StoppedServers {
 /// Whether a record's file may grow by `bytes`. It must leave `reserve` free, or half of the disk if that is less.
 pub fn has_room(file: &File, bytes: u64, reserve: u64) -> bool {
     let Ok(disk) = rustix::fs::fstatvfs(file) else { return true };
-    let half_of_disk = disk.f_blocks.saturating_mul(disk.f_frsize) / 2;
-    free_bytes(&disk).saturating_sub(bytes) >= reserve.min(half_of_disk)
+    free_bytes(&disk).saturating_sub(bytes) >= reserve.min(half_of(&disk))
+}
+
+/// Says what to do if a server's log takes more than half of its disk.
+pub fn advise_on_log(id: NodeId, folder: &Path) -> Option<String> {
+    let half_of_disk = half_of(&rustix::fs::statvfs(folder).ok()?);
+    let length = files::length(&folder.join("log")).ok()??;
+    (half_of_disk > 0 && length > half_of_disk).then(|| oversized_log_advice(id, folder, length))
+}
+
+fn half_of(disk: &rustix::fs::StatVfs) -> u64 {
+    disk.f_blocks.saturating_mul(disk.f_frsize) / 2
 }
 
 /// The space on a disk that an ordinary user may still fill.

@@ -35,7 +35,7 @@ const HASHING_PER_TURN: Duration = Duration::from_millis(1);
 pub enum Wait {
     /// It waits for its socket, or for the answer to one of its own commands.
     SocketOrAnswer,
-    /// It waits for other clients' commands, or for a leadership transfer.
+    /// It waits for other clients' commands, a compaction or a leadership transfer.
     Server,
     /// It waits for some of the shared memory to become free.
     Memory,

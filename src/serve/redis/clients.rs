@@ -1,8 +1,8 @@
 //! Schedules a server's clients, and enforces their shared limits on connections, pending commands, memory and store
 //! size.
 //!
-//! At the limit on commands or memory, clients wait. A client is disconnected only if it is idle while holding memory
-//! that others need.
+//! At the limit on commands or memory, and while the log has no room, clients wait. A client is disconnected only if
+//! it is idle while holding memory that others need.
 
 use super::client::{Client, Wait};
 use super::cursors::Cursors;
@@ -12,6 +12,7 @@ use super::status::{self, Capacity};
 use crate::raft::command::Command;
 use crate::raft::server::{Outcome, Refusal, RequestId};
 use crate::raft::state::KEY_OVERHEAD_BYTES;
+use crate::serve::compaction::{Compactor, LogRoom};
 use crate::serve::peers::links::Links;
 use crate::serve::replica::Replica;
 use crate::serve::socket::Socket;
@@ -39,6 +40,7 @@ const TIME_SLICE: Duration = Duration::from_millis(5);
 pub struct Backend<'a> {
     pub replica: &'a mut Replica,
     pub links: &'a Links,
+    pub compactor: &'a mut Compactor,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -108,7 +110,7 @@ pub struct Clients {
     load: SharedLoad,
     /// Clients that may be able to continue.
     ready: Vec<usize>,
-    /// Clients that are blocked by a shared limit or a leadership transfer.
+    /// Clients that are blocked by a shared limit, a compaction or a leadership transfer.
     parked: Vec<usize>,
     /// Clients that may have replies to write.
     to_flush: VecDeque<usize>,
@@ -133,7 +135,7 @@ impl SharedLoad {
         MEMORY_BYTES.saturating_sub(self.memory)
     }
 
-    /// Puts a command into the log. A write is refused if the store is full.
+    /// Puts a command into the log. A write is refused if the store or the disk is full.
     pub fn begin_logged(
         &mut self,
         command: &Command<'_>,
@@ -172,6 +174,18 @@ impl SharedLoad {
             return Ok(Admission::Refused(RedisReply::Error(format!(
                 "OOM command not allowed: the store has reached its limit of {store_bytes_max} bytes; DEL makes room"
             ))));
+        }
+        if replica.is_leader() {
+            match (backend.compactor.admit(replica, bytes as u64), &kind) {
+                (LogRoom::Enough, _) => {}
+                (LogRoom::None, CommandKind::Set | CommandKind::Delete) => {
+                    return Ok(Admission::Refused(RedisReply::error(
+                        "OOM command not allowed: the leader's disk has no room for this write and the next snapshot",
+                    )));
+                }
+                // A `GET` needs the log only until its client's earlier writes are answered.
+                (LogRoom::None | LogRoom::AfterCompaction, _) => return Err(Wait::Server),
+            }
         }
         self.logged_count += 1;
         self.logged_bytes += bytes;
@@ -431,7 +445,7 @@ impl Clients {
     }
 
     /// Wakes the parked clients, and puts them before those that were ready already.
-    fn unpark(&mut self) {
+    pub fn unpark(&mut self) {
         let ready_before = self.ready.len();
         for id in self.parked.drain(..) {
             if let Some(connection) = self.connections.get_mut(&id) {

@@ -23,6 +23,7 @@ use granary::play::run_play_quoting;
 use granary::session::{Run, Verdict};
 use report::{RecordsSummary, Report, failed_by_invariant};
 use std::ffi::OsStr;
+use std::path::Path;
 
 pub fn run(args: &RunArgs) -> u8 {
     let (inputs, mut errors) = read_all(args);
@@ -37,13 +38,17 @@ pub fn run(args: &RunArgs) -> u8 {
     let mut out = Output::open();
     let mut all_passed = true;
     for source in inputs {
+        let cluster_folder = match source {
+            Source::Records(..) => args.files.first().map(Path::new),
+            Source::Play(_) => None,
+        };
         let (run, passed) = match source {
             Source::Play(named_play) => run_named_play(*named_play, args, &mut out),
             Source::Records(name, recording) => run_records(&name, *recording, args, &mut out),
         };
         all_passed &= passed;
         for (node, path) in &wal_targets {
-            if let Err(error) = write_wal(&run, *node, path) {
+            if let Err(error) = write_wal(&run, *node, cluster_folder, path) {
                 output::print_error(&format!("{error:#}"));
                 return USAGE_ERROR;
             }
@@ -104,10 +109,15 @@ fn wal_targets<'a>(args: &'a RunArgs, inputs: &[Source]) -> Result<Vec<(NodeId, 
     Ok(wal_targets)
 }
 
-/// Writes a server's write-ahead log to a new file, and its snapshot, if any, to a file beside it.
-fn write_wal(run: &Run, node: NodeId, path: &OsStr) -> Result<()> {
+/// Writes a server's write-ahead log to a new file, and its snapshot, if any, to a file beside it. If the run
+/// was replayed from records, `cluster_folder` is where they are.
+fn write_wal(run: &Run, node: NodeId, cluster_folder: Option<&Path>, path: &OsStr) -> Result<()> {
     let server = run.view().node(node).with_context(|| format!("--wal: this run has no {node}"))?;
-    wal_file::write_new(path, &server.disk_bytes()).with_context(|| display_name(path))?;
+    let bytes = match cluster_folder {
+        Some(folder) => Recording::log_bytes(folder, server),
+        None => server.disk_bytes(),
+    };
+    wal_file::write_new(path, &bytes).with_context(|| display_name(path))?;
     if let Some(snapshot) = server.snapshot() {
         let snapshot_path = wal_file::snapshot_name(path, snapshot.last.index);
         wal_file::write_new(&snapshot_path, &snapshot.bytes())
