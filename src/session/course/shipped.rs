@@ -35,6 +35,7 @@ shipped![
     "lecture",
     "first-election",
     "split-vote",
+    "slow-minority",
     "minority-leader",
     "crash-and-recover",
     "log-conflict-repair",

@@ -469,7 +469,7 @@ fn after_an_alternative_solution_the_lesson_continues_from_its_own() {
         .sees("s2 leads.");
     assert_reads(
         &mut window,
-        "Your way works too. The lesson continues from its own solution: 2 then t (elect s2), space (wait).",
+        "Your way works too. This page shows the story's own solution, not your cluster.",
     );
     assert_eq!(window.status_line(), "B lists the branches: your own path is there");
     assert!(window.view().nodes().all(NodeView::is_up));

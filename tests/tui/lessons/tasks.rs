@@ -136,7 +136,9 @@ fn a_tasks_refusal_stays_visible_until_the_next_action() {
 #[test]
 fn a_task_names_its_allowed_keys_when_it_refuses_a_typed_action() {
     let mut window = first_task("lessons/what-a-log-is-for");
-    window.sees("Keys: c write").keys("p 12|345 Enter");
+    window.sees("Keys: c write").keys("p");
+    window.sees("only this is allowed here: c write").keys("s").misses("only this is allowed");
+    window.line("partition s1 s2 | s3 s4 s5");
     window.sees("only this is allowed here: c write");
 }
 
@@ -157,10 +159,7 @@ fn the_text_after_a_task_keeps_the_students_cluster_if_it_is_true_of_it() {
         assert_eq!(window.view().trace_hash(), made);
         // If the student has changed the cluster since, the play's own solution is used.
         window.keys("PgUp H").line("until leaders = 1").keys("PgDn");
-        assert_reads(
-            &mut window,
-            "The lesson continues from its own solution: 2 then i (isolate leader), space (wait).",
-        );
+        assert_reads(&mut window, "This page shows the story's own solution, not your cluster.");
     }
 }
 
@@ -230,4 +229,37 @@ fn saving_a_hand_in_that_claims_impossible_confirms_the_claim() {
     window.keys("PgDn 0 W Ada").press(Key::plain(KeyCode::Enter));
     window.app.saved("ada.play", Ok(()));
     assert_eq!(window.status_line(), "saved ada.play: you say that it cannot be done");
+}
+
+#[test]
+fn a_story_that_goes_on_says_that_it_has_replaced_the_students_cluster() {
+    let mut window = first_task("challenges/majority-lost");
+    window.keys("5 x 1 t s s s s s s s s").sees("Done").keys("PgDn");
+    assert_reads(
+        &mut window,
+        "The story goes on from its own solution, not yours: p then 123|45 then Enter (split)",
+    );
+}
+
+#[test]
+fn a_solved_task_that_is_reopened_does_not_say_your_turn() {
+    let mut window = first_task("challenges/two-leaders");
+    window.keys("2 i").line("until leaders >= 2").keys("Esc n");
+    window.sees("Done, in 1 action.").sees("the task is solved").misses("your turn");
+    window.keys("n").sees("The old leader cannot know");
+}
+
+#[test]
+fn a_prompt_opens_only_if_the_task_allows_what_it_is_for() {
+    for (name, key, is_allowed) in [
+        ("challenges/majority-lost", "c", false),
+        ("challenges/majority-lost", "p", true),
+        ("lessons/figure-8", "c", true),
+        ("lessons/figure-8", "p", false),
+    ] {
+        let mut window = first_task(name);
+        window.keys(key);
+        assert_eq!(window.app.ui.prompt.is_some(), is_allowed, "{name} {key}");
+        assert_eq!(window.shown().contains("is allowed here"), !is_allowed, "{}", window.shown());
+    }
 }

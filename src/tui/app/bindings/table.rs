@@ -77,7 +77,7 @@ pub static BINDINGS: &[KeyBinding] = &[
         Unless("run", |view| view.ui.is_running, "pause"),
     )
     .id(BindingId::RunOrPause)
-    .help("run or pause the clock; on a play's page, press s to leave it first")
+    .help("run or pause the clock, except while a play shows one of its pages")
     .has_priority(|view| {
         view.ui.is_running || !(shows_story_page(view) || answers::are_presented(view))
     })
@@ -411,12 +411,16 @@ pub static BINDINGS: &[KeyBinding] = &[
         .help("list what can be done to the selected server, message or entry")
         .refusal(hidden_in_role_play)
         .footer(6),
-    row(KeyGroup::Network, &[char_key('p', App::prompt_for_groups)], Always("split"))
-        .id(BindingId::Split)
-        .help("split the network: type the groups, such as 12|345")
-        .keeps_walk()
-        .verb("partition s1 s2 | s3 s4 s5")
-        .footer(11),
+    row(
+        KeyGroup::Network,
+        &[char_key('p', |app| app.run_handler(App::begin_partition))],
+        Always("split"),
+    )
+    .id(BindingId::Split)
+    .help("split the network: type the groups, such as 12|345")
+    .keeps_walk()
+    .verb("partition s1 s2 | s3 s4 s5")
+    .footer(11),
     row(
         KeyGroup::Network,
         &[char_key('i', App::isolate_or_heal)],
@@ -489,12 +493,16 @@ pub static BINDINGS: &[KeyBinding] = &[
     .verb("delay m7 1")
     .refusal(no_message)
     .footer(4),
-    row(KeyGroup::Clients, &[char_key('c', App::prompt_for_write)], Always("write"))
-        .id(BindingId::Write)
-        .help("set, get or delete a key; select a stale leader to send it there")
-        .keeps_walk()
-        .verb("submit set x 5")
-        .footer(5),
+    row(
+        KeyGroup::Clients,
+        &[char_key('c', |app| app.run_handler(App::begin_request))],
+        Always("write"),
+    )
+    .id(BindingId::Write)
+    .help("set, get or delete a key; select a stale leader to send it there")
+    .keeps_walk()
+    .verb("submit set x 5")
+    .footer(5),
     row(
         KeyGroup::Clients,
         &[char_key('a', |app| app.run_handler(App::toggle_load))],

@@ -11,6 +11,7 @@ use crate::tui::app::bindings::KEYMAP;
 use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::context::keymap::KeyKind;
 use crate::tui::context::words;
+use crate::tui::parsers::first_word;
 use crate::tui::screen::presenter;
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
@@ -22,6 +23,7 @@ use crate::tui::toolkit::scroll::Motion;
 const LABELLED_KEYS_MAX: usize = 4;
 
 const TASK_WARNING: &str = "your turn: press n again to see how it is done";
+const SOLVED_WARNING: &str = "the task is solved: press n to go on";
 const QUESTION_WARNING: &str = "a question: press the letter of your answer, or n again to skip it";
 /// The warning in the presenter view. It mentions no letters, because a presentation clicker has none.
 const AUDIENCE_WARNING: &str = "a question: vote first, then n shows what happens";
@@ -100,11 +102,18 @@ impl App {
         match page? {
             Page::Question(_) if self.ui.presents => Some(AUDIENCE_WARNING),
             Page::Question(_) => Some(QUESTION_WARNING),
-            Page::Task(_) => match self.simulation.attempt() {
-                Some(attempt) if !attempt.has_solution() => Some("your turn: W saves your hand-in"),
-                _ => Some(TASK_WARNING),
-            },
+            Page::Task(_) => Some(self.task_warning()),
             _ => None,
+        }
+    }
+
+    /// Says what the next-page key does at a task.
+    fn task_warning(&self) -> &'static str {
+        match self.simulation.attempt().map(|attempt| (attempt.has_solution(), attempt.is_done())) {
+            Some((false, false)) => "your turn: W saves your hand-in",
+            Some((false, true)) => "goal reached: W saves your hand-in",
+            Some((true, true)) => SOLVED_WARNING,
+            Some((true, false)) | None => TASK_WARNING,
         }
     }
 
@@ -133,10 +142,10 @@ impl App {
         is_unsolved && !self.ui.text.is_closed && !was_warned
     }
 
-    /// After a key has reopened a task, warns that pressing it again shows the solution.
+    /// After a key has reopened a task, says what pressing it again does.
     pub(super) fn warn_at_task(&mut self) {
         if self.simulation.attempt().is_some_and(|attempt| attempt.has_solution()) {
-            self.ui.say(TASK_WARNING);
+            self.ui.say(self.task_warning());
             self.ui.text.warned_of = Some(WarnedKey::PastTask);
         }
     }
@@ -264,6 +273,23 @@ impl App {
         }
         self.ui.text.refusal = None;
         Ok(())
+    }
+
+    /// Refuses to open a prompt if the task allows none of the `verbs` that it is for. `example` is one of its
+    /// statements.
+    pub(super) fn admit_prompt(&mut self, verbs: &[&str], example: &str) -> KeyResult {
+        let statements = self.simulation.parse(example).unwrap_or_default();
+        let Some(action) = statements.first().and_then(|statement| statement.what.action()) else {
+            return Ok(());
+        };
+        match self.simulation.task_refusal(&[], action) {
+            Some(ActionNotAllowed::Only(allowed))
+                if !allowed.iter().any(|it| verbs.contains(&first_word(it).0)) =>
+            {
+                self.admit_action(action)
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Checks that the current task allows every action on a line.

@@ -3,7 +3,7 @@
 //! The play's own logic and position are in [`crate::session::story::narration`].
 
 use crate::session::course::lesson::Attempt;
-use crate::session::course::shipped::{lesson_number, numbered_lesson};
+use crate::session::course::shipped::{CHALLENGES, lesson_number, numbered_lesson};
 use crate::session::{NextText, Page, ShippedPlay, Simulation, TaskState, shipped_play};
 use crate::sim::play::names::node_word;
 use crate::tui::app::bindings::conditions::AT_END;
@@ -146,7 +146,16 @@ impl App {
         if attempt.resembles_solution() && !writes.is_empty() {
             return Some(format!("Solved. The lesson continues with {}.", writes.join(" ")));
         }
-        Some(format!("Your way works too. The lesson continues from its own solution: {keys}."))
+        let is_last_page_next =
+            self.simulation.text_counts().is_some_and(|texts| texts.told + 1 >= texts.all);
+        Some(if is_last_page_next {
+            "Your way works too. This page shows the story's own solution, not your cluster."
+                .to_owned()
+        } else {
+            format!(
+                "Your way works too. The story goes on from its own solution, not yours: {keys}."
+            )
+        })
     }
 
     /// Shows the play's own solution to the task, because the play continues from that solution.
@@ -305,7 +314,11 @@ impl App {
         // The lesson list shows numbers, so accept those too.
         let number = name.strip_prefix("lesson ").unwrap_or(name).parse::<usize>().ok();
         let lesson = number.and_then(numbered_lesson);
-        let Some(play) = lesson.or_else(|| shipped_play(name)).and_then(ShippedPlay::open) else {
+        let challenge = name
+            .strip_prefix("challenge ")
+            .and_then(|number| CHALLENGES.get(number.parse::<usize>().ok()?.checked_sub(1)?));
+        let shipped = lesson.or(challenge).or_else(|| shipped_play(name));
+        let Some(play) = shipped.and_then(ShippedPlay::open) else {
             return false;
         };
         self.switch_to(Simulation::open(play));

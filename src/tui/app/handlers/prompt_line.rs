@@ -27,6 +27,20 @@ impl App {
         self.ui.prompt.insert(Prompt::new(kind, text))
     }
 
+    /// Opens the client's prompt, unless the current task allows no request.
+    pub(in crate::tui::app) fn begin_request(&mut self) -> KeyResult {
+        self.admit_prompt(&["submit", "read"], "submit set x 5")?;
+        self.prompt_for_write();
+        Ok(())
+    }
+
+    /// Opens the prompt for a partition, unless the current task allows none.
+    pub(in crate::tui::app) fn begin_partition(&mut self) -> KeyResult {
+        self.admit_prompt(&["partition"], "partition s1 | s2")?;
+        self.prompt_for_groups();
+        Ok(())
+    }
+
     /// Opens the prompt with a suggested write.
     pub(crate) fn prompt_for_write(&mut self) {
         // Suggest a new value each time, so that the write is visible in the stores.

@@ -28,7 +28,7 @@ impl App {
         let cluster_size = self.simulation.view().node_count() as u64;
         let mut preview = Preview::default();
         if kind == LineKind::Client && (line.is_empty() || prompt.has_suggestion()) {
-            preview.advice = format!("type {}", client::FORMS);
+            preview.advice = format!("type {}; for a retry, send x=5 c1:1 twice", client::FORMS);
         }
         if line.is_empty() && kind != LineKind::Groups {
             return preview;
