@@ -23,11 +23,15 @@ use clap::error::{ContextKind, ErrorKind};
 use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
 use granary::play::parse_error::nearest;
-use granary::session::LESSONS;
 use granary::session::course::figures;
+use granary::session::{CHALLENGES, LESSONS};
 use granary::text::{visible, visible_bytes};
 use std::ffi::OsString;
 use std::path::Path;
+
+/// Words with which a student may look for the lessons.
+const COURSE_WORDS: &str = "challenge challenges course exercise exercises homework practice practise progress quiz \
+    quizzes study tour tutor tutorial tutorials";
 
 /// See Raft think: real Raft code on a simulated cluster, in a terminal window
 #[derive(Parser, Debug)]
@@ -125,6 +129,7 @@ pub fn parse(args: impl Iterator<Item = OsString>) -> Result<Cli, u8> {
         output::print_error(&message);
         return Err(USAGE_ERROR);
     }
+    insert_help_before_page(&mut args);
     drop_topic_before_help_option(&mut args);
     given_logs::protect_leading_dash(&mut args);
     prefer_existing_play(&mut args);
@@ -159,21 +164,31 @@ fn join_figure(args: &mut Vec<OsString>) {
     }
 }
 
-/// Reads `granary-tui lesson 2` and `granary-tui lessons 2` as the name of that lesson.
+/// Reads `granary-tui lesson 2` and `granary-tui challenge 2`, also in the plural, as the name of that play.
 fn join_lesson(args: &mut Vec<OsString>) -> Result<(), String> {
-    if let [_, word, number, ..] = &args[..]
-        && (word.eq_ignore_ascii_case("lesson") || word.eq_ignore_ascii_case("lessons"))
-        && let Ok(number) = number.to_string_lossy().parse::<usize>()
-    {
-        let Some(lesson) = number.checked_sub(1).and_then(|index| LESSONS.get(index)) else {
-            return Err(format!(
-                "there is no lesson {number}; the lessons are 1 to {}",
-                LESSONS.len()
-            ));
-        };
-        args.splice(1..3, [lesson.name.into()]);
-    }
+    let [_, word, number, ..] = &args[..] else { return Ok(()) };
+    let Ok(number) = number.to_string_lossy().parse::<usize>() else { return Ok(()) };
+    let (kind, plays) = match word.to_string_lossy().to_lowercase().as_str() {
+        "lesson" | "lessons" => ("lesson", LESSONS),
+        "challenge" | "challenges" => ("challenge", CHALLENGES),
+        _ => return Ok(()),
+    };
+    let Some(play) = number.checked_sub(1).and_then(|index| plays.get(index)) else {
+        return Err(format!("there is no {kind} {number}; the {kind}s are 1 to {}", plays.len()));
+    };
+    args.splice(1..3, [play.name.into()]);
     Ok(())
+}
+
+/// Rewrites `granary-tui learn` as `granary-tui help learn`, unless a file or a play has the page's name.
+fn insert_help_before_page(args: &mut Vec<OsString>) {
+    let [_, word] = &args[..] else { return };
+    let page = help::pages().into_iter().find(|page| word.eq_ignore_ascii_case(page));
+    if let Some(page) = page
+        && !sources::exists(word)
+    {
+        args.splice(1.., ["help".into(), page.into()]);
+    }
 }
 
 /// Rewrites `help run --help` as `help --help`. A help topic may contain options, so clap would treat `--help` as part
@@ -213,16 +228,23 @@ fn prefer_existing_play(args: &mut Vec<OsString>) {
     }
 }
 
-/// Returns an error if the first argument looks like a misspelled command. Clap would take it for a play's name.
+/// Returns an error if the first argument looks like a misspelled or guessed command. Clap would take it for a play's
+/// name.
 fn misspelled_command_error(args: &[OsString]) -> Option<String> {
     let word = args.get(1)?.to_str()?;
     if word.starts_with('-') || CliCommand::has_subcommand(word) || sources::exists(word.as_ref()) {
         return None;
     }
-    let program = Cli::command();
-    let name = nearest(word, program.get_subcommands().map(Command::get_name))?;
+    let advice = if COURSE_WORDS.split(' ').any(|known| word.eq_ignore_ascii_case(known)) {
+        "`granary-tui lessons` lists the lessons and challenges, and the key L in the window shows your progress"
+            .to_owned()
+    } else {
+        let program = Cli::command();
+        let name = nearest(word, program.get_subcommands().map(Command::get_name))?;
+        format!("did you mean the command `{name}`?")
+    };
     Some(format!(
-        "{}: there is no command, file or built-in play of that name; did you mean the command `{name}`?",
+        "{}: there is no command, file or built-in play of that name; {advice}",
         visible(word)
     ))
 }
@@ -272,12 +294,14 @@ fn extra_argument_error(error: &clap::Error, args: &[OsString]) -> Option<String
     }
     let word = error.get(ContextKind::InvalidSubcommand)?.to_string();
     let mut words = args.iter().skip(1).filter_map(|arg| arg.to_str());
-    let hint = match words.find(|word| CliCommand::has_subcommand(word)) {
-        Some(command) => &format!("a command such as `{command}` must come first"),
-        None if sources::exists(word.as_ref()) || !has_option_with_value(args) => {
+    let command = words.find(|word| CliCommand::has_subcommand(word));
+    let hint = match (command, sources::help_command_for(&args[1..])) {
+        (Some(command), _) => &format!("a command such as `{command}` must come first"),
+        (None, Some(help)) => &format!("to ask a question, try `{help}`"),
+        _ if sources::exists(word.as_ref()) || !has_option_with_value(args) => {
             "the window opens only one file; use `granary-tui run` to run several"
         }
-        None => "a value with spaces needs quotes",
+        _ => "a value with spaces needs quotes",
     };
     Some(format!("error: unexpected argument '{word}'; {hint}"))
 }

@@ -22,6 +22,7 @@ pub mod readme;
 mod refusals;
 mod run_output;
 mod slides;
+mod students;
 mod textbook;
 mod unusual_arguments;
 mod user_files;

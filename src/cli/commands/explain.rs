@@ -5,9 +5,10 @@ use crate::cli::exit::{FAILED, SUCCESS};
 use crate::cli::given_logs;
 use crate::cli::json::{Record, records};
 use crate::cli::output::{self, Output};
+use crate::cli::sources;
 use crate::cli::values;
 use crate::cli::wrap::{padded, paragraph};
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, anyhow};
 use clap::{Args, ValueHint};
 use granary::explain::logs::{
     Analysis, Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict,
@@ -81,7 +82,12 @@ pub struct ExplainArgs {
 }
 
 pub fn run(args: &ExplainArgs) -> Result<u8> {
-    let logs = given_logs::read(&given_logs::join(&args.logs))?;
+    let logs = given_logs::read(&given_logs::join(&args.logs)).map_err(|error| {
+        match sources::help_command_for(&args.logs) {
+            Some(help) => anyhow!("{error:#}. To ask about Raft instead, try `{help}`"),
+            None => error,
+        }
+    })?;
     let entry_to_lose = args.lose.as_ref().map(|(name, index)| entry_at(&logs, name, *index));
     let entry_to_lose = entry_to_lose.transpose().context("--lose")?;
     let leader = args.leader.as_ref().map(|name| find_server(&logs, name));

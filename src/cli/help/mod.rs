@@ -23,6 +23,7 @@ use granary::tui::search_help;
 use std::iter;
 
 pub use front::with_commands_last;
+pub use manual::pages;
 
 const COMPLETIONS_HELP: &str = r#"To use them, put granary-tui on your PATH, and add a line to your shell's
 start-up file:

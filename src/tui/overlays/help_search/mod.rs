@@ -2,7 +2,7 @@
 //! If the search names an action, its key comes first.
 //!
 //! [`ranking`] chooses among the [`answers`] and the manual's [`sections`], by an [`index`] of their [`words`] and by
-//! the question's [`intent`]. A *certain* (high-confidence) match is shown in full. If there is none, the start of the
+//! the question's [`intent`]. A *certain* (high-confidence) match is shown in full. If there is none, the
 //! best match is shown as a *guess*. The other matches are one-line *choices*, which the user can open.
 //!
 //! [`controls`] has the keys, actions, statements, settings and plays.
@@ -28,6 +28,7 @@ use crate::tui::context::View;
 use crate::tui::context::keymap::ResolvedKey;
 use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, legend_rows};
 use crate::tui::state::HelpPage;
+use crate::tui::state::layout::SizeClass;
 use crate::tui::toolkit::input::script;
 use crate::tui::toolkit::wrap::{wrap, wrap_beside};
 use paper_terms::{SECTIONS, TERMS, TermSearch};
@@ -39,7 +40,7 @@ const QUESTION_WORDS_MIN: usize = 4;
 /// contain the whole question are then listed.
 const QUESTION_CONTROLS_MAX: usize = 4;
 
-/// The longest text of a guess, in columns. The other choices still fit below it in the smallest window.
+/// The longest excerpt of a guess, in columns. The other choices still fit below it in the smallest window.
 const GUESS_COLUMNS_MAX: u16 = 240;
 
 /// Where the cursor starts: every list begins with a heading.
@@ -138,7 +139,7 @@ pub(crate) fn matching_lines(search: &str, beneath: &View<'_>) -> Vec<HelpItem> 
     lines
 }
 
-/// The start of the first choice, marked as a guess, and then the other choices.
+/// The first choice, marked as a guess, and then the other choices.
 fn guess_lines(search: &str, choices: &[Topic], view: &View<'_>) -> Vec<HelpItem> {
     let Some(&best) = choices.first() else { return Vec::new() };
     let mut title = "Closest match (a guess)".to_owned();
@@ -146,8 +147,13 @@ fn guess_lines(search: &str, choices: &[Topic], view: &View<'_>) -> Vec<HelpItem
         title = format!("{title}. No answer mentions \"{}\".", visible(word));
     }
     let mut others = choice_lines(choices);
-    let start = excerpt(best, view.ui.preferences.in_browser);
-    let guess = HelpItem { answer: Some(start), has_gap_below: true, ..others.remove(0) };
+    let in_browser = view.ui.preferences.in_browser;
+    let is_window_tiny = view.ui.last_frame.size_class() == SizeClass::Tiny;
+    let text = match best {
+        Topic::Answer { answer, .. } if !is_window_tiny => answer.text(in_browser).to_owned(),
+        _ => excerpt(best, in_browser),
+    };
+    let guess = HelpItem { answer: Some(text), has_gap_below: true, ..others.remove(0) };
     [titled(&title, vec![guess]), titled("Or is it one of these?", others)].concat()
 }
 

@@ -6,6 +6,7 @@ use super::intent::{Intent, without_examples};
 use super::paper_terms::{Fit, TermSearch};
 use super::sections::{SECTIONS, Section};
 use super::words::{are_nearly_same, keywords};
+use crate::tui::parsers::is_one_of;
 use std::cell::RefCell;
 use std::sync::LazyLock;
 
@@ -33,6 +34,11 @@ const CERTAIN_LEAD: f32 = 1.15;
 const SAME_WORDS: f32 = 0.999;
 /// The number of answers from the top of the file that are offered if nothing matches.
 const BASIC_ANSWER_COUNT: usize = 3;
+
+/// The manual's page for contributors. It is searched only for a heading of its own, or with one of these words.
+const CONTRIBUTORS_PAGE: &str = "inside";
+const CONTRIBUTORS_WORDS: &str = "architecture bench benchmark benchmarks cargo ci code codebase contribute \
+    contributing contributor crate golden layer layers module modules repository rust source src tests tla tla+";
 
 /// A search result: an answer, or a section of the manual.
 #[derive(Clone, Copy)]
@@ -206,6 +212,7 @@ fn rate_answers(
 }
 
 fn rate_sections(search: &str, intent: Intent, matches: &[Match]) -> Vec<Candidate> {
+    let is_about_code = search.split([' ', '?']).any(|word| is_one_of(word, CONTRIBUTORS_WORDS));
     let mut matches = matches.iter().copied();
     let mut candidates = Vec::new();
     for section in SECTIONS.iter() {
@@ -217,6 +224,10 @@ fn rate_sections(search: &str, intent: Intent, matches: &[Match]) -> Vec<Candida
                 relevance = Match { score, ..passage_match };
                 passage = position;
             }
+        }
+        let is_named = count_title_words(search, section.heading) > 0;
+        if section.page == CONTRIBUTORS_PAGE && !is_about_code && !is_named {
+            continue;
         }
         relevance.score *= intent_factor(intent, Intent::UseProgram);
         let mut literal_words = 0;
