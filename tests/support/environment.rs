@@ -8,9 +8,19 @@ use std::{env, fs, iter};
 
 pub const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
 
-/// The variables that programs need in order to start, and to find the folder for temporary files.
+/// The variables that programs need in order to start, and to find the folder for temporary files. Without its cache of
+/// modules, PowerShell starts slowly.
 const INHERITED: &[&str] = if cfg!(windows) {
-    &["ComSpec", "PATHEXT", "SystemDrive", "SystemRoot", "TEMP", "TMP", "windir"]
+    &[
+        "ComSpec",
+        "PATHEXT",
+        "PSModuleAnalysisCachePath",
+        "SystemDrive",
+        "SystemRoot",
+        "TEMP",
+        "TMP",
+        "windir",
+    ]
 } else {
     &["LD_LIBRARY_PATH", "TMPDIR"]
 };

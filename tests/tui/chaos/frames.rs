@@ -98,29 +98,60 @@ fn shows_first_conflict(window: &TestWindow, frame: &Frame) -> Option<bool> {
     Some(frame.log_of(node).split('!').nth(1).is_some_and(|cell| cell.contains(&command(entry))))
 }
 
-/// Whether the caption or the client line makes up for a command that the logs hide. The caption has room for one thing
-/// only, so a check, a deletion or another hidden command may occupy it.
-fn makes_up_for_hidden_command(window: &TestWindow, frame: &Frame) -> bool {
-    let rows: Vec<_> = frame.rows.iter().map(String::from_iter).collect();
-    let has_caption = (rows[1].contains(['✗', '#']) && !rows[1].contains("up to #"))
-        || rows.iter().any(|row| {
-            row.contains("prevLogIndex")
-                || row.starts_with(" ✗ s")
-                || (row.contains("'s #") && row.contains(" is "))
-        });
+/// The rows that can hold the caption of Logs: its title, and those down to the next pane's title.
+fn caption_rows(frame: &Frame) -> Vec<String> {
+    let end = frame.corner("Network").map_or(frame.rows.len(), |(y, _)| y);
+    frame.rows[1..end].iter().map(String::from_iter).collect()
+}
+
+/// Whether the caption names this entry of a server's log with its command.
+fn is_in_caption(frame: &Frame, node: NodeView<'_>, entry: Entry<'_>) -> bool {
+    let (id, index, command) = (node.id(), entry.index, command(entry));
+    let wordings = [format!(" {id}'s #{index} is {command}"), format!("─ #{index} {command}")];
+    caption_rows(frame).iter().any(|row| wordings.iter().any(|wording| row.contains(wording)))
+}
+
+fn has_deletion_caption(frame: &Frame) -> bool {
+    let is_deletion =
+        |row: &String| row.contains("✗ s") && (row.contains(" deleted ") || row.contains(" lost "));
+    caption_rows(frame).iter().any(is_deletion)
+}
+
+fn has_check_caption(frame: &Frame) -> bool {
+    const CHECKS: [&str; 5] =
+        ["prevLogIndex ", " has term ", " has no #", " must check", " any log matches"];
+    caption_rows(frame).iter().any(|row| CHECKS.iter().any(|words| row.contains(words)))
+}
+
+/// Whether the newest command is in the logs, in the client line, or in the Clients list of a wide window.
+fn shows_newest_command(window: &TestWindow, frame: &Frame) -> bool {
     let last = window.view().nodes().map(|node| node.log().last_index()).max().unwrap_or_default();
-    // In a wide window, the Clients list replaces the client line.
-    let is_request = |row: &str, command: &str| {
-        row.split(command).skip(1).any(|rest| rest.trim_start().starts_with("at s"))
-    };
-    has_caption
-        || window.view().nodes().all(|node| {
-            node.log().entry(last).map(command).is_none_or(|command| {
-                command == "no-op"
-                    || frame.log_of(node).contains(&command)
-                    || rows.iter().any(|row| is_request(row, &command))
+    let is_request =
+        |command: &str| {
+            frame.rows.iter().map(String::from_iter).any(|row| {
+                row.split(command).skip(1).any(|rest| rest.trim_start().starts_with("at s"))
             })
+        };
+    window.view().nodes().all(|node| {
+        node.log().entry(last).map(command).is_none_or(|command| {
+            command == "no-op" || frame.log_of(node).contains(&command) || is_request(&command)
         })
+    })
+}
+
+/// Whether the caption or the client line makes up for a newest command that the logs hide. The caption has room for one
+/// thing only, so a check, a deletion or a conflicting command may occupy it.
+fn makes_up_for_hidden_command(window: &TestWindow, frame: &Frame) -> bool {
+    let facts = window.app.simulation.facts();
+    let has_caption = |node: NodeView<'_>| {
+        let first_conflict = node.log().iter().find(|entry| facts.conflicts(*entry));
+        let newest = node.log().entry(node.log().last_index());
+        first_conflict.into_iter().chain(newest).any(|entry| is_in_caption(frame, node, entry))
+    };
+    shows_newest_command(window, frame)
+        || window.view().nodes().any(has_caption)
+        || has_check_caption(frame)
+        || has_deletion_caption(frame)
 }
 
 /// Whether a cell still has its piece of a wall. A trail may add dots to it.
@@ -182,6 +213,10 @@ fn check_runs(servers: u64) {
                 window.view().nodes().filter(|node| node.role() == Some(Role::Leader)).count();
             let has_conflict = conflict.is_some() || leaders > 1 || shown.contains("deleted");
             let is_small = width < 80;
+            // So that nothing moves, the column of a deleted entry stays wide while the caption describes it.
+            let yields_to_deletion = width == 80
+                && has_deletion_caption(&frame)
+                && shows_newest_command(&window, &frame);
             let properties = [
                 ("three titles", is_small || !corners.0.contains(&None)),
                 ("fixed edges", is_small || *first_corners.get_or_insert(corners) == corners),
@@ -190,7 +225,8 @@ fn check_runs(servers: u64) {
                 (
                     "newest entry",
                     shows_newest_entry(&window, &frame)
-                        || (width <= 80 && has_conflict)
+                        || (is_small && has_conflict)
+                        || yields_to_deletion
                         || is_full_of_terms(&window, &frame, 1 + usize::from(has_conflict)),
                 ),
                 ("first conflict", conflict != Some(false) || is_full_of_terms(&window, &frame, 1)),

@@ -218,6 +218,7 @@ fn wins_on_copy(window: &TestWindow, candidate: NodeId) -> bool {
 #[test]
 fn exactly_the_servers_that_x_names_win_on_a_copy_of_the_cluster() {
     let mut counts = [0; 2];
+    let mut played_counts = [0; 2];
     for seed in 0..short_or_long(40, 600) {
         let mut window = random_moment(seed).sized(160, 60);
         let shown = window.keys("X").sees("This state can occur").shown();
@@ -237,9 +238,12 @@ fn exactly_the_servers_that_x_names_win_on_a_copy_of_the_cluster() {
                 shown.contains("s1  yes"),
                 "seed {seed}:\n{shown}"
             );
+            played_counts[usize::from(shown.contains("s1  yes"))] += 1;
         }
     }
     assert!(counts.iter().all(|count| *count > 20), "{counts:?}");
+    let played_min = short_or_long(2, 40);
+    assert!(played_counts.iter().all(|count| *count >= played_min), "{played_counts:?}");
 }
 
 #[test]
