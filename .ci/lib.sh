@@ -43,23 +43,56 @@ print_list_of_left_out() {
     END { if (!NR) print "Nothing was left out." }'
 }
 
-# begin_in_background COMMAND...: runs one command beside the script, and keeps its output for `finish_background`.
+# timed NAME COMMAND...: runs a step of `.ci/run`, and notes its time for `print_times`.
+timed() {
+  local TIMEFORMAT="%0R %0U %0S $1"
+  shift
+  { time "$@" 2>&3 3>&-; } 3>&2 2>> "${GRANARY_TIMES:-/dev/null}"
+}
+
+begin_list_of_times() {
+  export GRANARY_TIMES=$target/times.txt
+  : > "$GRANARY_TIMES"
+}
+
+print_times() {
+  printf '\nSeconds for each step. Steps overlap, and the whole run took %s.\nelapsed     CPU\n' "$SECONDS"
+  awk '/^[0-9]+ [0-9]+ [0-9]+ / { printf "%7d %7d ", $1, $2 + $3; sub(/^[0-9]+ [0-9]+ [0-9]+/, ""); print }' "$GRANARY_TIMES"
+}
+
+# The process and the name of each command that `begin_in_background` has started, as PROCESS:NAME.
+background_jobs=
+
+# begin_in_background FUNCTION: runs it beside the script, and keeps its output for `finish_background`.
 begin_in_background() {
   # In a process group of its own, so that all of it can be stopped if the script ends first.
   set -m
-  "$@" < /dev/null > "$target/background.log" 2>&1 &
-  background=$!
+  "$1" < /dev/null > "$target/$1.log" 2>&1 &
+  background_jobs="$background_jobs $!:$1"
   set +m
-  trap 'kill -- "-$background" 2> /dev/null || true' EXIT
+  trap stop_background EXIT
 }
 
-# Waits for that command, prints its output, and fails if it has failed.
+stop_background() {
+  local job
+  for job in $background_jobs; do kill -- "-${job%:*}" 2> /dev/null || true; done
+}
+
+# finish_background --all|--ended: waits for those commands, prints their output, and fails if one has failed. With
+# --ended, it skips those that still run.
 finish_background() {
-  local status=0
-  wait "$background" || status=$?
-  trap - EXIT
-  cat "$target/background.log"
-  return "$status"
+  local job status running=
+  for job in $background_jobs; do
+    if [ "$1" = --ended ] && kill -0 "${job%:*}" 2> /dev/null; then
+      running="$running $job"
+      continue
+    fi
+    status=0
+    wait "${job%:*}" || status=$?
+    cat "$target/${job#*:}.log"
+    [ "$status" = 0 ] || fail "${job#*:} has failed, as shown above"
+  done
+  background_jobs=$running
 }
 
 # Runs a download, which may hang, for ten minutes at most.
@@ -162,6 +195,11 @@ use_oldest_rust() {
   use_tools "rust=$oldest_rust" "rust-std-$wasm=$oldest_rust" && return
   has rustup && with_time_limit rustup toolchain install "$oldest_rust" --profile minimal --target "$wasm" &&
     export RUSTUP_TOOLCHAIN=$oldest_rust
+}
+
+# Makes the profile `page` less optimized than for the page that people get, to save time.
+use_quick_page_profile() {
+  export CARGO_PROFILE_PAGE_LTO=off CARGO_PROFILE_PAGE_OPT_LEVEL=1
 }
 
 # lint_python FOLDER: checks its format, lints and types.

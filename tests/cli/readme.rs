@@ -211,7 +211,9 @@ fn ci_runs_the_test_command_that_the_readme_gives() {
     let (readme, script) = (read_package_file("README.md"), read_package_file(".ci/run"));
     assert!(readme.lines().any(|line| line == "cargo run --release"));
     assert!(readme.lines().any(|line| line == "cargo test --release"));
-    assert!(script.lines().any(|line| line == "as_on_a_desktop cargo test --release --locked"));
+    assert!(
+        script.lines().any(|line| line.trim() == "as_on_a_desktop cargo test --release --locked")
+    );
 }
 
 /// The lines of a page's code blocks that a reader might paste into a shell: all but plays and the output in transcripts.
