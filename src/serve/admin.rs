@@ -4,7 +4,7 @@
 //! Every request is signed with the secret in the file `cluster`, so only somebody who can read that file can ask.
 
 use super::advice::LOST_MAJORITY;
-use super::disk::record_space::StoppedServers;
+use super::disk::space::StoppedServers;
 use super::disk::{cluster_file, folder};
 use super::peers::admin_call::{
     AdminReply, AdminRequest, AdminStatus, BACKUP_TIMEOUT, Change, Member, MemberList,

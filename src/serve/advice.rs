@@ -32,12 +32,12 @@ pub fn removed_message(id: NodeId) -> String {
     )
 }
 
-/// For a log of `bytes` that fills its own disk, which leaves nothing that the operator may delete.
+/// For a log that fills its disk. The operator must not delete it, and has nothing else to delete.
 pub fn oversized_log_advice(id: NodeId, folder: &Path, bytes: u64) -> String {
     format!(
         "The log takes {}, and cannot be compacted without room for a copy of the store. Do not delete it. Enlarge \
-         the disk, or else copy the folder {} to a larger disk while {id} is down, and start {id} there once with \
-         --moved",
+         the disk. Or, while {id} is down, copy {} and the file `cluster` beside it into a new folder on a larger \
+         disk, and start {id} with `--data NEW_FOLDER --moved`",
         size_text(bytes),
         folder.display()
     )

@@ -10,12 +10,13 @@
 
 use super::disk::files::{self, TempFile};
 use super::disk::log_file::{NewLog, StagedSnapshot};
-use super::disk::record_space::RecordSpace;
 use super::disk::snapshot_file;
-use super::mailbox::{Mailbox, in_background};
+use super::mailbox::Mailbox;
 use super::replica::Replica;
+use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeSet};
-use crate::raft::log::Entries;
+use crate::raft::log::wire::decode_command;
+use crate::raft::log::{Entries, Entry};
 use crate::raft::node::RaftNode;
 use crate::raft::snapshot::Snapshot;
 use crate::raft::transport::{Envelope, Message};
@@ -70,7 +71,7 @@ pub enum LogRoom {
     /// The write must wait for a compaction.
     AfterCompaction,
     /// Compaction keeps failing, or would not make enough room.
-    None,
+    Exhausted,
 }
 
 #[derive(Debug)]
@@ -105,20 +106,26 @@ impl Compactor {
     }
 
     /// Measures the disk, which other programs may fill or free at any time.
-    pub fn measure_disk(&mut self, replica: &Replica, space: &RecordSpace) {
+    pub fn measure_disk(&mut self, replica: &Replica) {
         let used_bytes = replica.log().durable_end().length + snapshot_bytes(replica);
-        self.capacity = space.available_bytes().unwrap_or(u64::MAX).saturating_add(used_bytes);
+        let available_bytes = replica.space().available_bytes().unwrap_or(u64::MAX);
+        self.capacity = available_bytes.saturating_add(used_bytes);
     }
 
     /// Decides whether the log may grow by `bytes`. If not, a compaction begins as soon as possible.
     pub fn admit(&mut self, replica: &Replica, bytes: u64) -> LogRoom {
         let length = replica.log_bytes_with_batch() + bytes;
-        if length <= self.log_bytes || length <= self.threshold(replica) {
+        if length <= self.log_bytes {
+            return LogRoom::Enough;
+        }
+        // While a store grows, its threshold grows with the log, which may then reach the end of the disk first.
+        let store_bytes = snapshot_file::estimate_length(replica.store());
+        let room_for_log = self.capacity.saturating_sub(snapshot_bytes(replica) + 2 * SPARE_BYTES);
+        if length <= store_bytes.min(room_for_log) {
             return LogRoom::Enough;
         }
         // A compaction keeps the old log and snapshot until it has written the new ones, and the new log may be as
         // long as the old.
-        let store_bytes = snapshot_file::estimate_length(replica.store());
         let both_snapshots = snapshot_bytes(replica) + store_bytes;
         let room_for_logs = self.capacity.saturating_sub(both_snapshots + SPARE_BYTES);
         let was_disk_full = self.failures.is_some_and(|failures| failures.was_disk_full);
@@ -126,31 +133,50 @@ impl Compactor {
             return LogRoom::Enough;
         }
         if self.needs_write_to_compact(replica) {
-            // The write may enlarge the store, which the manual allows a quarter of the disk.
+            // Leave room for the store to grow by this write, up to a quarter of the disk.
             let store_growth = bytes.min((self.capacity / 4).saturating_sub(store_bytes));
             let fits = length + store_growth <= room_for_logs;
-            return if fits { LogRoom::Enough } else { LogRoom::None };
+            return if fits { LogRoom::Enough } else { LogRoom::Exhausted };
         }
         self.is_urgent = true;
         match self.failures {
-            Some(failures) if failures.count >= RETRY_DELAYS_MS.len() => LogRoom::None,
+            Some(failures) if failures.count >= RETRY_DELAYS_MS.len() => LogRoom::Exhausted,
             _ => LogRoom::AfterCompaction,
+        }
+    }
+
+    /// Like [`Self::admit`], for a write that may be the only way out of a lack of room: the deletion of a key, which
+    /// makes the snapshot smaller, or a new leader's no-op. It may take the snapshot's room instead of being refused.
+    pub fn admit_remedy(&mut self, replica: &Replica, bytes: u64) -> LogRoom {
+        let needed_bytes =
+            replica.log_bytes_with_batch() + bytes + snapshot_bytes(replica) + SPARE_BYTES / 2;
+        match self.admit(replica, bytes) {
+            LogRoom::Exhausted if needed_bytes <= self.capacity => LogRoom::Enough,
+            room => room,
         }
     }
 
     /// Like [`Self::admit`], for the entries in a peer's message. A message that has no room can be dropped, because
     /// the leader sends its entries again.
     pub fn admit_message(&mut self, replica: &Replica, envelope: &Envelope) -> LogRoom {
-        match &envelope.message {
-            Message::AppendEntries(append) if !append.entries.is_empty() => {
-                self.admit(replica, bytes_of(&append.entries))
-            }
-            _ => LogRoom::Enough,
+        let Message::AppendEntries(append) = &envelope.message else { return LogRoom::Enough };
+        let is_remedy = |entry: Entry<'_>| match decode_command(entry.payload.as_bytes()) {
+            Ok(Command::Delete { key }) => replica.store().get(key).is_some(),
+            Ok(Command::Set { .. } | Command::Get { .. }) => false,
+            // A no-op or a configuration.
+            Err(_) => true,
+        };
+        if append.entries.is_empty() {
+            LogRoom::Enough
+        } else if append.entries.iter().all(is_remedy) {
+            self.admit_remedy(replica, bytes_of(&append.entries))
+        } else {
+            self.admit(replica, bytes_of(&append.entries))
         }
     }
 
-    /// Whether there is nothing to compact until the log takes another write. A leader's entries commit by themselves,
-    /// but a follower may have to accept more entries before any of its own can commit.
+    /// Whether compaction must wait for another write, because no entry after the snapshot is applied or about to be. A
+    /// leader's entries commit by themselves, but a follower may have to accept more before any of its own can commit.
     fn needs_write_to_compact(&self, replica: &Replica) -> bool {
         let node = replica.node();
         let base = node.log().base().index;
@@ -170,8 +196,8 @@ impl Compactor {
         self.stage = match std::mem::replace(&mut self.stage, Stage::Idle) {
             Stage::Idle if self.is_snapshot_due(replica) => {
                 let index = replica.node().applied_index();
-                // By the next turn, the writes that made the snapshot due may be applied. But if writes are
-                // held back, the next turn may not come soon.
+                // Normally wait one turn, so that the snapshot includes the latest writes. Start at once if writes are
+                // held back or an attempt has failed.
                 if self.is_urgent || self.failures.is_some() {
                     self.advance_due(index, replica, reachable)
                 } else {
@@ -236,7 +262,7 @@ impl Compactor {
         let snapshot_index = written.snapshot.last.index;
         if node.snapshot_position(snapshot_index).is_none() {
             // A later snapshot from the leader was installed meanwhile.
-            in_background(move || drop(written));
+            replica.space().free_in_background(move || drop(written));
             return Stage::Idle;
         }
         if self.should_wait_for_follower(replica, reachable, snapshot_index, CATCH_UP_FACTOR + 1) {

@@ -13,11 +13,10 @@
 use super::backup::sender::{BackupCall, BackupSender};
 use super::compaction::{Compactor, CompactorMail, LogRoom};
 use super::descriptors::Descriptors;
-use super::disk::files::is_disk_full;
 use super::disk::folder::Folder;
 use super::disk::log_file::{StagedSnapshot, SyncOutcome};
-use super::disk::record_space::advise_on_log;
 use super::disk::server_file::RefusedBy;
+use super::disk_warnings::DiskWarnings;
 use super::handover::Handover;
 use super::identity::{Amnesia, Watermark};
 use super::listener::{self, IncomingCall, Listener};
@@ -48,7 +47,6 @@ const LARGE_SYNC_BYTES: usize = 256 << 10;
 /// The record must leave this multiple of the compaction threshold free on disk. The space is for the next snapshot,
 /// and for the log to grow while a follower catches up.
 const DISK_RESERVE_FACTOR: u64 = 6;
-const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 
 #[derive(Debug)]
 pub struct EventLoop {
@@ -70,8 +68,7 @@ pub struct EventLoop {
     tick_timer: Timer,
     upkeep_timer: Timer,
     reported_leader: Option<(NodeId, Term)>,
-    /// The time of the last warning about snapshots.
-    warned_at: Option<Instant>,
+    warnings: DiskWarnings,
 }
 
 /// A message from another thread to the event loop.
@@ -150,7 +147,7 @@ impl EventLoop {
         let now = Instant::now();
         let tick = Duration::from_millis(env.cluster.tick_ms);
         let mut compactor = Compactor::new(options.log_bytes, mailbox.wrapping(Mail::Compactor));
-        compactor.measure_disk(&replica, folder.record_space());
+        compactor.measure_disk(&replica);
         Ok(Self {
             compactor,
             clients: Clients::new(descriptors.clients, options.store_bytes),
@@ -160,7 +157,7 @@ impl EventLoop {
             tick_timer: Timer { period: tick, next: now + tick },
             upkeep_timer: Timer { period: UPKEEP_PERIOD, next: now },
             reported_leader: None,
-            warned_at: None,
+            warnings: DiskWarnings::new(env.notifier.clone()),
             poll,
             mailbox,
             mail,
@@ -250,7 +247,7 @@ impl EventLoop {
         let mut lacks_room = false;
         self.links.receive(|arrival, envelope| {
             let room = self.compactor.admit_message(&self.replica, envelope);
-            lacks_room |= room == LogRoom::None;
+            lacks_room |= room == LogRoom::Exhausted;
             if room == LogRoom::Enough {
                 self.roll_call.on_message(envelope);
                 self.folder.check_message(envelope, self.replica.node())?;
@@ -259,8 +256,7 @@ impl EventLoop {
             Ok(())
         })?;
         if lacks_room {
-            let id = self.folder.id();
-            self.warn_once_a_minute(format!("{id} falls behind, because its log has no room"));
+            self.warnings.append_dropped(&self.folder);
         }
         Ok(())
     }
@@ -359,7 +355,7 @@ impl EventLoop {
         self.clients.upkeep();
         let reserve = self.compactor.threshold(&self.replica).saturating_mul(DISK_RESERVE_FACTOR);
         self.replica.upkeep(reserve);
-        self.compactor.measure_disk(&self.replica, self.folder.record_space());
+        self.compactor.measure_disk(&self.replica);
         self.replica.save_progress(&mut self.folder);
     }
 
@@ -400,12 +396,14 @@ impl EventLoop {
             PeerMail::SnapshotReceived(Ok(received)) => {
                 match self.links.on_snapshot_received(&received) {
                     Freshness::New => self.install_snapshot(*received)?,
-                    Freshness::Stale => in_background(move || drop(received)),
+                    Freshness::Stale => {
+                        self.folder.space().free_in_background(move || drop(received))
+                    }
                 }
             }
             PeerMail::SnapshotReceived(Err(error)) => {
-                self.folder.record_space().make_room_if_full(&error);
-                self.warn_once_a_minute(format!("{error:#}"));
+                self.folder.space().make_room_if_full(&error);
+                self.warnings.snapshot_not_received(&self.folder, &error);
             }
         }
         Ok(None)
@@ -478,29 +476,9 @@ impl EventLoop {
     }
 
     fn on_compaction_failure(&mut self, error: &anyhow::Error) {
-        let id = self.folder.id();
-        let mut warning = format!("{id} cannot compact its log, and will try again: {error:#}");
-        let has_freed_space = self.folder.record_space().make_room_if_full(error);
+        let has_freed_space = self.folder.space().make_room_if_full(error);
         self.compactor.schedule_retry(error);
-        if has_freed_space {
-            // The next attempt probably succeeds. If it does not, its warning has the advice.
-            self.env.notifier.warn(warning);
-            return;
-        }
-        if is_disk_full(error) {
-            let advice = advise_on_log(id, &self.folder.path)
-                .unwrap_or_else(|| "Free some space".to_owned());
-            warning = format!("{warning}. It holds back writes until it succeeds. {advice}");
-        }
-        self.warn_once_a_minute(warning);
-    }
-
-    /// A failure that repeats at every attempt must not flood the terminal.
-    fn warn_once_a_minute(&mut self, warning: String) {
-        if self.warned_at.is_none_or(|time| time.elapsed() >= WARNING_INTERVAL) {
-            self.warned_at = Some(Instant::now());
-            self.env.notifier.warn(warning);
-        }
+        self.warnings.compaction_failed(&self.folder, error, has_freed_space);
     }
 
     fn report_leader(&mut self) {

@@ -45,6 +45,7 @@ mod backup;
 mod compaction;
 mod descriptors;
 mod disk;
+mod disk_warnings;
 mod event_loop;
 mod handover;
 mod identity;
@@ -70,7 +71,7 @@ use anyhow::{Result, anyhow, bail, ensure};
 use disk::cluster_file;
 use disk::folder::{self, Folder};
 use disk::inspection::Inspection;
-use disk::record_space::advise_on_log;
+use disk::space::advice_if_log_fills_disk;
 use event_loop::{EventLoop, Mail};
 use mailbox::Mailbox;
 use replica::{Environment, Replica};
@@ -169,7 +170,7 @@ impl ServerProcess {
         let id = options.server;
         let folder = options.data.join(id.to_string());
         Self::open(options, notifier)
-            .map_err(|error| with_system_advice(error, id, advise_on_log(id, &folder)))
+            .map_err(|error| with_system_advice(error, id, advice_if_log_fills_disk(id, &folder)))
     }
 
     fn open(options: &Options, notifier: Notifier) -> Result<Self> {
@@ -228,7 +229,9 @@ impl ServerProcess {
     pub fn run(self) -> Result<Exit> {
         let id = self.0.folder().id();
         let folder = self.0.folder().path.clone();
-        self.0.run().map_err(|error| with_system_advice(error, id, advise_on_log(id, &folder)))
+        self.0
+            .run()
+            .map_err(|error| with_system_advice(error, id, advice_if_log_fills_disk(id, &folder)))
     }
 }
 

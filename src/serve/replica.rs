@@ -7,6 +7,7 @@ use super::disk::folder::{Folder, OpenedFiles};
 use super::disk::found_record::FoundRecord;
 use super::disk::log_file::{LogFile, StagedSnapshot, SyncOutcome};
 use super::disk::recorder::{NewLife, Recorder};
+use super::disk::space::DiskSpace;
 use super::identity::Watermark;
 use super::mailbox::in_background;
 use super::{Notifier, now_ms};
@@ -49,6 +50,7 @@ pub struct Replica {
     effects: Effects,
     host: ProcessHost,
     pub recorder: Recorder,
+    space: DiskSpace,
     last_request: RequestId,
     /// The encoded `SET`s that will share one save and one append.
     batch: Vec<u8>,
@@ -166,12 +168,8 @@ impl Replica {
         };
 
         let run = folder.run();
-        let life = NewLife {
-            folder: &folder.path,
-            start: &start,
-            base,
-            space: folder.record_space().clone(),
-        };
+        let life =
+            NewLife { folder: &folder.path, start: &start, base, space: folder.space().clone() };
         let mut recorder = Recorder::open(record, &life, env.record_bytes, env.notifier.clone());
         let settings = with_larger_flow_limits(setup.node);
         recorder.push(&Item::Start(Box::new(start)));
@@ -199,6 +197,7 @@ impl Replica {
             effects: Effects::default(),
             host: ProcessHost::new(log),
             recorder,
+            space: folder.space().clone(),
             last_request: RequestId(0),
             batch: Vec::new(),
             batch_requests: Vec::new(),
@@ -235,6 +234,10 @@ impl Replica {
 
     pub fn log(&self) -> &LogFile {
         &self.host.log
+    }
+
+    pub fn space(&self) -> &DiskSpace {
+        &self.space
     }
 
     /// Whether any `SET`s wait for [`Self::end_batch`].
@@ -442,8 +445,10 @@ impl Replica {
         let old_server = self.server.clone();
         self.host.log.stage(Some(staged));
         input(self);
-        let unused = self.host.log.stage(None);
-        in_background(move || drop((old_server, unused)));
+        if let Some(unused) = self.host.log.stage(None) {
+            self.space.free_in_background(move || drop(unused));
+        }
+        in_background(move || drop(old_server));
     }
 
     /// Gives the server one input, whose effects end up in the host.

@@ -219,7 +219,7 @@ fn a_follower_whose_snapshots_find_the_disk_full_falls_behind_and_catches_up() {
     cluster.write_and_wait_until_applied();
     let fault = disk.forbid_new_files();
     (0..100).for_each(|number| cluster.set("Big key", &large_value(number)));
-    cluster.wait_for_output(3, "It holds back writes until it succeeds");
+    cluster.wait_for_output(3, "Writes wait until a compaction succeeds. Free some space");
     assert!(cluster.info_number(3, "log_bytes") < 2 << 20);
 
     fs::remove_dir_all(fault).expect("it can be deleted");
@@ -255,6 +255,40 @@ fn an_append_that_a_follower_has_no_room_for_is_replayed_as_a_lost_message() {
 }
 
 #[test]
+fn deleting_keys_frees_a_cluster_whose_store_has_no_room_for_a_snapshot() {
+    let cluster = Cluster::stopped(3);
+    let disks: Option<Vec<_>> = (1..=3).map(|id| SmallDisk::under(&cluster, id, "4m")).collect();
+    let Some(_disks) = disks else { return };
+    let cluster = cluster.start_with("--max-log 256K --max-record 1K");
+    let set = |number: usize| cluster.ask(&["SET", &format!("Key {number}"), &large_value(number)]);
+    let refused = (0..50).find(|number| set(*number).is_error("OOM")).expect("the disks are small");
+
+    for number in 1..refused {
+        let answer = cluster.ask(&["DEL", &format!("Key {number}")]);
+        assert!(matches!(answer, Answer::Number(_)), "{answer:?}");
+    }
+    wait_until("a write to be accepted", || set(refused) == Answer::simple("OK"));
+    cluster.wait_until_all_agree();
+    assert!(cluster.ask(&["GET", "Key 0"]) == Answer::Bulk(large_value(0)));
+}
+
+#[test]
+fn a_store_that_only_grows_is_refused_before_its_log_fills_the_disk() {
+    let cluster = Cluster::stopped(1);
+    let Some(_disk) = SmallDisk::under(&cluster, 1, "2m") else { return };
+    let cluster = cluster.start_with("--max-log 64K");
+    let value = "v".repeat(4000);
+    let mut connection = Connection::open(cluster.address(cluster.leader())).expect("it listens");
+    let refusal = (0..600).find_map(|number| {
+        connection.send(&[["SET", &format!("Key {number}"), &value]]).expect("it is sent");
+        Some(connection.read().expect("it still runs")).filter(|it| *it != Answer::simple("OK"))
+    });
+    assert!(refusal.is_some_and(|answer| answer.is_error("OOM")));
+    assert_eq!(cluster.ask(&["GET", "Key 7"]), Answer::bulk(&value));
+    assert_eq!(cluster.ask(&["DEL", "Key 7"]), Answer::Number(1));
+}
+
+#[test]
 fn a_log_that_has_filled_its_disk_gets_advice_that_works() {
     let cluster = Cluster::stopped(1);
     let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
@@ -263,15 +297,14 @@ fn a_log_that_has_filled_its_disk_gets_advice_that_works() {
     cluster.kill(1);
     fs::write(disk.path.join("record"), "").expect("it can be emptied");
     disk.fill();
-    cluster.assert_refused(
-        1,
-        "to a larger disk while s1 is down, and start s1 there once with --moved",
-    );
+    cluster.assert_refused(1, "on a larger disk, and start s1 with `--data NEW_FOLDER --moved`");
 
     let copy =
-        "rm granary/s1/filler && cp -R granary/s1/. copy && rm granary/s1 && mv copy granary/s1";
+        "rm granary/s1/filler && mkdir new && cp -R granary/s1/. new/s1 && cp granary/cluster new";
     assert_eq!(cluster.shell(copy), (0, String::new()));
-    let cluster = cluster.start_with("--max-log 256K --moved");
+    let mut command = cluster.command_in(1, &cluster.data_dir().with_file_name("new"));
+    command.args(["--max-log", "256K", "--moved"]);
+    cluster.run(1, command);
     assert!(cluster.ask(&["GET", "Big key"]) == Answer::Bulk(large_value(34)));
     wait_until("the log to be compacted", || cluster.info_number(1, "log_bytes") < 100_000);
 }

@@ -5,8 +5,8 @@
 //! thread makes the copy while the server runs. Until it has finished, a replay reads the originals.
 
 use super::files::{self, TempFile, cannot, is_same_file};
-use super::record_space::{self, FIRST_LOG, NEARLY_FULL};
 use super::snapshot_file;
+use super::space::{self, FIRST_LOG, NEARLY_FULL};
 use crate::raft::ids::Index;
 use crate::raft::snapshot::CHUNK_BYTES;
 use anyhow::{Context, Result, anyhow, ensure};
@@ -39,7 +39,7 @@ impl FirstLogCopy {
     /// Deletes the hard links that earlier releases made, and plans copies in their place.
     pub fn replace_links(&mut self, folder: &Path) -> Result<()> {
         let live_paths = files::find_all(folder, |name| name.starts_with("log"))?;
-        for path in files::find_all(folder, record_space::is_first_log)? {
+        for path in files::find_all(folder, space::is_first_log)? {
             if let Some(live_path) = live_paths.iter().find(|live| is_same_file(live, &path)) {
                 fs::remove_file(&path).with_context(cannot("delete", &path))?;
                 self.plan(live_path, path)?;
@@ -108,7 +108,7 @@ impl Original {
         for offset in (0..self.length).step_by(CHUNK_BYTES) {
             let remaining = self.length - offset;
             ensure!(!is_cancelled.load(Ordering::Relaxed), "the copy was cancelled");
-            ensure!(record_space::has_room(&copy.file, remaining, reserve), NEARLY_FULL);
+            ensure!(space::has_room(&copy.file, remaining, reserve), NEARLY_FULL);
             chunk.truncate(usize::try_from(remaining).unwrap_or(usize::MAX));
             let result = self.file.read_exact_at(&mut chunk, offset);
             result.with_context(cannot("make", &self.copy_path))?;

@@ -9,9 +9,9 @@ use super::inspection::{FoundLog, Inspection, already_running_error};
 use super::log_file::{self, LogFile};
 use super::log_reader::LogEnd;
 use super::progress_file::{Checkpoint, ProgressFile};
-use super::record_space::{FIRST_LOG, RecordSpace};
 use super::server_file::{FolderFingerprint, RefusedBy, ServerFile};
 use super::snapshot_file;
+use super::space::{DiskSpace, FIRST_LOG};
 use crate::raft::ids::{Index, NODES_MAX, NodeId};
 use crate::raft::node::RaftNode;
 use crate::raft::storage::Recovered;
@@ -35,7 +35,7 @@ pub struct Folder {
     /// What `progress_file` holds now.
     saved_progress: ProgressFile,
     progress_file: File,
-    record_space: RecordSpace,
+    space: DiskSpace,
     /// Whether all rules of Raft are on. If not, a peer's disk may lack what it promised, so watermarks are not
     /// checked.
     has_all_rules: bool,
@@ -76,13 +76,13 @@ impl Folder {
                 Some("log" | FIRST_LOG)
             )
         })?;
-        let record_space = RecordSpace::new(&path);
+        let space = DiskSpace::new(&path);
         let folder = Self {
             server_file: ServerFile { refused: None, refused_by: None, ..server },
             progress,
             saved_progress: ProgressFile::default(),
-            progress_file: record_space.retry_if_full(|| files::open(&path.join("progress")))?,
-            record_space,
+            progress_file: space.retry_if_full(|| files::open(&path.join("progress")))?,
+            space,
             has_all_rules: setup.rules.all_hold(),
             path,
             _lock: lock,
@@ -120,7 +120,7 @@ impl Folder {
                 self.id()
             ));
         }
-        self.record_space.retry_if_full(|| {
+        self.space.retry_if_full(|| {
             log_file::truncate_and_rewrite(&file, log.known_synced_bytes, length)
                 .with_context(cannot("write", &path))
         })?;
@@ -149,8 +149,8 @@ impl Folder {
         self.server_file.address = Some(address.to_owned());
     }
 
-    pub fn record_space(&self) -> &RecordSpace {
-        &self.record_space
+    pub fn space(&self) -> &DiskSpace {
+        &self.space
     }
 
     /// Begins the next life, with the term and the last index that were read from the log.
@@ -293,7 +293,7 @@ impl Folder {
 
     fn save_server_file(&self) -> Result<()> {
         let bytes = self.server_file.encode();
-        self.record_space.retry_if_full(|| files::replace(&self.path.join("server"), &bytes))
+        self.space.retry_if_full(|| files::replace(&self.path.join("server"), &bytes))
     }
 }
 

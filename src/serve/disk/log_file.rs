@@ -8,8 +8,8 @@
 use super::files::{self, TempFile, cannot};
 use super::folder::Folder;
 use super::log_reader::{BLOCK_BYTES, LogEnd};
-use super::record_space::RecordSpace;
 use super::snapshot_file;
+use super::space::DiskSpace;
 use crate::raft::ids::Index;
 use crate::raft::log::wal;
 use crate::raft::log::wire::{SaveMark, SnapshotPoint, WalRecord};
@@ -156,21 +156,21 @@ impl LogFile {
         let Some((point, StagedSnapshot { snapshot, log: prepared_log })) =
             self.buffered_snapshot.take()
         else {
-            folder.record_space().retry_if_full(|| self.append())?;
+            folder.space().retry_if_full(|| self.append())?;
             return Ok(SyncOutcome::Synced);
         };
-        snapshot.persist_as(&snapshot_file::path(&self.path, point.last.index))?;
+        persist(&snapshot, &snapshot_file::path(&self.path, point.last.index), folder.space())?;
         let (new_log, outcome) = match self.write_shorter_log(point, prepared_log, log, folder) {
             Ok(new_log) => (new_log, SyncOutcome::Compacted),
             Err(error) => (None, SyncOutcome::NotShortened(error)),
         };
         match new_log {
-            Some(new_log) => self.replace(new_log, folder.record_space())?,
-            None => folder.record_space().retry_if_full(|| self.append())?,
+            Some(new_log) => self.replace(new_log, folder.space())?,
+            None => folder.space().retry_if_full(|| self.append())?,
         }
         let old_snapshot = snapshot_file::path(&self.path, self.base);
         self.base = point.last.index;
-        folder.record_space().free_in_background(move || _ = fs::remove_file(old_snapshot));
+        folder.space().free_in_background(move || _ = fs::remove_file(old_snapshot));
         Ok(outcome)
     }
 
@@ -240,7 +240,7 @@ impl LogFile {
         let overhead_bytes =
             wal::NEW_FILE_BYTES + wal::SNAPSHOT_POINT_FRAME_BYTES + wal::MARK_FRAME_BYTES;
         if overhead_bytes + save_bytes > self.len() / 2 {
-            folder.record_space().free_in_background(move || drop(prepared_log));
+            folder.space().free_in_background(move || drop(prepared_log));
             return Ok(None);
         }
         let mut new_log = match prepared_log {
@@ -253,8 +253,8 @@ impl LogFile {
         Ok(Some(new_log))
     }
 
-    fn replace(&mut self, new_log: NewLog, space: &RecordSpace) -> Result<()> {
-        new_log.file.persist_as(&self.path)?;
+    fn replace(&mut self, new_log: NewLog, space: &DiskSpace) -> Result<()> {
+        persist(&new_log.file, &self.path, space)?;
         let old_file = std::mem::replace(&mut self.file, open_for_saves(&self.path)?);
         // Closing the last handle frees the old file's blocks, which takes time.
         space.free_in_background(move || drop(old_file));
@@ -341,6 +341,12 @@ pub fn truncate_and_rewrite(mut file: &File, durable_length: u64, length: u64) -
         file.write_all(&bytes)?;
     }
     files::sync(file)
+}
+
+/// Like [`TempFile::persist_as`], but makes room if the directory has none for the new name.
+fn persist(file: &TempFile, path: &Path, space: &DiskSpace) -> Result<()> {
+    space.retry_if_full(|| fs::rename(file.path(), path).with_context(cannot("replace", path)))?;
+    files::sync_parent_dir(path)
 }
 
 fn open_for_saves(path: &Path) -> Result<File> {

@@ -8,7 +8,7 @@ use super::files::{self, cannot};
 use super::first_log::FirstLogCopy;
 use super::found_record::{FoundRecord, IntactRecord, LACKS_END};
 use super::progress_file::Checkpoint;
-use super::record_space::{self, NEARLY_FULL, RecordSpace};
+use super::space::{self, DiskSpace, NEARLY_FULL};
 use crate::raft::ids::Index;
 use crate::serve::{Notifier, elapsed_ms};
 use crate::sim::follow::cluster_file::ClusterSpec;
@@ -39,7 +39,7 @@ pub struct Recorder {
     checkpoint: Checkpoint,
     /// The record ends at this length.
     limit: u64,
-    space: RecordSpace,
+    space: DiskSpace,
     /// The disk space that the record must leave free, in bytes.
     reserve: u64,
     /// The record's length when the disk's free space was last checked.
@@ -63,7 +63,7 @@ pub struct NewLife<'a> {
     pub start: &'a Start,
     /// The last index of the snapshot that the log begins after.
     pub base: Index,
-    pub space: RecordSpace,
+    pub space: DiskSpace,
 }
 
 impl Recorder {
@@ -115,7 +115,7 @@ impl Recorder {
     }
 
     fn begin(&mut self, life: &NewLife<'_>) -> Result<()> {
-        record_space::delete(life.folder)?;
+        space::delete(life.folder)?;
         if has_earlier_state(life.start) {
             self.first_log.add_missing(life.folder, life.base)?;
         }
@@ -229,7 +229,7 @@ impl Recorder {
         }
         self.space_checked_at = length;
         let growth = self.items.len() as u64;
-        self.file.as_ref().is_none_or(|file| record_space::has_room(file, growth, self.reserve))
+        self.file.as_ref().is_none_or(|file| space::has_room(file, growth, self.reserve))
     }
 
     fn end_if_emptied(&mut self) {

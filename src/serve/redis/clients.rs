@@ -176,15 +176,22 @@ impl SharedLoad {
             ))));
         }
         if replica.is_leader() {
-            match (backend.compactor.admit(replica, bytes as u64), &kind) {
+            let shrinks_store =
+                matches!(kind, CommandKind::Delete) && replica.store().get(command.key()).is_some();
+            let room = if shrinks_store {
+                backend.compactor.admit_remedy(replica, bytes as u64)
+            } else {
+                backend.compactor.admit(replica, bytes as u64)
+            };
+            match (room, &kind) {
                 (LogRoom::Enough, _) => {}
-                (LogRoom::None, CommandKind::Set | CommandKind::Delete) => {
+                (LogRoom::Exhausted, CommandKind::Set | CommandKind::Delete) => {
                     return Ok(Admission::Refused(RedisReply::error(
                         "OOM command not allowed: the leader's disk has no room for this write and the next snapshot",
                     )));
                 }
-                // A `GET` needs the log only until its client's earlier writes are answered.
-                (LogRoom::None | LogRoom::AfterCompaction, _) => return Err(Wait::Server),
+                // A `GET` is never refused. Once its client's writes are answered, it bypasses the log.
+                (LogRoom::Exhausted | LogRoom::AfterCompaction, _) => return Err(Wait::Server),
             }
         }
         self.logged_count += 1;

@@ -21,7 +21,7 @@ pub const NEARLY_FULL: &str = "the disk is nearly full";
 
 /// A handle through which any writer in the server's folder can empty the record.
 #[derive(Clone, Debug)]
-pub struct RecordSpace {
+pub struct DiskSpace {
     folder: PathBuf,
     /// The record was emptied, and the recorder does not know yet.
     was_emptied: Arc<AtomicBool>,
@@ -29,7 +29,7 @@ pub struct RecordSpace {
     deletions: Arc<Mutex<Vec<JoinHandle<()>>>>,
 }
 
-impl RecordSpace {
+impl DiskSpace {
     pub fn new(folder: &Path) -> Self {
         Self { folder: folder.to_owned(), was_emptied: Arc::default(), deletions: Arc::default() }
     }
@@ -169,7 +169,7 @@ pub fn has_room(file: &File, bytes: u64, reserve: u64) -> bool {
 }
 
 /// Says what to do if a server's log takes more than half of its disk.
-pub fn advise_on_log(id: NodeId, folder: &Path) -> Option<String> {
+pub fn advice_if_log_fills_disk(id: NodeId, folder: &Path) -> Option<String> {
     let half_of_disk = half_of(&rustix::fs::statvfs(folder).ok()?);
     let length = files::length(&folder.join("log")).ok()??;
     (half_of_disk > 0 && length > half_of_disk).then(|| oversized_log_advice(id, folder, length))
