@@ -209,9 +209,14 @@ fn refusal_reason(refusal: Refusal) -> String {
 pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
     let Retry { serial: Serial { client, number }, index, done_by, again: is_applied_again } =
         retry;
-    let verb = if is_applied_again { "applies" } else { "does not apply" };
+    // The client may have skipped this number, so the command itself may never have been applied.
+    let entry = wording.entries(index, index);
     sentence(
-        format!("{verb} {} again", wording.entries(index, index)),
+        if is_applied_again {
+            format!("applies {entry} anyway")
+        } else {
+            format!("does not apply {entry}")
+        },
         format!(
             "it is command {number} of c{client}, and #{done_by} already carried out that command or a later one"
         ),
