@@ -56,6 +56,7 @@ fn words_for_the_course_point_to_the_lessons() {
 fn a_question_without_the_word_help_points_to_the_help() {
     for (line, command) in [
         ("explain term", "help term"),
+        ("partition", "help partition"),
         ("explain leader election?", "help leader election"),
         ("how does voting work", "help how does voting work"),
     ] {
