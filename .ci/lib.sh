@@ -43,12 +43,13 @@ print_list_of_left_out() {
     END { if (!NR) print "Nothing was left out." }'
 }
 
-# timed NAME COMMAND...: runs a step of `.ci/run`, and notes its time for `print_times`.
-timed() {
-  local TIMEFORMAT="%0R %0U %0S $1"
+# timed NAME COMMAND...: runs a step of `.ci/run`, and notes its time for `print_times`. In a subshell, that does not
+# include the time of background jobs that end meanwhile.
+timed() (
+  TIMEFORMAT="%0R %0U %0S $1"
   shift
   { time "$@" 2>&3 3>&-; } 3>&2 2>> "${GRANARY_TIMES:-/dev/null}"
-}
+)
 
 begin_list_of_times() {
   export GRANARY_TIMES=$target/times.txt
