@@ -397,7 +397,7 @@ impl EventLoop {
                 match self.links.on_snapshot_received(&received) {
                     Freshness::New => self.install_snapshot(*received)?,
                     Freshness::Stale => {
-                        self.folder.space().free_in_background(move || drop(received))
+                        self.folder.space().free_in_background(move || drop(received));
                     }
                 }
             }

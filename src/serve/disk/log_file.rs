@@ -165,7 +165,7 @@ impl LogFile {
             Err(error) => (None, SyncOutcome::NotShortened(error)),
         };
         match new_log {
-            Some(new_log) => self.replace(new_log, folder.space())?,
+            Some(new_log) => self.replace(&new_log, folder.space())?,
             None => folder.space().retry_if_full(|| self.append())?,
         }
         let old_snapshot = snapshot_file::path(&self.path, self.base);
@@ -253,7 +253,7 @@ impl LogFile {
         Ok(Some(new_log))
     }
 
-    fn replace(&mut self, new_log: NewLog, space: &DiskSpace) -> Result<()> {
+    fn replace(&mut self, new_log: &NewLog, space: &DiskSpace) -> Result<()> {
         persist(&new_log.file, &self.path, space)?;
         let old_file = std::mem::replace(&mut self.file, open_for_saves(&self.path)?);
         // Closing the last handle frees the old file's blocks, which takes time.
