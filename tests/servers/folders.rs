@@ -1,9 +1,11 @@
 //! Lost, copied, restored and moved folders, and edited files `cluster`.
 
 use crate::support::environment::clean_command;
-use crate::support::servers::cluster::{Cluster, signal};
+use crate::support::servers::cluster::Cluster;
+use crate::support::servers::folder_copy::FolderCopy;
 use crate::support::servers::redis::Answer;
 use crate::support::wait::wait_for;
+use rustix::process::{Pid, Signal, kill_process};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -136,17 +138,20 @@ fn a_lost_folder_is_found_by_peers_and_a_lost_or_old_log_by_the_folder() {
 ///
 /// Returns `None` if an election intervenes. The restored followers would use its term again, and no server can tell two
 /// entries with the same index and term apart.
-fn write_after_backups(cluster: &Cluster) -> Option<(usize, [usize; 2], [PathBuf; 2])> {
+fn write_after_backups(cluster: &Cluster) -> Option<(usize, [usize; 2], [FolderCopy; 2])> {
     let leader = cluster.leader();
     let followers = [leader % 3 + 1, (leader + 1) % 3 + 1];
     let terms = followers.map(|server| cluster.info_number(server, "term"));
-    for server in followers {
-        signal(cluster.pid(server), "STOP");
-    }
-    let backups = followers.map(|server| back_up(cluster, server));
-    for server in followers {
-        signal(cluster.pid(server), "CONT");
-    }
+    // The pause must be shorter than an election timeout, so it starts no process and writes no file.
+    let signal_followers = |signal| {
+        for server in followers {
+            let pid = Pid::from_raw(cluster.pid(server).try_into().expect("it is small"));
+            kill_process(pid.expect("it is not 0"), signal).expect("the server runs");
+        }
+    };
+    signal_followers(Signal::STOP);
+    let backups = followers.map(|server| FolderCopy::of(&cluster.folder(server)));
+    signal_followers(Signal::CONT);
     cluster.write_and_wait_until_applied();
     (terms == [cluster.info_number(leader, "term"); 2]).then_some((leader, followers, backups))
 }
@@ -163,7 +168,7 @@ fn a_server_that_sees_a_committed_entry_contradicted_stops() {
     cluster.stop();
     // The witness forgets how far its peers were, so that it lets them in.
     for (server, backup) in others.into_iter().zip(&backups) {
-        restore(&cluster, server, backup);
+        backup.restore(&cluster.folder(server));
         start_moved(&mut cluster, server);
     }
     for _ in 0..5 {
