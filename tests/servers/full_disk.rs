@@ -192,6 +192,27 @@ fn a_leader_whose_snapshots_find_the_disk_full_holds_writes_back_and_recovers() 
 }
 
 #[test]
+fn a_pipeline_that_deletes_one_key_many_times_does_not_take_the_room_of_the_snapshot() {
+    let cluster = Cluster::stopped(1);
+    let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
+    let cluster = cluster.start_with("--max-log 256K");
+    let key = "k".repeat(4000);
+    cluster.set(&key, "1");
+    let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+    disk.forbid_new_files();
+    overwrite_until_refused(&mut connection);
+
+    // Any write may fill the log up to `--max-log`. Beyond that, there is room for the one delete that finds the key.
+    let log_bytes_max = cluster.info_number(1, "log_bytes").max(256 << 10) + 5000;
+    let deletes = vec![["DEL", key.as_str()]; 200];
+    connection.send(&deletes).expect("it is sent");
+    let answers: Vec<_> = deletes.iter().map(|_| connection.read().expect("it answers")).collect();
+    assert_eq!(answers[0], Answer::Number(1));
+    let log_bytes = cluster.info_number(1, "log_bytes");
+    assert!(log_bytes < log_bytes_max, "{log_bytes} bytes, expected under {log_bytes_max}");
+}
+
+#[test]
 fn a_leader_that_cannot_open_a_snapshot_leaves_room_for_it_and_recovers() {
     let cluster = Cluster::stopped(1);
     let Some(_disk) = SmallDisk::under(&cluster, 1, "4m") else { return };

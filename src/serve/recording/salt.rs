@@ -1,7 +1,7 @@
 //! Gives a replayed log the salt of the real one. The salt is random and is not recorded, so a replay cannot reproduce
 //! it, but it reproduces every other byte.
 
-use crate::raft::log::wal;
+use crate::raft::log::wal::{self, Recovery, Strictness};
 use crate::raft::log::wire::{SaveMark, WalRecord, decode_record};
 use crate::serve::disk::files;
 use std::fs::File;
@@ -29,8 +29,8 @@ fn read_salt(log: &Path) -> Option<u64> {
     let mut bytes = Vec::new();
     let length = usize::try_from(wal::NEW_FILE_BYTES).ok()?;
     files::read_at(&File::open(log).ok()?, 0, length, &mut bytes).ok()?;
-    match decode_record(wal::frames(&bytes).next()?.payload) {
-        Ok(WalRecord::SaveMark(mark)) => Some(mark.salt),
-        _ => None,
+    match wal::recover(&bytes, Strictness::Strict).ok()? {
+        Recovery::Opened(contents) => Some(contents.salt),
+        Recovery::NeverMade => None,
     }
 }

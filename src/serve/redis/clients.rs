@@ -178,13 +178,15 @@ impl SharedLoad {
         if replica.is_leader() {
             let shrinks_store =
                 matches!(kind, CommandKind::Delete) && replica.store().get(command.key()).is_some();
-            let room = if shrinks_store {
+            // A pending command may delete the same key, so a `DEL` takes the snapshot's room only if none is pending.
+            let room = if shrinks_store && self.logged_count == 0 {
                 backend.compactor.admit_remedy(replica, bytes as u64)
             } else {
                 backend.compactor.admit(replica, bytes as u64)
             };
             match (room, &kind) {
                 (LogRoom::Enough, _) => {}
+                _ if shrinks_store && self.logged_count > 0 => return Err(Wait::Server),
                 (LogRoom::Exhausted, CommandKind::Set | CommandKind::Delete) => {
                     return Ok(Admission::Refused(RedisReply::error(
                         "OOM command not allowed: the leader's disk has no room for this write and the next snapshot",
