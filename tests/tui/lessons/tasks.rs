@@ -263,3 +263,24 @@ fn a_prompt_opens_only_if_the_task_allows_what_it_is_for() {
         assert_eq!(window.shown().contains("is allowed here"), !is_allowed, "{}", window.shown());
     }
 }
+
+#[test]
+fn the_keys_of_a_solution_name_the_server_that_leads() {
+    let mut window = first_task("challenges/two-leaders");
+    window.keys("PgDn PgDn");
+    assert_reads(&mut window, "press 2 then i (isolate leader), space (wait).");
+}
+
+#[test]
+fn the_prompt_for_groups_refuses_a_split_that_the_task_does_not_allow() {
+    let play = "title \"A\"\ncluster 3\ngoal leader s2 \"Make s2 lead.\"\n\
+        allow elect \"partition s1 | s2 s3\"\nsolve: elect s2\nsolve: flush\n";
+    let mut window = TestWindow::playing(play);
+    window.keys("PgDn p 12|3 Enter").sees("only this is allowed here");
+    assert!(window.app.ui.prompt.is_some());
+}
+
+#[test]
+fn a_challenge_opens_by_its_number_at_the_prompt() {
+    TestWindow::of(3).line("open challenge 5").sees("Lost from a majority");
+}
