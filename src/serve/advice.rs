@@ -1,6 +1,7 @@
 //! Advice to append to error messages, telling the operator how to recover. Every suggested step must really work.
 
 use crate::raft::ids::NodeId;
+use crate::serve::sizes::size_text;
 use anyhow::{Error, anyhow};
 use rustix::io::Errno;
 use std::io;
@@ -41,15 +42,6 @@ pub fn oversized_log_advice(id: NodeId, folder: &Path, bytes: u64) -> String {
         size_text(bytes),
         folder.display()
     )
-}
-
-/// Formats a size, such as `512 bytes`, `37 KiB` or `1024 MiB`.
-pub fn size_text(bytes: u64) -> String {
-    match bytes {
-        ..10_240 => format!("{bytes} bytes"),
-        10_240..10_485_760 => format!("{} KiB", bytes >> 10),
-        _ => format!("{} MiB", bytes >> 20),
-    }
 }
 
 /// Adds advice to a fatal error that is caused by a full or read-only disk, a resource limit or missing permissions.

@@ -5,21 +5,21 @@
 //! up. If clients saturate the disk, it would never catch up, so the event loop then throttles them: see
 //! [`Compactor::should_throttle`].
 //!
-//! Compaction itself needs disk space, so a log that fills the disk can never be shortened. Every write therefore asks
-//! [`Compactor::admit`] first.
+//! [`admission`] holds back the writes that would leave no room for a compaction.
+
+mod admission;
+
+pub use admission::LogRoom;
 
 use super::disk::files::{self, TempFile};
 use super::disk::log_file::{NewLog, StagedSnapshot};
 use super::disk::snapshot_file;
 use super::mailbox::Mailbox;
 use super::replica::Replica;
-use crate::raft::command::Command;
 use crate::raft::ids::{Index, NodeSet};
-use crate::raft::log::wire::decode_command;
-use crate::raft::log::{Entries, Entry};
+use crate::raft::log::Entries;
 use crate::raft::node::RaftNode;
 use crate::raft::snapshot::Snapshot;
-use crate::raft::transport::{Envelope, Message};
 use anyhow::{Error, Result};
 use std::convert::identity;
 use std::time::{Duration, Instant};
@@ -36,8 +36,6 @@ const THROTTLE_DIVISOR: u64 = 8;
 /// The delays before a compaction is tried again, in milliseconds, after each failure in a row. The last one repeats.
 /// Once it is reached, writes that have no room are refused, so that clients do not wait forever.
 const RETRY_DELAYS_MS: [u64; 8] = [0, 100, 200, 400, 800, 1600, 3200, 5000];
-/// The disk space that is kept free for the small files, for votes, and for the unused parts of blocks.
-const SPARE_BYTES: u64 = 64 << 10;
 
 /// The result that a background thread sends to the compactor.
 pub type CompactorMail = Result<Box<WrittenSnapshot>>;
@@ -62,16 +60,6 @@ struct Failures {
     retry_at: Instant,
     /// The last one found the disk full. The disk may still report free space, for example under a quota.
     was_disk_full: bool,
-}
-
-/// Whether the log has room for a write.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum LogRoom {
-    Enough,
-    /// The write must wait for a compaction.
-    AfterCompaction,
-    /// Compaction keeps failing, or would not make enough room.
-    Exhausted,
 }
 
 #[derive(Debug)]
@@ -103,86 +91,6 @@ impl Compactor {
     pub fn new(log_bytes: u64, mailbox: Mailbox<CompactorMail>) -> Self {
         let stage = Stage::Idle;
         Self { log_bytes, stage, capacity: 0, is_urgent: false, failures: None, mailbox }
-    }
-
-    /// Measures the disk, which other programs may fill or free at any time.
-    pub fn measure_disk(&mut self, replica: &Replica) {
-        let used_bytes = replica.log().durable_end().length + snapshot_bytes(replica);
-        let available_bytes = replica.space().available_bytes().unwrap_or(u64::MAX);
-        self.capacity = available_bytes.saturating_add(used_bytes);
-    }
-
-    /// Decides whether the log may grow by `bytes`. If not, a compaction begins as soon as possible.
-    pub fn admit(&mut self, replica: &Replica, bytes: u64) -> LogRoom {
-        let length = replica.log_bytes_with_batch() + bytes;
-        if length <= self.log_bytes {
-            return LogRoom::Enough;
-        }
-        // While a store grows, its threshold grows with the log, which may then reach the end of the disk first.
-        let store_bytes = snapshot_file::estimate_length(replica.store());
-        let room_for_log = self.capacity.saturating_sub(snapshot_bytes(replica) + 2 * SPARE_BYTES);
-        if length <= store_bytes.min(room_for_log) {
-            return LogRoom::Enough;
-        }
-        // A compaction keeps the old log and snapshot until it has written the new ones, and the new log may be as
-        // long as the old.
-        let both_snapshots = snapshot_bytes(replica) + store_bytes;
-        let room_for_logs = self.capacity.saturating_sub(both_snapshots + SPARE_BYTES);
-        let was_disk_full = self.failures.is_some_and(|failures| failures.was_disk_full);
-        if length <= room_for_logs / 2 && !was_disk_full {
-            return LogRoom::Enough;
-        }
-        if self.needs_write_to_compact(replica) {
-            // Leave room for the store to grow by this write, up to a quarter of the disk.
-            let store_growth = bytes.min((self.capacity / 4).saturating_sub(store_bytes));
-            let fits = length + store_growth <= room_for_logs;
-            return if fits { LogRoom::Enough } else { LogRoom::Exhausted };
-        }
-        self.is_urgent = true;
-        match self.failures {
-            Some(failures) if failures.count >= RETRY_DELAYS_MS.len() => LogRoom::Exhausted,
-            _ => LogRoom::AfterCompaction,
-        }
-    }
-
-    /// Like [`Self::admit`], for a write that may be the only way out of a lack of room: the deletion of a key, which
-    /// makes the snapshot smaller, or a new leader's no-op. It may take the snapshot's room instead of being refused.
-    pub fn admit_remedy(&mut self, replica: &Replica, bytes: u64) -> LogRoom {
-        let needed_bytes =
-            replica.log_bytes_with_batch() + bytes + snapshot_bytes(replica) + SPARE_BYTES / 2;
-        match self.admit(replica, bytes) {
-            LogRoom::Exhausted if needed_bytes <= self.capacity => LogRoom::Enough,
-            room => room,
-        }
-    }
-
-    /// Like [`Self::admit`], for the entries in a peer's message. A message that has no room can be dropped, because
-    /// the leader sends its entries again.
-    pub fn admit_message(&mut self, replica: &Replica, envelope: &Envelope) -> LogRoom {
-        let Message::AppendEntries(append) = &envelope.message else { return LogRoom::Enough };
-        let is_remedy = |entry: Entry<'_>| match decode_command(entry.payload.as_bytes()) {
-            Ok(Command::Delete { key }) => replica.store().get(key).is_some(),
-            Ok(Command::Set { .. } | Command::Get { .. }) => false,
-            // A no-op or a configuration.
-            Err(_) => true,
-        };
-        if append.entries.is_empty() {
-            LogRoom::Enough
-        } else if append.entries.iter().all(is_remedy) {
-            self.admit_remedy(replica, bytes_of(&append.entries))
-        } else {
-            self.admit(replica, bytes_of(&append.entries))
-        }
-    }
-
-    /// Whether compaction must wait for another write, because no entry after the snapshot is applied or about to be. A
-    /// leader's entries commit by themselves, but a follower may have to accept more before any of its own can commit.
-    fn needs_write_to_compact(&self, replica: &Replica) -> bool {
-        let node = replica.node();
-        let base = node.log().base().index;
-        let will_commit =
-            replica.is_leader() && (node.log().last_index() > base || replica.has_batch());
-        matches!(self.stage, Stage::Idle) && node.applied_index() == base && !will_commit
     }
 
     /// The length of the log at which a snapshot is due. It grows with the store, so that writing snapshots costs no

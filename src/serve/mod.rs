@@ -57,6 +57,7 @@ mod recording;
 mod redis;
 mod replica;
 mod roll_call;
+mod sizes;
 mod socket;
 
 pub use admin::{Admin, AdminError};

@@ -14,6 +14,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::os::unix::fs::symlink;
 use std::path::PathBuf;
 use std::process::{Child, Stdio};
+use std::time::Duration;
 use tempfile::TempDir;
 
 const NO_UNSHARE: &str = "`unshare`, or no right to mount with it";
@@ -246,6 +247,44 @@ fn a_follower_whose_snapshots_find_the_disk_full_falls_behind_and_catches_up() {
     fs::remove_dir_all(fault).expect("it can be deleted");
     cluster.wait_until_all_agree();
     assert!(!cluster.has_ended(3));
+}
+
+#[test]
+fn repeated_deletes_from_a_healthy_leader_do_not_take_the_room_of_a_followers_snapshot() {
+    let mut cluster = Cluster::stopped(3);
+    let Some(disk) = SmallDisk::under(&cluster, 3, "4m") else { return };
+    // Only s3 compacts, so that the leader sends it entries instead of a snapshot.
+    let mut command = cluster.command(3);
+    command.args(["--max-log", "256K", "--max-record", "1K"]);
+    (1..=2).for_each(|server| cluster.start_server(server));
+    cluster.run(3, command);
+    cluster.wait_until_all_have_met();
+    cluster.change_members("lead 1");
+    let key = "k".repeat(1000);
+    cluster.set(&key, "1");
+    cluster.set("Short key", "2");
+    cluster.wait_until_all_agree();
+    let fault = disk.forbid_new_files();
+    cluster.set("Big key", &"v".repeat(300_000));
+    cluster.wait_for_output(3, "s3 cannot compact its log");
+    // s3 accepts this only after its compactions have failed for about six seconds.
+    assert_eq!(cluster.ask(&["DEL", "Short key"]), Answer::Number(1));
+    cluster.wait_until_all_agree();
+
+    let log_bytes_max = cluster.info_number(3, "log_bytes") + 2000;
+    let mut connection = Connection::open(cluster.address(cluster.leader())).expect("it listens");
+    let deletes = vec![["DEL", key.as_str()]; 200];
+    connection.send(&deletes).expect("it is sent");
+    for _ in &deletes {
+        connection.read().expect("it answers");
+    }
+    // s3 gives no sign when it drops them, because it warns only once a minute.
+    std::thread::sleep(Duration::from_secs(2));
+    let log_bytes = cluster.info_number(3, "log_bytes");
+    assert!(log_bytes < log_bytes_max, "{log_bytes} bytes, expected under {log_bytes_max}");
+
+    fs::remove_dir_all(fault).expect("it can be deleted");
+    cluster.wait_until_all_agree();
 }
 
 #[test]

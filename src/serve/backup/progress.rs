@@ -1,6 +1,6 @@
 //! Progress messages for a backup or a restore.
 
-use crate::serve::advice::size_text;
+use crate::serve::sizes::size_text;
 use anyhow::{Result, ensure};
 use std::fmt;
 use std::ops::ControlFlow;

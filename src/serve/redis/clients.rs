@@ -178,15 +178,19 @@ impl SharedLoad {
         if replica.is_leader() {
             let shrinks_store =
                 matches!(kind, CommandKind::Delete) && replica.store().get(command.key()).is_some();
-            // A pending command may delete the same key, so a `DEL` takes the snapshot's room only if none is pending.
-            let room = if shrinks_store && self.logged_count == 0 {
+            // An entry that is not applied yet may delete the same key, and may come from an earlier leader. So a `DEL`
+            // takes the snapshot's room only once every entry is applied.
+            let node = replica.node();
+            let is_all_applied =
+                self.logged_count == 0 && node.applied_index() == node.log().last_index();
+            let room = if shrinks_store && is_all_applied {
                 backend.compactor.admit_remedy(replica, bytes as u64)
             } else {
                 backend.compactor.admit(replica, bytes as u64)
             };
             match (room, &kind) {
                 (LogRoom::Enough, _) => {}
-                _ if shrinks_store && self.logged_count > 0 => return Err(Wait::Server),
+                _ if shrinks_store && !is_all_applied => return Err(Wait::Server),
                 (LogRoom::Exhausted, CommandKind::Set | CommandKind::Delete) => {
                     return Ok(Admission::Refused(RedisReply::error(
                         "OOM command not allowed: the leader's disk has no room for this write and the next snapshot",
