@@ -2,6 +2,7 @@
 
 use super::{assert_refused, assert_runs, elected};
 use crate::support::cli::{run, run_with};
+use crate::support::window::TestWindow;
 use granary::ids::Tick;
 use granary::play::parse_play;
 use granary::tui::decode::Decoder;
@@ -265,6 +266,16 @@ fn a_wish_in_everyday_words_gets_a_line_that_runs() {
         .sees("Esc, then 2 then Enter")
         .keys("Esc 2 Enter")
         .sees("votedFor");
+}
+
+#[test]
+fn go_back_rewinds_unless_a_mark_is_called_back() {
+    for (line, tick) in [("go back", 8), ("Go back 3", 6), ("jump back to 2", 2)] {
+        assert_eq!(TestWindow::of(4).line("tick 9").line(line).view().now(), Tick(tick), "{line}");
+    }
+    let mut window = TestWindow::of(4);
+    window.line("tick 2").line("mark back").line("tick 7").line("go back");
+    assert_eq!(window.view().now(), Tick(2));
 }
 
 #[test]

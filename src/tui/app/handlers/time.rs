@@ -208,7 +208,7 @@ impl App {
         Ok(())
     }
 
-    fn mark_names(&self) -> BTreeSet<&str> {
+    pub(in crate::tui::app) fn mark_names(&self) -> BTreeSet<&str> {
         let marks_of_run = self.simulation.history().marks().map(|(name, _)| name);
         marks_of_run.chain(self.simulation.narrator().mark_names()).collect()
     }

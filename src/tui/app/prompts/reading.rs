@@ -123,6 +123,11 @@ impl App {
             }
             ("textbook", _) => return Some(self.read_textbook_command(rest, true)),
             ("new", _) if !rest.is_empty() => return Some(self.read_new_cluster(rest)),
+            ("go" | "jump", words)
+                if first_word(words).0 == "back" && !self.mark_names().contains(rest) =>
+            {
+                return Some(self.read_command(rest));
+            }
             ("goto" | "go" | "jump", _) if !rest.is_empty() => {
                 go_to(rest.trim_start_matches("to "), None)
             }
