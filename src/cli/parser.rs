@@ -23,8 +23,7 @@ use clap::error::{ContextKind, ErrorKind};
 use clap::{Command, CommandFactory, FromArgMatches, Parser, Subcommand};
 use clap_complete::Shell;
 use granary::play::parse_error::nearest;
-use granary::session::course::figures;
-use granary::session::{CHALLENGES, LESSONS};
+use granary::session::course::{figures, lookup};
 use granary::text::{visible, visible_bytes};
 use std::ffi::OsString;
 use std::path::Path;
@@ -32,6 +31,11 @@ use std::path::Path;
 /// Words with which a student may look for the lessons.
 const COURSE_WORDS: &str = "challenge challenges course exercise exercises homework practice practise progress quiz \
     quizzes study tour tutor tutorial tutorials";
+/// Words with which a student may try to open the window.
+const WINDOW_WORDS: &str =
+    "cluster demo launch sim simulate simulation start tui visualise visualize";
+const WINDOW_ADVICE: &str =
+    "to watch a cluster in the window, type `granary-tui` or `granary-tui --nodes 3`";
 
 /// See Raft think: real Raft code on a simulated cluster, in a terminal window
 #[derive(Parser, Debug)]
@@ -164,19 +168,18 @@ fn join_figure(args: &mut Vec<OsString>) {
     }
 }
 
-/// Reads `granary-tui lesson 2` and `granary-tui challenge 2`, also in the plural, as the name of that play.
+/// Reads `granary-tui lesson 2` or `granary-tui challenge two leaders` as the name of that play.
 fn join_lesson(args: &mut Vec<OsString>) -> Result<(), String> {
-    let [_, word, number, ..] = &args[..] else { return Ok(()) };
-    let Ok(number) = number.to_string_lossy().parse::<usize>() else { return Ok(()) };
-    let (kind, plays) = match word.to_string_lossy().to_lowercase().as_str() {
-        "lesson" | "lessons" => ("lesson", LESSONS),
-        "challenge" | "challenges" => ("challenge", CHALLENGES),
-        _ => return Ok(()),
-    };
-    let Some(play) = number.checked_sub(1).and_then(|index| plays.get(index)) else {
-        return Err(format!("there is no {kind} {number}; the {kind}s are 1 to {}", plays.len()));
-    };
-    args.splice(1..3, [play.name.into()]);
+    let words = args.iter().skip(1).map_while(|arg| arg.to_str());
+    let words: Vec<_> = words.take_while(|word| !word.starts_with('-')).collect();
+    // A single argument may be a file whose name has spaces.
+    let word_count = words.len();
+    if word_count < 2 {
+        return Ok(());
+    }
+    let Some(found) = lookup::find(&words.join(" ")) else { return Ok(()) };
+    let play = found.map_err(|error| format!("{error}. `granary-tui lessons` lists them all"))?;
+    args.splice(1..=word_count, [play.name.into()]);
     Ok(())
 }
 
@@ -235,9 +238,12 @@ fn misspelled_command_error(args: &[OsString]) -> Option<String> {
     if word.starts_with('-') || CliCommand::has_subcommand(word) || sources::exists(word.as_ref()) {
         return None;
     }
-    let advice = if COURSE_WORDS.split(' ').any(|known| word.eq_ignore_ascii_case(known)) {
+    let is_one_of = |words: &str| words.split(' ').any(|known| word.eq_ignore_ascii_case(known));
+    let advice = if is_one_of(COURSE_WORDS) {
         "`granary-tui lessons` lists the lessons and challenges, and the key L in the window shows your progress"
             .to_owned()
+    } else if is_one_of(WINDOW_WORDS) {
+        WINDOW_ADVICE.to_owned()
     } else {
         let program = Cli::command();
         let name = nearest(word, program.get_subcommands().map(Command::get_name))?;
@@ -279,6 +285,9 @@ fn print_response(error: &clap::Error, args: &[OsString]) -> u8 {
     };
     if is_error {
         text.lines().for_each(output::print_error);
+        if error.kind() == ErrorKind::MissingRequiredArgument && args[1] == "run" {
+            output::print_error(&format!("`run` needs a play; {WINDOW_ADVICE}"));
+        }
         return USAGE_ERROR;
     }
     let mut out = Output::with_pager();

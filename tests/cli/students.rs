@@ -40,7 +40,64 @@ fn a_challenge_opens_by_its_number() {
         let ran = run_line(line);
         assert_eq!((ran.code, ran.out), (0, run(&[CHALLENGES[index].name, "--print"]).out));
     }
-    assert!(run_line("challenge 0").err.contains("the challenges are 1 to 14"));
+    assert!(
+        run_line("challenge 0")
+            .err
+            .contains("there is no challenge `0`; type a number from 1 to 14")
+    );
+}
+
+#[test]
+fn a_lesson_or_challenge_opens_by_words_from_its_name_or_title() {
+    for (line, name) in [
+        ("lesson election", "lessons/first-election"),
+        ("Lesson Figure 8", "lessons/figure-8"),
+        ("lesson snapshot", "lessons/snapshots"),
+        ("lesson reading", "lessons/reading"),
+        ("lesson who-may-win?", "lessons/who-may-win"),
+        ("lesson elections", "lessons/first-election"),
+        ("lesson two", "lessons/first-election"),
+        ("lesson #8.", "lessons/log-conflict-repair"),
+        ("challenge lost from a majority", "challenges/majority-lost"),
+    ] {
+        let ran = run_line(&format!("{line} --print"));
+        assert_eq!((ran.code, ran.out), (0, run(&[name, "--print"]).out), "{line}");
+    }
+}
+
+#[test]
+fn a_request_that_matches_no_lesson_or_several_says_what_to_type() {
+    for (args, message) in [
+        (&["lesson", "figure"][..], "several lessons match: 10 (figure-7), 11 (figure-8)."),
+        (&["lesson", "paxos"], "there is no lesson `paxos`; type a number from 1 to 22"),
+        (&["lesson", "?"], "there is no lesson `?`"),
+        (&["challenge 99", "--print"], "there is no challenge `99`; type a number from 1 to 14"),
+        (&["lessons", "all"], "unexpected argument"),
+        (&["lesson plan.play", "--print"], "there is no file or built-in play"),
+    ] {
+        let ran = run(args);
+        assert!(ran.code == 2 && ran.err.contains(message), "{args:?}: {}", ran.err);
+    }
+}
+
+#[test]
+fn a_file_named_like_a_request_for_a_lesson_is_read_as_a_play() {
+    let folder = Folder::with(&[("lesson 2", b"title \"My own\"\nnote \"Hello.\"\n")]);
+    let ran = run_command(program(&["lesson 2", "--print"]).current_dir(folder.path("")), b"");
+    assert!(ran.out.contains("My own"), "{}{}", ran.out, ran.err);
+    assert!(run(&["challenge 5", "--print"]).out.contains("Lost from a majority"));
+}
+
+#[test]
+fn a_guessed_command_for_the_window_says_how_to_open_it() {
+    for line in ["simulate --nodes 5", "Start", "run --nodes 7", "run"] {
+        let ran = run_line(line);
+        assert!(
+            ran.code == 2 && ran.err.contains("`granary-tui --nodes 3`"),
+            "{line}: {}",
+            ran.err
+        );
+    }
 }
 
 #[test]

@@ -7,6 +7,9 @@ pub mod figures;
 pub mod grading;
 pub mod lecture;
 pub mod lesson;
+#[cfg(feature = "tui")]
+#[doc(hidden)]
+pub mod lookup;
 mod pipelined;
 pub mod progress;
 pub mod role_play;

@@ -205,6 +205,11 @@ impl<'a> Narrator<'a> {
         lesson::task(statements, next)?.solution.is_empty().then_some(next)
     }
 
+    /// The task of [`Self::goal_ahead`].
+    pub(crate) fn task_ahead(self) -> Option<lesson::Task<'a>> {
+        lesson::task(self.story.statements(), self.goal_ahead()?)
+    }
+
     /// The last event on this path that the play caused; later ones are the user's. Returns event 0 for a saved run or
     /// a play without texts.
     pub(crate) fn last_scripted_event(self) -> EventId {

@@ -479,8 +479,12 @@ impl<'a> View<'a> {
         self.selected().id() == node
     }
 
-    /// Whether the current task, if there is one, allows one more statement with this verb.
+    /// Whether the current task, if there is one, allows one more statement with this verb. If acting now would start
+    /// a task, that task's limits apply.
     pub(crate) fn task_allows(&self, verb: &str) -> bool {
+        if let Some(task) = self.simulation.narrator().task_ahead() {
+            return task.allows(verb) > 0;
+        }
         self.simulation.attempt().is_none_or(|attempt| attempt.times_left(verb) > 0)
     }
 

@@ -6,8 +6,8 @@
 use super::play_titles;
 use crate::raft::ids::{Index, NODES_MAX, NodeId};
 use crate::raft::transport::MessageNumber;
-use crate::session::course::shipped::numbered_lesson;
-use crate::session::{LESSONS, all_shipped};
+use crate::session::all_shipped;
+use crate::session::course::lookup;
 use crate::sim::cluster::event::{EVENTS, RequestId};
 use crate::sim::explain::why::WhyQuestion;
 use crate::sim::play::names::{is_number, node_word};
@@ -149,8 +149,13 @@ pub(crate) fn parse(line: &str, leader: Option<NodeId>) -> Option<Result<WindowC
     match word {
         "filter" => Some(Ok(WindowCommand::Filter(FeedFilter::read(rest)))),
         "help" | "h" => Some(without_argument(word, rest, WindowCommand::Help)),
-        "lesson" | "lessons" if is_numbered => Some(parse_lesson(rest)),
-        "lesson" | "lessons" => Some(without_argument(word, rest, WindowCommand::Lessons)),
+        // `challenge = 5` is a write.
+        "lesson" | "lessons" | "challenge" | "challenges" if !rest.contains('=') => {
+            Some(match lookup::find(line) {
+                Some(found) => found.map(|play| WindowCommand::Open(play.name.to_owned())),
+                None => Ok(WindowCommand::Lessons),
+            })
+        }
         "figure" if is_numbered => Some(Ok(WindowCommand::Open(format!("figure-{rest}")))),
         "load" if rest.is_empty() => Some(Ok(WindowCommand::Load)),
         "load" if rest.contains(['.', '/']) && !rest.contains(';') => {
@@ -209,12 +214,6 @@ pub(crate) fn nearest_verb(word: &str) -> Option<&'static str> {
     let window_verbs = all_window_verbs().map(|(word, ..)| word);
     let all_verbs = language_verbs.chain(window_verbs).chain(["quit"]);
     nearest(word, all_verbs)
-}
-
-fn parse_lesson(number: &str) -> Result<WindowCommand, String> {
-    let lesson = number.parse().ok().and_then(numbered_lesson);
-    let lesson = lesson.ok_or_else(|| format!("type a lesson from 1 to {}", LESSONS.len()))?;
-    Ok(WindowCommand::Open(lesson.name.to_owned()))
 }
 
 /// Accepts a verb that takes no argument.

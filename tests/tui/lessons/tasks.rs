@@ -4,6 +4,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::lessons::{assert_reads, first_task};
 use granary::session::TaskState;
 use granary::tui::input::{Key, KeyCode};
+use granary::tui::update::LoopRequest;
 
 fn is_done(window: &TestWindow) -> bool {
     matches!(window.app.simulation.task_state(), Some(TaskState::Done { .. }))
@@ -281,6 +282,25 @@ fn the_prompt_for_groups_refuses_a_split_that_the_task_does_not_allow() {
 }
 
 #[test]
-fn a_challenge_opens_by_its_number_at_the_prompt() {
-    TestWindow::of(3).line("open challenge 5").sees("Lost from a majority");
+fn a_challenge_opens_by_its_number_or_name_at_the_prompt() {
+    for line in ["challenge 5", "Challenge majority lost"] {
+        TestWindow::of(3).line(line).sees("Lost from a majority");
+    }
+    TestWindow::of(3).line("challenge 99").sees("type a number from 1 to 14");
+    let mut window = TestWindow::of(3);
+    window.line("elect s1; settle").line("challenge = old").line("settle");
+    assert!(window.view().nodes().any(|node| node.store().get(b"challenge").is_some()));
+}
+
+#[test]
+fn open_challenge_asks_the_device_so_that_a_file_of_that_name_comes_first() {
+    let request = TestWindow::of(3).keys(": open challenge 5").press(Key::plain(KeyCode::Enter));
+    assert_eq!(request, LoopRequest::Open("challenge 5".to_owned()));
+}
+
+#[test]
+fn the_page_before_an_exercise_offers_only_the_actions_that_it_allows() {
+    let play = "cluster 4\nnote \"Read this first.\"\ngoal leader s4 \"Elect s4.\"\nallow crash";
+    let mut window = TestWindow::playing(play);
+    window.keys("A").sees("crash").misses("election");
 }

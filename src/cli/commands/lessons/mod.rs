@@ -17,6 +17,7 @@ use granary::play::pointing::without_pointing;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::verbs::instruction_text;
 use granary::play::{Instruction, Play, Question, Statement, parse_play, run_play_quoting};
+use granary::session::course::lookup::short_name;
 use granary::session::simulation::OpenPlay;
 use granary::session::{BUDGET, CHALLENGES, LESSONS, NoObserver, ShippedPlay, Simulation, Verdict};
 use granary::text::visible;
@@ -190,11 +191,6 @@ fn select(name: &str) -> Result<Vec<Lesson>> {
 /// The words that select lessons and challenges.
 pub fn names<'a>() -> impl Iterator<Item = &'a str> {
     LESSONS.iter().chain(CHALLENGES).map(|play| short_name(play)).chain([ALL])
-}
-
-/// A play's name without its folder.
-fn short_name(shipped: &ShippedPlay) -> &'static str {
-    shipped.name.rsplit('/').next().unwrap_or(shipped.name)
 }
 
 fn print_lessons(name: &str, out: &mut Output) -> Result<()> {

@@ -84,8 +84,7 @@ impl Simulation {
         earlier_actions: &[Action],
         next: &Action,
     ) -> Option<ActionNotAllowed> {
-        if let Some(goal) = self.narrator().goal_ahead() {
-            let task = lesson::task(self.story.statements(), goal)?;
+        if let Some(task) = self.narrator().task_ahead() {
             return task.refuses(earlier_actions, next, self.view().node_count() as u64);
         }
         self.attempt()?.refusal(earlier_actions, next)

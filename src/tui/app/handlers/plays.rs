@@ -3,7 +3,7 @@
 //! The play's own logic and position are in [`crate::session::story::narration`].
 
 use crate::session::course::lesson::Attempt;
-use crate::session::course::shipped::{CHALLENGES, lesson_number, numbered_lesson};
+use crate::session::course::shipped::{lesson_number, numbered_lesson};
 use crate::session::{NextText, Page, ShippedPlay, Simulation, TaskState, shipped_play};
 use crate::sim::play::names::node_word;
 use crate::tui::app::bindings::conditions::AT_END;
@@ -314,11 +314,7 @@ impl App {
         // The lesson list shows numbers, so accept those too.
         let number = name.strip_prefix("lesson ").unwrap_or(name).parse::<usize>().ok();
         let lesson = number.and_then(numbered_lesson);
-        let challenge = name
-            .strip_prefix("challenge ")
-            .and_then(|number| CHALLENGES.get(number.parse::<usize>().ok()?.checked_sub(1)?));
-        let shipped = lesson.or(challenge).or_else(|| shipped_play(name));
-        let Some(play) = shipped.and_then(ShippedPlay::open) else {
+        let Some(play) = lesson.or_else(|| shipped_play(name)).and_then(ShippedPlay::open) else {
             return false;
         };
         self.switch_to(Simulation::open(play));

@@ -1,0 +1,78 @@
+//! Finds the lesson or challenge that a user asks for, as in `lesson 2` or `challenge two leaders`.
+
+use super::shipped::{CHALLENGES, LESSONS, ShippedPlay};
+use crate::raft::text::visible;
+
+const NUMBER_WORDS: [&str; 10] =
+    ["one", "two", "three", "four", "five", "six", "seven", "eight", "nine", "ten"];
+
+/// Finds a play by its number, or by words from its name or title. Returns `None` if `request` does not ask for one
+/// lesson or challenge. The error is a message for the user.
+pub fn find(request: &str) -> Option<Result<&'static ShippedPlay, String>> {
+    let (kind, query) = request.trim().split_once(char::is_whitespace)?;
+    let query = query.trim();
+    let query_words = words(query);
+    let number = number_in(&query_words);
+    // A plural without a number, as in `lessons all`, asks for the list.
+    let (kind, plays) = match (kind.to_lowercase().as_str(), number) {
+        ("lesson", _) | ("lessons", Some(_)) => ("lesson", LESSONS),
+        ("challenge", _) | ("challenges", Some(_)) => ("challenge", CHALLENGES),
+        _ => return None,
+    };
+    let matches = match number {
+        Some(wanted) => (1..).zip(plays).filter(|(number, _)| *number == wanted).collect(),
+        None => matching_plays(plays, &query_words),
+    };
+    Some(match matches[..] {
+        [(_, play)] => Ok(play),
+        [] => Err(format!(
+            "there is no {kind} `{}`; type a number from 1 to {}",
+            visible(query),
+            plays.len()
+        )),
+        _ => {
+            let choices: Vec<_> = matches
+                .iter()
+                .map(|(number, play)| format!("{number} ({})", short_name(play)))
+                .collect();
+            Err(format!("several {kind}s match: {}", choices.join(", ")))
+        }
+    })
+}
+
+fn number_in(words: &[String]) -> Option<usize> {
+    let [word] = words else { return None };
+    let spelled = NUMBER_WORDS.iter().position(|known| known == word);
+    spelled.map(|index| index + 1).or_else(|| word.parse().ok())
+}
+
+/// Returns the plays that have all the words, with their numbers. An exact name wins over partial matches.
+fn matching_plays(
+    plays: &'static [ShippedPlay],
+    query_words: &[String],
+) -> Vec<(usize, &'static ShippedPlay)> {
+    let numbered = || (1..).zip(plays);
+    if query_words.is_empty() {
+        return Vec::new();
+    }
+    if let Some(exact) = numbered().find(|(_, play)| words(short_name(play)) == query_words) {
+        return vec![exact];
+    }
+    let has_all_words = |play: &ShippedPlay| {
+        let (title, _) = play.title_and_about();
+        let play_words = words(&format!("{} {title}", short_name(play)));
+        let mut stems = query_words.iter().map(|word| word.strip_suffix('s').unwrap_or(word));
+        stems.all(|stem| play_words.iter().any(|word| word.starts_with(stem)))
+    };
+    numbered().filter(|(_, play)| has_all_words(play)).collect()
+}
+
+/// A play's name without its folder.
+pub fn short_name(play: &ShippedPlay) -> &'static str {
+    play.name.rsplit('/').next().unwrap_or(play.name)
+}
+
+fn words(text: &str) -> Vec<String> {
+    let words = text.split(|character: char| !character.is_alphanumeric());
+    words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
+}
