@@ -70,6 +70,8 @@ begin_in_background() {
   set -m
   "$1" < /dev/null > "$target/$1.log" 2>&1 &
   background_jobs="$background_jobs $!:$1"
+  # The tests cannot start until they are built, so their build should get a whole core.
+  renice -n 3 -g "$!" > /dev/null 2>&1 || true
   set +m
   trap stop_background EXIT
 }
