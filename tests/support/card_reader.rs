@@ -46,9 +46,11 @@ pub fn cards_in(rows: &[Vec<char>], count: usize) -> Option<Vec<Card>> {
 
 fn card_of(rows: &[Vec<char>], server: usize) -> Option<Card> {
     let between_brackets = |x: usize, y: usize| {
-        let (first, rest) = rows.get(y)?[x..].split_first()?;
+        let (_, rest) = rows.get(y)?[x..]
+            .split_first()
+            .filter(|(first, _)| matches!(first, '[' | '▌' | '>'))?;
         let length = rest.iter().position(|sign| "[]".contains(*sign))?;
-        if !"[▌>".contains(*first) || rest[length] != ']' {
+        if rest[length] != ']' {
             return None;
         }
         Some(String::from_iter(&rest[..length]))

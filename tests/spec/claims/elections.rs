@@ -45,7 +45,7 @@ pub fn check(simulation: &Simulation, _: &Run, truth: &Truth, coverage: &mut Cov
     if simulation.view().node_count() as u64 > SERVERS_MAX {
         return Ok(());
     }
-    let frame = Frame::of(simulation);
+    let mut frame = Frame::of(simulation);
     let verdict = votes(&frame, truth, coverage)
         .and_then(|()| states(&frame, truth, coverage))
         .and_then(|()| split_vote(&frame, simulation, coverage));
@@ -55,10 +55,13 @@ pub fn check(simulation: &Simulation, _: &Run, truth: &Truth, coverage: &mut Cov
     let can_campaign = |node: &NodeView<'_>| node.role() != Some(node::Role::Leader);
     let nodes = simulation.view().nodes().filter(runs).filter(can_campaign);
     for node in nodes.take(2) {
-        transition(&mut contest, &on(node.id(), NodeAction::Elect), coverage)?;
+        frame = transition(&mut contest, &frame, &on(node.id(), NodeAction::Elect), coverage)?;
     }
     advice(contest.clone(), coverage)?;
-    (0..STEPS).try_for_each(|_| transition(&mut contest, &Action::Step(1), coverage))
+    for _ in 0..STEPS {
+        frame = transition(&mut contest, &frame, &Action::Step(1), coverage)?;
+    }
+    Ok(())
 }
 
 /// A frame of the window with the state diagram, as rows of cells.
@@ -433,10 +436,15 @@ fn standings(view: ClusterView<'_>) -> Vec<Standing> {
     view.nodes().map(standing).collect()
 }
 
-/// Runs one step, and checks the lit arrow against a comparison of the states before and after it.
-fn transition(simulation: &mut Simulation, step: &Action, coverage: &mut Coverage) -> Verdict {
+/// Runs one step, and checks the lit arrow against a comparison of the states before and after it. Returns the new
+/// frame.
+fn transition(
+    simulation: &mut Simulation,
+    frame_before: &Frame,
+    step: &Action,
+    coverage: &mut Coverage,
+) -> Result<Frame, String> {
     let before = standings(simulation.view());
-    let frame_before = Frame::of(simulation);
     let last_event = simulation.view().last_event();
     act(simulation, step);
     let has_prevote = simulation
@@ -470,7 +478,7 @@ fn transition(simulation: &mut Simulation, step: &Action, coverage: &mut Coverag
         }
         Err(why) => coverage.waived(TRANSITION, why),
     }
-    Ok(())
+    Ok(frame)
 }
 
 /// The last arrow on a server's way from one standing to another, or why that cannot be told. A pre-vote leads through

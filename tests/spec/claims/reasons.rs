@@ -171,13 +171,13 @@ fn judge_step(window: &mut TestWindow, coverage: &mut Coverage) -> Verdict {
     let cluster = window.view().fork();
     let cluster = cluster.view();
     window.keys("e");
-    let rpc = rpc_text(window);
-    let simulation = &window.app.simulation;
     let first = EventId(cluster.last_event().0 + 1);
-    let events = simulation.history().events_from(first, 1000).unwrap_or_default();
+    let events = window.app.simulation.history().events_from(first, 1000).unwrap_or_default();
     let Some(Fact::Delivered { number, .. }) = events.first().map(|event| &event.fact) else {
         return Ok(());
     };
+    let rpc = rpc_text(window);
+    let simulation = &window.app.simulation;
     let envelope = &cluster.message_in_flight(*number).expect("it was in flight").envelope;
     let delivery = Delivery {
         cluster,
