@@ -10,7 +10,7 @@ use crate::support::servers::redis::{Answer, Connection};
 use crate::support::wait::{wait_for, wait_until};
 use rustix::process::{Pid, Resource, Rlimit, getrlimit, prlimit};
 use std::fs::{self, File};
-use std::io::{BufRead, BufReader, Write};
+use std::io::{BufRead, BufReader};
 use std::os::unix::fs::symlink;
 use std::path::PathBuf;
 use std::process::{Child, Stdio};
@@ -52,11 +52,21 @@ impl SmallDisk {
         Some(disk)
     }
 
+    /// Writes a file that will be deleted later. Returns whether the disk had room for all of it.
+    ///
+    /// Another process writes it, because a process that another test forks would inherit our descriptor for a moment.
+    /// Deleting the file would then free no space.
+    fn write(&self, name: &str, bytes: usize) -> bool {
+        let mut command = clean_command("sh");
+        command
+            .args(["-c", &format!("head -c {bytes} /dev/zero > \"$0\"")])
+            .arg(self.path.join(name));
+        command.output_or_timeout().expect("the shell runs").status.success()
+    }
+
     /// Takes all the room that is left.
     fn fill(&self) {
-        let mut file = File::create(self.path.join("filler")).expect("a file can be made");
-        // Bounded: the disk is small.
-        while file.write_all(&[1; 4096]).is_ok() {}
+        assert!(!self.write("filler", 1 << 30), "the disk is small");
     }
 
     /// Takes all inodes, so that files can still grow, but creating one fails as on a full disk. Returns the folder to
@@ -70,10 +80,9 @@ impl SmallDisk {
     }
 
     fn fill_except(&self, bytes: usize) {
-        let spared = self.path.join("spared");
-        fs::write(&spared, vec![1; bytes]).expect("it can be written");
+        assert!(self.write("spared", bytes));
         self.fill();
-        fs::remove_file(spared).expect("it can be deleted");
+        fs::remove_file(self.path.join("spared")).expect("it can be deleted");
     }
 }
 
@@ -379,7 +388,7 @@ fn a_server_starts_on_a_full_disk_with_a_torn_log_and_unfinished_files() {
     let mut crash_and_start = |leftover_bytes| {
         cluster.kill(1);
         fs::write(disk.path.join("filler"), "").expect("it can be emptied");
-        fs::write(disk.path.join("log.0.tmp"), vec![1; leftover_bytes]).expect("it can be written");
+        assert!(disk.write("log.0.tmp", leftover_bytes));
         tear_log(&cluster);
         disk.fill();
         cluster.start_server(1);
