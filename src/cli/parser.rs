@@ -29,8 +29,13 @@ use std::ffi::OsString;
 use std::path::Path;
 
 /// Words with which a student may look for the lessons.
-const COURSE_WORDS: &str = "challenge challenges course exercise exercises homework practice practise progress quiz \
-    quizzes study tour tutor tutorial tutorials";
+const COURSE_WORDS: &str = "challenge challenges course exercise exercises homework lesson practice practise progress \
+    quiz quizzes study tour tutor tutorial tutorials";
+const COURSE_ADVICE: &str = "`granary-tui lessons` lists the lessons and challenges, `granary-tui lesson 1` or \
+    `granary-tui challenge 1` opens one, and the key L in the window shows your progress";
+/// Words with which a student may look for help with a task.
+const HINT_WORDS: &str = "answer answers hint hints solution solutions";
+const HINT_ADVICE: &str = "at a lesson's task, the key ? shows a hint, and n leads to the solution";
 /// Words with which a student may try to open the window.
 const WINDOW_WORDS: &str =
     "cluster demo launch sim simulate simulation start tui visualise visualize";
@@ -171,6 +176,8 @@ fn join_figure(args: &mut Vec<OsString>) {
 /// Reads `granary-tui lesson 2` or `granary-tui challenge two leaders` as the name of that play.
 fn join_lesson(args: &mut Vec<OsString>) -> Result<(), String> {
     let words = args.iter().skip(1).map_while(|arg| arg.to_str());
+    let words = words
+        .map(|word| if matches!(word, "--lesson" | "--challenge") { &word[2..] } else { word });
     let words: Vec<_> = words.take_while(|word| !word.starts_with('-')).collect();
     // A single argument may be a file whose name has spaces.
     let word_count = words.len();
@@ -240,8 +247,9 @@ fn misspelled_command_error(args: &[OsString]) -> Option<String> {
     }
     let is_one_of = |words: &str| words.split(' ').any(|known| word.eq_ignore_ascii_case(known));
     let advice = if is_one_of(COURSE_WORDS) {
-        "`granary-tui lessons` lists the lessons and challenges, and the key L in the window shows your progress"
-            .to_owned()
+        COURSE_ADVICE.to_owned()
+    } else if is_one_of(HINT_WORDS) {
+        HINT_ADVICE.to_owned()
     } else if is_one_of(WINDOW_WORDS) {
         WINDOW_ADVICE.to_owned()
     } else {

@@ -78,7 +78,7 @@ fn a_misspelled_command_is_named() {
     for (line, command) in [
         ("rnu", "run"),
         ("rnu --json figure-7", "run"),
-        ("lesson", "lessons"),
+        ("lesons", "lessons"),
         ("server 1", "serve"),
     ] {
         let ran = run(&line.split(' ').collect::<Vec<_>>());

@@ -56,6 +56,7 @@ fn a_lesson_or_challenge_opens_by_words_from_its_name_or_title() {
         ("lesson reading", "lessons/reading"),
         ("lesson who-may-win?", "lessons/who-may-win"),
         ("lesson elections", "lessons/first-election"),
+        ("--lesson 6", "lessons/crashes"),
         ("lesson two", "lessons/first-election"),
         ("lesson #8.", "lessons/log-conflict-repair"),
         ("challenge lost from a majority", "challenges/majority-lost"),
@@ -72,6 +73,9 @@ fn a_request_that_matches_no_lesson_or_several_says_what_to_type() {
         (&["lesson", "paxos"], "there is no lesson `paxos`; type a number from 1 to 22"),
         (&["lesson", "?"], "there is no lesson `?`"),
         (&["challenge 99", "--print"], "there is no challenge `99`; type a number from 1 to 14"),
+        (&["lessons", "--guide", "8"], "did you mean `log-conflict-repair`?"),
+        (&["lesson"], "`granary-tui lesson 1`"),
+        (&["hint", "1"], "the key ? shows a hint"),
         (&["lessons", "all"], "unexpected argument"),
         (&["lesson plan.play", "--print"], "there is no file or built-in play"),
     ] {

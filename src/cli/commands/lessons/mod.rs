@@ -17,7 +17,7 @@ use granary::play::pointing::without_pointing;
 use granary::play::statement::ANSWER_LETTERS;
 use granary::play::verbs::instruction_text;
 use granary::play::{Instruction, Play, Question, Statement, parse_play, run_play_quoting};
-use granary::session::course::lookup::short_name;
+use granary::session::course::lookup::{self, short_name};
 use granary::session::simulation::OpenPlay;
 use granary::session::{BUDGET, CHALLENGES, LESSONS, NoObserver, ShippedPlay, Simulation, Verdict};
 use granary::text::visible;
@@ -59,7 +59,7 @@ fn print_list() -> Result<u8> {
     }
     paragraph(
         "",
-        "`granary-tui lessons/first-election` opens one; key L in the window lists them too.",
+        "`granary-tui lesson 2` or `granary-tui challenge 1` opens one; key L in the window lists them too.",
         &mut out,
     );
     out.flush();
@@ -179,7 +179,8 @@ fn select(name: &str) -> Result<Vec<Lesson>> {
         }
     }
     if lessons.is_empty() {
-        let hint = match nearest(name, names()) {
+        let found = lookup::find(&format!("lesson {name}")).and_then(Result::ok);
+        let hint = match found.map(short_name).or_else(|| nearest(name, names())) {
             Some(suggestion) => format!("; did you mean `{suggestion}`?"),
             None => String::new(),
         };

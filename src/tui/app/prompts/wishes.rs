@@ -8,6 +8,7 @@ use crate::tui::context::words::keys_for_server;
 use crate::tui::parsers::{first_word, is_one_of};
 use crate::tui::state::App;
 
+const HINT_WORDS: &str = "hint hints answer solution solve";
 const TIME_VERBS: &str = "run wait sleep advance forward skip continue tick";
 const ELECTION_VERBS: &str = "make force let become promote leader lead";
 const REBOOT_VERBS: &str = "reboot bounce reset";
@@ -24,6 +25,20 @@ impl App {
     /// What to type instead of a line that was refused. `None` if its meaning is not clear.
     pub(super) fn suggest_command(&self, line: &str) -> Option<String> {
         let (verb, rest) = first_word(line);
+        if is_one_of(line, HINT_WORDS)
+            && let Some(attempt) = self.simulation.attempt()
+        {
+            let (_, hint_count) = attempt.hints();
+            let advice = match (hint_count > 0, attempt.has_solution()) {
+                (true, true) => {
+                    "press Esc; at the task, ? shows a hint, and n leads to the solution"
+                }
+                (true, false) => "press Esc; at the task, ? shows a hint",
+                (false, true) => "this task has no hints; press Esc, and n leads to the solution",
+                (false, false) => "this task comes with no hints and no solution",
+            };
+            return Some(advice.to_owned());
+        }
         let has_any = |words| line.split(' ').any(|word| is_one_of(word, words));
         let is_about_time = is_one_of(verb, TIME_VERBS);
         // In `wait until s2 is back`, it is a server that comes back.
