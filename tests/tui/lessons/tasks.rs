@@ -302,7 +302,7 @@ fn open_challenge_asks_the_device_so_that_a_file_of_that_name_comes_first() {
 fn the_page_before_an_exercise_offers_only_the_actions_that_it_allows() {
     let play = "cluster 4\nnote \"Read this first.\"\ngoal leader s4 \"Elect s4.\"\nallow crash";
     let mut window = TestWindow::playing(play);
-    window.keys("A").sees("crash").misses("election");
+    window.misses("t elect").keys("A").sees("crash").misses("election");
 }
 
 #[test]

@@ -33,6 +33,8 @@ pub(super) fn ranked_bindings(view: &View<'_>, is_repeating: bool) -> Vec<&'stat
     let shows_text = matches!(view.simulation.page(), Some(Page::Text(_)));
     if !shows_text && let Some(attempt) = view.simulation.attempt() {
         rank_task_keys(view, &attempt, &mut bindings);
+    } else if view.simulation.narrator().goal_ahead().is_some() {
+        bindings.retain(|binding| binding.is_allowed(view));
     }
     for id in urgent_stepping_keys(view) {
         put_after_tick(&mut bindings, id);
