@@ -1,6 +1,7 @@
 //! Advice to append to error messages, telling the operator how to recover. Every suggested step must really work.
 
 use crate::raft::ids::NodeId;
+use crate::serve::disk::space::{EMPTIED, NEARLY_FULL};
 use crate::serve::sizes::size_text;
 use anyhow::{Error, anyhow};
 use rustix::io::Errno;
@@ -18,6 +19,18 @@ pub const SEE_BACKUP: &str = "see \"Backup and restore\" in `granary-tui help se
 /// lose later writes.
 pub const RESTORE_AGAIN: &str = "If `granary-tui restore` was interrupted, or was run on each machine, restore again, \
     once, into an empty folder, and copy the result to every machine. If the cluster has taken writes since, use a new backup";
+/// Part of every message about a full disk. The log is often the largest file there, and looks like a mere diary.
+pub const KEEP_THE_LOG: &str = "Never delete the log or its snapshot, because they hold the data";
+pub const NEW_RUN: &str = "`granary-tui new-run` begins a new run";
+
+/// For a record that has ended for this reason.
+pub fn record_end_advice(reason: &str) -> String {
+    if [NEARLY_FULL, EMPTIED].contains(&reason) {
+        format!("{NEW_RUN}. {KEEP_THE_LOG}")
+    } else {
+        NEW_RUN.to_owned()
+    }
+}
 
 pub fn never_ran_message(folder: &Path) -> String {
     format!(
@@ -33,11 +46,11 @@ pub fn removed_message(id: NodeId) -> String {
     )
 }
 
-/// For a log that fills its disk. The operator must not delete it, and has nothing else to delete.
+/// For a log that fills its disk. The operator has nothing else to delete.
 pub fn oversized_log_advice(id: NodeId, folder: &Path, bytes: u64) -> String {
     format!(
-        "The log takes {}, and cannot be compacted without room for a copy of the store. Do not delete it. Enlarge \
-         the disk. Or, while {id} is down, copy {} and the file `cluster` beside it into a new folder on a larger \
+        "The log takes {}, and cannot be compacted without room for a copy of the store. Enlarge the \
+         disk. Or, while {id} is down, copy {} and the file `cluster` beside it into a new folder on a larger \
          disk, and start {id} with `--data NEW_FOLDER --moved`",
         size_text(bytes),
         folder.display()
@@ -50,10 +63,11 @@ pub fn with_system_advice(error: Error, id: NodeId, log_advice: Option<String>) 
     let mut causes = error.chain().filter_map(|cause| cause.downcast_ref::<io::Error>());
     let advice = match causes.find_map(Errno::from_io_error) {
         Some(Errno::NOSPC | Errno::DQUOT) => {
-            if let Some(advice) = log_advice {
-                return anyhow!("{error:#}. The disk is full, but no write is lost. {advice}");
-            }
-            "The disk is full, but no write is lost. Free some space"
+            let advice =
+                log_advice.unwrap_or_else(|| format!("Free some space, and start {id} again"));
+            return anyhow!(
+                "{error:#}. The disk is full, but no write is lost. {advice}. {KEEP_THE_LOG}"
+            );
         }
         Some(Errno::FBIG) => "No write is lost. Raise the limit on a file's size (`ulimit -f`)",
         Some(Errno::MFILE | Errno::NFILE) => {

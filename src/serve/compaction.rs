@@ -11,6 +11,7 @@ mod admission;
 
 pub use admission::LogRoom;
 
+use super::disk::capacity::DiskCapacity;
 use super::disk::files::{self, TempFile};
 use super::disk::log_file::{NewLog, StagedSnapshot};
 use super::disk::snapshot_file;
@@ -42,13 +43,14 @@ pub type CompactorMail = Result<Box<WrittenSnapshot>>;
 
 #[derive(Debug)]
 pub struct Compactor {
-    /// The log may grow to this length, or to the size of the store if that is more.
+    /// The log may grow to this length, or to the size of the store if that is more, as far as the disk allows.
     log_bytes: u64,
     stage: Stage,
-    /// The disk space for logs and snapshots, including the current ones, when it was last measured.
-    capacity: u64,
-    /// A write has found no room since the last compaction.
-    is_urgent: bool,
+    capacity: DiskCapacity,
+    /// Since when a write has been waiting for a compaction.
+    urgent_since: Option<Instant>,
+    /// Whether anything was refused since the last [`Self::take_refusal`].
+    has_refused: bool,
     failures: Option<Failures>,
     mailbox: Mailbox<CompactorMail>,
 }
@@ -88,15 +90,44 @@ pub struct WrittenSnapshot {
 }
 
 impl Compactor {
-    pub fn new(log_bytes: u64, mailbox: Mailbox<CompactorMail>) -> Self {
-        let stage = Stage::Idle;
-        Self { log_bytes, stage, capacity: 0, is_urgent: false, failures: None, mailbox }
+    pub fn new(log_bytes: u64, capacity: DiskCapacity, mailbox: Mailbox<CompactorMail>) -> Self {
+        Self {
+            log_bytes,
+            stage: Stage::Idle,
+            capacity,
+            urgent_since: None,
+            has_refused: false,
+            failures: None,
+            mailbox,
+        }
     }
 
     /// The length of the log at which a snapshot is due. It grows with the store, so that writing snapshots costs no
     /// more than writing the log.
     pub fn threshold(&self, replica: &Replica) -> u64 {
-        self.log_bytes.max(snapshot_file::estimate_length(replica.store()))
+        self.log_bytes.max(store_bytes(replica))
+    }
+
+    /// How long a write has been waiting for a compaction.
+    pub fn urgent_for(&self) -> Option<Duration> {
+        self.urgent_since.map(|since| since.elapsed())
+    }
+
+    /// Measures the disk, which other programs may fill or free at any time.
+    pub fn measure_disk(&mut self, replica: &Replica) {
+        if self.is_disk_quiet(replica) {
+            self.capacity.measure();
+        }
+    }
+
+    /// Whether no snapshot is being written, received or deleted.
+    fn is_disk_quiet(&self, replica: &Replica) -> bool {
+        !self.is_running() && replica.space().reserved_bytes() == 0 && !replica.space().is_freeing()
+    }
+
+    /// Whether writes have waited long enough for a compaction to succeed.
+    fn keeps_failing(&self) -> bool {
+        self.failures.is_some_and(|failures| failures.count >= RETRY_DELAYS_MS.len())
     }
 
     /// Moves to the next [`Stage`], if possible. Compaction waits only for followers in `reachable`.
@@ -106,7 +137,7 @@ impl Compactor {
                 let index = replica.node().applied_index();
                 // Normally wait one turn, so that the snapshot includes the latest writes. Start at once if writes are
                 // held back or an attempt has failed.
-                if self.is_urgent || self.failures.is_some() {
+                if self.urgent_since.is_some() || self.failures.is_some() {
                     self.advance_due(index, replica, reachable)
                 } else {
                     Stage::Due(index)
@@ -121,9 +152,10 @@ impl Compactor {
     fn is_snapshot_due(&self, replica: &Replica) -> bool {
         let threshold = self.threshold(replica);
         // After many deletes, the last snapshot takes most of the disk space.
-        let is_too_large =
-            replica.log().len() >= threshold || snapshot_bytes(replica) / 2 > threshold;
-        (is_too_large || self.is_urgent)
+        let is_too_large = replica.log().len() >= threshold
+            || snapshot_bytes(replica) / 2 > threshold
+            || self.is_running_out_of_room(replica);
+        (is_too_large || self.urgent_since.is_some() || self.failures.is_some())
             && !replica.recorder.needs_live_log()
             && self.failures.is_none_or(|failures| failures.retry_at <= Instant::now())
     }
@@ -137,7 +169,7 @@ impl Compactor {
         index: Index,
         factor: u64,
     ) -> bool {
-        !self.is_urgent
+        self.urgent_since.is_none()
             && replica.log().len() < self.threshold(replica).saturating_mul(factor)
             && match_indexes(replica.node(), reachable).any(|match_index| match_index < index)
     }
@@ -147,7 +179,18 @@ impl Compactor {
         if self.should_wait_for_follower(replica, reachable, index, CATCH_UP_FACTOR) {
             return Stage::Due(index);
         }
+        if !self.can_compact(replica) {
+            return Stage::Idle;
+        }
+        // The new files may need the space of those that the last compaction has replaced.
+        if replica.space().is_freeing() {
+            if self.urgent_since.is_none() {
+                return Stage::Due(index);
+            }
+            replica.space().finish_freeing();
+        }
         let Some(snapshot) = replica.snapshot_now() else { return Stage::Idle };
+        replica.log().delete_unused_snapshots(snapshot.last.index);
         let path = replica.log().path.clone();
         let log_bytes_before = replica.log().len();
         let write = move || {
@@ -187,6 +230,10 @@ impl Compactor {
             self.mailbox.spawn(append, identity);
             return Stage::Writing { log_bytes_before };
         }
+        if !self.has_room_to_install(replica, &written.snapshot) {
+            replica.space().free_in_background(move || drop(written));
+            return Stage::Idle;
+        }
         let WrittenSnapshot { snapshot, file, log, .. } = *written;
         replica.compact(snapshot, StagedSnapshot { snapshot: file, log: Some(log) });
         Stage::Idle
@@ -214,7 +261,7 @@ impl Compactor {
 
     /// Notes that the log has a new snapshot, whether from this compactor or from the leader.
     pub fn on_compacted(&mut self) {
-        self.is_urgent = false;
+        self.urgent_since = None;
         self.failures = None;
     }
 
@@ -229,8 +276,16 @@ impl Compactor {
         let count = (earlier_count + 1).min(RETRY_DELAYS_MS.len());
         let retry_at = Instant::now() + Duration::from_millis(RETRY_DELAYS_MS[count - 1]);
         let was_disk_full = files::is_disk_full(error);
+        if was_disk_full {
+            self.capacity.forget_probe();
+        }
         self.failures = Some(Failures { count, retry_at, was_disk_full });
     }
+}
+
+/// The size of the next snapshot.
+fn store_bytes(replica: &Replica) -> u64 {
+    snapshot_file::estimate_length(replica.store())
 }
 
 fn snapshot_bytes(replica: &Replica) -> u64 {

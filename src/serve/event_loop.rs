@@ -13,6 +13,7 @@
 use super::backup::sender::{BackupCall, BackupSender};
 use super::compaction::{Compactor, CompactorMail, LogRoom};
 use super::descriptors::Descriptors;
+use super::disk::capacity::DiskCapacity;
 use super::disk::folder::Folder;
 use super::disk::log_file::{StagedSnapshot, SyncOutcome};
 use super::disk::server_file::RefusedBy;
@@ -24,7 +25,7 @@ use super::mailbox::{Mailbox, in_background};
 use super::membership::{self, Membership};
 use super::peers::admin_call::{AdminRequest, AdminStatus};
 use super::peers::handshake::{Call, CallRefusal, CallReply, Caller, ClusterKey};
-use super::peers::links::{self, Freshness, Links, PeerNotice};
+use super::peers::links::{self, Delivery, Freshness, Links, PeerNotice};
 use super::peers::mail::PeerMail;
 use super::peers::transfer::ReceivedSnapshot;
 use super::redis::clients::{Backend, Clients};
@@ -146,8 +147,9 @@ impl EventLoop {
         )?;
         let now = Instant::now();
         let tick = Duration::from_millis(env.cluster.tick_ms);
-        let mut compactor = Compactor::new(options.log_bytes, mailbox.wrapping(Mail::Compactor));
-        compactor.measure_disk(&replica);
+        let capacity = DiskCapacity::of(&folder.path);
+        let compactor =
+            Compactor::new(options.log_bytes, capacity, mailbox.wrapping(Mail::Compactor));
         Ok(Self {
             compactor,
             clients: Clients::new(descriptors.clients, options.store_bytes),
@@ -244,21 +246,28 @@ impl EventLoop {
 
     /// Hands the peers' messages to the replica, except for appends that the log has no room for.
     fn receive_messages(&mut self) -> Result<()> {
-        let mut lacks_room = false;
+        // Heartbeats queue behind a deferred append, so it must not wait for long. If it is dropped instead, the leader
+        // needs about as long to notice.
+        let cluster = &self.env.cluster;
+        let heartbeat_period = Duration::from_millis(
+            cluster.tick_ms.saturating_mul(cluster.setup.node.heartbeat_ticks),
+        );
         self.links.receive(|arrival, envelope| {
-            let room = self.compactor.admit_message(&self.replica, envelope);
-            lacks_room |= room == LogRoom::Exhausted;
-            if room == LogRoom::Enough {
-                self.roll_call.on_message(envelope);
-                self.folder.check_message(envelope, self.replica.node())?;
-                self.replica.receive(arrival, envelope);
+            match self.compactor.admit_message(&self.replica, envelope) {
+                LogRoom::Enough => {
+                    self.roll_call.on_message(envelope);
+                    self.folder.check_message(envelope, self.replica.node())?;
+                    self.replica.receive(arrival, envelope);
+                }
+                LogRoom::AfterCompaction
+                    if self.compactor.urgent_for().is_some_and(|time| time < heartbeat_period) =>
+                {
+                    return Ok(Delivery::Deferred);
+                }
+                LogRoom::AfterCompaction | LogRoom::AfterCommit | LogRoom::Exhausted => {}
             }
-            Ok(())
-        })?;
-        if lacks_room {
-            self.warnings.append_dropped(&self.folder);
-        }
-        Ok(())
+            Ok(Delivery::Done)
+        })
     }
 
     fn on_stop(&mut self) -> Option<LifeEnd> {
@@ -301,7 +310,8 @@ impl EventLoop {
 
     /// Returns the time at which the loop must wake even without a socket event.
     fn next_wakeup(&self, now: Instant) -> Instant {
-        if self.clients.has_work() || self.listener.has_work() {
+        let has_made_room = self.links.has_deferred() && self.compactor.urgent_for().is_none();
+        if self.clients.has_work() || self.listener.has_work() || has_made_room {
             return now;
         }
         let next_timer = self.tick_timer.next.min(self.upkeep_timer.next);
@@ -353,6 +363,12 @@ impl EventLoop {
         self.links.upkeep(&mut self.replica, &self.folder, now);
         self.listener.upkeep();
         self.clients.upkeep();
+        if self.clients.take_timeout() {
+            self.warnings.write_timed_out(self.replica.node());
+        }
+        if self.compactor.take_refusal() {
+            self.warnings.lacks_room(&self.folder, self.replica.node());
+        }
         let reserve = self.compactor.threshold(&self.replica).saturating_mul(DISK_RESERVE_FACTOR);
         self.replica.upkeep(reserve);
         self.compactor.measure_disk(&self.replica);
@@ -414,6 +430,12 @@ impl EventLoop {
         mut stream: TcpStream,
         caller: Caller,
     ) -> Result<Option<LifeEnd>> {
+        if let Call::Snapshot(_, offer) = &caller.call
+            && caller.is_signed
+            && self.compactor.admit_snapshot(&self.replica, offer.length) != LogRoom::Enough
+        {
+            return Ok(None);
+        }
         let Call::Admin(request) = &caller.call else {
             let notice = self.links.on_incoming_call(
                 stream,
@@ -454,7 +476,7 @@ impl EventLoop {
     }
 
     fn install_snapshot(&mut self, received: ReceivedSnapshot) -> Result<()> {
-        let ReceivedSnapshot { arrival, envelope, file, connection } = received;
+        let ReceivedSnapshot { arrival, envelope, file, reservation, connection } = received;
         self.folder.check_message(&envelope, self.replica.node())?;
         let old_base = self.replica.node().log().base();
         self.replica.receive_snapshot(
@@ -463,6 +485,7 @@ impl EventLoop {
             StagedSnapshot { snapshot: file, log: None },
         );
         self.release_effects()?;
+        drop(reservation);
         let id = self.folder.id();
         let base = self.replica.node().log().base();
         if base != old_base {

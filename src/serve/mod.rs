@@ -103,7 +103,8 @@ pub struct Options {
     pub moved: bool,
     /// The store's size limit, beyond which a leader refuses writes. It counts keys, values, and 128 bytes per key.
     pub store_bytes: u64,
-    /// A snapshot is taken when the log reaches this size or the store's size, whichever is larger.
+    /// A snapshot is taken when the log reaches this size or the store's size, whichever is larger. On a small disk, it is
+    /// taken earlier.
     pub log_bytes: u64,
     /// Recording stops when the file of recorded inputs reaches this length.
     pub record_bytes: u64,

@@ -4,6 +4,7 @@ mod growth;
 mod open_record;
 mod salt;
 
+use super::advice::record_end_advice;
 use super::disk::server_file::ServerFile;
 use super::disk::{cluster_file, folder};
 use super::{elapsed_ms, now_ms};
@@ -347,9 +348,8 @@ impl Recording {
     fn describe_record_end(&self) -> Option<String> {
         let (server, reason) = self.replayer.ended_record()?;
         let tick = self.replayer.run().view().now();
-        Some(format!(
-            "the record of {server} ends at tick {tick}: {reason}; `granary-tui new-run` begins a new run"
-        ))
+        let advice = record_end_advice(reason);
+        Some(format!("the record of {server} ends at tick {tick}: {reason}; {advice}"))
     }
 
     fn summary(&self) -> String {

@@ -358,6 +358,12 @@ impl Replica {
         self.submit_read(request, &ALL_KEYS.into());
     }
 
+    /// Tells the followers the commit index now, instead of with the next heartbeat. A read does that, and its answer is
+    /// ignored.
+    pub fn announce_commit(&mut self) {
+        self.read(&ALL_KEYS.into());
+    }
+
     pub fn confirmation(&self) -> Confirmation {
         self.host.confirmation
     }

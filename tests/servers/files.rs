@@ -4,6 +4,7 @@ use crate::support::environment::clean_command;
 use crate::support::left_out::left_out;
 use crate::support::servers::cluster::{Cluster, PROGRAM, code_and_output, free_address};
 use crate::support::servers::redis::Answer;
+use crate::support::wait::wait_for;
 use std::fs;
 use std::net::TcpListener;
 use std::os::unix::fs::PermissionsExt;
@@ -168,6 +169,22 @@ fn a_server_runs_where_directories_cannot_be_synced() {
     cluster.set("x", "5");
     cluster.stop();
     assert!(fs::read_to_string(trace).expect("the trace is there").contains("(INJECTED)"));
+}
+
+#[test]
+fn the_record_is_written_out_as_it_grows_and_no_client_waits_for_that() {
+    let mut cluster = Cluster::stopped(1);
+    let record = cluster.folder(1).join("record");
+    fs::create_dir_all(cluster.folder(1)).expect("a folder can be made");
+    let options = ["-f", "-P", &record.to_string_lossy(), "-e", "trace=fdatasync"];
+    let Some(trace) = start_traced(&mut cluster, &options) else { return };
+    (0..12).for_each(|_| cluster.set("Large value", &"v".repeat(500_000)));
+    let syncs = wait_for("a sync of the record", || {
+        fs::read_to_string(&trace).ok().filter(|trace| trace.contains("fdatasync("))
+    });
+    // Each line begins with the id of a thread. The event loop runs in the first thread, whose id is the process's.
+    let event_loop = format!("{} ", cluster.pid(1));
+    assert!(!syncs.lines().any(|line| line.starts_with(&event_loop)), "{syncs}");
 }
 
 #[test]

@@ -1,97 +1,19 @@
 //! A full disk: the record gives way before the log does, writes leave room for a snapshot, and a server can start.
 #![cfg(target_os = "linux")]
 
-use crate::support::environment::{clean_command, temp_folder};
+use crate::support::environment::clean_command;
 use crate::support::left_out::left_out;
+use crate::support::preload::Preload;
 use crate::support::process::OutputOrTimeout;
 use crate::support::servers::cluster::{Cluster, PROGRAM};
 use crate::support::servers::folder_copy::edit;
 use crate::support::servers::redis::{Answer, Connection};
+use crate::support::servers::small_disk::{NO_UNSHARE, SmallDisk};
 use crate::support::wait::{wait_for, wait_until};
 use rustix::process::{Pid, Resource, Rlimit, getrlimit, prlimit};
-use std::fs::{self, File};
-use std::io::{BufRead, BufReader};
+use std::fs;
 use std::os::unix::fs::symlink;
-use std::path::PathBuf;
-use std::process::{Child, Stdio};
 use std::time::Duration;
-use tempfile::TempDir;
-
-const NO_UNSHARE: &str = "`unshare`, or no right to mount with it";
-
-/// A small file system in memory. Any user may mount one in a namespace of their own, and reach it through `/proc`.
-struct SmallDisk {
-    /// The disk exists for as long as this process does.
-    holder: Child,
-    path: PathBuf,
-    _mount_point: TempDir,
-}
-
-impl SmallDisk {
-    /// Puts a server's folder on a new disk. `None`: this system allows no such namespaces.
-    fn under(cluster: &Cluster, server: usize, size: &str) -> Option<Self> {
-        let mount_point = temp_folder();
-        let script = format!(
-            "mount -t tmpfs -o size={size},nr_inodes=64 tmpfs \"$0\" && echo mounted && exec cat"
-        );
-        let mut command = clean_command("unshare");
-        command.args(["--map-root-user", "--mount", "sh", "-c", &script]).arg(mount_point.path());
-        let Ok(holder) = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn() else {
-            left_out(NO_UNSHARE);
-            return None;
-        };
-        let path = format!("/proc/{}/root{}", holder.id(), mount_point.path().display()).into();
-        let mut disk = Self { holder, path, _mount_point: mount_point };
-        let output = disk.holder.stdout.take().expect("it is piped");
-        if BufReader::new(output).lines().next().is_none() {
-            left_out(NO_UNSHARE);
-            return None;
-        }
-        fs::create_dir_all(cluster.data_dir()).expect("a folder can be made");
-        symlink(&disk.path, cluster.folder(server)).expect("a link can be made");
-        Some(disk)
-    }
-
-    /// Writes a file that will be deleted later. Returns whether the disk had room for all of it.
-    ///
-    /// Another process writes it, because a process that another test forks would inherit our descriptor for a moment.
-    /// Deleting the file would then free no space.
-    fn write(&self, name: &str, bytes: usize) -> bool {
-        let mut command = clean_command("sh");
-        command
-            .args(["-c", &format!("head -c {bytes} /dev/zero > \"$0\"")])
-            .arg(self.path.join(name));
-        command.output_or_timeout().expect("the shell runs").status.success()
-    }
-
-    /// Takes all the room that is left.
-    fn fill(&self) {
-        assert!(!self.write("filler", 1 << 30), "the disk is small");
-    }
-
-    /// Takes all inodes, so that files can still grow, but creating one fails as on a full disk. Returns the folder to
-    /// delete when the fault should end.
-    fn forbid_new_files(&self) -> PathBuf {
-        let folder = self.path.join("inodes");
-        fs::create_dir(&folder).expect("a folder can be made");
-        let has_failed = (0..64).any(|name| File::create(folder.join(name.to_string())).is_err());
-        assert!(has_failed);
-        folder
-    }
-
-    fn fill_except(&self, bytes: usize) {
-        assert!(self.write("spared", bytes));
-        self.fill();
-        fs::remove_file(self.path.join("spared")).expect("it can be deleted");
-    }
-}
-
-impl Drop for SmallDisk {
-    fn drop(&mut self) {
-        let _ = self.holder.kill();
-        let _ = self.holder.wait();
-    }
-}
 
 fn record_state(cluster: &Cluster, server: usize) -> String {
     wait_for("a reply to INFO", || cluster.info(server, "record"))
@@ -103,12 +25,15 @@ fn a_record_ends_before_a_write_that_would_take_the_room_of_the_log() {
     let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
     let mut cluster = cluster.start_with("");
     cluster.set("x", "5");
-    disk.fill_except(900_000);
+    disk.fill_except(1_500_000);
     cluster.set("x", &"v".repeat(500_000));
     assert!(record_state(&cluster, 1).contains("the disk is nearly full"));
     cluster.stop();
     let said = cluster.replay_records(0, &[]);
     assert!(said.contains("the disk is nearly full; `granary-tui new-run` begins"), "{said}");
+    for text in [said, cluster.output(1)] {
+        assert!(text.contains("Never delete the log"), "{text}");
+    }
 }
 
 #[test]
@@ -299,8 +224,7 @@ fn repeated_deletes_from_a_healthy_leader_do_not_take_the_room_of_a_followers_sn
 #[test]
 fn a_store_of_almost_a_quarter_of_each_disk_is_overwritten_many_times() {
     let cluster = Cluster::stopped(3);
-    let disks: Option<Vec<_>> = (1..=3).map(|id| SmallDisk::under(&cluster, id, "2m")).collect();
-    let Some(_disks) = disks else { return };
+    let Some(_disks) = SmallDisk::under_each(&cluster, 3, "2m") else { return };
     let mut cluster = cluster.start_with("--max-log 64K");
     cluster.fill(6000, 380);
     cluster.wait_until_all_agree();
@@ -326,8 +250,7 @@ fn an_append_that_a_follower_has_no_room_for_is_replayed_as_a_lost_message() {
 #[test]
 fn deleting_keys_frees_a_cluster_whose_store_has_no_room_for_a_snapshot() {
     let cluster = Cluster::stopped(3);
-    let disks: Option<Vec<_>> = (1..=3).map(|id| SmallDisk::under(&cluster, id, "4m")).collect();
-    let Some(_disks) = disks else { return };
+    let Some(_disks) = SmallDisk::under_each(&cluster, 3, "4m") else { return };
     let cluster = cluster.start_with("--max-log 256K --max-record 1K");
     let set = |number: usize| cluster.ask(&["SET", &format!("Key {number}"), &large_value(number)]);
     let refused = (0..50).find(|number| set(*number).is_error("OOM")).expect("the disks are small");
@@ -360,10 +283,10 @@ fn a_store_that_only_grows_is_refused_before_its_log_fills_the_disk() {
 #[test]
 fn a_log_that_has_filled_its_disk_gets_advice_that_works() {
     let cluster = Cluster::stopped(1);
-    let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
     let mut cluster = cluster.start_with("--max-record 1K");
     (0..35).for_each(|number| cluster.set("Big key", &large_value(number)));
-    cluster.kill(1);
+    cluster.stop();
+    let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
     fs::write(disk.path.join("record"), "").expect("it can be emptied");
     disk.fill();
     cluster.assert_refused(1, "on a larger disk, and start s1 with `--data NEW_FOLDER --moved`");
@@ -438,16 +361,33 @@ fn a_start_that_finds_no_room_says_what_to_do_and_loses_no_write() {
     }
 }
 
+/// Fails large writes as a quota does, while the disk still reports free space.
+const WITH_QUOTA: &str = r"
+#define _GNU_SOURCE
+#include <errno.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+ssize_t pwrite64(int file, const void *bytes, size_t count, off64_t offset) {
+    if (count < 400000) return syscall(SYS_pwrite64, file, bytes, count, offset);
+    errno = EDQUOT;
+    return -1;
+}
+";
+
 #[test]
 fn a_running_server_that_finds_no_room_says_what_to_do() {
-    let cluster = Cluster::stopped(1);
-    let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
-    let mut cluster = cluster.start_with("");
+    let Some(library) = Preload::build(WITH_QUOTA) else { return };
+    let mut cluster = Cluster::stopped(1);
+    let mut command = cluster.command(1);
+    command.envs(library.variables());
+    cluster.run(1, command);
     cluster.set("x", "5");
-    disk.fill();
     cluster.ask_once(&["SET", "y", &"v".repeat(500_000)]);
     assert_eq!(cluster.wait_for_exit(1), Some(1));
-    cluster.wait_for_output(1, "no write is lost. Free some space, and start s1 again");
+    cluster.wait_for_output(
+        1,
+        "no write is lost. Free some space, and start s1 again. Never delete the log",
+    );
 }
 
 #[test]

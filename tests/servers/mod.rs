@@ -23,6 +23,7 @@ mod refusals;
 mod rescues;
 mod salts;
 mod salvage;
+mod small_disks;
 mod snapshots;
 mod stops;
 mod upgrade;

@@ -31,7 +31,7 @@ pub struct ServeArgs {
     /// Refuse writes that make the store larger than this [default: 1G]
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub max_store: Option<u64>,
-    /// Take a snapshot once the log has reached both this size and the size of the store [default: 32M]
+    /// Take a snapshot once the log has reached both this size and the size of the store, or earlier on a small disk [default: 32M]
     #[arg(long, value_name = "SIZE", value_parser = bytes)]
     pub max_log: Option<u64>,
     /// Stop recording inputs at this size [default: 1G]

@@ -91,12 +91,7 @@ pub fn encode_command(command: &Command<'_>) -> Vec<u8> {
 
 /// Appends a command's tag and body.
 pub fn put_command(bytes: &mut Vec<u8>, command: &Command<'_>) {
-    let key_bytes = LENGTH_BYTES + command.key().len();
-    let value_bytes = match command {
-        Command::Set { value, .. } => LENGTH_BYTES + value.len(),
-        Command::Delete { .. } | Command::Get { .. } => 0,
-    };
-    bytes.reserve(TAG_BYTES + key_bytes + value_bytes);
+    bytes.reserve(command_length(command));
     let mut out = Writer::new(bytes);
     match *command {
         Command::Set { key, value } => {
@@ -113,6 +108,16 @@ pub fn put_command(bytes: &mut Vec<u8>, command: &Command<'_>) {
             out.sized(key);
         }
     }
+}
+
+/// The number of bytes that [`put_command`] appends.
+pub(crate) fn command_length(command: &Command<'_>) -> usize {
+    let key_bytes = LENGTH_BYTES + command.key().len();
+    let value_bytes = match command {
+        Command::Set { value, .. } => LENGTH_BYTES + value.len(),
+        Command::Delete { .. } | Command::Get { .. } => 0,
+    };
+    TAG_BYTES + key_bytes + value_bytes
 }
 
 /// Appends the session prefix of a command. The command itself must follow.

@@ -1,147 +1,295 @@
-//! Decides whether the log has room for a write.
+//! Decides whether the disk has room for a write.
 //!
-//! Compaction itself needs disk space, so a log that fills the disk can never be shortened. Every write therefore asks
-//! [`Compactor::admit`] first.
+//! A compaction keeps the old log and snapshot until it has written the new ones, so a log that fills the disk can never
+//! be shortened. One rule prevents that, on leaders and followers alike: **the log and its snapshot may take half of the
+//! disk.** Their replacements are never larger, so they fit in the other half. So does a snapshot from a leader with an
+//! equal disk, which matters because a restarted follower cannot compact until it has caught up.
+//!
+//! A write that would exceed that half waits for a compaction. Only if waiting cannot help does
+//! [`Compactor::fits_beyond_half`] look at what the write does to the store.
 
-use super::{Compactor, RETRY_DELAYS_MS, Stage, bytes_of, snapshot_bytes};
-use crate::raft::command::Command;
-use crate::raft::ids::Index;
-use crate::raft::log::Entries;
-use crate::raft::log::wire::decode_command;
+use super::{Compactor, Stage, bytes_of, snapshot_bytes, store_bytes};
+use crate::raft::command::{Command, KEY_BYTES_MAX, VALUE_BYTES_MAX};
+use crate::raft::log::wal;
+use crate::raft::log::wire::{command_length, decode_command};
+use crate::raft::log::{Entry, LogPosition};
+use crate::raft::snapshot::Snapshot;
 use crate::raft::transport::{Envelope, Message};
-use crate::serve::disk::snapshot_file;
+use crate::serve::disk::snapshot_file::key_bytes;
 use crate::serve::replica::Replica;
 use std::collections::BTreeMap;
+use std::time::Instant;
 
-/// The disk space that is kept free for the small files, for votes, and for the unused parts of blocks.
+/// The disk space that a leader keeps free for the small files, for votes, and for the unused parts of blocks. A
+/// follower keeps half as much, so that on an equal disk it has room for whatever the leader has accepted.
 const SPARE_BYTES: u64 = 64 << 10;
+/// The store must leave the disk's size divided by this for the log, so that not every write needs a snapshot.
+const LOG_SHARE_DIVISOR: u64 = 16;
+/// The log's share must hold the largest write with a quarter to spare, so that every value can be overwritten.
+const LOG_SHARE_BYTES_MIN: u64 = (KEY_BYTES_MAX + VALUE_BYTES_MAX) as u64 / 4 * 5;
 
-/// Whether the log has room for a write.
+/// Whether the disk has room for a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LogRoom {
     Enough,
     /// The write must wait for a compaction.
     AfterCompaction,
-    /// Compaction keeps failing, or would not make enough room.
+    /// The write must wait until earlier entries are known to be committed.
+    AfterCommit,
+    /// Waiting would not help.
     Exhausted,
 }
 
+/// Entries that are about to be appended to the log.
+struct Write<'a> {
+    /// How much they grow the log.
+    bytes: u64,
+    /// Whether earlier entries will be applied even if these are held back.
+    awaits_commit: bool,
+    /// Works out their effect on the store. That is slow, and rarely needed.
+    store_change: &'a dyn Fn() -> StoreChange,
+}
+
+/// The effect of some commands. The store's sizes are those of its snapshot.
+struct StoreChange {
+    bytes_before: u64,
+    bytes_after: u64,
+    /// The size of the commands in the log.
+    command_bytes: u64,
+}
+
 impl Compactor {
-    /// Measures the disk, which other programs may fill or free at any time.
-    pub fn measure_disk(&mut self, replica: &Replica) {
-        let used_bytes = replica.log().durable_end().length + snapshot_bytes(replica);
-        let available_bytes = replica.space().available_bytes().unwrap_or(u64::MAX);
-        self.capacity = available_bytes.saturating_add(used_bytes);
+    /// Decides whether a leader may append a client's command.
+    pub fn admit_command(&mut self, replica: &Replica, command: &Command<'_>) -> LogRoom {
+        let node = replica.node();
+        let write = Write {
+            bytes: wal::MARK_FRAME_BYTES + entry_bytes(command),
+            awaits_commit: replica.has_batch() || node.applied_index() < node.log().last_index(),
+            store_change: &|| StoreChange::of(replica, [], [*command]),
+        };
+        self.decide(replica, |compactor| {
+            // The log and its snapshot are an upper bound on the store, whatever the unapplied entries do.
+            let store_bytes_max = compactor.store_bytes_max(replica);
+            if used_bytes(replica) + write.bytes > store_bytes_max {
+                let StoreChange { bytes_before, bytes_after, .. } = (write.store_change)();
+                if bytes_after > bytes_before && write.awaits_commit {
+                    return LogRoom::AfterCommit;
+                }
+                if bytes_after > bytes_before.max(store_bytes_max) {
+                    return LogRoom::Exhausted;
+                }
+            }
+            compactor.admit(replica, &write)
+        })
     }
 
-    /// Decides whether the log may grow by `bytes`. If not, a compaction begins as soon as possible.
-    pub fn admit(&mut self, replica: &Replica, bytes: u64) -> LogRoom {
-        let length = replica.log_bytes_with_batch() + bytes;
-        if length <= self.log_bytes {
-            return LogRoom::Enough;
-        }
-        // No snapshot is due while the log is smaller than the store, but such a log must still fit on the disk.
-        let store_bytes = snapshot_file::estimate_length(replica.store());
-        let room_for_log = self.capacity.saturating_sub(snapshot_bytes(replica) + 2 * SPARE_BYTES);
-        if length <= store_bytes.min(room_for_log) {
-            return LogRoom::Enough;
-        }
-        // A compaction keeps the old log and snapshot until it has written the new ones, and the new log may be as
-        // long as the old.
-        let both_snapshots = snapshot_bytes(replica) + store_bytes;
-        let room_for_logs = self.capacity.saturating_sub(both_snapshots + SPARE_BYTES);
-        let was_disk_full = self.failures.is_some_and(|failures| failures.was_disk_full);
-        if length <= room_for_logs / 2 && !was_disk_full {
-            return LogRoom::Enough;
-        }
-        if self.needs_write_to_compact(replica) {
-            // Leave room for the store to grow by this write, up to a quarter of the disk.
-            let store_growth = bytes.min((self.capacity / 4).saturating_sub(store_bytes));
-            let fits = length + store_growth <= room_for_logs;
-            return if fits { LogRoom::Enough } else { LogRoom::Exhausted };
-        }
-        self.is_urgent = true;
-        match self.failures {
-            Some(failures) if failures.count >= RETRY_DELAYS_MS.len() => LogRoom::Exhausted,
-            _ => LogRoom::AfterCompaction,
-        }
-    }
-
-    /// Like [`Self::admit`], for a write that may be the only way out of a lack of room: the deletion of a key, which
-    /// makes the snapshot smaller, or a new leader's no-op. It may take the snapshot's room instead of being refused.
-    pub fn admit_remedy(&mut self, replica: &Replica, bytes: u64) -> LogRoom {
-        match self.admit(replica, bytes) {
-            LogRoom::Exhausted if self.fits_on_disk(replica, bytes) => LogRoom::Enough,
-            room => room,
-        }
-    }
-
-    /// Whether the log can grow by `bytes` if no room is kept for the next snapshot.
-    fn fits_on_disk(&self, replica: &Replica, bytes: u64) -> bool {
-        let used_bytes = replica.log_bytes_with_batch() + snapshot_bytes(replica);
-        used_bytes + bytes + SPARE_BYTES / 2 <= self.capacity
-    }
-
-    /// Like [`Self::admit`], for the entries in a peer's message. They may take the snapshot's room if they shrink the
-    /// store enough. A message that has no room can be dropped, because the leader sends its entries again.
+    /// Decides whether a peer's message may be handed to the node. A message that has no room can be dropped, because the
+    /// leader sends its entries again.
     pub fn admit_message(&mut self, replica: &Replica, envelope: &Envelope) -> LogRoom {
         let Message::AppendEntries(append) = &envelope.message else { return LogRoom::Enough };
-        let held_through = replica.node().log().compare(&append.entries).held_through;
+        let node = replica.node();
+        let held_through = node.log().compare(&append.entries).held_through;
         let new_entries = append.entries.starting_at(held_through.next());
-        if new_entries.is_empty() {
+        let LogPosition { index: prev_index, term: prev_term } = append.prev;
+        let will_be_rejected = envelope.term < node.hard_state().term
+            || (prev_index > node.log().base().index
+                && node.log().term_at(prev_index) != Some(prev_term));
+        if new_entries.is_empty() || will_be_rejected {
             return LogRoom::Enough;
         }
-        let bytes = bytes_of(&new_entries);
-        match self.admit(replica, bytes) {
-            LogRoom::Exhausted
-                if self.fits_on_disk(replica, bytes)
-                    && frees_its_own_room(replica, held_through, &new_entries) =>
-            {
+        let store_change = || {
+            let unapplied = node.log().iter_from(node.applied_index().next());
+            let earlier = unapplied.take_while(|entry| entry.index <= held_through);
+            StoreChange::of(replica, commands_in(earlier), commands_in(new_entries.iter()))
+        };
+        let write = Write {
+            bytes: bytes_of(&new_entries),
+            awaits_commit: node.applied_index() < append.leader_commit.min(prev_index),
+            store_change: &store_change,
+        };
+        self.decide(replica, |compactor| compactor.admit(replica, &write))
+    }
+
+    /// Decides whether a snapshot of this length may be received. If not, the leader offers it again later.
+    pub fn admit_snapshot(&mut self, replica: &Replica, bytes: u64) -> LogRoom {
+        self.decide(replica, |compactor| {
+            let copies = if compactor.is_running() { 2 } else { 1 };
+            let needed_bytes = (copies * used_bytes(replica)).saturating_add(bytes);
+            if needed_bytes <= compactor.usable_bytes(replica) {
                 LogRoom::Enough
+            } else if compactor.will_compact(replica) || replica.space().reserved_bytes() > 0 {
+                compactor.urgent_since.get_or_insert_with(Instant::now);
+                LogRoom::AfterCompaction
+            } else {
+                LogRoom::Exhausted
             }
-            room => room,
+        })
+    }
+
+    /// The limit on the size of a leader's uncommitted writes. Followers cannot compact those, so they must stay a small
+    /// part of the log.
+    pub fn uncommitted_bytes_max(&self, replica: &Replica) -> u64 {
+        self.headroom(replica) / 4
+    }
+
+    /// Whether anything was refused for lack of room since the last call.
+    pub fn take_refusal(&mut self) -> bool {
+        std::mem::take(&mut self.has_refused)
+    }
+
+    /// Whether obsolete data has taken half of the [headroom](Self::headroom). A compaction that begins now usually ends
+    /// before a write has to wait.
+    pub(super) fn is_running_out_of_room(&self, replica: &Replica) -> bool {
+        used_bytes(replica) > store_bytes(replica) + self.headroom(replica) / 2
+    }
+
+    /// How much could be written after a compaction, before the next one is needed.
+    fn headroom(&self, replica: &Replica) -> u64 {
+        (self.usable_bytes(replica) / 2).saturating_sub(store_bytes(replica))
+    }
+
+    /// Whether a compaction would fit on the disk, and would shorten the log.
+    pub(super) fn can_compact(&self, replica: &Replica) -> bool {
+        new_log_bytes(replica).is_some_and(|new_log_bytes| {
+            let needed_bytes = used_bytes(replica) + store_bytes(replica) + new_log_bytes;
+            needed_bytes + SPARE_BYTES / 4 <= self.unreserved_bytes(replica)
+        })
+    }
+
+    /// Whether a written snapshot may replace the last one. If too many entries have arrived since it was taken, the log
+    /// would not be shortened, and the two together could exceed the half of the disk.
+    pub(super) fn has_room_to_install(&self, replica: &Replica, snapshot: &Snapshot) -> bool {
+        snapshot.point().length + replica.log().len() <= self.usable_bytes(replica) / 2
+            || snapshot.point().length <= snapshot_bytes(replica)
+            || replica.log().is_shortened_by(snapshot.last.index, replica.node().log())
+    }
+
+    /// Calls `judge`. Before anything is refused, makes sure that the disk is really as full as it says.
+    fn decide(&mut self, replica: &Replica, judge: impl Fn(&mut Self) -> LogRoom) -> LogRoom {
+        let mut room = judge(self);
+        if room == LogRoom::Exhausted && self.is_disk_quiet(replica) && self.capacity.probe() {
+            room = judge(self);
+        }
+        self.has_refused |= room == LogRoom::Exhausted;
+        room
+    }
+
+    fn admit(&mut self, replica: &Replica, write: &Write<'_>) -> LogRoom {
+        // If a compaction has found the disk full, the measurement is too high, as it is under a quota.
+        let was_disk_full = self.failures.is_some_and(|failures| failures.was_disk_full);
+        let fits = used_bytes(replica) + write.bytes <= self.usable_bytes(replica) / 2
+            && !(was_disk_full
+                && replica.log_bytes_with_batch() + write.bytes > self.threshold(replica));
+        // A small write must not overtake one that waits, which might then never find room.
+        if fits && (self.urgent_since.is_none() || self.failures.is_some()) {
+            return LogRoom::Enough;
+        }
+        let will_compact = self.will_compact(replica);
+        if will_compact || write.awaits_commit {
+            self.urgent_since.get_or_insert_with(Instant::now);
+            return if will_compact { LogRoom::AfterCompaction } else { LogRoom::AfterCommit };
+        }
+        self.urgent_since = None;
+        if fits || self.fits_beyond_half(replica, write) {
+            LogRoom::Enough
+        } else {
+            LogRoom::Exhausted
         }
     }
 
-    /// Whether there is nothing to compact until another write arrives. A snapshot can only replace applied entries. A
-    /// leader will apply the entries that it has, but a follower may have to accept more entries first.
-    fn needs_write_to_compact(&self, replica: &Replica) -> bool {
-        let node = replica.node();
-        let base = node.log().base().index;
-        let will_commit =
-            replica.is_leader() && (node.log().last_index() > base || replica.has_batch());
-        matches!(self.stage, Stage::Idle) && node.applied_index() == base && !will_commit
+    /// Whether a write may exceed the half of the disk. It may if it shrinks the store by as much as it grows the log, as
+    /// deleting a key does. It also may if there is nothing to compact without it, and a compaction fits afterwards.
+    fn fits_beyond_half(&self, replica: &Replica, write: &Write<'_>) -> bool {
+        let StoreChange { bytes_before, bytes_after, command_bytes } = (write.store_change)();
+        let used_bytes = used_bytes(replica) + write.bytes;
+        if bytes_after + command_bytes <= bytes_before {
+            // Reads wait for a new leader's no-op, so an entry that is not a command may take the last byte.
+            let spare_bytes = if command_bytes == 0 { 0 } else { spare_bytes(replica) / 2 };
+            return used_bytes + spare_bytes <= self.unreserved_bytes(replica);
+        }
+        new_log_bytes(replica).is_none() && used_bytes + bytes_after <= self.usable_bytes(replica)
+    }
+
+    /// The size beyond which a leader does not let the store grow. The disk must hold two snapshots and a log.
+    fn store_bytes_max(&self, replica: &Replica) -> u64 {
+        let usable_bytes = self.usable_bytes(replica);
+        let log_share =
+            (usable_bytes / LOG_SHARE_DIVISOR).max(LOG_SHARE_BYTES_MIN.min(usable_bytes / 8));
+        (usable_bytes - log_share) / 2
+    }
+
+    fn will_compact(&self, replica: &Replica) -> bool {
+        !self.keeps_failing() && (self.is_running() || self.can_compact(replica))
+    }
+
+    pub(super) fn is_running(&self) -> bool {
+        matches!(self.stage, Stage::Writing { .. } | Stage::Written(_))
+    }
+
+    fn usable_bytes(&self, replica: &Replica) -> u64 {
+        self.unreserved_bytes(replica).saturating_sub(spare_bytes(replica))
+    }
+
+    /// The capacity, less the snapshots that are being received.
+    fn unreserved_bytes(&self, replica: &Replica) -> u64 {
+        self.capacity.bytes().saturating_sub(replica.space().reserved_bytes())
     }
 }
 
-/// Whether the commands in `new_entries` shrink the store by at least as much as they grow the log. Deleting a key does,
-/// but deleting it many times may not. `held_through` is the last entry of the log that comes before them.
-fn frees_its_own_room(replica: &Replica, held_through: Index, new_entries: &Entries) -> bool {
-    let node = replica.node();
-    let unapplied = node.log().iter_from(node.applied_index().next());
-    let earlier_entries = unapplied.take_while(|entry| entry.index <= held_through);
-    // The extra byte gives an empty key a size too.
-    let size_of = |key: &[u8], value: &[u8]| 1 + key.len() + value.len();
-    let mut changed_sizes = BTreeMap::new();
-    let mut added_bytes = 0;
-    let mut freed_bytes = 0;
-    for entry in earlier_entries.chain(new_entries.iter()) {
-        // A no-op or a configuration is not a command, and is not counted.
-        let Ok(command) = decode_command(entry.payload.as_bytes()) else { continue };
-        let key = command.key();
-        let stored_size =
-            || replica.store().get(key).map_or(0, |stored| size_of(key, &stored.value));
-        let old_size = changed_sizes.get(key).copied().unwrap_or_else(stored_size);
-        let (entry_size, new_size) = match command {
-            Command::Set { value, .. } => (size_of(key, value), size_of(key, value)),
-            Command::Delete { .. } => (size_of(key, &[]), 0),
-            Command::Get { .. } => (size_of(key, &[]), old_size),
+impl StoreChange {
+    /// The effect of `commands`, which come after the unapplied commands `earlier`.
+    fn of<'a>(
+        replica: &Replica,
+        earlier: impl IntoIterator<Item = Command<'a>>,
+        commands: impl IntoIterator<Item = Command<'a>>,
+    ) -> Self {
+        let mut changed_sizes = BTreeMap::new();
+        let mut apply = |total_bytes: u64, command: Command<'a>| {
+            let (key, new_size) = match command {
+                Command::Set { key, value } => (key, key_bytes(key, value)),
+                Command::Delete { key } => (key, 0),
+                Command::Get { .. } => return total_bytes,
+            };
+            let stored_size =
+                || replica.store().get(key).map_or(0, |stored| key_bytes(key, &stored.value));
+            let old_size = changed_sizes.insert(key, new_size).unwrap_or_else(stored_size);
+            total_bytes + new_size - old_size
         };
-        changed_sizes.insert(key.to_vec(), new_size);
-        if entry.index > held_through {
-            added_bytes += entry_size + new_size;
-            freed_bytes += old_size;
+        let bytes_before = earlier.into_iter().fold(store_bytes(replica), &mut apply);
+        let mut change = Self { bytes_before, bytes_after: bytes_before, command_bytes: 0 };
+        for command in commands {
+            change.bytes_after = apply(change.bytes_after, command);
+            change.command_bytes += entry_bytes(&command);
         }
+        change
     }
-    added_bytes <= freed_bytes
+}
+
+/// The disk space that the log and its snapshot take.
+fn used_bytes(replica: &Replica) -> u64 {
+    snapshot_bytes(replica) + replica.log_bytes_with_batch()
+}
+
+fn spare_bytes(replica: &Replica) -> u64 {
+    if replica.is_leader() { SPARE_BYTES } else { SPARE_BYTES / 2 }
+}
+
+/// The size of the unapplied entries, which a compaction copies to the new log. Returns `None` if a compaction would gain
+/// too little: the file is replaced only if that at least halves it.
+fn new_log_bytes(replica: &Replica) -> Option<u64> {
+    let node = replica.node();
+    node.snapshot_position(node.applied_index())?;
+    let unapplied = node.log().iter_from(node.applied_index().next());
+    let size_of = |entry: Entry<'_>| wal::ENTRY_EXTRA_BYTES + entry.payload.as_bytes().len() as u64;
+    let bytes: u64 = unapplied.map(size_of).sum();
+    (3 * bytes < replica.log().len()).then_some(bytes)
+}
+
+/// Leaves out no-ops and configurations.
+fn commands_in<'a>(entries: impl Iterator<Item = Entry<'a>>) -> impl Iterator<Item = Command<'a>> {
+    entries.filter_map(|entry| decode_command(entry.payload.as_bytes()).ok())
+}
+
+fn entry_bytes(command: &Command<'_>) -> u64 {
+    wal::ENTRY_EXTRA_BYTES + command_length(command) as u64
 }

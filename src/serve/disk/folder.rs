@@ -17,7 +17,7 @@ use crate::raft::node::RaftNode;
 use crate::raft::storage::Recovered;
 use crate::raft::transport::Envelope;
 use crate::serve::Notifier;
-use crate::serve::advice::SEE_BACKUP;
+use crate::serve::advice::{KEEP_THE_LOG, SEE_BACKUP};
 use crate::serve::identity::{
     Amnesia, Credentials, LINEAGE_MAX, UnheardLives, Watermark, find_contradiction, is_promise,
 };
@@ -115,10 +115,14 @@ impl Folder {
             && let Err(error) =
                 files::write(&path.with_extension(format!("cut-{length}")), &torn_write)
         {
-            notifier.warn(format!(
+            let mut warning = format!(
                 "{} removed a torn write from its log, but could not keep a copy of it: {error:#}",
                 self.id()
-            ));
+            );
+            if files::is_disk_full(&error) {
+                warning = format!("{warning}. {KEEP_THE_LOG}");
+            }
+            notifier.warn(warning);
         }
         self.space.retry_if_full(|| {
             log_file::truncate_and_rewrite(&file, log.known_synced_bytes, length)

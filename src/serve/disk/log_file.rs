@@ -153,14 +153,16 @@ impl LogFile {
 
     /// Makes the buffered saves durable; `log` is the log after them. After an error, the server must exit.
     pub fn sync(&mut self, log: &RaftLog, folder: &mut Folder) -> Result<SyncOutcome> {
-        let Some((point, StagedSnapshot { snapshot, log: prepared_log })) =
+        let Some((point, StagedSnapshot { snapshot, log: mut prepared_log })) =
             self.buffered_snapshot.take()
         else {
             folder.space().retry_if_full(|| self.append())?;
             return Ok(SyncOutcome::Synced);
         };
         persist(&snapshot, &snapshot_file::path(&self.path, point.last.index), folder.space())?;
-        let (new_log, outcome) = match self.write_shorter_log(point, prepared_log, log, folder) {
+        let space = folder.space().clone();
+        let write = || self.write_shorter_log(point, prepared_log.take(), log, folder);
+        let (new_log, outcome) = match space.retry_if_full(write) {
             Ok(new_log) => (new_log, SyncOutcome::Compacted),
             Err(error) => (None, SyncOutcome::NotShortened(error)),
         };
@@ -172,6 +174,15 @@ impl LogFile {
         self.base = point.last.index;
         folder.space().free_in_background(move || _ = fs::remove_file(old_snapshot));
         Ok(outcome)
+    }
+
+    /// Makes room for a snapshot up to `index` by deleting the snapshots that it supersedes and the log does not name. A
+    /// crash during a compaction can leave one behind.
+    pub fn delete_unused_snapshots(&self, index: Index) {
+        let indexes = snapshot_file::indexes(&self.path).unwrap_or_default();
+        for unused in indexes.into_iter().filter(|other| self.base < *other && *other <= index) {
+            let _ = fs::remove_file(snapshot_file::path(&self.path, unused));
+        }
     }
 
     /// Cuts off the zeros, if nothing was written since the last call.
@@ -224,7 +235,18 @@ impl LogFile {
         let _ = self.file.write_all_at(&zeros, self.len());
     }
 
-    /// Writes and syncs a replacement for this log. Returns `None` unless that would at least halve the log's length.
+    /// Whether a snapshot up to `index` replaces the file. It does only if that at least halves the file's length.
+    pub fn is_shortened_by(&self, index: Index, log: &RaftLog) -> bool {
+        let entries = entries_after(log, index);
+        let has_hard_state = true;
+        let save_bytes =
+            wal::save_bytes(has_hard_state, entries.len() as u64, entries.payload_bytes());
+        let overhead_bytes =
+            wal::NEW_FILE_BYTES + wal::SNAPSHOT_POINT_FRAME_BYTES + wal::MARK_FRAME_BYTES;
+        overhead_bytes + save_bytes <= self.len() / 2
+    }
+
+    /// Writes and syncs a replacement for this log, unless it would not be [short enough](Self::is_shortened_by).
     fn write_shorter_log(
         &self,
         point: SnapshotPoint,
@@ -232,14 +254,7 @@ impl LogFile {
         log: &RaftLog,
         folder: &mut Folder,
     ) -> Result<Option<NewLog>> {
-        let entries_after = |last: Index| log.slice(last.next(), u64::MAX, usize::MAX);
-        let entries = entries_after(point.last.index);
-        let has_hard_state = true;
-        let save_bytes =
-            wal::save_bytes(has_hard_state, entries.len() as u64, entries.payload_bytes());
-        let overhead_bytes =
-            wal::NEW_FILE_BYTES + wal::SNAPSHOT_POINT_FRAME_BYTES + wal::MARK_FRAME_BYTES;
-        if overhead_bytes + save_bytes > self.len() / 2 {
+        if !self.is_shortened_by(point.last.index, log) {
             folder.space().free_in_background(move || drop(prepared_log));
             return Ok(None);
         }
@@ -247,7 +262,7 @@ impl LogFile {
             Some(new_log) => new_log,
             None => NewLog::begin(&self.path, point)?,
         };
-        new_log.append(&entries_after(new_log.last))?;
+        new_log.append(&entries_after(log, new_log.last))?;
         new_log.finish(self.hard_state)?;
         folder.expect_log(new_log.file.path())?;
         Ok(Some(new_log))
@@ -341,6 +356,10 @@ pub fn truncate_and_rewrite(mut file: &File, durable_length: u64, length: u64) -
         file.write_all(&bytes)?;
     }
     files::sync(file)
+}
+
+fn entries_after(log: &RaftLog, index: Index) -> Entries {
+    log.slice(index.next(), u64::MAX, usize::MAX)
 }
 
 /// Like [`TempFile::persist_as`], but makes room if the directory has none for the new name.

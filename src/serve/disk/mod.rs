@@ -6,6 +6,7 @@
 //! run can be replayed: see [`recorder`]. It is unrelated to the `WalRecord`s in the log.
 
 pub mod backup_file;
+pub mod capacity;
 pub mod cluster_file;
 mod evidence;
 pub mod files;
@@ -23,3 +24,4 @@ pub mod server_file;
 pub mod snapshot_file;
 pub mod space;
 pub mod stopped_folder;
+mod writeback;

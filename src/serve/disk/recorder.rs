@@ -8,14 +8,16 @@ use super::files::{self, cannot};
 use super::first_log::FirstLogCopy;
 use super::found_record::{FoundRecord, IntactRecord, LACKS_END};
 use super::progress_file::Checkpoint;
-use super::space::{self, DiskSpace, NEARLY_FULL};
+use super::space::{self, DiskSpace, EMPTIED, NEARLY_FULL};
+use super::writeback::Writeback;
 use crate::raft::ids::Index;
+use crate::serve::advice::record_end_advice;
 use crate::serve::{Notifier, elapsed_ms};
 use crate::sim::follow::cluster_file::ClusterSpec;
 use crate::sim::follow::directive::Directive;
 use crate::sim::follow::record::{HEADER, put_frame, put_item};
 use crate::sim::follow::{Item, Start};
-use anyhow::{Context, Result};
+use anyhow::{Context, Error, Result};
 use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
@@ -34,7 +36,7 @@ const SPACE_CHECK_BYTES: u64 = 64 << 10;
 pub struct Recorder {
     path: PathBuf,
     /// `None` once the record has ended.
-    file: Option<File>,
+    file: Option<(File, Writeback)>,
     first_log: FirstLogCopy,
     checkpoint: Checkpoint,
     /// The record ends at this length.
@@ -94,13 +96,13 @@ impl Recorder {
         match found_record {
             FoundRecord::None => {
                 if let Err(error) = recorder.begin(life) {
-                    recorder.end(format!("{error:#}"));
+                    recorder.end_with_error(&error);
                 }
             }
             _ if was_emptied => recorder.end_as_emptied(),
             FoundRecord::Intact(record) => match recorder.resume(&record, life) {
                 Ok(()) => recorder.end_if_gap_before_start(&record, life.start),
-                Err(error) => recorder.end(format!("{error:#}")),
+                Err(error) => recorder.end_with_error(&error),
             },
             FoundRecord::Ended { checkpoint, reason } => {
                 recorder.checkpoint = checkpoint;
@@ -121,7 +123,7 @@ impl Recorder {
         }
         let file = files::open(&self.path)?;
         file.write_all_at(&HEADER, 0).with_context(cannot("write", &self.path))?;
-        self.file = Some(file);
+        self.start_writing(file)?;
         self.checkpoint.began_ms = life.start.at_ms;
         self.checkpoint.length = HEADER.len() as u64;
         Ok(())
@@ -137,7 +139,12 @@ impl Recorder {
         }
         let file = files::open(&self.path)?;
         file.set_len(self.checkpoint.length).with_context(cannot("write", &self.path))?;
-        self.file = Some(file);
+        self.start_writing(file)
+    }
+
+    fn start_writing(&mut self, file: File) -> Result<()> {
+        let writeback = Writeback::start(&file).with_context(cannot("open", &self.path))?;
+        self.file = Some((file, writeback));
         Ok(())
     }
 
@@ -205,7 +212,7 @@ impl Recorder {
         if !has_space {
             self.end(NEARLY_FULL.to_owned());
         } else if let Err(error) = self.write_frame(log_bytes) {
-            self.end(format!("it cannot be written: {error}"));
+            self.end_with_error(&Error::new(error).context("it cannot be written"));
         }
     }
 
@@ -229,7 +236,7 @@ impl Recorder {
         }
         self.space_checked_at = length;
         let growth = self.items.len() as u64;
-        self.file.as_ref().is_none_or(|file| space::has_room(file, growth, self.reserve))
+        self.file.as_ref().is_none_or(|(file, _)| space::has_room(file, growth, self.reserve))
     }
 
     fn end_if_emptied(&mut self) {
@@ -242,25 +249,31 @@ impl Recorder {
         if let Err(error) = result
             && self.checkpoint.ended.is_none()
         {
-            self.end(format!("{error:#}"));
+            self.end_with_error(&error);
         }
+    }
+
+    fn end_with_error(&mut self, error: &Error) {
+        let is_full = files::is_disk_full(error);
+        self.end(if is_full { NEARLY_FULL.to_owned() } else { format!("{error:#}") });
     }
 
     fn end_as_emptied(&mut self) {
         self.first_log = FirstLogCopy::default();
         self.file = None;
         self.checkpoint.length = 0;
-        self.end("the disk was full, so it was emptied to make room for the log".to_owned());
+        self.end(EMPTIED.to_owned());
     }
 
     fn write_frame(&mut self, log_bytes: u64) -> std::io::Result<()> {
-        let Some(file) = &self.file else { return Ok(()) };
+        let Some((file, writeback)) = &mut self.file else { return Ok(()) };
         let now = elapsed_ms(self.began_at);
         self.frame.clear();
         put_frame(&mut self.frame, now - self.last_write_ms, log_bytes, &self.items);
         self.items.clear();
         self.last_write_ms = now;
         file.write_all_at(&self.frame, self.checkpoint.length)?;
+        writeback.on_written(self.frame.len());
         self.checkpoint.length += self.frame.len() as u64;
         self.checkpoint.log_bytes = log_bytes;
         Ok(())
@@ -272,14 +285,15 @@ impl Recorder {
         put_item(&mut self.items, &Directive::End(reason.clone()).into());
         // This can fail on a full disk, but the checkpoint also stores the reason.
         let _ = self.write_frame(self.checkpoint.log_bytes);
-        if let Some(file) = self.file.take() {
+        if let Some((file, _)) = self.file.take() {
             let _ = file.set_len(self.checkpoint.length);
         }
         self.items = Vec::new();
         self.frame = Vec::new();
         self.notifier.warn(format!(
-            "{} has ended, but the server keeps running: {reason}. `granary-tui new-run` begins a new run",
-            self.path.display()
+            "{} has ended, but the server keeps running: {reason}. {}",
+            self.path.display(),
+            record_end_advice(&reason)
         ));
         self.checkpoint.ended = Some(reason);
     }

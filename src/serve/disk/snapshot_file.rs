@@ -43,6 +43,11 @@ pub fn estimate_length(store: &Store) -> u64 {
     store.memory().held - key_count * bytes_saved_per_key
 }
 
+/// The size of a key and its value in a snapshot.
+pub fn key_bytes(key: &[u8], value: &[u8]) -> u64 {
+    BYTES_PER_KEY + (key.len() + value.len()) as u64
+}
+
 /// The last indexes of the snapshots beside a log, in ascending order.
 pub fn indexes(log: &Path) -> Result<Vec<Index>> {
     let index_in = |name: &str| name.strip_prefix("log.snapshot-")?.parse().ok().map(Index);

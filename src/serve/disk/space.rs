@@ -1,6 +1,7 @@
 //! Manages the disk space that a server can reclaim: that of its input record, and of files that it is deleting. If the
 //! disk is full, the record is emptied to make room for the log.
 
+use super::capacity::DiskSize;
 use super::files::{self, Lock, TempFile};
 use super::folder::local_servers;
 use super::snapshot_file;
@@ -10,7 +11,7 @@ use crate::serve::mailbox::{in_background, thread_builder};
 use anyhow::{Error, Result};
 use std::fs::File;
 use std::path::{Path, PathBuf};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 
@@ -18,6 +19,8 @@ use std::thread::JoinHandle;
 pub const FIRST_LOG: &str = "record.log";
 /// The reason given when recording stops to leave space for the log.
 pub const NEARLY_FULL: &str = "the disk is nearly full";
+/// The reason given when the record has been emptied.
+pub const EMPTIED: &str = "the disk was full, so it was emptied to make room for the log";
 
 /// A handle through which any writer in the server's folder can empty the record.
 #[derive(Clone, Debug)]
@@ -27,19 +30,40 @@ pub struct DiskSpace {
     was_emptied: Arc<AtomicBool>,
     /// The threads that were started to delete files.
     deletions: Arc<Mutex<Vec<JoinHandle<()>>>>,
+    /// The sum of all [`Reservation`]s.
+    reserved_bytes: Arc<AtomicU64>,
+}
+
+/// Disk space for a snapshot that is being received. Dropping this releases the space.
+#[derive(Debug)]
+pub struct Reservation {
+    bytes: u64,
+    total: Arc<AtomicU64>,
+}
+
+impl Drop for Reservation {
+    fn drop(&mut self) {
+        self.total.fetch_sub(self.bytes, Ordering::Relaxed);
+    }
 }
 
 impl DiskSpace {
     pub fn new(folder: &Path) -> Self {
-        Self { folder: folder.to_owned(), was_emptied: Arc::default(), deletions: Arc::default() }
+        Self {
+            folder: folder.to_owned(),
+            was_emptied: Arc::default(),
+            deletions: Arc::default(),
+            reserved_bytes: Arc::default(),
+        }
     }
 
-    /// The bytes that would be free on the disk if the record were emptied, or `None` if the system cannot tell.
-    pub fn available_bytes(&self) -> Option<u64> {
-        // Some network file systems report a size of zero.
-        let disk = rustix::fs::statvfs(&self.folder).ok().filter(|disk| disk.f_blocks > 0)?;
-        let record_bytes = files::length(&self.folder.join("record")).ok().flatten().unwrap_or(0);
-        Some(free_bytes(&disk).saturating_add(record_bytes))
+    pub fn reserve(&self, bytes: u64) -> Reservation {
+        self.reserved_bytes.fetch_add(bytes, Ordering::Relaxed);
+        Reservation { bytes, total: Arc::clone(&self.reserved_bytes) }
+    }
+
+    pub fn reserved_bytes(&self) -> u64 {
+        self.reserved_bytes.load(Ordering::Relaxed)
     }
 
     /// Deletes or closes files in a thread, because freeing their blocks is slow.
@@ -48,6 +72,21 @@ impl DiskSpace {
         deletions.retain(|thread| !thread.is_finished());
         // If no thread can be started, the next startup deletes the files.
         deletions.extend(thread_builder().spawn(delete));
+    }
+
+    /// Whether [`Self::free_in_background`] has unfinished work.
+    pub fn is_freeing(&self) -> bool {
+        self.deletions().iter().any(|thread| !thread.is_finished())
+    }
+
+    /// Waits for the work of [`Self::free_in_background`]. Returns whether there was any, even if it had finished.
+    pub fn finish_freeing(&self) -> bool {
+        let deletions = std::mem::take(&mut *self.deletions());
+        let has_deleted = !deletions.is_empty();
+        for thread in deletions {
+            let _ = thread.join();
+        }
+        has_deleted
     }
 
     fn deletions(&self) -> MutexGuard<'_, Vec<JoinHandle<()>>> {
@@ -65,19 +104,18 @@ impl DiskSpace {
         if has_freed_space { write() } else { Err(error) }
     }
 
-    /// If `error` means that the disk is full, waits for deletions and empties the record. Returns whether that may
-    /// have freed any space.
+    /// If `error` means that the disk is full, waits for deletions, and frees the space of all [expendable](is_expendable)
+    /// files. Returns whether that may have freed any space.
     pub fn make_room_if_full(&self, error: &Error) -> bool {
         if !files::is_disk_full(error) {
             return false;
         }
-        let deletions = std::mem::take(&mut *self.deletions());
-        let has_deleted = !deletions.is_empty();
-        for thread in deletions {
-            let _ = thread.join();
+        let mut has_freed_space = self.finish_freeing();
+        has_freed_space |= self.empty_record();
+        for path in files::find_all(&self.folder, is_torn_write).unwrap_or_default() {
+            has_freed_space |= std::fs::remove_file(path).is_ok();
         }
-        let has_emptied = self.empty_record();
-        has_deleted || has_emptied
+        has_freed_space
     }
 
     /// Returns whether there was anything to remove. The empty file is kept, so that a restart does not begin a new
@@ -112,6 +150,16 @@ impl DiskSpace {
     }
 }
 
+/// Whether a file gives way to the log on a full disk.
+pub fn is_expendable(name: &str) -> bool {
+    name == "record" || is_first_log(name) || is_torn_write(name)
+}
+
+/// Whether a file is the copy of a write that a crash interrupted. Such a write was never acknowledged.
+fn is_torn_write(name: &str) -> bool {
+    name.starts_with("log.cut-")
+}
+
 /// Whether `name` is [`FIRST_LOG`], its snapshot, or a temporary file for either.
 pub fn is_first_log(name: &str) -> bool {
     snapshot_file::log_name(TempFile::sibling_of(name).unwrap_or(name)) == FIRST_LOG
@@ -127,8 +175,7 @@ pub fn delete(folder: &Path) -> Result<()> {
     files::remove_all(folder, is_first_log)?;
     // If space is short, free it at once by truncating, because a reader may keep the record open.
     if let Ok(record) = &record
-        && let Ok(disk) = rustix::fs::fstatvfs(record)
-        && free_bytes(&disk) < length_of(record)
+        && DiskSize::of(record).is_some_and(|disk| disk.free < length_of(record))
     {
         let _ = record.set_len(0);
     }
@@ -164,24 +211,15 @@ impl StoppedServers {
 
 /// Whether a record's file may grow by `bytes`. It must leave `reserve` free, or half of the disk if that is less.
 pub fn has_room(file: &File, bytes: u64, reserve: u64) -> bool {
-    let Ok(disk) = rustix::fs::fstatvfs(file) else { return true };
-    free_bytes(&disk).saturating_sub(bytes) >= reserve.min(half_of(&disk))
+    DiskSize::of(file)
+        .is_none_or(|disk| disk.free.saturating_sub(bytes) >= reserve.min(disk.total / 2))
 }
 
 /// Says what to do if a server's log takes more than half of its disk.
 pub fn advice_if_log_fills_disk(id: NodeId, folder: &Path) -> Option<String> {
-    let half_of_disk = half_of(&rustix::fs::statvfs(folder).ok()?);
-    let length = files::length(&folder.join("log")).ok()??;
-    (half_of_disk > 0 && length > half_of_disk).then(|| oversized_log_advice(id, folder, length))
-}
-
-fn half_of(disk: &rustix::fs::StatVfs) -> u64 {
-    disk.f_blocks.saturating_mul(disk.f_frsize) / 2
-}
-
-/// The space on a disk that an ordinary user may still fill.
-fn free_bytes(disk: &rustix::fs::StatVfs) -> u64 {
-    disk.f_bavail.saturating_mul(disk.f_frsize)
+    let log = File::open(folder.join("log")).ok()?;
+    let length = length_of(&log);
+    (length > DiskSize::of(&log)?.total / 2).then(|| oversized_log_advice(id, folder, length))
 }
 
 fn length_of(file: &File) -> u64 {

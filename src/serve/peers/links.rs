@@ -80,6 +80,8 @@ struct Peer {
     life_id: u64,
     last_message: LastArrival,
     last_snapshot: LastArrival,
+    /// A message that was [deferred](Delivery::Deferred). The connection is not read until it is delivered.
+    deferred: Option<(Arrival, Envelope)>,
     /// The snapshot that is being sent to this peer.
     sending: Option<(SnapshotOffer, TransferGuard)>,
     outage: Option<Outage>,
@@ -101,6 +103,15 @@ pub enum Freshness {
     /// A late message from an older connection. It is dropped, so that a gap in the recorded numbers always means a
     /// lost message.
     Stale,
+}
+
+/// What has become of a message from a peer.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Delivery {
+    /// It was handled or dropped.
+    Done,
+    /// It is to be delivered again in the next turn of the event loop.
+    Deferred,
 }
 
 #[derive(Clone, Copy)]
@@ -216,29 +227,29 @@ impl Links {
     /// Returns the next time at which a link must read or write without waiting for a socket event.
     pub fn next_work_at(&self, now: Instant) -> Option<Instant> {
         let next_work_at = |peer: &Peer| match &peer.inbound {
-            Some(inbound) if inbound.endpoint.socket.is_readable => Some(now),
+            Some(inbound) if inbound.endpoint.socket.is_readable && peer.deferred.is_none() => {
+                Some(now)
+            }
             _ => peer.outbound.as_ref()?.next_write_at(now),
         };
         self.peers.values().filter_map(next_work_at).min()
     }
 
+    pub fn has_deferred(&self) -> bool {
+        self.peers.values().any(|peer| peer.deferred.is_some())
+    }
+
     /// Calls `deliver` for each new message that has arrived.
     pub fn receive(
         &mut self,
-        mut deliver: impl FnMut(Arrival, &Envelope) -> Result<()>,
+        mut deliver: impl FnMut(Arrival, &Envelope) -> Result<Delivery>,
     ) -> Result<()> {
         let own_id = self.id();
         for (id, peer) in &mut self.peers {
-            while let Some(inbound) = &mut peer.inbound {
-                match inbound.next(*id, own_id) {
-                    Ok(Some((arrival, envelope))) => {
-                        let freshness = peer.last_message.update(arrival);
-                        if freshness == Freshness::New {
-                            deliver(arrival, &envelope)?;
-                        }
-                    }
-                    Ok(None) => break,
-                    Err(_) => peer.inbound = None,
+            while let Some((arrival, envelope)) = peer.next_message(*id, own_id) {
+                if deliver(arrival, &envelope)? == Delivery::Deferred {
+                    peer.deferred = Some((arrival, envelope));
+                    break;
                 }
             }
         }
@@ -476,6 +487,23 @@ impl Links {
 }
 
 impl Peer {
+    /// Returns the next message to deliver, or `None` if there are no more in this turn of the event loop.
+    fn next_message(&mut self, from: NodeId, to: NodeId) -> Option<(Arrival, Envelope)> {
+        if self.deferred.is_some() {
+            return self.deferred.take();
+        }
+        loop {
+            let Ok(message) = self.inbound.as_mut()?.next(from, to) else {
+                self.inbound = None;
+                return None;
+            };
+            let (arrival, envelope) = message?;
+            if self.last_message.update(arrival) == Freshness::New {
+                return Some((arrival, envelope));
+            }
+        }
+    }
+
     fn hang_up(&mut self, id: NodeId, replica: &mut Replica) {
         if self.outbound.take().is_some() {
             replica.recorder.push(&Item::Down { to: id });

@@ -10,6 +10,7 @@ use crate::raft::snapshot::Snapshot;
 use crate::raft::transport::{Envelope, Message};
 use crate::serve::disk::files::TempFile;
 use crate::serve::disk::snapshot_file;
+use crate::serve::disk::space::Reservation;
 use crate::sim::follow::Arrival;
 use anyhow::{Context, Result, ensure};
 use std::io::{self, ErrorKind, Read, Write};
@@ -33,6 +34,7 @@ pub struct ReceivedSnapshot {
     pub arrival: Arrival,
     pub envelope: Envelope,
     pub file: TempFile,
+    pub reservation: Reservation,
     /// The sender waits until this is closed, and sends no second copy until then.
     pub connection: TransferStream,
 }
@@ -102,6 +104,7 @@ pub fn receive(
     hello: &Hello,
     offer: SnapshotOffer,
     log: &Path,
+    reservation: Reservation,
     guard: Weak<()>,
 ) -> Result<Box<ReceivedSnapshot>> {
     let from = NodeId(hello.from);
@@ -113,5 +116,5 @@ pub fn receive(
         Arrival { from, life: hello.credentials.life, number: offer.number, crc: offer.crc };
     let message = Message::InstallSnapshot(Arc::new(snapshot));
     let envelope = Envelope { from, to, term: Term(offer.term), message };
-    Ok(Box::new(ReceivedSnapshot { arrival, envelope, file, connection }))
+    Ok(Box::new(ReceivedSnapshot { arrival, envelope, file, reservation, connection }))
 }

@@ -7,6 +7,7 @@ use crate::raft::ids::NodeId;
 use crate::raft::log::wal::WalContents;
 use crate::raft::snapshot::Snapshot;
 use crate::raft::storage::Recovered;
+use crate::serve::advice::{NEW_RUN, record_end_advice};
 use crate::serve::disk::progress_file::{Checkpoint, ProgressFile};
 use crate::serve::disk::record_reader::RecordReader;
 use crate::serve::disk::server_file::ServerFile;
@@ -54,7 +55,7 @@ pub fn incomplete_message(id: NodeId) -> String {
 }
 
 pub fn with_advice(error: &Error) -> Error {
-    anyhow!("{error:#}; `granary-tui new-run` begins a new run")
+    anyhow!("{error:#}; {NEW_RUN}")
 }
 
 impl Expectation {
@@ -89,7 +90,7 @@ impl OpenRecord {
             }
             Ok(None) => {
                 if let Some(reason) = &expectation.checkpoint.ended {
-                    return Err(with_advice(&anyhow!("the record of {id} has ended: {reason}")));
+                    bail!("the record of {id} has ended: {reason}; {}", record_end_advice(reason));
                 }
                 ensure!(expectation.stopped_life.is_none(), incomplete_message(id));
                 return Ok(None);

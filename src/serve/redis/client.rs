@@ -4,7 +4,7 @@
 //! but nothing orders reads against writes. So a `GET` that follows a pending write goes through the log too. Any other
 //! switch between reading and writing waits until the earlier commands are answered.
 
-use super::clients::{Admission, Backend, CommandId, CommandKind, SharedLoad};
+use super::clients::{Admission, Backend, COMMAND_TIMEOUT, CommandId, CommandKind, SharedLoad};
 use super::commands::{self, RedisCommand};
 use super::keys::Query;
 use super::output::{RedisReply, ReplyQueue};
@@ -90,6 +90,8 @@ pub struct Client {
     write_count: usize,
     /// Unanswered reads that bypass the log.
     read_count: usize,
+    /// The deadline of the write that waits to be admitted to the log.
+    write_deadline: Option<Instant>,
     output: ReplyQueue,
     /// The copy of the store that is being hashed for `INFO`.
     store_to_hash: Option<Store>,
@@ -114,6 +116,7 @@ impl Client {
             logged_count: 0,
             write_count: 0,
             read_count: 0,
+            write_deadline: None,
             output: ReplyQueue::default(),
             store_to_hash: None,
             idle_upkeeps: 0,
@@ -212,6 +215,7 @@ impl Client {
             }
             Ok(Parsed::Partial(_)) if self.phase == Phase::HalfClosed => self.end(None),
             Ok(Parsed::Partial(needed)) => {
+                self.write_deadline = None;
                 self.shrink_if_oversized();
                 return NextStep::Read(needed);
             }
@@ -292,7 +296,7 @@ impl Client {
         match request {
             RedisCommand::Write(_) if self.read_count > 0 => return Err(Wait::SocketOrAnswer),
             RedisCommand::Write(command) if !self.in_transaction => {
-                let admission = load.begin_logged(&command, command_id, backend)?;
+                let admission = self.begin_write(&command, command_id, load, backend)?;
                 if let Admission::Refused(refusal) = admission {
                     self.reply(refusal);
                     return Ok(());
@@ -301,7 +305,8 @@ impl Client {
                 self.write_count += 1;
             }
             RedisCommand::Read(Query::Get(key)) if !self.in_transaction && self.write_count > 0 => {
-                load.begin_logged(&Command::Get { key: &key }, command_id, backend)?;
+                let deadline = Instant::now() + COMMAND_TIMEOUT;
+                load.begin_logged(&Command::Get { key: &key }, command_id, deadline, backend)?;
                 self.logged_count += 1;
             }
             RedisCommand::Read(query) if !self.in_transaction && self.logged_count == 0 => {
@@ -325,6 +330,28 @@ impl Client {
         }
         self.replies.push_back(None);
         Ok(())
+    }
+
+    /// Hands a write to the log, unless it has waited too long for that. The requests that have arrived with such a write
+    /// share its deadline, so that a pipeline does not wait once for each of them.
+    fn begin_write(
+        &mut self,
+        command: &Command<'_>,
+        id: CommandId,
+        load: &mut SharedLoad,
+        backend: &mut Backend<'_>,
+    ) -> Result<Admission, Wait> {
+        let now = Instant::now();
+        let remaining_deadline = self.write_deadline.filter(|deadline| *deadline > now);
+        let is_overdue = self.write_deadline.is_some() && remaining_deadline.is_none();
+        let deadline = remaining_deadline.unwrap_or(now + COMMAND_TIMEOUT);
+        let result = load.begin_logged(command, id, deadline, backend);
+        match result {
+            Ok(_) => self.write_deadline = None,
+            Err(_) if is_overdue => return Ok(Admission::Refused(load.time_out_write())),
+            Err(_) => self.write_deadline = Some(deadline),
+        }
+        result
     }
 
     /// Precomputes the store's hash for `INFO`, a little in each turn, because hashing a large store at once could take

@@ -2,7 +2,7 @@
 //! size.
 //!
 //! At the limit on commands or memory, and while the log has no room, clients wait. A client is disconnected only if
-//! it is idle while holding memory that others need.
+//! it is idle while holding memory that others need. No command waits for the cluster beyond [`COMMAND_TIMEOUT`].
 
 use super::client::{Client, Wait};
 use super::cursors::Cursors;
@@ -12,6 +12,7 @@ use super::status::{self, Capacity};
 use crate::raft::command::Command;
 use crate::raft::server::{Outcome, Refusal, RequestId};
 use crate::raft::state::KEY_OVERHEAD_BYTES;
+use crate::serve::advice::KEEP_THE_LOG;
 use crate::serve::compaction::{Compactor, LogRoom};
 use crate::serve::peers::links::Links;
 use crate::serve::replica::Replica;
@@ -36,6 +37,8 @@ const IDLE_UPKEEPS_MAX: u32 = 20;
 /// The time limit for handling requests, and separately for writing replies, in one turn of the event loop. It keeps
 /// thousands of busy clients from delaying heartbeats.
 const TIME_SLICE: Duration = Duration::from_millis(5);
+/// How long a command may wait to be committed or confirmed.
+pub const COMMAND_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub struct Backend<'a> {
     pub replica: &'a mut Replica,
@@ -72,6 +75,8 @@ struct PendingCommand {
     bytes: usize,
     /// An upper bound on the bytes that this command adds to the store.
     growth: u64,
+    /// `None` once the command has timed out. It still counts against the limits until the replica answers it.
+    deadline: Option<Instant>,
 }
 
 /// The commands in flight, and the memory in use.
@@ -89,6 +94,10 @@ pub struct SharedLoad {
     heavy_read_weight: usize,
     /// The bytes of [`MEMORY_BYTES`] that are in use.
     memory: usize,
+    /// The pending commands have reached [`Compactor::uncommitted_bytes_max`] since there last were none.
+    has_filled_log: bool,
+    /// A write has timed out since the last [`Clients::take_timeout`].
+    has_timed_out: bool,
 }
 
 #[derive(Debug)]
@@ -140,6 +149,7 @@ impl SharedLoad {
         &mut self,
         command: &Command<'_>,
         id: CommandId,
+        deadline: Instant,
         backend: &mut Backend<'_>,
     ) -> Result<Admission, Wait> {
         let replica = &mut *backend.replica;
@@ -157,8 +167,10 @@ impl SharedLoad {
         // A small command does not queue behind large ones.
         let bytes_max =
             if bytes <= SMALL_COMMAND_BYTES { 2 * LOGGED_BYTES_MAX } else { LOGGED_BYTES_MAX };
+        let uncommitted_bytes_max = backend.compactor.uncommitted_bytes_max(replica);
         if self.logged_count >= LOGGED_MAX
             || self.logged_bytes >= bytes_max
+            || self.logged_bytes as u64 > uncommitted_bytes_max
             || replica.is_handing_over()
         {
             return Err(Wait::Server);
@@ -176,37 +188,41 @@ impl SharedLoad {
             ))));
         }
         if replica.is_leader() {
-            let shrinks_store =
-                matches!(kind, CommandKind::Delete) && replica.store().get(command.key()).is_some();
-            // An entry that is not applied yet may delete the same key, and may come from an earlier leader. So a `DEL`
-            // takes the snapshot's room only once every entry is applied.
-            let node = replica.node();
-            let is_all_applied =
-                self.logged_count == 0 && node.applied_index() == node.log().last_index();
-            let room = if shrinks_store && is_all_applied {
-                backend.compactor.admit_remedy(replica, bytes as u64)
-            } else {
-                backend.compactor.admit(replica, bytes as u64)
-            };
-            match (room, &kind) {
-                (LogRoom::Enough, _) => {}
-                _ if shrinks_store && !is_all_applied => return Err(Wait::Server),
-                (LogRoom::Exhausted, CommandKind::Set | CommandKind::Delete) => {
-                    return Ok(Admission::Refused(RedisReply::error(
-                        "OOM command not allowed: the leader's disk has no room for this write and the next snapshot",
-                    )));
+            let advice = match (backend.compactor.admit_command(replica, command), &kind) {
+                (LogRoom::Enough, _) => None,
+                (LogRoom::Exhausted, CommandKind::Set) => {
+                    Some("Delete keys, free some space, or enlarge the disk")
+                }
+                (LogRoom::Exhausted, CommandKind::Delete) => {
+                    Some("Free some space, or enlarge the disk")
                 }
                 // A `GET` is never refused. Once its client's writes are answered, it bypasses the log.
-                (LogRoom::Exhausted | LogRoom::AfterCompaction, _) => return Err(Wait::Server),
+                _ => return Err(Wait::Server),
+            };
+            if let Some(advice) = advice {
+                return Ok(Admission::Refused(RedisReply::Error(format!(
+                    "OOM command not allowed: the leader's disk has no room for this write and the next snapshot. \
+                     {advice}. {KEEP_THE_LOG}"
+                ))));
             }
         }
         self.logged_count += 1;
         self.logged_bytes += bytes;
+        self.has_filled_log |= self.logged_bytes as u64 > uncommitted_bytes_max;
         self.growth += growth;
         let slot = slot(command.key());
         let request = replica.request(command);
-        self.pending.insert(request, PendingCommand { id, kind, slot, bytes, growth });
+        let deadline = Some(deadline);
+        self.pending.insert(request, PendingCommand { id, kind, slot, bytes, growth, deadline });
         Ok(Admission::Accepted)
+    }
+
+    /// Notes that a write has timed out, and returns its reply.
+    pub fn time_out_write(&mut self) -> RedisReply {
+        self.has_timed_out = true;
+        RedisReply::error(
+            "UNKNOWN timed out waiting for a commit: the command may or may not take effect; see the leader's output",
+        )
     }
 
     /// Starts a read. If the shared memory is used up, only single-key reads from clients that hold no memory may
@@ -227,10 +243,10 @@ impl SharedLoad {
         *self.read_weight_mut(&query) += query.weight();
         let request = backend.replica.read(&query.display_key());
         let slot = query.first_key().map_or(0, |key| slot(key));
-        self.pending.insert(
-            request,
-            PendingCommand { id, kind: CommandKind::Read(query), slot, bytes: 0, growth: 0 },
-        );
+        let kind = CommandKind::Read(query);
+        let deadline = Some(Instant::now() + COMMAND_TIMEOUT);
+        self.pending
+            .insert(request, PendingCommand { id, kind, slot, bytes: 0, growth: 0, deadline });
         Ok(())
     }
 
@@ -320,6 +336,11 @@ impl Clients {
     /// Lets ready clients begin their commands, for one time slice.
     pub fn serve(&mut self, backend: &mut Backend<'_>) {
         self.load.capacity.clients = self.connections.len();
+        if self.load.has_filled_log && self.load.logged_count == 0 {
+            // The followers may have to compact these entries before they have room for the next ones.
+            self.load.has_filled_log = false;
+            backend.replica.announce_commit();
+        }
         if self.round.is_empty() {
             self.round.extend(self.ready.drain(..));
         }
@@ -347,8 +368,11 @@ impl Clients {
         let mut has_answers = false;
         for (request, outcome) in answers {
             has_answers = true;
-            let Some(pending) = self.load.finish(request) else { continue };
-            let PendingCommand { id: command_id, kind, slot, .. } = pending;
+            let Some(PendingCommand { id: command_id, kind, slot, deadline: Some(_), .. }) =
+                self.load.finish(request)
+            else {
+                continue;
+            };
             let id = command_id.client;
             let Some(connection) = self.connections.get_mut(&id) else { continue };
             let reply = match (outcome, &kind) {
@@ -409,8 +433,39 @@ impl Clients {
         }
     }
 
-    /// Frees the buffers of idle clients, and disconnects those that hold memory that other clients need.
+    /// Whether a write has timed out since the last call.
+    pub fn take_timeout(&mut self) -> bool {
+        std::mem::take(&mut self.load.has_timed_out)
+    }
+
+    /// Answers the pending commands whose deadline has passed.
+    fn time_out_commands(&mut self) {
+        let now = Instant::now();
+        let mut pending = std::mem::take(&mut self.load.pending);
+        for command in pending.values_mut() {
+            if command.deadline.take_if(|deadline| *deadline <= now).is_none() {
+                continue;
+            }
+            let reply = match command.kind {
+                CommandKind::Set | CommandKind::Delete => self.load.time_out_write(),
+                CommandKind::LoggedGet | CommandKind::Read(_) => RedisReply::error(
+                    "CLUSTERDOWN The cluster is down: timed out waiting for a majority",
+                ),
+            };
+            let id = command.id.client;
+            let Some(connection) = self.connections.get_mut(&id) else { continue };
+            connection.client.answer(command.id.number, &command.kind, reply);
+            connection.recount_memory(&mut self.load);
+            connection.wake(id, &mut self.ready);
+            connection.flush_soon(id, &mut self.to_flush);
+        }
+        self.load.pending = pending;
+    }
+
+    /// Answers overdue commands, frees the buffers of idle clients, and disconnects those that hold memory that other
+    /// clients need.
     pub fn upkeep(&mut self) {
+        self.time_out_commands();
         let mut idle_clients = Vec::new();
         for (id, connection) in &mut self.connections {
             let client = &mut connection.client;

@@ -1,6 +1,7 @@
 //! Builds the reply to `INFO`. Standard fields are in the same sections as in Redis, so that tools find them.
 
 use super::status::Capacity;
+use crate::serve::advice::record_end_advice;
 use crate::serve::replica::Replica;
 use std::fmt::Write as _;
 
@@ -77,7 +78,7 @@ fn granary_fields(replica: &Replica, _: Capacity) -> Fields {
     let record = replica.recorder.checkpoint();
     let leader = node.leader().map_or_else(|| "none".to_owned(), |leader| leader.to_string());
     let recording = match &record.ended {
-        Some(reason) => format!("ended; {reason}; `granary-tui new-run` begins a new run"),
+        Some(reason) => format!("ended; {reason}; {}", record_end_advice(reason)),
         None => "on".to_owned(),
     };
     vec![

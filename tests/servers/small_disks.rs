@@ -1,0 +1,218 @@
+//! Servers with default options on small disks: they keep running, refuse a store that is too large, and recover.
+#![cfg(target_os = "linux")]
+
+use crate::support::servers::cluster::Cluster;
+use crate::support::servers::redis::{Answer, Connection};
+use crate::support::servers::small_disk::SmallDisk;
+use crate::support::wait::{wait_for, wait_until};
+use granary::rng::{Purpose, SeededRng};
+use std::fs;
+use std::ops::Range;
+use std::thread;
+
+const MIB: usize = 1 << 20;
+const KEEP_THE_LOG: &str = "Never delete the log";
+
+fn key(number: usize) -> String {
+    format!("Key {number}")
+}
+
+/// A value that differs from those of other versions.
+fn value(version: usize, bytes: usize) -> String {
+    format!("{version:08}").repeat(bytes / 8)
+}
+
+/// Sends commands to the leader as one pipeline.
+fn pipeline<const N: usize>(cluster: &Cluster, commands: &[[String; N]]) -> Vec<Answer> {
+    let mut connection = Connection::open(cluster.address(cluster.leader())).expect("it listens");
+    connection.send(commands).expect("it is sent");
+    commands.iter().map(|_| connection.read().expect("it answers")).collect()
+}
+
+/// Writes these keys, and returns the first `OOM` error. Repeats the writes if the leader changes.
+fn set_all(cluster: &Cluster, keys: &Range<usize>, bytes: usize) -> Option<Answer> {
+    let set = |number| ["SET".to_owned(), key(number), value(number, bytes)];
+    let sets: Vec<_> = keys.clone().map(set).collect();
+    wait_for("definite answers", || {
+        let refusal = pipeline(cluster, &sets).into_iter().find(|it| *it != Answer::simple("OK"));
+        refusal.as_ref().is_none_or(|answer| answer.is_error("OOM")).then_some(refusal)
+    })
+}
+
+#[track_caller]
+fn assert_error_says(answer: &Answer, beginning: &str, words: &str) {
+    let has_words = matches!(answer, Answer::Error(text) if text.contains(words));
+    assert!(answer.is_error(beginning) && has_words, "{answer:?}");
+}
+
+#[track_caller]
+fn assert_all_run(cluster: &mut Cluster) {
+    for server in cluster.running() {
+        assert!(!cluster.has_ended(server), "s{server} has ended");
+    }
+}
+
+#[test]
+fn one_key_is_overwritten_with_twice_as_much_as_the_disks_hold() {
+    let cluster = Cluster::stopped(3);
+    let Some(_disks) = SmallDisk::under_each(&cluster, 3, "16m") else { return };
+    let mut cluster = cluster.start_with("");
+    for version in 0..340 {
+        cluster.set("Only key", &value(version, 100_000));
+        assert_all_run(&mut cluster);
+    }
+    cluster.wait_until_all_agree();
+}
+
+#[test]
+fn a_follower_catches_up_with_a_store_of_the_largest_values_that_takes_two_fifths_of_each_disk() {
+    let cluster = Cluster::stopped(3);
+    let Some(_disks) = SmallDisk::under_each(&cluster, 3, "16m") else { return };
+    let mut cluster = cluster.start_with("");
+    cluster.wait_until_all_have_met();
+    (0..11).for_each(|version| cluster.set(&key(0), &value(version, MIB)));
+    let follower = cluster.follower();
+    cluster.kill(follower);
+    for version in 0..28 {
+        if version == 14 {
+            cluster.start_server(follower);
+        }
+        cluster.set(&key(version % 7), &value(version, MIB));
+        assert_all_run(&mut cluster);
+    }
+    cluster.wait_until_all_agree();
+    assert_error_says(&cluster.ask(&["SET", &key(7), &value(0, MIB)]), "OOM", KEEP_THE_LOG);
+    assert!(cluster.ask(&["GET", &key(6)]) == Answer::Bulk(value(27, MIB)));
+}
+
+#[test]
+fn a_store_that_outgrows_the_disks_is_read_and_deleted_and_then_takes_writes_again() {
+    let cluster = Cluster::stopped(3);
+    let Some(_disks) = SmallDisk::under_each(&cluster, 3, "16m") else { return };
+    let mut cluster = cluster.start_with("");
+    let batches = (0..17_000).step_by(100).map(|first| first..first + 100);
+    let (end, refusal) = batches
+        .filter_map(|keys| Some((keys.end, set_all(&cluster, &keys, 1000)?)))
+        .next()
+        .expect("the disks are small");
+    assert_error_says(&refusal, "OOM", KEEP_THE_LOG);
+    assert!(end * 1000 > 16 * MIB * 2 / 5, "only {end} keys fit");
+    assert_eq!(cluster.ask(&["GET", &key(7)]), Answer::Bulk(value(7, 1000)));
+    assert_eq!(set_all(&cluster, &(0..100), 1000), None, "a key can be overwritten");
+
+    for first in (0..end).step_by(100) {
+        let deletes: Vec<_> = (first..first + 100).map(|it| ["DEL".to_owned(), key(it)]).collect();
+        wait_until("the keys to be deleted", || {
+            let answers = pipeline(&cluster, &deletes);
+            assert!(!answers.iter().any(|answer| answer.is_error("OOM")), "{answers:?}");
+            answers.iter().all(|answer| matches!(answer, Answer::Number(_)))
+        });
+    }
+    assert_eq!(set_all(&cluster, &(0..5), MIB), None);
+    cluster.wait_until_all_agree();
+    assert_all_run(&mut cluster);
+}
+
+#[test]
+fn servers_that_are_killed_during_writes_keep_them_and_keep_running() {
+    const KEYS: usize = 6;
+    let cluster = Cluster::stopped(3);
+    let Some(_disks) = SmallDisk::under_each(&cluster, 3, "16m") else { return };
+    let mut cluster = cluster.start_with("");
+    cluster.wait_until_all_have_met();
+    let mut rng = SeededRng::new(1, Purpose::Timers, 0, 0);
+    let mut version = 0;
+    for _ in 0..6 {
+        for _ in 0..KEYS + usize::try_from(rng.range(0..=3)).expect("it is small") {
+            version += 1;
+            cluster.set(&key(version % KEYS), &value(version, MIB));
+        }
+        let mut connection = Connection::open(cluster.address(cluster.leader())).expect("it is up");
+        connection.send(&[["SET", "Unanswered", &value(0, 200_000)]]).expect("it is sent");
+        assert_all_run(&mut cluster);
+        let victims = usize::try_from(rng.range(1..=3)).expect("it is small")..=3;
+        victims.clone().for_each(|server| cluster.kill(server));
+        victims.for_each(|server| cluster.start_server(server));
+        for kept in version + 1 - KEYS..=version {
+            assert!(cluster.ask(&["GET", &key(kept % KEYS)]) == Answer::Bulk(value(kept, MIB)));
+        }
+    }
+    cluster.wait_until_all_agree();
+}
+
+#[test]
+fn a_snapshot_that_a_crash_has_left_behind_gives_way_to_the_next_one() {
+    let cluster = Cluster::stopped(1);
+    let Some(disk) = SmallDisk::under(&cluster, 1, "16m") else { return };
+    let mut cluster = cluster.start_with("--max-record 1K");
+    assert_eq!(set_all(&cluster, &(0..6), MIB), None);
+    cluster.set("Last key", "1");
+    let last_index = cluster.info_number(1, "last_index");
+    cluster.stop();
+    // The next start appends a no-op, so the log does not name a snapshot with this index.
+    let unused = format!("log.snapshot-{}", last_index + 1);
+    assert!(disk.write(&unused, 6 * MIB));
+    let mut cluster = cluster.start_with("");
+    (0..12).for_each(|version| cluster.set(&key(version % 6), &value(version, MIB)));
+    assert!(!disk.path.join(unused).exists());
+    assert_all_run(&mut cluster);
+}
+
+#[test]
+fn a_folder_that_is_too_full_to_compact_serves_reads_and_accepts_deletes_while_they_fit() {
+    let mut cluster = Cluster::stopped(1).start_with("--max-record 1K");
+    assert_eq!(set_all(&cluster, &(0..3000), 1000), None);
+    cluster.stop();
+    let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
+    disk.fill_except(80_000);
+    let mut cluster = cluster.start_with("");
+    assert_eq!(cluster.ask(&["GET", &key(7)]), Answer::Bulk(value(7, 1000)));
+    assert_error_says(&cluster.ask(&["SET", "New key", "1"]), "OOM", KEEP_THE_LOG);
+
+    let mut answers = (0..3000).map(|number| (number, cluster.ask(&["DEL", &key(number)])));
+    let (deleted, refusal) = answers.find(|(_, it)| *it != Answer::Number(1)).expect("it is full");
+    assert!(deleted > 300, "only {deleted} keys were deleted");
+    assert_error_says(&refusal, "OOM", "enlarge the disk");
+    assert_eq!(cluster.ask(&["GET", &key(2999)]), Answer::Bulk(value(2999, 1000)));
+    assert!(cluster.wait_for_output(1, "s1 refuses writes").contains(KEEP_THE_LOG));
+    assert_all_run(&mut cluster);
+}
+
+#[test]
+fn writes_that_full_followers_cannot_take_get_unknown_and_the_leader_names_those_followers() {
+    let cluster = Cluster::stopped(3);
+    let disks: Option<Vec<_>> = (2..=3).map(|id| SmallDisk::under(&cluster, id, "1m")).collect();
+    let Some(_disks) = disks else { return };
+    let cluster = cluster.start_with("");
+    cluster.wait_until_all_have_met();
+    cluster.set("Small key", "kept");
+    cluster.change_members("lead 1");
+
+    // The leader takes only the first few of these into its log. The others must get an answer too.
+    let address = cluster.address(1);
+    let write = move |number| {
+        let mut connection = Connection::open(address).expect("it listens");
+        connection.send(&[["SET", &key(number), &value(0, MIB)]]).expect("it is sent");
+        connection.read().expect("it answers")
+    };
+    let writers: Vec<_> = (0..7).map(|number| thread::spawn(move || write(number))).collect();
+    assert!(cluster.wait_for_output(2, "s2 falls behind").contains(KEEP_THE_LOG));
+    assert_eq!(cluster.ask(&["GET", "Small key"]), Answer::bulk("kept"));
+    for writer in writers {
+        assert_error_says(&writer.join().expect("it gets an answer"), "UNKNOWN", "timed out");
+    }
+    let output = cluster.wait_for_output(1, "these followers take no entries: s2 s3.");
+    assert!(output.contains(KEEP_THE_LOG), "{output}");
+}
+
+#[test]
+fn a_disk_that_reports_no_free_space_but_has_some_takes_writes() {
+    let cluster = Cluster::stopped(1);
+    let Some(disk) = SmallDisk::half_reserved_under(&cluster, 1, "32m") else { return };
+    assert!(disk.write("filler", 12 * MIB));
+    let folder = fs::File::open(&disk.path).expect("the disk is mounted");
+    assert_eq!(rustix::fs::fstatvfs(folder).map(|disk| disk.f_bavail), Ok(0));
+    let mut cluster = cluster.start_with("");
+    (0..60).for_each(|version| cluster.set("Only key", &value(version, 400_000)));
+    assert_all_run(&mut cluster);
+}
