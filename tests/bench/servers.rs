@@ -1,0 +1,177 @@
+//! Benchmarks of three server processes on this machine. Prints one metric per line: `name value unit  min= max= n=`.
+//!
+//! `cargo bench --profile release --bench servers` runs all metrics. Words after `--` select those whose name contains
+//! one of them. If `GRANARY_BASELINE` names another build of the program, its writes are measured too, in turns.
+
+#[path = "figures.rs"]
+#[expect(
+    dead_code,
+    reason = "other processes do the work, so this thread's CPU time means nothing"
+)]
+mod figures;
+
+use figures::report;
+use std::io::{BufRead, BufReader, Write};
+use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::process::{Child, Command, Stdio};
+use std::thread;
+use std::time::{Duration, Instant};
+use tempfile::TempDir;
+
+const PROGRAM: &str = env!("CARGO_BIN_EXE_granary-tui");
+
+fn main() {
+    let wanted: Vec<String> =
+        std::env::args().skip(1).filter(|word| !word.starts_with("--")).collect();
+    let is_wanted =
+        |name: &str| wanted.is_empty() || wanted.iter().any(|word| name.contains(word.as_str()));
+    if !cfg!(unix) {
+        println!("Server processes need Unix.");
+        return;
+    }
+    for (clients, writes) in [(1, 3000), (50, 30_000)] {
+        let name = format!("writes/c{clients}");
+        if is_wanted(&name) {
+            compare_throughput(&name, clients, writes);
+        }
+    }
+    if is_wanted("slowest-write") {
+        compare_slowest_writes();
+    }
+}
+
+fn compare_throughput(name: &str, clients: u32, writes: u32) {
+    let baseline = std::env::var("GRANARY_BASELINE").ok();
+    let mut rates = Vec::new();
+    let mut ratios = Vec::new();
+    for _ in 0..7 {
+        let rate = writes_per_second(PROGRAM, clients, writes);
+        rates.push(rate);
+        if let Some(baseline) = &baseline {
+            ratios.push(rate / writes_per_second(baseline, clients, writes));
+        }
+    }
+    report(name, "writes/s", 0, &rates);
+    if !ratios.is_empty() {
+        report(&format!("{name}/ratio"), "times the baseline", 2, &ratios);
+    }
+}
+
+fn writes_per_second(program: &str, clients: u32, writes: u32) -> f64 {
+    let servers = Servers::start(program, 3, &[]);
+    let leader = servers.leader();
+    let start = Instant::now();
+    thread::scope(|scope| {
+        for number in 0..clients {
+            scope.spawn(move || {
+                let mut client = Client::connect(leader).expect("the leader listens");
+                for _ in 0..writes / clients {
+                    assert!(
+                        client.set(&format!("key {number}"), "value"),
+                        "the leader has changed"
+                    );
+                }
+            });
+        }
+    });
+    f64::from(writes) / start.elapsed().as_secs_f64()
+}
+
+fn compare_slowest_writes() {
+    let mut with_record = Vec::new();
+    let mut without_record = Vec::new();
+    for _ in 0..3 {
+        with_record.push(slowest_write_ms(&[]));
+        without_record.push(slowest_write_ms(&["--max-record", "1K"]));
+    }
+    report("slowest-write/record", "ms", 0, &with_record);
+    report("slowest-write/no-record", "ms", 0, &without_record);
+    let ratios: Vec<_> =
+        with_record.iter().zip(&without_record).map(|(with, without)| with / without).collect();
+    report("slowest-write/ratio", "times", 2, &ratios);
+}
+
+/// With one server down, every write needs both of the others, so a stall of either one shows.
+fn slowest_write_ms(options: &[&str]) -> f64 {
+    let servers = Servers::start(PROGRAM, 2, options);
+    let mut client = Client::connect(servers.leader()).expect("the leader listens");
+    let value = "v".repeat(512_000);
+    let mut slowest = Duration::ZERO;
+    for number in 0..2400 {
+        let start = Instant::now();
+        while !client.set(&format!("key {}", number % 40), &value) {
+            client = Client::connect(servers.leader()).expect("the leader listens");
+        }
+        slowest = slowest.max(start.elapsed());
+    }
+    slowest.as_secs_f64() * 1000.0
+}
+
+/// The running servers of a new cluster of three.
+struct Servers {
+    processes: Vec<Child>,
+    addresses: [SocketAddr; 3],
+    _folder: TempDir,
+}
+
+impl Servers {
+    fn start(program: &str, running: u32, options: &[&str]) -> Self {
+        // The system's temporary folder may be in memory.
+        let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("it can be made");
+        let listeners = [(); 3].map(|()| TcpListener::bind("127.0.0.1:0").expect("a port is free"));
+        let addresses = listeners.map(|listener| listener.local_addr().expect("it is bound"));
+        let at = addresses.map(|address| address.to_string()).join(",");
+        let start = |server: u32| {
+            let mut command = Command::new(program);
+            command.args(["serve", &server.to_string(), "--at", &at]).args(options);
+            command.arg("--data").arg(folder.path()).stdout(Stdio::null()).stderr(Stdio::null());
+            command.spawn().expect("the program runs")
+        };
+        Self { processes: (1..=running).map(start).collect(), addresses, _folder: folder }
+    }
+
+    fn leader(&self) -> SocketAddr {
+        let takes_writes = |address: &SocketAddr| {
+            Client::connect(*address).is_some_and(|mut client| client.set("leader", "found"))
+        };
+        for _ in 0..3000 {
+            if let Some(leader) = self.addresses.into_iter().find(takes_writes) {
+                return leader;
+            }
+            thread::sleep(Duration::from_millis(20));
+        }
+        panic!("no leader was elected within a minute");
+    }
+}
+
+impl Drop for Servers {
+    fn drop(&mut self) {
+        for process in &mut self.processes {
+            let _ = process.kill();
+            let _ = process.wait();
+        }
+    }
+}
+
+struct Client(BufReader<TcpStream>);
+
+impl Client {
+    fn connect(address: SocketAddr) -> Option<Self> {
+        let stream = TcpStream::connect(address).ok()?;
+        stream.set_nodelay(true).ok()?;
+        Some(Self(BufReader::new(stream)))
+    }
+
+    /// Returns whether the write was acknowledged.
+    fn set(&mut self, key: &str, value: &str) -> bool {
+        let request = format!(
+            "*3\r\n$3\r\nSET\r\n${}\r\n{key}\r\n${}\r\n{value}\r\n",
+            key.len(),
+            value.len()
+        );
+        let mut reply = String::new();
+        self.0.get_mut().write_all(request.as_bytes()).is_ok()
+            && self.0.read_line(&mut reply).is_ok()
+            && reply == "+OK\r\n"
+    }
+}
