@@ -160,7 +160,7 @@ impl AnswersPane {
         if !(1..=self.server_count()).contains(&server.0) {
             return None;
         }
-        self.repair = Some(self.answers.repair(server));
+        self.repair = Some(self.answers.repair_beside_run(server, self.settings));
         self.select(|item| match item {
             Item::Shown(row) => row.subject == Subject::Election(server),
             _ => matches!(item, Item::Leader(_)),
@@ -181,7 +181,7 @@ impl AnswersPane {
             _ if !self.is_on_repair() => current,
             _ => NodeId((current.0 - 1 + step) % self.server_count() + 1),
         };
-        self.repair = Some(self.answers.repair(leader));
+        self.repair = Some(self.answers.repair_beside_run(leader, self.settings));
         self.select(|item| item.question() == Question::Repair);
     }
 

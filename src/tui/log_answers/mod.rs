@@ -12,6 +12,7 @@ pub(crate) use list::Canvas;
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::LogPosition;
+use crate::raft::node::NodeSettings;
 use crate::sim::cluster::Setup;
 use crate::sim::explain::logs::{Answers, FollowerRepair, Logs, Repair, Row, Subject, Verdict};
 use crate::sim::history::Moment;
@@ -70,6 +71,8 @@ pub(crate) struct AnswersPane {
     rows: Vec<Row>,
     /// The repair by the chosen leader, if there is one.
     repair: Option<Repair>,
+    /// The settings with which the run starts.
+    settings: NodeSettings,
     /// Whether the run starts with these logs. If not, the servers start with empty logs.
     are_logs_loaded: bool,
     /// Notes on how the run starts. Notes on how the input was parsed are in [`Logs::notes`].
@@ -110,7 +113,12 @@ impl AnswersPane {
             start_notes,
             started: answers.logs_as_started(),
             moment: None,
-            repair: answers.logs().leader().or(first_winner).map(|leader| answers.repair(leader)),
+            repair: answers
+                .logs()
+                .leader()
+                .or(first_winner)
+                .map(|leader| answers.repair_beside_run(leader, setup.node)),
+            settings: setup.node,
             rows,
             quiz: hides_answers.then(|| Question::ALL.to_vec()),
             // Logs that can occur are always loaded. Impossible ones are loaded only if they are valid presets.

@@ -13,6 +13,7 @@ mod own_logs;
 mod own_logs_in_class;
 mod readable_conflict;
 mod repair;
+mod repair_numbers;
 mod server_table;
 mod what_if;
 pub mod what_if_roles;

@@ -4,9 +4,10 @@ use super::repair::{FollowerRepair, Repair, describe_checks, indexes};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::node::event::AppendDenial;
 use crate::raft::node::event::words::{entries, ticks};
-use crate::raft::node::{Event, Role};
+use crate::raft::node::{Event, Role, RuleName, Rules};
+use crate::raft::transport::MessageNumber;
 use crate::sim::cluster::action::{Heal, NetworkAction, NodeAction, NodeSelector};
-use crate::sim::cluster::event::Fact;
+use crate::sim::cluster::event::{Cause, Fact, MessageSummary};
 use crate::sim::cluster::{Action, Cluster, ClusterEvent, ClusterView, EventBuffer, NodeView};
 use crate::sim::explain::explain;
 use std::collections::BTreeMap;
@@ -19,9 +20,6 @@ const WORK_MAX: u64 = 20_000;
 struct FollowerRecord {
     repair: FollowerRepair,
     accepted: Option<Index>,
-    /// The first index of the append that it is handling, and the entries that this append has deleted.
-    first_sent: Option<Index>,
-    truncated: Vec<Index>,
     snapshot: Option<Index>,
     is_done: bool,
 }
@@ -31,6 +29,8 @@ struct Observer {
     leader: NodeId,
     term: Term,
     last: Index,
+    /// The messages that the leader has sent in its term. The repair's numbers are read from them.
+    messages: BTreeMap<MessageNumber, MessageSummary>,
     followers: BTreeMap<NodeId, FollowerRecord>,
     /// The event with which the leader has stopped leading.
     end: Option<ClusterEvent>,
@@ -46,6 +46,11 @@ pub(super) fn observe(view: ClusterView<'_>, leader: NodeView<'_>) -> Repair {
         leader: id,
         term,
         last: leader.log().last_index(),
+        messages: view
+            .messages_in_flight()
+            .filter(|flight| (flight.envelope.from, flight.envelope.term) == (id, term))
+            .map(|flight| (flight.number, MessageSummary::of(&flight.envelope)))
+            .collect(),
         followers: followers().map(|it| (it.id(), FollowerRecord::new(it.id()))).collect(),
         end: None,
     };
@@ -109,15 +114,32 @@ impl Observer {
         // An action that has nothing to act on fails, which does no harm here.
         let _ = self.copy.act(action, &mut buffer);
         for event in buffer.events {
-            let (Some(server), Fact::Node(decision), None) = (event.node, &event.fact, &self.end)
-            else {
-                continue;
-            };
-            if let Some(record) = self.followers.get_mut(&server).filter(|it| !it.is_done) {
-                record.add(decision, self.leader, self.last);
-            } else if server == self.leader && matches!(decision, Event::SteppedDown { .. }) {
-                self.end = Some(event);
+            if self.end.is_none() {
+                self.record(event);
             }
+        }
+    }
+
+    fn record(&mut self, event: ClusterEvent) {
+        let is_leader = event.node == Some(self.leader);
+        match event.fact {
+            Fact::Sent { number, term, brief, .. } if is_leader && term == self.term => {
+                self.messages.insert(number, brief);
+            }
+            Fact::Copied { original, number } => {
+                self.messages.extend(self.messages.get(&original).map(|it| (number, *it)));
+            }
+            Fact::Node(Event::SteppedDown { .. }) if is_leader => self.end = Some(event),
+            Fact::Node(decision) => {
+                if let Cause::Message(number) = event.cause
+                    && let Some(message) = self.messages.get(&number)
+                    && let Some(record) = event.node.and_then(|it| self.followers.get_mut(&it))
+                    && !record.is_done
+                {
+                    record.add(*message, decision, self.last, self.copy.view().rules());
+                }
+            }
+            _ => {}
         }
     }
 
@@ -154,7 +176,8 @@ impl Observer {
         repair.checks = describe_checks(&repair.rejected, record.accepted);
         let mut changes = Vec::new();
         changes.extend(record.snapshot.map(|last| format!("installs a snapshot up to #{last}")));
-        if !repair.appends.is_empty() || (record.is_done && changes.is_empty()) {
+        let has_changed_log = !repair.appends.is_empty() || !repair.deletes.is_empty();
+        if has_changed_log || (record.is_done && changes.is_empty()) {
             changes.push(repair.describe_changes(&leader.to_string(), ", "));
         }
         if !record.is_done && self.leads() {
@@ -175,45 +198,34 @@ impl Observer {
 
 impl FollowerRecord {
     fn new(server: NodeId) -> Self {
-        Self {
-            repair: FollowerRepair::new(server),
-            accepted: None,
-            first_sent: None,
-            truncated: Vec::new(),
-            snapshot: None,
-            is_done: false,
-        }
+        Self { repair: FollowerRepair::new(server), accepted: None, snapshot: None, is_done: false }
     }
 
-    fn add(&mut self, event: &Event, leader: NodeId, leader_last: Index) {
-        match *event {
+    /// Records a decision that the follower has made about one of the leader's messages.
+    fn add(&mut self, message: MessageSummary, event: Event, leader_last: Index, rules: Rules) {
+        let (prev, count) = match message {
+            MessageSummary::Append { prev, count, .. } => (Some(prev.index), count),
+            MessageSummary::RoundHeartbeat { prev, .. } => (Some(prev.index), 0),
+            _ => (None, 0),
+        };
+        match event {
             Event::AppendRefused { why: AppendDenial::StaleTerm { .. }, .. } => {}
             // A leader repeats a check if the reply is slow.
-            Event::AppendRefused { from, prev, .. }
-                if from == leader && !self.repair.rejected.contains(&prev.index) =>
-            {
+            Event::AppendRefused { prev, .. } if !self.repair.rejected.contains(&prev.index) => {
                 self.repair.rejected.push(prev.index);
                 self.accepted = None;
             }
-            Event::Truncated { from, last, .. } => self.truncated = indexes(from, last),
-            Event::AlreadyHeld { first, from, .. } if from == leader => {
-                self.first_sent = Some(first);
-            }
-            Event::Taken { first, last, from } => {
-                let truncated = std::mem::take(&mut self.truncated);
-                if from == leader {
-                    self.first_sent.get_or_insert(first);
-                    self.repair.deletes.extend(truncated);
-                    self.repair.appends.extend(indexes(first, last));
+            Event::Truncated { from, mut last, mine, theirs } => {
+                // With the rule off, the follower restores the entries beyond the append, but the event still lists them.
+                if mine != theirs && !rules.is_on(RuleName::ConflictRemovesSuffix) {
+                    last = last.min(Index(prev.unwrap_or_default().0 + count));
                 }
+                self.repair.deletes.extend(indexes(from, last));
             }
-            Event::Installed { from, last, .. } if from == leader => {
-                self.snapshot = Some(last.index);
-                self.is_done = last.index >= leader_last;
-            }
-            Event::Acknowledged { to, match_index } if to == leader => {
-                let prev = self.first_sent.take().map_or(match_index, Index::prev);
-                self.accepted.get_or_insert(prev);
+            Event::Taken { first, last, .. } => self.repair.appends.extend(indexes(first, last)),
+            Event::Installed { last, .. } => self.snapshot = Some(last.index),
+            Event::Acknowledged { match_index, .. } => {
+                self.accepted = self.accepted.or(prev);
                 self.is_done = match_index >= leader_last;
             }
             _ => {}

@@ -116,6 +116,19 @@ impl Answers {
         repair
     }
 
+    /// Like [`Self::repair`], but warns if the logs are the start of a run with these `settings`, which repairs otherwise.
+    pub(crate) fn repair_beside_run(&self, leader: NodeId, settings: NodeSettings) -> Repair {
+        let mut repair = self.repair(leader);
+        let assumed = self.repair_settings();
+        let differs = (settings.noop, settings.backtrack) != (assumed.noop, assumed.backtrack);
+        if differs && self.run.moment.is_none() && !repair.followers.is_empty() {
+            let warning =
+                "This repair follows Figure 2, but this run does not, until you type :textbook.";
+            repair.conclusions.insert(0, warning.to_owned());
+        }
+        repair
+    }
+
     /// The settings with which a new leader repairs: those of the running cluster, or else those of Figure 2.
     pub(super) fn repair_settings(&self) -> NodeSettings {
         self.run.moment.as_ref().map_or(Setup::textbook().node, |moment| moment.settings)
@@ -346,11 +359,11 @@ impl FollowerRepair {
     }
 
     pub(super) fn describe_changes(&self, leader: &str, separator: &str) -> String {
-        let range = |indexes: &[Index]| Some(entries(*indexes.first()?, *indexes.last()?));
-        match (range(&self.deletes), range(&self.appends), range(&self.deletes_later)) {
+        match (ranges(&self.deletes), ranges(&self.appends), ranges(&self.deletes_later)) {
             (Some(deleted), Some(appended), _) => {
                 format!("deletes {deleted}{separator}appends {appended}")
             }
+            (Some(deleted), ..) => format!("deletes {deleted}"),
             (_, Some(appended), _) => format!("appends {appended}"),
             (_, _, Some(extra)) => format!("keeps {extra} until {leader} appends a new entry"),
             _ => "changes nothing".to_owned(),
@@ -419,6 +432,15 @@ fn find_match(leader: &RaftLog, follower: &RaftLog, backtrack: Backtrack) -> (Ve
 
 pub(super) fn indexes(first: Index, last: Index) -> Vec<Index> {
     (first.0..=last.0).map(Index).collect()
+}
+
+/// `#2-4`, or `#2 and #7-8` if a snapshot has filled the gap. `None` if there are no indexes.
+fn ranges(indexes: &[Index]) -> Option<String> {
+    let mut indexes = indexes.to_vec();
+    indexes.sort_unstable();
+    let runs = indexes.chunk_by(|left, right| *right <= left.next());
+    let ranges: Vec<_> = runs.map(|run| entries(run[0], run[run.len() - 1])).collect();
+    (!ranges.is_empty()).then(|| ranges.join(" and "))
 }
 
 pub(super) fn describe_checks(rejected: &[Index], accepted: Option<Index>) -> String {
