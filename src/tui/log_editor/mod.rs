@@ -48,6 +48,8 @@ pub(crate) enum Request {
     Nothing,
     /// Complete [`LogEditor::analysis`], and pass the result to [`LogEditor::set_answers`].
     Analyse,
+    /// Like [`Self::Analyse`], and say what the key has done.
+    AnalyseAndSay(&'static str),
     /// Say why the key does nothing now.
     Refuse(&'static str),
 }
@@ -197,7 +199,14 @@ impl LogEditor {
             );
         }
         let text = text.replace("\r\n", "\n").replace(['\r', '\u{b}', '\u{c}'], "\n");
-        self.change(false, |draft| draft.paste(text.trim_matches('\n')))
+        let text = text.trim_matches('\n');
+        let had_rows = !self.draft.is_suggestion && !self.text().is_empty();
+        match self.change(false, |draft| draft.paste(text)) {
+            Request::Analyse if had_rows && self.draft.has_content_of(&Draft::of_text(text)) => {
+                Request::AnalyseAndSay("the pasted logs replaced all rows: Ctrl-Z brings them back")
+            }
+            request => request,
+        }
     }
 
     pub(crate) fn clear(&mut self) -> Request {

@@ -151,6 +151,28 @@ fn a_paste_is_inserted_unless_it_has_whole_logs() {
 }
 
 #[test]
+fn a_paste_says_so_if_it_replaces_rows() {
+    const REPLACED: &str = "the pasted logs replaced all rows: Ctrl-Z brings them back";
+    for keys in ["I Ctrl-U 1 space 7 / 1", "2 I space 7"] {
+        let mut window = written();
+        let typed = rows(&window.keys(keys).shown());
+        window.send(&Input::Paste("1 2 / 1 3".to_owned()));
+        window.finish_work();
+        window.sees(REPLACED).sees("can");
+        assert_eq!(rows(&window.keys("Ctrl-Z").misses(REPLACED).shown()), typed, "{keys}");
+    }
+    for (mut window, keys, text) in [
+        (written(), "I Ctrl-U", "1 2 / 1 3"),
+        (TestWindow::of(3), "I", "1 2 / 1 3"),
+        (written(), "I", " 2 2"),
+        (written(), "I Ctrl-U 1", " / 1 3"),
+    ] {
+        window.keys(keys).send(&Input::Paste(text.to_owned()));
+        window.misses("replaced");
+    }
+}
+
+#[test]
 fn a_paste_that_is_too_long_changes_nothing_even_if_it_arrives_as_keys() {
     let line = "1 ".repeat(500);
     for chunk in [line.clone(), line + "\r1"] {

@@ -147,15 +147,20 @@ impl App {
         let Some(editor) = &mut self.ui.log_panes.editor else { return };
         match act(editor) {
             Request::Nothing => {}
-            Request::Analyse => {
-                let purpose = LogsPurpose::Editor;
-                let analysis = analysis_of_faults(editor, &self.simulation);
-                self.pending_logs = analysis
-                    .or_else(|| editor.analysis())
-                    .map(|analysis| PendingLogs { analysis, purpose });
+            Request::Analyse => self.analyse_edit(),
+            Request::AnalyseAndSay(message) => {
+                self.analyse_edit();
+                self.ui.say(message);
             }
             Request::Refuse(reason) => self.ui.say(reason),
         }
+    }
+
+    fn analyse_edit(&mut self) {
+        let Some(editor) = &self.ui.log_panes.editor else { return };
+        let analysis = analysis_of_faults(editor, &self.simulation).or_else(|| editor.analysis());
+        self.pending_logs =
+            analysis.map(|analysis| PendingLogs { analysis, purpose: LogsPurpose::Editor });
     }
 
     /// Makes the edit in this run if it only changes faults, and otherwise starts a new run.
