@@ -25,6 +25,27 @@ impl Simulation {
         Some(StatementOutcome::Broken(violations))
     }
 
+    /// Takes the alarm of work that could not stop for it, unless the run has since gone back to before its step.
+    pub(crate) fn take_postponed_alarm(&mut self) -> Option<StatementOutcome> {
+        let is_postponed = std::mem::take(&mut self.reports.has_postponed_alarm);
+        if is_postponed { self.take_new_violations() } else { None }
+    }
+
+    /// Runs all pending work. Unlike [`Self::run_until_idle`], it keeps the alarms, for [`Self::take_postponed_alarm`].
+    pub(crate) fn finish_work(&mut self) {
+        let violations_before = self.violations().len();
+        self.run_until_idle();
+        self.postpone_alarms(violations_before);
+    }
+
+    /// Keeps the alarm for all violations on the current path but the first `violations_before`.
+    pub(super) fn postpone_alarms(&mut self, violations_before: usize) {
+        let violations = self.history.current_run().checker().violations();
+        if violations.len() > violations_before {
+            self.reports.postpone_alarm(&violations[violations_before..]);
+        }
+    }
+
     /// Whether the pending work should continue after an alarm. A running play continues. So does a `flush` or `settle`
     /// in a task, because an interrupted one would be saved as many single actions.
     pub(crate) fn continues_after_alarm(&self) -> bool {

@@ -310,11 +310,13 @@ impl Simulation {
 
     /// Finishes the current tick, because a saved `tick` statement could not reproduce a stop in the middle of one.
     fn finish_tick(&mut self) {
+        let violations_before = self.violations().len();
         while self.history.is_passing_time() && self.view().is_mid_tick() {
             let is_hidden_setup = false;
             // A failure has already ended the instruction.
             let _ = self.step(is_hidden_setup);
         }
+        self.postpone_alarms(violations_before);
     }
 
     /// Runs at most `steps` steps of the pending work, and returns at the first outcome: a statement has ended, an
@@ -371,8 +373,8 @@ impl Simulation {
         should_stop
     }
 
-    /// Runs all pending work, and returns the last outcome. This includes an opening, but only [`Self::finish_opening`]
-    /// reports all of its errors.
+    /// Runs all pending work, and returns only the last outcome, so look at [`Self::violations`] afterwards. This includes
+    /// an opening, but only [`Self::finish_opening`] reports all of its errors.
     pub fn run_until_idle(&mut self) -> Option<StatementOutcome> {
         let mut last = None;
         while self.is_busy() {

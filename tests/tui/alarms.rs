@@ -1,13 +1,16 @@
 //! Alarms and the rulebook: a violation pauses the run once, is explained, and offers the last good moment.
 
+use crate::support::effort::short_or_long;
 use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::overlays::open_answers;
 use crate::support::window::scenarios::after;
 use granary::check::{INVARIANTS, Invariant};
+use granary::cluster::NodeView;
 use granary::ids::{Index, Term};
 use granary::node::{RULES, RuleName};
 use granary::play::parse_play;
+use granary::rng::{Purpose, SeededRng};
 use granary::session::saved::saving::play_text;
 use granary::session::{BUDGET, NoObserver, Verdict, run_play};
 use granary::tui::panes::Pane;
@@ -373,4 +376,115 @@ fn an_action_key_takes_effect_at_once_after_an_alarm() {
     window.keys("s").sees("✗ VIOLATED").keys("H");
     assert!(!window.status_line().contains("still running"), "{}", window.status_line());
     assert!(!window.view().network().has_cuts());
+}
+
+/// s2 is down, and its restart violates an invariant.
+fn before_bad_restart() -> TestWindow {
+    let mut window = TestWindow::of(3).sized(120, 40);
+    window.line("break log-survives-crash; elect s1; settle; submit s1 set x 1; settle; crash s2");
+    assert_eq!(violated(&window), []);
+    window
+}
+
+#[test]
+fn every_way_to_restart_a_server_raises_its_alarm() {
+    for keys in [
+        "2 r",
+        ": restart s2 Enter",
+        "2 A r",
+        "2 A Enter",
+        "2 I space up Enter",
+        "X 2 I space up Enter",
+        ": be s1 Enter 2 r",
+    ] {
+        let mut window = before_bad_restart();
+        window.keys(keys);
+        assert_ne!(violated(&window), [], "{keys}:\n{}", window.shown());
+        assert_eq!(overlay(&window), Some(Pane::Alarm), "{keys}:\n{}", window.shown());
+        window.sees("✗ VIOLATED");
+    }
+}
+
+#[test]
+fn an_edit_is_made_in_full_despite_its_alarm_and_can_be_left() {
+    let mut window = before_bad_restart();
+    window.keys("2 I space up Down space down / split space 1|23 Enter");
+    assert_eq!(overlay(&window), Some(Pane::Alarm));
+    let up: Vec<_> = window.view().nodes().map(NodeView::is_up).collect();
+    assert_eq!(up, [true, true, false]);
+    assert!(window.view().network().has_cuts());
+    window.keys("Enter Y");
+    assert_eq!((violated(&window), overlay(&window)), (Vec::new(), None));
+}
+
+#[test]
+fn stopping_within_a_tick_raises_the_alarms_of_the_rest_of_that_tick() {
+    let mut alarms = 0;
+    for steps in 0..30 {
+        let mut window = TestWindow::playing("cluster 6; set election off; break majority");
+        window.line("elect s1").keys(": tick 9");
+        window.press_and_step("Enter", 0);
+        (0..steps).for_each(|_| window.app.work(1));
+        if overlay(&window).is_none() {
+            window.keys("Esc");
+            let has_alarm = overlay(&window) == Some(Pane::Alarm);
+            assert_eq!(has_alarm, !violated(&window).is_empty(), "after {steps} steps");
+            alarms += usize::from(has_alarm);
+        }
+    }
+    assert!(alarms > 0);
+}
+
+#[test]
+fn a_key_that_skips_the_animation_to_a_page_does_not_close_its_alarm() {
+    let play = "partition s1 s2 | s3 s4\nnote \"One.\"\nelect s1\nflush\nnote \"Two.\"";
+    for key in ["n", "x", "s", "space"] {
+        let mut window = TestWindow::playing(&format!("{TWO_LEADERS}{play}"));
+        window.press_until("n", |window| window.shown().contains("One."));
+        window.press_and_step("n", 1).keys(key);
+        assert_eq!(overlay(&window), Some(Pane::Alarm), "{key}:\n{}", window.shown());
+    }
+}
+
+#[test]
+fn whichever_keys_cause_a_violation_an_alarm_opens() {
+    const RULES_OFF: [&str; 4] =
+        ["log-survives-crash", "majority", "vote-survives-crash", "one-vote-per-term"];
+    const KEYS: [&str; 16] = [
+        "t",
+        "s",
+        "s s s",
+        "e e e",
+        "J",
+        "x",
+        "r",
+        "i",
+        "H",
+        "c Enter",
+        "I space up Enter",
+        "I space down Enter",
+        "X Right Down Enter",
+        "A Enter",
+        ": tick 9 Enter",
+        "u",
+    ];
+    let mut alarms = 0;
+    for seed in 0..short_or_long(24, 100) {
+        let mut rng = SeededRng::new(seed as u64, Purpose::Network, 0, 0);
+        let servers = rng.range(3..=4);
+        let mut window = after(servers, "elect s1; settle; submit a=b; settle; crash s2");
+        window.line(&format!("break {}", RULES_OFF[seed % RULES_OFF.len()]));
+        'run: for _ in 0..25 {
+            let choice = usize::try_from(rng.range(0..=KEYS.len() as u64 - 1)).expect("small");
+            let keys = format!("{} {} Esc", rng.range(1..=servers), KEYS[choice]);
+            for key in keys.split(' ') {
+                if !violated(window.keys(key)).is_empty() {
+                    assert_eq!(overlay(&window), Some(Pane::Alarm), "seed {seed}: {keys}");
+                    alarms += 1;
+                    break 'run;
+                }
+            }
+        }
+    }
+    assert!(alarms > 5, "{alarms}");
 }

@@ -15,6 +15,8 @@ pub(in crate::session) struct Reports {
     /// The user's last `note`, and its moment.
     note: Option<(Arc<str>, Moment)>,
     reported: Vec<Violation>,
+    /// Whether an invariant was violated in work that could not stop to report it.
+    pub(in crate::session) has_postponed_alarm: bool,
 }
 
 impl Reports {
@@ -40,6 +42,12 @@ impl Reports {
     /// Lets every alarm be raised again, for a run that starts over.
     pub(in crate::session) fn forget_alarms(&mut self) {
         self.reported.clear();
+    }
+
+    /// Lets the alarm for these violations be raised later.
+    pub(in crate::session) fn postpone_alarm(&mut self, violations: &[Violation]) {
+        self.reported.retain(|violation| !violations.contains(violation));
+        self.has_postponed_alarm = true;
     }
 
     /// Returns those of the violations that were not reported yet, and marks them as reported.

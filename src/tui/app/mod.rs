@@ -115,6 +115,7 @@ impl App {
             Input::Background { is_light } => self.ui.preferences.heed_background(*is_light),
             Input::Resize | Input::Resumed => {}
         }
+        self.raise_postponed_alarm();
         self.open_editor_if_typed();
         self.track_selected_message();
         self.discard_unused_message_report();
@@ -156,6 +157,7 @@ impl App {
             self.ui.pause_clock();
             self.warn_memory_full(full);
         }
+        self.raise_postponed_alarm();
         self.discard_unused_message_report();
         self.report_search_result();
     }

@@ -304,9 +304,10 @@ impl App {
             return false;
         }
         self.finish_animation();
-        // If the skip ended at a question, the user pressed the key before seeing it, so the key does nothing more.
+        // If the skip ended at a question or an alarm, the user pressed the key before seeing it, so the key does nothing more.
         matches!(kind, KeyKind::GoesOn | KeyKind::Answers | KeyKind::OnlyFinishesWay)
             || matches!(self.simulation.page(), Some(Page::Question(_)))
+            || self.ui.alarm.is_some()
     }
 
     /// Opens a built-in play, and sets the current run aside. Returns whether the play exists.

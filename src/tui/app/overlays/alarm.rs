@@ -27,6 +27,13 @@ impl App {
         }
     }
 
+    /// Raises the alarm of work that could not stop for it: an edit, or the rest of an interrupted tick.
+    pub(in crate::tui::app) fn raise_postponed_alarm(&mut self) {
+        if let Some(alarm) = self.simulation.take_postponed_alarm() {
+            self.report(alarm);
+        }
+    }
+
     /// Closes the alarm, and cancels the work that it paused, so that an action applies to what the user sees.
     pub(in crate::tui::app) fn close_alarm_to_act(&mut self) {
         if self.ui.alarm.take().is_some() {

@@ -176,7 +176,7 @@ impl App {
             self.check_idle()?;
             let before = self.simulation.history().here();
             self.run_statements(&line)?;
-            self.simulation.run_until_idle();
+            self.simulation.finish_work();
             let after = self.simulation.history().here();
             self.ui.log_panes.fault_edits.push(FaultEdit { before, after });
             self.say_how_to_return("applied the edit to this run");
