@@ -1,6 +1,8 @@
 //! Answering a lesson's question with a key.
 
 use crate::support::window::TestWindow;
+use crate::support::window::lessons::assert_reads;
+use granary::session::StatementOutcome;
 
 #[test]
 fn an_answer_key_pressed_twice_counts_once() {
@@ -36,4 +38,35 @@ fn the_answer_letters_get_their_usual_meaning_after_a_reply_is_closed() {
     window.keys("a").sees("It never asks.");
     window.keys("Esc").sees("c set/get/del").misses("A-D");
     window.keys("c").sees("client>");
+}
+
+#[test]
+fn the_page_before_the_first_answer_of_lesson_5_says_that_three_disks_were_enough() {
+    let mut window = TestWindow::shipped("lessons/when-is-a-write-done");
+    window.press_until("n", |window| window.view().nodes().all(|it| it.durable_index().0 == 1));
+    assert_reads(&mut window, "Three were enough");
+    assert_reads(&mut window, "s1 has no reply, so it does not know that yet");
+}
+
+#[test]
+fn figure_8_says_what_its_own_run_does_without_the_rule() {
+    let lesson = include_str!("../../../assets/lessons/11-figure-8.play");
+    assert!(lesson.contains("s1 would have committed the #2 that (d) lost"));
+    let (up_to_d, _) = lesson.split_once("note \"(d)").expect("it has that page");
+    let is_action = |line: &&str| {
+        !["expect", "note", "ask", "answer", "title", "about", " "]
+            .iter()
+            .any(|it| line.starts_with(it))
+    };
+    let actions = up_to_d.lines().filter(is_action).collect::<Vec<_>>().join("\n");
+    let rule_off = actions
+        .replace("set noop off", "break commit-own-term-only; set noop off")
+        .replace("mark c", "expect s1 commit=2");
+    // s1 has crashed since the write, so its client hears nothing either way.
+    let text = format!("{rule_off}\nexpect live log=[1 3] and two = unknown");
+    let mut simulation = TestWindow::playing(&text).app.simulation;
+    while simulation.begin_next_of_play() {
+        let outcome = simulation.run_until_idle();
+        assert!(!matches!(outcome, Some(StatementOutcome::Failed { .. })), "{outcome:?}");
+    }
 }
