@@ -71,7 +71,7 @@ pub const SETTINGS: &[SettingRow] = &[
         ValueSyntax::Custom { read: read_pipeline, write: write_pipeline }),
     row("inflight", "1", "The most unanswered AppendEntries with entries, per follower, when pipelining.",
         ValueSyntax::Number { min: 1, max: COUNT_MAX, field: |setup| &mut setup.node.inflight_max }),
-    row("backtrack", "one", "After a rejection, skip a whole `term`, or `one` index.",
+    row("backtrack", "one", "After a rejection, go back by a `term`, or by `one` index.",
         ValueSyntax::Custom { read: read_backtrack, write: write_backtrack }),
     row("prevote", "on", "Whether a server asks who would vote for it before it starts an election.",
         ValueSyntax::Switch(|setup| &mut setup.node.prevote)),

@@ -299,8 +299,8 @@ impl LogChecks {
         if next_index == prev.index {
             return Some(plan);
         }
-        let skipped = entries(next_index, prev.index.prev());
-        Some(format!("{plan}; a hint in the reply lets it skip {skipped}"))
+        let unchecked = entries(next_index, prev.index.prev());
+        Some(format!("{plan}; a hint in the reply lets it jump back past {unchecked}"))
     }
 }
 

@@ -99,7 +99,7 @@ fn now_says_that_a_majority_remains_after_a_crash() {
 }
 
 #[test]
-fn a_skip_of_next_index_is_explained_at_the_follower_and_at_the_leader() {
+fn a_jump_of_next_index_is_explained_at_the_follower_and_at_the_leader() {
     for (width, height) in [(80, 24), (120, 30)] {
         let mut window = TestWindow::of(5).sized(width, height);
         window.keys(OWN_CONFLICT).keys("3 t sssss H 1");
@@ -109,7 +109,7 @@ fn a_skip_of_next_index_is_explained_at_the_follower_and_at_the_leader() {
         for keys in ["", "1 J"] {
             window
                 .keys(keys)
-                .sees("s3 skips to #2, its last from term 1 (§5.3)")
+                .sees("nextIndex jumped back: s3's term 1 ends at #2")
                 .sees("Figure 2 and §5.3");
         }
         window.sees("s1 has #2 of term 1").sees("s1 deletes #3-5");
@@ -117,20 +117,31 @@ fn a_skip_of_next_index_is_explained_at_the_follower_and_at_the_leader() {
 }
 
 #[test]
-fn a_leader_skips_all_of_a_term_only_if_it_has_no_entry_from_it() {
-    for (start, skip) in [
+fn a_leader_jumps_back_over_all_of_a_term_only_if_it_has_no_entry_from_it() {
+    for (start, jump) in [
         // s1 will have 1 1 1 1 1 1, and s3 will have 1 1 1 2 2 2 3.
         (
             "elect s1; settle; submit a=1; submit b=1; settle",
-            "s3 skips to #3, its last from term 1",
+            "nextIndex jumped back: s3's term 1 ends at #3",
         ),
-        ("lose s1->* append; elect s1; tick 2; keep", "s3 skips all of term 1"),
+        (
+            "lose s1->* append; elect s1; tick 2; keep",
+            "nextIndex jumped back: s1's #1-3 had term 1",
+        ),
     ] {
         let mut window = after(3, start);
         window.line("isolate s1; submit s1 c=1; submit s1 d=1; submit s1 e=1; elect s2; settle");
         window.line("submit s2 f=2; submit s2 g=2; settle; elect s3; settle; heal");
-        window.press_until("e", |window| window.shown().contains("s3 skips")).sees(skip);
+        window.press_until("e", |window| window.shown().contains("jumped back")).sees(jump);
     }
+}
+
+#[test]
+fn the_append_after_a_jump_carries_the_entries_that_the_follower_lacked() {
+    let mut window = TestWindow::playing("cluster 3; preset s1 s2 log=[1 1 1]; preset s3 log=[1]");
+    window.line("elect s1").keys("3");
+    window.press_until("J", |window| window.shown().contains("s3 appends #2-4"));
+    window.sees("nextIndex jumped back: s3 lacked #2-3").misses("skip");
 }
 
 #[test]

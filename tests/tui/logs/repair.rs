@@ -154,17 +154,17 @@ fn a_next_index_is_never_shown_as_a_timer() {
 }
 
 #[test]
-fn a_repair_made_with_keys_explains_the_skip_and_the_late_rejection() {
+fn a_repair_made_with_keys_explains_the_jump_and_the_late_rejection() {
     let keys = "1 t sssss i c Enter c Enter 2 t sssss c Enter ssss 3 t sssss H sss";
     TestWindow::of(5)
         .keys(keys)
         .sees("without an answer s1 rejects s3's append: #3 has term 1, not 2")
-        .sees("s3 will check #1 if it hears this; a hint in the reply lets it skip #2");
+        .sees("s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2");
     let mut window = pipelined_after(5, "");
     window.keys(keys);
     window.sees("without an answer s1 rejects s3's append: it has no #4");
     window.keys("ss").sees("s1 rejects 2 appends; last: #3 has term 1, not 2");
-    window.sees("s3 will check #1 if it hears this; a hint in the reply lets it skip #2");
+    window.sees("s3 will check #1 if it hears this; a hint in the reply lets it jump back past #2");
     window.keys("s").sees("3 appends").sees("s3 has already gone back to check #1");
 }
 
@@ -269,5 +269,16 @@ fn an_idle_network_has_no_lines() {
     for nodes in [3, 5] {
         let shown = TestWindow::of(nodes).line("elect s1; settle").shown();
         assert!(!shown.chars().any(|sign| ('\u{2801}'..='\u{28ff}').contains(&sign)), "{shown}");
+    }
+}
+
+#[test]
+fn only_a_leader_that_lowers_next_index_is_said_to_go_back() {
+    for (rule, goes_back) in [("", true), ("break next-backs-off", false)] {
+        let play = format!("cluster 3; set pipeline off; preset s1 log=[1 1 1]\n{rule}");
+        let mut window = TestWindow::playing(&play).sized(140, 40);
+        window.line("elect s1; deliver s1->* vote all; deliver *->s1 vote-reply all; crash s2");
+        window.line("deliver s1->s3 all; deliver s3->s1 all").line("filter backed-off");
+        window.sees(if goes_back { "s3's nextIndex back to 1" } else { "s3's nextIndex to 4" });
     }
 }

@@ -5,13 +5,15 @@ use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use granary::cluster::event::{EventId, Fact, MessageSummary};
 use granary::cluster::{ClusterEvent, NodeView};
+use granary::explain::explain;
 use granary::ids::{Index, NodeId, Term};
 use granary::node::Event;
 use granary::rng::{Purpose, SeededRng};
-use granary::transport::{Envelope, Message, MessageKind};
+use granary::transport::{AppendOutcome, Envelope, Message, MessageKind};
 use std::collections::BTreeSet;
 
 const STEPS: usize = 150;
+const JUMP: &str = "nextIndex jumped back";
 /// Every second run has one of these rules off.
 const RULES: [&str; 12] = [
     "stale-term-refused",
@@ -35,6 +37,22 @@ struct Delivery<'a> {
     events: &'a [ClusterEvent],
     /// All events of the run.
     history: &'a [ClusterEvent],
+}
+
+/// A leader has lowered `nextIndex` by several entries: to `first`, after a rejection of `last`.
+struct Jump {
+    leader: u64,
+    follower: u64,
+    first: u64,
+    last: u64,
+}
+
+impl Jump {
+    fn of(event: &ClusterEvent) -> Option<Self> {
+        let Fact::Node(Event::BackedOff { peer, from, to, .. }) = event.fact else { return None };
+        let jump = Self { leader: event.node?.0, follower: peer.0, first: to.0, last: from.0 - 1 };
+        (jump.first < jump.last).then_some(jump)
+    }
 }
 
 /// Words on the screen, with `_` for each number, and the check of those numbers.
@@ -82,20 +100,19 @@ const CLAIMS: &[Claim] = &[
         n[1] < n[2] && (n[1]..=n[2]).all(|index| term_at(it.before, index) == Some(n[3]))
     }),
     ("hint: s_'s log ends at #_", |it, n| it.before.log().last_index().0 == n[1]),
-    ("s_ skips all of term _", |it, n| {
-        let checked_term = match &it.envelope.message {
-            Message::AppendEntries(append) => Some(append.prev.term.0),
-            _ => term_at(it.after, it.next()[1] - 1),
-        };
-        it.skips(n[0], n[1]) && checked_term != Some(n[1])
+    ("nextIndex jumped back: s_ lacked #_-_", |it, n| it.jumped_over(n[0], [n[1], n[2]], None)),
+    ("nextIndex jumped back: s_'s #_-_ had term _", |it, n| {
+        it.jumped_over(n[0], [n[1], n[2]], Some(n[3]))
     }),
-    ("s_ skips entries that s_ lacked", |it, n| it.skips(n[0], 0)),
-    ("s_ skips to #_, its last from term _", |it, n| {
+    ("nextIndex jumped back: s_'s term _ ends at #_", |it, n| {
         let is_last = match &it.envelope.message {
-            Message::AppendEntries(append) => [append.prev.index.0, append.prev.term.0] == n[1..3],
-            _ => term_at(it.after, n[1]) == Some(n[2]) && term_at(it.after, n[1] + 1) != Some(n[2]),
+            Message::AppendEntries(append) => {
+                [append.prev.term.0, append.prev.index.0] == n[1..3]
+                    && append.entries.iter().all(|entry| entry.term.0 != n[1])
+            }
+            _ => term_at(it.after, n[2]) == Some(n[1]) && term_at(it.after, n[2] + 1) != Some(n[1]),
         };
-        it.skips(n[0], n[2]) && is_last
+        is_last && it.jumps().any(|jump| (jump.leader, jump.first) == (n[0], n[2] + 1))
     }),
     ("installs s_'s snapshot up to #_", |it, n| it.after.log().base().index.0 == n[1]),
     ("s_ resets its election timer", |it, _| {
@@ -133,28 +150,38 @@ impl Delivery<'_> {
         self.both(|node| node.next_index(self.envelope.from).0)
     }
 
-    /// Whether this is a rejection for `term` after which `leader` goes back several entries, or the append that followed one.
-    fn skips(&self, leader: u64, term: u64) -> bool {
-        if let Message::AppendEntries(append) = &self.envelope.message {
-            let has_skipped = self.history.iter().any(|event| {
-                event.node == Some(NodeId(leader))
-                    && matches!(event.fact, Fact::Node(Event::BackedOff { peer, from, to, conflict_term })
-                        if peer == self.envelope.to && conflict_term.0 == term && to.0 + 1 < from.0 && to == append.prev.index.next())
-            });
-            return has_skipped
-                && self.envelope.from.0 == leader
-                && append.entries.iter().all(|it| it.term.0 != term);
-        }
-        self.envelope.to.0 == leader && self.skipped_term() == Some(term)
+    /// The jumps of `nextIndex` that this rejection causes, or that this append may follow.
+    fn jumps(&self) -> impl Iterator<Item = Jump> {
+        let Envelope { from, to, message, .. } = self.envelope;
+        let (events, leader, follower, first_sent) = match message {
+            Message::AppendEntries(append) => {
+                (self.history, from, to, Some(append.prev.index.0 + 1))
+            }
+            _ => (self.events, to, from, None),
+        };
+        events.iter().filter_map(Jump::of).filter(move |jump| {
+            (jump.leader, jump.follower) == (leader.0, follower.0)
+                && first_sent.is_none_or(|first| first == jump.first)
+        })
     }
 
-    fn skipped_term(&self) -> Option<u64> {
-        self.events.iter().find_map(|event| match event.fact {
-            Fact::Node(Event::BackedOff { from, to, conflict_term, .. }) if to.0 + 1 < from.0 => {
-                Some(conflict_term.0)
+    /// Whether `nextIndex` has jumped back over these entries, because the follower replied that it has them from
+    /// `term`, or not at all.
+    fn jumped_over(&self, follower: u64, [first, last]: [u64; 2], term: Option<u64>) -> bool {
+        let is_hinted = self.history.iter().any(|event| match event.fact {
+            Fact::Sent {
+                brief:
+                    MessageSummary::AppendReply { prev, outcome }
+                    | MessageSummary::RoundReply { prev, outcome, .. },
+                ..
+            } if event.node == Some(NodeId(follower)) && prev.0 == last => {
+                matches!(outcome, AppendOutcome::Refused { conflict_term, conflict_first }
+                    if conflict_term.0 == term.unwrap_or(0) && conflict_first.0 <= first)
             }
-            _ => None,
-        })
+            _ => false,
+        });
+        is_hinted
+            && self.jumps().any(|it| (it.follower, it.first, it.last) == (follower, first, last))
     }
 
     fn keeps_entries_from(&self, first: u64) -> bool {
@@ -203,7 +230,7 @@ impl Delivery<'_> {
             }
             _ => {}
         }
-        words.extend(self.skipped_term().map(|_| format!("{to} skips ")));
+        words.extend(self.events.iter().find_map(Jump::of).map(|_| JUMP.to_owned()));
         words.extend(self.events.iter().rev().find_map(|event| match event.fact {
             Fact::Sent { term, brief, .. } => reply_words(*to, *from, term, brief),
             _ => None,
@@ -282,7 +309,7 @@ fn check_step(window: &mut TestWindow, seed: usize) -> Vec<&'static str> {
     });
     let Some(envelope) = delivered.next().map(|flight| &flight.envelope) else { return Vec::new() };
     assert!(delivered.next().is_none(), "seed {seed}: one key delivered two messages");
-    let limit = if text.contains(" skips ") { 1_000_000 } else { 0 };
+    let limit = if text.contains(JUMP) { 1_000_000 } else { 0 };
     let history =
         window.app.simulation.history().events_from(EventId(1), limit).expect("they happened");
     let delivery = Delivery {
@@ -292,6 +319,13 @@ fn check_step(window: &mut TestWindow, seed: usize) -> Vec<&'static str> {
         events: &events,
         history: &history,
     };
+    for event in &events {
+        if let Fact::Node(Event::BackedOff { to, .. }) = event.fact {
+            let sentence = explain(event).sentence();
+            let has_gone_back = to.0 < delivery.next()[0];
+            assert!(has_gone_back || !sentence.contains(" back "), "seed {seed}: {sentence}");
+        }
+    }
     for words in delivery.required_words() {
         assert!(text.contains(&words), "seed {seed}: no `{words}` in: {text}");
     }
@@ -308,7 +342,7 @@ fn check_step(window: &mut TestWindow, seed: usize) -> Vec<&'static str> {
 #[test]
 fn every_delivery_is_shown_with_the_real_values_and_the_real_reply() {
     let mut unchecked: BTreeSet<_> = CLAIMS.iter().map(|(pattern, _)| *pattern).collect();
-    for seed in 0..short_or_long(RULES.len() * 2, 300) {
+    for seed in 0..short_or_long(RULES.len() * 2 + 6, 300) {
         let mut rng = SeededRng::new(seed as u64, Purpose::Timers, 0, 0);
         let nodes = pick(&mut rng, &[3, 3, 4, 5, 9]);
         let mut window = window(&random_header(seed, nodes, &mut rng)).sized(90, 30);
@@ -333,6 +367,13 @@ fn every_delivery_is_shown_with_the_real_values_and_the_real_reply() {
                         "tick 20; snapshot all; heal; restart all",
                     ],
                 );
+                // Once each rule has been off, the runs with all rules on also lose disks and members.
+                let has_more_faults = seed >= RULES.len() * 2 && seed % 2 == 0;
+                let action = match action {
+                    "crash NODE" if has_more_faults => "wipe NODE; restart all",
+                    "read Fruit" if has_more_faults && rng.percent(30) => "remove NODE",
+                    _ => action,
+                };
                 run(&mut window, &action.replace("NODE", &format!("s{}", rng.range(1..=nodes))));
             }
             for pattern in check_step(&mut window, seed) {

@@ -216,7 +216,9 @@ impl Event {
                 if to < prev {
                     because.push_str(", with a hint of how far to go back");
                 }
-                sentence(format!("set{s} {peer}'s nextIndex back to {to}"), because)
+                // With `next-backs-off` off, the leader only repeats the rejected append.
+                let back = if to < old_next { " back" } else { "" };
+                sentence(format!("set{s} {peer}'s nextIndex{back} to {to}"), because)
             }
             Self::Retried { peer, from } => sentence(
                 format!("resend{s} {} onwards to {peer}", wording.entries(from, from)),

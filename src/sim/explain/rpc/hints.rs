@@ -38,20 +38,20 @@ pub(super) fn hint_row(delivery: &Delivery<'_>, reply: MessageSummary) -> Option
     ))
 }
 
-/// Describes a skip of `nextIndex`, both where the leader handles the rejection and where its next append arrives.
-pub(super) fn skip_row(delivery: &Delivery<'_>) -> Option<RpcRow> {
+/// Describes a jump of `nextIndex`, both where the leader handles the rejection and where its next append arrives.
+pub(super) fn jump_row(delivery: &Delivery<'_>) -> Option<RpcRow> {
     let envelope = delivery.envelope;
     if let Message::AppendEntries(append) = &envelope.message {
-        describe_skip(delivery.step.sending, envelope.to, |_| Some(append.prev.term))
+        describe_jump(delivery.step.sending, envelope.to, |_| Some(append.prev.term))
     } else {
-        describe_skip(delivery.step.events, envelope.from, |index| {
+        describe_jump(delivery.step.events, envelope.from, |index| {
             delivery.before.log().term_at(index)
         })
     }
 }
 
 /// `leader_term_at` gives the term of the entry that the leader checks next.
-fn describe_skip(
+fn describe_jump(
     events: &[ClusterEvent],
     follower: NodeId,
     leader_term_at: impl Fn(Index) -> Option<Term>,
@@ -61,14 +61,16 @@ fn describe_skip(
             return None;
         };
         let leader = event.node.filter(|_| peer == follower && to < from.prev())?;
-        let text = match conflict_term {
-            Term::ZERO => format!("{leader} skips entries that {follower} lacked (§5.3)"),
-            // The entries of that term that both logs share are not skipped.
+        let passed = words::entries(to, from.prev());
+        let reason = match conflict_term {
+            Term::ZERO => format!("{follower} lacked {passed}"),
+            // The jump ends at the entries of that term that both logs share.
             term if leader_term_at(to.prev()) == Some(term) => {
-                format!("{leader} skips to #{}, its last from term {term} (§5.3)", to.prev())
+                format!("{leader}'s term {term} ends at #{}", to.prev())
             }
-            term => format!("{leader} skips all of term {term} (§5.3)"),
+            term => format!("{follower}'s {passed} had term {term}"),
         };
+        let text = format!("nextIndex jumped back: {reason} (§5.3)");
         Some(RpcRow::new(Importance::Hint, text))
     })
 }

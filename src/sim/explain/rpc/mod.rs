@@ -166,7 +166,7 @@ impl Delivery<'_> {
             return rows;
         }
         if !self.envelope.message.kind().is_reply() {
-            rows.extend(hints::skip_row(self));
+            rows.extend(hints::jump_row(self));
         }
         rows.extend(self.term_row(Importance::Change));
         let steps = match &self.envelope.message {

@@ -73,7 +73,7 @@ pub(super) fn append(delivery: &Delivery<'_>) -> Option<Vec<RpcRow>> {
                 Change,
                 format!("{follower} rejected prevLogIndex {}", from.prev()),
             ));
-            rows.extend(hints::skip_row(delivery));
+            rows.extend(hints::jump_row(delivery));
         }
         Event::AckIgnored { why: Known | Overtaken | Installing, .. } => {
             rows.push(RpcRow::new(Decisive, (step.explain)(verdict_event).because));

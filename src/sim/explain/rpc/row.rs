@@ -9,7 +9,7 @@ pub(crate) enum Importance {
     Routine,
     Detail,
     Change,
-    /// The hint in a rejection, or the skip that it causes. Figure 2 has neither.
+    /// The hint in a rejection, or the jump that it causes. Figure 2 has neither.
     Hint,
     /// The name of the message that arrived.
     Title,
