@@ -33,16 +33,10 @@ impl Simulation {
 
     /// Runs all pending work. Unlike [`Self::run_until_idle`], it keeps the alarms, for [`Self::take_postponed_alarm`].
     pub(crate) fn finish_work(&mut self) {
-        let violations_before = self.violations().len();
-        self.run_until_idle();
-        self.postpone_alarms(violations_before);
-    }
-
-    /// Keeps the alarm for all violations on the current path but the first `violations_before`.
-    pub(super) fn postpone_alarms(&mut self, violations_before: usize) {
-        let violations = self.history.current_run().checker().violations();
-        if violations.len() > violations_before {
-            self.reports.postpone_alarm(&violations[violations_before..]);
+        while self.is_busy() {
+            if let Some(StatementOutcome::Broken(violations)) = self.work(usize::MAX) {
+                self.reports.postpone_alarm(&violations);
+            }
         }
     }
 

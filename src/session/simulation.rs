@@ -316,7 +316,7 @@ impl Simulation {
             // A failure has already ended the instruction.
             let _ = self.step(is_hidden_setup);
         }
-        self.postpone_alarms(violations_before);
+        self.reports.has_postponed_alarm |= self.violations().len() > violations_before;
     }
 
     /// Runs at most `steps` steps of the pending work, and returns at the first outcome: a statement has ended, an

@@ -415,6 +415,9 @@ fn an_edit_is_made_in_full_despite_its_alarm_and_can_be_left() {
     assert!(window.view().network().has_cuts());
     window.keys("Enter Y");
     assert_eq!((violated(&window), overlay(&window)), (Vec::new(), None));
+    window.keys("2 I space up Enter");
+    assert_ne!(violated(&window), []);
+    assert_eq!(overlay(&window), None, "each violation is reported once");
 }
 
 #[test]
