@@ -72,7 +72,9 @@ fn changes(state: &State, number: u8, term_max: u32, length_max: u32) -> Vec<Ser
         state.iter().filter(|it| it.term == server.term && counts(it)).count() > 1
     };
     let follower = Server { role: Role::Follower, ..server };
-    let mut results = vec![follower, Server { commit: 0, ..follower }];
+    // A restart sets the commit index to the end of the server's snapshot, which can be at any committed entry.
+    let mut results: Vec<_> =
+        (0..=server.commit).map(|commit| Server { commit, ..follower }).collect();
     if server.term < term_max {
         let term = server.term + 1;
         results.push(Server { term, vote: Some(number), role: Role::Candidate, ..server });

@@ -11,6 +11,7 @@
 //! - A leader, even a stale one, has won its term, and has every entry from that term.
 //! - A candidate has voted for itself, and has neither won its term nor heard from the winner.
 //! - A commit index comes from a leader that committed that entry, in a term that the server has reached.
+//!   After a restart it can be any earlier index, because a snapshot can end there.
 
 use super::classes::Classes;
 use super::constraints::Constraints;

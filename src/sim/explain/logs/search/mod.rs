@@ -93,9 +93,6 @@ struct Context {
     ending: NodeSet,
     /// For each server, the last entry that it must know to be committed.
     known: [ClassId; SERVERS_MAX],
-    /// The servers whose commit indexes must be exactly at those entries. Only another leader can set a follower's commit
-    /// index to less than the follower once knew, after a restart.
-    exact: NodeSet,
     /// The entry that becomes committed in the term to undo next.
     committed: ClassId,
 }
@@ -119,7 +116,7 @@ struct State {
 }
 
 /// A stage and a context, in a form that is ordered.
-type GroupKey = (usize, [u16; 3], [ClassId; SERVERS_MAX], ClassId);
+type GroupKey = (usize, [u16; 2], [ClassId; SERVERS_MAX], ClassId);
 
 /// The states that have the same stage and context.
 #[derive(Clone, Debug)]
@@ -213,8 +210,7 @@ impl Search {
             known[server.slot()] = classes.of(classes.last_committed(server));
         }
         let absent = classes.constraints.bound();
-        let exact = classes.constraints.servers_where(|it| known[it.slot()] != NO_ENTRY);
-        let context = Context { absent, ending: NodeSet::EMPTY, known, exact, committed: NO_ENTRY };
+        let context = Context { absent, ending: NodeSet::EMPTY, known, committed: NO_ENTRY };
         Self {
             classes,
             states: Vec::new(),
@@ -365,8 +361,8 @@ impl Search {
 
 impl State {
     fn group_key(&self) -> GroupKey {
-        let Context { absent, ending, known, exact, committed } = self.context;
-        let masks = [absent, ending, exact].map(|set| set.iter().map(|it| 1 << it.slot()).sum());
+        let Context { absent, ending, known, committed } = self.context;
+        let masks = [absent, ending].map(|set| set.iter().map(|it| 1 << it.slot()).sum());
         (self.depth.stage, masks, known, committed)
     }
 }

@@ -5,7 +5,6 @@ use crate::raft::ids::{NodeId, NodeSet};
 use crate::sim::explain::logs::class_set::{ClassId, ClassSet};
 use crate::sim::explain::logs::classes::Stage;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// Why a term cannot be undone, in the order of the checks.
@@ -20,7 +19,7 @@ pub(super) enum Obstacle {
 }
 
 impl Search {
-    /// Adds the states in which the next term's leader commits an entry that a server must know about.
+    /// Adds the states in which the next term's leader commits the last entry that a server must know about.
     pub(super) fn choose_committed_entry(&mut self, id: usize) {
         let state = State { next: Some((id, Step::Nothing)), ..self.states[id] };
         let State { depth, context, .. } = state;
@@ -28,23 +27,14 @@ impl Search {
             return;
         }
         let present = self.reachable(&context);
-        let known = |server: NodeId| context.known[server.slot()];
-        // The leader commits up to the highest required entry, unless its own commit index is given.
-        let entries: BTreeSet<_> = context
-            .exact
-            .intersection(present)
-            .iter()
-            .map(known)
-            .chain(present.iter().map(known).max())
-            .collect();
-        for committed in entries.into_iter().filter(|entry| *entry != NO_ENTRY) {
-            // A leader counts only the copies of an entry from its own term (§5.4.2).
-            let older = self.classes.existing_before(depth.stage);
-            let holders = self.classes.holders(committed).difference(older);
-            let context = Context { committed, ..context };
-            for sets in self.majorities(state.sets, present, holders) {
-                self.new_states.push(State { sets, context, ..state });
-            }
+        let known = present.iter().map(|server| context.known[server.slot()]);
+        let Some(committed) = known.max().filter(|entry| *entry != NO_ENTRY) else { return };
+        // A leader counts only the copies of an entry from its own term (§5.4.2).
+        let older = self.classes.existing_before(depth.stage);
+        let holders = self.classes.holders(committed).difference(older);
+        let context = Context { committed, ..context };
+        for sets in self.majorities(state.sets, present, holders) {
+            self.new_states.push(State { sets, context, ..state });
         }
     }
 
@@ -128,7 +118,7 @@ impl Search {
         // passes on a commit index that an earlier leader may be unable to give.
         let is_useless = is_gap
             && later.ending.is_empty()
-            && (later.absent.union(later.exact).is_empty() || context == later)
+            && (later.absent.is_empty() || context == later)
             && sets.iter().zip(later_sets).all(|(set, later)| set.is_subset(later));
         if is_useless || sets[..self.servers()].contains(&ClassSet::EMPTY) {
             return;
@@ -151,8 +141,8 @@ impl Search {
         let State { mut context, depth, .. } = self.states[state];
         let server = NodeId::at_slot(leader);
         let still_leads = context.ending.intersection(classes.constraints.leaders).contains(server);
-        let is_limited = context.exact.contains(server)
-            || (still_leads && classes.constraints.commit_index(server).is_some());
+        // Any other server may have known more, and then restarted from a snapshot that ends at its commit index.
+        let is_limited = still_leads && classes.constraints.commit_index(server).is_some();
         let limit = if is_limited { context.known[leader] } else { ClassId::MAX };
         let mut highest = NO_ENTRY;
         let reachable = self.reachable(&context);
@@ -164,9 +154,6 @@ impl Search {
             if entry <= limit && reachable.contains(follower) {
                 highest = highest.max(entry);
                 context.known[follower.slot()] = NO_ENTRY;
-                if follower != server || context.committed != NO_ENTRY {
-                    context.exact.remove(follower);
-                }
             }
         }
         if context.committed == NO_ENTRY {
