@@ -31,7 +31,7 @@ records! {
         of `repairs` has `server`, `agrees_to` (the prevLogIndex that it accepts), the counts `rejections` and \
         `rejections_by_term`, and the indexes `deletes`, `appends` and `deletes_later` (once the leader appends an entry). \
         `can_win_now` is like `can_win`, but respects the given crashes and cuts. `will_be_lost` has the `index` and `term` \
-        of each entry that no future leader can have. `will_be_lost` and `safe` allow for what a stale leader can still do. `occurs` is \
+        of each entry that no future leader can have. `will_be_lost` and `safe` allow for what each leader can still do. `occurs` is \
         about the logs alone, and `state_occurs` and `state_why` also judge the given terms, votes, commit indexes and leader. \
         `notes` is added if a given value is ignored, or the text is not in the strict notation.",
     struct LogsLine<'a> {

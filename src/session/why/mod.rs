@@ -18,6 +18,7 @@ use crate::sim::cluster::event::{Cause, Fact};
 use crate::sim::cluster::{Action, ClusterEvent, EventBuffer, PlanStatus};
 use crate::sim::explain::election::Election;
 use crate::sim::explain::explain;
+use crate::sim::explain::facts::PastFaults;
 use crate::sim::explain::facts::{Committed, Facts};
 use crate::sim::explain::why::{Answer, EventHistory, Reason, WhyQuestion, answer};
 use crate::sim::play::parse_error::ParseError;
@@ -137,7 +138,7 @@ impl Simulation {
     }
 
     /// A copy of the run that has carried out the statements of a line. Returns `None` if one of them fails.
-    pub(super) fn copy_after(&self, line: &str) -> Option<Run> {
+    pub(crate) fn copy_after(&self, line: &str) -> Option<Run> {
         let mut copy = self.trial_copy();
         for statement in self.parse(line).ok()? {
             carry_out(&mut copy, &statement, &mut EventBuffer::default()).ok()?;
@@ -236,8 +237,15 @@ fn cluster_summary(facts: &Facts<'_>) -> String {
     }
 }
 
-pub(super) fn facts_of(run: &Run) -> Facts<'_> {
-    let (through, logs) = run.checker().committed(run.view());
-    Facts::of(run.view(), Committed { through, logs })
-        .with_guarantees(run.checker().has_guarantees(), run.checker().start_doubt())
+pub(crate) fn facts_of(run: &Run) -> Facts<'_> {
+    let checker = run.checker();
+    let (through, logs) = checker.committed(run.view());
+    let losses = checker.faults_outside_model();
+    let faults =
+        PastFaults { rules: checker.rules_so_far(), wiped: losses.wiped, rotted: losses.rotted };
+    Facts::of(run.view(), Committed { through, logs }).with_guarantees(
+        checker.has_guarantees(),
+        checker.start_doubt(),
+        faults,
+    )
 }

@@ -241,6 +241,11 @@ impl Checker {
         self.rules.all_hold() && self.disk_losses == DiskLosses::default() && self.is_safe()
     }
 
+    /// The rules, of which each counts as off if it was off at any time so far.
+    pub(crate) fn rules_so_far(&self) -> Rules {
+        self.rules
+    }
+
     pub(crate) fn start_doubt(&self) -> Option<StartDoubt> {
         self.rules.start_doubt
     }

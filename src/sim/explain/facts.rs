@@ -10,7 +10,7 @@ use crate::raft::ids::{Index, NodeId, NodeSet};
 use crate::raft::log::{Entry, LogPosition, Members};
 use crate::raft::node::event::words::{entries, ticks};
 use crate::raft::node::rules::StartDoubt;
-use crate::raft::node::{Role, RuleName};
+use crate::raft::node::{Role, RuleName, Rules, Tally};
 use crate::raft::transport::{AppendOutcome, Envelope, Message};
 use crate::sim::cluster::{ClusterView, NodeView};
 
@@ -61,6 +61,15 @@ pub enum UncommittedReason<'a> {
     },
 }
 
+/// The faults of a run so far that lie outside Raft's fault model.
+#[derive(Clone, Copy)]
+pub(crate) struct PastFaults {
+    /// A rule counts as off if it was off at any time.
+    pub(crate) rules: Rules,
+    pub(crate) wiped: NodeSet,
+    pub(crate) rotted: NodeSet,
+}
+
 /// Queries about the cluster at one moment.
 pub struct Facts<'a> {
     pub view: ClusterView<'a>,
@@ -71,6 +80,7 @@ pub struct Facts<'a> {
     /// Whether Raft's guarantees are known to apply to the whole run so far.
     pub(super) has_guarantees: bool,
     pub(super) start_doubt: Option<StartDoubt>,
+    pub(super) past_faults: PastFaults,
     /// Receives every claim: see [`Self::observed_by`].
     observer: Option<&'a (dyn Fn(Claim) + Sync)>,
 }
@@ -86,6 +96,11 @@ impl<'a> Facts<'a> {
             committed,
             has_guarantees: false,
             start_doubt: None,
+            past_faults: PastFaults {
+                rules: view.rules(),
+                wiped: NodeSet::EMPTY,
+                rotted: NodeSet::EMPTY,
+            },
             observer: None,
         }
     }
@@ -96,9 +111,10 @@ impl<'a> Facts<'a> {
         self,
         has_guarantees: bool,
         start_doubt: Option<StartDoubt>,
+        past_faults: PastFaults,
     ) -> Self {
         let has_guarantees = has_guarantees && self.view.setup().disk_flaw.is_none();
-        Self { has_guarantees, start_doubt, ..self }
+        Self { has_guarantees, start_doubt, past_faults, ..self }
     }
 
     /// Reports every claim made from these facts to `observer`.
@@ -250,7 +266,8 @@ impl<'a> Facts<'a> {
         self.view.nodes().filter(is_leader_of_term)
     }
 
-    /// Whether any server is in a higher term than this one.
+    /// Whether any server is in a higher term than this one. That alone does not make a leader
+    /// [stale](Self::is_stale_leader).
     pub fn is_stale(&self, node: NodeView<'_>) -> bool {
         self.view.nodes().any(|other| other.hard_state().term > node.hard_state().term)
     }
@@ -268,7 +285,7 @@ impl<'a> Facts<'a> {
         }
         let has_successor =
             self.leader.is_some_and(|leader| leader.hard_state().term > node.hard_state().term);
-        has_successor || (self.reach.has_majority(node.id()) && self.is_left_behind(node))
+        makes_leader_stale(has_successor, self.reach.tally(node.id()), self.in_higher_term(node))
     }
 
     /// The copies of an index that a leader counts now, or will count once the replies in flight have arrived.
@@ -352,6 +369,15 @@ impl<'a> Facts<'a> {
             None => return None,
         })
     }
+}
+
+/// The definition of a stale leader, for a running cluster and for given logs. The tallies are over the leader's voters.
+pub(super) fn makes_leader_stale(
+    has_successor: bool,
+    reached: Tally,
+    in_higher_term: Tally,
+) -> bool {
+    has_successor || (reached.is_enough() && in_higher_term.is_enough())
 }
 
 /// The last index at which a follower has the leader's entry; 0 if there is none.

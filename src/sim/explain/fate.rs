@@ -60,7 +60,7 @@ impl<'a> Facts<'a> {
         let Some(leader) = self.leader else {
             return UncommittedReason::NoLeader;
         };
-        if let Some(reason) = self.counted_by_stale_leader(entry) {
+        if let Some(reason) = self.counted_in_earlier_term(entry) {
             return reason;
         }
         self.claim(|| Claim::DependsOn(entry.position(), leader.id()));
@@ -77,9 +77,9 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// [`UncommittedReason::Counting`] for a stale leader that can still commit the entry, for example with replies that
-    /// were sent before the higher term began; `None` if there is no such leader.
-    fn counted_by_stale_leader(&self, entry: Entry<'a>) -> Option<UncommittedReason<'a>> {
+    /// [`UncommittedReason::Counting`] for a leader that can still commit the entry although a higher term has begun, for
+    /// example with replies that were sent before; `None` if there is no such leader.
+    fn counted_in_earlier_term(&self, entry: Entry<'a>) -> Option<UncommittedReason<'a>> {
         for leader in self.view.nodes().filter(|node| node.role() == Some(Role::Leader)) {
             if self.is_stale(leader)
                 && leader.log().entry(entry.index) == Some(entry)
@@ -143,7 +143,11 @@ impl<'a> Facts<'a> {
                     format!(
                         "{leader_id} leads term {leader_term}, but most of its voters are in a higher term"
                     ),
-                    format!("{leader_id} is stale"),
+                    if self.is_stale_leader(leader) {
+                        format!("{leader_id} is stale")
+                    } else {
+                        "a higher term has begun".to_owned()
+                    },
                 )
             }
             UncommittedReason::NotOnLeader { leader, theirs: leader_entry } => {

@@ -165,6 +165,18 @@ impl<'a> View<'a> {
         }
     }
 
+    /// The view with the cluster of a copy of the run.
+    pub(crate) fn with_facts<'b>(&self, facts: Facts<'b>) -> View<'b>
+    where
+        'a: 'b,
+    {
+        View {
+            cluster: facts.view,
+            facts,
+            ..View::new(self.simulation, self.ui, self.panes, self.keymap)
+        }
+    }
+
     /// The overlay in the reading column.
     pub(crate) fn top_pane(&self) -> Option<Pane> {
         if self.ignores_overlays { None } else { self.ui.top_pane() }

@@ -107,6 +107,9 @@ impl Draft {
                     base.remove_server(removed);
                 }
                 if !original.is_typed {
+                    if let Some(logs) = typed.as_fault_edit_of(&base) {
+                        return Ok(Reading { typed, logs, base: Some(base) });
+                    }
                     logs.inherit_commands(&original.logs);
                 }
                 let logs = logs.as_edit_of(&base);

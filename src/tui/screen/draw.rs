@@ -3,7 +3,6 @@
 use super::bars::{footer, header, prompt, status_line};
 use super::logs::given;
 use super::{network, panes, presenter};
-use crate::sim::explain::logs::Answers;
 use crate::tui::context::View;
 use crate::tui::log_editor::LogEditor;
 use crate::tui::state::Pane;
@@ -70,10 +69,6 @@ fn draw_log_editor(view: &View<'_>, editor: &LogEditor, layout: &Layout, buffer:
         header::draw(view, layout.header, buffer);
     }
     editor.draw(canvas, buffer);
-    if let Some((logs, area)) = editor.logs().zip(editor.table_area(canvas)) {
-        let started =
-            editor.answers().filter(|_| !canvas.hides_answers).map(Answers::logs_as_started);
-        given::draw(view, started.as_ref().unwrap_or(logs), area, buffer);
-    }
+    given::draw_edited(view, editor, canvas, buffer);
     footer::draw(view, layout, buffer);
 }

@@ -175,7 +175,7 @@ fn a_value_that_cannot_be_used_gets_a_note_that_names_it() {
         (
             "A (leader, term 3): 1 3 / B (term 5): 1 / C: 1",
             "*3 s1 0 / 5 s2 0 / 3 s1 0",
-            "with A as a stale leader",
+            "This state can occur.",
         ),
         (
             "A (leader, term 2): 2 / B (leader, term 3): 2 3 / C: 2",
@@ -283,7 +283,7 @@ fn the_answers_respect_crashes_cuts_terms_and_leaders() {
         ("1 / 2 / 2 / 3 / -", "#1 (term 1) will be lost"),
         (
             "1 2 term=4 / 1 2 term=4 / 1 leader term=3 vote=s3",
-            "can be lost: s3 can win without it, once s3, as a stale leader, has appended",
+            "can be lost: s3 can win without it, once s3, which still leads, has appended",
         ),
     ] {
         let rows: Vec<_> = analyse(text)

@@ -101,7 +101,7 @@ impl Write<'_> {
     fn is_stuck(&self, status: &str) -> Judgement {
         let events = self.events_of("tick 60");
         demand!(self.outcome(&events) != Some(&Outcome::Ok), "the client gets ok");
-        if status.ends_with("is stale") {
+        if status.ends_with("is stale") || status.ends_with("a higher term has begun") {
             let is_ahead = |s: &Server| image(s).term > self.leader().term();
             demand!(
                 !self.truth.servers_where(is_ahead).is_empty(),

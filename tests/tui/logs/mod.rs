@@ -11,6 +11,7 @@ mod long_logs;
 mod moments;
 mod own_logs;
 mod own_logs_in_class;
+mod reached_states;
 mod readable_conflict;
 mod repair;
 mod repair_numbers;

@@ -193,8 +193,10 @@ fn a_reply_that_waits_for_a_disk_needs_only_the_link_back() {
 
 #[test]
 fn a_write_is_stuck_if_too_many_servers_have_left_its_term() {
-    for others in ["elect s2 s3", "crash s3; elect s2"] {
+    for (others, reason) in
+        [("elect s2 s3", "s1 is stale"), ("crash s3; elect s2", "a higher term has begun")]
+    {
         after(3, &format!("elect s1; settle; isolate s1; submit x=5; {others}; heal"))
-            .sees("x=5 at s1  stuck: s1 is stale");
+            .sees(&format!("x=5 at s1  stuck: {reason}"));
     }
 }

@@ -126,6 +126,10 @@ impl Answers {
         if self.occurs() != Verdict::No {
             return self.check_state();
         }
+        // A run has all its servers, so missing ones cannot be the cause.
+        if self.run.moment.is_some() {
+            return None;
+        }
         // Skip even sizes: the extra server adds one vote, but also raises the majority by one.
         let larger = Some(servers + 1 + servers % 2).filter(|larger| *larger <= SERVERS_MAX)?;
         let tree = self.consistent.as_ref()?.tree.with_servers(larger);

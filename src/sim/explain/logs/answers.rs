@@ -3,14 +3,17 @@
 
 use super::elections::election_row;
 use super::given::{ConsistentLogs, Logs};
-use super::moment::RunFacts;
+use super::moment::{MomentFacts, RunFacts};
 use super::occurrence::Occurrence;
 use super::safety::entry_rows;
 use super::search::History;
 use super::state_check::StateVerdict;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::node::Role;
+use crate::raft::node::Rules;
 use crate::raft::text::join_with;
+
+/// The runs that the searches cover. Other runs reach more states, so every "cannot occur" names these limits.
+pub(super) const MODEL: &str = "fixed members, all rules on, no lost disk, and instant syncs";
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
@@ -77,7 +80,7 @@ pub struct Answers {
     /// An edited state and its original, until the values that follow from the edit are searched for.
     pub(super) edit: Option<Box<(Logs, Logs)>>,
     pub(super) run: RunFacts,
-    /// The rows about entries in the given state. They are kept, because stale leaders make them costly.
+    /// The rows about entries in the given state. They are kept, because leaders make them costly.
     pub(super) entry_rows: Vec<Row>,
 }
 
@@ -172,7 +175,7 @@ impl Answers {
     }
 
     /// Like [`Self::rows`], but about the whole state. The first row also judges the given terms, votes, commit indexes and
-    /// leader. The elections respect them, and the crashes and cuts. The rows about entries allow for a stale leader.
+    /// leader. The elections respect them, and the crashes and cuts. The rows about entries allow for what leaders can still do.
     pub fn rows_in_state(&self) -> Vec<Row> {
         let (verdict, text) = self.state_verdict(&self.logs_clause());
         let mut rows = vec![self.occurrence_row(verdict, text)];
@@ -259,29 +262,50 @@ impl Answers {
             }
             Some(StateVerdict::No(reason)) => {
                 let although = if logs_clause.is_empty() { "" } else { ", although its logs can" };
-                (Verdict::No, format!("This state cannot occur{although}: {reason}."))
+                (Verdict::No, self.denial(&format!("this state cannot occur{although}: {reason}.")))
             }
             None if self.consistent.is_none() => (Verdict::No, self.occurrence_text()),
             None => (self.occurs(), self.occurrence_text()),
         }
     }
 
-    /// Returns `, with s1 as a stale leader of term 2` if some server has a higher term than a leader.
+    /// Returns `, with s1 as a stale leader of term 2` if the state has such a leader.
     fn stale_clause(&self) -> String {
+        // In a run, the panes say who is stale. They know of faults that the logs leave out.
+        if self.run.moment.is_some() {
+            return String::new();
+        }
         if let Some(leader) = self.logs.leader().filter(|_| self.history_of_state().is_none()) {
             let name = self.logs.name(leader);
             return format!(
-                ", but only if {name} is stale. You gave no higher term, so the other answers treat {name} as a follower"
+                ", but only if a term after {name}'s has begun. You gave no such term, so the other answers treat {name} as a follower"
             );
         }
         let logs = self.logs_as_started();
-        let stale = logs.in_role(Role::Leader).iter().filter(|it| logs.is_behind(*it));
+        let stale = logs.servers().filter(|it| logs.is_stale_leader(*it, Rules::ALL));
         let clauses = stale.map(|leader| {
             let term = logs.log(leader).state.term.unwrap_or_default();
             format!("{} as a stale leader of term {term}", logs.name(leader))
         });
         let clauses = join_with("and", clauses);
         if clauses.is_empty() { clauses } else { format!(", with {clauses}") }
+    }
+
+    /// Completes a verdict of no, which begins in lower case. It says how a run has reached the state all the same, or
+    /// else what the search leaves out.
+    fn denial(&self, verdict: &str) -> String {
+        match &self.run.moment {
+            Some(MomentFacts { faults: Some(faults), .. }) => {
+                format!("In this run, {faults}. Without such faults, {verdict}")
+            }
+            Some(MomentFacts { is_reached: false, .. }) => format!(
+                "This run began in a preset state. Starting from empty logs, {verdict} This assumes {MODEL}."
+            ),
+            _ => {
+                let (first, rest) = verdict.split_at(1);
+                format!("{}{rest} This assumes {MODEL}.", first.to_uppercase())
+            }
+        }
     }
 
     pub(super) fn occurrence_text(&self) -> String {
@@ -299,21 +323,21 @@ impl Answers {
                 "These logs can occur, by term {term}, but no earlier: some entries can only have been copied after term {last_term}."
             ),
             Occurrence::Yes { .. } => format!("These logs can occur, by term {term}."),
-            Occurrence::Never(reason) => match self.larger_cluster {
+            Occurrence::Never(reason) => self.denial(&match self.larger_cluster {
                 Some(larger) => format!(
-                    "These logs cannot occur in a cluster of {servers}, but they can in one of {larger} whose other logs are \
+                    "these logs cannot occur in a cluster of {servers}, but they can in one of {larger} whose other logs are \
                      empty. With {servers} servers, {reason}."
                 ),
-                None => format!("These logs cannot occur: {reason}."),
-            },
+                None => format!("these logs cannot occur: {reason}."),
+            }),
             Occurrence::NotUpTo(term) => {
                 let larger = self.larger_cluster.map(|larger| {
                     format!(" They can occur in a cluster of {larger} whose other logs are empty.")
                 });
-                format!(
-                    "No run up to term {term} produces these logs. Later terms are not fully checked.{}",
+                self.denial(&format!(
+                    "no run up to term {term} produces these logs. Later terms are not fully checked.{}",
                     larger.unwrap_or_default()
-                )
+                ))
             }
             Occurrence::Unknown => {
                 "These logs are not fully checked: the search reached its limit.".to_owned()

@@ -38,7 +38,7 @@ impl Constraints {
     /// The values that are given with some logs.
     pub(super) fn of(logs: &Logs, tree: &LogTree) -> Self {
         let mut states: Vec<_> = logs.servers.iter().map(|log| log.state).collect();
-        for leader in logs.leader.iter().chain(&logs.stale_leaders) {
+        for leader in logs.leader.iter().chain(&logs.earlier_leaders) {
             let term = &mut states[leader.server.slot()].term;
             *term = leader.term.or(*term);
         }

@@ -66,10 +66,9 @@ impl Logs {
     /// Whether these logs can follow from `original` by crashes, restarts, pauses and changes to the network.
     pub(crate) fn differs_only_in_faults(&self, original: &Self) -> bool {
         let is_same = |(server, log): (NodeId, &GivenLog)| {
-            let before = original.log(server);
             let has_role = self.role(server) == original.role(server);
-            (&log.entries, log.state, log.dropped)
-                == (&before.entries, before.state, before.dropped)
+            log.entries == original.log(server).entries
+                && self.given_values(server) == original.given_values(server)
                 && (has_role || self.crashed().contains(server))
         };
         self.servers.len() == original.servers.len() && self.by_server().all(is_same)
@@ -88,6 +87,22 @@ impl Logs {
         logs.drop_contradictions();
         logs.reading_notes.clear();
         logs
+    }
+
+    /// Completes rows without commands that differ from `original` only in faults. Returns `None` if they differ in more.
+    ///
+    /// Each log gets its own commands back. After a violation, entries with the same index and term may differ.
+    pub(crate) fn as_fault_edit_of(&self, original: &Self) -> Option<Self> {
+        if !self.differs_only_in_faults(&original.clone().without_commands()) {
+            return None;
+        }
+        let mut logs = self.clone();
+        for (log, before) in logs.servers.iter_mut().zip(&original.servers) {
+            log.entries.clone_from(&before.entries);
+        }
+        logs.drop_contradictions();
+        logs.reading_notes.clear();
+        Some(logs)
     }
 
     /// Whether a server's log ends in `edited` as it does here.

@@ -4,7 +4,9 @@ use super::command::GivenCommand;
 use super::faults::{Links, Outage};
 use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
-use crate::raft::node::Role;
+use crate::raft::log::Members;
+use crate::raft::node::{Role, Rules, Tally};
+use crate::sim::explain::facts::makes_leader_stale;
 use std::collections::BTreeMap;
 use std::fmt;
 use unicode_width::UnicodeWidthStr;
@@ -89,7 +91,7 @@ pub struct Logs {
     /// The leader of the highest term.
     pub(super) leader: Option<StatedLeader>,
     /// The servers that still act as the leaders of earlier terms.
-    pub(super) stale_leaders: Vec<StatedLeader>,
+    pub(super) earlier_leaders: Vec<StatedLeader>,
     pub(super) candidates: NodeSet,
     pub(super) cuts: Links,
     /// The sentence on how the text was read, unless it was in the strict notation.
@@ -104,7 +106,7 @@ impl Logs {
         Self {
             servers,
             leader: None,
-            stale_leaders: Vec::new(),
+            earlier_leaders: Vec::new(),
             candidates: NodeSet::EMPTY,
             cuts: Links::new(),
             guess: None,
@@ -131,9 +133,9 @@ impl Logs {
         self.leader.map(|leader| leader.server)
     }
 
-    /// The term of a leader, stale or not, if the text gives it.
+    /// The term of a leader, if the text gives it.
     pub(crate) fn term_led_by(&self, server: NodeId) -> Option<Term> {
-        self.leader.iter().chain(&self.stale_leaders).find(|it| it.server == server)?.term
+        self.leader.iter().chain(&self.earlier_leaders).find(|it| it.server == server)?.term
     }
 
     pub(super) fn leader_term(&self) -> Option<Term> {
@@ -156,7 +158,7 @@ impl Logs {
     }
 
     pub(crate) fn role(&self, server: NodeId) -> Role {
-        if self.leader.iter().chain(&self.stale_leaders).any(|leader| leader.server == server) {
+        if self.leader.iter().chain(&self.earlier_leaders).any(|leader| leader.server == server) {
             Role::Leader
         } else if self.candidates.contains(server) {
             Role::Candidate
@@ -182,14 +184,28 @@ impl Logs {
         let mut leaders: Vec<_> = leaders.iter().map(stated).collect();
         leaders.sort_by_key(|leader| leader.term.unwrap_or(self.log(leader.server).last().term));
         self.leader = leaders.pop();
-        self.stale_leaders = leaders;
+        self.earlier_leaders = leaders;
         self.candidates = candidates;
     }
 
-    /// Whether some server has a higher given term than this one.
-    pub(crate) fn is_behind(&self, server: NodeId) -> bool {
-        let term = self.log(server).state.term;
-        term.is_some() && self.servers.iter().any(|log| log.state.term > term)
+    /// The voters that a server reaches in both directions, including itself.
+    pub(crate) fn reached(&self, server: NodeId, rules: Rules) -> Tally {
+        let members = Members { voters: self.servers().collect(), learners: NodeSet::EMPTY };
+        let is_running = self.log(server).outage.is_none();
+        let reached = if is_running { self.reached_by(server) } else { NodeSet::EMPTY };
+        Tally::for_members(server, members, rules).of(reached)
+    }
+
+    /// Whether the given terms show that a server is a stale leader.
+    pub(crate) fn is_stale_leader(&self, server: NodeId, rules: Rules) -> bool {
+        let term = |server| self.term_led_by(server).or(self.log(server).state.term);
+        let leaders = self.in_role(Role::Leader).difference(self.crashed());
+        if !leaders.contains(server) || term(server).is_none() {
+            return false;
+        }
+        let ahead: NodeSet = self.servers().filter(|other| term(*other) > term(server)).collect();
+        let reached = self.reached(server, rules);
+        makes_leader_stale(!leaders.intersection(ahead).is_empty(), reached, reached.of(ahead))
     }
 
     pub(super) fn longest_length(&self) -> usize {

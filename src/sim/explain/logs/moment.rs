@@ -1,6 +1,7 @@
 //! Captures the state of a running cluster as given logs, lists what they cannot express, and keeps what the run itself
 //! knows about that state.
 
+use super::answers::joined;
 use super::command::GivenCommand;
 use super::faults::Outage;
 use super::given::{
@@ -13,9 +14,10 @@ use super::tree::{LogEnd, LogTree};
 use crate::raft::ids::{Index, Term};
 use crate::raft::log::Entry;
 use crate::raft::node::{NodeSettings, Role};
+use crate::raft::text::join_with;
 use crate::raft::transport::{Envelope, Message, MessageKind};
 use crate::sim::cluster::{ClusterView, NORMAL_CLOCK_RATE, NodeView};
-use crate::sim::explain::Facts;
+use crate::sim::explain::facts::{Facts, PastFaults};
 
 impl GivenEntry {
     pub(crate) fn of(entry: Entry<'_>) -> Self {
@@ -53,6 +55,10 @@ impl Logs {
     fn with_compacted(view: ClusterView<'_>, compacted: &[GivenEntry]) -> Option<Self> {
         let logs = view.nodes().map(NodeView::log).map(|log| {
             let mut entries = compacted.get(..usize::try_from(log.base().index.0).ok()?)?.to_vec();
+            // After a violation, this snapshot may have replaced other entries.
+            if entries.last().is_some_and(|last| last.term != log.base().term) {
+                return None;
+            }
             entries.extend(log.iter().map(GivenEntry::of));
             Some(GivenLog { entries, ..GivenLog::default() })
         });
@@ -85,6 +91,9 @@ impl Logs {
         let in_role =
             |role| view.nodes().filter(|it| it.role() == Some(role)).map(NodeView::id).collect();
         logs.set_roles(in_role(Role::Leader), in_role(Role::Candidate));
+        // With a rule off, a server's values can contradict its log.
+        logs.drop_contradictions();
+        logs.reading_notes.clear();
         Some(logs)
     }
 }
@@ -156,7 +165,9 @@ pub(crate) struct RunFacts {
 pub(super) struct MomentFacts {
     pub(super) logs: Logs,
     /// Whether correct Raft has reached the state: the start was possible, no rule was off, and no disk has failed.
-    is_reached: bool,
+    pub(super) is_reached: bool,
+    /// The run's faults that lie outside Raft's fault model, as in `s1 lost its disk`.
+    pub(super) faults: Option<String>,
     /// Whether the user's run has itself come all the way from empty logs to this state.
     pub(super) is_from_empty_logs: bool,
     pub(super) committed: Index,
@@ -193,6 +204,7 @@ impl RunFacts {
             moment: Some(MomentFacts {
                 logs: logs.clone(),
                 is_reached,
+                faults: describe_faults(facts),
                 is_from_empty_logs: view.setup().presets.is_empty(),
                 committed: facts.committed(),
                 safe,
@@ -232,6 +244,31 @@ impl RunFacts {
     pub(super) fn has_reached_state(&self) -> bool {
         self.moment.as_ref().is_some_and(|moment| moment.is_reached)
     }
+}
+
+/// Returns, for example, `s1 lost its disk and the rule majority was off`.
+fn describe_faults(facts: &Facts<'_>) -> Option<String> {
+    let PastFaults { rules, wiped, rotted } = facts.past_faults;
+    let mut clauses = Vec::new();
+    if !wiped.is_empty() {
+        let disks = if wiped.len() == 1 { "its disk" } else { "their disks" };
+        clauses.push(format!("{} lost {disks}", joined(wiped)));
+    }
+    if !rotted.is_empty() {
+        clauses.push(format!("synced data on {} was damaged", joined(rotted)));
+    }
+    if facts.view.setup().disk_flaw.is_some() {
+        clauses.push("the disks had a flaw".to_owned());
+    }
+    match rules.off().collect::<Vec<_>>()[..] {
+        [] => {}
+        [rule] => clauses.push(format!("the rule {rule} was off")),
+        ref several => clauses.push(format!("{} rules were off", several.len())),
+    }
+    if clauses.is_empty() && !facts.has_guarantees && facts.start_doubt.is_none() {
+        clauses.push("an invariant was violated".to_owned());
+    }
+    (!clauses.is_empty()).then(|| join_with("and", clauses))
 }
 
 /// Names something that can change the logs in a way that neither a present leader nor a new election could.

@@ -264,7 +264,7 @@ impl Logs {
             "down" => log.outage = Some(Outage::Down),
             "paused" => log.outage = Some(Outage::Paused),
             // The leaders are ordered once all terms are known.
-            "leader" => self.stale_leaders.push(StatedLeader { server, term: None }),
+            "leader" => self.earlier_leaders.push(StatedLeader { server, term: None }),
             "candidate" => _ = self.candidates.insert(server),
             "follower" | "up" => {}
             _ if starts_with_entry(word) => {

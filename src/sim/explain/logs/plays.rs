@@ -173,7 +173,7 @@ impl Answers {
                 Some([round]) => script.begin_with_leader(self.present_state(), round),
                 Some(_) => {
                     return Err(
-                        "This loss needs two stale leaders to act, which Granary cannot play."
+                        "This loss needs two of the leaders to act, which Granary cannot play."
                             .to_owned(),
                     );
                 }

@@ -1,5 +1,6 @@
 //! Judges the state that a play's `preset` lines give the servers.
 
+use super::answers::MODEL;
 use super::constraints::Constraints;
 use super::given::{GivenState, GivenVote, SERVERS_MAX};
 use super::occurrence::{Occurrence, OccurrenceCheck};
@@ -51,7 +52,9 @@ pub(super) fn term_with_open_votes(setup: &Setup) -> Option<Term> {
 fn judge(setup: &Setup, is_vote_open: impl Fn(Term) -> bool) -> StateVerdict {
     // With slow disks, a leader can lose entries that it has already sent, which the search does not model.
     let no = |subject: &str, reason: String| match setup.sync_ticks {
-        0 => StateVerdict::No(format!("the preset {subject} cannot occur: {reason}")),
+        0 => StateVerdict::No(format!(
+            "the preset {subject} cannot occur: {reason} (assuming {MODEL})"
+        )),
         _ => StateVerdict::Unknown,
     };
     let servers = usize::try_from(setup.nodes).unwrap_or_default();

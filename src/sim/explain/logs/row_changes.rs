@@ -80,15 +80,18 @@ impl fmt::Display for RowChanges {
 impl Answers {
     /// Compares `typed` with the state that these answers are about, which a run that continues will have.
     pub(crate) fn changes_in_run(&self, typed: &Logs) -> Vec<RowChanges> {
-        typed.servers().map(|server| RowChanges::of(server, typed, &self.logs, true)).collect()
+        let mut actual = self.logs.clone();
+        for server in self.logs.servers() {
+            actual.servers[server.slot()].state = self.logs.given_values(server);
+        }
+        typed.servers().map(|server| RowChanges::of(server, typed, &actual, true)).collect()
     }
 
     /// Compares `typed` with the state in which a new run starts.
     pub(crate) fn changes_at_start(&self, typed: &Logs, is_complete: bool) -> Vec<RowChanges> {
         let mut started = self.logs_as_started();
-        for (log, (state, commit_index)) in started.servers.iter_mut().zip(self.start().servers) {
+        for (log, (state, _)) in started.servers.iter_mut().zip(self.start().servers) {
             log.state.vote = Some(GivenVote::of(state.vote));
-            log.state.commit_index = Some(commit_index);
         }
         typed.servers().map(|server| RowChanges::of(server, typed, &started, is_complete)).collect()
     }

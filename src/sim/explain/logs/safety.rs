@@ -127,7 +127,7 @@ fn describe_loss(
     let (winner, rounds) = openings.iter().find_map(loss).expect("the entry is not safe");
     let wins = format!("{} can win without {them}", logs.name(winner));
     let leaders = logs.join_names(rounds.iter().map(|round| round.leader).collect());
-    let have = if rounds.len() == 1 { "a stale leader, has" } else { "stale leaders, have" };
-    let reason = format!("{wins}, once {leaders}, as {have} appended or overwritten entries");
+    let have = if rounds.len() == 1 { "still leads, has" } else { "still lead, have" };
+    let reason = format!("{wins}, once {leaders}, which {have} appended or overwritten entries");
     (reason, Some(format!("{wins}, because {leaders} can still write")))
 }

@@ -131,7 +131,7 @@ impl Answers {
     }
 
     /// The run that supplies the missing values. A stated leader is taken to be the current one unless the text shows a
-    /// higher term, so a run in which only a missing term makes it stale is not used.
+    /// higher term, so a run that needs a higher term than the text shows is not used.
     pub(super) fn history_of_state(&self) -> Option<&History> {
         let Some(StateVerdict::Yes(history)) = &self.state else { return None };
         let needs_missing_term = self.logs.leader().is_some_and(|leader| {
@@ -161,13 +161,13 @@ impl Answers {
         }
     }
 
-    /// The logs without the commit indexes and the roles that the servers cannot start with, and with every term.
+    /// The logs with the terms, commit indexes and roles that the servers start with.
     pub(crate) fn logs_as_started(&self) -> Logs {
         let start = self.start();
         let mut logs = self.logs.clone();
         for (log, (state, commit_index)) in logs.servers.iter_mut().zip(start.servers) {
             log.state.term = Some(state.term);
-            log.state.commit_index = log.state.commit_index.and(Some(commit_index));
+            log.state.commit_index = Some(commit_index);
         }
         logs.set_roles(start.roles.leaders, start.roles.candidates);
         logs
@@ -210,7 +210,7 @@ impl Answers {
             states: self.constraints(tree).states,
             leader: self.starting_leader(tree),
             other_roles: PresetRoles {
-                leaders: self.logs.stale_leaders.iter().map(|leader| leader.server).collect(),
+                leaders: self.logs.earlier_leaders.iter().map(|leader| leader.server).collect(),
                 candidates: self.logs.in_role(Role::Candidate),
             },
             notes: Vec::new(),
@@ -224,7 +224,7 @@ impl Answers {
         self.term().max(before_label.unwrap_or_default())
     }
 
-    /// The stated leader, if it can be the current leader, or a stale one that has not heard of the later terms.
+    /// The stated leader, if it can be the current leader, or an earlier one that has not heard of the later terms.
     fn starting_leader(&self, tree: &LogTree) -> Option<Leader> {
         let server = self.logs.leader()?;
         let term = self.term_led_by(server);
@@ -245,11 +245,11 @@ impl Answers {
             tree.log(server).term < term
                 && self.logs.log(server).state.vote == Some(GivenVote::For(server))
         };
-        let is_stale = self.occurs() != Verdict::No
+        let is_earlier_leader = self.occurs() != Verdict::No
             && latest_term > term
             && may_have_won
             && tree.votes(server).needed() < tree.logs.len();
-        is_stale.then_some(Leader { server, term, followers_term: latest_term })
+        is_earlier_leader.then_some(Leader { server, term, followers_term: latest_term })
     }
 }
 
@@ -289,7 +289,7 @@ impl Draft<'_> {
         self
     }
 
-    /// Drops each candidate and stale leader that does not fit the other values.
+    /// Drops each candidate and earlier leader that does not fit the other values.
     fn check_other_roles(&mut self) {
         let PresetRoles { leaders, candidates } = std::mem::take(&mut self.other_roles);
         for server in leaders.union(candidates).iter() {
@@ -300,7 +300,7 @@ impl Draft<'_> {
             self.states[server.slot()].vote = Some(GivenVote::For(server));
             let is_leader = leaders.contains(server);
             let can_campaign = self.tree.log(server).term < term && self.states.len() > 1;
-            if has_own_vote && is_leader && self.can_be_stale_leader(server) {
+            if has_own_vote && is_leader && self.can_be_earlier_leader(server) {
                 self.other_roles.leaders.insert(server);
             } else if has_own_vote && !is_leader && can_campaign {
                 self.other_roles.candidates.insert(server);
@@ -316,7 +316,7 @@ impl Draft<'_> {
 
     /// Whether a server can have won its term, and has all entries from that term and all that its followers have
     /// committed.
-    fn can_be_stale_leader(&self, leader: NodeId) -> bool {
+    fn can_be_earlier_leader(&self, leader: NodeId) -> bool {
         let (tree, term) = (self.tree, self.term(leader));
         let has = |entry| tree.has(tree.log(leader), entry);
         let supporters = self.servers_where(|it| {

@@ -328,9 +328,11 @@ fn stuck_entry_text(
         }
     } else if facts.conflicts_up_to(server, entry) {
         Some("stuck: log conflict".to_owned())
+    } else if facts.is_stale_leader(server) {
+        Some(format!("stuck: {} is stale", server.id()))
     } else if is_leader {
         // It reaches a majority, but too many of those servers are in a higher term.
-        Some(format!("stuck: {} is stale", server.id()))
+        Some("stuck: a higher term has begun".to_owned())
     } else {
         None
     }

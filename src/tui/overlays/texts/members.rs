@@ -47,13 +47,14 @@ fn status_text<'a>(
     if facts.is_committed(change) {
         return format!("#{index} is committed, but {id} does not know that yet.");
     }
-    let why_uncommitted = facts.open(change);
-    let can_be_committed = matches!(
-        why_uncommitted,
-        UncommittedReason::Counting { .. } | UncommittedReason::OldTerm(_)
-    );
-    if !can_be_committed {
-        return format!("For {id}, the new membership is {in_force}, but {id} is a stale leader.");
+    let obstacle = match facts.open(change) {
+        UncommittedReason::Counting { .. } | UncommittedReason::OldTerm(_) => None,
+        _ if facts.is_stale_leader(leader) => Some(format!("{id} is a stale leader")),
+        UncommittedReason::LeftBehind(_) => Some("most voters are in a higher term".to_owned()),
+        _ => Some(format!("a different #{index} is committed")),
+    };
+    if let Some(obstacle) = obstacle {
+        return format!("For {id}, the new membership is {in_force}, but {obstacle}.");
     }
     let majority = match copies.voters().len() {
         1 => "the only voter".to_owned(),

@@ -1,15 +1,21 @@
-//! Draws the table for logs that the user has typed. These may be invalid logs, which no server could hold.
+//! Draws the table for logs that the user has typed or is editing. These may be invalid logs, which no server could hold.
 
+use super::entries;
 use super::entry_cell::{CellShape, EntryCell};
+use super::entry_text::{COMMAND_WIDTH_MAX, cell_text};
 use super::grid::{Column, Outline, Widths};
 use super::log_notes::LogNotes;
 use super::style::{TableKind, TableStyle};
 use super::table::{Row, Table};
 use crate::raft::ids::{Index, NodeId, Term};
-use crate::raft::log::LogPosition;
-use crate::raft::node::Role;
-use crate::sim::explain::logs::{Logs, Outage};
-use crate::tui::context::{Target, View};
+use crate::raft::log::{Entry, LogPosition};
+use crate::raft::node::{Role, Rules};
+use crate::session::why::facts_of;
+use crate::sim::cluster::NodeView;
+use crate::sim::explain::logs::{Answers, Logs, Outage};
+use crate::tui::context::{ServerStatus, Target, View};
+use crate::tui::log_editor::{Canvas, LogEditor};
+use crate::tui::screen::role;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::theme::Theme;
 use ratatui::buffer::Buffer;
@@ -17,6 +23,28 @@ use ratatui::layout::{Position, Rect};
 
 /// The columns around a log's name.
 const NAME_MARGINS: u16 = 3;
+
+/// Where the table gets its roles and marks.
+#[derive(Clone, Copy)]
+enum Source<'a> {
+    /// The servers that hold the logs. They are drawn as in the other panes.
+    Run(&'a View<'a>),
+    /// The values that are given with the logs, for a run with these rules.
+    Text(Rules),
+}
+
+impl<'a> Source<'a> {
+    /// An entry of the run. Returns `None` if it is only in a snapshot.
+    fn entry(
+        self,
+        server: NodeId,
+        index: Index,
+    ) -> Option<(&'a View<'a>, NodeView<'a>, Entry<'a>)> {
+        let Self::Run(view) = self else { return None };
+        let node = view.cluster.node(server)?;
+        Some((view, node, node.log().entry(index)?))
+    }
+}
 
 /// Returns the typed logs if the Answers pane is about them. They replace the server table, whose assumed state would
 /// give answers away.
@@ -40,15 +68,45 @@ fn placed_rows(view: &View<'_>, logs: &Logs, area: Rect) -> impl Iterator<Item =
     (first..count).map(NodeId::at_slot).zip(tops.map(move |y| Rect { y, height, ..area }))
 }
 
+/// Draws the logs that the Answers pane is about.
+pub(super) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buffer: &mut Buffer) {
+    draw_table(view, logs, Source::Text(view.cluster.rules()), area, buffer);
+}
+
+/// Draws the state that Enter in the editor leads to.
+pub(in crate::tui::screen) fn draw_edited(
+    view: &View<'_>,
+    editor: &LogEditor,
+    canvas: Canvas<'_>,
+    buffer: &mut Buffer,
+) {
+    let Some((typed, area)) = editor.logs().zip(editor.table_area(canvas)) else { return };
+    let statements = editor.statements().map(|statements| statements.join("; "));
+    if statements.as_ref().is_some_and(String::is_empty) {
+        draw_table(view, typed, Source::Run(view), area, buffer);
+    } else if let Some(copy) = statements.and_then(|line| view.simulation.copy_after(&line)) {
+        let logs = editor.answers().map_or(typed, Answers::logs);
+        draw_table(view, logs, Source::Run(&view.with_facts(facts_of(&copy))), area, buffer);
+    } else {
+        let answers = editor.answers().filter(|_| !canvas.hides_answers);
+        let started = answers.map(Answers::logs_as_started);
+        let rules = editor.original().map_or(Rules::ALL, |original| original.setup.rules);
+        draw_table(view, started.as_ref().unwrap_or(typed), Source::Text(rules), area, buffer);
+    }
+}
+
 /// Draws a line of indexes and the logs. The entries that the selected answer is about are underlined.
-pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buffer: &mut Buffer) {
+fn draw_table(view: &View<'_>, logs: &Logs, source: Source<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
     // While the user types, `logs` may be a preview to which the answers do not apply.
     let answers = view.ui.shown_answers().filter(|_| !view.is_typing());
     let is_marked = |server, index, term| {
         answers.is_some_and(|pane| pane.points_at(server, LogPosition { index, term }))
     };
-    let entry = |server, index| entry_at(logs, server, index);
+    let entry = |server, index| match source.entry(server, index) {
+        Some((view, _, entry)) => Some((entry.term, cell_text(view, entry, COMMAND_WIDTH_MAX))),
+        None => entry_at(logs, server, index),
+    };
     let terms = logs.terms();
     let last_index = |server: NodeId| Index(terms[server.slot()].len() as u64);
     let placed: Vec<_> = placed_rows(view, logs, area).collect();
@@ -58,7 +116,7 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
     let shape =
         CellShape::new(terms.iter().flatten().copied().max().unwrap_or_default(), is_padded);
     let name_width =
-        servers().map(|server| columns(&row_name(logs, server, theme))).max().unwrap_or(0);
+        servers().map(|server| columns(&row_name(logs, source, server, theme))).max().unwrap_or(0);
     let logs_x = name_width.min(area.width / 3) + NAME_MARGINS;
     let lines = placed.first().map_or(1, |(_, lines)| lines.height);
     let shape = shape.for_lines(lines);
@@ -96,8 +154,12 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
 
     let row = |server: NodeId| {
         let cell = |column: &Column| {
-            let is_expanded = column.width > shape.compact_width();
-            let mut cell = cell(view, logs, server, column.index, is_expanded)?;
+            let mut cell = if let Some((view, node, entry)) = source.entry(server, column.index) {
+                entries::cell(view, node, entry, shape.command_width(column.width))
+            } else {
+                let is_expanded = column.width > shape.compact_width();
+                given_cell(view, logs, source, server, column.index, is_expanded)?
+            };
             if is_marked(server, column.index, cell.term) {
                 cell.fill = cell.fill.underlined();
                 cell.command_fill = cell.command_fill.underlined();
@@ -106,7 +168,7 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
         };
         let cells = grid.columns.iter().filter_map(cell).collect();
         Row {
-            name: row_name(logs, server, theme),
+            name: row_name(logs, source, server, theme),
             server: None,
             last_index: last_index(server),
             cells,
@@ -122,10 +184,11 @@ pub(in crate::tui::screen) fn draw(view: &View<'_>, logs: &Logs, area: Rect, buf
     }
 }
 
-/// The cell for a server's entry, marked as in the Logs pane.
-fn cell(
+/// The cell for an entry that no server's log holds, because it is typed or in a snapshot.
+fn given_cell(
     view: &View<'_>,
     logs: &Logs,
+    source: Source<'_>,
     server: NodeId,
     index: Index,
     is_expanded: bool,
@@ -143,7 +206,8 @@ fn cell(
         [theme.entry(term); 2]
     };
     let (_, committer) = logs.by_server().max_by_key(|(_, log)| log.commit_index())?;
-    let is_conflict = !view.hides_log_verdict()
+    let is_conflict = matches!(source, Source::Text(_))
+        && !view.hides_log_verdict()
         && !view.ui.log_panes.has_hidden_answers()
         && committer
             .first_difference(log)
@@ -158,18 +222,35 @@ fn entry_at(logs: &Logs, server: NodeId, index: Index) -> Option<(Term, String)>
     Some((entry.term, entry.command.as_ref().map(ToString::to_string).unwrap_or_default()))
 }
 
-fn row_name(logs: &Logs, server: NodeId, theme: &Theme) -> String {
+/// A server's name, and its role unless it is a follower.
+fn row_name(logs: &Logs, source: Source<'_>, server: NodeId, theme: &Theme) -> String {
     let name = logs.name(server);
-    let signs = theme.signs;
-    match logs.log(server).outage {
-        Some(Outage::Down) => format!("{name} {} down", signs.down),
-        Some(Outage::Paused) => format!("{name} {} paused", signs.held),
-        None if logs.role(server) == Role::Follower => name,
-        None if logs.role(server) == Role::Candidate => {
-            format!("{name} {} candidate", signs.candidate)
-        }
-        None if logs.is_behind(server) => format!("{name} {} stale leader", signs.stale),
-        None if name.eq_ignore_ascii_case("leader") => format!("{name} {}", signs.leader),
-        None => format!("{name} {} leader", signs.leader),
+    let role = match source {
+        Source::Run(view) => view
+            .cluster
+            .node(server)
+            .filter(|node| view.server_status(*node) != ServerStatus::Follower)
+            .map(|node| role::symbol_and_label(view, node)),
+        Source::Text(rules) => given_role(logs, server, rules, theme),
+    };
+    match role {
+        Some((symbol, label)) if label.eq_ignore_ascii_case(&name) => format!("{name} {symbol}"),
+        Some((symbol, label)) => format!("{name} {symbol} {}", label.to_lowercase()),
+        None => name,
     }
+}
+
+fn given_role(logs: &Logs, server: NodeId, rules: Rules, theme: &Theme) -> Option<(char, String)> {
+    let signs = theme.signs;
+    let reached = logs.reached(server, rules);
+    let (symbol, label) = match logs.log(server).outage {
+        Some(Outage::Down) => (signs.down, "down"),
+        Some(Outage::Paused) => (signs.held, "paused"),
+        None if logs.role(server) == Role::Follower => return None,
+        None if logs.role(server) == Role::Candidate => (signs.candidate, "candidate"),
+        None if logs.is_stale_leader(server, rules) => (signs.stale, "stale leader"),
+        None if !reached.is_enough() => return Some((signs.stale, format!("leads {reached}"))),
+        None => (signs.leader, "leader"),
+    };
+    Some((symbol, label.to_owned()))
 }

@@ -208,7 +208,7 @@ impl Reading {
         let assumed_entries = first_index.unwrap_or(1).saturating_sub(1);
         let mut logs = Logs {
             leader,
-            stale_leaders: leaders,
+            earlier_leaders: leaders,
             candidates,
             reading_notes: notes,
             assumed_entries,
