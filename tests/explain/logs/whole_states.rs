@@ -284,7 +284,6 @@ fn an_impossible_state_gets_one_reason() {
         ("1 1 term=2 / 1 1 term=2 / 2 term=2", "in term 3 or later"),
         ("1 3 term=2 / 1 3 / 1", "from term 3"),
         ("A: 1 leader term=3 commit=1 / B: 1 2 commit=2 / C: 1 2", "given that A leads"),
-        ("1 term=1 vote=s1 / 1 1 term=1 vote=s3 commit=2 / 1 1 term=3 commit=1", "has commitIndex"),
         ("1 commit=4 / 1 / 1", "its log has no #4"),
     ];
     for (text, reason) in cases {

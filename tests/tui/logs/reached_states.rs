@@ -356,5 +356,8 @@ fn a_restart_from_a_snapshot_can_leave_any_earlier_commit_index() {
         text.starts_with("1 1 term=1 vote=s1 commit=1 / 1 1 term=1 vote=s1 commit=2"),
         "{text}"
     );
-    assert_eq!(explain(&text)[0].verdict, Verdict::Yes, "{text}");
+    // In the second state, s3 has led term 1, and has started elections after its restart.
+    for text in [&text, "1 term=1 vote=s1 / 1 1 term=1 vote=s3 commit=2 / 1 1 term=3 commit=1"] {
+        assert_eq!(explain(text)[0].verdict, Verdict::Yes, "{text}");
+    }
 }
