@@ -545,3 +545,18 @@ fn a_cell_is_cut_to_the_length_that_excel_allows() {
     let length = longest.encode_utf16().count();
     assert!((32_000..=32_767).contains(&length) && longest.ends_with('…'), "{length}");
 }
+
+#[test]
+fn a_hand_in_with_a_raw_tab_still_matches_its_exercises_fingerprint() {
+    let start = "cluster 3\nseed 1\nelect s1\nsettle\nsubmit s1 set k \"a\tb\"\nsettle\n";
+    let exercise = format!(
+        "title \"Tabs\"\n{start}goal s2 kv={{k=\"a\tb\" x=1}} \"Write x.\"\nallow submit settle\n"
+    );
+    // Release 0.1.12 wrote this fingerprint.
+    let hand_in = format!(
+        "title \"Ada\"\nabout \"Handed in for Tabs\"\n{start}\n\
+         note \"The student's steps follow, for task acdb0914.\"\nmark hand-in\nsubmit set x 1\nsettle\n"
+    );
+    let line = grade_line(&exercise, &hand_in);
+    assert!(line.starts_with("reached Ada") && !line.contains("handed in for"), "{line}");
+}

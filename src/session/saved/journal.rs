@@ -190,7 +190,8 @@ impl Simulation {
     }
 }
 
-/// If a session file only refers to a folder of real servers' records, returns that folder.
+/// If a session file only refers to a folder of real servers' records, returns that folder. A path with control
+/// characters is returned as a string of the play language, with its quotes.
 pub fn folder_of_servers(text: &str) -> Option<&str> {
     let mut rest = after_first_line(text.strip_prefix(MAGIC)?)?;
     while rest.starts_with("# ") {

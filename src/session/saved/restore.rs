@@ -15,7 +15,8 @@ use crate::sim::cluster::event::EventId;
 use crate::sim::explain::logs::Logs;
 use crate::sim::history::Moment;
 use crate::sim::play::names::NamesInUse;
-use crate::sim::play::statement::{Instruction, Statement};
+use crate::sim::play::print::with_raw_characters;
+use crate::sim::play::statement::{Instruction, Statement, TEXT_BYTES_MAX};
 use crate::sim::play::{parse_line, parse_play, with_lf_line_ends};
 use std::collections::VecDeque;
 
@@ -241,6 +242,9 @@ pub(super) fn parse_statements(
     if line == END_OF_TICK {
         return Ok(vec![Instruction::act(Action::Tick(0)).into()]);
     }
+    // Escapes make a value up to four times as long, which must not count against the limit.
+    let shortened = (line.len() > TEXT_BYTES_MAX).then(|| with_raw_characters(line));
+    let line = shortened.as_deref().unwrap_or(line);
     let names = NamesInUse::of_servers(simulation.view().node_count() as u64);
     // Another branch may define the same request name, so first parse as if no names existed. If that fails, the line
     // may refer to a name, so retry with the known names.

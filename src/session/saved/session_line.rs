@@ -2,6 +2,8 @@
 //!
 //! Most lines are statements of the play language. All other data is stored in comments with a special prefix.
 
+use crate::raft::text::visible;
+use crate::sim::play::print::quoted;
 use std::fmt;
 use std::str::FromStr;
 
@@ -13,7 +15,8 @@ pub(super) const FIRST_STATEMENT: &str = "reset counters";
 /// One line of a session. Steps are numbered through the whole text, from its first statement.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum SessionLine<'a> {
-    /// The path of a folder with the records of server processes, which hold the run.
+    /// The path of a folder with the records of server processes, which hold the run. If it needs escapes, it is written
+    /// as a string of the play language.
     Servers(&'a str),
     /// The name of the play that was open.
     PlayName(&'a str),
@@ -76,6 +79,9 @@ impl fmt::Display for SessionLine<'_> {
             Self::Statement(line) => f.write_str(line),
             Self::BackTo(step) => write!(f, "back step {step}"),
             Self::PlayLine(line) => write!(f, "{PLAY_LINE_PREFIX}{line}"),
+            Self::Servers(folder) if visible(folder) != *folder => {
+                write!(f, "{DATA_PREFIX}servers {}", quoted(folder))
+            }
             Self::Servers(folder) => write!(f, "{DATA_PREFIX}servers {folder}"),
             Self::PlayName(name) => write!(f, "{DATA_PREFIX}play {name}"),
             Self::OwnLogs(logs) => write!(f, "{DATA_PREFIX}logs {logs}"),
@@ -83,7 +89,7 @@ impl fmt::Display for SessionLine<'_> {
             Self::UndoWithPrevious => write!(f, "{DATA_PREFIX}joined"),
             Self::HiddenSetup => write!(f, "{DATA_PREFIX}takes over"),
             Self::ByChaos => write!(f, "{DATA_PREFIX}chaos"),
-            Self::Mark(name) => write!(f, "{DATA_PREFIX}mark {name}"),
+            Self::Mark(name) => write!(f, "{DATA_PREFIX}mark {}", visible(name)),
             Self::Played(position) => write!(f, "{DATA_PREFIX}played {position}"),
             Self::StartedOver(step) => write!(f, "{DATA_PREFIX}left {step}"),
             Self::NarratedEnd(step) => write!(f, "{DATA_PREFIX}retold {step}"),

@@ -291,9 +291,10 @@ impl<'a> LineReader<'a> {
             text.push_str(literal);
             self.advance(literal.len());
             if let Some(after_backslash) = special.strip_prefix('\\') {
-                text.push(self.unescape(after_backslash)?);
-                // The backslash and the escaped character, which is ASCII.
-                self.advance(2);
+                let (c, length) = escaped_char(after_backslash)
+                    .ok_or_else(|| self.invalid_escape(after_backslash))?;
+                text.push(c);
+                self.advance(1 + length);
             } else if special.starts_with(COUNTER) {
                 slots.push(text.len());
                 self.advance(COUNTER.len());
@@ -310,15 +311,11 @@ impl<'a> LineReader<'a> {
         }
     }
 
-    /// The character that an escape sequence stands for.
-    fn unescape(&self, after_backslash: &str) -> Result<char, ParseError> {
-        let invalid = match after_backslash.chars().next() {
-            Some(c @ ('"' | '\\' | '$')) => return Ok(c),
-            Some(c) => c.to_string(),
-            None => String::new(),
-        };
+    fn invalid_escape(&self, after_backslash: &str) -> ParseError {
+        let invalid: String = after_backslash.chars().take(1).collect();
         let found = format!("`\\{}`", printable_word(&invalid));
-        Err(ParseError::unexpected(self.position, found, r#"`\"`, `\\` or `\$`"#))
+        let expected = r#"`\"`, `\\`, `\$`, or an escape such as `\n`, `\x07` or `\u{9b}`"#;
+        ParseError::unexpected(self.position, found, expected)
     }
 
     fn rest(&self) -> &'a str {
@@ -329,6 +326,29 @@ impl<'a> LineReader<'a> {
         let consumed = &self.line[self.offset..self.offset + bytes];
         self.position.column += consumed.chars().count() as u64;
         self.offset += bytes;
+    }
+}
+
+/// Reads what follows a backslash in a string. Returns the character that it stands for, and its length in bytes. The
+/// escapes include all that [`crate::raft::text::visible`] writes.
+pub(super) fn escaped_char(after_backslash: &str) -> Option<(char, usize)> {
+    let from_hex = |digits: &str| {
+        let is_hex = digits.bytes().all(|byte| byte.is_ascii_hexdigit());
+        char::from_u32(u32::from_str_radix(digits, 16).ok().filter(|_| is_hex)?)
+    };
+    match after_backslash.chars().next()? {
+        c @ ('"' | '\\' | '$') => Some((c, 1)),
+        'n' => Some(('\n', 1)),
+        'r' => Some(('\r', 1)),
+        't' => Some(('\t', 1)),
+        'e' => Some(('\x1b', 1)),
+        // A higher byte would not be UTF-8.
+        'x' => Some((from_hex(after_backslash.get(1..3)?).filter(char::is_ascii)?, "x00".len())),
+        'u' => {
+            let (digits, _) = after_backslash.strip_prefix("u{")?.split_once('}')?;
+            Some((from_hex(digits)?, "u{}".len() + digits.len()))
+        }
+        _ => None,
     }
 }
 

@@ -10,6 +10,8 @@ use granary::rng::{Purpose, SeededRng};
 use granary::session::saved::journal::whole_text;
 use granary::session::saved::saving::{replay_statements, saved_text};
 use granary::session::{Simulation, StatementOutcome};
+use granary::tui::input::Key;
+use granary::tui::update::LoopRequest;
 use serde_json::{Value, json};
 
 #[test]
@@ -196,8 +198,13 @@ fn editing_never_splits_a_flag_an_emoji_or_a_syllable() {
 }
 
 #[test]
-fn a_run_with_invisible_characters_is_not_called_too_long_to_copy() {
-    elected(3).type_at("c", "k=\"a\u{202e}b\"").keys("Enter y").sees("invisible characters");
+fn a_run_with_invisible_characters_is_copied_with_escapes() {
+    let mut window = elected(3);
+    let request = window.type_at("c", "k=\"a\u{202e}b\"").keys("Enter").press(Key::char('y'));
+    assert!(
+        matches!(&request, LoopRequest::Copy(text) if text.contains(r"a\u{202e}b")),
+        "{request:?}"
+    );
 }
 
 #[test]

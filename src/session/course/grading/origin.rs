@@ -10,7 +10,7 @@ use crate::raft::text::checksum;
 use crate::sim::cluster::Setup;
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
-use crate::sim::play::print::{condition_text, header_text, statement_text};
+use crate::sim::play::print::{condition_text, header_text, statement_text, with_raw_characters};
 use crate::sim::play::statement::{Instruction, Statement};
 
 /// The start of a hand-in's `about`, before the title of its exercise.
@@ -92,7 +92,7 @@ pub(super) fn fingerprint(play: &Play, goal: usize) -> String {
     if let Some(task) = task(&play.statements, goal) {
         let mut allowed = task.allowed;
         allowed.sort_by_key(|allowed| &allowed.beginning);
-        lines.push(condition_text(task.condition));
+        lines.push(with_raw_characters(&condition_text(task.condition)));
         for entry in allowed {
             lines.push(format!("{} {}", entry.beginning, entry.times.unwrap_or(u64::MAX)));
         }
@@ -110,11 +110,11 @@ fn start_text(play: &Play, end: usize) -> String {
     text_without_title(&Setup { rules, ..play.setup.clone() }, steps)
 }
 
-/// Prints a setup and statements. Keep this format: the checksums of hand-ins from 0.1.9 cover the printed exercise.
+/// Prints a setup and statements. Keep this format: the fingerprints and checksums of hand-ins cover it.
 pub(super) fn text_without_title<'a>(
     setup: &Setup,
     statements: impl IntoIterator<Item = &'a Statement>,
 ) -> String {
     let statements: Vec<_> = statements.into_iter().map(statement_text).collect();
-    header_text(None, None, setup) + &statements.join("\n")
+    with_raw_characters(&(header_text(None, None, setup) + &statements.join("\n")))
 }

@@ -1,12 +1,13 @@
 //! Play printer: the canonical text of every action, statement, condition and setup, which parses back to the same value.
 //!
-//! Bytes that a play cannot express (a line break, or invalid UTF-8) print as U+FFFD. The inverse is `super::parse`.
+//! Bytes that are not UTF-8 cannot be expressed, and print as U+FFFD. The inverse is `super::parse`.
 
 mod condition;
 mod words;
 
 pub use condition::condition_text;
 pub(super) use condition::{event_text, expected_text, field_value_text};
+pub(crate) use words::with_raw_characters;
 pub use words::{bindings_text, link_text, nodes_text, quoted, traffic_text, value_text};
 
 use super::log_literal::EntryKind;
@@ -17,6 +18,7 @@ use super::verbs::instruction_text;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::RaftLog;
 use crate::raft::node::{Behaviour, Role};
+use crate::raft::text::visible;
 use crate::sim::cluster::action::Action;
 use crate::sim::cluster::settings::{Preset, Setup};
 use crate::sim::explain::logs::GivenCommand;
@@ -136,7 +138,7 @@ fn preset_log_text(log: &RaftLog) -> String {
             if entry.index.0 <= COMMAND_INDEX_MAX { GivenCommand::of(entry) } else { None };
         let command = command
             .and_then(|it| it.in_play())
-            .map(|command| format!(":{command}"))
+            .map(|command| format!(":{}", visible(&command)))
             .unwrap_or_default();
         words.push(format!("{}{suffix}{command}", entry.term));
     }

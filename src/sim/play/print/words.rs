@@ -1,8 +1,9 @@
 //! Printers for arguments that several statements share: nodes, links, keys, values and strings.
 
 use crate::raft::ids::NodeId;
+use crate::raft::text::visible;
 use crate::sim::cluster::action::{Link, MessageFilter, NodeSelector};
-use crate::sim::play::token::is_single_word;
+use crate::sim::play::token::{escaped_char, is_single_word};
 
 /// A link, `s1->*`.
 pub fn link_text(link: Link) -> String {
@@ -56,20 +57,42 @@ pub(in crate::sim::play) fn value_text_quoted_if(
 /// Longer texts are always quoted.
 const BARE_WORD_BYTES_MAX: usize = 4096;
 
-/// The text in double quotes, with `"`, `\` and `$i` escaped. A line break has no escape, and becomes U+FFFD.
+/// The text in double quotes, with `"`, `\` and `$i` escaped. Control characters and invisible characters are escaped
+/// too, so that a terminal can safely show the file.
 pub fn quoted(text: &str) -> String {
-    let mut quoted = String::with_capacity(text.len() + 2);
-    quoted.push('"');
+    let mut escaped = String::with_capacity(text.len());
     let mut chars = text.chars().peekable();
     while let Some(c) = chars.next() {
         let starts_slot = c == '$' && chars.peek() == Some(&'i');
         if matches!(c, '"' | '\\') || starts_slot {
-            quoted.push('\\');
+            escaped.push('\\');
         }
-        quoted.push(if c == '\n' { char::REPLACEMENT_CHARACTER } else { c });
+        escaped.push(c);
     }
-    quoted.push('"');
-    quoted
+    format!("\"{}\"", visible(&escaped))
+}
+
+/// Rewrites printed statements with the characters themselves in place of their escapes, as releases up to 0.1.12 print
+/// them. The result parses to the same statements, so a line feed keeps its escape.
+pub(crate) fn with_raw_characters(printed: &str) -> String {
+    let mut raw = String::with_capacity(printed.len());
+    let mut rest = printed;
+    while let Some((before, after)) = rest.split_once('\\') {
+        raw.push_str(before);
+        let length = match escaped_char(after) {
+            Some((c, length)) if !matches!(c, '"' | '\\' | '$' | '\n') => {
+                raw.push(c);
+                length
+            }
+            kept => {
+                let length = kept.map_or(0, |(_, length)| length);
+                raw.extend(["\\", &after[..length]]);
+                length
+            }
+        };
+        rest = &after[length..];
+    }
+    raw + rest
 }
 
 /// Keys and values, `{x=5 y=7}`.
