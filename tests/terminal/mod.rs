@@ -14,6 +14,7 @@ mod saving;
 use crate::support::pty;
 use crate::support::pty::Pty;
 use crate::support::wait::wait_until;
+use std::num::NonZeroU16;
 use std::time::Duration;
 
 #[test]
@@ -61,6 +62,47 @@ fn the_cursor_is_at_the_caret_of_a_text_field_and_hidden_otherwise() {
     pty.press("?term");
     wait_for_cursor(&mut pty, (1, 13));
     assert_eq!(pty.screen().contents_between(1, 9, 1, 13), "term");
+}
+
+#[test]
+fn the_hidden_cursor_is_on_the_selected_row_of_a_list() {
+    let start = ["--do", "elect s1; settle; elect s2"];
+    for (options, marker) in [(&[][..], "▌"), (&["--ascii"], ">")] {
+        for (keys, heading) in [("L", "Lessons"), ("!", "Rules"), ("A", "s1"), ("\t", "Network")] {
+            let mut pty = Pty::opened(&[&start, options].concat());
+            pty.press(keys);
+            pty.wait_for(heading);
+            let mut positions = Vec::new();
+            for _ in 0..3 {
+                pty.redraw();
+                let (row, column) = pty.screen().cursor_position();
+                let under_cursor = pty.screen().contents_between(row, column, row, column + 1);
+                assert_eq!(under_cursor, marker, "after {keys:?}:\n{}", pty.shown());
+                assert!(pty.screen().hide_cursor() && !positions.contains(&(row, column)));
+                positions.push((row, column));
+                pty.press("\x1b[B");
+            }
+        }
+    }
+}
+
+#[test]
+fn an_unchanged_frame_writes_nothing() {
+    for keys in [" ", " c"] {
+        let mut pty = Pty::opened(&[]);
+        pty.press(keys);
+        pty.wait_for_tick_after(2);
+        let written = String::from_utf8_lossy(&pty.written).into_owned();
+        let [rows, columns] = [24, 80].map(|it| NonZeroU16::new(it).expect("it is not zero"));
+        let mut parser = vt100::Parser::new(rows, columns, 0);
+        let mut previous = String::new();
+        for frame in written.split_inclusive("\x1b[?2026l") {
+            parser.process(frame.as_bytes());
+            let state = parser.screen().state_formatted();
+            assert!(state != previous, "this frame changes nothing: {frame:?}");
+            previous = state;
+        }
+    }
 }
 
 #[test]

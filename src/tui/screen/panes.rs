@@ -173,6 +173,23 @@ fn draw_reading_column(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
+/// The cell of the marker beside the selected row, in the pane that gets the keys. `frame` must be drawn from `view`.
+pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> Option<Position> {
+    let is_covered = presenter::is_shown(view, layout) && view.ui.shown_answers().is_none();
+    if is_covered || view.is_typing() || view.ui.is_on_text() {
+        return None;
+    }
+    let (pane, area) = match view.ui.top_pane() {
+        None | Some(Pane::Text) => (view.ui.focused_pane(), layout.inner(view.ui.focused_pane())),
+        Some(pane) => (pane, below_heading(layout.reading_area?)),
+    };
+    let markers = || view.theme.selection_markers(frame, area);
+    // The marker is at the left edge, unless a list has several columns. Network also marks the selected server's card.
+    let at_edge = markers().find(|marker| marker.x == area.x && pane != Pane::Network);
+    let row = Target::Row(view.ui.pane_scroll(pane).cursor);
+    at_edge.or_else(|| markers().find(|marker| pane.hit(view, area, *marker) == Some(row)))
+}
+
 /// The key that a click presses, in the footer, in the list of senders or in the reading column.
 pub(crate) fn key_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
     footer::hit(view, layout, position)

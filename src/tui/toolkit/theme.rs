@@ -5,6 +5,8 @@
 //! [`super::colors`] then adapts the greys to the terminal's background.
 
 use crate::raft::ids::Term;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
 use ratatui::style::Color::{self, Cyan, DarkGray, Gray, Green, LightYellow, Magenta, Yellow};
 use ratatui::style::{Modifier, Style};
 
@@ -168,6 +170,16 @@ macro_rules! shades {
 }
 
 impl Theme {
+    /// The cells in an area of a frame that have the sign of a selected row. In ASCII, ordinary text may have it too.
+    pub(crate) fn selection_markers(
+        &self,
+        frame: &Buffer,
+        area: Rect,
+    ) -> impl Iterator<Item = Position> {
+        let cells = area.intersection(frame.area).positions();
+        cells.filter(|position| frame[*position].symbol().starts_with(self.signs.selected))
+    }
+
     /// A theme that assumes that the background matches the palette.
     pub fn new(palette: Palette, ascii: bool) -> Self {
         let signs = if ascii { &ASCII } else { &UNICODE };

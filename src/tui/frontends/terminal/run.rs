@@ -15,6 +15,7 @@ use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
 use crate::tui::frontends::window::{Device, Window};
 use crate::tui::overlays::help_search;
+use crate::tui::screen::panes;
 use crate::tui::state::App;
 use crate::tui::state::Pane;
 use ratatui::buffer::Buffer;
@@ -210,7 +211,8 @@ impl Device for Terminal<'_> {
             prepare_help_search();
         }
         self.files.run_files.close_all_but(&open_runs(app));
-        self.screen.put_cursor(app.caret(), &app.ui.preferences.theme);
+        let selected_row = |frame: &Buffer| panes::selected_row(&app.view(), &app.layout, frame);
+        self.screen.put_cursor(app.caret(), selected_row, &app.ui.preferences.theme);
         self.screen.show(|| self.files.run_files.write(&mut app.simulation))
     }
 

@@ -24,7 +24,11 @@ fn event_loop(window: &mut TraceWindow, screen: &mut Screen) -> Result<(), Termi
         let area = screen.area();
         screen.update_background_color(&mut window.preferences);
         screen.paint(|buffer| window.draw(area, buffer));
-        screen.put_cursor(window.caret(area), &window.preferences.theme);
+        screen.put_cursor(
+            window.caret(area),
+            |frame| window.selected_row(frame),
+            &window.preferences.theme,
+        );
         screen.show(|| {})?;
         let speed = window.speed();
         let until_tick = speed.and_then(|speed| pacer.until_next(clock.now(), speed));

@@ -38,7 +38,7 @@ pub(super) struct Panes {
     network: Rect,
     time: Rect,
     report: Rect,
-    steps: Rect,
+    pub(super) steps: Rect,
     /// The current step's line of the trace.
     line: Rect,
     /// Whether the report is too long to fit beside the Network and Time panes.

@@ -200,6 +200,15 @@ impl TraceWindow {
         Some(Position::new(column, area.bottom().saturating_sub(1)))
     }
 
+    /// The cell of the marker beside the current step, unless an overlay covers the list.
+    pub(super) fn selected_row(&self, frame: &Buffer) -> Option<Position> {
+        if self.overlay.is_some() {
+            return None;
+        }
+        let list = draw::Panes::of(self, frame.area).steps;
+        self.preferences.theme.selection_markers(frame, list).find(|marker| marker.x == list.x)
+    }
+
     fn mode(&self) -> Mode {
         if self.overlay.is_some() { Mode::Overlay } else { Mode::Panes }
     }
