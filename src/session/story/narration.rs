@@ -192,7 +192,8 @@ impl Simulation {
         open_count.is_none()
     }
 
-    /// The current text, if it is a question, directly precedes one, or lies between a question and its answer.
+    /// The current text, if it directly precedes a question, or lies between a question and its answer. For a question
+    /// itself the text is empty, because its words must not decide what the panes reveal.
     pub(crate) fn text_around_question(&self) -> Option<&str> {
         let (Page::Text(index) | Page::Reply(index) | Page::Question(index)) = self.page_ahead()?
         else {
@@ -208,8 +209,10 @@ impl Simulation {
                     matches!(instruction, Instruction::Back(_) | Instruction::BackTo(_))
                 })
         });
-        let is_around = precedes_question || is_question(index) || self.is_answer_pending();
-        self.narrator().text_at(index).filter(|_| is_around)
+        if is_question(index) {
+            return Some("");
+        }
+        self.narrator().text_at(index).filter(|_| precedes_question || self.is_answer_pending())
     }
 
     /// The newest matching event since the play last started running.

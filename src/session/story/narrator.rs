@@ -89,9 +89,12 @@ impl<'a> Narrator<'a> {
         before.iter().rev().copied().filter(move |index| self.text_at(*index).is_some())
     }
 
-    /// The texts that the play has passed, last first.
-    pub(crate) fn past_texts(self) -> impl Iterator<Item = &'a str> {
-        self.texts_before(self.story.position).filter_map(move |index| self.text_at(index))
+    /// The texts that the play has passed, last first, without its questions.
+    pub(crate) fn past_notes(self) -> impl Iterator<Item = &'a str> {
+        let statements = self.story.statements();
+        self.texts_before(self.story.position)
+            .filter(move |index| !matches!(statements[*index].what, Instruction::Ask(_)))
+            .filter_map(move |index| self.text_at(index))
     }
 
     /// The index of the next text.

@@ -1,10 +1,30 @@
 //! Decides what the panes leave out, because it would give away the answer to a question.
+//!
+//! Keywords in a note can bring a mark back. The words of a question and of its choices never do.
 
 use super::View;
 use crate::raft::transport::{InFlight, MessageKind};
+use crate::session::Page;
 use crate::sim::cluster::event::MessageSummary;
+use crate::sim::play::pointing::{Pointer, PointingText};
 
-impl View<'_> {
+impl<'a> View<'a> {
+    /// The text whose keywords and pointers decide which messages and checks the panes stress. A question keeps the
+    /// topic of the note before it, because new marks could give its answer away.
+    pub(crate) fn topic_text(&self) -> Option<&'a str> {
+        let text = self.pointing_text()?;
+        match self.simulation.page() {
+            Some(Page::Question(_)) => self.simulation.text_before_question(),
+            _ => Some(text),
+        }
+    }
+
+    /// The servers and entries that [`Self::topic_text`] refers to.
+    pub(super) fn topic_pointers(&self) -> Vec<Pointer> {
+        let read = |text| PointingText::read(text, self.cluster.node_count() as u64).pointers;
+        self.topic_text().map(read).unwrap_or_default()
+    }
+
     /// Whether the log editor leaves out its verdict.
     pub(crate) fn hides_log_verdict(&self) -> bool {
         self.ui.preferences.hides_log_answers || self.hides_majority()
@@ -18,7 +38,7 @@ impl View<'_> {
     }
 
     /// Whether to hide the `!` that marks conflicting entries. The mark reveals which entries will be overwritten, so
-    /// around a quiz question it is drawn only if the text mentions `!`. A play that has explained the mark also keeps it
+    /// around a quiz question it is drawn only if a note mentions `!`. A play that has explained the mark also keeps it
     /// during a repair, which would otherwise look finished. In role play, the played server cannot know of a conflict.
     pub(crate) fn hides_conflicts(&self) -> bool {
         let is_mark =
@@ -26,7 +46,7 @@ impl View<'_> {
         let mentions_mark = |text: &str| text.split(' ').any(is_mark);
         let is_explained_repair = || {
             self.server_in_repair().is_some()
-                && self.simulation.narrator().past_texts().any(mentions_mark)
+                && self.simulation.narrator().past_notes().any(mentions_mark)
         };
         let text = self.simulation.text_around_question();
         self.playing_as.is_some()
@@ -34,7 +54,7 @@ impl View<'_> {
     }
 
     /// Whether to hide the yes or no of a vote reply, or the no of another reply. It could answer the open question, unless
-    /// the text already speaks of a refusal.
+    /// the note before the question already speaks of a refusal.
     pub(crate) fn hides_verdict(&self, flight: &InFlight) -> bool {
         let envelope = &flight.envelope;
         let is_verdict =
@@ -45,7 +65,6 @@ impl View<'_> {
         is_verdict
             && self.hides_answers
             && self.playing_as.is_none()
-            && !self.simulation.text_around_question().is_some_and(names_refusal)
             && !self.simulation.text_before_question().is_some_and(names_refusal)
     }
 

@@ -220,8 +220,8 @@ impl LogChecks {
             _ => check_of_append(view, leader, flight).filter(|_| !view.hides_next_check())?,
         };
         // Outside a repair, a check is shown only if it compares an entry, and no page points somewhere else.
-        let pointers = view.pointers();
-        let is_pointed_at = pointers.is_empty() || check.is_pointed_at(pointers);
+        let pointers = view.topic_pointers();
+        let is_pointed_at = pointers.is_empty() || check.is_pointed_at(&pointers);
         let is_shown = (check.prev.index > Index::ZERO && is_pointed_at)
             || view.repair_checks().is_some_and(|repair| repair.has_follower(check.follower));
         is_shown.then(|| Self { leader: leader.id(), checks: vec![check] })

@@ -10,7 +10,6 @@ use crate::raft::transport::{InFlight, MessageNumber};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::rpc::RpcReport;
-use crate::sim::play::pointing::PointingText;
 use crate::tui::state::Pane;
 
 /// Word prefixes that identify a page's topic. A page about an election hides the checks of the new leader's appends,
@@ -169,11 +168,8 @@ impl PageSubject {
     ///
     /// Returns `None` if the page has no topic, or is about appends in general and so needs all their checks.
     pub(super) fn of(view: &View<'_>) -> Option<Self> {
-        let text = view.pointing_text()?;
-        // A question keeps the subject of the text before it, because new marks could give its answer away.
-        let text = view.simulation.text_before_question().unwrap_or(text);
-        let pointers = PointingText::read(text, view.cluster.node_count() as u64).pointers;
-        let text = text.to_lowercase();
+        let text = view.topic_text()?.to_lowercase();
+        let pointers = view.topic_pointers();
         let mentions = |beginnings: &[&str]| {
             let mut words = text.split(|character: char| !character.is_alphabetic());
             words.any(|word| beginnings.iter().any(|beginning| word.starts_with(beginning)))

@@ -1,9 +1,14 @@
 //! What stands around a question or a task must neither answer it nor lead astray.
 
+use crate::support::effort::short_or_long;
 use crate::support::window::TestWindow;
 use crate::support::window::network::network_lines;
 use granary::play::statement::Instruction;
 use granary::session::{Page, all_shipped};
+use granary::tui::panes::Pane;
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::{RngExt, SeedableRng};
+use ratatui::buffer::Cell;
 
 /// More pages than any play has.
 const PAGES_MAX: usize = 200;
@@ -146,12 +151,18 @@ fn the_lecture_draws_heartbeats_where_it_speaks_of_them() {
 #[test]
 fn replies_in_flight_do_not_answer_a_question() {
     let mut window = at_text("lessons/nobody-wins", 5).sized(120, 30);
-    window.sees("8 replies in flight").keys("PgDn PgDn").sees("8 refusals in flight");
-    for (question, is_shown) in [("Who wins?", false), ("Why did s3 refuse?", true)] {
+    window.sees("8 replies in flight").keys("PgDn").sees("8 refusals in flight");
+    window.keys("PgDn").sees("another split vote?").sees("8 replies in flight");
+    for (note, question, is_shown) in [
+        ("Look.", "Who wins?", false),
+        ("Look.", "Does s3 grant s1 its vote, or refuse it?", false),
+        ("s3 refuses.", "Why?", true),
+    ] {
         let play = format!(
-            "cluster 3; elect s1 s3; tick\nask \"{question}\" | *\"A\" | \"B\"\nanswer \"A\""
+            "cluster 3; elect s1 s3; tick; note \"{note}\"\nask \"{question}\" | *\"A\" | \"B\"\nanswer \"A\""
         );
         let mut window = TestWindow::playing(&play).sized(160, 45);
+        window.keys("PgDn");
         for keys in ["PgDn", "d"] {
             let picture = network_lines(window.keys(keys)).concat();
             assert_eq!(["yes", "no"].map(|it| picture.contains(it)), [is_shown; 2], "{picture}");
@@ -164,4 +175,66 @@ fn replies_in_flight_do_not_answer_a_question() {
 fn a_heartbeat_is_not_said_to_refill_a_timer_that_it_may_shorten() {
     at_text("lessons/first-election", 11).sees("restarts").sees("random").misses("refills");
     at_text("lecture", 13).sees("restarts").misses("refills");
+}
+
+/// Starts after which the next steps have a verdict or a mark to give away.
+const STARTS: [&str; 6] = [
+    "elect s1 s3",
+    "elect s1 s2 s3 s4",
+    "elect s1; settle; tick 2",
+    "elect s4; settle; isolate s4; submit s4 set a 1; submit s4 set b 2; elect s2; settle; submit s2 set c 3; settle; \
+     heal; elect s3",
+    "elect s1; settle; crash s2; submit s1 set a 1; settle; snapshot s1; wipe s3; restart all; tick 2",
+    "elect s1; settle; remove s4; tick; elect s2",
+];
+
+/// Every word that changes a pane if a note has it.
+const KEYWORDS: [&str; 6] =
+    ["refuse", "reject", "split vote", "(!)", "heartbeat", "term, append, check or repair"];
+
+/// The top line and the panes beside a question with these words, and beside the note after it.
+fn panes_around(start: &str, note: &str, words: &str) -> Vec<Vec<Cell>> {
+    let play = format!(
+        r#"cluster 4; {start}; {note}
+        ask "{words}?" | *"{words}" | "Not {words}" "{words}."
+        note "Wait."
+        answer "So it is.""#
+    );
+    let mut window = TestWindow::playing(&play).sized(160, 45).without_colors();
+    window.press_until("PgDn", |window| window.is_at_question());
+    let mut panes = Vec::new();
+    for keys in ["", "PgDn"] {
+        let layout = window.keys(keys).layout();
+        let frame = window.frame();
+        for area in [layout.header, layout.inner(Pane::Network), layout.inner(Pane::Logs)] {
+            panes.push(area.positions().map(|position| frame[position].clone()).collect());
+        }
+    }
+    panes
+}
+
+#[test]
+fn the_words_of_a_question_reveal_no_more_than_neutral_ones() {
+    let text = |cells: &[Cell]| cells.iter().map(Cell::symbol).collect::<String>();
+    for seed in 0..short_or_long(18, 120) {
+        let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
+        let start = STARTS[usize::try_from(seed).expect("a small seed") % STARTS.len()];
+        let start =
+            format!("set pipeline off; {start}{}", "; step".repeat(rng.random_range(0..24)));
+        let note = ["", "note \"Look.\"", "note \"Look.\"; step"][rng.random_range(0..3)];
+        let neutral = panes_around(&start, note, "What now");
+        let keyword = KEYWORDS[rng.random_range(0..KEYWORDS.len())];
+        for words in [&KEYWORDS.join(" "), keyword] {
+            for (shown, expected) in panes_around(&start, note, words).iter().zip(&neutral) {
+                assert_eq!(text(shown), text(expected), "`{words}` after {start}; {note}");
+                assert!(shown == expected, "other styles for `{words}` after {start}; {note}");
+            }
+        }
+        // A question may point at servers in the logs. That must not bring up a message, or the result of its check.
+        let pointing = panes_around(&start, note, "[s1, s2, s3 and s4]");
+        for (shown, expected) in pointing.iter().zip(&neutral) {
+            let marks = |cells| text(cells).replace(|it| !"!«✓✗▶◀▲▼▷◁△▽".contains(it), "");
+            assert_eq!(marks(shown), marks(expected), "a pointer after {start}; {note}");
+        }
+    }
 }
