@@ -2,6 +2,7 @@
 
 mod alarms;
 mod basic_raft;
+mod candidates;
 mod capabilities;
 mod chaos;
 mod contrast;

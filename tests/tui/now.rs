@@ -199,8 +199,9 @@ fn after_a_split_vote_a_pre_candidate_needs_no_timer() {
 fn it_keeps_its_place_and_names_a_fault_that_it_cannot_describe() {
     let faults = [
         ("isolate s4; isolate s3; heal s3", "Some links are cut, but it is not a clean split."),
-        ("cut s1->s2", "s2 acts as leader, and reaches 4 of 5 both ways."),
-        ("hold s2->*", "The network may hold back or lose messages."),
+        ("cut s1->s2", "s1 to s2 are lost. s2 acts as leader, and hears 4 of 5."),
+        ("hold s2->*", "New messages from s2 are held."),
+        ("hold s2->* append", "The network may hold back or lose messages."),
         ("set loss 5; crash s2", "lose messages. There is no leader."),
         ("pause s2", "s2 is paused."),
         ("sync s3 off", "s3's disk does not sync."),
@@ -352,7 +353,7 @@ fn a_newer_fault_replaces_a_deletion() {
     for (fault, sentence) in [
         ("pause s2", "s2 is paused."),
         ("sync s3 off", "s3's disk does not sync."),
-        ("hold s2->s3", "The network may hold back"),
+        ("hold s2->s3", "New messages from s2 to s3 are held."),
     ] {
         after(3, repair).sees("s1 deleted x=1 (#2).").line(fault).sees(sentence);
     }

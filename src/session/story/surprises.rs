@@ -219,11 +219,12 @@ fn no_quorum(facts: &Facts<'_>) -> Option<Surprise> {
     }
     let running = facts.servers_where(|node| node.is_up() && !node.is_paused());
     let remedy = if reach.of(running).is_enough() {
-        Remedy::Heal
+        // `heal` does not end a loss.
+        facts.has_cut_link().then_some(Remedy::Heal)
     } else if reach.of(facts.servers_where(NodeView::is_up)).is_enough() {
-        Remedy::Resume
+        Some(Remedy::Resume)
     } else {
-        Remedy::Restart
+        Some(Remedy::Restart)
     };
     let text = if let Some(leader) = facts.leader {
         let term = leader.hard_state().term;
@@ -232,7 +233,7 @@ fn no_quorum(facts: &Facts<'_>) -> Option<Surprise> {
         let servers = if facts.are_all_servers_voters(reach) { "servers" } else { "voters" };
         format!("No leader is possible: {reach} {servers} are up and connected.")
     };
-    Some(Surprise { what: text, remedy: Some(remedy) })
+    Some(Surprise { what: text, remedy })
 }
 
 /// Whether a candidate can still win with the votes that are in flight.

@@ -50,6 +50,11 @@ impl<'a> Facts<'a> {
         self.claimed(self.reach.tally(node.id()), Claim::Reached)
     }
 
+    /// Says [`Self::reached`] in the direction in which it is true: `reaches 2 of 5`, or `hears 2 of 5`.
+    pub(crate) fn reach_phrase(&self, node: NodeView<'_>) -> String {
+        self.reach.direction(node.id()).phrase(self.reached(node))
+    }
+
     /// The voters that are reached by the best-connected server that could lead.
     pub fn best_reach(&self) -> Tally {
         self.claimed(self.reach.best(), Claim::BestReach)

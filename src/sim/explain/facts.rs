@@ -349,6 +349,7 @@ impl<'a> Facts<'a> {
     /// Describes what prevents `from` from getting a reply from `to`; `None` if nothing does.
     pub fn out_of_reach(&self, from: NodeId, to: NodeId) -> Option<String> {
         let damage = self.view.node(to).and_then(NodeView::damage);
+        let state = if self.reach.delivers(from, to) { "is not heard" } else { "is out of reach" };
         Some(match self.reach.obstacle(from, to) {
             Some(Obstacle::Down(node)) if damage.is_some() => {
                 format!("{node} is down, and its disk is damaged")
@@ -356,12 +357,10 @@ impl<'a> Facts<'a> {
             Some(Obstacle::Down(node)) => format!("{node} is down"),
             Some(Obstacle::Paused(node)) => format!("{node} is {}", self.view.paused_word()),
             Some(Obstacle::Cut(sender, receiver)) => {
-                format!("{to} is out of reach: the link {sender}▸{receiver} is cut")
+                format!("{to} {state}: the link {sender}▸{receiver} is cut")
             }
             Some(Obstacle::Lost(sender, receiver)) => {
-                format!(
-                    "{to} is out of reach: messages from {sender} to {receiver} are dropped on purpose"
-                )
+                format!("{to} {state}: messages from {sender} to {receiver} are dropped on purpose")
             }
             None if self.view.node(to).is_some_and(|node| !node.syncs()) => {
                 format!("{to}'s disk does not sync")

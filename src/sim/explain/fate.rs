@@ -198,6 +198,10 @@ impl<'a> Facts<'a> {
             .term_at(leader_last.index)
             .is_some_and(|entry_term| entry_term != leader_last.term);
         let rules = self.view.rules();
+        // A repair needs replies, so it is not enough that the leader's messages arrive.
+        let lacks_replies =
+            self.reach.delivers(leader_id, id) && !self.reach.delivers(id, leader_id);
+        let reaches = if lacks_replies { "hears" } else { "reaches" };
         if term > leader.hard_state().term {
             format!("{id} is in term {term} and rejects everything from {leader_id}")
         } else if leader.progress(id).is_none() {
@@ -205,14 +209,14 @@ impl<'a> Facts<'a> {
         } else if !rules.is_on(RuleName::ConflictReplaced) {
             "it stays, because conflict-replaced is off".to_owned()
         } else if leader_entry.is_some() {
-            format!("it is replaced if {leader_id} reaches {id}")
+            format!("it is replaced if {leader_id} {reaches} {id}")
         } else if has_diverged && rules.is_on(RuleName::ConflictRemovesSuffix) {
             format!(
-                "it is deleted if {leader_id} reaches {id}, because their logs differ at #{}",
+                "it is deleted if {leader_id} {reaches} {id}, because their logs differ at #{}",
                 leader_last.index
             )
         } else {
-            format!("it is replaced only if {leader_id} appends an entry there and reaches {id}")
+            format!("it is replaced only if {leader_id} appends an entry there and {reaches} {id}")
         }
     }
 
@@ -222,7 +226,7 @@ impl<'a> Facts<'a> {
         let needed = copies.needed();
         let reached = self.reached(leader);
         if !reached.is_enough() && !self.can_count(leader, entry.index) {
-            let reaches = format!("{leader_id} reaches {reached}");
+            let reaches = format!("{leader_id} {}", self.reach_phrase(leader));
             Phrase::new(format!("{reaches} and needs {needed}"), reaches)
         } else if copies.is_enough() {
             let known_count = self.acknowledged(leader, entry.index).counted().len() as u64;

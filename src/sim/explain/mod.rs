@@ -24,6 +24,7 @@ mod fate;
 pub mod fields;
 #[doc(hidden)]
 pub mod lines;
+pub(crate) mod links;
 #[doc(hidden)]
 pub mod logs;
 #[doc(hidden)]

@@ -1,8 +1,9 @@
 //! Reachability: which running servers can exchange messages in both directions.
 //!
-//! A link counts as cut if all messages on it are dropped on purpose; held messages may still arrive. Messages in flight
-//! are ignored here: see [`super::facts`].
+//! A link is broken if it is cut, or loses every message; held messages may still arrive. Messages in flight are ignored
+//! here: see [`super::facts`]. [`super::links`] has the faults of single links.
 
+use super::links::LinkFault;
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::log::Members;
 use crate::raft::log::wire::members_of;
@@ -11,6 +12,7 @@ use crate::raft::node::{Role, Tally};
 use crate::raft::transport::{Envelope, Message, MessageKind};
 use crate::sim::cluster::{ClusterView, NodeView};
 use std::cmp::Reverse;
+use std::fmt::Display;
 
 /// [`Reach::connected`] gives up after branching this many times.
 const CLIQUE_STEPS_MAX: usize = 1000;
@@ -46,6 +48,35 @@ pub enum Obstacle {
     /// Messages in this direction are dropped on purpose.
     Lost(NodeId, NodeId),
 }
+
+/// How to say a count of the voters that a server reaches in both directions, so that it is true after a one-way fault.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Direction {
+    /// The server's messages get to exactly these voters.
+    Outgoing,
+    /// Its messages get to more voters, but it hears exactly these.
+    Incoming,
+    /// Either direction alone would count more voters.
+    Both,
+}
+
+impl Direction {
+    pub(crate) fn verb(self) -> &'static str {
+        if self == Self::Incoming { "hears" } else { "reaches" }
+    }
+
+    /// The words after the count.
+    pub(crate) fn suffix(self) -> &'static str {
+        if self == Self::Both { BOTH_WAYS } else { "" }
+    }
+
+    /// `reaches 2 of 5`, `hears 2 of 5` or `reaches 2 of 5 both ways`.
+    pub(crate) fn phrase(self, count: impl Display) -> String {
+        format!("{} {count}{}", self.verb(), self.suffix())
+    }
+}
+
+const BOTH_WAYS: &str = " both ways";
 
 /// Whether a server has missed a committed membership change, so that it cannot commit anything with its old voters.
 fn is_outdated(view: ClusterView<'_>, node: NodeView<'_>) -> bool {
@@ -109,12 +140,7 @@ fn configs_in_message(view: ClusterView<'_>, envelope: &Envelope) -> Vec<Members
 impl Reach {
     pub fn of(view: ClusterView<'_>) -> Self {
         let network = view.network();
-        let drop_filters: Vec<_> =
-            network.losses().filter(|filter| filter.kind.is_none()).collect();
-        // These filters match every kind of message, so any kind will do.
-        let is_lost = |from, to| {
-            drop_filters.iter().any(|filter| filter.matches(from, to, MessageKind::Append))
-        };
+        let is_lost = |from, to| LinkFault::Lose.applies(network, from, to);
         let ids = || (0..view.node_count()).map(NodeId::at_slot);
         let mut uncut_to = Vec::with_capacity(view.node_count());
         let mut delivers_to = Vec::with_capacity(view.node_count());
@@ -219,6 +245,29 @@ impl Reach {
         self.tallies.get(node.slot()).unwrap_or(&self.authority).of(self.around(node))
     }
 
+    /// The direction in which [`Self::tally`] is true of a node.
+    pub(crate) fn direction(&self, node: NodeId) -> Direction {
+        self.direction_among(node, self.tally(node).voters())
+    }
+
+    /// The direction in which a node reaches exactly those of `servers` that are [around](Self::around) it.
+    pub(crate) fn direction_among(&self, node: NodeId, servers: NodeSet) -> Direction {
+        let others = servers.difference(self.around(node));
+        if !others.iter().any(|other| self.delivers(node, other)) {
+            Direction::Outgoing
+        } else if !others.iter().any(|other| self.delivers(other, node)) {
+            Direction::Incoming
+        } else {
+            Direction::Both
+        }
+    }
+
+    /// The words that a limit on what any server reaches needs: ` both ways` if some link works in only one direction.
+    pub(crate) fn both_ways_suffix(&self) -> &'static str {
+        let is_symmetric = |node| self.direction_among(node, self.running) == Direction::Outgoing;
+        if self.running.iter().all(is_symmetric) { "" } else { BOTH_WAYS }
+    }
+
     /// The tally of the best-connected node that could lead; empty if there is none.
     pub(crate) fn best(&self) -> Tally {
         // Prefer a majority, then the latest configuration, then more voters. `Reverse` lets the first of equals win.
@@ -240,7 +289,7 @@ impl Reach {
     }
 
     /// Whether both nodes are running, and messages from the first reach the second.
-    pub(super) fn delivers(&self, from: NodeId, to: NodeId) -> bool {
+    pub(crate) fn delivers(&self, from: NodeId, to: NodeId) -> bool {
         self.running.contains(from)
             && self.running.contains(to)
             && has_link(&self.delivers_to, from, to)

@@ -21,6 +21,7 @@ use crate::session::{Page, Simulation};
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
 use crate::sim::explain::facts::Facts;
+use crate::sim::explain::links::{FaultyLink, LinkFault, faulty_links};
 use crate::sim::explain::server_status::MemberStatus;
 use crate::sim::explain::topics::Topics;
 use crate::sim::follow;
@@ -287,9 +288,22 @@ impl<'a> View<'a> {
 
     /// The candidate that is closest to winning.
     pub fn first_candidate(&self) -> Option<NodeView<'a>> {
-        let candidates = self.seen_nodes().filter(|node| node.role() == Some(Role::Candidate));
+        self.leading_candidates().first().copied()
+    }
+
+    /// The candidates of the highest term that has any, the one with the most votes first.
+    pub(crate) fn leading_candidates(&self) -> Vec<NodeView<'a>> {
+        let mut candidates: Vec<_> =
+            self.seen_nodes().filter(|node| node.role() == Some(Role::Candidate)).collect();
+        let term = candidates.iter().map(|node| node.hard_state().term).max();
+        candidates.retain(|node| Some(node.hard_state().term) == term);
+        candidates.sort_by_key(|node| Reverse(self.vote_count(*node)));
         candidates
-            .max_by_key(|node| (node.hard_state().term, node.votes().len(), Reverse(node.id())))
+    }
+
+    /// The number of votes that count for a server.
+    pub(crate) fn vote_count(&self, node: NodeView<'_>) -> usize {
+        self.facts.votes(node).map_or(0, |tally| tally.counted().len())
     }
 
     /// Returns the term of a split vote. Around a quiz question it is hidden, unless the text itself says "split vote".
@@ -298,6 +312,20 @@ impl<'a> View<'a> {
         let text = self.simulation.text_around_question();
         let is_hidden = self.hides_answers || text.is_some_and(|text| !text.contains("split vote"));
         if !is_hidden && election.is_split() { Some(election.term) } else { None }
+    }
+
+    /// The faulty links that may be shown. In role play, the server does not know of any.
+    pub(crate) fn shown_faults(&self) -> Vec<FaultyLink> {
+        let mut links =
+            if self.playing_as.is_none() { faulty_links(self.cluster) } else { Vec::new() };
+        // A replay holds every message until the records show its arrival, and disconnects a process that has ended.
+        if self.is_replay() {
+            let is_running = |id| !self.facts.reach.around(id).is_empty();
+            links.retain(|link| {
+                link.fault != LinkFault::Hold && is_running(link.from) && is_running(link.to)
+            });
+        }
+        links
     }
 
     /// The messages in flight that may be shown.

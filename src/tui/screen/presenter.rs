@@ -3,7 +3,7 @@
 //! The layout does not shift between texts, because space for the play's longest log is reserved from the start. Zoomed
 //! in, the view has only the logs.
 
-use super::bars::{footer, header};
+use super::bars::{candidates, footer, header};
 use super::logs::{self, TableKind, clients};
 use super::now::offers::ZOOM_LABEL;
 use super::{now, store};
@@ -207,10 +207,19 @@ fn draw_headline(view: &View<'_>, offers_zoom: bool, area: Rect, buffer: &mut Bu
     {
         status_with_clock.push_str(&clock);
     }
-    // Shorten the wording first, then drop the clock.
-    let mut parts = headlines(view, WordingLength::Full);
+    // Shorten the wording first, then drop the clock, and only then say less about the candidates.
+    let wordings = candidates::wordings(view);
+    let mut candidacies = wordings.iter().map(String::as_str);
+    let longest = candidacies.next();
+    let mut parts = headlines(view, WordingLength::Full, longest);
     if !headlines_fit(&parts, &status_with_clock, area.width) {
-        parts = headlines(view, WordingLength::Short);
+        parts = headlines(view, WordingLength::Short, longest);
+    }
+    for shorter in candidacies {
+        if headlines_fit(&parts, &status, area.width) {
+            break;
+        }
+        parts = headlines(view, WordingLength::Short, Some(shorter));
     }
     if headlines_fit(&parts, &status_with_clock, area.width) {
         status = status_with_clock;
@@ -244,7 +253,11 @@ enum WordingLength {
     Short,
 }
 
-fn headlines(view: &View<'_>, length: WordingLength) -> Vec<(String, Style)> {
+fn headlines(
+    view: &View<'_>,
+    length: WordingLength,
+    candidacies: Option<&str>,
+) -> Vec<(String, Style)> {
     let theme = view.theme;
     let signs = theme.signs;
     let term = |node: NodeView<'_>| node.hard_state().term;
@@ -256,8 +269,8 @@ fn headlines(view: &View<'_>, length: WordingLength) -> Vec<(String, Style)> {
     if headlines.is_empty() {
         if let Some(term) = view.split_vote() {
             headlines.push((format!("split vote in term {term}"), theme.ask()));
-        } else if let Some(node) = view.first_candidate() {
-            headlines.push((format!("{} {}", signs.candidate, view.candidacy(node)), theme.ask()));
+        } else if let Some(text) = candidacies {
+            headlines.push((text.to_owned(), theme.ask()));
         }
     }
     for node in view.seen_nodes() {
@@ -265,11 +278,12 @@ fn headlines(view: &View<'_>, length: WordingLength) -> Vec<(String, Style)> {
         let text = match view.server_status(node) {
             ServerStatus::Stale => format!("{} {id} is stale", signs.stale),
             ServerStatus::Alone(_) if length == WordingLength::Short => {
-                format!("{} {id} reaches {}", signs.stale, view.facts.reached(node))
+                format!("{} {id} {}", signs.stale, view.facts.reach_phrase(node))
             }
             ServerStatus::Alone(_) => {
                 let leads = format!("{} {id} leads term {}", signs.stale, term(node));
-                format!("{leads}, but it reaches only {}", view.facts.reached(node))
+                let count = format!("only {}", view.facts.reached(node));
+                format!("{leads}, but it {}", view.facts.reach.direction(id).phrase(count))
             }
             ServerStatus::Paused if view.cluster.leader() == Some(id) => {
                 format!("{} {id} is {}", signs.stale, view.cluster.paused_word())

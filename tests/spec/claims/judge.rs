@@ -274,9 +274,9 @@ impl Judge<'_> {
             } else {
                 network.is_cut(a, b)
             };
-            let is_lost = network
-                .losses()
-                .any(|it| it.kind.is_none() && it.matches(a, b, MessageKind::Append));
+            let loses = |kind| network.losses().any(|it| it.matches(a, b, kind));
+            let is_lost = self.truth.network.loss_percent == 100
+                || MessageKind::ALL.iter().all(|(kind, _)| loses(*kind));
             from == to || !is_cut && !is_lost
         };
         let runs = |s: &Server| s.up && !s.paused;

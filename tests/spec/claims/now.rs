@@ -10,6 +10,7 @@ use super::truth::{Truth, image};
 use super::waiting;
 use crate::support::loops::LoopGuard;
 use crate::support::window::frame_text::{blank, now_lines};
+use granary::cluster::action::MessageFilter;
 use granary::cluster::{
     Action, ClusterView, EventBuffer, NetworkSettings, NodeView, PlanStatus, Setup,
 };
@@ -18,6 +19,7 @@ use granary::log::LogPosition;
 use granary::log::wire::decode_command;
 use granary::play::{Instruction, Run};
 use granary::session::Simulation;
+use granary::transport::MessageKind;
 use granary::tui::draw::draw;
 use granary::tui::ui::Ui;
 use granary::tui::view::View;
@@ -39,6 +41,11 @@ pub fn kinds() -> impl Iterator<Item = &'static str> {
 /// The further kinds that it counts in an election that has stalled.
 pub fn stall_kinds() -> impl Iterator<Item = &'static str> {
     STALL_SENTENCES.iter().map(|(pattern, _)| *pattern)
+}
+
+/// The further kinds that it counts after one-way faults.
+pub fn one_way_kinds() -> impl Iterator<Item = &'static str> {
+    ONE_WAY_SENTENCES.iter().map(|(pattern, _)| *pattern)
 }
 
 /// Whether a sentence is true. It gets the numbers of the whole text up to its own end.
@@ -275,16 +282,25 @@ const SENTENCES: &[(&str, Judge)] = &[
         let is_linked = |a: u64, b: u64| !cut.contains(&(a, b)) || !cut.contains(&(b, a));
         cut.iter().any(|(a, b)| (1..=m.size()).any(|via| is_linked(*a, via) && is_linked(via, *b)))
     }),
-    ("sN acts as leader, and reaches N of N both ways", |m, n| {
-        let [id, _, size] = n[n.len() - 3..] else { return false };
-        // Servers that are paused, or whose messages are all dropped, are out of reach too.
-        let reached = m.simulation.facts().reach.around(NodeId(id)).len() as u64;
-        m.truth.leader().is_some_and(|s| s.id == id)
-            && n.ends_with(&[reached, size])
-            && reached <= m.reach(id)
-            && size == m.size()
+    ("sN acts as leader, and reaches N of N", |m, n| {
+        m.counts_links(n, |id, to| m.delivers(id, to))
     }),
     ("There is no leader", |m, _| m.leaders().count() == 0),
+];
+
+const ONE_WAY_SENTENCES: &[(&str, Judge)] = &[
+    ("sN acts as leader, and hears N of N", |m, n| {
+        m.counts_links(n, |id, from| m.delivers(from, id))
+    }),
+    ("sN acts as leader, and reaches N of N both ways", |m, n| {
+        m.counts_links(n, |id, other| m.delivers(id, other) && m.delivers(other, id))
+    }),
+    ("New messages from sN to sN are lost", |m, n| m.loses(n[0], n[1])),
+    ("New messages from sN are lost", |m, n| m.others(n[0]).all(|to| m.loses(n[0], to))),
+    ("New messages to sN are lost", |m, n| m.others(n[0]).all(|from| m.loses(from, n[0]))),
+    ("New messages from sN to sN are held", |m, n| m.holds(n[0], n[1])),
+    ("New messages from sN are held", |m, n| m.others(n[0]).all(|to| m.holds(n[0], to))),
+    ("New messages to sN are held", |m, n| m.others(n[0]).all(|from| m.holds(from, n[0]))),
 ];
 
 /// The sentences that appear only if the cluster does not run standard Raft.
@@ -380,6 +396,11 @@ fn leaders(spec: &Spec) -> impl Iterator<Item = &Server> {
     spec.servers.values().filter(|s| s.up && s.role == Role::Leader)
 }
 
+fn match_every_kind(filters: &[&MessageFilter], from: u64, to: u64) -> bool {
+    let is_matched = |kind| filters.iter().any(|it| it.matches(NodeId(from), NodeId(to), kind));
+    MessageKind::ALL.iter().all(|(kind, _)| is_matched(*kind))
+}
+
 struct Moment<'a> {
     simulation: &'a Simulation,
     run: &'a Run,
@@ -413,6 +434,35 @@ impl Moment<'_> {
     fn can_talk(&self, a: u64, b: u64) -> bool {
         let cut = &self.truth.spec.cut;
         self.s(a).up && self.s(b).up && !cut.contains(&(a, b)) && !cut.contains(&(b, a))
+    }
+
+    fn others(&self, id: u64) -> impl Iterator<Item = u64> {
+        (1..=self.size()).filter(move |other| *other != id)
+    }
+
+    /// Whether every new message in this direction is lost.
+    fn loses(&self, from: u64, to: u64) -> bool {
+        self.truth.spec.cut.contains(&(from, to))
+            || self.truth.network.loss_percent == 100
+            || match_every_kind(&self.run.view().network().losses().collect::<Vec<_>>(), from, to)
+    }
+
+    fn holds(&self, from: u64, to: u64) -> bool {
+        let holds: Vec<_> = self.run.view().network().holds().collect();
+        !self.loses(from, to) && match_every_kind(&holds, from, to)
+    }
+
+    fn delivers(&self, from: u64, to: u64) -> bool {
+        from == to || !self.loses(from, to)
+    }
+
+    /// Whether the numbers end with the leader, the running servers to which it is linked in this way, and the size.
+    fn counts_links(&self, numbers: &[u64], is_linked: impl Fn(u64, u64) -> bool) -> bool {
+        let [.., id, count, size] = *numbers else { return false };
+        let linked = || self.up().filter(|s| !s.paused && is_linked(id, s.id));
+        self.truth.leader().is_some_and(|s| s.id == id)
+            && (count, size) == (linked().count() as u64, self.size())
+            && linked().all(|s| s.id == id || !(self.holds(id, s.id) || self.holds(s.id, id)))
     }
 
     fn reach(&self, id: u64) -> u64 {
@@ -675,7 +725,11 @@ pub fn check(
     let mut numbers_so_far = Vec::new();
     for sentence in text.trim().split_terminator('.').map(str::trim) {
         let pattern = pattern_of(sentence);
-        let mut judges = SENTENCES.iter().chain(STALL_SENTENCES).chain(IRREGULAR_SENTENCES);
+        let mut judges = SENTENCES
+            .iter()
+            .chain(STALL_SENTENCES)
+            .chain(IRREGULAR_SENTENCES)
+            .chain(ONE_WAY_SENTENCES);
         let known = judges.find(|(known, _)| *known == pattern);
         let (_, is_true) = known.ok_or(format!("`{sentence}` has no judge"))?;
         numbers_so_far.extend(numbers(sentence));

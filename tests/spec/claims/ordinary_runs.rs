@@ -286,6 +286,24 @@ fn waiting_is_promised_only_if_it_helps_with_one_way_cuts_and_stopped_disks() {
     assert!(missing.is_empty(), "never judged: {missing:?}");
 }
 
+#[test]
+fn now_describes_one_way_faults_in_their_direction() {
+    let faults = ["lose A->B", "lose *->A", "lose A->*", "hold A->B", "hold *->A", "hold A->*"];
+    let ends = "keep; release; heal; elect A; tick 4";
+    let mut moves = faults.map(|fault| format!("{ends}; {fault}")).to_vec();
+    moves.extend([
+        format!("{ends}; cut A->B; lose THIRD->A"),
+        format!("{ends}; set loss 100; set loss 0"),
+    ]);
+    let moves: Vec<_> = moves.iter().map(String::as_str).collect();
+    let mut coverage = Coverage::default();
+    for seed in super::seeds_or(short_or_long(0..6, 0..30)) {
+        assert_eq!(judge_lines(seed, PAPER, &moves, 8, &[now::check], &mut coverage), Ok(()));
+    }
+    let missing: Vec<_> = now::one_way_kinds().filter(|kind| !coverage.has_judged(kind)).collect();
+    assert!(missing.is_empty(), "never judged: {missing:?}");
+}
+
 /// A frame within a tick, a term that only a crashed server has, a rejection at index 0, and a term that all ignore. In the
 /// last run, the leader has compacted the entry that it would try next.
 #[test]

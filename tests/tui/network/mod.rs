@@ -6,6 +6,7 @@ mod delivery;
 mod focus;
 mod follow;
 mod messages;
+mod one_way;
 mod partitions;
 pub mod regions;
 mod selection;

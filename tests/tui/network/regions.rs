@@ -208,7 +208,9 @@ fn a_cut_within_a_group_is_marked_on_its_link() {
 #[test]
 fn no_wall_is_drawn_while_a_message_will_still_cross_it() {
     let mut window = after(3, "elect s1; lose s1->*; lose *->s1");
-    window.misses("╳").line("tick 3").sees("╳");
+    // At first each of the four directions has its own cross. The two walls have one each.
+    assert_eq!(window.shown().matches('╳').count(), 4);
+    assert_eq!(window.line("tick 3").shown().matches('╳').count(), 2);
 }
 
 #[test]

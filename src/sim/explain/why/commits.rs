@@ -276,15 +276,17 @@ pub(super) fn add_no_majority(cx: &AnswerContext<'_>, answer: &mut Answer) {
         answer.add_rule_reason(RuleName::CandidateUpToDate, text);
     }
     let needed = best.needed();
+    let both_ways = cx.facts.reach.both_ways_suffix();
     let text = if best.counted().is_empty() {
-        "no server that could lead reaches a voter".to_owned()
+        format!("no server that could lead reaches a voter{both_ways}")
     } else if cx.facts.are_all_servers_voters(best) && unelectable.is_empty() {
-        format!("no server reaches more than {best}, and a leader needs {needed}")
+        format!("no server reaches more than {best}{both_ways}, and a leader needs {needed}")
     } else {
         let id = best.server();
         let servers = cx.facts.describe_tally(best, "servers");
+        let reaches = cx.facts.reach.direction(id).phrase(servers);
         format!(
-            "no server that could lead reaches a majority: {id} reaches {servers}, and needs {needed}"
+            "no server that could lead reaches a majority{both_ways}: {id} {reaches}, and needs {needed}"
         )
     };
     answer.add_count_reason(cx, text);

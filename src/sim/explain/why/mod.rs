@@ -145,7 +145,8 @@ impl AnswerContext<'_> {
         }
         let servers = self.facts.describe_tally(reached, "servers");
         let needed = reached.needed();
-        Some(format!("{} reaches {servers}, and needs {needed}", node.id()))
+        let id = node.id();
+        Some(format!("{id} {}, and needs {needed}", self.facts.reach.direction(id).phrase(servers)))
     }
 }
 

@@ -7,8 +7,8 @@ pub const LEGEND_TITLE: &str = "Signs on the screen";
 /// Every sign with its meaning, and the texts by which it is recognised in a frame without colours. In those texts, `9`
 /// stands for any number.
 #[rustfmt::skip]
-pub(super) const SIGNS: [(&str, &str, &[&str]); 27] = [
-    ("★ ☆", "a leader; a leader that is stale, or reaches no majority", &["★", "☆"]),
+pub(super) const SIGNS: [(&str, &str, &[&str]); 28] = [
+    ("★ ☆", "a leader; a leader that is stale, or has no majority", &["★", "☆"]),
     ("◆ ● ✗", "a candidate; a follower; a server that is down", &["◆", "●", "DOWN"]),
     ("○ out", "a server without a vote; `out` if it does not know of its removal", &["○"]),
     ("timer", "the bar on a card: the ticks until that server starts an election", &["timer", "━─", "╸"]),
@@ -35,6 +35,7 @@ pub(super) const SIGNS: [(&str, &str, &[&str]); 27] = [
     ("SLOW", "the clock has slowed down for an election, a write or a repair", &["SLOW"]),
     ("#4 m26", "index 4 of a log; the 26th message; r1 is a client's first request", &["#9", " m9", " r9"]),
     ("━▶ ━▷ ·", "the delivered message; the selected one, in flight; any other", &["▶", "◀", "▲", "▼", "▷", "◁", "△", "▽"]),
+    ("╳ ‖", "on a link: messages from the nearer server are lost; they are held", &["╳", "‖"]),
 ];
 
 /// The first 26 signs with their meanings, in help order. The length is part of the public API, so further signs appear

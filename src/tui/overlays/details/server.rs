@@ -60,7 +60,7 @@ pub fn word(view: &View<'_>, node: NodeView<'_>) -> String {
     match view.server_status(node) {
         ServerStatus::Leader => format!("leader of term {term}"),
         ServerStatus::Stale => format!("stale leader of term {term}"),
-        ServerStatus::Alone(_) => format!("leader, reaches {}", view.facts.reached(node)),
+        ServerStatus::Alone(_) => format!("leader, {}", view.facts.reach_phrase(node)),
         ServerStatus::Candidate => format!("candidate in term {term}"),
         ServerStatus::PreCandidate => format!("asks who would vote for it in term {}", term.next()),
         ServerStatus::Follower => format!("follower in term {term}"),
@@ -236,11 +236,10 @@ fn add_leader_state(view: &View<'_>, leader: NodeView<'_>, sheet: &mut Sheet) {
         "matchIndex",
         if is_pipelining { "nextIndex, pipelined" } else { "nextIndex" },
     );
-    let reachable = view.facts.reach.around(leader.id());
     for peer in view.cluster.nodes().map(NodeView::id).filter(|id| *id != leader.id()) {
         let Some(progress) = leader.progress(peer) else { continue };
         let mut line = peer_line(view.theme, leader, peer, progress);
-        line.push_span(peer_remark(view, progress, reachable.contains(peer)));
+        line.push_span(peer_remark(view, leader.id(), peer, progress));
         sheet.rows.push(SheetRow::Line(line));
     }
 }
@@ -257,7 +256,9 @@ fn add_leader_reach(view: &View<'_>, leader: NodeView<'_>, sheet: &mut Sheet) {
         format!("holds up to #{}", leader.match_index(leader.id())),
         if is_voter { "and counts like any other" } else { "but it is not a voter" },
     );
-    sheet.fact_with("reaches", reach.to_string(), format!("and needs {}", reach.needed()));
+    let direction = view.facts.reach.direction(leader.id());
+    let count = format!("{reach}{}", direction.suffix());
+    sheet.fact_with(direction.verb(), count, format!("and needs {}", reach.needed()));
 }
 
 /// A peer, its share of the leader's log, its `matchIndex` and its `nextIndex`: `  s4    ━━━━━━━━─  5          7`
@@ -281,10 +282,17 @@ fn peer_line(
     ])
 }
 
-fn peer_remark(view: &View<'_>, progress: &Progress, is_reachable: bool) -> Span<'static> {
+fn peer_remark(
+    view: &View<'_>,
+    leader: NodeId,
+    peer: NodeId,
+    progress: &Progress,
+) -> Span<'static> {
     let theme = view.theme;
-    if !is_reachable {
+    if !view.facts.reach.delivers(leader, peer) {
         Span::styled(format!("{} not reached", theme.signs.no), theme.lost())
+    } else if !view.facts.reach.delivers(peer, leader) {
+        Span::styled(format!("{} not heard", theme.signs.no), theme.lost())
     } else if progress.is_probing() {
         Span::styled("seeks a match", theme.label())
     } else if progress.unanswered() > 0 && !view.cluster.rules().is_pipelining() {
@@ -425,7 +433,9 @@ fn add_faults(view: &View<'_>, node: NodeView<'_>, sheet: &mut Sheet) {
     sheet.group("Faults");
     if is_cut_off {
         let reachable = view.facts.reach.around(node.id());
-        sheet.fact_with("cut off", format!("reaches {}", reachable.listed()), "no majority");
+        let servers = view.cluster.nodes().map(NodeView::id).collect();
+        let direction = view.facts.reach.direction_among(node.id(), servers);
+        sheet.fact_with("cut off", direction.phrase(reachable.listed()), "no majority");
     }
     for rule in rules_off {
         sheet.fact_with("rule off", rule.row().word, rule.row().sentence);

@@ -6,6 +6,7 @@ use crate::raft::node::Role;
 use crate::raft::state::Store;
 use crate::sim::cluster::{ClusterView, NodeView};
 use crate::sim::explain::facts::{Committed, Facts};
+use crate::sim::explain::links::{LinkFault, faulty_links};
 use crate::sim::explain::reach::Reach;
 use crate::sim::history::compare::Difference;
 use crate::sim::play::condition::role_in_words;
@@ -87,17 +88,23 @@ fn rank(difference: &Difference) -> u8 {
     }
 }
 
-/// Which links are cut: `no link cut`, `split 12│345`, `s1->s2 cut`.
+/// Which links are faulty: `no link cut`, `split 12│345`, `s1->s2 cut`.
 fn network_text(cluster: ClusterView<'_>, theme: &Theme) -> String {
     let partitions = Reach::of(cluster).apart();
     if partitions.len() > 1 {
         return format!("split {}", split_in_short(&partitions, theme));
     }
-    let ids = || cluster.nodes().map(NodeView::id);
-    let links = ids().flat_map(|from| ids().map(move |to| (from, to)));
-    let cut_links = links.filter(|(from, to)| cluster.network().is_cut(*from, *to));
-    let cuts = first_few(cut_links.map(|(from, to)| format!("{from}->{to}")), CUTS_MAX);
-    if cuts.is_empty() { "no link cut".to_owned() } else { format!("{} cut", cuts.join(" ")) }
+    let links = faulty_links(cluster);
+    let faults = [(LinkFault::Cut, "cut"), (LinkFault::Lose, "lost"), (LinkFault::Hold, "held")];
+    let mut parts = Vec::new();
+    for (fault, word) in faults {
+        let with_fault = links.iter().filter(|link| link.fault == fault);
+        let names = first_few(with_fault.map(|it| format!("{}->{}", it.from, it.to)), CUTS_MAX);
+        if !names.is_empty() {
+            parts.push(format!("{} {word}", names.join(" ")));
+        }
+    }
+    if parts.is_empty() { "no link cut".to_owned() } else { parts.join(", ") }
 }
 
 /// The first `max` texts, followed by `..` if there are more.

@@ -1,5 +1,7 @@
-//! Header line: the clock, the leader, connectivity, safety and the mode, each in a fixed column.
+//! Header line: the clock, the leader, connectivity, safety and the mode, each in a fixed column. Only a long
+//! leader field pushes the next one aside.
 
+use super::candidates;
 use crate::raft::ids::NodeSet;
 use crate::session::reloading::{self, PlayFile};
 use crate::sim::cluster::NodeView;
@@ -17,6 +19,10 @@ const WIDTH_WITH_NAME: u16 = 100;
 /// Width of the name, including the gap after it.
 const NAME_WIDTH: u16 = 8;
 const LEADER_WIDTH: u16 = 23;
+/// The most columns between two fields.
+const FIELD_GAP: usize = 2;
+/// The width of `checks ok`, including the gap before it.
+const ALL_CLEAR_WIDTH_MIN: u16 = 11;
 /// From this width on, the header names a violated invariant, or says that the checks pass.
 const WIDTH_WITH_SAFETY_TEXT: u16 = 78;
 
@@ -135,21 +141,26 @@ fn draw_clock(view: &View<'_>, name_width: u16, pen: &mut Pen<'_>) {
 /// Draws the leader and the connectivity into a row of `width` columns. `name_width` is 0 if the program's name is not shown.
 fn draw_cluster(view: &View<'_>, name_width: u16, width: u16, pen: &mut Pen<'_>) {
     let leader_column = (name_width + LEADER_COLUMN).max(pen.column());
-    pen.go_to(leader_column).line(&leader_field(view, width.saturating_sub(leader_column)));
-    pen.go_to(leader_column + LEADER_WIDTH);
     let is_wide = name_width > 0;
-    if is_wide && let Some(badge) = stale_leader_field(view) {
+    let stale_leader = stale_leader_field(view).filter(|_| is_wide);
+    let process_fields: Vec<_> =
+        process_status(view).into_iter().map(|text| Line::styled(text, view.theme.ask())).collect();
+    let mut connectivity = connectivity_field(view);
+    let later_fields = stale_leader.iter().chain(&process_fields).chain([&connectivity]);
+    let later_width = cells(later_fields.map(|field| field.width() + FIELD_GAP).sum::<usize>());
+    let width_after = later_width.saturating_add(ALL_CLEAR_WIDTH_MIN);
+    let leader = leader_field(view, width.saturating_sub(leader_column), width_after);
+    pen.go_to(leader_column).line(&leader);
+    pen.go_to((leader_column + LEADER_WIDTH).max(pen.column()));
+    if let Some(badge) = stale_leader {
         pen.line(&badge).skip(1);
     }
-    let process_fields =
-        process_status(view).into_iter().map(|text| Line::styled(text, view.theme.ask()));
     let mut gap = 1;
-    let mut connectivity = connectivity_field(view);
     // A narrow header keeps only the warning.
     if view.facts.has_no_quorum() && pen.room() <= cells(connectivity.width()).saturating_add(gap) {
         connectivity = Line::styled("NO QUORUM", view.theme.lost().bold());
     }
-    for field in process_fields.chain([connectivity]) {
+    for field in process_fields.into_iter().chain([connectivity]) {
         if pen.room() > cells(field.width()).saturating_add(gap) {
             pen.skip(gap).line(&field);
             gap = 2;
@@ -172,8 +183,9 @@ pub fn draw_too_small(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
 }
 
-/// The leader, or the state of the election. A short wording is used if the long one exceeds `width`.
-fn leader_field(view: &View<'_>, width: u16) -> Line<'static> {
+/// The leader, or the state of the election. A short wording is used if the long one exceeds `width`. The later fields
+/// would like `width_after` of those columns.
+fn leader_field(view: &View<'_>, width: u16, width_after: u16) -> Line<'static> {
     let theme = view.theme;
     if let Some(leader) = view.facts.leader
         && view.server_status(leader) == ServerStatus::Leader
@@ -192,12 +204,15 @@ fn leader_field(view: &View<'_>, width: u16) -> Line<'static> {
         let text = if columns(&long) <= width { long } else { " split vote ".to_owned() };
         return Line::styled(text, theme.ask());
     }
-    if let Some(node) = view.first_candidate() {
-        let long = format!(" {} {} ", theme.signs.candidate, view.candidacy(node));
-        let short = format!(" {} {} ", theme.signs.candidate, node.id());
+    let wordings = candidates::wordings(view);
+    if !wordings.is_empty() {
+        // Rivals may push the later fields aside, but not out of the header.
+        let has_rivals = view.leading_candidates().len() > 1;
+        let spare_width = width.saturating_sub(width_after).max(LEADER_WIDTH);
+        let width = if has_rivals { width.min(spare_width) } else { width };
         // Only the final space may be cut off.
-        let text = if columns(long.trim_end()) <= width { long } else { short };
-        return Line::styled(text, theme.ask());
+        let text = words::first_that_fits(wordings, width.saturating_sub(1));
+        return Line::styled(format!(" {text} "), theme.ask());
     }
     if let Some(leader) = view.facts.leader {
         let id = leader.id();
@@ -205,7 +220,7 @@ fn leader_field(view: &View<'_>, width: u16) -> Line<'static> {
         let text = match view.server_status(leader) {
             ServerStatus::Stale => format!("{id} stale, term {term} "),
             ServerStatus::Paused => format!("{id} is {} ", view.cluster.paused_word()),
-            _ => format!("{id} reaches {} ", view.facts.reached(leader)),
+            _ => format!("{id} {} ", view.facts.reach_phrase(leader)),
         };
         let long = stale_badge(theme, term, text);
         // Only the final space may be cut off.
@@ -270,10 +285,11 @@ fn connectivity_field(view: &View<'_>) -> Line<'static> {
     // A server may reach others that cannot reach each other.
     let reached_count = best_reach.counted().len();
     let is_partial = reached_count > 0 && view.facts.reach.connected() != Some(reached_count);
-    let prefix =
-        if is_partial { format!("{} reaches ", best_reach.server()) } else { String::new() };
+    let server = best_reach.server();
+    let direction = view.facts.reach.direction(server);
+    let prefix = if is_partial { format!("{server} {} ", direction.verb()) } else { String::new() };
     let suffix = if is_partial {
-        ""
+        direction.suffix()
     } else if view.facts.are_all_servers_voters(best_reach) {
         " connected"
     } else if has_quorum {

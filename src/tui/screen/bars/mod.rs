@@ -1,6 +1,7 @@
 //! The lines above and below the panes: the header, and the footer or the prompt.
 
 pub(crate) mod advice;
+pub(crate) mod candidates;
 pub(crate) mod footer;
 pub(crate) mod header;
 pub(crate) mod prompt;

@@ -1,11 +1,12 @@
-//! The heading of the Network pane: which links are cut, and what is in flight, in the paper's words:
+//! The heading of the Network pane: which links are faulty, and what is in flight, in the paper's words:
 //! `4 RequestVote in flight`.
 
-use super::cut_links;
 use super::message_signs::is_routine;
 use super::regions::Regions;
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::event::MessageSummary;
+use crate::sim::explain::links::{LinkFault, as_one_way};
+use crate::sim::play::print::link_text;
 use crate::tui::context::View;
 use crate::tui::context::words::{self, split_in_short};
 use crate::tui::toolkit::heading::Heading;
@@ -99,7 +100,7 @@ pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
         (counter_wordings(&counts, total), counts.keys().all(|kind| *kind >= Kind::Heartbeat))
     };
     let counter_width = free_width.saturating_sub(COUNTER_PADDING);
-    let cuts = describe_cuts(view, width).map(|text| format!(" {text} "));
+    let cuts = describe_faults(view, width).map(|text| format!(" {text} "));
     // Show the cuts whole or not at all: a truncated list would name the wrong groups. The ring shows them too, so a
     // count of non-routine messages has priority.
     let cuts = cuts.filter(|text| {
@@ -160,8 +161,8 @@ fn others_wordings(count: usize) -> Vec<String> {
     ]
 }
 
-/// The cuts as they can be typed, `12│345` or `cut s1->s4`, or their number if they do not fit.
-fn describe_cuts(view: &View<'_>, width: u16) -> Option<String> {
+/// The faulty links, such as `12│345`, `cut s1->s4` or `lose *->s1`, or their number if they do not fit.
+fn describe_faults(view: &View<'_>, width: u16) -> Option<String> {
     let groups = view.facts.reach.apart();
     if groups.len() > 1 {
         let names: Vec<_> = groups.iter().map(|group| group.listed()).collect();
@@ -169,13 +170,22 @@ fn describe_cuts(view: &View<'_>, width: u16) -> Option<String> {
         let fits = columns(&text) + RESERVED_BESIDE_GROUPS <= width;
         return Some(if fits { text } else { split_in_short(&groups, view.theme) });
     }
-    let cuts = cut_links(view.cluster);
-    let count = words::count(cuts.len() as u64, "cut", "cuts");
-    let text = match cuts[..] {
-        [] => return None,
-        [(from, to)] => format!("cut {from}->{to}"),
-        [(from, to), second] if second == (to, from) => format!("cut {from} {to}"),
-        _ => return Some(count),
+    let links = view.shown_faults();
+    let count = if links.iter().all(|link| link.fault == LinkFault::Cut) {
+        words::count(links.len() as u64, "cut", "cuts")
+    } else {
+        words::count(links.len() as u64, "fault", "faults")
+    };
+    let text = match (as_one_way(&links, view.cluster.node_count()), &links[..]) {
+        (Some((fault, link)), _) => format!("{} {}", fault.verb(), link_text(link)),
+        (None, []) => return None,
+        (None, [one, other])
+            if (one.from, one.to) == (other.to, other.from)
+                && [one.fault, other.fault] == [LinkFault::Cut; 2] =>
+        {
+            format!("cut {} {}", one.from, one.to)
+        }
+        (None, _) => return Some(count),
     };
     Some(words::first_that_fits([text, count], width.saturating_sub(NAME_WIDTH + 2)))
 }

@@ -18,8 +18,9 @@ pub(crate) mod traffic;
 use crate::raft::ids::NodeId;
 use crate::raft::transport::{InFlight, MessageKind, MessageNumber};
 use crate::session::feed::LostMessage;
+use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
-use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
+use crate::sim::explain::links::{FaultyLink, LinkFault};
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::context::subject::{FrameSubject, SubjectMessage};
 use crate::tui::context::{PANE_DEFAULTS, PaneRow, Target, View};
@@ -64,9 +65,9 @@ const FAINT_CANDIDATES_MAX: usize = 200;
 const REPLY_PROGRESS_MAX: f64 = 0.2;
 /// The most lost messages that each get their own cross.
 const CROSSES_MAX: usize = 6;
-/// The fraction of a cut link that is drawn, starting at the blocked sender.
+/// The fraction of a faulty link that is drawn, starting at the blocked sender.
 const CUT_FRACTION: f64 = 0.22;
-/// The fraction that is drawn from the other end, if that direction is not cut.
+/// The fraction that is drawn from the other end, if that direction works.
 const OPEN_FRACTION: f64 = 0.66;
 
 fn question_about_selection(view: &View<'_>) -> WhyQuestion {
@@ -124,12 +125,17 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     }
     let mut dots = Dots::new(area);
     traffic.add_trails(view.theme, &mut dots);
-    let cut_marks = add_cuts(view, &ring, &regions, &mut dots);
+    let marks = add_faults(view, &ring, &regions, &mut dots);
     dots.draw(|stroke| stroke, view.theme, buffer);
-    for position in cut_marks.into_iter().map(|point| ring.cell(point)) {
+    for (point, fault) in marks {
+        let position = ring.cell(point);
+        let (sign, style) = match fault {
+            LinkFault::Cut | LinkFault::Lose => (view.theme.signs.cut, view.theme.lost()),
+            LinkFault::Hold => (view.theme.signs.held, view.theme.loud()),
+        };
         if area.contains(position) {
             buffer[position].reset();
-            buffer[position].set_char(view.theme.signs.cut).set_style(view.theme.lost().bold());
+            buffer[position].set_char(sign).set_style(style.bold());
         }
     }
     traffic.draw_labels(view.theme, buffer);
@@ -266,50 +272,37 @@ fn shown_losses<'a>(view: &View<'a>) -> Vec<&'a LostMessage> {
     losses
 }
 
-/// Adds the cut links and the walls. Returns the points at which links are cut.
-fn add_cuts(
+/// Adds the faulty links and the walls. Returns the points at which messages are stopped, each with its fault.
+fn add_faults(
     view: &View<'_>,
     ring: &Ring,
     regions: &Regions,
     dots: &mut Dots<Stroke>,
-) -> Vec<Point> {
+) -> Vec<(Point, LinkFault)> {
     let theme = view.theme;
     let cut_stroke = (theme.lost(), '#');
-    let mut cut_marks: Vec<_> = ring.walls.crossings().filter(|_| !regions.is_preview).collect();
-    // In role play, the server does not know which links are cut.
-    if view.playing_as.is_none() && view.cluster.network().has_cuts() {
+    let crossings = ring.walls.crossings().filter(|_| !regions.is_preview);
+    let mut marks: Vec<_> = crossings.map(|point| (point, LinkFault::Cut)).collect();
+    let mut links = view.shown_faults();
+    if !links.is_empty() {
         let groups = current_groups(view);
-        for (sender, receiver) in cut_links(view.cluster) {
-            if are_apart(&groups, sender, receiver) {
-                continue;
-            }
-            let stub = ring.link(sender, receiver).up_to(CUT_FRACTION);
-            cut_marks.push(stub.end);
-            stub.legs().for_each(|(from, to)| dots.line(from, to, cut_stroke));
-            if !view.cluster.network().is_cut(receiver, sender) {
-                let reverse_link = ring.link(receiver, sender).up_to(OPEN_FRACTION);
-                reverse_link.legs().for_each(|(from, to)| dots.line(from, to, (theme.link(), '.')));
-            }
+        links.retain(|link| !are_apart(&groups, link.from, link.to));
+    }
+    let faulty: BTreeSet<_> = links.iter().map(|link| (link.from, link.to)).collect();
+    for FaultyLink { from: sender, to: receiver, fault } in links {
+        let stub = ring.link(sender, receiver).up_to(CUT_FRACTION);
+        let stroke = if fault == LinkFault::Hold { (theme.text(), ':') } else { cut_stroke };
+        marks.push((stub.end, fault));
+        stub.legs().for_each(|(from, to)| dots.line(from, to, stroke));
+        if !faulty.contains(&(receiver, sender)) {
+            let reverse_link = ring.link(receiver, sender).up_to(OPEN_FRACTION);
+            reverse_link.legs().for_each(|(from, to)| dots.line(from, to, (theme.link(), '.')));
         }
     }
     for (from, to) in ring.walls.lines() {
         dots.line(from, to, if regions.is_preview { (theme.text(), ':') } else { cut_stroke });
     }
-    cut_marks
-}
-
-/// The links that are cut, as sender and receiver. The two directions between a pair of servers follow each other.
-fn cut_links(cluster: ClusterView<'_>) -> Vec<(NodeId, NodeId)> {
-    let ids = || cluster.nodes().map(NodeView::id);
-    let mut links = Vec::new();
-    for lower in ids() {
-        for higher in ids().filter(|id| *id > lower) {
-            for (from, to) in [(lower, higher), (higher, lower)] {
-                if cluster.network().is_cut(from, to) {
-                    links.push((from, to));
-                }
-            }
-        }
-    }
-    links
+    // A cross is drawn over a hold that shares its cell.
+    marks.sort_by_key(|(_, fault)| *fault != LinkFault::Hold);
+    marks
 }

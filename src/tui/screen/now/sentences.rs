@@ -6,6 +6,7 @@ use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::conflict::Divergence;
 use crate::sim::explain::disturbance::Disturbance;
+use crate::sim::explain::links::{LinkFault, as_one_way, has_filtered_link};
 use crate::sim::explain::logs::joined;
 use crate::sim::explain::situation::{Phase, Situation};
 use crate::sim::explain::why::outlook::Stall;
@@ -209,12 +210,20 @@ fn describe_disturbed(
         Some(reached) if view.cluster.node(reached.server()).is_some_and(NodeView::is_paused) => {
             None
         }
-        // With a rule off or with changed members, the count could mislead.
-        Some(reached) if !view.facts.has_standard_quorum() || reached.counted().is_empty() => {
+        // With a rule off, changed members or a link that passes only some messages, the count could mislead.
+        Some(reached)
+            if !view.facts.has_standard_quorum()
+                || reached.counted().is_empty()
+                || has_filtered_link(view.cluster, reached.server()) =>
+        {
             Some(format!("{} acts as leader.", reached.server()))
         }
         Some(reached) => {
-            Some(format!("{} acts as leader, and reaches {reached} both ways.", reached.server()))
+            let id = reached.server();
+            Some(format!(
+                "{id} acts as leader, and {}.",
+                view.facts.reach.direction(id).phrase(reached)
+            ))
         }
     };
     let fault = match disturbance {
@@ -230,13 +239,24 @@ fn describe_disturbed(
         Disturbance::ClockRate(id) => format!("{id}'s clock does not run at the normal rate."),
         Disturbance::ScheduledCrash(id) => format!("{id} is set to crash."),
         Disturbance::FixedTimeout(id) => format!("{id} has a fixed election timeout."),
-        Disturbance::UnreliableNetwork => "The network may hold back or lose messages.".to_owned(),
-        Disturbance::PartialCut => "Some links are cut, but it is not a clean split.".to_owned(),
+        Disturbance::UnreliableNetwork => describe_one_way_fault(view)
+            .unwrap_or_else(|| "The network may hold back or lose messages.".to_owned()),
+        Disturbance::PartialCut => describe_one_way_fault(view)
+            .unwrap_or_else(|| "Some links are cut, but it is not a clean split.".to_owned()),
         Disturbance::ShortTimeout => {
             "The election timeout leaves little time for a heartbeat and its reply.".to_owned()
         }
     };
     [fault].into_iter().chain(leader).collect()
+}
+
+/// `New messages to s1 are lost.` Returns `None` unless that covers all faulty links.
+fn describe_one_way_fault(view: &View<'_>) -> Option<String> {
+    let (fault, link) = as_one_way(&view.shown_faults(), view.cluster.node_count())?;
+    let from = link.from.map(|from| format!(" from {from}")).unwrap_or_default();
+    let to = link.to.map(|to| format!(" to {to}")).unwrap_or_default();
+    let fate = if fault == LinkFault::Hold { "held" } else { "lost" };
+    Some(format!("New messages{from}{to} are {fate}."))
 }
 
 fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<String> {

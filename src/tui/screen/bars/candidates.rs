@@ -1,0 +1,28 @@
+//! The candidates in the top line: those of the highest term, with their votes.
+
+use crate::sim::cluster::NodeView;
+use crate::tui::context::View;
+
+/// Returns the ways to name the candidates, longest first. The last one has only the leading candidate's name. Empty if
+/// there is no candidate.
+pub(in crate::tui::screen) fn wordings(view: &View<'_>) -> Vec<String> {
+    let candidates = view.leading_candidates();
+    let Some(first) = candidates.first() else { return Vec::new() };
+    let sign = view.theme.signs.candidate;
+    let candidacies: Vec<_> = candidates.iter().map(|node| view.candidacy(*node)).collect();
+    let mut wordings = vec![format!("{sign} {}", candidacies.join(", "))];
+    let count_after = |named: usize| match candidates.len() - named {
+        0 => String::new(),
+        count => format!(", +{count}"),
+    };
+    if candidates.len() > 1 {
+        let with_votes = |node: &NodeView<'_>| format!("{} {}", node.id(), view.vote_count(*node));
+        let items: Vec<_> = candidates.iter().map(with_votes).collect();
+        for named in (1..=items.len()).rev() {
+            let list = items[..named].join(", ");
+            wordings.push(format!("{sign} votes: {list}{}", count_after(named)));
+        }
+    }
+    wordings.push(format!("{sign} {}{}", first.id(), count_after(1)));
+    wordings
+}

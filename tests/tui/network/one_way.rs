@@ -1,0 +1,191 @@
+//! Faults of one direction of a link: how the panes describe them, and how Network draws them.
+
+use crate::support::effort::short_or_long;
+use crate::support::window::TestWindow;
+use crate::support::window::network::network_lines;
+use crate::support::window::scenarios::after;
+use granary::cluster::{ClusterView, Setup};
+use granary::ids::NodeId;
+use granary::session::Simulation;
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::{RngExt, SeedableRng};
+use std::collections::BTreeSet;
+
+fn led_by_s1(fault: &str) -> TestWindow {
+    after(5, &format!("elect s1; settle; {fault}")).sized(120, 30)
+}
+
+fn count_in_network(window: &mut TestWindow, sign: char) -> usize {
+    network_lines(window).concat().matches(sign).count()
+}
+
+#[test]
+fn a_leader_whose_entries_arrive_is_not_said_to_reach_no_server() {
+    for fault in ["lose *->s1", "cut s2->s1; cut s3->s1; cut s4->s1; cut s5->s1"] {
+        let mut window = led_by_s1(&format!("{fault}; submit s1 set a b; tick 3"));
+        assert!(window.view().nodes().all(|node| node.log().last_index().0 == 2));
+        window.sees("☆ s1 hears 1 of 5").sees("New messages to s1 are lost.").misses("reaches");
+        for keys in ["V", "V 1 Enter", "Esc w"] {
+            window.keys(keys).sees("hears").misses("reach");
+        }
+    }
+}
+
+#[test]
+fn a_leader_whose_messages_are_lost_reaches_no_server() {
+    let mut window = led_by_s1("lose s1->*");
+    window.sees("☆ s1 reaches 1 of 5").sees("New messages from s1 are lost.").misses("hears");
+}
+
+#[test]
+fn a_count_that_is_true_of_neither_direction_says_both_ways() {
+    let mut window = led_by_s1("lose s1->s2; lose s1->s3; lose s4->s1");
+    window.sees("☆ s1 reaches 2 of 5 both ways").sees("s5 reaches 5 of 5");
+}
+
+#[test]
+fn every_faulty_direction_is_drawn_and_named() {
+    for (fault, heading, sign, count) in [
+        ("lose *->s1", "lose *->s1", '╳', 4),
+        ("lose s1->*", "lose s1->*", '╳', 4),
+        ("lose s2->s4", "lose s2->s4", '╳', 1),
+        ("cut s2->s4", "cut s2->s4", '╳', 1),
+        ("hold *->s1", "hold *->s1", '‖', 4),
+        ("hold s1->s3", "hold s1->s3", '‖', 1),
+        ("cut s1->s2; lose s3->s4", "2 faults", '╳', 2),
+    ] {
+        let mut window = led_by_s1(fault).sized(200, 50);
+        window.sees(&format!("─ {heading} ─"));
+        assert_eq!(count_in_network(&mut window, sign), count, "{}", window.shown());
+        window.line("heal; keep; release").misses(heading);
+        assert_eq!(count_in_network(&mut window, sign), 0);
+    }
+}
+
+#[test]
+fn a_link_that_loses_every_kind_of_message_is_broken() {
+    led_by_s1("set loss 100").sees("NO QUORUM").misses("5 of 5");
+    let kinds = granary::transport::MessageKind::ALL.map(|(_, word)| format!("lose *->s1 {word}"));
+    led_by_s1(&kinds.join("; ")).sees("☆ s1 hears 1 of 5");
+}
+
+#[test]
+fn a_leader_is_not_said_to_reach_all_while_its_messages_are_stopped() {
+    led_by_s1("hold s1->*").sees("New messages from s1 are held. s1 acts as leader.");
+    led_by_s1("lose *->s1 append-reply").sees("s1 acts as leader.").misses("both ways");
+}
+
+/// The faulty directions, as the statements of a test have left them.
+#[derive(Default)]
+struct Links {
+    cut: BTreeSet<(u64, u64)>,
+    lost: BTreeSet<(u64, u64)>,
+    held: BTreeSet<(u64, u64)>,
+}
+
+impl Links {
+    fn passes(&self, from: u64, to: u64) -> bool {
+        from == to || !(self.cut.contains(&(from, to)) || self.lost.contains(&(from, to)))
+    }
+
+    /// Returns a random statement, and records what it does to the links.
+    fn random_statement(&mut self, rng: &mut Xoshiro256PlusPlus, size: u64) -> String {
+        let a = rng.random_range(1..=size);
+        let b = (a + rng.random_range(0..size - 1)) % size + 1;
+        let others = (1..=size).filter(|other| *other != a);
+        let (link, links): (_, Vec<_>) = match rng.random_range(0..3) {
+            0 => (format!("*->s{a}"), others.map(|other| (other, a)).collect()),
+            1 => (format!("s{a}->*"), others.map(|other| (a, other)).collect()),
+            _ => (format!("s{a}->s{b}"), vec![(a, b)]),
+        };
+        match rng.random_range(0..14) {
+            0..=2 => {
+                self.lost.extend(links);
+                format!("lose {link}")
+            }
+            3 | 4 => {
+                self.cut.extend(&links);
+                let cuts = links.iter().map(|(from, to)| format!("cut s{from}->s{to}"));
+                cuts.collect::<Vec<_>>().join("; ")
+            }
+            5 => {
+                self.held.extend(links);
+                format!("hold {link}")
+            }
+            6 | 7 => {
+                *self = Self::default();
+                format!("heal; keep; release; restart all; elect s{a}; tick 6")
+            }
+            8 => format!("crash s{a}"),
+            9 => format!("wipe s{a}; restart s{a}"),
+            10 => format!("remove s{a}; tick 5"),
+            11 => format!("snapshot s{a}"),
+            _ => "submit set x 1; tick 3".to_owned(),
+        }
+    }
+}
+
+/// Checks every `sN reaches N of N` and `sN hears N of N` in a text. Returns how many describe a one-way fault.
+fn check_counts(text: &str, links: &Links, view: ClusterView<'_>) -> usize {
+    let text = text.replace(" acts as leader, and ", " ").replace("reaches only", "reaches");
+    let words: Vec<_> = text.split(|it: char| !it.is_alphanumeric()).collect();
+    let mut one_way_count = 0;
+    for (start, phrase) in words.windows(5).enumerate() {
+        let [server, verb @ ("reaches" | "hears"), count, "of", _] = *phrase else { continue };
+        let Some(Ok(id)) = server.strip_prefix('s').map(str::parse) else { continue };
+        let voters = view.node(NodeId(id)).expect("it exists").members().voters;
+        let running = view.nodes().filter(|node| node.is_up() && voters.contains(node.id()));
+        let running: Vec<_> = running.map(|node| node.id().0).collect();
+        // An answer lists the servers after the count.
+        let is_in_list = |word: &&&str| word.is_empty() || word.starts_with(['s', 'v']);
+        let is_both_ways =
+            words[start + 5..].iter().find(|word| !is_in_list(word)) == Some(&"both");
+        let counts = |other: &&u64| {
+            (links.passes(id, **other) || (verb == "hears" && !is_both_ways))
+                && (links.passes(**other, id) || (verb == "reaches" && !is_both_ways))
+        };
+        let expected = running.iter().filter(counts).count();
+        assert_eq!(count, expected.to_string(), "{phrase:?} in\n{text}");
+        one_way_count += usize::from(verb == "hears" || is_both_ways);
+    }
+    one_way_count
+}
+
+#[test]
+fn random_one_way_faults_are_described_in_their_direction_and_drawn() {
+    let mut one_way_count = 0;
+    for seed in 0..short_or_long(8, 60) {
+        let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
+        let size = rng.random_range(2..=7);
+        let setup = Setup { nodes: size, seed, ..Setup::paper() };
+        let mut window = TestWindow::at(Simulation::new(setup)).sized(160, 45);
+        window.line("elect s1; settle");
+        let mut links = Links::default();
+        for _ in 0..12 {
+            let line = links.random_statement(&mut rng, size);
+            println!("seed {seed}: {line}");
+            // A statement that cannot run must not keep the next ones from running.
+            for statement in line.split("; ") {
+                window.line(statement).keys("Esc");
+            }
+            if !window.app.simulation.violations().is_empty() {
+                break;
+            }
+            let is_broken = !links.cut.is_empty() || !links.lost.is_empty();
+            let shown = window.shown();
+            assert_eq!(count_in_network(&mut window, '╳') > 0, is_broken, "{shown}");
+            if !is_broken && !links.held.is_empty() {
+                assert!(count_in_network(&mut window, '‖') > 0, "{shown}");
+            }
+            let select = window.view().leader().map_or(1, |leader| leader.0).to_string();
+            for (open, close) in [(&*select, ""), ("w", "Esc"), ("V", "V")] {
+                let shown = window.keys(open).shown();
+                let top_line = shown.lines().next().unwrap_or_default();
+                let text = format!("{top_line}\n{}", window.reading_column());
+                one_way_count += check_counts(&text, &links, window.view());
+                window.keys(close);
+            }
+        }
+    }
+    assert!(one_way_count >= 10, "{one_way_count}");
+}
