@@ -19,6 +19,8 @@ const WIDTH_WITH_NAME: u16 = 100;
 /// Width of the name, including the gap after it.
 const NAME_WIDTH: u16 = 8;
 const LEADER_WIDTH: u16 = 23;
+/// The width of ` ◆ votes: s1 2, s4 2, +1`, so that at least two rivals are named.
+const RIVALS_WIDTH_MIN: u16 = 24;
 /// The most columns between two fields.
 const FIELD_GAP: usize = 2;
 /// The width of `checks ok`, including the gap before it.
@@ -206,9 +208,9 @@ fn leader_field(view: &View<'_>, width: u16, width_after: u16) -> Line<'static> 
     }
     let wordings = candidates::wordings(view);
     if !wordings.is_empty() {
-        // Rivals may push the later fields aside, but not out of the header.
+        // Further rivals may push the later fields aside, but not out of the header.
         let has_rivals = view.leading_candidates().len() > 1;
-        let spare_width = width.saturating_sub(width_after).max(LEADER_WIDTH);
+        let spare_width = width.saturating_sub(width_after).max(RIVALS_WIDTH_MIN);
         let width = if has_rivals { width.min(spare_width) } else { width };
         // Only the final space may be cut off.
         let text = words::first_that_fits(wordings, width.saturating_sub(1));
