@@ -44,12 +44,14 @@ fn compare_throughput(name: &str, clients: u32, writes: u32) {
     let baseline = std::env::var("GRANARY_BASELINE").ok();
     let mut rates = Vec::new();
     let mut ratios = Vec::new();
-    for _ in 0..7 {
-        let rate = writes_per_second(PROGRAM, clients, writes);
+    for round in 0..10 {
+        let measure = |program: &str| writes_per_second(program, clients, writes);
+        // The builds take turns to go first, because a run leaves the disk with work for the next one.
+        let earlier = baseline.as_deref().filter(|_| round % 2 == 0).map(measure);
+        let rate = measure(PROGRAM);
         rates.push(rate);
-        if let Some(baseline) = &baseline {
-            ratios.push(rate / writes_per_second(baseline, clients, writes));
-        }
+        let baseline_rate = earlier.or_else(|| baseline.as_deref().map(measure));
+        ratios.extend(baseline_rate.map(|baseline_rate| rate / baseline_rate));
     }
     report(name, "writes/s", 0, &rates);
     if !ratios.is_empty() {
