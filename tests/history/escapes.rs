@@ -108,3 +108,10 @@ fn the_name_of_a_folder_of_servers_is_escaped() {
     write_session(&mut window, &mut file);
     assert!(file.ends_with("#: servers \"/data/\\e[2J\"\n"), "{file:?}");
 }
+
+#[test]
+fn a_preset_keeps_a_value_with_a_line_break() {
+    let preset = r#"preset s1 term=1 log=[1:poem="two\nlines"]"#;
+    let play = parse_play(&format!("cluster 3; {preset}")).expect("a play");
+    assert!(printed(&play).contains(r#""two\nlines""#), "{}", printed(&play));
+}

@@ -5,6 +5,7 @@ use crate::raft::log::entry::NOOP;
 use crate::raft::log::wire::{decode_command, put_command, put_serial, serial_of};
 use crate::raft::log::{Entry, LogPosition};
 use crate::raft::text::{TEXT_CHARS_MAX, in_quotes, short, visible_bytes};
+use crate::sim::play::print::quoted;
 use std::fmt;
 use std::sync::Arc;
 
@@ -43,10 +44,10 @@ impl GivenCommand {
 
     /// Whether an entry has a key or a value that a play cannot express.
     pub(super) fn is_inexpressible(entry: Entry<'_>) -> bool {
-        let is_line = |bytes| str::from_utf8(bytes).is_ok_and(|text| !text.contains(['\n', '\r']));
+        let is_text = |bytes| str::from_utf8(bytes).is_ok();
         decode_command(entry.payload.as_bytes()).is_ok_and(|command| match command {
-            Command::Set { key, value } => !is_line(key) || !is_line(value),
-            _ => !is_line(command.key()),
+            Command::Set { key, value } => !is_text(key) || !is_text(value),
+            _ => !is_text(command.key()),
         })
     }
 
@@ -78,11 +79,7 @@ impl GivenCommand {
     pub(crate) fn in_play(&self) -> Option<String> {
         let mut text = decode_command(&self.0).ok()?.in_brief(|bytes| {
             let text = String::from_utf8_lossy(bytes);
-            if is_word(&text) {
-                text.into_owned()
-            } else {
-                in_quotes(&text.replace('\\', "\\\\")).replace("$i", "\\$i")
-            }
+            if is_word(&text) { text.into_owned() } else { quoted(&text) }
         });
         text.extend(serial_of(&self.0).map(|it| format!(" from c{} {}", it.client, it.number)));
         Some(text)

@@ -18,7 +18,6 @@ use super::verbs::instruction_text;
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::RaftLog;
 use crate::raft::node::{Behaviour, Role};
-use crate::raft::text::visible;
 use crate::sim::cluster::action::Action;
 use crate::sim::cluster::settings::{Preset, Setup};
 use crate::sim::explain::logs::GivenCommand;
@@ -138,7 +137,7 @@ fn preset_log_text(log: &RaftLog) -> String {
             if entry.index.0 <= COMMAND_INDEX_MAX { GivenCommand::of(entry) } else { None };
         let command = command
             .and_then(|it| it.in_play())
-            .map(|command| format!(":{}", visible(&command)))
+            .map(|command| format!(":{command}"))
             .unwrap_or_default();
         words.push(format!("{}{suffix}{command}", entry.term));
     }

@@ -3,7 +3,6 @@
 //! This module only builds text and requests. Their results come back through [`App::saved`] and [`App::copied`].
 
 use super::hand_in::is_file_name;
-use crate::raft::text::visible;
 use crate::session::saved::saving::{open_at_end, replay_line, replay_statements, saved_text};
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
@@ -50,19 +49,9 @@ impl App {
             if self.ui.preferences.in_browser { replay_statements } else { replay_line };
         match replay_text(&self.simulation) {
             Some(text) => self.send_loop_request(LoopRequest::Copy(text)),
-            None if self.has_invisible_text() => {
-                let reason = "not copied: this run has invisible characters; W saves it as a play";
-                return Err(reason.into());
-            }
             None => return Err("this run is too long for one line: W saves it as a play".into()),
         }
         Ok(())
-    }
-
-    /// Whether the run has characters that a command line could not show.
-    fn has_invisible_text(&self) -> bool {
-        let play = saved_text(&self.simulation, "").unwrap_or_default();
-        play.lines().any(|line| visible(line) != line)
     }
 
     /// Reports the result of a copy. A terminal never confirms that it accepted the text.
