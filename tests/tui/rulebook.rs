@@ -24,3 +24,14 @@ fn the_rule_list_opens_on_the_lessons_rule() {
     window.keys("!").sees("commit-own-term-only (");
     first_task("lessons/more-than-half-of-all").keys("!").sees("one-vote-per-term (");
 }
+
+#[test]
+fn the_rule_list_does_not_open_on_the_answer_to_a_question() {
+    let play = r#"cluster 3
+        ask "Which rule protects an old entry?" | *"The one about commits" | "None"
+        answer "It is commit-own-term-only."
+        note "That is all.""#;
+    let mut window = TestWindow::playing(play);
+    assert!(window.is_at_question());
+    window.keys("!").sees("commit-own-term-only").misses("commit-own-term-only (");
+}

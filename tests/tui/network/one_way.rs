@@ -189,3 +189,11 @@ fn random_one_way_faults_are_described_in_their_direction_and_drawn() {
     }
     assert!(one_way_count >= 10, "{one_way_count}");
 }
+
+#[test]
+fn healing_says_what_ends_a_loss_or_a_hold() {
+    for fault in ["lose *->s1", "hold s1->s3"] {
+        let status = led_by_s1(fault).keys("H").status_line();
+        assert!(status.contains(":keep") && status.contains(":release"), "{status}");
+    }
+}

@@ -6,7 +6,7 @@ use granary::ids::NodeId;
 
 #[test]
 fn a_refused_write_promises_an_election_only_if_waiting_brings_one() {
-    let no_majority = ", and no server reaches a majority";
+    let no_majority = ", and no server is connected to a majority";
     for (servers, line, ending) in [
         (5, "crash s1 s2 s3", no_majority),
         (4, "split 12|34", no_majority),

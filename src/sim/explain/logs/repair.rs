@@ -80,7 +80,10 @@ impl Answers {
             format!("{name} does not lead, and its repair cannot be predicted, because {it}.")
         });
         let mut objection = obstacle.or_else(|| self.objection_to(leader));
-        if self.logs.leader() == Some(leader) && self.history_of_state().is_some() {
+        if self.logs.leader() == Some(leader)
+            && self.history_of_state().is_some()
+            && self.logs_as_started().is_stale_leader(leader, Rules::ALL)
+        {
             objection = objection.map(|it| format!("Here, {name} is a stale leader. {it}"));
         }
         let mut repair = Repair {
@@ -106,9 +109,9 @@ impl Answers {
                 Some(_) => repair.conclusions.push(format!(
                     "{other} needs entries that {name} has compacted, so it gets {name}'s snapshot."
                 )),
-                None => repair.conclusions.push(format!(
-                    "{other} is left out, because its log cannot occur beside {name}'s."
-                )),
+                None => repair
+                    .conclusions
+                    .push(format!("{other} is left out, because its log contradicts {name}'s.")),
             }
         }
         repair.conclusions.extend(self.describe_savings(&repair.followers));

@@ -4,6 +4,7 @@
 
 use crate::raft::node::Role;
 use crate::session::Page;
+use crate::sim::explain::links::faulty_links;
 use crate::tui::context::View;
 use crate::tui::state::Pane;
 use crate::tui::state::played_server::PlayedServer;
@@ -142,5 +143,16 @@ pub(super) fn no_question_open(view: &View<'_>) -> &'static str {
         "no question is open now: the clock is running"
     } else {
         "no question is open now: space runs the clock"
+    }
+}
+
+/// Refuses to heal the network unless a link is cut.
+pub(super) fn unless_cut(view: &View<'_>) -> Option<&'static str> {
+    if view.cluster.network().has_cuts() {
+        None
+    } else if faulty_links(view.cluster).is_empty() {
+        Some("no link is cut")
+    } else {
+        Some("no link is cut: :keep ends a `lose`, and :release ends a `hold`")
     }
 }

@@ -21,7 +21,7 @@ use super::answers;
 use super::conditions::{
     AT_START, damaged, down, ends_role_play, hidden_in_role_play, is_task_done, no_details_to_open,
     no_election_timer, no_message, no_next_statement, no_question_open, nothing_to_close,
-    nothing_to_deliver, refuse_if, shows_choices, shows_story_page,
+    nothing_to_deliver, refuse_if, shows_choices, shows_story_page, unless_cut,
 };
 use super::editor;
 use super::row::{PANES_AND_LISTS, char_key, ctrl_key, digits, named_key, row};
@@ -442,7 +442,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .id(BindingId::Heal)
     .help("heal all links")
     .verb("heal")
-    .refusal(|view| refuse_if(!view.cluster.network().has_cuts(), "no link is cut"))
+    .refusal(unless_cut)
     .footer(4),
     row(
         KeyGroup::Messages,

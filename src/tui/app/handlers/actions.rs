@@ -181,7 +181,7 @@ impl App {
     fn advice_without_leader(&self) -> &'static str {
         let view = self.view();
         if view.playing_as.is_none() && view.facts.has_no_quorum() {
-            return ", and no server reaches a majority";
+            return ", and no server is connected to a majority";
         }
         if !view.has_timers() {
             return "; t makes a server ask for votes";

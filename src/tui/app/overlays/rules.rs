@@ -19,7 +19,8 @@ impl App {
 
     /// The line of the first rule that the open play's texts mention by name.
     fn line_of_named_rule(&self) -> Option<usize> {
-        let (open_play, _) = self.simulation.play()?;
+        // The rule may be the answer to a question.
+        let (open_play, _) = self.simulation.play().filter(|_| !self.view().hides_majority())?;
         for statement in &open_play.play.statements {
             let Some(text) = statement.what.words() else { continue };
             for word in text.split(|c: char| !c.is_alphabetic() && c != '-') {

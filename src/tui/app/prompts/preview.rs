@@ -185,9 +185,13 @@ impl App {
         let Some(server) = server else {
             return "will be refused, because there is no leader".to_owned();
         };
-        let role = match view.node(server).and_then(NodeView::role) {
+        let node = view.node(server);
+        let role = match node.and_then(NodeView::role) {
+            _ if node.is_some_and(|node| self.simulation.facts().is_stale_leader(node)) => {
+                "a stale leader"
+            }
             _ if view.leader() == Some(server) => "the leader",
-            Some(Role::Leader) => "a stale leader",
+            Some(Role::Leader) => "a leader",
             Some(_) => "which is not the leader",
             None => "which is down",
         };

@@ -65,7 +65,7 @@ pub(super) const TERMS: &[PaperTerm] = &[
     term("leader, strong leader, leadership", "the server that takes commands; entries flow only from it to the others", "figure-4"),
     term("server states, state diagram, transition, step down", "follower, candidate and leader; the key v shows them after Time", "figure-4"),
     term("logical clock, term number", "terms tell a server which information is out of date", "figure-5"),
-    term("stale leader, stale term, deposed leader, obsolete information", "a leader that has not yet heard of a higher term", "minority-leader"),
+    term("stale leader, stale term, deposed leader, obsolete information", "a leader that has not yet heard that its term is over", "minority-leader"),
     term("leader election, leader change, first-come-first-served", "a candidate wins with the votes of a majority", "lessons/first-election"),
     term("heartbeat interval", "the time between a leader's appends when it has nothing to send", "lessons/time"),
     term("election timeout, randomized timeout, randomization, randomness", "the random time that a server waits for a leader", "lessons/time"),
