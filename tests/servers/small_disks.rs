@@ -90,10 +90,9 @@ fn a_store_that_outgrows_the_disks_is_read_and_deleted_and_then_takes_writes_aga
     let cluster = Cluster::stopped(3);
     let Some(_disks) = SmallDisk::under_each(&cluster, 3, "16m") else { return };
     let mut cluster = cluster.start_with("");
-    let batches = (0..17_000).step_by(100).map(|first| first..first + 100);
+    let mut batches = (0..17_000).step_by(100).map(|first| first..first + 100);
     let (end, refusal) = batches
-        .filter_map(|keys| Some((keys.end, set_all(&cluster, &keys, 1000)?)))
-        .next()
+        .find_map(|keys| Some((keys.end, set_all(&cluster, &keys, 1000)?)))
         .expect("the disks are small");
     assert_error_says(&refusal, "OOM", KEEP_THE_LOG);
     assert!(end * 1000 > 16 * MIB * 2 / 5, "only {end} keys fit");

@@ -163,12 +163,13 @@ fn a_paste_says_so_if_it_replaces_rows() {
         window.sees(REPLACED).sees("can");
         assert_eq!(rows(&window.keys("Ctrl-Z").misses(REPLACED).shown()), typed, "{keys}");
     }
-    for (mut window, keys, text) in [
-        (written(), "I Ctrl-U", "1 2 / 1 3"),
-        (TestWindow::of(3), "I", "1 2 / 1 3"),
-        (written(), "I", " 2 2"),
-        (written(), "I Ctrl-U 1", " / 1 3"),
+    for (has_logs, keys, text) in [
+        (true, "I Ctrl-U", "1 2 / 1 3"),
+        (false, "I", "1 2 / 1 3"),
+        (true, "I", " 2 2"),
+        (true, "I Ctrl-U 1", " / 1 3"),
     ] {
+        let mut window = if has_logs { written() } else { TestWindow::of(3) };
         window.keys(keys).send(&Input::Paste(text.to_owned()));
         window.misses("replaced");
     }

@@ -132,10 +132,11 @@ fn draw_table(view: &View<'_>, logs: &Logs, source: Source<'_>, area: Rect, buff
         let mut entries = (1..).map(Index).zip(&terms[server.slot()]);
         entries.find(|(index, term)| is_marked(server, *index, **term)).map(|(index, _)| index)
     };
-    let mut conflicts = (1..=last.0).map(Index).filter(|index| {
+    let has_conflict = |index: &Index| {
         let mut terms = servers().filter_map(|server| entry(server, *index)).map(|(term, _)| term);
         terms.next().is_some_and(|first| terms.any(|term| term != first))
-    });
+    };
+    let mut conflicts = (1..=last.0).map(Index).filter(has_conflict);
     let outline = Outline {
         last,
         newest: last,
@@ -167,12 +168,8 @@ fn draw_table(view: &View<'_>, logs: &Logs, source: Source<'_>, area: Rect, buff
             Some((*column, cell))
         };
         let cells = grid.columns.iter().filter_map(cell).collect();
-        Row {
-            name: row_name(logs, source, server, theme),
-            server: None,
-            last_index: last_index(server),
-            cells,
-        }
+        let name = row_name(logs, source, server, theme);
+        Row { name, server: None, last_index: last_index(server), cells }
     };
     let rows = servers().map(row).collect();
     Table { area, style, grid, notes: LogNotes::default(), rows }.draw(view, buffer);
