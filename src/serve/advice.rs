@@ -1,7 +1,6 @@
 //! Advice to append to error messages, telling the operator how to recover. Every suggested step must really work.
 
 use crate::raft::ids::NodeId;
-use crate::serve::disk::space::{EMPTIED, NEARLY_FULL};
 use crate::serve::sizes::size_text;
 use anyhow::{Error, anyhow};
 use rustix::io::Errno;
@@ -19,9 +18,14 @@ pub const SEE_BACKUP: &str = "see \"Backup and restore\" in `granary-tui help se
 /// lose later writes.
 pub const RESTORE_AGAIN: &str = "If `granary-tui restore` was interrupted, or was run on each machine, restore again, \
     once, into an empty folder, and copy the result to every machine. If the cluster has taken writes since, use a new backup";
-/// Part of every message about a full disk. The log is often the largest file there, and looks like a mere diary.
+/// Part of every message about a full disk. The log is often the largest file there, and its name suggests that it
+/// can be deleted.
 pub const KEEP_THE_LOG: &str = "Never delete the log or its snapshot, because they hold the data";
 pub const NEW_RUN: &str = "`granary-tui new-run` begins a new run";
+/// The reason given when recording stops to leave space for the log.
+pub const NEARLY_FULL: &str = "the disk is nearly full";
+/// The reason given when the record has been emptied.
+pub const EMPTIED: &str = "the disk was full, so it was emptied to make room for the log";
 
 /// For a record that has ended for this reason.
 pub fn record_end_advice(reason: &str) -> String {

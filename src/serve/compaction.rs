@@ -32,6 +32,9 @@ const MISSING_BYTES_MAX: u64 = 12 << 20;
 const ROUNDS_MAX: u32 = 8;
 /// While a follower catches up, compaction waits until the log reaches this multiple of [`Compactor::threshold`].
 const CATCH_UP_FACTOR: u64 = 3;
+/// On a small disk, writes wait at most this long for a follower to catch up. A follower that has taken no entries for
+/// this long counts as stuck.
+const FOLLOWER_WAIT_MAX: Duration = Duration::from_secs(2);
 /// Clients are throttled if the log grows by more than `threshold / THROTTLE_DIVISOR` while a snapshot is written.
 const THROTTLE_DIVISOR: u64 = 8;
 /// The delays before a compaction is tried again, in milliseconds, after each failure in a row. The last one repeats.
@@ -49,6 +52,11 @@ pub struct Compactor {
     capacity: DiskCapacity,
     /// Since when a write has been waiting for a compaction.
     urgent_since: Option<Instant>,
+    /// A write waits until all others are applied, to learn the store's exact size. New writes wait behind it.
+    is_draining: bool,
+    /// The lowest match index of the reachable followers, and since when it has had that value. `None` unless it is below
+    /// the applied index.
+    lag: Option<(Index, Instant)>,
     /// Whether anything was refused since the last [`Self::take_refusal`].
     has_refused: bool,
     failures: Option<Failures>,
@@ -96,6 +104,8 @@ impl Compactor {
             stage: Stage::Idle,
             capacity,
             urgent_since: None,
+            is_draining: false,
+            lag: None,
             has_refused: false,
             failures: None,
             mailbox,
@@ -132,6 +142,11 @@ impl Compactor {
 
     /// Moves to the next [`Stage`], if possible. Compaction waits only for followers in `reachable`.
     pub fn advance(&mut self, replica: &mut Replica, reachable: NodeSet) {
+        let node = replica.node();
+        let lowest = match_indexes(node, reachable).min().filter(|it| *it < node.applied_index());
+        if lowest != self.lag.map(|(index, _)| index) {
+            self.lag = lowest.map(|index| (index, Instant::now()));
+        }
         self.stage = match std::mem::replace(&mut self.stage, Stage::Idle) {
             Stage::Idle if self.is_snapshot_due(replica) => {
                 let index = replica.node().applied_index();
@@ -154,14 +169,26 @@ impl Compactor {
         // After many deletes, the last snapshot takes most of the disk space.
         let is_too_large = replica.log().len() >= threshold
             || snapshot_bytes(replica) / 2 > threshold
-            || self.is_running_out_of_room(replica);
+            || self.is_running_out_of_room(replica)
+            || self.should_replace_entries(replica);
         (is_too_large || self.urgent_since.is_some() || self.failures.is_some())
             && !replica.recorder.needs_live_log()
             && self.failures.is_none_or(|failures| failures.retry_at <= Instant::now())
     }
 
+    fn is_follower_stuck(&self) -> bool {
+        self.lag.is_some_and(|(_, since)| since.elapsed() >= FOLLOWER_WAIT_MAX)
+    }
+
+    /// Whether a stuck follower should get a snapshot. It cannot take part of an append, so it may have no room for the
+    /// entries that it lacks, but it always keeps room for a snapshot.
+    fn should_replace_entries(&self, replica: &Replica) -> bool {
+        self.is_follower_stuck() && self.may_overfill_follower(replica)
+    }
+
     /// Whether to wait for a follower that would need a snapshot if the entries up to `index` were deleted. The wait
-    /// ends when the log reaches `factor` times [`Self::threshold`], or has no more room.
+    /// ends when the log reaches `factor` times [`Self::threshold`]. If the log has no more room, writes wait too for a
+    /// while, or the follower would never catch up under load.
     fn should_wait_for_follower(
         &self,
         replica: &Replica,
@@ -169,7 +196,11 @@ impl Compactor {
         index: Index,
         factor: u64,
     ) -> bool {
-        self.urgent_since.is_none()
+        let is_worth_waiting = match self.urgent_for() {
+            Some(time) => time < FOLLOWER_WAIT_MAX && !self.is_follower_stuck(),
+            None => !self.should_replace_entries(replica),
+        };
+        is_worth_waiting
             && replica.log().len() < self.threshold(replica).saturating_mul(factor)
             && match_indexes(replica.node(), reachable).any(|match_index| match_index < index)
     }
@@ -191,6 +222,7 @@ impl Compactor {
         }
         let Some(snapshot) = replica.snapshot_now() else { return Stage::Idle };
         replica.log().delete_unused_snapshots(snapshot.last.index);
+        replica.space().make_room_for(self.compaction_bytes(replica).unwrap_or_default());
         let path = replica.log().path.clone();
         let log_bytes_before = replica.log().len();
         let write = move || {
@@ -230,7 +262,7 @@ impl Compactor {
             self.mailbox.spawn(append, identity);
             return Stage::Writing { log_bytes_before };
         }
-        if !self.has_room_to_install(replica, &written.snapshot) {
+        if !self.has_room_to_install(replica, snapshot_index, written.snapshot.point().length) {
             replica.space().free_in_background(move || drop(written));
             return Stage::Idle;
         }

@@ -36,7 +36,7 @@ impl DiskWarnings {
         } else if is_disk_full(error) {
             self.warn_with_advice(
                 folder,
-                &format!("{warning}. Writes wait until a compaction succeeds"),
+                &format!("{warning}. Writes that have no room wait, and are then refused"),
             );
         } else {
             self.warn_once_a_minute(warning);
@@ -58,7 +58,7 @@ impl DiskWarnings {
                 "{id} refuses writes, because its disk has no room for them and the next snapshot"
             )
         } else {
-            format!("{id} falls behind, because its log has no room")
+            format!("{id} falls behind, because its log has no room beside the next snapshot")
         };
         self.warn_with_advice(folder, &warning);
     }
@@ -86,9 +86,10 @@ impl DiskWarnings {
     }
 
     fn warn_with_advice(&mut self, folder: &Folder, warning: &str) {
-        let advice = advice_if_log_fills_disk(folder.id(), &folder.path);
-        let advice =
-            advice.as_deref().unwrap_or("Free some space, enlarge the disk, or delete keys");
+        let advice = match advice_if_log_fills_disk(folder.id(), &folder.path) {
+            Some(advice) => format!("{advice}. Deleting keys may help too"),
+            None => "Free some space, enlarge the disk, or delete keys".to_owned(),
+        };
         self.warn_once_a_minute(format!("{warning}. {advice}. {KEEP_THE_LOG}"));
     }
 

@@ -125,7 +125,7 @@ impl Servers {
         let at = addresses.map(|address| address.to_string()).join(",");
         let start = |server: u32| {
             let mut command = Command::new(program);
-            command.args(["serve", &server.to_string(), "--at", &at]).args(options);
+            command.env_clear().args(["serve", &server.to_string(), "--at", &at]).args(options);
             command.arg("--data").arg(folder.path()).stdout(Stdio::null()).stderr(Stdio::null());
             command.spawn().expect("the program runs")
         };

@@ -70,9 +70,9 @@ fn a_snapshot_that_finds_the_disk_full_gets_the_room_of_the_record() {
     cluster.stop();
     disk.fill_except(400_000);
     let cluster = cluster.start_with("--max-log 100K");
-    cluster.wait_for_output(1, "cannot compact its log");
     cluster.wait_for_output(1, "it was emptied to make room for the log");
     wait_until("the log to be compacted", || cluster.info_number(1, "log_bytes") < 100_000);
+    assert!(!cluster.output(1).contains("cannot compact"), "{}", cluster.output(1));
 }
 
 fn large_value(number: usize) -> String {
@@ -175,7 +175,7 @@ fn a_follower_whose_snapshots_find_the_disk_full_falls_behind_and_catches_up() {
     cluster.write_and_wait_until_applied();
     let fault = disk.forbid_new_files();
     (0..100).for_each(|number| cluster.set("Big key", &large_value(number)));
-    cluster.wait_for_output(3, "Writes wait until a compaction succeeds. Free some space");
+    cluster.wait_for_output(3, "and are then refused. Free some space");
     assert!(cluster.info_number(3, "log_bytes") < 2 << 20);
 
     fs::remove_dir_all(fault).expect("it can be deleted");

@@ -1,13 +1,15 @@
 //! Servers with default options on small disks: they keep running, refuse a store that is too large, and recover.
 #![cfg(target_os = "linux")]
 
+use super::workload::SetOnDrop;
 use crate::support::servers::cluster::Cluster;
 use crate::support::servers::redis::{Answer, Connection};
 use crate::support::servers::small_disk::SmallDisk;
-use crate::support::wait::{wait_for, wait_until};
+use crate::support::wait::{Deadline, wait_for, wait_until};
 use granary::rng::{Purpose, SeededRng};
 use std::fs;
 use std::ops::Range;
+use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::thread;
 
 const MIB: usize = 1 << 20;
@@ -35,6 +37,7 @@ fn set_all(cluster: &Cluster, keys: &Range<usize>, bytes: usize) -> Option<Answe
     let sets: Vec<_> = keys.clone().map(set).collect();
     wait_for("definite answers", || {
         let refusal = pipeline(cluster, &sets).into_iter().find(|it| *it != Answer::simple("OK"));
+        assert!(!refusal.as_ref().is_some_and(|answer| answer.is_error("UNKNOWN timed out")));
         refusal.as_ref().is_none_or(|answer| answer.is_error("OOM")).then_some(refusal)
     })
 }
@@ -45,10 +48,12 @@ fn assert_error_says(answer: &Answer, beginning: &str, words: &str) {
     assert!(answer.is_error(beginning) && has_words, "{answer:?}");
 }
 
+/// Also asserts that no write has timed out, which [`Cluster::set`] would hide by trying again.
 #[track_caller]
 fn assert_all_run(cluster: &mut Cluster) {
     for server in cluster.running() {
         assert!(!cluster.has_ended(server), "s{server} has ended");
+        assert!(!cluster.output(server).contains("cannot commit writes"));
     }
 }
 
@@ -140,21 +145,109 @@ fn servers_that_are_killed_during_writes_keep_them_and_keep_running() {
 }
 
 #[test]
-fn a_snapshot_that_a_crash_has_left_behind_gives_way_to_the_next_one() {
-    let cluster = Cluster::stopped(1);
-    let Some(disk) = SmallDisk::under(&cluster, 1, "16m") else { return };
-    let mut cluster = cluster.start_with("--max-record 1K");
-    assert_eq!(set_all(&cluster, &(0..6), MIB), None);
-    cluster.set("Last key", "1");
-    let last_index = cluster.info_number(1, "last_index");
-    cluster.stop();
-    // The next start appends a no-op, so the log does not name a snapshot with this index.
-    let unused = format!("log.snapshot-{}", last_index + 1);
-    assert!(disk.write(&unused, 6 * MIB));
+fn a_follower_with_entries_of_a_lost_term_catches_up_with_a_log_that_fills_half_of_the_disk() {
+    let cluster = Cluster::stopped(3);
+    let Some(_disks) = SmallDisk::under_each(&cluster, 3, "16m") else { return };
     let mut cluster = cluster.start_with("");
-    (0..12).for_each(|version| cluster.set(&key(version % 6), &value(version, MIB)));
-    assert!(!disk.path.join(unused).exists());
+    cluster.wait_until_all_have_met();
+    cluster.change_members("lead 1");
+    (2..=3).for_each(|server| cluster.kill(server));
+    let mut connection = Connection::open(cluster.address(1)).expect("it listens");
+    let lost = value(0, MIB - 30_000);
+    connection.send(&[["SET", "Lost key", &lost]; 3]).expect("it is sent");
+    wait_until("s1 to append", || cluster.info_number(1, "log_bytes") > 2_500_000);
+    cluster.kill(1);
+    (2..=3).for_each(|server| cluster.start_server(server));
+    (0..7).for_each(|number| cluster.set(&key(number), &value(number, MIB)));
+    cluster.start_server(1);
+    cluster.wait_until_all_agree();
     assert_all_run(&mut cluster);
+}
+
+#[test]
+fn a_follower_catches_up_while_clients_keep_writing_to_a_store_at_its_limit() {
+    let cluster = Cluster::stopped(3);
+    let Some(_disks) = SmallDisk::under_each(&cluster, 3, "16m") else { return };
+    let mut cluster = cluster.start_with("");
+    cluster.wait_until_all_have_met();
+    let follower = cluster.follower();
+    cluster.kill(follower);
+    assert_eq!(set_all(&cluster, &(0..25), 300_000), None);
+    cluster.start_server(follower);
+    cluster.wait_until_it_listens(follower);
+    let is_over = AtomicBool::new(false);
+    thread::scope(|scope| {
+        let _end = SetOnDrop(&is_over);
+        for keys in [0..8, 8..16] {
+            let (cluster, is_over) = (&cluster, &is_over);
+            scope.spawn(move || {
+                let deadline = Deadline::start();
+                while !is_over.load(SeqCst) {
+                    deadline.check("the test to end");
+                    assert_eq!(set_all(cluster, &keys, 300_000), None);
+                }
+            });
+        }
+        wait_until("the follower to keep up under load", || {
+            let applied = cluster.info_number(follower, "applied_index");
+            applied > 60 && cluster.info_number(cluster.leader(), "commit_index") <= applied + 1
+        });
+        assert!(set_all(&cluster, &(25..26), 300_000).is_some(), "the store has no more room");
+    });
+    assert_all_run(&mut cluster);
+}
+
+#[test]
+fn a_snapshot_that_a_crash_has_left_behind_gives_way_to_the_next_one() {
+    // The server's own snapshot would be near the end of its log, and one from a leader far beyond it.
+    for distance in [1, 1000] {
+        let cluster = Cluster::stopped(1);
+        let Some(disk) = SmallDisk::under(&cluster, 1, "16m") else { return };
+        let mut cluster = cluster.start_with("--max-record 1K");
+        assert_eq!(set_all(&cluster, &(0..6), MIB), None);
+        let last_index = cluster.info_number(1, "last_index");
+        cluster.stop();
+        let unused = format!("log.snapshot-{}", last_index + distance);
+        assert!(disk.write(&unused, 6 * MIB));
+        let mut cluster = cluster.start_with("");
+        (0..6).for_each(|version| cluster.set(&key(version), &value(version, MIB)));
+        assert!(!disk.path.join(unused).exists());
+        assert_all_run(&mut cluster);
+    }
+}
+
+#[test]
+fn deleting_the_only_key_rescues_a_log_that_has_left_a_few_blocks_of_its_disk() {
+    let mut cluster = Cluster::stopped(1).start_with("--max-record 1K");
+    (0..35).for_each(|version| cluster.set("Only key", &value(version, 100_000)));
+    cluster.stop();
+    let Some(disk) = SmallDisk::under(&cluster, 1, "4m") else { return };
+    disk.fill_except(16 << 10);
+    let cluster = cluster.start_with("");
+    assert_eq!(cluster.ask(&["DEL", "Only key"]), Answer::Number(1));
+    assert_eq!(set_all(&cluster, &(0..1), 100_000), None);
+}
+
+#[test]
+fn a_pipeline_at_a_leader_without_a_majority_times_out_for_reads_and_writes() {
+    let mut cluster = Cluster::start(3);
+    cluster.set("Known key", "1");
+    let leader = cluster.leader();
+    (1..=3).filter(|server| *server != leader).for_each(|server| cluster.kill(server));
+    // There are more reads than a server accepts at once.
+    let ask = |words: &'static [&'static str]| {
+        let mut connection = Connection::open(cluster.address(leader)).expect("it listens");
+        connection.send(&[words; 600]).expect("it is sent");
+        connection
+    };
+    let (get, set) = (&["GET", "Known key"], &["SET", "Known key", "2"]);
+    let connections = [ask(get), ask(get), ask(set), ask(set)];
+    let errors = ["CLUSTERDOWN", "CLUSTERDOWN", "UNKNOWN", "UNKNOWN"];
+    for (mut connection, error) in connections.into_iter().zip(errors) {
+        for _ in 0..600 {
+            assert_error_says(&connection.read().expect("it answers"), error, "timed out");
+        }
+    }
 }
 
 #[test]

@@ -5,25 +5,26 @@
 //! disk.** Their replacements are never larger, so they fit in the other half. So does a snapshot from a leader with an
 //! equal disk, which matters because a restarted follower cannot compact until it has caught up.
 //!
-//! A write that would exceed that half waits for a compaction. Only if waiting cannot help does
-//! [`Compactor::fits_beyond_half`] look at what the write does to the store.
+//! A write that would exceed that half waits for a compaction. If waiting cannot help, as when the store is nearly half
+//! of the disk, [`Compactor::fits_beyond_half`] lets a write exceed it as long as the next snapshot still fits.
 
 use super::{Compactor, Stage, bytes_of, snapshot_bytes, store_bytes};
 use crate::raft::command::{Command, KEY_BYTES_MAX, VALUE_BYTES_MAX};
+use crate::raft::ids::Index;
 use crate::raft::log::wal;
 use crate::raft::log::wire::{command_length, decode_command};
 use crate::raft::log::{Entry, LogPosition};
-use crate::raft::snapshot::Snapshot;
 use crate::raft::transport::{Envelope, Message};
 use crate::serve::disk::snapshot_file::key_bytes;
 use crate::serve::replica::Replica;
 use std::collections::BTreeMap;
 use std::time::Instant;
 
-/// The disk space that a leader keeps free for the small files, for votes, and for the unused parts of blocks. A
-/// follower keeps half as much, so that on an equal disk it has room for whatever the leader has accepted.
+/// The disk space that a leader keeps free for the small files, for votes, and for the unused parts of blocks.
 const SPARE_BYTES: u64 = 64 << 10;
-/// The store must leave the disk's size divided by this for the log, so that not every write needs a snapshot.
+/// The least that a compaction needs beyond the length of its files: a block each for the snapshot, the log and `server`.
+const SPARE_BYTES_MIN: u64 = 12 << 10;
+/// Two snapshots must leave a sixteenth of the disk for the log, so that not every write needs a snapshot.
 const LOG_SHARE_DIVISOR: u64 = 16;
 /// The log's share must hold the largest write with a quarter to spare, so that every value can be overwritten.
 const LOG_SHARE_BYTES_MIN: u64 = (KEY_BYTES_MAX + VALUE_BYTES_MAX) as u64 / 4 * 5;
@@ -46,6 +47,8 @@ struct Write<'a> {
     bytes: u64,
     /// Whether earlier entries will be applied even if these are held back.
     awaits_commit: bool,
+    /// Whether the leader has committed some of them, so that it can send a snapshot instead.
+    is_committed: bool,
     /// Works out their effect on the store. That is slow, and rarely needed.
     store_change: &'a dyn Fn() -> StoreChange,
 }
@@ -65,14 +68,20 @@ impl Compactor {
         let write = Write {
             bytes: wal::MARK_FRAME_BYTES + entry_bytes(command),
             awaits_commit: replica.has_batch() || node.applied_index() < node.log().last_index(),
+            is_committed: false,
             store_change: &|| StoreChange::of(replica, [], [*command]),
         };
+        self.is_draining &= write.awaits_commit;
+        if self.is_draining {
+            return LogRoom::AfterCommit;
+        }
         self.decide(replica, |compactor| {
             // The log and its snapshot are an upper bound on the store, whatever the unapplied entries do.
             let store_bytes_max = compactor.store_bytes_max(replica);
             if used_bytes(replica) + write.bytes > store_bytes_max {
                 let StoreChange { bytes_before, bytes_after, .. } = (write.store_change)();
                 if bytes_after > bytes_before && write.awaits_commit {
+                    compactor.is_draining = true;
                     return LogRoom::AfterCommit;
                 }
                 if bytes_after > bytes_before.max(store_bytes_max) {
@@ -105,6 +114,7 @@ impl Compactor {
         let write = Write {
             bytes: bytes_of(&new_entries),
             awaits_commit: node.applied_index() < append.leader_commit.min(prev_index),
+            is_committed: append.leader_commit > held_through,
             store_change: &store_change,
         };
         self.decide(replica, |compactor| compactor.admit(replica, &write))
@@ -148,20 +158,38 @@ impl Compactor {
         (self.usable_bytes(replica) / 2).saturating_sub(store_bytes(replica))
     }
 
-    /// Whether a compaction would fit on the disk, and would shorten the log.
-    pub(super) fn can_compact(&self, replica: &Replica) -> bool {
-        new_log_bytes(replica).is_some_and(|new_log_bytes| {
-            let needed_bytes = used_bytes(replica) + store_bytes(replica) + new_log_bytes;
-            needed_bytes + SPARE_BYTES / 4 <= self.unreserved_bytes(replica)
-        })
+    /// Whether the log is so long that a follower with an equal disk may have no room for it in one append.
+    pub(super) fn may_overfill_follower(&self, replica: &Replica) -> bool {
+        replica.log().len() + self.store_bytes_max(replica) > self.usable_bytes(replica) / 2
     }
 
-    /// Whether a written snapshot may replace the last one. If too many entries have arrived since it was taken, the log
-    /// would not be shortened, and the two together could exceed the half of the disk.
-    pub(super) fn has_room_to_install(&self, replica: &Replica, snapshot: &Snapshot) -> bool {
-        snapshot.point().length + replica.log().len() <= self.usable_bytes(replica) / 2
-            || snapshot.point().length <= snapshot_bytes(replica)
-            || replica.log().is_shortened_by(snapshot.last.index, replica.node().log())
+    /// Whether a compaction would fit on the disk, and is worth its cost.
+    pub(super) fn can_compact(&self, replica: &Replica) -> bool {
+        self.compaction_bytes(replica)
+            .is_some_and(|bytes| used_bytes(replica) + bytes <= self.unreserved_bytes(replica))
+    }
+
+    /// The free space that a compaction needs now. Returns `None` if there is nothing to compact, or if the new log would
+    /// have to keep a third of the old one, because those entries are not applied yet.
+    pub(super) fn compaction_bytes(&self, replica: &Replica) -> Option<u64> {
+        let node = replica.node();
+        let last = node.snapshot_position(node.applied_index())?;
+        let unapplied = node.log().iter_from(last.index.next());
+        let size_of =
+            |entry: Entry<'_>| wal::ENTRY_EXTRA_BYTES + entry.payload.as_bytes().len() as u64;
+        let new_log_bytes: u64 = unapplied.map(size_of).sum();
+        let new_snapshot_bytes = store_bytes(replica) + SPARE_BYTES_MIN;
+        let is_worthwhile = 3 * new_log_bytes < replica.log().len()
+            && self.has_room_to_install(replica, last.index, new_snapshot_bytes);
+        is_worthwhile.then_some(new_snapshot_bytes + new_log_bytes)
+    }
+
+    /// Whether a snapshot of this length, up to `index`, may replace the last one. If the log would not be shortened, the
+    /// two must not grow beyond the half of the disk.
+    pub(super) fn has_room_to_install(&self, replica: &Replica, index: Index, bytes: u64) -> bool {
+        bytes + replica.log().len() <= self.usable_bytes(replica) / 2
+            || bytes <= snapshot_bytes(replica)
+            || replica.log().is_shortened_by(index, replica.node().log())
     }
 
     /// Calls `judge`. Before anything is refused, makes sure that the disk is really as full as it says.
@@ -204,10 +232,14 @@ impl Compactor {
         let used_bytes = used_bytes(replica) + write.bytes;
         if bytes_after + command_bytes <= bytes_before {
             // Reads wait for a new leader's no-op, so an entry that is not a command may take the last byte.
-            let spare_bytes = if command_bytes == 0 { 0 } else { spare_bytes(replica) / 2 };
+            let spare_bytes = if command_bytes == 0 { 0 } else { spare(SPARE_BYTES_MIN, replica) };
             return used_bytes + spare_bytes <= self.unreserved_bytes(replica);
         }
-        new_log_bytes(replica).is_none() && used_bytes + bytes_after <= self.usable_bytes(replica)
+        // A follower that is killed before it compacts may later need the largest snapshot that a leader can send. It takes
+        // that risk only if the leader may be unable to commit without it.
+        let largest_snapshot = if write.is_committed { self.store_bytes_max(replica) } else { 0 };
+        self.compaction_bytes(replica).is_none()
+            && used_bytes + bytes_after.max(largest_snapshot) <= self.usable_bytes(replica)
     }
 
     /// The size beyond which a leader does not let the store grow. The disk must hold two snapshots and a log.
@@ -227,7 +259,7 @@ impl Compactor {
     }
 
     fn usable_bytes(&self, replica: &Replica) -> u64 {
-        self.unreserved_bytes(replica).saturating_sub(spare_bytes(replica))
+        self.unreserved_bytes(replica).saturating_sub(spare(SPARE_BYTES, replica))
     }
 
     /// The capacity, less the snapshots that are being received.
@@ -270,19 +302,10 @@ fn used_bytes(replica: &Replica) -> u64 {
     snapshot_bytes(replica) + replica.log_bytes_with_batch()
 }
 
-fn spare_bytes(replica: &Replica) -> u64 {
-    if replica.is_leader() { SPARE_BYTES } else { SPARE_BYTES / 2 }
-}
-
-/// The size of the unapplied entries, which a compaction copies to the new log. Returns `None` if a compaction would gain
-/// too little: the file is replaced only if that at least halves it.
-fn new_log_bytes(replica: &Replica) -> Option<u64> {
-    let node = replica.node();
-    node.snapshot_position(node.applied_index())?;
-    let unapplied = node.log().iter_from(node.applied_index().next());
-    let size_of = |entry: Entry<'_>| wal::ENTRY_EXTRA_BYTES + entry.payload.as_bytes().len() as u64;
-    let bytes: u64 = unapplied.map(size_of).sum();
-    (3 * bytes < replica.log().len()).then_some(bytes)
+/// The part of some spare space that this server keeps. A follower keeps half, so that on an equal disk it has room for
+/// whatever the leader has accepted.
+fn spare(bytes: u64, replica: &Replica) -> u64 {
+    if replica.is_leader() { bytes } else { bytes / 2 }
 }
 
 /// Leaves out no-ops and configurations.

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 
 /// The size of the file that tests whether the disk reports its free space correctly.
 const PROBE_BYTES: u64 = 64 << 10;
+const PROBE_ATTEMPTS: u64 = 3;
 /// If it does not, the server tries to allocate twice its capacity, but at least this much.
 const ALLOCATION_BYTES_MIN: u64 = 64 << 20;
 /// The pause after a probe that has found no more space.
@@ -106,16 +107,21 @@ impl DiskCapacity {
         let own_bytes = self.own_bytes()?;
         let probe = TempFile::beside(&self.folder.join("log")).ok()?;
         let allocate = |bytes| fallocate(&probe.file, FallocateFlags::empty(), 0, bytes);
-        let free_before = DiskSize::of(&probe.file)?.free;
-        allocate(PROBE_BYTES).ok()?;
-        if free_before.saturating_sub(DiskSize::of(&probe.file)?.free) >= PROBE_BYTES {
-            return None;
+        // Another program may free some space at the same moment, so one wrong report is not enough.
+        for attempt in 1..=PROBE_ATTEMPTS {
+            let free_before = DiskSize::of(&probe.file)?.free;
+            allocate(attempt * PROBE_BYTES).ok()?;
+            if free_before.saturating_sub(DiskSize::of(&probe.file)?.free) >= PROBE_BYTES {
+                return None;
+            }
         }
         let mut bytes = self.bytes().saturating_mul(2).max(ALLOCATION_BYTES_MIN);
         while bytes > PROBE_BYTES && allocate(bytes).is_err() {
+            // A failed allocation may keep the blocks that it got.
+            probe.file.set_len(0).ok()?;
             bytes /= 2;
         }
-        Some(own_bytes + bytes)
+        (bytes > PROBE_BYTES).then_some(own_bytes + bytes)
     }
 
     fn own_bytes(&self) -> Option<u64> {

@@ -6,9 +6,10 @@
 
 use super::files::{self, TempFile, cannot, is_same_file};
 use super::snapshot_file;
-use super::space::{self, FIRST_LOG, NEARLY_FULL};
+use super::space::{self, FIRST_LOG};
 use crate::raft::ids::Index;
 use crate::raft::snapshot::CHUNK_BYTES;
+use crate::serve::advice::NEARLY_FULL;
 use anyhow::{Context, Result, anyhow, ensure};
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt;

@@ -5,6 +5,7 @@
 //! [`NewLog`] that begins after the snapshot. The new snapshot is synced first and the old one is deleted last, so a
 //! crash at any point leaves a log and the snapshot that it needs.
 
+use super::capacity::DiskSize;
 use super::files::{self, TempFile, cannot};
 use super::folder::Folder;
 use super::log_reader::{BLOCK_BYTES, LogEnd};
@@ -230,6 +231,10 @@ impl LogFile {
             .saturating_mul(ZEROS_PER_RECENT_BYTE)
             .clamp(SMALL_SAVE_BYTES, ZEROS_BYTES_MAX);
         self.zeros_end = self.len() + count;
+        // The last blocks of a disk are needed for other files.
+        if DiskSize::of(&self.file).is_some_and(|disk| disk.free < 2 * ZEROS_BYTES_MAX) {
+            return;
+        }
         let zeros = vec![0; usize::try_from(count).unwrap_or_default()];
         // Ignore errors: if the disk is full, writing the saves will report it.
         let _ = self.file.write_all_at(&zeros, self.len());

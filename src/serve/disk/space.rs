@@ -17,10 +17,6 @@ use std::thread::JoinHandle;
 
 /// The file name for the copy of the log that a record began with. It is also the prefix of the copied snapshot's name.
 pub const FIRST_LOG: &str = "record.log";
-/// The reason given when recording stops to leave space for the log.
-pub const NEARLY_FULL: &str = "the disk is nearly full";
-/// The reason given when the record has been emptied.
-pub const EMPTIED: &str = "the disk was full, so it was emptied to make room for the log";
 
 /// A handle through which any writer in the server's folder can empty the record.
 #[derive(Clone, Debug)]
@@ -110,8 +106,22 @@ impl DiskSpace {
         if !files::is_disk_full(error) {
             return false;
         }
-        let mut has_freed_space = self.finish_freeing();
-        has_freed_space |= self.empty_record();
+        let has_deleted = self.finish_freeing();
+        let has_emptied = self.free_expendable();
+        has_deleted || has_emptied
+    }
+
+    /// Frees the space of all [expendable](is_expendable) files, unless this much is free without it.
+    pub fn make_room_for(&self, bytes: u64) {
+        let disk = File::open(&self.folder).ok().and_then(|folder| DiskSize::of(&folder));
+        if disk.is_some_and(|disk| disk.free < bytes) {
+            self.free_expendable();
+        }
+    }
+
+    /// Returns whether there was anything to remove.
+    fn free_expendable(&self) -> bool {
+        let mut has_freed_space = self.empty_record();
         for path in files::find_all(&self.folder, is_torn_write).unwrap_or_default() {
             has_freed_space |= std::fs::remove_file(path).is_ok();
         }
@@ -124,7 +134,10 @@ impl DiskSpace {
         let Ok(record) = File::options().write(true).open(self.folder.join("record")) else {
             return false;
         };
-        if length_of(&record) == 0 {
+        // A crash may have come between emptying the record and deleting its first log.
+        let has_first_log =
+            files::find_all(&self.folder, is_first_log).is_ok_and(|paths| !paths.is_empty());
+        if length_of(&record) == 0 && !has_first_log {
             return false;
         }
         let Ok(()) = record.set_len(0) else { return false };

@@ -90,8 +90,8 @@ pub struct Client {
     write_count: usize,
     /// Unanswered reads that bypass the log.
     read_count: usize,
-    /// The deadline of the write that waits to be admitted to the log.
-    write_deadline: Option<Instant>,
+    /// The deadline of the command that waits for the server to accept it.
+    deadline: Option<Instant>,
     output: ReplyQueue,
     /// The copy of the store that is being hashed for `INFO`.
     store_to_hash: Option<Store>,
@@ -116,7 +116,7 @@ impl Client {
             logged_count: 0,
             write_count: 0,
             read_count: 0,
-            write_deadline: None,
+            deadline: None,
             output: ReplyQueue::default(),
             store_to_hash: None,
             idle_upkeeps: 0,
@@ -197,7 +197,7 @@ impl Client {
                 let request =
                     commands::parse_command(&resp::arguments(&input[self.consumed..][..length]));
                 let is_quit = matches!(request, RedisCommand::Quit);
-                let result = self.begin(request, load, backend);
+                let result = self.begin_or_time_out(request, load, backend);
                 self.input = input;
                 match result {
                     Err(wait) => return NextStep::Wait(wait),
@@ -215,7 +215,7 @@ impl Client {
             }
             Ok(Parsed::Partial(_)) if self.phase == Phase::HalfClosed => self.end(None),
             Ok(Parsed::Partial(needed)) => {
-                self.write_deadline = None;
+                self.deadline = None;
                 self.shrink_if_oversized();
                 return NextStep::Read(needed);
             }
@@ -281,10 +281,36 @@ impl Client {
         Ok(ControlFlow::Continue(()))
     }
 
+    /// Like [`Self::begin`], but answers a command that has waited too long for the server. The requests that have arrived
+    /// with it share its deadline, so that a pipeline does not wait once for each of them.
+    fn begin_or_time_out(
+        &mut self,
+        request: RedisCommand<'_>,
+        load: &mut SharedLoad,
+        backend: &mut Backend<'_>,
+    ) -> Result<(), Wait> {
+        let now = Instant::now();
+        let is_write = matches!(request, RedisCommand::Write(_));
+        let is_overdue = self.deadline.is_some_and(|deadline| deadline <= now);
+        let deadline = self.deadline.filter(|_| !is_overdue).unwrap_or(now + COMMAND_TIMEOUT);
+        let result = self.begin(request, deadline, load, backend);
+        match result {
+            Ok(()) => self.deadline = None,
+            Err(Wait::Server) if is_overdue => {
+                self.reply(load.time_out(is_write));
+                return Ok(());
+            }
+            Err(Wait::Server) => self.deadline = Some(deadline),
+            Err(_) => {}
+        }
+        result
+    }
+
     /// Begins a command, or answers it at once. Fails if the command has to wait; the same request is then taken again.
     fn begin(
         &mut self,
         request: RedisCommand<'_>,
+        deadline: Instant,
         load: &mut SharedLoad,
         backend: &mut Backend<'_>,
     ) -> Result<(), Wait> {
@@ -296,7 +322,7 @@ impl Client {
         match request {
             RedisCommand::Write(_) if self.read_count > 0 => return Err(Wait::SocketOrAnswer),
             RedisCommand::Write(command) if !self.in_transaction => {
-                let admission = self.begin_write(&command, command_id, load, backend)?;
+                let admission = load.begin_logged(&command, command_id, deadline, backend)?;
                 if let Admission::Refused(refusal) = admission {
                     self.reply(refusal);
                     return Ok(());
@@ -305,13 +331,12 @@ impl Client {
                 self.write_count += 1;
             }
             RedisCommand::Read(Query::Get(key)) if !self.in_transaction && self.write_count > 0 => {
-                let deadline = Instant::now() + COMMAND_TIMEOUT;
                 load.begin_logged(&Command::Get { key: &key }, command_id, deadline, backend)?;
                 self.logged_count += 1;
             }
             RedisCommand::Read(query) if !self.in_transaction && self.logged_count == 0 => {
                 let holds_memory = self.has_unanswered() || self.output.len() > 0;
-                load.begin_read(query, holds_memory, command_id, backend)?;
+                load.begin_read(query, holds_memory, command_id, deadline, backend)?;
                 self.read_count += 1;
             }
             // The remaining reads, and commands that are answered locally, wait until earlier commands are answered.
@@ -330,28 +355,6 @@ impl Client {
         }
         self.replies.push_back(None);
         Ok(())
-    }
-
-    /// Hands a write to the log, unless it has waited too long for that. The requests that have arrived with such a write
-    /// share its deadline, so that a pipeline does not wait once for each of them.
-    fn begin_write(
-        &mut self,
-        command: &Command<'_>,
-        id: CommandId,
-        load: &mut SharedLoad,
-        backend: &mut Backend<'_>,
-    ) -> Result<Admission, Wait> {
-        let now = Instant::now();
-        let remaining_deadline = self.write_deadline.filter(|deadline| *deadline > now);
-        let is_overdue = self.write_deadline.is_some() && remaining_deadline.is_none();
-        let deadline = remaining_deadline.unwrap_or(now + COMMAND_TIMEOUT);
-        let result = load.begin_logged(command, id, deadline, backend);
-        match result {
-            Ok(_) => self.write_deadline = None,
-            Err(_) if is_overdue => return Ok(Admission::Refused(load.time_out_write())),
-            Err(_) => self.write_deadline = Some(deadline),
-        }
-        result
     }
 
     /// Precomputes the store's hash for `INFO`, a little in each turn, because hashing a large store at once could take

@@ -2,7 +2,8 @@
 //! size.
 //!
 //! At the limit on commands or memory, and while the log has no room, clients wait. A client is disconnected only if
-//! it is idle while holding memory that others need. No command waits for the cluster beyond [`COMMAND_TIMEOUT`].
+//! it is idle while holding memory that others need. A command gets an error if it is not committed or confirmed
+//! within [`COMMAND_TIMEOUT`] of being parsed.
 
 use super::client::{Client, Wait};
 use super::cursors::Cursors;
@@ -94,7 +95,8 @@ pub struct SharedLoad {
     heavy_read_weight: usize,
     /// The bytes of [`MEMORY_BYTES`] that are in use.
     memory: usize,
-    /// The pending commands have reached [`Compactor::uncommitted_bytes_max`] since there last were none.
+    /// The pending commands have exceeded [`Compactor::uncommitted_bytes_max`], so the commit index is announced once
+    /// they are answered.
     has_filled_log: bool,
     /// A write has timed out since the last [`Clients::take_timeout`].
     has_timed_out: bool,
@@ -217,12 +219,14 @@ impl SharedLoad {
         Ok(Admission::Accepted)
     }
 
-    /// Notes that a write has timed out, and returns its reply.
-    pub fn time_out_write(&mut self) -> RedisReply {
-        self.has_timed_out = true;
-        RedisReply::error(
-            "UNKNOWN timed out waiting for a commit: the command may or may not take effect; see the leader's output",
-        )
+    /// Returns the reply to a command that has timed out.
+    pub fn time_out(&mut self, is_write: bool) -> RedisReply {
+        self.has_timed_out |= is_write;
+        RedisReply::error(if is_write {
+            "UNKNOWN timed out waiting for a commit: the command may or may not take effect"
+        } else {
+            "CLUSTERDOWN The cluster is down: timed out waiting for a majority"
+        })
     }
 
     /// Starts a read. If the shared memory is used up, only single-key reads from clients that hold no memory may
@@ -232,6 +236,7 @@ impl SharedLoad {
         query: Query,
         holds_memory: bool,
         id: CommandId,
+        deadline: Instant,
         backend: &mut Backend<'_>,
     ) -> Result<(), Wait> {
         if *self.read_weight_mut(&query) >= READ_WEIGHT_MAX || backend.replica.is_handing_over() {
@@ -244,7 +249,7 @@ impl SharedLoad {
         let request = backend.replica.read(&query.display_key());
         let slot = query.first_key().map_or(0, |key| slot(key));
         let kind = CommandKind::Read(query);
-        let deadline = Some(Instant::now() + COMMAND_TIMEOUT);
+        let deadline = Some(deadline);
         self.pending
             .insert(request, PendingCommand { id, kind, slot, bytes: 0, growth: 0, deadline });
         Ok(())
@@ -446,12 +451,8 @@ impl Clients {
             if command.deadline.take_if(|deadline| *deadline <= now).is_none() {
                 continue;
             }
-            let reply = match command.kind {
-                CommandKind::Set | CommandKind::Delete => self.load.time_out_write(),
-                CommandKind::LoggedGet | CommandKind::Read(_) => RedisReply::error(
-                    "CLUSTERDOWN The cluster is down: timed out waiting for a majority",
-                ),
-            };
+            let is_write = matches!(command.kind, CommandKind::Set | CommandKind::Delete);
+            let reply = self.load.time_out(is_write);
             let id = command.id.client;
             let Some(connection) = self.connections.get_mut(&id) else { continue };
             connection.client.answer(command.id.number, &command.kind, reply);

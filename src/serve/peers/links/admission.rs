@@ -139,6 +139,7 @@ impl Links {
         replica.log().delete_unused_snapshots(offer.point().last.index);
         // The snapshot may need the space of files that are being deleted.
         replica.space().finish_freeing();
+        replica.space().make_room_for(offer.length);
         let reservation = replica.space().reserve(offer.length);
         let receive = move || transfer::receive(stream, &hello, offer, &log, reservation, guard);
         self.mailbox.spawn(receive, PeerMail::SnapshotReceived);

@@ -4,8 +4,7 @@ use crate::raft::command::{Command, Serial};
 use crate::raft::log::entry::NOOP;
 use crate::raft::log::wire::{decode_command, put_command, put_serial, serial_of};
 use crate::raft::log::{Entry, LogPosition};
-use crate::raft::text::{TEXT_CHARS_MAX, in_quotes, short, visible_bytes};
-use crate::sim::play::print::quoted;
+use crate::raft::text::{TEXT_CHARS_MAX, in_quotes, short, visible, visible_bytes};
 use std::fmt;
 use std::sync::Arc;
 
