@@ -59,6 +59,7 @@ fn figure_8_says_what_its_own_run_does_without_the_rule() {
             .any(|it| line.starts_with(it))
     };
     let actions = up_to_d.lines().filter(is_action).collect::<Vec<_>>().join("\n");
+    assert!(actions.contains("set noop off") && actions.contains("mark c"), "{actions}");
     let rule_off = actions
         .replace("set noop off", "break commit-own-term-only; set noop off")
         .replace("mark c", "expect s1 commit=2");
