@@ -71,6 +71,13 @@ pub(crate) fn current_logs(simulation: &Simulation) -> Result<Logs, String> {
         .ok_or_else(|| "the entries that a snapshot has replaced are no longer known".to_owned())
 }
 
+/// What the run says about its [`current_logs`], including how its leaders repair them.
+pub(crate) fn facts_with_repairs(simulation: &Simulation, logs: &Logs) -> RunFacts {
+    let view = simulation.view();
+    let takeover = if view.is_replay() { simulation.takeover_actions() } else { Vec::new() };
+    RunFacts::of(&simulation.facts(), logs).with_repairs(view, &takeover)
+}
+
 /// Starts to analyse the state that a line of crashes and cuts would lead to. `logs` are the [`current_logs`].
 pub(crate) fn analysis_after(simulation: &Simulation, logs: &Logs, line: &str) -> Option<Analysis> {
     let copy = simulation.copy_after(line)?;

@@ -67,6 +67,25 @@ fn end_returns_to_the_live_view_from_the_past_and_from_a_branch() {
 }
 
 #[test]
+fn the_live_view_waits_while_the_answers_are_open() {
+    let mut window = following();
+    deliver_news(&mut window, 5, News::default()).keys("X");
+    deliver_news(&mut window, 7, News::default()).sees("Who can win").misses(" LIVE ");
+    assert_eq!(window.view().now(), Tick(25));
+    window.keys("Esc");
+    deliver_news(&mut window, 1, News::default()).sees(" LIVE ").sees("   33 ");
+}
+
+#[test]
+fn the_repair_by_a_real_server_comes_from_a_copy_that_runs_by_itself() {
+    let mut window = TestWindow::of(3).sized(160, 50);
+    window.line("elect s1; settle; isolate s3; submit x=1; settle; heal");
+    window.line("set sync 1000000; hold *->*; clock all 0");
+    window.app.simulation.join_servers("/granary");
+    window.keys("X").sees("A simulated copy of the run").sees("appends #2").misses("not repaired");
+}
+
+#[test]
 fn role_play_is_refused_on_real_servers_but_works_on_a_simulated_branch() {
     let mut window = following();
     deliver_news(&mut window, 5, News::default())

@@ -32,6 +32,8 @@ pub(super) struct Following {
     folder: String,
     /// Whether the user has stopped following the servers.
     is_stopped: bool,
+    /// Whether new actions wait in the backlog, so that the moment on screen stays.
+    is_paused: bool,
     /// The recorded actions that have not been replayed yet.
     backlog: VecDeque<Action>,
     /// Estimated memory of the backlog, and of the steps kept for going back.
@@ -126,6 +128,13 @@ impl Simulation {
         }
     }
 
+    /// Pauses or continues the replay. The processes themselves keep running.
+    pub(crate) fn set_replay_paused(&mut self, is_paused: bool) {
+        if let Some(following) = &mut self.following {
+            following.is_paused = is_paused;
+        }
+    }
+
     /// How many of the processes' actions have not been replayed; `None` if none are followed.
     pub(crate) fn server_backlog(&self) -> Option<usize> {
         self.active_following().map(|following| following.backlog.len())
@@ -141,7 +150,9 @@ impl Simulation {
     #[doc(hidden)]
     pub fn is_live(&self) -> bool {
         self.active_following().is_some_and(|following| {
-            following.end == Some(self.history.here()) && !following.latest_news.is_over
+            following.end == Some(self.history.here())
+                && !following.latest_news.is_over
+                && !following.is_paused
         })
     }
 
@@ -292,7 +303,7 @@ impl Simulation {
         if following.end.is_none() && has_play_ended {
             following.end = Some(here);
         }
-        if following.end != Some(here) {
+        if following.end != Some(here) || following.is_paused {
             return alarms;
         }
         let count = actions_max.min(following.backlog.len());

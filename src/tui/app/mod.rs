@@ -203,6 +203,8 @@ impl App {
 
     /// Replays some of the backlog from server processes. Returns whether anything changed.
     pub fn follow_servers(&mut self) -> bool {
+        let was_live = self.simulation.is_live();
+        self.simulation.set_replay_paused(self.is_answering_about_moment());
         if self.simulation.is_live() {
             self.ui.schedule_status_expiry(self.now, self.simulation.view().leader());
         }
@@ -221,7 +223,7 @@ impl App {
             self.simulation.leave_servers();
             self.ui.warn(format!("{full}; open the folder again to follow its servers"));
         }
-        self.simulation.history().here() != moment_before
+        self.simulation.history().here() != moment_before || self.simulation.is_live() != was_live
     }
 
     /// Reports that the run has stopped at its memory limit, and what to do about it.

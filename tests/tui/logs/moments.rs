@@ -53,12 +53,16 @@ fn indexes_at(text: &str) -> Vec<u64> {
 }
 
 fn indexes_after(row: &str, word: &str) -> Vec<u64> {
-    row.split_once(&format!("{word} #")).map_or(Vec::new(), |(_, rest)| indexes_at(rest))
+    row.split(&format!("{word} #")).skip(1).flat_map(indexes_at).collect()
 }
 
 /// The indexes that a follower's row says it rejects.
 fn rejections_in(row: &str) -> Vec<u64> {
-    let Some((_, rest)) = row.split_once("rejects prevLogIndex ") else { return Vec::new() };
+    row.split("rejects prevLogIndex ").skip(1).flat_map(rejections_at).collect()
+}
+
+/// Reads `4, 3` or `10 to 4` at the start of a text.
+fn rejections_at(rest: &str) -> Vec<u64> {
     let words = rest.split([' ', ',', ';']).filter(|word| !word.is_empty());
     let numbers: Vec<u64> =
         words.filter(|word| *word != "to").map_while(|it| it.parse().ok()).collect();

@@ -76,9 +76,13 @@ struct Numbers {
     snapshot: Option<u64>,
 }
 
-/// Reads a list such as `4, 3`, `10 to 4` or `#2-3 and #7`, which follows `words` in a row.
+/// Reads a list such as `4, 3`, `10 to 4` or `#2-3 and #7`, wherever it follows `words` in a row.
 fn numbers_after(row: &str, words: &str) -> Vec<u64> {
-    let rest = row.split_once(words).map_or("", |(_, rest)| rest).replace(" to ", "-");
+    row.split(words).skip(1).flat_map(leading_numbers).collect()
+}
+
+fn leading_numbers(text: &str) -> Vec<u64> {
+    let rest = text.replace(" to ", "-");
     let mut numbers = Vec::new();
     for word in rest.split_whitespace().filter(|word| *word != "and") {
         let word = word.trim_matches(['#', ',', ';']);
@@ -98,7 +102,8 @@ fn shown_repair(window: &mut TestWindow, leader: NodeId) -> (String, BTreeMap<No
         lines.skip_while(|it| !it.starts_with(&heading)).take_while(|it| !it.is_empty()).collect();
     let mut followers = BTreeMap::new();
     for follower in window.view().nodes().map(NodeView::id) {
-        let starts = ["accepts", "rejects", "installs"].map(|verb| format!("{follower} {verb} "));
+        let verbs = ["accepts", "rejects", "installs", "deletes", "appends"];
+        let starts = verbs.map(|verb| format!("{follower} {verb} "));
         if let Some(row) = rows.iter().find(|row| starts.iter().any(|it| row.starts_with(it))) {
             let row = row.replace("; accepts ", "; accepts prevLogIndex ");
             let numbers = Numbers {
@@ -288,7 +293,9 @@ fn a_repair_does_not_list_the_entries_of_a_snapshot_as_appended() {
     let line = "elect s1; settle; hold s1->s3; submit a=1; lose s1->s3; submit b=2 c=3; flush; snapshot s1; \
         submit d=4; flush; keep; release";
     let mut window = pipelined_after(3, line).sized(140, 40);
-    window.keys("X").sees("installs a snapshot up to #4, appends #2 and #5");
+    window
+        .keys("X")
+        .sees("appends #2, installs a snapshot up to #4, accepts prevLogIndex 4, appends #5");
 }
 
 #[test]
@@ -298,4 +305,100 @@ fn a_repair_does_not_list_the_entries_that_a_follower_keeps_because_a_rule_is_of
     let mut window = TestWindow::playing(play).sized(140, 40);
     window.line("elect s1; deliver s1->* vote all; deliver *->s1 vote-reply all");
     window.keys("X").sees("deletes #2, appends #2");
+}
+
+/// The repair by the leader of three servers after these statements.
+fn repair_after(line: &str) -> String {
+    let mut window = TestWindow::playing(&format!("cluster 3; {line}")).sized(200, 70);
+    while window.app.simulation.begin_next_of_play() {
+        window.app.simulation.run_until_idle();
+    }
+    let leader = window.leader();
+    shown_repair(window.keys("X"), leader).0
+}
+
+fn assert_has_row(repair: &str, row: &str) {
+    assert!(repair.lines().any(|line| line == row), "no `{row}` in:\n{repair}");
+}
+
+#[test]
+fn an_equal_log_needs_no_repair_even_if_no_message_arrives() {
+    for fault in ["lose s1->s3", "hold s1->s3"] {
+        let repair = repair_after(&format!("elect s1; settle; {fault}"));
+        assert_has_row(&repair, "s3 needs no repair: its log equals s1's");
+    }
+}
+
+#[test]
+fn a_repair_names_the_loss_or_hold_that_prevents_it() {
+    let faults = [
+        ("lose s1->s3", "s1 to s3 is lost"),
+        ("hold s1->s3", "s1 to s3 is held"),
+        ("lose *->s3", "any server to s3 is lost"),
+    ];
+    for (fault, words) in faults {
+        let others = "lose s2->s3; hold s1->s3 vote";
+        let repair =
+            repair_after(&format!("elect s1; settle; {others}; {fault}; submit x=1; settle"));
+        assert_has_row(
+            &repair,
+            &format!("s3 is not repaired while s1 leads, because every message from {words}"),
+        );
+    }
+}
+
+#[test]
+fn a_repair_does_not_blame_a_loss_without_which_it_would_fail_too() {
+    let repair = repair_after("elect s1; settle; lose s1->s3; submit x=1; settle; clock s1 0");
+    assert!(repair.contains("s3 is not repaired") && !repair.contains("is lost"), "{repair}");
+}
+
+#[test]
+fn a_repair_ends_with_the_leaders_log_although_a_client_is_writing() {
+    let repair = repair_after("load 2; tick 40; isolate s3; tick 8");
+    assert_has_row(&repair, "s3 rejects prevLogIndex 18; accepts 14 appends #15-19");
+    assert!(repair.contains("In the copy, the client stops writing."), "{repair}");
+}
+
+#[test]
+fn an_empty_follower_accepts_only_after_it_has_installed_the_snapshot() {
+    let repair = repair_after(
+        "set snapshot 2; load 3; tick 40; isolate leader; tick 50; wipe s3; restart s3; tick 9",
+    );
+    assert!(
+        repair.contains("s3 installs a snapshot up to #21, accepts prevLogIndex 21"),
+        "{repair}"
+    );
+}
+
+#[test]
+fn an_extra_entry_is_said_to_go_only_if_a_new_entry_would_conflict_with_it() {
+    let same_term = repair_after(
+        "isolate s3; elect s1; settle; submit s1 x=1; settle; wipe s1; restart s1; split 2|13; elect s1; settle; heal",
+    );
+    assert_has_row(&same_term, "s2 accepts prevLogIndex 1 keeps #2, which s1 lacks");
+    let lower_term =
+        repair_after("set noop off; preset s1 s3 log=[1]; preset s2 log=[1 1]; elect s1; settle");
+    assert_has_row(&lower_term, "s2 accepts prevLogIndex 1 keeps #2 until s1 appends a new entry");
+}
+
+#[test]
+fn a_follower_with_a_damaged_disk_is_said_to_be_unable_to_restart() {
+    let repair =
+        repair_after("elect s1; settle; isolate s3; submit x=1; settle; heal; crash s2; rot s2 2");
+    assert_has_row(&repair, "s2 cannot restart, because its disk is damaged");
+}
+
+#[test]
+fn the_ticks_of_a_failed_repair_count_from_the_followers_restart() {
+    let repair =
+        repair_after("elect s1; settle; crash s2; submit x=1; tick 1; lose s1->s2; lose s2->*");
+    assert!(repair.contains("s2 once restarted, is not repaired within 2000 ticks"), "{repair}");
+}
+
+#[test]
+fn the_limit_on_entries_says_that_it_counts_those_in_a_snapshot() {
+    let mut window = TestWindow::playing("cluster 3; set snapshot 3").sized(120, 40);
+    window.line("elect s1; settle; load 1; tick 120");
+    window.keys("X").sees("s1's snapshot and log together cover more than 100 entries");
 }

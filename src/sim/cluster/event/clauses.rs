@@ -327,7 +327,7 @@ pub(super) fn is_or_are(set: NodeSet) -> &'static str {
 }
 
 /// `every append from s1 to any server`.
-pub(super) fn messages(filter: MessageFilter) -> String {
+pub(crate) fn messages(filter: MessageFilter) -> String {
     let kind = filter.kind.map_or("message".to_owned(), MessageKind::name);
     let Link { from, to } = filter.link;
     format!("every {kind} from {} to {}", node_or_any(from), node_or_any(to))

@@ -3,7 +3,7 @@
 //! [`fact`] declares the payloads and their sentences; this module has the types of their fields. [`EVENTS`] lists every
 //! kind, for plays, help and the feed.
 
-mod clauses;
+pub(crate) mod clauses;
 pub mod fact;
 mod message;
 mod values;

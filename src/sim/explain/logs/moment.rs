@@ -16,7 +16,7 @@ use crate::raft::log::Entry;
 use crate::raft::node::{NodeSettings, Role};
 use crate::raft::text::join_with;
 use crate::raft::transport::{Envelope, Message, MessageKind};
-use crate::sim::cluster::{ClusterView, NORMAL_CLOCK_RATE, NodeView};
+use crate::sim::cluster::{Action, ClusterView, NORMAL_CLOCK_RATE, NodeView};
 use crate::sim::explain::facts::{Facts, PastFaults};
 
 impl GivenEntry {
@@ -43,7 +43,10 @@ impl Logs {
         }
         for node in view.nodes() {
             if node.log().last_index().0 > ENTRIES_MAX {
-                return Err(format!("{}'s log has more than {ENTRIES_MAX} entries", node.id()));
+                let has_snapshot = node.log().base().index > Index::ZERO;
+                let subject =
+                    if has_snapshot { "snapshot and log together cover" } else { "log has" };
+                return Err(format!("{}'s {subject} more than {ENTRIES_MAX} entries", node.id()));
             }
             if node.log().last().term > TERM_MAX || node.log().iter().any(|it| it.term > TERM_MAX) {
                 return Err(format!("{}'s log has a term above {TERM_MAX}", node.id()));
@@ -224,11 +227,13 @@ impl RunFacts {
         run
     }
 
-    /// Adds the repairs of the servers that lead, by running copies of the cluster.
-    pub(crate) fn with_repairs(mut self, view: ClusterView<'_>) -> Self {
+    /// Adds the repairs of the servers that lead, by running copies of the cluster. Each copy begins with the actions
+    /// of `takeover`, without which a replay of server processes would stand still.
+    pub(crate) fn with_repairs(mut self, view: ClusterView<'_>, takeover: &[Action]) -> Self {
         if let Some(moment) = &mut self.moment {
             let leaders = view.nodes().filter(|node| node.role() == Some(Role::Leader));
-            moment.repairs = leaders.map(|leader| live_repair::observe(view, leader)).collect();
+            moment.repairs =
+                leaders.map(|leader| live_repair::observe(view, leader, takeover)).collect();
         }
         self
     }

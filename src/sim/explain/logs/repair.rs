@@ -119,7 +119,7 @@ impl Answers {
         repair
     }
 
-    /// Like [`Self::repair`], but warns if the logs are the start of a run with these `settings`, which repairs otherwise.
+    /// Like [`Self::repair`], but warns if the run's settings would repair differently.
     pub(crate) fn repair_beside_run(&self, leader: NodeId, settings: NodeSettings) -> Repair {
         let mut repair = self.repair(leader);
         let assumed = self.repair_settings();
@@ -437,8 +437,8 @@ pub(super) fn indexes(first: Index, last: Index) -> Vec<Index> {
     (first.0..=last.0).map(Index).collect()
 }
 
-/// `#2-4`, or `#2 and #7-8` if a snapshot has filled the gap. `None` if there are no indexes.
-fn ranges(indexes: &[Index]) -> Option<String> {
+/// `#2-4`, or `#2 and #7-8` if there is a gap. `None` if there are no indexes.
+pub(super) fn ranges(indexes: &[Index]) -> Option<String> {
     let mut indexes = indexes.to_vec();
     indexes.sort_unstable();
     let runs = indexes.chunk_by(|left, right| *right <= left.next());

@@ -4,7 +4,7 @@ use crate::raft::ids::NodeId;
 use crate::session::{OpenPlay, Simulation, given_state};
 use crate::sim::cluster::action::{Heal, NetworkAction};
 use crate::sim::cluster::{Action, Setup};
-use crate::sim::explain::logs::{Analysis, Answers, Logs, RunFacts};
+use crate::sim::explain::logs::{Analysis, Answers, Logs};
 use crate::sim::play::{parse_play, parse_play_with_defaults};
 use crate::tui::app::refusal::KeyResult;
 use crate::tui::log_answers::{AnswersPane, Canvas, Command, Request};
@@ -150,6 +150,14 @@ impl App {
         }
     }
 
+    /// Whether the answers about the moment on screen are open or being computed. They close when the run moves on.
+    pub(in crate::tui::app) fn is_answering_about_moment(&self) -> bool {
+        let is_computing =
+            matches!(self.pending_logs, Some(PendingLogs { purpose: LogsPurpose::Moment(_), .. }));
+        let pane = self.ui.log_panes.answers.as_ref();
+        is_computing || pane.is_some_and(|pane| pane.is_open() && pane.moment().is_some())
+    }
+
     /// Selects a server, both in the window and in the pane.
     pub(in crate::tui::app) fn select_in_answers(&mut self, number: u8) -> KeyResult {
         self.select_server_by_number(number)?;
@@ -228,8 +236,7 @@ impl App {
         } else {
             match given_state::current_logs(&self.simulation) {
                 Ok(logs) => {
-                    let run = RunFacts::of(&self.simulation.facts(), &logs)
-                        .with_repairs(self.simulation.view());
+                    let run = given_state::facts_with_repairs(&self.simulation, &logs);
                     let purpose = LogsPurpose::Moment(self.simulation.history().here());
                     self.analyse(Analysis::in_run(logs, run), purpose);
                 }
