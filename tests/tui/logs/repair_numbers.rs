@@ -2,6 +2,7 @@
 
 use super::own_logs::with_logs;
 use crate::support::effort::short_or_long;
+use crate::support::loops::LoopGuard;
 use crate::support::window::TestWindow;
 use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::pipelined_after;
@@ -139,7 +140,9 @@ impl Witness {
     /// Runs an action, and returns whether the leader still leads.
     fn act(&mut self, action: &Action) -> bool {
         let mut plan = Plan::new(action, &self.cluster).expect("it is possible");
+        let mut guard = LoopGuard::new("the action to end");
         while !plan.is_done(&self.cluster) {
+            guard.count();
             if !self.advance(&mut plan) {
                 return false;
             }
@@ -310,6 +313,7 @@ fn a_repair_does_not_list_the_entries_that_a_follower_keeps_because_a_rule_is_of
 /// The repair by the leader of three servers after these statements.
 fn repair_after(line: &str) -> String {
     let mut window = TestWindow::playing(&format!("cluster 3; {line}")).sized(200, 70);
+    // Bounded: each turn runs one statement of the play.
     while window.app.simulation.begin_next_of_play() {
         window.app.simulation.run_until_idle();
     }

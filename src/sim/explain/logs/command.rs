@@ -78,7 +78,11 @@ impl GivenCommand {
     pub(crate) fn in_play(&self) -> Option<String> {
         let mut text = decode_command(&self.0).ok()?.in_brief(|bytes| {
             let text = String::from_utf8_lossy(bytes);
-            if is_word(&text) { text.into_owned() } else { quoted(&text) }
+            if is_word(&text) {
+                text.into_owned()
+            } else {
+                visible(&in_quotes(&text.replace('\\', "\\\\")).replace("$i", "\\$i")).into()
+            }
         });
         text.extend(serial_of(&self.0).map(|it| format!(" from c{} {}", it.client, it.number)));
         Some(text)
