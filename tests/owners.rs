@@ -1,5 +1,5 @@
 //! The clock and the status line each have one file that changes them. Their fields are public, so the compiler cannot
-//! check that.
+//! check that. Nor can it check that drawing leaves the running of statements to the handlers.
 
 use crate::support::play_files::files_below;
 
@@ -21,6 +21,14 @@ fn one_file_asks_whether_the_status_line_is_empty() {
         let code: String = code.split_whitespace().collect();
         let asks = code.contains(".status.is_none()") || code.contains(".status.is_some()");
         assert_eq!(asks, path.ends_with("state/status.rs"), "{}", path.display());
+    }
+}
+
+#[test]
+fn drawing_runs_no_statements_on_a_copy_of_the_run() {
+    for path in files_below(&["src/tui/screen"], "rs") {
+        let code = std::fs::read_to_string(&path).expect("source is text");
+        assert!(!code.contains(".copy_after("), "{}", path.display());
     }
 }
 

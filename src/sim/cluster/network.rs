@@ -149,6 +149,11 @@ impl Network {
         self.losses.iter()
     }
 
+    /// Whether some messages are held or dropped on purpose.
+    pub(crate) fn has_filters(&self) -> bool {
+        !self.holds.is_empty() || !self.losses.is_empty()
+    }
+
     pub(super) fn cut(&mut self, cut: Cut, recorder: &mut EventRecorder<'_>) {
         let (a, b) = cut.ends();
         self.set_cut(a, b, true);

@@ -80,6 +80,22 @@ pub(crate) fn as_one_way(links: &[FaultyLink], node_count: usize) -> Option<(Lin
     (is_whole && has_one_fault).then_some((fault, Link { from, to }))
 }
 
+/// Lists the filters that lose or hold a single kind of message, on some link that is not one of the [`faulty_links`].
+pub(crate) fn faults_of_one_kind(view: ClusterView<'_>) -> Vec<(LinkFault, MessageFilter)> {
+    let network = view.network();
+    let ids = || view.nodes().map(NodeView::id);
+    let is_working = |from, to| {
+        from != to && !LinkFault::ALL.into_iter().any(|fault| fault.applies(network, from, to))
+    };
+    let affects_working_link = |filter: &MessageFilter| {
+        let Some(kind) = filter.kind else { return false };
+        ids().any(|from| ids().any(|to| filter.matches(from, to, kind) && is_working(from, to)))
+    };
+    let losses = network.losses().map(|filter| (LinkFault::Lose, *filter));
+    let holds = network.holds().map(|filter| (LinkFault::Hold, *filter));
+    losses.chain(holds).filter(|(_, filter)| affects_working_link(filter)).collect()
+}
+
 /// Whether a link of this server counts as working, although it holds messages back or loses those of some kind.
 pub(crate) fn has_filtered_link(view: ClusterView<'_>, node: NodeId) -> bool {
     let network = view.network();

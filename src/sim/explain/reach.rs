@@ -61,6 +61,21 @@ pub(crate) enum Direction {
 }
 
 impl Direction {
+    /// The direction for a count that leaves out `others`. `delivers` takes a sender and a receiver.
+    pub(super) fn of(
+        node: NodeId,
+        others: NodeSet,
+        delivers: impl Fn(NodeId, NodeId) -> bool,
+    ) -> Self {
+        if !others.iter().any(|other| delivers(node, other)) {
+            Self::Outgoing
+        } else if !others.iter().any(|other| delivers(other, node)) {
+            Self::Incoming
+        } else {
+            Self::Both
+        }
+    }
+
     pub(crate) fn verb(self) -> &'static str {
         if self == Self::Incoming { "hears" } else { "reaches" }
     }
@@ -253,16 +268,10 @@ impl Reach {
     /// The direction in which a node reaches exactly those of `servers` that are [around](Self::around) it.
     pub(crate) fn direction_among(&self, node: NodeId, servers: NodeSet) -> Direction {
         let others = servers.difference(self.around(node));
-        if !others.iter().any(|other| self.delivers(node, other)) {
-            Direction::Outgoing
-        } else if !others.iter().any(|other| self.delivers(other, node)) {
-            Direction::Incoming
-        } else {
-            Direction::Both
-        }
+        Direction::of(node, others, |from, to| self.delivers(from, to))
     }
 
-    /// The words that a limit on what any server reaches needs: ` both ways` if some link works in only one direction.
+    /// Returns ` both ways` if some link works in only one direction.
     pub(crate) fn both_ways_suffix(&self) -> &'static str {
         let is_symmetric = |node| self.direction_among(node, self.running) == Direction::Outgoing;
         if self.running.iter().all(is_symmetric) { "" } else { BOTH_WAYS }

@@ -96,7 +96,9 @@ impl LogEditor {
                     if verdict == Verdict::No { Tone::Problem } else { Tone::Important },
                     text,
                 ));
-                messages.extend(summarize(answers).map(|text| (Tone::Important, text)));
+                let loses_or_holds = self.original().is_some_and(|it| it.loses_or_holds);
+                let summary = summarize(answers, loses_or_holds);
+                messages.extend(summary.map(|text| (Tone::Important, text)));
                 if reading.base.is_some() {
                     messages
                         .extend(self.explain_changes(reading, answers).map(|it| (Tone::Plain, it)));
@@ -172,7 +174,7 @@ impl LogEditor {
 }
 
 /// Says who can win, and which entries are not safe. Returns `None` if there is no verdict on elections.
-fn summarize(answers: &Answers) -> Option<String> {
+fn summarize(answers: &Answers, loses_or_holds: bool) -> Option<String> {
     let rows = &answers.rows_in_state();
     rows.iter().find(|row| matches!(row.subject, Subject::Election(_)))?;
     let labels = |rows: &[Row], is_wanted: &dyn Fn(&Row) -> bool| {
@@ -191,6 +193,9 @@ fn summarize(answers: &Answers) -> Option<String> {
         _ => &winners,
     };
     sentences.push(format!("{subject} can win a new election."));
+    if loses_or_holds {
+        sentences.push("This assumes that no message is lost or held.".to_owned());
+    }
     let rows_without_faults = &answers.rows();
     let winners_without_faults = labels(rows_without_faults, &wins);
     if winners != winners_without_faults {

@@ -16,7 +16,7 @@ use crate::sim::cluster::Setup;
 use crate::sim::explain::logs::{
     Analysis, Answers, Logs, LogsError, RowChanges, RunFacts, Verdict,
 };
-use crate::sim::play::parse_play_with_defaults;
+use crate::sim::play::{Run, parse_play_with_defaults};
 use crate::tui::toolkit::line_editor::{CursorMove, Edit};
 use draft::{Draft, Reading};
 use ratatui::layout::Position;
@@ -40,7 +40,22 @@ pub(crate) struct Original {
     pub(crate) is_typed: bool,
     /// Whether any crash or cut can be made in the present run. A task, for example, may forbid some.
     pub(crate) allows_faults: bool,
+    /// Whether the network loses or holds messages in a way that the rows cannot show.
+    pub(crate) loses_or_holds: bool,
 }
+
+/// A copy of the present run in which the edit has been made. It is shared, because the editor is often copied.
+#[derive(Clone, Debug)]
+struct EditedRun(Arc<Run>);
+
+/// Runs cannot be compared, and this one follows from the editor's other fields.
+impl PartialEq for EditedRun {
+    fn eq(&self, _: &Self) -> bool {
+        true
+    }
+}
+
+impl Eq for EditedRun {}
 
 /// What the window has to do after a key.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -68,6 +83,8 @@ pub(crate) struct LogEditor {
     reading: Result<Reading, LogsError>,
     /// `None` while they are being computed.
     answers: Option<Answers>,
+    /// `None` unless the edit has [`Self::statements`], and they can be carried out.
+    edited_run: Option<EditedRun>,
     /// For each server, the values that follow from the edit. Empty without answers.
     changes: Vec<RowChanges>,
     /// Whether servers can start with the logs that the answers are about.
@@ -103,6 +120,7 @@ impl LogEditor {
             redo: Vec::new(),
             is_in_word: false,
             answers: None,
+            edited_run: None,
             changes: Vec::new(),
             can_start: true,
             wants_new_run: false,
@@ -263,6 +281,7 @@ impl LogEditor {
     fn reread(&mut self) -> Request {
         self.reading = self.draft.read();
         (self.answers, self.changes, self.is_in_word) = (None, Vec::new(), false);
+        self.edited_run = None;
         Request::Analyse
     }
 
@@ -300,6 +319,15 @@ impl LogEditor {
         let logs = self.logs().filter(|logs| logs.differs_only_in_faults(&original.logs))?;
         let statements = logs.fault_statements_after(&original.logs);
         (original.allows_faults || statements.is_empty()).then_some(statements)
+    }
+
+    /// A copy of the present run that has carried out the [`Self::statements`].
+    pub(crate) fn edited_run(&self) -> Option<&Run> {
+        self.edited_run.as_ref().map(|run| &*run.0)
+    }
+
+    pub(crate) fn set_edited_run(&mut self, run: Option<Run>) {
+        self.edited_run = run.map(|run| EditedRun(Arc::new(run)));
     }
 
     pub(crate) fn text(&self) -> String {

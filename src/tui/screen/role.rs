@@ -3,8 +3,9 @@
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::log::HardState;
-use crate::raft::node::Role;
+use crate::raft::node::{Role, Tally};
 use crate::sim::cluster::NodeView;
+use crate::sim::explain::reach::Direction;
 use crate::tui::context::sheet::meter;
 use crate::tui::context::{ServerStatus, View};
 use crate::tui::toolkit::pen::{Pen, columns};
@@ -27,7 +28,8 @@ pub(super) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, St
         },
         ServerStatus::Stale => (signs.stale, "stale leader"),
         ServerStatus::Alone(_) => {
-            return (signs.stale, format!("leads {}", view.facts.reached(node)));
+            let direction = view.facts.reach.direction(node.id());
+            return (signs.stale, label_without_majority(view.facts.reached(node), direction));
         }
         ServerStatus::Candidate => (signs.candidate, "CANDIDATE"),
         ServerStatus::PreCandidate => (signs.timeout, "PRECANDIDATE"),
@@ -41,6 +43,17 @@ pub(super) fn symbol_and_label(view: &View<'_>, node: NodeView<'_>) -> (char, St
         ServerStatus::Damaged => (signs.down, "DISK DAMAGED"),
     };
     (symbol, label.to_owned())
+}
+
+/// The label of a leader that reaches no majority in both directions. A server that gets its messages follows it even
+/// if the replies are lost, so `leads` is true only of the outgoing direction.
+pub(super) fn label_without_majority(reached: Tally, direction: Direction) -> String {
+    match direction {
+        Direction::Outgoing => format!("leads {reached}"),
+        Direction::Incoming => direction.phrase(reached),
+        // The usual phrase does not fit in the role column.
+        Direction::Both => format!("2-way {reached}"),
+    }
 }
 
 /// The styles of a role's symbol and of its label. Only leaders and candidates have a background, so that they stand out.

@@ -128,7 +128,7 @@ fn role_in(row: &str) -> String {
     let words: Vec<_> = role.split(' ').collect();
     let length = match words[..] {
         [_, "follower", ..] => 0,
-        [_, "leads", ..] => 5,
+        [_, "leads" | "hears" | "2-way", ..] => 5,
         [_, "leader", "to", ..] => 4,
         [_, "stale" | "disk", ..] => 3,
         _ => 2,

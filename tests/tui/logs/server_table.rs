@@ -87,19 +87,19 @@ fn without_a_leader_only_committed_entries_decide_conflicts() {
 
 #[test]
 fn a_leader_that_reaches_no_majority_is_marked() {
-    for line in [
-        "isolate s1",
-        "partition s1 s2 | s3 s4 s5",
-        "cut s1->s2; cut s1->s3; cut s4->s1",
-        "crash s2 s3 s4",
-        "crash s2 s3; pause s4",
-        "lose s1->*",
+    for (line, role) in [
+        ("isolate s1", "☆ leads 1 of 5"),
+        ("partition s1 s2 | s3 s4 s5", "☆ leads 2 of 5"),
+        ("cut s1->s2; cut s1->s3; cut s4->s1", "☆ 2-way 2 of 5"),
+        ("crash s2 s3 s4", "☆ leads 2 of 5"),
+        ("crash s2 s3; pause s4", "☆ leads 2 of 5"),
+        ("lose s1->*", "☆ leads 1 of 5"),
     ] {
         let mut window = after(5, "elect s1; settle");
         window.sees("s1 leads term 1");
         window.line(line);
         window.sees("☆ s1 reaches ").misses("s1 leads");
-        assert!(window.row("s1").contains("☆ leads "), "after {line}");
+        assert!(window.row("s1").contains(role), "after {line}");
     }
     for line in ["isolate s5", "crash s2 s3", "cut s1 s2; cut s1->s3", "hold s1->*"] {
         let mut window = after(5, "elect s1; settle");

@@ -44,6 +44,65 @@ fn a_count_that_is_true_of_neither_direction_says_both_ways() {
 }
 
 #[test]
+fn a_leaders_role_is_labelled_in_the_direction_of_the_fault() {
+    for (fault, label) in [
+        ("lose s1->*", "☆ leads 1 of 5"),
+        ("lose *->s1", "☆ hears 1 of 5"),
+        ("cut s2->s1; cut s3->s1; cut s4->s1", "☆ hears 2 of 5"),
+        ("cut s1->s2; cut s1->s3; cut s4->s1", "☆ 2-way 2 of 5"),
+    ] {
+        let mut window = led_by_s1(fault).sized(80, 24);
+        window.sees(label);
+        // The editor needs more lines to show its table below the cuts.
+        let mut window = window.sized(80, 40);
+        window.keys("I").sees(label);
+        if fault.starts_with("cut") {
+            // The table for a new run is drawn from the editor's text alone.
+            window.keys("Ctrl-O").sees(label);
+        }
+    }
+}
+
+#[test]
+fn a_leader_whose_entries_reach_a_majority_is_not_called_a_minority() {
+    for (width, height) in [(80, 24), (100, 30), (120, 30)] {
+        let mut window = led_by_s1("lose *->s1; submit s1 a=b; tick 3").sized(width, height);
+        window.sees("on a majority").misses("minority").misses("no majority");
+    }
+    led_by_s1("split 12|345").sized(80, 24).sees("minority");
+}
+
+#[test]
+fn the_editor_says_that_its_elections_ignore_lost_and_held_messages() {
+    let assumption = "This assumes that no message is lost or held.";
+    let editor_after = |fault: &str| {
+        let mut window = after(3, &format!("elect s1; settle; pause s2; {fault}")).sized(200, 30);
+        window.keys("I").sees("can win a new election.");
+        window
+    };
+    for fault in ["lose *->s1; tick 2", "hold s1->s3", "lose s1->* vote", "set loss 100"] {
+        editor_after(fault).sees(assumption);
+    }
+    editor_after("cut s1->s2").misses(assumption);
+}
+
+#[test]
+fn a_fault_of_one_kind_of_message_is_named() {
+    for (fault, width, heading) in [
+        ("lose *->s1 append-reply", 200, "lose *->s1 append-reply"),
+        ("hold s1->s2 append", 200, "hold s1->s2 append"),
+        ("cut s2->s3; hold s1->* vote", 200, "cut s2->s3, hold s1->* vote"),
+        ("cut s1->s2; lose s1->s2 append", 200, "cut s1->s2"),
+        ("lose *->s1 append-reply", 80, "loses some"),
+        ("hold *->s1 append-reply", 80, "holds some"),
+    ] {
+        let mut window = led_by_s1(fault).sized(width, 30);
+        window.sees(&format!("─ {heading} ─"));
+        window.line("heal; keep; release").misses(&format!("─ {heading} ─"));
+    }
+}
+
+#[test]
 fn every_faulty_direction_is_drawn_and_named() {
     for (fault, heading, sign, count) in [
         ("lose *->s1", "lose *->s1", '╳', 4),
@@ -151,9 +210,27 @@ fn check_counts(text: &str, links: &Links, view: ClusterView<'_>) -> usize {
     one_way_count
 }
 
+/// Checks the count in every role with a hollow star, such as `s1 ☆ hears 1 of 5`. Returns how many describe a one-way
+/// fault.
+fn check_roles(frame: &str, links: &Links, view: ClusterView<'_>) -> usize {
+    let mut one_way_count = 0;
+    for line in frame.lines() {
+        let words: Vec<_> = line.trim_start_matches('▌').split_whitespace().collect();
+        let [server, "☆", word, count, "of", total, ..] = words[..] else { continue };
+        let claim = match word {
+            "leads" => format!("{server} reaches {count} of {total}"),
+            "2-way" => format!("{server} reaches {count} of {total} both ways"),
+            _ => format!("{server} {word} {count} of {total}"),
+        };
+        one_way_count += check_counts(&claim, links, view);
+    }
+    one_way_count
+}
+
 #[test]
 fn random_one_way_faults_are_described_in_their_direction_and_drawn() {
     let mut one_way_count = 0;
+    let mut one_way_role_count = 0;
     for seed in 0..short_or_long(8, 60) {
         let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
         let size = rng.random_range(2..=7);
@@ -177,6 +254,10 @@ fn random_one_way_faults_are_described_in_their_direction_and_drawn() {
             if !is_broken && !links.held.is_empty() {
                 assert!(count_in_network(&mut window, '‖') > 0, "{shown}");
             }
+            one_way_role_count += check_roles(&shown, &links, window.view());
+            let editor = window.keys("I").shown();
+            one_way_role_count += check_roles(&editor, &links, window.view());
+            window.keys("Esc");
             let select = window.view().leader().map_or(1, |leader| leader.0).to_string();
             for (open, close) in [(&*select, ""), ("w", "Esc"), ("V", "V")] {
                 let shown = window.keys(open).shown();
@@ -188,12 +269,22 @@ fn random_one_way_faults_are_described_in_their_direction_and_drawn() {
         }
     }
     assert!(one_way_count >= 10, "{one_way_count}");
+    assert!(one_way_role_count >= 2, "{one_way_role_count}");
 }
 
 #[test]
 fn healing_says_what_ends_a_loss_or_a_hold() {
-    for fault in ["lose *->s1", "hold s1->s3"] {
+    for fault in ["lose *->s1", "hold s1->s3", "lose *->s1 append-reply"] {
         let status = led_by_s1(fault).keys("H").status_line();
         assert!(status.contains(":keep") && status.contains(":release"), "{status}");
     }
+}
+
+#[test]
+fn healing_says_what_ends_a_loss_by_chance() {
+    let status = led_by_s1("set loss 100").keys("H").status_line();
+    assert!(status.contains(":set loss 0") && !status.contains(":keep"), "{status}");
+
+    let status = led_by_s1("set loss 100; lose s1->s2").keys("H").status_line();
+    assert!(status.contains(":set loss 0") && status.contains(":keep"), "{status}");
 }

@@ -2,6 +2,7 @@
 
 use super::given::Logs;
 use crate::raft::ids::{NodeId, NodeSet};
+use crate::sim::explain::reach::Direction;
 use std::collections::BTreeSet;
 
 /// Links, each with its sender first.
@@ -56,6 +57,13 @@ impl Logs {
     /// The running servers that can exchange messages with this one.
     pub(super) fn reached_by(&self, server: NodeId) -> NodeSet {
         self.connected_to(server).iter().filter(|other| self.log(*other).outage.is_none()).collect()
+    }
+
+    /// The direction in which [`Self::reached`] is true of a running server.
+    pub(crate) fn direction(&self, server: NodeId) -> Direction {
+        let running: NodeSet = self.servers().filter(|it| self.log(*it).outage.is_none()).collect();
+        let others = running.difference(self.reached_by(server));
+        Direction::of(server, others, |from, to| !self.cuts.contains(&(from, to)))
     }
 
     /// Describes the cuts in the notation for logs.

@@ -4,7 +4,6 @@
 
 use crate::raft::node::Role;
 use crate::session::Page;
-use crate::sim::explain::links::faulty_links;
 use crate::tui::context::View;
 use crate::tui::state::Pane;
 use crate::tui::state::played_server::PlayedServer;
@@ -148,11 +147,17 @@ pub(super) fn no_question_open(view: &View<'_>) -> &'static str {
 
 /// Refuses to heal the network unless a link is cut.
 pub(super) fn unless_cut(view: &View<'_>) -> Option<&'static str> {
-    if view.cluster.network().has_cuts() {
-        None
-    } else if faulty_links(view.cluster).is_empty() {
-        Some("no link is cut")
-    } else {
-        Some("no link is cut: :keep ends a `lose`, and :release ends a `hold`")
+    let network = view.cluster.network();
+    if network.has_cuts() {
+        return None;
     }
+    let loses_by_chance = network.settings().loss_percent > 0;
+    Some(match (loses_by_chance, network.has_filters()) {
+        (false, false) => "no link is cut",
+        (false, true) => "no link is cut: :keep ends a `lose`, and :release ends a `hold`",
+        (true, false) => "no link is cut: :set loss 0 stops the network from losing messages",
+        (true, true) => {
+            "no link is cut: :set loss 0 and :keep end losses, and :release ends a `hold`"
+        }
+    })
 }

@@ -26,10 +26,15 @@ impl Run {
     }
 }
 
+/// The line that makes an edit in the present run. Returns `None` if it changes nothing, or needs a new run.
+fn fault_line(editor: &LogEditor) -> Option<String> {
+    let statements = editor.statements().filter(|statements| !statements.is_empty())?;
+    Some(statements.join("; "))
+}
+
 /// Analyses an edit that is made in the present run, by making it in a copy of that run.
 fn analysis_of_faults(editor: &LogEditor, simulation: &Simulation) -> Option<Analysis> {
-    let statements = editor.statements().filter(|statements| !statements.is_empty())?;
-    given_state::analysis_after(simulation, &editor.original()?.logs, &statements.join("; "))
+    given_state::analysis_after(simulation, &editor.original()?.logs, &fault_line(editor)?)
 }
 
 impl App {
@@ -65,7 +70,9 @@ impl App {
     fn take_editor(&mut self, draft_moment: Option<Moment>) -> Option<Box<LogEditor>> {
         self.pending_logs = None;
         let panes = &mut self.ui.log_panes;
-        let editor = panes.editor.take()?;
+        let mut editor = panes.editor.take()?;
+        // A copy of the run is large, and is made again if the editor is reopened.
+        editor.set_edited_run(None);
         if !editor.has_edits() {
             // If a draft was reopened, the user has discarded it.
             panes.draft_moment.take_if(|moment| self.simulation.history().is_at(*moment));
@@ -78,6 +85,8 @@ impl App {
     fn original_state(&self) -> Result<Original, String> {
         let view = self.simulation.view();
         let setup = given_state::current_setup(view);
+        let network = view.network();
+        let loses_or_holds = network.has_filters() || network.settings().loss_percent > 0;
         if let Some(logs) = given_state::own_logs(&self.simulation) {
             return Ok(Original {
                 logs: logs.clone(),
@@ -86,6 +95,7 @@ impl App {
                 omissions: Vec::new(),
                 is_typed: true,
                 allows_faults: false,
+                loses_or_holds,
             });
         }
         let logs = given_state::current_logs(&self.simulation)?;
@@ -95,7 +105,7 @@ impl App {
         let allows_faults = self.simulation.attempt().is_none()
             && self.view().playing_as.is_none()
             && !view.is_replay();
-        Ok(Original { logs, setup, run, omissions, is_typed: false, allows_faults })
+        Ok(Original { logs, setup, run, omissions, is_typed: false, allows_faults, loses_or_holds })
     }
 
     /// Continues `:logs ` in the editor, which previews the logs and accepts several lines.
@@ -157,7 +167,9 @@ impl App {
     }
 
     fn analyse_edit(&mut self) {
-        let Some(editor) = &self.ui.log_panes.editor else { return };
+        let Some(editor) = &mut self.ui.log_panes.editor else { return };
+        let edited_run = fault_line(editor).and_then(|line| self.simulation.copy_after(&line));
+        editor.set_edited_run(edited_run);
         let analysis = analysis_of_faults(editor, &self.simulation).or_else(|| editor.analysis());
         self.pending_logs =
             analysis.map(|analysis| PendingLogs { analysis, purpose: LogsPurpose::Editor });

@@ -81,12 +81,11 @@ pub(in crate::tui::screen) fn draw_edited(
     buffer: &mut Buffer,
 ) {
     let Some((typed, area)) = editor.logs().zip(editor.table_area(canvas)) else { return };
-    let statements = editor.statements().map(|statements| statements.join("; "));
-    if statements.as_ref().is_some_and(String::is_empty) {
+    if editor.statements().is_some_and(|statements| statements.is_empty()) {
         draw_table(view, typed, Source::Run(view), area, buffer);
-    } else if let Some(copy) = statements.and_then(|line| view.simulation.copy_after(&line)) {
+    } else if let Some(copy) = editor.edited_run() {
         let logs = editor.answers().map_or(typed, Answers::logs);
-        draw_table(view, logs, Source::Run(&view.with_facts(facts_of(&copy))), area, buffer);
+        draw_table(view, logs, Source::Run(&view.with_facts(facts_of(copy))), area, buffer);
     } else {
         let answers = editor.answers().filter(|_| !canvas.hides_answers);
         let started = answers.map(Answers::logs_as_started);
@@ -246,7 +245,10 @@ fn given_role(logs: &Logs, server: NodeId, rules: Rules, theme: &Theme) -> Optio
         None if logs.role(server) == Role::Follower => return None,
         None if logs.role(server) == Role::Candidate => (signs.candidate, "candidate"),
         None if logs.is_stale_leader(server, rules) => (signs.stale, "stale leader"),
-        None if !reached.is_enough() => return Some((signs.stale, format!("leads {reached}"))),
+        None if !reached.is_enough() => {
+            let label = role::label_without_majority(reached, logs.direction(server));
+            return Some((signs.stale, label));
+        }
         None => (signs.leader, "leader"),
     };
     Some((symbol, label.to_owned()))

@@ -4,6 +4,7 @@
 use crate::raft::ids::NodeId;
 use crate::raft::node::Role;
 use crate::sim::cluster::NodeView;
+use crate::sim::explain::reach::Direction;
 use crate::tui::context::{ServerStatus, View, words};
 use crate::tui::screen::role;
 
@@ -15,7 +16,11 @@ pub(super) fn role_wordings(view: &View<'_>, node: NodeView<'_>) -> Vec<String> 
     let shorter: &[&str] = match view.server_status(node) {
         ServerStatus::Leader => &["LEADER"],
         ServerStatus::Stale => &["STALE"],
-        ServerStatus::Alone(_) => &["no majority", "minority", "leader", "leads"],
+        ServerStatus::Alone(_) => match view.facts.reach.direction(node.id()) {
+            Direction::Outgoing => &["no majority", "minority", "leader", "leads"],
+            // A majority may still follow it and store its entries.
+            Direction::Incoming | Direction::Both => &["leader", "leads"],
+        },
         ServerStatus::Damaged => &["DAMAGED", "DOWN"],
         _ => &[],
     };

@@ -5,8 +5,8 @@ use super::message_signs::is_routine;
 use super::regions::Regions;
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::event::MessageSummary;
-use crate::sim::explain::links::{LinkFault, as_one_way};
-use crate::sim::play::print::link_text;
+use crate::sim::explain::links::{LinkFault, as_one_way, faults_of_one_kind};
+use crate::sim::play::print::{link_text, traffic_text};
 use crate::tui::context::View;
 use crate::tui::context::words::{self, split_in_short};
 use crate::tui::toolkit::heading::Heading;
@@ -100,13 +100,13 @@ pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
         (counter_wordings(&counts, total), counts.keys().all(|kind| *kind >= Kind::Heartbeat))
     };
     let counter_width = free_width.saturating_sub(COUNTER_PADDING);
-    let cuts = describe_faults(view, width).map(|text| format!(" {text} "));
     // Show the cuts whole or not at all: a truncated list would name the wrong groups. The ring shows them too, so a
     // count of non-routine messages has priority.
-    let cuts = cuts.filter(|text| {
-        let shortest_counter = columns(&format!("{total} in flight")) + COUNTER_PADDING + 1;
-        columns(text) + if is_routine { 0 } else { shortest_counter } <= free_width
-    });
+    let cuts =
+        fault_wordings(view, width).into_iter().map(|text| format!(" {text} ")).find(|text| {
+            let shortest_counter = columns(&format!("{total} in flight")) + COUNTER_PADDING + 1;
+            columns(text) + if is_routine { 0 } else { shortest_counter } <= free_width
+        });
     let cuts_width = cuts.as_deref().map_or(0, |text| columns(text) + 1);
     let counter = words::first_that_fits(wordings, counter_width.saturating_sub(cuts_width));
     Heading {
@@ -159,6 +159,33 @@ fn others_wordings(count: usize) -> Vec<String> {
         format!("+{count} more"),
         format!("+{count}"),
     ]
+}
+
+/// The ways to name the faults, longest first. The last leaves out the filters if there are faulty links too.
+fn fault_wordings(view: &View<'_>, width: u16) -> Vec<String> {
+    let filters = filter_wordings(view);
+    let Some(links) = describe_faults(view, width) else { return filters };
+    let mut wordings: Vec<_> = filters.iter().map(|text| format!("{links}, {text}")).collect();
+    wordings.push(links);
+    wordings
+}
+
+/// The ways to name the filters for one kind of message, which the ring does not draw: `lose *->s1 append-reply`, or
+/// `loses some`. Empty if there are none.
+fn filter_wordings(view: &View<'_>) -> Vec<String> {
+    let filters = faults_of_one_kind(view.cluster);
+    let has = |wanted| filters.iter().any(|(fault, _)| *fault == wanted);
+    let verbs = match (has(LinkFault::Lose), has(LinkFault::Hold)) {
+        (false, false) => return Vec::new(),
+        (true, false) => "loses",
+        (false, true) => "holds",
+        (true, true) => "loses and holds",
+    };
+    let statements: Vec<_> = filters
+        .iter()
+        .map(|(fault, filter)| format!("{} {}", fault.verb(), traffic_text(*filter)))
+        .collect();
+    vec![statements.join(", "), format!("{verbs} some messages"), format!("{verbs} some")]
 }
 
 /// The faulty links, such as `12│345`, `cut s1->s4` or `lose *->s1`, or their number if they do not fit.
