@@ -146,7 +146,7 @@ fn servers_that_are_killed_during_writes_keep_them_and_keep_running() {
 
 #[test]
 fn a_follower_with_entries_of_a_lost_term_catches_up_with_a_log_that_fills_half_of_the_disk() {
-    let cluster = Cluster::stopped(3);
+    let cluster = Cluster::stopped(3).with_steady_leader();
     let Some(_disks) = SmallDisk::under_each(&cluster, 3, "16m") else { return };
     let mut cluster = cluster.start_with("");
     cluster.wait_until_all_have_met();
@@ -230,7 +230,7 @@ fn deleting_the_only_key_rescues_a_log_that_has_left_a_few_blocks_of_its_disk() 
 
 #[test]
 fn a_pipeline_at_a_leader_without_a_majority_times_out_for_reads_and_writes() {
-    let mut cluster = Cluster::start(3);
+    let mut cluster = Cluster::stopped(3).with_steady_leader().start_with("");
     cluster.set("Known key", "1");
     let leader = cluster.leader();
     (1..=3).filter(|server| *server != leader).for_each(|server| cluster.kill(server));
@@ -272,7 +272,7 @@ fn a_folder_that_is_too_full_to_compact_serves_reads_and_accepts_deletes_while_t
 
 #[test]
 fn writes_that_full_followers_cannot_take_get_unknown_and_the_leader_names_those_followers() {
-    let cluster = Cluster::stopped(3);
+    let cluster = Cluster::stopped(3).with_steady_leader();
     let disks: Option<Vec<_>> = (2..=3).map(|id| SmallDisk::under(&cluster, id, "1m")).collect();
     let Some(_disks) = disks else { return };
     let cluster = cluster.start_with("");

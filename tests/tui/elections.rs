@@ -72,7 +72,7 @@ fn the_footer_says_that_votes_are_in_flight_while_the_header_has_not_counted_the
     let mut window = TestWindow::of(5);
     window
         .keys("1 t 3 t 5 t s")
-        .sees("s1 has 1 of 5 votes")
+        .sees("votes: s1 1, s3 1, s5 1")
         .sees("2 votes for s1 are still in flight");
     window.keys("s").sees("s1 leads term 1").misses("still in flight");
 }

@@ -192,11 +192,15 @@ impl Compactor {
             || replica.log().is_shortened_by(index, replica.node().log())
     }
 
-    /// Calls `judge`. Before anything is refused, makes sure that the disk is really as full as it says.
+    /// Calls `judge`. Before anything is refused, makes sure that the disk is really that full.
     fn decide(&mut self, replica: &Replica, judge: impl Fn(&mut Self) -> LogRoom) -> LogRoom {
         let mut room = judge(self);
-        if room == LogRoom::Exhausted && self.is_disk_quiet(replica) && self.capacity.probe() {
+        if room == LogRoom::Exhausted && self.is_disk_quiet(replica) {
+            self.capacity.measure();
             room = judge(self);
+            if room == LogRoom::Exhausted && self.capacity.probe() {
+                room = judge(self);
+            }
         }
         self.has_refused |= room == LogRoom::Exhausted;
         room

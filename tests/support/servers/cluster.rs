@@ -22,6 +22,7 @@ pub struct Cluster {
     folder: TempDir,
     founders: usize,
     addresses: Vec<SocketAddr>,
+    tick_ms: u64,
     /// The options of every server.
     options: Vec<String>,
     /// The process of server N is at index N - 1, or `None` if it is not running.
@@ -70,10 +71,17 @@ impl Cluster {
             folder: temp_folder(),
             founders,
             addresses: (0..founders).map(|_| free_address()).collect(),
+            tick_ms: 20,
             options: Vec::new(),
             paused: None,
             servers: (0..founders).map(|_| None).collect(),
         }
+    }
+
+    /// Makes ticks so long that a busy machine does not cause an election. Call this before any server starts.
+    pub fn with_steady_leader(mut self) -> Self {
+        self.tick_ms = 300;
+        self
     }
 
     #[track_caller]
@@ -255,7 +263,7 @@ impl Cluster {
             "serve",
             &server.to_string(),
             "--tick",
-            "20",
+            &self.tick_ms.to_string(),
             "--at",
             &self.founders_option(),
         ]);
