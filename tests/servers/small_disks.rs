@@ -230,10 +230,16 @@ fn deleting_the_only_key_rescues_a_log_that_has_left_a_few_blocks_of_its_disk() 
 
 #[test]
 fn a_pipeline_at_a_leader_without_a_majority_times_out_for_reads_and_writes() {
-    let mut cluster = Cluster::stopped(3).with_steady_leader().start_with("");
+    let mut cluster = Cluster::stopped(2).with_steady_leader();
+    // Without checkquorum, a leader never notices that it is alone.
+    let (first, second) = (cluster.address(1), cluster.address(2));
+    fs::create_dir(cluster.data_dir()).expect("a folder can be made");
+    let file = format!("word 1\ntick 300\ns1 {first}\ns2 {second}\n\ncluster 2\nset prevote on\n");
+    fs::write(cluster.data_dir().join("cluster"), file).expect("it can be written");
+    cluster = cluster.start_with("");
     cluster.set("Known key", "1");
     let leader = cluster.leader();
-    (1..=3).filter(|server| *server != leader).for_each(|server| cluster.kill(server));
+    cluster.kill(cluster.follower());
     // There are more reads than a server accepts at once.
     let ask = |words: &'static [&'static str]| {
         let mut connection = Connection::open(cluster.address(leader)).expect("it listens");

@@ -28,10 +28,11 @@ fn the_rule_list_opens_on_the_lessons_rule() {
 #[test]
 fn the_rule_list_does_not_open_on_the_answer_to_a_question() {
     let play = r#"cluster 3
+        note "Here is a question."
         ask "Which rule protects an old entry?" | *"The one about commits" | "None"
         answer "It is commit-own-term-only."
         note "That is all.""#;
     let mut window = TestWindow::playing(play);
-    assert!(window.is_at_question());
+    assert!(window.keys("PgDn PgDn").is_at_question());
     window.keys("!").sees("commit-own-term-only").misses("commit-own-term-only (");
 }

@@ -7,7 +7,7 @@ use crate::support::window::TestWindow;
 use crate::support::window::lessons::in_one_line;
 use crate::support::window::scenarios::after;
 use granary::cluster::action::{Heal, NetworkAction};
-use granary::cluster::event::Fact;
+use granary::cluster::event::{Cause, Fact};
 use granary::cluster::{Action, ClusterView, EventBuffer, NodeView};
 use granary::ids::{Index, NodeId, Term};
 use granary::node::event::AppendDenial;
@@ -81,8 +81,17 @@ fn continued(view: ClusterView<'_>, leader: NodeId) -> (Vec<(NodeId, Event)>, bo
     for action in [Action::Network(NetworkAction::Heal(Heal::Everything)), Action::Tick(150)] {
         let _ = cluster.act(&action, &mut buffer);
     }
+    // A message from an earlier term of the same leader is no part of this repair, although a wiped server still reads it.
+    let term = view.node(leader).expect("it leads").hard_state().term;
+    let is_old = |number| {
+        let envelope = view.message_in_flight(number).map(|flight| &flight.envelope);
+        envelope.is_some_and(|envelope| envelope.from == leader && envelope.term < term)
+    };
     let mut events = Vec::new();
     for event in &buffer.events {
+        if matches!(event.cause, Cause::Message(number) if is_old(number)) {
+            continue;
+        }
         let (Some(server), Fact::Node(event)) = (event.node, &event.fact) else { continue };
         if server == leader && matches!(event, Event::SteppedDown { .. }) {
             return (events, true);

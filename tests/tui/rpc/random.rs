@@ -143,7 +143,20 @@ impl Delivery<'_> {
     }
 
     fn matched(&self) -> [u64; 2] {
-        self.both(|node| node.match_index(self.envelope.from).0)
+        let [before, after] = self.both(|node| node.match_index(self.envelope.from).0);
+        // A leader that commits its own removal steps down, and forgets the matchIndex that it has just raised.
+        match self.envelope.message {
+            Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. }
+                if self.after.role() != self.before.role()
+                    && self.commit()[0] < self.commit()[1] =>
+            {
+                let AppendOutcome::Accepted { match_index } = reply.outcome else {
+                    panic!("a rejection commits nothing");
+                };
+                [before, match_index.0]
+            }
+            _ => [before, after],
+        }
     }
 
     fn next(&self) -> [u64; 2] {
