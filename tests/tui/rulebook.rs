@@ -34,5 +34,5 @@ fn the_rule_list_does_not_open_on_the_answer_to_a_question() {
         note "That is all.""#;
     let mut window = TestWindow::playing(play);
     assert!(window.keys("PgDn PgDn").is_at_question());
-    window.keys("!").sees("commit-own-term-only").misses("commit-own-term-only (");
+    window.keys("!").sees("Begin with these").misses("commit-own-term-only");
 }
