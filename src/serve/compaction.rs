@@ -221,8 +221,8 @@ impl Compactor {
             replica.space().finish_freeing();
         }
         let Some(snapshot) = replica.snapshot_now() else { return Stage::Idle };
-        replica.log().delete_unused_snapshots(snapshot.last.index);
-        replica.space().make_room_for(self.compaction_bytes(replica).unwrap_or_default());
+        let bytes = self.compaction_bytes(replica).unwrap_or_default();
+        replica.make_room_for_snapshot(bytes, self.log_growth_max(replica));
         let path = replica.log().path.clone();
         let log_bytes_before = replica.log().len();
         let write = move || {

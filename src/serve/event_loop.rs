@@ -14,7 +14,6 @@ use super::backup::sender::{BackupCall, BackupSender};
 use super::compaction::{Compactor, CompactorMail, LogRoom};
 use super::descriptors::Descriptors;
 use super::disk::capacity::DiskCapacity;
-use super::disk::files::is_disk_full;
 use super::disk::folder::Folder;
 use super::disk::log_file::{StagedSnapshot, SyncOutcome};
 use super::disk::server_file::RefusedBy;
@@ -33,7 +32,7 @@ use super::redis::clients::{Backend, Clients};
 use super::replica::{Environment, Replica};
 use super::roll_call::RollCall;
 use super::{Exit, Options, UPKEEP_PERIOD, appeal};
-use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::ids::{NodeId, Term};
 use anyhow::Result;
 use mio::net::TcpListener;
 use mio::{Events, Poll, Waker};
@@ -419,7 +418,7 @@ impl EventLoop {
                 }
             }
             PeerMail::SnapshotReceived(Err(error)) => {
-                self.make_room_if_full(&error);
+                self.folder.space().make_room_if_full(&error);
                 self.warnings.snapshot_not_received(&self.folder, &error);
             }
         }
@@ -500,18 +499,9 @@ impl EventLoop {
     }
 
     fn on_compaction_failure(&mut self, error: &anyhow::Error) {
-        let has_freed_space = self.make_room_if_full(error);
+        let has_freed_space = self.folder.space().make_room_if_full(error);
         self.compactor.schedule_retry(error);
         self.warnings.compaction_failed(&self.folder, error, has_freed_space);
-    }
-
-    /// Makes room for the next attempt to write or receive a snapshot. Returns whether that will probably succeed.
-    fn make_room_if_full(&self, error: &anyhow::Error) -> bool {
-        // A cluster that has a leader holds every committed write, so no unused snapshot is the only copy of one.
-        if is_disk_full(error) && self.replica.node().leader().is_some() {
-            self.replica.log().delete_unused_snapshots(Index(u64::MAX));
-        }
-        self.folder.space().make_room_if_full(error)
     }
 
     fn report_leader(&mut self) {

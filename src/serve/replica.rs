@@ -394,6 +394,17 @@ impl Replica {
         Some(snapshot)
     }
 
+    /// Makes room for a snapshot that needs `bytes`, while the log may grow by `log_growth`. The log can take the record's
+    /// space at any time, but not that of an unused snapshot.
+    pub fn make_room_for_snapshot(&self, bytes: u64, log_growth: u64) {
+        if self.space.lacks(bytes.saturating_add(log_growth)) {
+            self.log().delete_unused_snapshots();
+        }
+        if self.space.lacks(bytes) {
+            self.space.free_expendable();
+        }
+    }
+
     /// Replaces entries with a snapshot whose file is durable.
     pub fn compact(&mut self, snapshot: Snapshot, staged: StagedSnapshot) {
         self.recorder.push(&Directive::Snapshot(snapshot.last.index).into());

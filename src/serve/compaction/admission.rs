@@ -153,6 +153,11 @@ impl Compactor {
         used_bytes(replica) > store_bytes(replica) + self.headroom(replica) / 2
     }
 
+    /// The space that writes may take during a compaction. Each entry goes into both the old log and the new one.
+    pub(super) fn log_growth_max(&self, replica: &Replica) -> u64 {
+        self.usable_bytes(replica).saturating_sub(2 * used_bytes(replica))
+    }
+
     /// How much could be written after a compaction, before the next one is needed.
     fn headroom(&self, replica: &Replica) -> u64 {
         (self.usable_bytes(replica) / 2).saturating_sub(store_bytes(replica))

@@ -177,11 +177,10 @@ impl LogFile {
         Ok(outcome)
     }
 
-    /// Makes room for a snapshot up to `index` by deleting the snapshots that it supersedes and the log does not name. A
-    /// crash during a compaction can leave one behind.
-    pub fn delete_unused_snapshots(&self, index: Index) {
+    /// Deletes the snapshots after the one that the log names. A crash during a compaction can leave one behind.
+    pub fn delete_unused_snapshots(&self) {
         let indexes = snapshot_file::indexes(&self.path).unwrap_or_default();
-        for unused in indexes.into_iter().filter(|other| self.base < *other && *other <= index) {
+        for unused in indexes.into_iter().filter(|index| *index > self.base) {
             let _ = fs::remove_file(snapshot_file::path(&self.path, unused));
         }
     }

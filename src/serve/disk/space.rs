@@ -111,16 +111,14 @@ impl DiskSpace {
         has_deleted || has_emptied
     }
 
-    /// Frees the space of all [expendable](is_expendable) files, unless this much is free without it.
-    pub fn make_room_for(&self, bytes: u64) {
+    /// Whether the disk reports less free space than this.
+    pub fn lacks(&self, bytes: u64) -> bool {
         let disk = File::open(&self.folder).ok().and_then(|folder| DiskSize::of(&folder));
-        if disk.is_some_and(|disk| disk.free < bytes) {
-            self.free_expendable();
-        }
+        disk.is_some_and(|disk| disk.free < bytes)
     }
 
-    /// Returns whether there was anything to remove.
-    fn free_expendable(&self) -> bool {
+    /// Frees the space of all [expendable](is_expendable) files. Returns whether there was anything to remove.
+    pub fn free_expendable(&self) -> bool {
         let mut has_freed_space = self.empty_record();
         for path in files::find_all(&self.folder, is_torn_write).unwrap_or_default() {
             has_freed_space |= std::fs::remove_file(path).is_ok();

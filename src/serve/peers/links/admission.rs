@@ -136,10 +136,10 @@ impl Links {
         let guard = self.receiving.watch();
         let log = replica.log().path.clone();
         let _ = socket::set_timeout(&stream, self.transfer_timeout());
-        replica.log().delete_unused_snapshots(offer.point().last.index);
         // The snapshot may need the space of files that are being deleted.
         replica.space().finish_freeing();
-        replica.space().make_room_for(offer.length);
+        let log_growth = 0;
+        replica.make_room_for_snapshot(offer.length, log_growth);
         let reservation = replica.space().reserve(offer.length);
         let receive = move || transfer::receive(stream, &hello, offer, &log, reservation, guard);
         self.mailbox.spawn(receive, PeerMail::SnapshotReceived);
