@@ -12,7 +12,7 @@ macro_rules! released_row {
 }
 
 pub mod manual {
-    pub use crate::tui::overlays::help_search::manual::{Block, PAGES, TOPICS, blocks};
+    pub use crate::tui::features::help::search::manual::{Block, PAGES, TOPICS, blocks};
 }
 
 pub use crate::tui::frontends::printed_help::search_help;
@@ -60,25 +60,25 @@ pub mod keymap {
     pub use crate::tui::app::bindings::conditions::{AT_END, ONLY_OWN};
     pub use crate::tui::app::bindings::table::BINDINGS;
     pub use crate::tui::app::bindings::verb_of_key;
-    pub use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, help};
-    pub use crate::tui::context::keymap::{
-        KeyBinding, KeyGroup, KeyHandler, KeyKind, Label, ResolvedKey, chords, footer, meaning,
-        needs_message,
-    };
+    pub use crate::tui::features::help::key_list::{HelpLine, HelpRow, ON_HEADING, help};
     pub use crate::tui::old_names::keymap::*;
     pub use crate::tui::state::released::Mode;
     pub use crate::tui::toolkit::input::name;
+    pub use crate::tui::view_model::keymap::{
+        KeyBinding, KeyGroup, KeyHandler, KeyKind, Label, ResolvedKey, chords, footer, meaning,
+        needs_message,
+    };
 
     pub fn key_for(statement: &str, with_label: bool) -> String {
         crate::tui::app::bindings::KEYMAP.key_for(statement, with_label)
     }
 
     pub mod help {
-        pub use crate::tui::context::keymap::help::{HelpLine, HelpRow, ON_HEADING, help};
+        pub use crate::tui::features::help::key_list::{HelpLine, HelpRow, ON_HEADING, help};
     }
 
     pub mod legend {
-        pub use crate::tui::context::keymap::legend::{LEGEND, LEGEND_TITLE};
+        pub use crate::tui::features::help::legend::{LEGEND, LEGEND_TITLE};
     }
 }
 
@@ -103,21 +103,21 @@ pub mod pace {
 }
 
 pub mod panes {
-    pub use crate::tui::context::{Target, newest_or};
     pub use crate::tui::old_names::panes::*;
     pub use crate::tui::released::{
         PANES, PLAIN, PaneRow, draw_panes as draw, hit_pane as hit, key_at,
     };
     pub use crate::tui::state::released::Pane;
     pub use crate::tui::toolkit::heading::Heading;
+    pub use crate::tui::view_model::{Target, newest_or};
 
     pub mod footer {
         pub use crate::tui::released::{draw_footer as draw, hit_footer as hit};
     }
 
     pub mod header {
-        pub use crate::tui::context::words::{split_in_short, stale_badge};
         pub use crate::tui::screen::bars::header::{draw, draw_too_small};
+        pub use crate::tui::view_model::words::{split_in_short, stale_badge};
     }
 
     pub mod heading {
@@ -125,12 +125,12 @@ pub mod panes {
     }
 
     pub mod logs {
-        pub use crate::tui::screen::logs::{draw_server, entries_from};
-        released_row!(PANE = screen::logs::PANE);
+        pub use crate::tui::cluster_panes::logs::{draw_server, entries_from};
+        released_row!(PANE = cluster_panes::logs::PANE);
     }
 
     pub mod network {
-        released_row!(PANE = screen::network::PANE);
+        released_row!(PANE = cluster_panes::network::PANE);
     }
 
     pub mod prompt {
@@ -138,23 +138,23 @@ pub mod panes {
     }
 
     pub mod server {
-        released_row!(PANE = screen::server::PANE);
+        released_row!(PANE = cluster_panes::server::PANE);
     }
 
     pub mod store {
-        pub use crate::tui::context::store_keys::{Keys, StoreValue, holding};
         pub use crate::tui::old_names::panes_store::*;
-        released_row!(PANE = screen::store::PANE);
+        pub use crate::tui::view_model::store_keys::{Keys, StoreValue, holding};
+        released_row!(PANE = cluster_panes::store::PANE);
     }
 
     pub mod time {
-        released_row!(PANE = screen::time::PANE);
+        released_row!(PANE = cluster_panes::time::PANE);
     }
 
     pub mod why {
-        pub use crate::tui::context::step_words::words_of;
-        pub use crate::tui::screen::why::{about_violation, has, origin};
-        released_row!(PANE = screen::why::PANE);
+        pub use crate::tui::cluster_panes::why::{about_violation, has, origin};
+        pub use crate::tui::view_model::step_words::words_of;
+        released_row!(PANE = cluster_panes::why::PANE);
     }
 }
 
@@ -205,15 +205,15 @@ pub mod sequence {
 }
 
 pub mod sheets {
-    pub use crate::tui::context::sheet::{Sheet, draw, lines};
     pub use crate::tui::old_names::sheets::*;
-    pub use crate::tui::overlays::{height, page_lines, screen_reader_text, unasked};
+    pub use crate::tui::screen::reading_column::{height, page_lines, screen_reader_text, unasked};
     pub use crate::tui::toolkit::wrap::wrap;
     #[doc(hidden)]
     pub use crate::tui::toolkit::wrap::{wrap_beside, wrap_hanging};
+    pub use crate::tui::view_model::sheet::{Sheet, draw, lines};
 
     pub mod alarm {
-        released_row!(PANE = overlays::texts::alarm::PANE);
+        released_row!(PANE = features::alarm::draw::PANE);
     }
 
     pub mod answers {
@@ -221,58 +221,58 @@ pub mod sheets {
     }
 
     pub mod branches {
-        pub use crate::tui::overlays::lists::branches::is_at_its_end;
-        released_row!(PANE = overlays::lists::branches::PANE);
+        pub use crate::tui::features::branches::draw::is_at_its_end;
+        released_row!(PANE = features::branches::draw::PANE);
     }
 
     pub mod details {
-        pub use crate::tui::overlays::details::{binding, entry, event, message};
-        released_row!(DETAILS = overlays::details::DETAILS);
+        pub use crate::tui::cluster_panes::details::{binding, entry, event, message};
+        released_row!(DETAILS = cluster_panes::details::DETAILS);
     }
 
     pub mod help {
-        released_row!(PANE = overlays::help::PANE);
+        released_row!(PANE = features::help::draw::PANE);
     }
 
     pub mod lessons {
-        pub use crate::tui::context::play_titles::title_of;
-        pub use crate::tui::old_names::sheets_lessons::*;
-        pub use crate::tui::overlays::lists::lessons::{
+        pub use crate::tui::features::lesson_list::draw::{
             LessonSelection, chosen, line_called, line_of, numbered,
         };
-        released_row!(PANE = overlays::lists::lessons::PANE);
+        pub use crate::tui::old_names::sheets_lessons::*;
+        pub use crate::tui::view_model::play_titles::title_of;
+        released_row!(PANE = features::lesson_list::draw::PANE);
     }
 
     pub mod members {
-        pub use crate::tui::overlays::texts::members::sheet;
+        pub use crate::tui::cluster_panes::members::sheet;
     }
 
     pub mod role_play {
-        released_row!(PANE = overlays::texts::role_play::PANE);
+        released_row!(PANE = features::role_play::draw::PANE);
     }
 
     pub mod rules {
-        pub use crate::tui::overlays::lists::rules::{guarded, is_off};
-        released_row!(PANE = overlays::lists::rules::PANE);
+        pub use crate::tui::features::rules::draw::{guarded, is_off};
+        released_row!(PANE = features::rules::draw::PANE);
     }
 
     pub mod safety {
-        pub use crate::tui::overlays::lists::safety::is_broken;
-        released_row!(PANE = overlays::lists::safety::PANE);
+        pub use crate::tui::features::alarm::invariant_list::is_broken;
+        released_row!(PANE = features::alarm::invariant_list::PANE);
     }
 
     pub mod server {
-        pub use crate::tui::overlays::details::server::{sheet, word};
+        pub use crate::tui::cluster_panes::details::server::{sheet, word};
     }
 
     pub mod text {
-        pub use crate::tui::overlays::texts::text::{introduction, welcome};
-        released_row!(PANE = overlays::texts::text::PANE);
+        pub use crate::tui::features::lesson::draw::{introduction, welcome};
+        released_row!(PANE = features::lesson::draw::PANE);
     }
 }
 
 pub mod step_words {
-    pub use crate::tui::context::step_words::{StepWords, is_turning_point, receivers};
+    pub use crate::tui::view_model::step_words::{StepWords, is_turning_point, receivers};
 }
 
 pub mod svg {
@@ -373,8 +373,8 @@ pub mod update {
 }
 
 pub mod view {
-    pub use crate::tui::context::{ServerStatus, View};
     pub use crate::tui::old_names::view::*;
+    pub use crate::tui::view_model::{ServerStatus, View};
 }
 
 pub mod window {
@@ -383,8 +383,8 @@ pub mod window {
 }
 
 pub mod window_verbs {
-    pub use crate::tui::context::window_verbs::{
+    pub use crate::tui::old_names::window_verbs::*;
+    pub use crate::tui::view_model::window_verbs::{
         WINDOW_VERBS, WindowCommand, complete, read, why_no_verb,
     };
-    pub use crate::tui::old_names::window_verbs::*;
 }

@@ -14,13 +14,13 @@ use crate::sim::follow::News;
 use crate::sim::history::TravelError;
 use crate::sim::play::Statement;
 use crate::tui::app::refusal::KeyResult;
-use crate::tui::context::keymap::{KeyKind, ResolvedKey};
-use crate::tui::context::window_verbs::WindowCommand;
-use crate::tui::context::{ServerStatus, View};
 use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::prompt::{Candidate, Prompt};
 use crate::tui::state::{App, LoopRequest, Ui};
 use crate::tui::toolkit::input::Key;
+use crate::tui::view_model::keymap::{KeyKind, ResolvedKey};
+use crate::tui::view_model::window_verbs::WindowCommand;
+use crate::tui::view_model::{ServerStatus, View};
 use ratatui::layout::Position;
 
 pub(super) mod top {
@@ -31,7 +31,7 @@ pub(super) mod top {
     }
 
     pub mod scene {
-        pub use crate::tui::context::keymap::help::HelpLine;
+        pub use crate::tui::features::help::key_list::HelpLine;
         pub use crate::tui::state::StatusLine;
     }
 }
@@ -41,7 +41,7 @@ pub(super) mod browser {
 }
 
 pub(super) mod keymap {
-    pub use crate::tui::context::keymap::{
+    pub use crate::tui::view_model::keymap::{
         KeyBinding as Binding, KeyGroup as Group, KeyHandler as Does, KeyKind as Kind,
         ResolvedKey as Meaning,
     };
@@ -118,7 +118,7 @@ pub(super) mod panes {
 }
 
 pub(super) mod panes_store {
-    pub use crate::tui::context::store_keys::StoreValue as Holding;
+    pub use crate::tui::view_model::store_keys::StoreValue as Holding;
 }
 
 pub(super) mod played_server {
@@ -143,7 +143,7 @@ pub(super) mod sheets {
 }
 
 pub(super) mod sheets_lessons {
-    pub use crate::tui::overlays::lists::lessons::LessonSelection as Chosen;
+    pub use crate::tui::features::lesson_list::draw::LessonSelection as Chosen;
 }
 
 pub(super) mod svg {
@@ -194,14 +194,14 @@ pub(super) mod update {
 }
 
 pub(super) mod view {
-    pub use crate::tui::context::ServerStatus as Standing;
+    pub use crate::tui::view_model::ServerStatus as Standing;
 }
 
 pub(super) mod window_verbs {
     #[deprecated(note = "use `why_no_verb`, which knows how many servers there are")]
     pub fn not_a_verb(line: &str) -> Option<String> {
         let assumed_node_count = 5;
-        crate::tui::context::window_verbs::why_no_verb(line, assumed_node_count)
+        crate::tui::view_model::window_verbs::why_no_verb(line, assumed_node_count)
     }
 }
 

@@ -3,18 +3,20 @@
 //! Programs can match or construct those types exhaustively, so they cannot describe a newer pane. The window therefore
 //! has private types of the same names, and this file converts between the two. The window must not use this file.
 
-use super::context::sheet::Sheet;
-use super::context::{self, Target, View};
-use super::screen::bars::{footer, prompt};
-use super::screen::{self, panes, presenter};
-use super::state::layout::{self, ReadingSpace, SizeClass, below_heading};
-use super::state::prompt::Prompt;
-use super::state::released::{Mode, Pane};
-use super::state::{self, App, Subject, Ui};
-use super::toolkit::heading::Heading;
-use super::toolkit::input::Key;
-use super::toolkit::scroll::{Extent, Motion, Scroll};
 use crate::sim::cluster::ClusterEvent;
+use crate::tui::features::prompt::draw as prompt;
+use crate::tui::screen::bars::footer;
+use crate::tui::screen::{self, panes, presenter};
+use crate::tui::state::layout::{self, ReadingSpace, SizeClass, below_heading};
+use crate::tui::state::prompt::Prompt;
+use crate::tui::state::released::{Mode, Pane};
+use crate::tui::state::{self, App, Subject, Ui};
+use crate::tui::toolkit::heading::Heading;
+use crate::tui::toolkit::input::Key;
+use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
+use crate::tui::view_model as context;
+use crate::tui::view_model::sheet::Sheet;
+use crate::tui::view_model::{Target, View};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use std::collections::BTreeSet;

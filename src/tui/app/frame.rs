@@ -3,9 +3,9 @@
 use super::bindings::KEYMAP;
 use crate::raft::node::Role;
 use crate::session::Simulation;
-use crate::tui::context::View;
-use crate::tui::overlays::help;
-use crate::tui::screen::bars::{prompt, status_line};
+use crate::tui::features::help::draw as help;
+use crate::tui::features::prompt::draw as prompt;
+use crate::tui::screen::bars::status_line;
 use crate::tui::screen::draw::draw;
 use crate::tui::screen::panes::PANES;
 use crate::tui::screen::presenter;
@@ -13,6 +13,7 @@ use crate::tui::state::layout::{Layout, SizeClass};
 use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, Pane, StatusTopic, Ui};
 use crate::tui::toolkit::print::line;
+use crate::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
 

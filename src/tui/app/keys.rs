@@ -1,14 +1,14 @@
 //! Dispatches a key press. [`App::handle_key`] lists the stages that a key passes through, in order.
 
 use super::bindings::conditions::{ONLY_OWN, shows_choices};
-use super::handlers::delivery::SenderAnswer;
 use super::refusal::KeyResult;
 use crate::raft::ids::NodeId;
 use crate::sim::history::Moment;
-use crate::tui::context::keymap::{self, BindingId, KeyKind, ResolvedKey};
+use crate::tui::features::delivery::SenderAnswer;
 use crate::tui::state::{App, Mode, Pane, WarnedKey};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::pace::HELD_MAX;
+use crate::tui::view_model::keymap::{self, BindingId, KeyKind, ResolvedKey};
 
 const ESC: Key = Key::plain(KeyCode::Esc);
 const ENTER: Key = Key::plain(KeyCode::Enter);
@@ -44,7 +44,7 @@ struct RunState {
 }
 
 impl App {
-    pub(super) fn press(&mut self, key: Key) {
+    pub(crate) fn press(&mut self, key: Key) {
         self.run_handler(|app| app.handle_key(key));
     }
 
@@ -298,7 +298,7 @@ impl App {
         KeyTiming { previous_at, is_held }
     }
 
-    pub(super) fn last_key(&self) -> Option<Key> {
+    pub(crate) fn last_key(&self) -> Option<Key> {
         self.last_key.map(|(key, _)| key)
     }
 

@@ -13,8 +13,6 @@ pub(crate) mod bindings;
 pub(crate) mod frame;
 pub(crate) mod handlers;
 mod keys;
-mod overlays;
-mod prompts;
 pub(crate) mod recording;
 pub(crate) mod refusal;
 pub(crate) mod replacing;
@@ -27,12 +25,13 @@ use crate::sim::explain::logs::preset_warning;
 use crate::sim::follow::News;
 use crate::sim::play::print::statement_text;
 use crate::sim::search::SearchStatus;
+use crate::tui::features::role_play;
 use crate::tui::screen::presenter;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::{App, LoopRequest, Pane, PendingLogs, Run, StatusTopic, Ui};
 use crate::tui::toolkit::input::Input;
-use handlers::{diagrams, role_play};
+use handlers::diagrams;
 use ratatui::layout::Position;
 
 /// How many actions of server processes are replayed before the event loop checks the time again.

@@ -2,8 +2,8 @@
 //!
 //! A line of the prompt is refused with a `String` instead, which the prompt shows.
 
-use crate::tui::context::keymap::refusal_text;
 use crate::tui::state::{App, StatusTopic, WarnedKey};
+use crate::tui::view_model::keymap::refusal_text;
 
 pub(crate) type KeyResult = Result<(), KeyRefusal>;
 

@@ -2,7 +2,7 @@
 //! here draws.
 //!
 //! Begin with [`rows`]. [`filter`] and [`digest`] decide what is left out. The other files each read one kind of fact from
-//! the events. A row's sentence is in [`step_words`](crate::tui::context::step_words).
+//! the events. A row's sentence is in [`step_words`](crate::tui::view_model::step_words).
 
 pub(crate) mod digest;
 pub(crate) mod disk_write;

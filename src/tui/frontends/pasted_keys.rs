@@ -1,7 +1,7 @@
 //! Recognises a paste in a terminal without bracketed paste, which sends the text as if it were typed very quickly.
 
-use crate::tui::log_editor::{LogEditor, PASTE_BYTES_MAX};
 use crate::tui::toolkit::input::{Input, Key, KeyCode};
+use crate::tui::widgets::log_editor::{LogEditor, PASTE_BYTES_MAX};
 
 /// Keys that follow pasted ones within this many microseconds belong to the same paste.
 const PAUSE_MAX: u64 = 100_000;

@@ -2,8 +2,8 @@
 
 use crate::session::Simulation;
 use crate::sim::cluster::Setup;
-use crate::tui::context::keymap::help::HelpLine;
-use crate::tui::overlays::help_search::{HelpAction, HelpItem, choice_page, matching_lines};
+use crate::tui::features::help::key_list::HelpLine;
+use crate::tui::features::help::search::{HelpAction, HelpItem, choice_page, matching_lines};
 use crate::tui::state::App;
 use crate::tui::toolkit::pen::columns;
 use crate::tui::toolkit::wrap::wrap_beside;

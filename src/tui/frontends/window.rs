@@ -4,15 +4,15 @@
 //! A key's effect is drawn as soon as all pending keys are handled; frames that only the run causes are rate-limited.
 //! Ticks follow elapsed time, not the frame count. Long work is split into time slices, so a key never waits for more
 //! than one slice. A paused, idle window sleeps indefinitely. Time and I/O come from a [`Device`], and key bindings
-//! from [`crate::tui::context::keymap`].
+//! from [`crate::tui::view_model::keymap`].
 
 use super::pasted_keys::PastedKeys;
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
 use crate::tui::app::replacing::Loss;
+use crate::tui::cluster_panes::network::regions::Regions;
 use crate::tui::screen::draw;
-use crate::tui::screen::network::regions::Regions;
 use crate::tui::state::glide::{Glide, ScenePacer, Seating, newest_message};
 use crate::tui::state::tick_clock::{TickClock, is_readable};
 use crate::tui::state::{App, LoopRequest};

@@ -1,14 +1,13 @@
 //! Chooses the layout for what a view shows, and measures the lists in it.
 
-use super::{logs, now};
-use crate::tui::context::View;
-use crate::tui::log_editor::Canvas;
-use crate::tui::overlays;
-use crate::tui::overlays::texts::members;
+use super::reading_column as overlays;
+use crate::tui::cluster_panes::{logs, members, now};
 use crate::tui::state::layout::{self, Layout, ReadingKind, ReadingSpace, SizeClass};
 use crate::tui::state::{DiagramChoice, Pane};
 use crate::tui::toolkit::pen::cells;
 use crate::tui::toolkit::scroll::Extent;
+use crate::tui::view_model::View;
+use crate::tui::widgets::log_editor::Canvas;
 use ratatui::layout::Rect;
 
 /// The height that the Answers pane keeps, including its heading, even if some logs are then out of view.
@@ -79,7 +78,7 @@ impl View<'_> {
     }
 
     /// The server table's row count. It includes the servers that an open play will add, so that panes do not move.
-    pub(super) fn server_rows(&self) -> usize {
+    pub(crate) fn server_rows(&self) -> usize {
         self.cluster.node_count().max(self.ui.room.server_count)
     }
 

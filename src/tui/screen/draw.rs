@@ -1,13 +1,15 @@
 //! Frame rendering: draws every part where the layout put it. Changes nothing but the buffer.
 
-use super::bars::{footer, header, prompt, status_line};
-use super::logs::given;
-use super::{network, panes, presenter};
-use crate::tui::context::View;
-use crate::tui::log_editor::LogEditor;
+use super::bars::{footer, header, status_line};
+use super::{panes, presenter};
+use crate::tui::cluster_panes::logs::given;
+use crate::tui::cluster_panes::network;
+use crate::tui::features::prompt::draw as prompt;
 use crate::tui::state::Pane;
 use crate::tui::state::layout::{Layout, SizeClass};
 use crate::tui::toolkit::pen::wipe;
+use crate::tui::view_model::View;
+use crate::tui::widgets::log_editor::LogEditor;
 use ratatui::buffer::Buffer;
 
 /// Draws a frame into a blank buffer. Anything outside the layout's area stays blank.

@@ -4,12 +4,18 @@
 //! be unique, and must not change.
 
 use super::bars::footer;
-use super::network::{self, messages};
-use super::{logs, now, presenter, server, states, store, time, why};
-use crate::tui::context::{PaneRow, Target, View, sheet};
-use crate::tui::overlays::lists::{actions, branches, lessons, rules, safety};
-use crate::tui::overlays::texts::{alarm, role_play, text};
-use crate::tui::overlays::{self, details, help, log_answers};
+use super::{presenter, reading_column as overlays};
+use crate::tui::cluster_panes::network::{self, messages};
+use crate::tui::cluster_panes::{details, logs, now, server, states, store, time, why};
+use crate::tui::features::alarm::{draw as alarm, invariant_list as safety};
+use crate::tui::features::branches::draw as branches;
+use crate::tui::features::help::draw as help;
+use crate::tui::features::lesson::draw as text;
+use crate::tui::features::lesson_list::draw as lessons;
+use crate::tui::features::menu::draw as actions;
+use crate::tui::features::role_play::draw as role_play;
+use crate::tui::features::rules::draw as rules;
+use crate::tui::features::what_if::draw as log_answers;
 use crate::tui::state::layout::{Layout, PanePlace, below_heading};
 use crate::tui::state::{Pane, Ui};
 use crate::tui::toolkit::edges;
@@ -17,6 +23,7 @@ use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::wipe;
 use crate::tui::toolkit::scroll::Extent;
+use crate::tui::view_model::{PaneRow, Target, View, sheet};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use strum::EnumCount;
@@ -140,7 +147,7 @@ fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer)
 
 impl View<'_> {
     /// What the heading of a pane says while its contents would give an answer away.
-    pub(super) fn hiding_notice(&self) -> Option<&'static str> {
+    pub(crate) fn hiding_notice(&self) -> Option<&'static str> {
         let notice =
             if self.playing_as.is_some() { "hidden from you" } else { "after your answer" };
         self.hides_answers.then_some(notice)

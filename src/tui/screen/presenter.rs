@@ -4,23 +4,23 @@
 //! in, the view has only the logs.
 
 use super::bars::{candidates, footer, header};
-use super::logs::{self, TableKind, clients};
-use super::now::offers::ZOOM_LABEL;
-use super::{now, store};
+use super::reading_column::page_lines;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::Wording;
 use crate::session::Page;
 use crate::sim::cluster::event::Fact;
 use crate::sim::cluster::{ClusterEvent, NodeView};
-use crate::tui::context::keymap::BindingId;
-use crate::tui::context::rpc_lines::fitting_rpc_lines;
-use crate::tui::context::step_words::{is_turning_point, is_worth_showing, without_user};
-use crate::tui::context::{ServerStatus, View, words};
-use crate::tui::overlays::page_lines;
+use crate::tui::cluster_panes::logs::{self, TableKind, clients};
+use crate::tui::cluster_panes::now::offers::ZOOM_LABEL;
+use crate::tui::cluster_panes::{now, store};
 use crate::tui::state::Pane;
 use crate::tui::state::layout::{Layout, split_left, split_top};
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
+use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::rpc_lines::fitting_rpc_lines;
+use crate::tui::view_model::step_words::{is_turning_point, is_worth_showing, without_user};
+use crate::tui::view_model::{ServerStatus, View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
 use ratatui::style::Style;

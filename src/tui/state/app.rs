@@ -7,8 +7,8 @@ use crate::session::{LessonProgress, Simulation};
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::logs::Analysis;
 use crate::sim::history::Moment;
-use crate::tui::log_editor::LogEditor;
 use crate::tui::toolkit::input::Key;
+use crate::tui::widgets::log_editor::LogEditor;
 
 /// The whole state of a window, except for the terminal or web page that shows it.
 #[derive(Clone, Debug)]

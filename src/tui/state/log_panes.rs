@@ -1,8 +1,8 @@
 //! The two panes about the user's own logs: the editor, and the answers. Each of them manages its own state.
 
 use crate::sim::history::{History, Moment};
-use crate::tui::log_answers::AnswersPane;
-use crate::tui::log_editor::LogEditor;
+use crate::tui::widgets::log_answers::AnswersPane;
+use crate::tui::widgets::log_editor::LogEditor;
 
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub(crate) struct LogPanes {

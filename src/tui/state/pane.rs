@@ -1,4 +1,4 @@
-//! The names of the panes. What each one shows is in its [`PaneRow`](crate::tui::context::PaneRow).
+//! The names of the panes. What each one shows is in its [`PaneRow`](crate::tui::view_model::PaneRow).
 
 use strum::EnumCount;
 

@@ -23,9 +23,9 @@ use crate::sim::cluster::event::EventId;
 use crate::sim::explain::why::{Answer, WhyQuestion};
 use crate::sim::history::{BranchId, Moment};
 use crate::tui::feed::filter::FeedFilter;
-use crate::tui::log_answers::AnswersPane;
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
+use crate::tui::widgets::log_answers::AnswersPane;
 
 /// The most servers that a window shows, because single digits select them.
 pub const SERVERS_MAX: u64 = 9;

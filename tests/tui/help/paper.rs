@@ -102,7 +102,7 @@ fn the_search_says_what_granary_does_not_have() {
 
 #[test]
 fn every_play_that_the_index_names_exists() {
-    let index = include_str!("../../../src/tui/overlays/help_search/paper_terms.rs");
+    let index = include_str!("../../../src/tui/features/help/search/paper_terms.rs");
     let rows: Vec<_> = index.lines().filter(|line| line.starts_with("    term(")).collect();
     assert!(rows.len() > 90);
     for row in rows {

@@ -4,25 +4,25 @@
 
 use crate::raft::node::Role;
 use crate::session::Page;
-use crate::tui::context::View;
 use crate::tui::state::Pane;
 use crate::tui::state::played_server::PlayedServer;
+use crate::tui::view_model::View;
 
 /// The message at the end of a play.
 pub const AT_END: &str = "this is the end of the play: R goes back, L lists more";
 const PAUSED: &str = "NODE is paused: P resumes it";
-pub(super) const AT_START: &str = "this is the start of the run";
+pub(crate) const AT_START: &str = "this is the start of the run";
 const NO_MESSAGE: &str = "no message is in flight";
 /// The refusal to show more than the played server knows.
 pub const ONLY_OWN: &str = "you see only what your server sees: Esc shows all servers again";
 
 /// Refuses a key for this reason if the condition holds.
-pub(super) fn refuse_if(condition: bool, reason: &'static str) -> Option<&'static str> {
+pub(crate) fn refuse_if(condition: bool, reason: &'static str) -> Option<&'static str> {
     if condition { Some(reason) } else { None }
 }
 
 /// Whether Esc would end the role play, in which the user decides for one server and sees only what it sees.
-pub(super) fn ends_role_play(view: &View<'_>) -> bool {
+pub(crate) fn ends_role_play(view: &View<'_>) -> bool {
     let is_answer_shown = view.ui.played.as_ref().is_some_and(PlayedServer::shows_decision);
     let has_other_thing_to_close = match view.top_pane() {
         Some(top) => top != Pane::Be,
@@ -33,7 +33,7 @@ pub(super) fn ends_role_play(view: &View<'_>) -> bool {
 
 /// Whether starting the clock would close a page of the play. Pages of tasks and saved runs do not count, because the
 /// clock is meant to run there.
-pub(super) fn shows_story_page(view: &View<'_>) -> bool {
+pub(crate) fn shows_story_page(view: &View<'_>) -> bool {
     let is_part_of_story = matches!(
         view.simulation.page(),
         Some(
@@ -43,38 +43,38 @@ pub(super) fn shows_story_page(view: &View<'_>) -> bool {
     is_part_of_story && !view.ui.text.is_closed
 }
 
-pub(in crate::tui::app) fn shows_choices(view: &View<'_>) -> bool {
+pub(crate) fn shows_choices(view: &View<'_>) -> bool {
     view.open_choices().is_some()
         && matches!(view.top_pane(), Some(Pane::Text | Pane::Be))
         && !view.ui.zoom
         && !view.ui.logs_only
 }
 
-pub(super) fn is_task_done(view: &View<'_>) -> bool {
+pub(crate) fn is_task_done(view: &View<'_>) -> bool {
     view.simulation.attempt().is_some_and(|attempt| attempt.is_done())
 }
 
 /// Refuses keys that would show what the played server cannot know.
-pub(super) fn hidden_in_role_play(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn hidden_in_role_play(view: &View<'_>) -> Option<&'static str> {
     refuse_if(view.playing_as.is_some(), ONLY_OWN)
 }
 
-pub(super) fn down(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn down(view: &View<'_>) -> Option<&'static str> {
     damaged(view).or(refuse_if(!view.selected().is_up(), "NODE is down: r starts it"))
 }
 
-pub(super) fn damaged(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn damaged(view: &View<'_>) -> Option<&'static str> {
     refuse_if(
         view.selected().damage().is_some(),
         "NODE is down, and its disk is damaged: w says more",
     )
 }
 
-pub(super) fn no_message(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn no_message(view: &View<'_>) -> Option<&'static str> {
     refuse_if(view.focused_message().is_none(), NO_MESSAGE)
 }
 
-pub(super) fn nothing_to_deliver(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn nothing_to_deliver(view: &View<'_>) -> Option<&'static str> {
     let receiver = view.selected();
     if view.playing_as.is_some() {
         Some(ONLY_OWN)
@@ -91,7 +91,7 @@ pub(super) fn nothing_to_deliver(view: &View<'_>) -> Option<&'static str> {
     }
 }
 
-pub(super) fn no_election_timer(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn no_election_timer(view: &View<'_>) -> Option<&'static str> {
     let node = view.selected();
     if !node.is_up() {
         down(view)
@@ -104,7 +104,7 @@ pub(super) fn no_election_timer(view: &View<'_>) -> Option<&'static str> {
     }
 }
 
-pub(super) fn no_next_statement(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn no_next_statement(view: &View<'_>) -> Option<&'static str> {
     if view.simulation.narrator().next_statement().is_some() {
         None
     } else if view.simulation.play().is_some() {
@@ -114,14 +114,14 @@ pub(super) fn no_next_statement(view: &View<'_>) -> Option<&'static str> {
     }
 }
 
-pub(super) fn no_details_to_open(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn no_details_to_open(view: &View<'_>) -> Option<&'static str> {
     if view.top_pane() == Some(Pane::Details) {
         return Some("these are the details: Esc closes");
     }
     hidden_in_role_play(view)
 }
 
-pub(super) fn nothing_to_close(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn nothing_to_close(view: &View<'_>) -> Option<&'static str> {
     if view.has_something_to_leave() || view.stepped_rpc().is_some() {
         None
     } else if view.ui.preferences.in_browser {
@@ -132,7 +132,7 @@ pub(super) fn nothing_to_close(view: &View<'_>) -> Option<&'static str> {
 }
 
 /// The message for an answer key when no question is open.
-pub(super) fn no_question_open(view: &View<'_>) -> &'static str {
+pub(crate) fn no_question_open(view: &View<'_>) -> &'static str {
     let has_text = !matches!(view.simulation.page(), None | Some(Page::LeftStory | Page::Task(_)));
     if view.ui.has_answered {
         "your answer is noted: n goes on"
@@ -146,7 +146,7 @@ pub(super) fn no_question_open(view: &View<'_>) -> &'static str {
 }
 
 /// Refuses to heal the network unless a link is cut.
-pub(super) fn unless_cut(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn unless_cut(view: &View<'_>) -> Option<&'static str> {
     let network = view.cluster.network();
     if network.has_cuts() {
         return None;

@@ -1,15 +1,12 @@
 //! The key bindings: each key with its handler, its help and its conditions. Begin with [`table`].
 
-mod answers;
 pub(crate) mod conditions;
-mod editor;
-mod row;
 pub(crate) mod table;
 
 use crate::sim::play::verbs::verb_named;
-use crate::tui::context::keymap::Keymap;
 use crate::tui::state::Mode;
 use crate::tui::toolkit::input::Key;
+use crate::tui::view_model::keymap::Keymap;
 use std::sync::LazyLock;
 use table::BINDINGS;
 

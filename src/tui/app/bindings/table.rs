@@ -17,24 +17,27 @@
 //!
 //! A handler that returns a `KeyResult` is bound as `|app| app.run_handler(App::handler)`.
 
-use super::answers;
 use super::conditions::{
     AT_START, damaged, down, ends_role_play, hidden_in_role_play, is_task_done, no_details_to_open,
     no_election_timer, no_message, no_next_statement, no_question_open, nothing_to_close,
     nothing_to_deliver, refuse_if, shows_choices, shows_story_page, unless_cut,
 };
-use super::editor;
-use super::row::{PANES_AND_LISTS, char_key, ctrl_key, digits, named_key, row};
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{Heal, MessageAction, NetworkAction, NodeAction};
-use crate::tui::context::keymap::Label::{Always, Unless};
-use crate::tui::context::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler};
-use crate::tui::overlays::lists::{branches, rules, safety};
+use crate::tui::features::alarm::invariant_list as safety;
+use crate::tui::features::branches::draw as branches;
+use crate::tui::features::rules::draw as rules;
+use crate::tui::features::what_if::{answer_keys as answers, keys as editor};
 use crate::tui::screen::bars::footer::urgency;
 use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, HelpPage, LoopRequest, Mode, Pane, StatusTopic, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::scroll::Motion;
+use crate::tui::view_model::keymap::Label::{Always, Unless};
+use crate::tui::view_model::keymap::row::{
+    PANES_AND_LISTS, char_key, ctrl_key, digits, named_key, row,
+};
+use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler};
 
 // Names for the direction that some handlers take as a `bool`.
 const FASTER: bool = true;

@@ -12,19 +12,19 @@ use crate::sim::explain::why::ahead::{is_event, wait_for};
 use crate::sim::play::print::action_text;
 use crate::sim::play::statement::Instruction;
 use crate::tui::app::refusal::KeyResult;
-use crate::tui::overlays::lists::actions::matching_holds;
+use crate::tui::features::menu::draw::matching_holds;
 use crate::tui::state::App;
 
 /// Ticks between the writes of the client that the load key starts.
 const LOAD_INTERVAL_TICKS: u64 = 5;
 
 /// The most steps that a statement runs before its result is reported.
-pub(in crate::tui::app) const STATEMENT_STEPS_MAX: usize = 100;
+pub(crate) const STATEMENT_STEPS_MAX: usize = 100;
 
 /// The hint for an idle cluster after `set election off`.
 const NO_TIMERS: &str = "election timers are off: only t starts an election";
 
-pub(super) const NEW_BRANCH: &str = "a new branch begins here: B shows the other one";
+pub(crate) const NEW_BRANCH: &str = "a new branch begins here: B shows the other one";
 
 impl App {
     /// Performs an action on the cluster. For an action on the selected message, also reports the outcome.
@@ -33,7 +33,7 @@ impl App {
     }
 
     /// Starts an action, and prepares a report on what it does to this message. A refused action gets no report.
-    pub(super) fn start_with_report(
+    pub(crate) fn start_with_report(
         &mut self,
         action: Action,
         message: Option<MessageNumber>,
@@ -142,7 +142,7 @@ impl App {
     }
 
     /// Whether this action would start a new branch, other than by leaving a play's story.
-    pub(super) fn would_fork(&self, action: Action) -> bool {
+    pub(crate) fn would_fork(&self, action: Action) -> bool {
         let history = self.simulation.history();
         history.would_fork(&Instruction::act(action)) && !self.simulation.would_leave_story()
     }
@@ -163,7 +163,7 @@ impl App {
     }
 
     /// If a write has just been refused for lack of a leader, says so and suggests a key.
-    pub(in crate::tui::app) fn say_no_leader(&mut self) {
+    pub(crate) fn say_no_leader(&mut self) {
         let view = self.simulation.view();
         let Some(event) = self.simulation.feed().newest() else { return };
         let is_current = event.id == view.last_event() && event.tick == view.now();

@@ -2,7 +2,7 @@
 
 use crate::session::chaos::Chaos;
 use crate::sim::history::Moment;
-use crate::tui::overlays::lists::actions::chaos_obstacle;
+use crate::tui::features::menu::draw::chaos_obstacle;
 use crate::tui::state::tick_clock::is_readable;
 use crate::tui::state::{App, Pane};
 
@@ -17,7 +17,7 @@ impl App {
         Ok(())
     }
 
-    pub(in crate::tui::app) fn check_chaos(&self) -> Result<(), String> {
+    pub(crate) fn check_chaos(&self) -> Result<(), String> {
         let before_task = self.simulation.narrator().goal_ahead().map(|_| "just before a task");
         if let Some(reason) = chaos_obstacle(&self.view()).or(before_task) {
             return Err(format!("chaos is not available {reason}"));
@@ -25,13 +25,13 @@ impl App {
         Ok(())
     }
 
-    pub(in crate::tui::app) fn stop_chaos(&mut self) {
+    pub(crate) fn stop_chaos(&mut self) {
         self.simulation.chaos = None;
         self.ui.say("chaos is off");
     }
 
     /// Lets chaos act if a tick is about to begin, whether for the clock, a key or a command.
-    pub(super) fn run_chaos_before_tick(&mut self) {
+    pub(crate) fn run_chaos_before_tick(&mut self) {
         if self.simulation.chaos.is_none() || !self.simulation.is_chaos_turn() {
             return;
         }
@@ -43,7 +43,7 @@ impl App {
     }
 
     /// Says what chaos has done since the given moment, if anything.
-    pub(in crate::tui::app) fn report_chaos_since(&mut self, since: Moment) {
+    pub(crate) fn report_chaos_since(&mut self, since: Moment) {
         let Some(Chaos { report: Some((report, moment)), .. }) = &self.simulation.chaos else {
             return;
         };

@@ -5,12 +5,12 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::mentions::mentions;
 use crate::tui::app::refusal::KeyResult;
-use crate::tui::context::words;
+use crate::tui::cluster_panes::why::{about_violation, origin};
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, feed_rows, feed_rows_with_pinned, line_of};
-use crate::tui::screen::why::{about_violation, origin};
 use crate::tui::state::{App, CauseWalk, Pane, Subject};
 use crate::tui::toolkit::scroll::Extent;
+use crate::tui::view_model::words;
 
 impl App {
     /// Explains the open alarm, or else the selection in the focused pane.
@@ -27,14 +27,14 @@ impl App {
         self.open_explanation(subject);
     }
 
-    pub(super) fn open_explanation(&mut self, subject: Subject) {
+    pub(crate) fn open_explanation(&mut self, subject: Subject) {
         self.ui.open_pane(Pane::Details);
         self.ui.opened.asked = Some(subject);
         self.refresh_explanation();
     }
 
     /// Recomputes the answers if the run has moved since they were computed.
-    pub(in crate::tui::app) fn refresh_explanation(&mut self) {
+    pub(crate) fn refresh_explanation(&mut self) {
         let here = self.simulation.history().here();
         let opened = &mut self.ui.opened;
         if opened.answered_at != Some(here)
@@ -158,7 +158,7 @@ impl App {
         }
     }
 
-    pub(super) fn set_filter(&mut self, filter: FeedFilter) {
+    pub(crate) fn set_filter(&mut self, filter: FeedFilter) {
         let rows = feed_rows(&self.simulation, &filter, None);
         let text = match &filter {
             FeedFilter::Off => "the feed shows all servers and kinds of events".to_owned(),

@@ -2,14 +2,14 @@
 //!
 //! This module only builds text and requests. Their results come back through [`App::saved`] and [`App::copied`].
 
-use super::hand_in::is_file_name;
 use crate::session::saved::saving::{open_at_end, replay_line, replay_statements, saved_text};
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
 use crate::tui::app::recording::{cast, frames_so_far, picture};
 use crate::tui::app::refusal::KeyResult;
+use crate::tui::cluster_panes::logs::slide::slide;
+use crate::tui::features::lesson::hand_in::is_file_name;
 use crate::tui::parsers::path;
-use crate::tui::screen::logs::slide::slide;
 use crate::tui::state::prompt::{Candidate, LineKind, Prompt};
 use crate::tui::state::{App, LoopRequest, PendingHandIn};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
@@ -18,7 +18,7 @@ use std::path::is_separator;
 
 /// The separator before the tick in a file name.
 const TICK_SEPARATOR: &str = "-tick-";
-pub(super) const PLAY_EXTENSION: &str = ".play";
+pub(crate) const PLAY_EXTENSION: &str = ".play";
 const PICTURE_EXTENSION: &str = ".svg";
 const LOGS_PICTURE_EXTENSION: &str = ".logs.svg";
 const RECORDING_EXTENSION: &str = ".cast";
@@ -130,7 +130,7 @@ impl App {
         }
     }
 
-    pub(super) fn export_path(&self, input: &str) -> Result<String, String> {
+    pub(crate) fn export_path(&self, input: &str) -> Result<String, String> {
         let input = &self.expand_home(&path::unquote(input));
         let (stem, extension) = split_extension(input);
         if stem.is_empty() || stem.ends_with(is_separator) {
@@ -172,7 +172,7 @@ impl App {
     }
 
     /// Whether the user has typed this name again after being told that the file exists.
-    pub(super) fn is_overwrite_confirmed(&self, name: &str) -> bool {
+    pub(crate) fn is_overwrite_confirmed(&self, name: &str) -> bool {
         self.ui.prompt.as_ref().is_some_and(|prompt| prompt.may_write_over.as_deref() == Some(name))
     }
 
@@ -236,7 +236,7 @@ fn is_hand_out(play: &Play) -> bool {
 }
 
 /// The name's extension in lower case, if it is a known format of a play, picture or recording. The longest match wins.
-pub(super) fn known_extension(name: &str) -> Option<&'static str> {
+pub(crate) fn known_extension(name: &str) -> Option<&'static str> {
     let supported = FILE_TYPES.into_iter().map(|(extension, _)| extension);
     let known =
         supported.chain(UNSUPPORTED_PICTURE_EXTENSIONS).chain(UNSUPPORTED_RECORDING_EXTENSIONS);
@@ -254,7 +254,7 @@ fn split_extension(name: &str) -> (&str, &'static str) {
 }
 
 /// Turns text into part of a file name: `Two leaders` becomes `two-leaders`.
-pub(super) fn slug(text: &str) -> String {
+pub(crate) fn slug(text: &str) -> String {
     let words = text.split(|c: char| !c.is_alphanumeric());
     let words: Vec<_> = words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect();
     words.join("-")

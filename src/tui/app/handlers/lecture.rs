@@ -46,7 +46,7 @@ impl App {
     }
 
     /// Starts timing the lecture when the lecturer first turns a page.
-    pub(super) fn start_lecture_timer(&mut self) {
+    pub(crate) fn start_lecture_timer(&mut self) {
         if self.ui.lecture.is_none()
             && let Some(chapter) = self.simulation.narrator().chapter()
         {
@@ -63,7 +63,7 @@ impl App {
     }
 
     /// Reserves space for the logs of the open play.
-    pub(in crate::tui::app) fn reserve_log_space(&mut self) {
+    pub(crate) fn reserve_log_space(&mut self) {
         let open = self.simulation.play().map(|(open, _)| open);
         if open.map(|open| &open.name) != self.ui.room_of.as_ref() {
             self.ui.room = open.map(|open| LogSpace::of(&open.play)).unwrap_or_default();

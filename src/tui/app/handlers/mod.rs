@@ -1,22 +1,16 @@
 //! Handlers for the keys of the panes and for the prompt, one file per topic. [`actions`] is the easiest to start with.
 
-pub(super) mod actions;
+pub(crate) mod actions;
 mod chaos;
-pub(super) mod delivery;
-pub(super) mod diagrams;
+pub(crate) mod diagrams;
 mod escape;
 mod explanations;
 pub(crate) mod export;
-mod hand_in;
-pub(super) mod lecture;
-mod lesson;
+pub(crate) mod lecture;
 mod message_report;
 mod navigation;
-mod plays;
-mod prompt_line;
 mod reload;
-pub(super) mod role_play;
 mod search;
 mod stepping;
-pub(super) mod time;
-pub(super) mod window_commands;
+pub(crate) mod time;
+pub(crate) mod window_commands;

@@ -4,12 +4,12 @@ use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::NodeView;
 use crate::tui::app::refusal::KeyResult;
-use crate::tui::context::words;
-use crate::tui::context::{Target, keymap};
-use crate::tui::screen::{now, panes};
+use crate::tui::cluster_panes::now;
+use crate::tui::screen::panes;
 use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key, KeyCode};
 use crate::tui::toolkit::scroll::{Extent, Motion};
+use crate::tui::view_model::{Target, keymap, words};
 use ratatui::layout::Position;
 use std::cmp::Reverse;
 
@@ -37,7 +37,7 @@ impl App {
         }
     }
 
-    pub(in crate::tui::app) fn track_selected_message(&mut self) {
+    pub(crate) fn track_selected_message(&mut self) {
         let focus = self.ui.focused_pane();
         self.ui.cursors.track_message(self.simulation.view(), focus);
     }
@@ -45,7 +45,7 @@ impl App {
     /// Chooses a message for a key that needs one when none is selected, and returns its row in the Network pane.
     /// Prefers, in this order: a receiver that is up, an append, the selected receiver, the newest append, and the
     /// earliest arrival.
-    pub(in crate::tui::app) fn best_message_row(&self) -> Option<usize> {
+    pub(crate) fn best_message_row(&self) -> Option<usize> {
         let cluster = self.simulation.view();
         let priority = |(row, flight): &(usize, &InFlight)| {
             let to = flight.envelope.to;
@@ -59,7 +59,7 @@ impl App {
     }
 
     /// Selects the message at this row of the Network pane, so that a second press of the key acts on it.
-    pub(in crate::tui::app) fn propose_message(&mut self, row: usize, key: Key) {
+    pub(crate) fn propose_message(&mut self, row: usize, key: Key) {
         let Some(flight) = self.simulation.view().flights_by_arrival(0).nth(row) else { return };
         let text = format!(
             "{}: press {} again, or choose another (Up, Down)",
@@ -235,13 +235,13 @@ impl App {
     }
 
     /// Moves a pane's cursor to the log entry with this index.
-    pub(super) fn move_cursor_to_entry(&mut self, pane: Pane, index: Index) {
+    pub(crate) fn move_cursor_to_entry(&mut self, pane: Pane, index: Index) {
         // Log indexes count from 1, and the cursor from 0.
         let cursor = usize::try_from(index.prev().0).unwrap_or(usize::MAX);
         self.move_cursor_to_row(pane, cursor);
     }
 
-    pub(in crate::tui::app) fn select_server(&mut self, node: NodeId) {
+    pub(crate) fn select_server(&mut self, node: NodeId) {
         let node_count = self.simulation.view().node_count();
         self.ui.select(node, node_count);
     }

@@ -8,7 +8,7 @@ use std::path::is_separator;
 
 impl App {
     /// The file that `:reload` reads, or why there is none.
-    pub(in crate::tui::app) fn file_to_reload(&self) -> Result<&str, String> {
+    pub(crate) fn file_to_reload(&self) -> Result<&str, String> {
         match reloading::file_of(&self.simulation) {
             Some(file) => Ok(&file.path),
             None if self.ui.preferences.in_browser => {
@@ -28,7 +28,7 @@ impl App {
         (folder.to_owned(), name.to_owned())
     }
 
-    pub(in crate::tui::app) fn request_reload(&mut self) -> Result<(), String> {
+    pub(crate) fn request_reload(&mut self) -> Result<(), String> {
         self.send_loop_request(LoopRequest::Open(self.file_to_reload()?.to_owned()));
         Ok(())
     }
@@ -60,7 +60,7 @@ impl App {
     }
 
     /// Tells the user if the file differs from the open play.
-    pub(super) fn offer_reload(&mut self) {
+    pub(crate) fn offer_reload(&mut self) {
         if let Some(file) = reloading::file_of(&self.simulation)
             && file.noticed.is_some_and(|version| version != file.opened)
         {
@@ -76,7 +76,7 @@ impl App {
     }
 
     /// Opens the play's new version at the same place. If the current run has the user's work, it is set aside.
-    pub(super) fn reload(&mut self, result: Result<Simulation, String>) {
+    pub(crate) fn reload(&mut self, result: Result<Simulation, String>) {
         let (folder, name) = self.folder_and_file_name();
         let mut simulation = match result {
             Ok(simulation) if reloading::file_of(&simulation).is_some() => simulation,

@@ -1,10 +1,10 @@
 //! Text search in a pane or a list: the keys `/`, `n` and `N`.
 
 use crate::tui::app::refusal::KeyResult;
+use crate::tui::cluster_panes::why;
+use crate::tui::features::help::search as help_search;
+use crate::tui::features::lesson_list::draw as lessons;
 use crate::tui::feed::filter::contains_ignoring_case;
-use crate::tui::overlays::help_search;
-use crate::tui::overlays::lists::lessons;
-use crate::tui::screen::why;
 use crate::tui::state::{App, Pane, StatusTopic};
 use crate::tui::toolkit::scroll::Extent;
 
@@ -19,7 +19,7 @@ struct SearchHit {
 impl App {
     /// Moves the cursor to the next match. In the lesson list, a matching title is preferred. If nothing matches and
     /// the query names a part of the Raft paper, opens the help (from a list) or suggests it (from a fixed pane).
-    pub(in crate::tui::app) fn start_text_search(&mut self, query: &str) -> Result<(), String> {
+    pub(crate) fn start_text_search(&mut self, query: &str) -> Result<(), String> {
         if self.ui.pane_in_use() == Pane::Lessons
             && let Some(row) = lessons::line_called(query, &self.ui)
         {

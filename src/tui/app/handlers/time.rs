@@ -7,11 +7,11 @@ use crate::sim::cluster::Action;
 use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::names::{MOMENTS, is_mark, is_number};
 use crate::tui::app::refusal::KeyResult;
-use crate::tui::context::words;
 use crate::tui::parsers::moment::{self, Destination};
 use crate::tui::state::App;
 use crate::tui::state::prompt::{Candidate, Prompt};
 use crate::tui::toolkit::scroll::Motion;
+use crate::tui::view_model::words;
 use std::collections::BTreeSet;
 
 /// In the Why pane, Left or Right crosses the whole run in this many presses.
@@ -50,7 +50,7 @@ impl App {
         Ok(())
     }
 
-    pub(in crate::tui::app) fn advance_one_tick(&mut self) -> KeyResult {
+    pub(crate) fn advance_one_tick(&mut self) -> KeyResult {
         let simulation = &self.simulation;
         let has_stopped = !simulation.is_busy() && !simulation.is_in_past();
         if self.ui.alarm.is_some() && has_stopped && simulation.view().is_mid_tick() {
@@ -119,12 +119,12 @@ impl App {
         Ok(())
     }
 
-    pub(in crate::tui::app) fn redo(&mut self) -> KeyResult {
+    pub(crate) fn redo(&mut self) -> KeyResult {
         self.move_in_time(|simulation| simulation.redo().map(drop))
     }
 
     /// Returns to the live state of the server processes that the window follows.
-    pub(in crate::tui::app) fn return_to_servers(&mut self) -> KeyResult {
+    pub(crate) fn return_to_servers(&mut self) -> KeyResult {
         self.move_in_time(Simulation::return_to_servers)
     }
 
@@ -176,10 +176,7 @@ impl App {
         self.go_to_destination(&moment::parse(name, self.simulation.view().now(), None))
     }
 
-    pub(in crate::tui::app) fn check_destination(
-        &self,
-        destination: &Destination,
-    ) -> Result<(), String> {
+    pub(crate) fn check_destination(&self, destination: &Destination) -> Result<(), String> {
         match destination {
             Destination::Named(name)
                 if !MOMENTS.contains(&name.as_str())
@@ -191,10 +188,7 @@ impl App {
         }
     }
 
-    pub(in crate::tui::app) fn go_to_destination(
-        &mut self,
-        destination: &Destination,
-    ) -> Result<(), String> {
+    pub(crate) fn go_to_destination(&mut self, destination: &Destination) -> Result<(), String> {
         match destination {
             Destination::Named(name) => self.go_to_mark(name)?,
             Destination::Tick(tick) => {
@@ -208,7 +202,7 @@ impl App {
         Ok(())
     }
 
-    pub(in crate::tui::app) fn mark_names(&self) -> BTreeSet<&str> {
+    pub(crate) fn mark_names(&self) -> BTreeSet<&str> {
         let marks_of_run = self.simulation.history().marks().map(|(name, _)| name);
         marks_of_run.chain(self.simulation.narrator().mark_names()).collect()
     }
@@ -255,7 +249,7 @@ impl App {
     }
 }
 
-pub(in crate::tui::app) fn check_mark_name(name: &str) -> Result<(), String> {
+pub(crate) fn check_mark_name(name: &str) -> Result<(), String> {
     if !is_mark(name) || is_number(name) {
         return Err(
             "use letters, digits, _ and - for the name; it cannot be a number, `start` or `end`"

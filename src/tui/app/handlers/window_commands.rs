@@ -5,13 +5,12 @@ use crate::session::course::figures;
 use crate::session::finding::STATES as DEFAULT_STATE_BUDGET;
 use crate::sim::explain::why::WhyQuestion;
 use crate::tui::app::bindings::conditions::ONLY_OWN;
-use crate::tui::context::window_verbs::WindowCommand;
 use crate::tui::parsers::path;
 use crate::tui::state::{App, LoopRequest, Subject};
+use crate::tui::view_model::window_verbs::WindowCommand;
 
 /// The refusal of a command that is typed during a question.
-pub(in crate::tui::app) const ANSWER_FIRST: &str =
-    "answer the question first: Esc closes this line";
+pub(crate) const ANSWER_FIRST: &str = "answer the question first: Esc closes this line";
 
 impl App {
     pub(crate) fn run_window_command(&mut self, command: WindowCommand) -> Result<(), String> {
@@ -45,10 +44,7 @@ impl App {
     }
 
     /// Refuses a command that would give away an answer, a solution, or what the played server cannot know.
-    pub(in crate::tui::app) fn check_command_allowed(
-        &self,
-        command: &WindowCommand,
-    ) -> Result<(), String> {
+    pub(crate) fn check_command_allowed(&self, command: &WindowCommand) -> Result<(), String> {
         let page = self.simulation.page();
         if command.asks() && matches!(page, Some(Page::Question(_))) {
             return Err(ANSWER_FIRST.to_owned());
@@ -77,7 +73,7 @@ impl App {
         Ok(())
     }
 
-    pub(in crate::tui::app) fn expand_home(&self, path: &str) -> String {
+    pub(crate) fn expand_home(&self, path: &str) -> String {
         path::expand_home(path, self.ui.preferences.home.as_deref())
     }
 

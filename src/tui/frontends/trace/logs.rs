@@ -1,14 +1,13 @@
 //! The trace window's Servers pane: each server's role, term and vote as inferred from its messages, and the entries
 //! that its log must or may have.
 
-use super::TraceWindow;
 use super::draw::WIDE_SCREEN_WIDTH;
-use super::ruler;
+use super::{TraceWindow, ruler};
 use crate::judge::replay::{
     Certainty, LogCell, ProvedState, RequestKind, SeenRole, SentContent, StepKind, TraceStep,
 };
 use crate::raft::ids::Term;
-use crate::tui::screen::logs::entry_cell::{CellShape, EntryCell};
+use crate::tui::cluster_panes::logs::entry_cell::{CellShape, EntryCell};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::theme::Theme;

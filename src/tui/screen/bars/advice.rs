@@ -3,11 +3,11 @@
 use crate::raft::ids::NodeId;
 use crate::session::chaos::Chaos;
 use crate::sim::explain::election::{self, Advice, Choice, Election};
-use crate::tui::context::View;
-use crate::tui::context::keymap::BindingId;
-use crate::tui::context::words::keys_for_server;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::view_model::View;
+use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::words::keys_for_server;
 
 /// Appended to all advice, because advice replaces the key hints.
 const STEP_HINT: &str = " `e` step";

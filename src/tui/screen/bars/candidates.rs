@@ -1,11 +1,11 @@
 //! The candidates in the top line: those of the highest term, with their votes.
 
 use crate::sim::cluster::NodeView;
-use crate::tui::context::View;
+use crate::tui::view_model::View;
 
 /// Returns the ways to name the candidates, longest first. The last one has only the leading candidate's name. Empty if
 /// there is no candidate.
-pub(in crate::tui::screen) fn wordings(view: &View<'_>) -> Vec<String> {
+pub(crate) fn wordings(view: &View<'_>) -> Vec<String> {
     let candidates = view.leading_candidates();
     let Some(first) = candidates.first() else { return Vec::new() };
     let sign = view.theme.signs.candidate;

@@ -5,11 +5,11 @@ use super::candidates;
 use crate::raft::ids::NodeSet;
 use crate::session::reloading::{self, PlayFile};
 use crate::sim::cluster::NodeView;
-use crate::tui::context::keymap::BindingId;
-use crate::tui::context::words::{self, split_in_short, stale_badge};
-use crate::tui::context::{ServerStatus, View};
 use crate::tui::state::layout::SIZE_MIN;
 use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
+use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::words::{self, split_in_short, stale_badge};
+use crate::tui::view_model::{ServerStatus, View};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -84,7 +84,7 @@ pub fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 }
 
 /// Marks an edited run, and names the key that leaves it. Empty for other runs.
-pub(in crate::tui::screen) fn what_if_field(view: &View<'_>, width: u16) -> Line<'static> {
+pub(crate) fn what_if_field(view: &View<'_>, width: u16) -> Line<'static> {
     let mut spans = Vec::new();
     if view.is_what_if() {
         spans.extend([Span::raw(" "), Span::styled(" What if ", view.theme.ask())]);
@@ -97,7 +97,7 @@ pub(in crate::tui::screen) fn what_if_field(view: &View<'_>, width: u16) -> Line
 }
 
 /// The name of the replication mode. `None` for the default mode, or if the header is too narrow.
-pub(in crate::tui::screen) fn mode_name(view: &View<'_>, width: u16) -> Option<&'static str> {
+pub(crate) fn mode_name(view: &View<'_>, width: u16) -> Option<&'static str> {
     if width < WIDTH_WITH_MODE {
         None
     } else if view.cluster.rules().is_pipelining() {

@@ -4,5 +4,4 @@ pub(crate) mod advice;
 pub(crate) mod candidates;
 pub(crate) mod footer;
 pub(crate) mod header;
-pub(crate) mod prompt;
 pub(crate) mod status_line;

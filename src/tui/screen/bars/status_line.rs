@@ -29,12 +29,7 @@ fn lines(status: &StatusLine, width: u16) -> Vec<String> {
     lines
 }
 
-pub(in crate::tui::screen) fn draw(
-    status: &StatusLine,
-    theme: &Theme,
-    footer: Rect,
-    buffer: &mut Buffer,
-) {
+pub(crate) fn draw(status: &StatusLine, theme: &Theme, footer: Rect, buffer: &mut Buffer) {
     let style = if status.is_alarm { theme.lost().bold() } else { theme.loud() };
     let lines = lines(status, footer.width);
     let height = cells(lines.len());

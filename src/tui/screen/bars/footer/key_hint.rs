@@ -2,10 +2,10 @@
 
 use super::urgency::server_to_follow;
 use crate::sim::play::statement::ANSWER_LETTERS;
-use crate::tui::context::keymap::{BindingId, KeyBinding};
-use crate::tui::context::{View, words};
 use crate::tui::toolkit::input::{Key, name};
 use crate::tui::toolkit::pen::columns;
+use crate::tui::view_model::keymap::{BindingId, KeyBinding};
+use crate::tui::view_model::{View, words};
 
 /// A footer hint for one key, or for a group of related keys.
 pub(super) struct KeyHint {

@@ -8,15 +8,16 @@ mod key_hint;
 mod ranking;
 pub(crate) mod urgency;
 
-use super::{advice, prompt, status_line};
-use crate::tui::context::keymap::{self, BindingId};
-use crate::tui::context::{View, words};
-use crate::tui::screen::network::inbox;
+use super::{advice, status_line};
+use crate::tui::cluster_panes::network::inbox;
+use crate::tui::features::prompt::draw as prompt;
 use crate::tui::screen::presenter;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::{Pane, StatusLine};
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::view_model::keymap::{self, BindingId};
+use crate::tui::view_model::{View, words};
 use key_hint::KeyHint;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
@@ -109,7 +110,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 }
 
 /// Whether the footer has something to say besides its hints for keys.
-pub(in crate::tui::screen) fn has_message(view: &View<'_>, width: u16) -> bool {
+pub(crate) fn has_message(view: &View<'_>, width: u16) -> bool {
     view.is_typing()
         || status(view).is_some()
         || view.ui.receiver.is_some()

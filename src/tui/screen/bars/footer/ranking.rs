@@ -4,10 +4,10 @@ use super::urgency;
 use crate::session::course::lesson::Attempt;
 use crate::session::{Page, TaskState};
 use crate::sim::play::lesson::Task;
-use crate::tui::context::View;
-use crate::tui::context::keymap::{self, BindingId, KeyBinding, KeyGroup};
 use crate::tui::state::Pane;
 use crate::tui::toolkit::input::KeyCode;
+use crate::tui::view_model::View;
+use crate::tui::view_model::keymap::{self, BindingId, KeyBinding, KeyGroup};
 
 /// The rank of the most important hints.
 const TOP_RANK: u8 = 1;

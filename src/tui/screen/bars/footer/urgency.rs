@@ -4,8 +4,8 @@
 use crate::raft::ids::NodeId;
 use crate::raft::transport::MessageKind;
 use crate::sim::cluster::event::MessageSummary;
-use crate::tui::context::View;
 use crate::tui::state::Pane;
+use crate::tui::view_model::View;
 
 /// The most messages in flight that a condition examines.
 const FLIGHTS_SEARCHED_MAX: usize = 1000;

@@ -1,0 +1,121 @@
+//! Client line below the servers: pending requests, and the one that was just answered.
+
+use crate::session::{Page, RequestRecord};
+use crate::sim::cluster::action::Request;
+use crate::sim::cluster::event::{Outcome, RequestId};
+use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::view_model::{View, words};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::text::Span;
+
+/// How many ticks an answer stays visible: three seconds at the default speed.
+const ANSWER_TICKS: u64 = 12;
+/// Columns reserved for a request, however long its answer is.
+const REQUEST_WIDTH_MIN: u16 = 12;
+/// The columns between two requests.
+const GAP: u16 = 3;
+/// The columns between a request and its status.
+const STATUS_GAP: u16 = 2;
+
+/// The requests to show, most important first: the one that changed last, then the one that has waited longest.
+pub(crate) fn visible_requests<'a>(view: &View<'a>) -> Vec<&'a RequestRecord> {
+    let requests = view.simulation.requests();
+    let mut pending =
+        requests.iter().filter(|record| record.outcome.is_none() && is_visible(view, record));
+    let newest = pending.next_back();
+    let oldest = pending.next();
+    let order = match requests.last_answer() {
+        Some((answered, has_newer_request))
+            if is_visible(view, answered) && is_recently_answered(view, answered) =>
+        {
+            if has_newer_request {
+                [newest, oldest, Some(answered)]
+            } else {
+                [Some(answered), oldest, newest]
+            }
+        }
+        // The last change was an answer that is not shown.
+        Some((_, has_newer_request)) if !has_newer_request => [oldest, newest, None],
+        _ => [newest, oldest, None],
+    };
+    order.into_iter().flatten().collect()
+}
+
+/// In role play, the server does not know about requests to other servers.
+fn is_visible(view: &View<'_>, record: &RequestRecord) -> bool {
+    view.playing_as.is_none() || record.node.is_some_and(|node| view.sees(node))
+}
+
+fn is_recently_answered(view: &View<'_>, record: &RequestRecord) -> bool {
+    let Some((_, answer_tick)) = &record.outcome else { return false };
+    answer_tick.0 + ANSWER_TICKS > view.cluster.now().0
+}
+
+/// Draws the client line. It omits the requests in `listed`, which the Clients list already shows.
+pub(crate) fn draw(view: &View<'_>, listed: &[RequestId], area: Rect, buffer: &mut Buffer) {
+    let theme = view.theme;
+    let mut records = visible_requests(view);
+    records.retain(|record| !listed.contains(&record.id));
+    // During a quiz question, hide answered requests: their outcome could be mistaken for the quiz answer.
+    if matches!(view.simulation.page(), Some(Page::Question(_))) {
+        records.retain(|record| matches!(record.outcome, None | Some((Outcome::Unknown(_), _))));
+    }
+    if records.is_empty() {
+        return;
+    }
+    let mut pen = Pen::on(buffer, area, 0, theme);
+    pen.skip(1).text("client", theme.label()).skip(2);
+    // The pending requests that have not been drawn are counted at the end of the line.
+    let unlisted = view.simulation.requests().iter().filter(|record| !listed.contains(&record.id));
+    let pending = unlisted.filter(|record| record.outcome.is_none());
+    let mut undrawn_count = if view.playing_as.is_some() { 0 } else { pending.count() };
+    let mut free_width = pen.room();
+    let mut shown = Vec::new();
+    for record in records {
+        let request = words::request_in_brief(&record.what);
+        let server = server_suffix(record);
+        let is_pending = record.outcome.is_none();
+        let status = if is_pending && view.hides_answers {
+            // What it waits for could give the answer away.
+            Span::styled("waits", theme.loud().bold())
+        } else {
+            words::request_status(view, record)
+        };
+        let undrawn_after =
+            if is_pending { undrawn_count.saturating_sub(1) } else { undrawn_count };
+        let gap = if shown.is_empty() { 0 } else { GAP };
+        let fixed_width = gap + columns(&server) + STATUS_GAP + columns(&status.content);
+        let width_max = free_width.saturating_sub(fixed_width + columns(&counter(undrawn_after)));
+        // Only the most important request may be truncated.
+        if !shown.is_empty() && width_max < columns(&request) {
+            break;
+        }
+        let width = columns(&request).min(width_max.max(REQUEST_WIDTH_MIN));
+        free_width = free_width.saturating_sub(fixed_width + width);
+        shown.push((record, request, width, status));
+        undrawn_count = undrawn_after;
+    }
+    shown.sort_by_key(|(record, ..)| record.id);
+    for (index, (record, request, width, status)) in shown.into_iter().enumerate() {
+        pen.skip(if index == 0 { 0 } else { GAP }).cut(&request, width, theme.text());
+        pen.text(&server_suffix(record), theme.label());
+        pen.skip(STATUS_GAP).text(&status.content, status.style);
+    }
+    let counter = counter(undrawn_count);
+    if columns(&counter) <= pen.room() {
+        pen.text(&counter, theme.label());
+    }
+}
+
+/// ` at s1`, or nothing for a membership change or a leadership transfer.
+fn server_suffix(record: &RequestRecord) -> String {
+    if matches!(record.what, Request::Members(_) | Request::Transfer { .. }) {
+        return String::new();
+    }
+    record.node.map(|node| format!(" at {node}")).unwrap_or_default()
+}
+
+fn counter(pending_count: usize) -> String {
+    if pending_count == 0 { String::new() } else { format!("   +{pending_count} waiting") }
+}

@@ -1,0 +1,133 @@
+//! Draws deleted entries below a server's log, or as a note after the log if each server has only one line.
+
+use super::entry_text::cell_text;
+use super::grid::{Form, Grid};
+use super::table::Table;
+use crate::raft::ids::Index;
+use crate::raft::node::event::words::nodes;
+use crate::sim::cluster::NodeView;
+use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::view_model::deletions::Deletion;
+use crate::tui::view_model::{View, words};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+
+/// Draws the entries into a line of the Logs pane.
+pub(super) fn draw_below(
+    view: &View<'_>,
+    deletion: Deletion<'_>,
+    table: &Table<'_>,
+    line: Rect,
+    buffer: &mut Buffer,
+) {
+    let theme = view.theme;
+    let grid = &table.grid;
+    let shape = table.style.shape;
+    let mut pen = Pen::on(buffer, line, 0, theme);
+    for column in &grid.columns {
+        let Some(entry) = deletion.entry(column.index) else { continue };
+        let command = match column.form {
+            Form::Expanded => cell_text(view, entry, shape.command_width(column.width)),
+            Form::Compact => String::new(),
+        };
+        shape.draw_deleted(entry.term, &command, theme, pen.go_to(column.x));
+    }
+    for (_, x) in grid.gaps.iter().filter(|(index, _)| deletion.entry(*index).is_some()) {
+        Pen::on(buffer, line, 0, theme).go_to(*x).symbol(theme.signs.more, theme.label());
+    }
+}
+
+/// Returns the label for the entries that [`draw_below`] draws, and its position. Returns `None` if it fits neither after
+/// nor before them.
+pub(super) fn label_below(
+    view: &View<'_>,
+    deletion: Deletion<'_>,
+    grid: &Grid,
+    width: u16,
+) -> Option<(u16, String)> {
+    let last_kept = deletion.first.index.prev();
+    let is_all_visible = grid.hidden_count(deletion.last) == grid.hidden_count(last_kept);
+    let object = match (is_all_visible, deletion.is_single()) {
+        (false, _) => old_range(view, deletion),
+        (true, true) => "this".to_owned(),
+        (true, false) => "these".to_owned(),
+    };
+    let server = deletion.server;
+    let verb = deletion.verb();
+    let mut labels = vec![format!("{server} {verb} {object}")];
+    if is_all_visible {
+        labels.extend([format!("{server} {verb}"), verb.to_owned()]);
+    }
+    let [left_arrow, right_arrow] = view.theme.arrows();
+    let x_after = grid.end_of(deletion.last) + 1;
+    labels.iter().find_map(|label| {
+        let width_with_arrow = columns(label) + 2;
+        if x_after + width_with_arrow <= width {
+            return Some((x_after, format!("{left_arrow} {label}")));
+        }
+        let x_before = grid.end_of(last_kept).checked_sub(width_with_arrow + 1)?;
+        Some((x_before, format!("{label} {right_arrow}")))
+    })
+}
+
+/// `#2-3`, or `old #2-3` if the server now has other entries there.
+fn old_range(view: &View<'_>, deletion: Deletion<'_>) -> String {
+    let node = view.cluster.node(deletion.server);
+    let is_replaced = node.is_some_and(|node| node.log().last_index() >= deletion.first.index);
+    format!("{}{}", if is_replaced { "old " } else { "" }, deletion.range())
+}
+
+/// Returns the wordings of the note on a server's deleted entries, longest first: `✗ x=1 (#2) deleted`.
+pub(super) fn note_wordings(view: &View<'_>, node: NodeView<'_>) -> Vec<String> {
+    let deletion = view.deletion(node);
+    let mut wordings = Vec::new();
+    if let Some(covered) = view.lost_snapshot(node) {
+        let range =
+            words::entries(Index::FIRST, deletion.map_or(covered, |it| it.last.max(covered)));
+        wordings.extend([
+            format!("lost {range}, including its snapshot"),
+            format!("lost {range}"),
+            range,
+        ]);
+    } else if let Some(deletion) = deletion {
+        let verb = deletion.verb();
+        let range = old_range(view, deletion);
+        if let Some(command) = deletion.commands(1) {
+            wordings.push(format!("{} {verb}", deletion.described()));
+            wordings.extend(deletion.is_single().then(|| format!("{command} {verb}")));
+        }
+        wordings.extend([format!("{range} {verb}"), range]);
+    }
+    wordings.iter().map(|text| format!("{} {text}", view.theme.signs.no)).collect()
+}
+
+/// The caption for a table whose rows have no room for the notes: `✗ s4 deleted old #11, s5 #11-12`.
+pub(super) fn caption(view: &View<'_>, width: u16) -> String {
+    let mut parts = Vec::new();
+    let mut previous_verb = "";
+    let deletions: Vec<_> = view.deletions().collect();
+    for group in deletions.chunk_by(|a, b| (a.verb(), a.range()) == (b.verb(), b.range())) {
+        let deletion = group[0];
+        let servers = nodes(group.iter().map(|it| it.server).collect());
+        let verb = deletion.verb();
+        if verb == previous_verb {
+            parts.push(format!("{servers} {}", deletion.range()));
+        } else {
+            parts.push(format!("{servers} {verb} {}", old_range(view, deletion)));
+        }
+        previous_verb = verb;
+    }
+    let signs = view.theme.signs;
+    let wordings = (1..=parts.len()).rev().map(|count| {
+        let rest = if count < parts.len() { format!(" {}", signs.more) } else { String::new() };
+        format!("{} {}{rest}", signs.no, parts[..count].join(", "))
+    });
+    let sole_deletion = deletions.first().filter(|it| deletions.len() == 1 && it.is_single());
+    let with_command = sole_deletion
+        .filter(|it| it.commands(1).is_some())
+        .map(|it| format!("{} {} {} {}", signs.no, it.server, it.verb(), it.described()));
+    let first_only = deletions.first().filter(|_| deletions.len() > 1).map(|it| {
+        format!("{} {} {} {} {}", signs.no, it.server, it.verb(), old_range(view, *it), signs.more)
+    });
+    words::first_that_fits(with_command.into_iter().chain(wordings).chain(first_only), width)
+}

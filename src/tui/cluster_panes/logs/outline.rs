@@ -1,0 +1,159 @@
+//! Finds the [`Outline`] and the [`Widths`] of the cluster's logs, from which the [`Grid`] is built.
+//!
+//! Deleted entries count as if they were still in their log, so that a repair does not change the layout.
+
+use super::entries::distinct_entries_at;
+use super::entry_cell::CellShape;
+use super::entry_text::{COMMAND_WIDTH_MAX, cell_text};
+use super::grid::{Grid, Outline, Widths};
+use super::snapshot_box::SNAPSHOT_LABEL_WIDTH;
+use super::style::TableStyle;
+use crate::raft::ids::Index;
+use crate::raft::log::Payload;
+use crate::raft::log::wire::{MEMBERS, serial_of};
+use crate::raft::node::Role;
+use crate::sim::cluster::NodeView;
+use crate::sim::explain::conflict::first_difference;
+use crate::tui::state::Pane;
+use crate::tui::toolkit::pen::{cells, columns};
+use crate::tui::toolkit::scroll::Extent;
+use crate::tui::view_model::View;
+use std::ops::RangeInclusive;
+
+/// The number of entries at the end of a log that count as recent.
+const RECENT_ENTRIES: usize = 3;
+/// The columns that two entries need besides their commands, with an ellipsis before each.
+const TWO_ENTRIES_FRAME_WIDTH: u16 = 12;
+/// A long command is not shortened further than this.
+const SHORTENED_WIDTH_MIN: u16 = 9;
+
+/// The server with the most up-to-date log.
+fn newest<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
+    // A leader's log prevails over all earlier terms, even before it has an entry of its own.
+    view.seen_nodes().max_by_key(|node| {
+        let last = node.log().last();
+        let leads = node.role() == Some(Role::Leader);
+        (if leads { node.hard_state().term } else { last.term }, last.index)
+    })
+}
+
+/// From the first conflicting entry to the last one.
+pub(super) fn conflict(view: &View<'_>) -> Option<RangeInclusive<Index>> {
+    let newest = newest(view);
+    let conflicting = view.seen_nodes().filter(|_| view.playing_as.is_none()).filter_map(|node| {
+        let starts = [first_difference(node.log(), newest?.log()), view.facts.first_conflict(node)];
+        Some((starts.into_iter().flatten().min()?, node.log().last_index()))
+    });
+    let replaced = view.deletions().filter(|it| !it.is_loss()).map(|it| (it.first.index, it.last));
+    let (first, last) = conflicting.chain(replaced).reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)))?;
+    Some(first..=last)
+}
+
+/// Whether the grid omits or shortens a command of the conflict, or of the entries that replace it.
+pub(super) fn abridges_conflict(view: &View<'_>, grid: &Grid, style: &TableStyle) -> bool {
+    let Some(conflict) = conflict(view) else { return false };
+    let deletions: Vec<_> = view.deletions().collect();
+    let indexes = conflict.start().0..=view.last_index().max(*conflict.end()).0;
+    // No pane shows more indexes than it has columns.
+    indexes.take(style.store_x.into()).map(Index).any(|index| {
+        let room = grid.column(index).map_or(0, |it| style.shape.command_width(it.width));
+        let mut entries = distinct_entries_at(view, &deletions, index).into_iter();
+        entries.any(|it| {
+            it.payload != Payload::Noop && columns(&cell_text(view, it, style.store_x)) > room
+        })
+    })
+}
+
+pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
+    let mut log_ends: Vec<_> = view.seen_nodes().map(|node| node.log().last_index()).collect();
+    log_ends.extend(view.deletions().map(|deletion| deletion.last));
+    log_ends.sort_unstable();
+    let conflict = conflict(view);
+    Outline {
+        last: log_ends.last().copied().unwrap_or_default(),
+        newest: newest(view).map_or(Index::ZERO, |node| node.log().last_index()).max(Index::FIRST),
+        only_writes_from: conflict.as_ref().filter(|_| style.replaces_store).map(|it| *it.start()),
+        conflict,
+        mentioned: mentioned(view),
+        marked: Vec::new(),
+        log_ends,
+        cursor: cursor(view, style),
+    }
+}
+
+/// The entries that a text points at. A task cannot point at the entries that the student adds, so a play's recent serial
+/// numbers and membership changes count too.
+fn mentioned(view: &View<'_>) -> Vec<RangeInclusive<Index>> {
+    let mut ranges: Vec<_> = view.pointers().iter().filter_map(|it| it.indexes.clone()).collect();
+    let leader = view.facts.leader.filter(|leader| view.sees(leader.id()));
+    if let Some(log) = leader.map(NodeView::log).filter(|_| view.simulation.narrator().has_texts())
+    {
+        let recent = (1..=log.last_index().0).rev().take(RECENT_ENTRIES);
+        for entry in recent.filter_map(|index| log.entry(Index(index))) {
+            let bytes = entry.payload.as_bytes();
+            if serial_of(bytes).is_some() || bytes.first() == Some(&MEMBERS) {
+                ranges.push(entry.index..=entry.index);
+            }
+        }
+    }
+    ranges
+}
+
+/// The index under the cursor, and the page around it. The cursor also follows the event selected in the Why pane.
+fn cursor(view: &View<'_>, style: &TableStyle) -> Option<(Index, RangeInclusive<Index>)> {
+    if !view.ui.on_entry && view.highlighted_event().is_none() {
+        return None;
+    }
+    let extent = extent(view, style.logs_width(), style.shape);
+    let scroll = view.ui.visible_scroll(Pane::Logs, extent);
+    let page_end = (scroll.top + extent.page).min(extent.count);
+    Some((Index(scroll.cursor as u64 + 1), Index(scroll.top as u64 + 1)..=Index(page_end as u64)))
+}
+
+/// The columns that the terms of all entries leave for commands. Returns `None` if the logs have to scroll.
+pub(super) fn spare_width(outline: &Outline, style: &TableStyle) -> Option<u16> {
+    style.logs_width().checked_sub(cells(outline.last.0).checked_mul(style.shape.compact_width())?)
+}
+
+pub(super) fn grid(view: &View<'_>, mut outline: Outline, style: &TableStyle, notes: u16) -> Grid {
+    let pane = style.logs_width();
+    // Long commands are shortened further, so that the conflict and the newest entry both fit.
+    let spare =
+        spare_width(&outline, style).unwrap_or(pane.saturating_sub(TWO_ENTRIES_FRAME_WIDTH));
+    let has_both = outline.conflict.as_ref().is_some_and(|it| *it.start() < outline.last);
+    let share = if has_both { spare / 2 } else { spare };
+    let shortened_width = share.clamp(SHORTENED_WIDTH_MIN, COMMAND_WIDTH_MAX);
+    let deletions: Vec<_> = view.deletions().collect();
+    let entries_at = |index| distinct_entries_at(view, &deletions, index);
+    let command = &|index| {
+        let mut entries = entries_at(index);
+        if entries.is_empty()
+            && view.seen_nodes().map(NodeView::log).any(|log| log.base().index == index)
+        {
+            return SNAPSHOT_LABEL_WIDTH;
+        }
+        entries.retain(|entry| !style.is_crowded || entry.payload != Payload::Noop);
+        let widths = entries.iter().map(|entry| columns(&cell_text(view, *entry, shortened_width)));
+        widths.max().unwrap_or(0)
+    };
+    let has_write = &|index| entries_at(index).iter().any(|entry| entry.payload != Payload::Noop);
+    let widths = Widths { pane, compact: style.shape.compact_width(), command, has_write, notes };
+    let grid = outline.grid(&widths);
+    // Long logs scroll to a compared entry only if it would be hidden.
+    match view.comparison().map(|comparison| comparison.index) {
+        Some(index) if index > Index::ZERO && grid.column(index).is_none() => {
+            outline.marked.push(index);
+            outline.grid(&widths)
+        }
+        _ => grid,
+    }
+}
+
+/// The extent for scrolling sideways. A page has the entries that fit even beside a long command.
+pub(super) fn extent(view: &View<'_>, width: u16, shape: CellShape) -> Extent {
+    let page = width.saturating_sub(COMMAND_WIDTH_MAX + 2) / shape.compact_width();
+    Extent {
+        count: usize::try_from(view.last_index().0).unwrap_or(usize::MAX),
+        page: page.max(1).into(),
+    }
+}

@@ -1,0 +1,232 @@
+//! The store as a strip beside the logs, with `key=value` for the keys that differ and the newest ones. If even the first
+//! pair is too wide, its key moves into the heading or is shortened.
+//!
+//! Values are compared with those of the server that has applied most. [`crate::tui::cluster_panes::store`] has the full table.
+
+use super::style::{STRIP_WIDTH_MIN, TableKind};
+use crate::raft::ids::NodeSet;
+use crate::sim::cluster::NodeView;
+use crate::tui::cluster_panes::store::values::{
+    KeyValues, NOT_SET, VALUE_WIDTH_MIN, hidden_keys, value_style,
+};
+use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::view_model::store_keys::{Keys, is_filler, recent_keys, reference_server};
+use crate::tui::view_model::{View, shorten, words};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+
+struct KeyColumn<'a> {
+    name: String,
+    is_name_in_heading: bool,
+    values: KeyValues<'a>,
+    width: u16,
+}
+
+impl<'a> KeyColumn<'a> {
+    fn pair(name: String, values: KeyValues<'a>) -> Self {
+        Self { width: columns(&name) + 1 + values.width(), name, is_name_in_heading: false, values }
+    }
+
+    /// The only column of a strip that is too narrow for the whole pair.
+    fn squeezed(view: &View<'a>, key: &'a [u8], hidden_keys_text: &str, width: u16) -> Self {
+        // A plain word is recognised by its start, and a key such as `user:17:city` by its end.
+        let cut =
+            if key.iter().all(u8::is_ascii_alphabetic) { shorten::start } else { shorten::end };
+        let values = KeyValues::new(view, key, width);
+        let counter_width = columns(hidden_keys_text) + u16::from(!hidden_keys_text.is_empty());
+        let heading_max = width.saturating_sub(counter_width);
+        let inline_max = width.saturating_sub(1 + values.width());
+        if inline_max >= heading_max {
+            return Self::pair(cut(key, inline_max, view.theme), values);
+        }
+        Self { name: cut(key, heading_max, view.theme), is_name_in_heading: true, values, width }
+    }
+}
+
+pub(super) struct StoreStrip<'a> {
+    columns: Vec<KeyColumn<'a>>,
+    /// The number of keys that any server has.
+    key_count: usize,
+    /// The keys on which servers differ; `None` if there are too many to list.
+    differing_keys: Option<Vec<&'a [u8]>>,
+    /// The server that has applied most; `None` while all are down.
+    reference: Option<NodeView<'a>>,
+    /// The servers whose stores differ from the reference's.
+    differing: NodeSet,
+}
+
+impl<'a> StoreStrip<'a> {
+    pub(super) fn new(view: &View<'a>, width: u16) -> Self {
+        let reference = reference_server(view);
+        let keys_max = 0;
+        let differing = if view.playing_as.is_some() {
+            NodeSet::EMPTY
+        } else {
+            view.facts.stores(keys_max).differing
+        };
+        let keys = Keys::of(view);
+        let key_count = keys.as_ref().map_or(0, Keys::count);
+        let differing_keys = keys.as_ref().and_then(|keys| keys.differing.clone());
+        let mut strip =
+            Self { columns: Vec::new(), key_count, differing_keys, reference, differing };
+        let mut free = width.saturating_sub(STRIP_WIDTH_MIN);
+        let differing_keys = keys.as_ref().map_or(&[][..], Keys::leading);
+        let (recent_differing, agreed): (Vec<_>, Vec<_>) = recent_keys(view)
+            .into_iter()
+            .partition(|key| differing_keys.binary_search(key).is_ok());
+        let other_differing = differing_keys
+            .iter()
+            .filter(|key| !recent_differing.contains(key) && !is_filler(view, key));
+        for key in recent_differing.iter().chain(other_differing).chain(&agreed) {
+            let name = shorten::end(key, width, view.theme);
+            let column = KeyColumn::pair(name, KeyValues::new(view, key, width));
+            if column.width > free {
+                if strip.columns.is_empty() && free >= VALUE_WIDTH_MIN {
+                    let hidden_keys_text = strip.hidden_keys_text(view, &[column], 0);
+                    strip.columns.push(KeyColumn::squeezed(view, key, &hidden_keys_text, free));
+                }
+                break;
+            }
+            free = free.saturating_sub(column.width + 1);
+            strip.columns.push(column);
+        }
+        // If the count of hidden keys does not fit in the heading, show no keys at all. Each row then shows its
+        // server's key count.
+        let hidden_keys_text = strip.hidden_keys_text(view, &strip.columns, 0);
+        let name_width =
+            if strip.columns.iter().any(|it| it.is_name_in_heading) { columns("k ") } else { 0 };
+        if STRIP_WIDTH_MIN + name_width + columns(&hidden_keys_text) > width {
+            strip.columns.clear();
+        }
+        // Sort the keys, so that a column stays in place while other keys are written.
+        strip.columns.sort_unstable_by_key(|column| column.values.key);
+        strip
+    }
+
+    /// Counts the keys that are not shown, and those of them that differ.
+    fn hidden_keys_text(&self, view: &View<'_>, shown: &[KeyColumn<'_>], width: u16) -> String {
+        let count = self.key_count - shown.len();
+        let is_hidden = |key: &&&[u8]| shown.iter().all(|column| column.values.key != **key);
+        let differing = self.differing_keys.as_ref().map(|it| it.iter().filter(is_hidden).count());
+        if count == 0 || differing == Some(0) {
+            return hidden_keys(count, width);
+        }
+        let (keys, sign) = (hidden_keys(count, u16::MAX), view.theme.differs_sign());
+        let verb = if differing == Some(1) { "differs" } else { "differ" };
+        let mut wordings = match differing {
+            None => vec![format!("{keys}, many {verb}")],
+            Some(all) if all == count => vec![format!("{keys} {verb}"), format!("+{count} {verb}")],
+            Some(some) => vec![
+                format!("{keys}, {some} {verb}"),
+                format!("+{count}, {some} {verb}"),
+                format!("+{count} ({some} {sign})"),
+            ],
+        };
+        wordings.push(format!("+{count}{sign}"));
+        words::first_that_fits(wordings, width)
+    }
+
+    /// Draws the separator and the column heading.
+    pub(super) fn draw_frame(
+        &self,
+        view: &View<'_>,
+        kind: TableKind,
+        area: Rect,
+        buffer: &mut Buffer,
+    ) {
+        let theme = view.theme;
+        for row in 0..area.height {
+            Pen::on(buffer, area, row, theme).symbol(theme.signs.upright, theme.rule());
+        }
+        let mut pen = Pen::on(buffer, area, 0, theme);
+        pen.skip(STRIP_WIDTH_MIN);
+        let named = self.columns.iter().find(|column| column.is_name_in_heading);
+        if let Some(column) = named {
+            pen.text(&column.name, theme.loud().bold()).skip(1);
+        }
+        let text = if (1..self.key_count).contains(&self.columns.len()) {
+            // Use the blank after the separator if the text needs it.
+            let margin = u16::from(named.is_none());
+            let text = self.hidden_keys_text(view, &self.columns, pen.room() + margin);
+            if named.is_none() && columns(&text) > pen.room() {
+                pen = Pen::on(buffer, area, 0, theme);
+                pen.skip(1);
+            }
+            text
+        } else if named.is_some() {
+            // After a key, any other word would read as part of it.
+            return;
+        } else if kind == TableKind::Presenter {
+            "store".to_owned()
+        } else if !self.differing.is_empty() && !view.ui.is_running {
+            // Explain the `◂` mark, but only while paused: with the clock running, it flickers too fast.
+            let mut differing = view.seen_nodes().filter(|it| self.differing.contains(it.id()));
+            let meaning = if differing.all(|node| self.lags(node)) { "lags" } else { "differs" };
+            format!("{} {meaning}", theme.lags_sign())
+        } else {
+            String::new()
+        };
+        if columns(&text) <= pen.room() {
+            pen.text(&text, theme.label());
+        }
+    }
+
+    fn lags(&self, node: NodeView<'_>) -> bool {
+        self.reference.is_some_and(|reference| node.applied_index() < reference.applied_index())
+    }
+
+    pub(super) fn draw_row(&self, view: &View<'a>, node: NodeView<'a>, pen: &mut Pen<'_>) {
+        let theme = view.theme;
+        let key_count = node.store().iter().len();
+        // A row without values shows a word, or a sign if the word does not fit.
+        let (word, sign, style) = match key_count {
+            _ if !node.is_up() => ("down".to_owned(), '-', theme.lost()),
+            0 => ("empty".to_owned(), theme.signs.free, theme.faint()),
+            _ => (words::count(key_count as u64, "key", "keys"), '=', theme.label()),
+        };
+        let has_values = node.is_up() && key_count > 0 && !self.columns.is_empty();
+        let word_fits = STRIP_WIDTH_MIN + columns(&word) <= pen.room();
+        pen.skip(1);
+        if self.differing.contains(node.id()) {
+            // Use `≠` only on its own: `≠x=5` would read as "x is not 5".
+            let mark =
+                if has_values || word_fits { theme.lags_sign() } else { theme.differs_sign() };
+            pen.symbol(mark, if self.lags(node) { theme.loud() } else { theme.alarm() });
+        } else if !has_values && !word_fits {
+            pen.symbol(sign, style);
+        }
+        pen.go_to(STRIP_WIDTH_MIN);
+        if has_values {
+            self.draw_values(view, node, pen);
+        } else if word_fits {
+            pen.text(&word, style);
+        }
+    }
+
+    fn draw_values(&self, view: &View<'a>, node: NodeView<'a>, pen: &mut Pen<'_>) {
+        let style = |column: &KeyColumn<'_>| value_style(view, node, column.values.key);
+        // A row of dots would look like an empty store.
+        if self.columns.iter().all(|column| column.values.text_of(node.id()).is_none()) {
+            let names: Vec<_> = self.columns.iter().map(|column| column.name.as_str()).collect();
+            let first = &self.columns[0];
+            let named = (!first.is_name_in_heading).then(|| format!("no {}", names.join(" or ")));
+            let wordings = named.into_iter().chain([NOT_SET, "unset", "n/a"].map(str::to_owned));
+            pen.text(&words::first_that_fits(wordings, pen.room()), style(first));
+            return;
+        }
+        for (position, column) in (1..).zip(&self.columns) {
+            let KeyColumn { name, values, width, .. } = column;
+            let width_max = if position == self.columns.len() { pen.room() } else { *width };
+            let text = match values.text_of(node.id()) {
+                Some(value) if column.is_name_in_heading => value.to_owned(),
+                Some(value) => format!("{name}={value}"),
+                None => words::first_that_fits(
+                    [format!("no {name}"), view.theme.signs.free.to_string()],
+                    width_max,
+                ),
+            };
+            let next_x = pen.column() + width + 1;
+            pen.text(&text, style(column)).go_to(next_x);
+        }
+    }
+}

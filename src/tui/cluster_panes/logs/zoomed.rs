@@ -1,0 +1,203 @@
+//! The zoomed Logs pane, which shows every command in full: a row per index, and a column per server.
+//!
+//! If the commands are too long for the servers' columns, they follow in a column of their own. Each different entry at an
+//! index then has its own lines.
+
+use super::entry_cell::CellShape;
+use super::entry_text::cell_text;
+use super::{entries, outline};
+use crate::raft::ids::Index;
+use crate::raft::log::Entry;
+use crate::tui::cluster_panes::{now, role};
+use crate::tui::state::Pane;
+use crate::tui::state::layout::{RPC_HEIGHT_MIN, split_top};
+use crate::tui::toolkit::pen::{Pen, cells, columns, digits};
+use crate::tui::toolkit::scroll::Extent;
+use crate::tui::toolkit::wrap::wrap;
+use crate::tui::view_model::{Target, View, words};
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+/// From this width on, a command has a space on each side.
+const WIDTH_FOR_PADDING: u16 = 100;
+
+pub(super) fn extent(view: &View<'_>, area: Rect) -> Extent {
+    let count = usize::try_from(view.last_index().0).unwrap_or(usize::MAX);
+    Extent { count, page: area.height.saturating_sub(1).into() }
+}
+
+struct ListLine<'a> {
+    index: Index,
+    /// The entries whose cells are on this line.
+    entries: Vec<Entry<'a>>,
+    /// The text in the column of commands.
+    text: String,
+}
+
+pub(super) struct ZoomedLogs<'a> {
+    area: Rect,
+    shape: CellShape,
+    first_x: u16,
+    cell_width: u16,
+    lines: Vec<ListLine<'a>>,
+}
+
+impl<'a> ZoomedLogs<'a> {
+    pub(super) fn new(view: &View<'a>, area: Rect) -> Self {
+        let extent = extent(view, area);
+        let scroll = view.ui.visible_scroll(Pane::Logs, extent);
+        // A conflict stays in view until the user moves the cursor.
+        let conflict = outline::conflict(view).filter(|_| !view.ui.on_entry);
+        let pinned = conflict.iter().flat_map(|it| it.start().0..=it.end().0).take(extent.page);
+        let page = (scroll.top..extent.count).take(extent.page).map(|it| it as u64 + 1);
+        let indexes = page.chain(pinned).map(Index).collect::<BTreeSet<_>>().into_iter();
+        let deletions: Vec<_> = view.deletions().collect();
+        let lines: Vec<_> = indexes
+            .map(|index| ListLine {
+                index,
+                entries: entries::distinct_entries_at(view, &deletions, index),
+                text: String::new(),
+            })
+            .collect();
+        let shape = CellShape::new(view.last_term(), area.width >= WIDTH_FOR_PADDING);
+        let entries = lines.iter().flat_map(|line| &line.entries);
+        let longest = entries.map(|entry| columns(&cell_text(view, *entry, area.width))).max();
+        let cell_width = shape.compact_width() + shape.added_width(longest.unwrap_or(0));
+        let first_x = digits(view.last_index().0) + columns("▌#  ");
+        let mut logs = Self { area, shape, first_x, cell_width, lines };
+        if logs.x_of(view.cluster.node_count()) > area.width {
+            logs.cell_width = shape.compact_width();
+            logs.move_commands_to_own_column(view, extent.page);
+        }
+        logs.fit_page(Index(scroll.cursor as u64 + 1), conflict, extent.page);
+        logs
+    }
+
+    fn x_of(&self, slot: usize) -> u16 {
+        cells(usize::from(self.first_x) + slot * usize::from(self.cell_width + 1))
+    }
+
+    fn move_commands_to_own_column(&mut self, view: &View<'a>, page: usize) {
+        let width = self.area.width.saturating_sub(self.x_of(view.cluster.node_count())).max(1);
+        for line in std::mem::take(&mut self.lines) {
+            for entry in &line.entries {
+                // Limit each command to half a page, so that two conflicting entries at one index fit on the page
+                // together.
+                let command = cell_text(view, *entry, cells(usize::from(width) * page / 2));
+                let mut texts = wrap(&command, width).into_iter();
+                let text = texts.next().unwrap_or_default();
+                self.lines.push(ListLine { entries: vec![*entry], text, ..line });
+                self.lines.extend(texts.map(|text| ListLine { entries: Vec::new(), text, ..line }));
+            }
+            if line.entries.is_empty() {
+                self.lines.push(line);
+            }
+        }
+    }
+
+    /// Drops early rows until the cursor and the conflict fit. If the logs scroll anyway, drops more of the rows before
+    /// the conflict, to make room for an RPC.
+    fn fit_page(&mut self, cursor: Index, conflict: Option<RangeInclusive<Index>>, page: usize) {
+        let (first, last) = conflict.map_or((Index::ZERO, Index::ZERO), RangeInclusive::into_inner);
+        let scrolls =
+            self.lines.len() > page || self.lines.first().is_some_and(|it| it.index > Index::FIRST);
+        let mut indexes: Vec<_> = self.lines.iter().map(|line| line.index).collect();
+        indexes.retain(|index| *index < cursor && !(first..=last).contains(index));
+        for index in indexes {
+            let spare = if scrolls && index < first { RPC_HEIGHT_MIN + 1 } else { 0 };
+            let first_hidden = self.lines.get(page.saturating_sub(spare.into()));
+            if first_hidden.is_some_and(|line| line.index <= cursor.max(last)) {
+                self.lines.retain(|line| line.index != index);
+            }
+        }
+    }
+
+    pub(super) fn hit(&self, view: &View<'_>, position: Position) -> Option<Target> {
+        let line = self.lines.get(usize::from(position.y.checked_sub(self.area.y + 1)?))?;
+        let slot = position.x.saturating_sub(self.area.x + self.first_x) / (self.cell_width + 1);
+        let node = view.cluster.nodes().nth(slot.into()).unwrap_or(view.selected());
+        Some(Target::Entry(node.id(), line.index))
+    }
+
+    pub(super) fn draw(&self, view: &View<'a>, buffer: &mut Buffer) {
+        let theme = view.theme;
+        let mut pen = Pen::on(buffer, self.area, 0, theme);
+        for node in view.seen_nodes() {
+            let id = node.id();
+            let (symbol, label) = role::symbol_and_label(view, node);
+            let names = [
+                format!("{symbol} {id} {label}"),
+                format!("{symbol} {id}"),
+                format!("{symbol}{id}"),
+            ];
+            let name = words::first_that_fits(names, self.cell_width);
+            let style = if view.is_selected(id) { theme.ask() } else { theme.text() };
+            pen.go_to(self.x_of(id.slot())).text(&name, style);
+        }
+        let mut previous = Index::ZERO;
+        for (row, line) in (1..self.area.height).zip(&self.lines) {
+            let mut pen = Pen::on(buffer, self.area, row, theme);
+            let starts_index = line.index > previous;
+            if row > 1 && line.index > previous.next() {
+                pen.symbol(theme.signs.more, theme.label());
+            }
+            previous = line.index;
+            if starts_index || !line.entries.is_empty() {
+                pen.go_to(1)
+                    .text(&format!("#{}", line.index), entries::index_style(view, line.index));
+            }
+            for node in view.seen_nodes() {
+                pen.go_to(self.x_of(node.id().slot()));
+                if let Some(entry) =
+                    node.log().entry(line.index).filter(|it| line.entries.contains(it))
+                {
+                    let cell =
+                        entries::cell(view, node, entry, self.shape.command_width(self.cell_width));
+                    self.shape.draw(&cell, self.cell_width, theme, &mut pen);
+                } else if let Some(entry) = view
+                    .deletion(node)
+                    .and_then(|it| it.entry(line.index))
+                    .filter(|it| line.entries.contains(it))
+                {
+                    self.shape.draw_deleted(entry.term, "", theme, &mut pen);
+                } else if starts_index && line.index <= node.log().base().index {
+                    let names = [" snapshot".to_owned(), format!(" {}", theme.signs.snapshot)];
+                    pen.left(
+                        &words::first_that_fits(names, self.cell_width),
+                        self.cell_width,
+                        theme.snapshot(),
+                    );
+                }
+            }
+            pen.go_to(self.x_of(view.cluster.node_count())).text(&line.text, theme.loud());
+        }
+        let (_, below) = split_top(self.area, cells(self.lines.len() + 1));
+        let deleted = wrap(&self.deleted_commands(view), below.width.saturating_sub(1));
+        for (row, line) in (0..below.height).zip(&deleted) {
+            Pen::on(buffer, below, row, theme).skip(1).text(line, theme.lost());
+        }
+        // The zoom hides the Now pane, so the spare rows show the RPC.
+        let (_, spare) = split_top(below, cells(deleted.len()).max(1));
+        if let Some(report) = view.stepped_rpc().filter(|_| !spare.is_empty()) {
+            now::rpc::draw(view, report, spare, buffer);
+        }
+    }
+
+    /// Names the commands that no cell shows, because their entries are gone from every log.
+    fn deleted_commands(&self, view: &View<'a>) -> String {
+        let lines = self.lines.iter().filter(|line| line.text.is_empty());
+        let is_gone = |entry: &&Entry<'a>| {
+            view.seen_nodes().all(|node| node.log().entry(entry.index) != Some(**entry))
+                && view
+                    .deletions()
+                    .any(|it| !it.is_loss() && it.entry(entry.index) == Some(**entry))
+        };
+        let gone = lines.flat_map(|line| &line.entries).filter(is_gone);
+        let names =
+            gone.map(|it| format!("#{} {}", it.index, cell_text(view, *it, self.area.width)));
+        let list = names.map(|name| name.trim_end().to_owned()).collect::<Vec<_>>().join(", ");
+        if list.is_empty() { list } else { format!("{} deleted {list}", view.theme.signs.no) }
+    }
+}

@@ -1,0 +1,188 @@
+//! The Now pane summarises what the cluster is doing, and suggests keys to press. The Why pane below it lists single
+//! events.
+//!
+//! [`crate::sim::explain::situation`] determines the situation, [`sentences`] describes it, and [`offers`] chooses the
+//! keys. If a server has just deleted entries, the pane reports that instead. While the user steps, [`rpc`] fills the
+//! pane.
+
+pub(crate) mod offers;
+pub(super) mod rpc;
+mod sentences;
+
+use crate::sim::explain::situation::Situation;
+use crate::tui::state::layout::Layout;
+use crate::tui::state::tick_clock::is_readable;
+use crate::tui::state::{Pane, SERVERS_MAX};
+use crate::tui::toolkit::input::Key;
+use crate::tui::toolkit::pen::{Pen, columns};
+use crate::tui::toolkit::wrap::wrap;
+use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
+use offers::Offer;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+use ratatui::text::Line;
+use std::ops::Range;
+
+pub(crate) const PANE: PaneRow =
+    PaneRow { pane: Pane::Now, name: "Now", title: rpc::title, draw, ..PANE_DEFAULTS };
+
+/// From this width on, the sentences fit into two lines.
+const WIDTH_FOR_TWO_LINES: u16 = 50;
+/// The lines that are not sentences: one for the heading, and one for the keys.
+const EXTRA_HEIGHT: u16 = 2;
+const OFFER_GAP: u16 = 2;
+
+/// Whether the Now pane is shown. This does not depend on the situation, because the Why pane would move each time that
+/// the Now pane appeared.
+pub(crate) fn is_wanted(view: &View<'_>) -> bool {
+    let is_in_lesson =
+        view.hides_majority() || view.simulation.attempt().is_some() || view.ui.has_answered;
+    !is_in_lesson
+        && (is_readable(view.ui.preferences.speed()) || !view.ui.is_running)
+        && (2..=SERVERS_MAX).contains(&(view.cluster.node_count() as u64))
+        && view.simulation.violations().is_empty()
+        // The keys that Now offers do not act on server processes.
+        && !view.is_replay()
+}
+
+/// The height of the Now pane in a column of this width.
+pub(crate) fn height(width: u16) -> u16 {
+    EXTRA_HEIGHT + if width < WIDTH_FOR_TWO_LINES { 3 } else { 2 }
+}
+
+fn situation<'a>(view: &View<'a>) -> Option<Situation<'a>> {
+    view.facts.situation(view.topics(), view.split_vote(), view.simulation.last_won_term())
+}
+
+/// The sentences about a failed election or conflicting logs, for the presenter view, which has no Now pane.
+pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
+    match situation(view) {
+        Some(
+            situation @ (Situation::SplitVote { .. }
+            | Situation::Defeat { .. }
+            | Situation::Diverged { .. }),
+        ) if is_wanted(view) => sentences::of(view, situation),
+        _ => Vec::new(),
+    }
+}
+
+/// The offers that lead to a log repair, as one faint line. The presenter view shows no other keys.
+pub(crate) fn presenter_offers(view: &View<'_>, width: u16) -> Option<Line<'static>> {
+    if !is_wanted(view) || view.simulation.narrator().has_texts() || view.simulation.chaos.is_some()
+    {
+        return None;
+    }
+    let situation = situation(view)?;
+    let is_split =
+        matches!(situation, Situation::MinorityLeader { .. } | Situation::Diverged { .. });
+    if !is_split && view.server_in_repair().is_none() {
+        return None;
+    }
+    let placed = placed_offers(view, situation, width + 1).into_iter();
+    let texts: Vec<_> = placed.map(|(it, _)| format!("{} {}", it.keycap(view), it.label)).collect();
+    Some(Line::styled(texts.join(&" ".repeat(OFFER_GAP.into())), view.theme.label()))
+}
+
+fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+    if let Some(report) = view.stepped_rpc() {
+        rpc::draw(view, report, area, buffer);
+        return;
+    }
+    let theme = view.theme;
+    let situation = situation(view);
+    let sentences = all_sentences(view, situation, area);
+    for (row, line) in (0..).zip(lines(&sentences[..fitting_count(&sentences, area)], area)) {
+        Pen::on(buffer, area, row, theme).skip(1).text(&line, theme.loud());
+    }
+    let mut pen = Pen::on(buffer, area, area.height - 1, theme);
+    if let Some(report) = chaos_report(view) {
+        pen.skip(1).text("Chaos", theme.ask()).text(&format!(" {report}."), theme.loud());
+    }
+    let Some(situation) = situation else { return };
+    for (offer, span) in placed_offers(view, situation, area.width) {
+        pen.go_to(span.start).text(&offer.keycap(view), theme.ask());
+        pen.skip(1).text(&offer.label, theme.text());
+    }
+}
+
+/// Chooses the sentences to show. A deletion of log entries fills the pane for its first seconds, and while nothing
+/// else is happening. Otherwise its first sentence precedes those about the situation, if there is room for both.
+fn all_sentences<'a>(view: &View<'a>, situation: Option<Situation<'a>>, area: Rect) -> Vec<String> {
+    let mut deletion = view.deletion_sentences();
+    let current = situation.map(|it| sentences::of(view, it)).unwrap_or_default();
+    let is_idle = matches!(situation, None | Some(Situation::Led { .. } | Situation::Repaired(_)));
+    if !deletion.is_empty() && (is_idle || view.has_fresh_deletion()) {
+        return deletion;
+    }
+    deletion.truncate(1);
+    let both: Vec<_> = deletion.iter().chain(&current).cloned().collect();
+    if fitting_count(&both, area) > deletion.len() { both } else { current }
+}
+
+/// Describes the last random action of chaos mode. While the clock runs, this replaces the suggested keys.
+fn chaos_report<'a>(view: &View<'a>) -> Option<&'a str> {
+    let (report, moment) = view.simulation.chaos.as_ref()?.report.as_ref()?;
+    let is_current = view.simulation.history().has_passed(*moment) && !view.simulation.is_in_past();
+    (view.ui.is_running && is_current).then_some(report)
+}
+
+/// How many whole sentences fit. A sentence is never clipped, because that could change its meaning.
+fn fitting_count(sentences: &[String], area: Rect) -> usize {
+    let height = usize::from(area.height.saturating_sub(1));
+    let fits = |count: &usize| lines(&sentences[..*count], area).len() <= height;
+    (1..=sentences.len()).rev().find(fits).unwrap_or(0)
+}
+
+fn lines(sentences: &[String], area: Rect) -> Vec<String> {
+    wrap(&sentences.join(" "), area.width - 1)
+}
+
+/// The offers that fit into the line, each with its columns.
+fn placed_offers<'a>(
+    view: &View<'a>,
+    situation: Situation<'a>,
+    width: u16,
+) -> Vec<(Offer, Range<u16>)> {
+    let mut placed = Vec::new();
+    // The keys mean something else while the footer waits for an answer.
+    if view.is_typing() || view.ui.receiver.is_some() || chaos_report(view).is_some() {
+        return placed;
+    }
+    let mut start = 1;
+    for offer in offers::of(view, situation).into_iter().chain(offers::zoom(view)) {
+        let end = start + columns(&offer.keycap(view)) + 1 + columns(&offer.label);
+        if end <= width {
+            placed.push((offer, start..end));
+            start = end + OFFER_GAP;
+        }
+    }
+    placed
+}
+
+/// The offer of the zoom, if the line of offers does not have it.
+fn heading_offer(view: &View<'_>, width: u16) -> Option<Offer> {
+    let offer = offers::zoom(view)?;
+    let situation = situation(view).filter(|_| view.stepped_rpc().is_none());
+    let placed = situation.map(|it| placed_offers(view, it, width)).unwrap_or_default();
+    (!placed.iter().any(|(it, _)| it.is_zoom())).then_some(offer)
+}
+
+/// Returns the keys to press for a click at this position, or `None` if there is no offer there.
+pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> Option<Vec<Key>> {
+    let area = layout.place(Pane::Now)?.inner();
+    if position.y + 1 == area.y {
+        let offer = heading_offer(view, area.width)?;
+        let start = area.x + columns("─ Now ─ ");
+        let end = start + columns(&offer.keycap(view)) + 1 + columns(&offer.label);
+        return (start..end).contains(&position.x).then(|| offer.keys_for_click(view));
+    }
+    let has_offers =
+        view.stepped_rpc().is_none() && !crate::tui::screen::presenter::is_shown(view, layout);
+    if position.y + 1 != area.bottom() || !has_offers {
+        return None;
+    }
+    let column = position.x.checked_sub(area.x)?;
+    let placed = placed_offers(view, situation(view)?, area.width);
+    let (offer, _) = placed.into_iter().find(|(_, span)| span.contains(&column))?;
+    Some(offer.keys_for_click(view))
+}

@@ -1,0 +1,297 @@
+//! The sentences of the Now pane. Later sentences are left out if there is no room, so none may depend on a later one.
+
+use crate::raft::ids::{Index, NodeId, NodeSet};
+use crate::raft::log::Entry;
+use crate::raft::node::{Role, Tally};
+use crate::sim::cluster::NodeView;
+use crate::sim::explain::conflict::Divergence;
+use crate::sim::explain::disturbance::Disturbance;
+use crate::sim::explain::links::{LinkFault, as_one_way, has_filtered_link};
+use crate::sim::explain::logs::joined;
+use crate::sim::explain::situation::{Phase, Situation};
+use crate::sim::explain::why::outlook::Stall;
+use crate::tui::view_model::View;
+use crate::tui::view_model::deletions::describe_suffix;
+use crate::tui::view_model::words::{
+    as_noun, count, entries, payload_in_brief, sentence, vote_nouns,
+};
+
+const NEEDS_TIMEOUT: &str = "A new election needs a timer to run out.";
+
+pub(super) fn of(view: &View<'_>, situation: Situation<'_>) -> Vec<String> {
+    match situation {
+        Situation::Disturbed { disturbance, reached } => {
+            let stall = if view.facts.is_standard_raft() { view.facts.stall() } else { None };
+            stall
+                .and_then(|stall| describe_stall(view, stall))
+                .unwrap_or_else(|| describe_disturbed(view, disturbance, reached))
+        }
+        Situation::NoMajority { largest } => vec![
+            describe_largest_group(view, largest),
+            "Without a majority, a new write cannot be committed.".to_owned(),
+        ],
+        Situation::Conflict { leader, follower, entry, is_searching } => {
+            let repair = if is_searching {
+                format!("{leader} looks for the last entry that they share.")
+            } else {
+                format!("The leader, {leader}, has a different log.")
+            };
+            describe_conflict(view, follower, entry.index).into_iter().chain([repair]).collect()
+        }
+        Situation::CatchingUp(followers) => {
+            let verb = if followers.len() == 1 { "is" } else { "are" };
+            vec![format!("{} {verb} catching up with the leader's log.", joined(followers))]
+        }
+        Situation::Repaired(follower) => {
+            vec![format!("{follower}'s log now matches the leader's.")]
+        }
+        Situation::Restarted(node) => describe_restarted(node),
+        Situation::SplitVote { term, absent, needs_timeout } => one_or_two_sentences(
+            needs_timeout,
+            format!("The vote is split: no server can win term {term}{}.", without_clause(absent)),
+            NEEDS_TIMEOUT,
+        ),
+        Situation::Defeat { candidates, term, absent, needs_timeout } => one_or_two_sentences(
+            needs_timeout,
+            format!(
+                "{} cannot get enough votes to win term {term}{}.",
+                joined(candidates),
+                without_clause(absent)
+            ),
+            NEEDS_TIMEOUT,
+        ),
+        Situation::Candidate { node, votes, phase } => describe_candidate(node, votes, phase),
+        Situation::Rivals { candidates, voters } => vec![
+            format!("{} compete for votes.", joined(candidates)),
+            format!("The winner needs {}: a majority.", majority_text(voters)),
+        ],
+        Situation::Outdated { leader, higher_term, yields_to_any_message } => one_or_two_sentences(
+            yields_to_any_message,
+            format!("{leader} still acts as leader, but term {higher_term} has begun."),
+            "It steps down as soon as it hears of that term.",
+        ),
+        Situation::Write { reached, entry } => {
+            let write =
+                entry.map_or("each write".to_owned(), |it| as_noun(payload_in_brief(it.payload)));
+            vec![
+                format!("{} copies {write} to the others.", reached.server()),
+                commit_rule(reached),
+            ]
+        }
+        Situation::Copied { reached, entry, holders } => describe_copied(reached, entry, holders),
+        Situation::MinorityLeader { reached, .. } => vec![
+            format!("{} still acts as leader, but reaches only {reached}.", reached.server()),
+            "It takes new writes, but cannot commit them.".to_owned(),
+        ],
+        Situation::NoLeader { are_timers_undisturbed, .. } => one_or_two_sentences(
+            are_timers_undisturbed,
+            "There is no leader to send heartbeats.".to_owned(),
+            "So the election timers run down.",
+        ),
+        Situation::MinorityCutOff { reached, minority } => vec![
+            format!("{} leads, and reaches {reached}: a majority.", reached.server()),
+            format!("{} cannot reach a majority while cut off.", joined(minority)),
+        ],
+        Situation::OldEntries { leader } => describe_old_entries(view, leader),
+        Situation::Surplus { leader, follower } => describe_surplus(leader, follower),
+        Situation::Diverged { divergence, .. } => describe_divergence(divergence),
+        Situation::Led { votes, reached, is_secure } => {
+            describe_led(view, votes, reached, is_secure)
+        }
+    }
+}
+
+fn describe_led(view: &View<'_>, votes: Tally, reached: Tally, is_secure: bool) -> Vec<String> {
+    let mut sentences = vec![format!("{} won with a majority, {votes} votes.", votes.server())];
+    if reached.counted() != reached.voters() {
+        sentences.push(format!("With {reached} servers up, it still has a majority."));
+    }
+    if is_secure && view.simulation.chaos.is_none() {
+        sentences.push("Heartbeats restart the timers to prevent an election.".to_owned());
+    }
+    sentences
+}
+
+fn describe_divergence(divergence: Divergence<'_>) -> Vec<String> {
+    let first = divergence.first;
+    let leader = divergence.leader.id();
+    let absent = divergence.absent.id();
+    let both_lead = divergence.absent.role() == Some(Role::Leader);
+    let mut sentences = vec![if both_lead {
+        format!("{absent} and {leader} both act as leader. Their logs differ from #{first}.")
+    } else {
+        format!("{absent}'s log differs from {leader}'s, beginning at #{first}.")
+    }];
+    if divergence.is_decided {
+        let conflicting = entries(first, divergence.absent.log().last_index());
+        sentences.push(format!("A repair will delete {absent}'s {conflicting}."));
+    } else if both_lead {
+        sentences.push(format!("{leader} has the higher term."));
+    }
+    sentences
+}
+
+fn one_or_two_sentences(includes_second: bool, first: String, second: &str) -> Vec<String> {
+    if includes_second { vec![first, second.to_owned()] } else { vec![first] }
+}
+
+/// The sentence about a follower's entries from `first` on, which conflict with the committed ones.
+fn describe_conflict(view: &View<'_>, follower: NodeId, first: Index) -> Option<String> {
+    let log = view.cluster.node(follower)?.log();
+    let entries = describe_suffix(view.simulation, log, first);
+    let verb = if first == log.last_index() { "was" } else { "were" };
+    Some(format!("{follower}'s {entries} {verb} never committed, and must go."))
+}
+
+fn describe_copied(reached: Tally, entry: Entry<'_>, holders: NodeSet) -> Vec<String> {
+    let write = as_noun(payload_in_brief(entry.payload));
+    let others = count(holders.len() as u64 - 1, "other server", "other servers");
+    vec![format!("{} has copied {write} to {others}.", reached.server()), commit_rule(reached)]
+}
+
+/// ` without s4 and s5`, or nothing.
+fn without_clause(absent: NodeSet) -> String {
+    if absent.is_empty() { String::new() } else { format!(" without {}", joined(absent)) }
+}
+
+fn describe_old_entries(view: &View<'_>, leader: NodeView<'_>) -> Vec<String> {
+    let id = leader.id();
+    let last = leader.log().last_index();
+    if view.committed() >= last {
+        return vec![
+            format!("{id} leads, but does not know that #{last} is committed."),
+            "It finds out by committing a new write.".to_owned(),
+        ];
+    }
+    let old_entries = entries(view.committed().next(), last);
+    vec![
+        format!("{id} leads, but cannot commit {old_entries} from before its term."),
+        "That has to wait for a new write.".to_owned(),
+    ]
+}
+
+fn describe_surplus(leader: NodeView<'_>, follower: NodeView<'_>) -> Vec<String> {
+    let surplus = entries(leader.log().last_index().next(), follower.log().last_index());
+    vec![
+        format!("{} has {surplus}, beyond the end of the leader's log.", follower.id()),
+        "Only a new write removes the surplus.".to_owned(),
+    ]
+}
+
+fn describe_restarted(node: NodeView<'_>) -> Vec<String> {
+    let store = if node.snapshot().is_some() { "comes from its snapshot" } else { "is empty" };
+    vec![
+        format!("{} has restarted, and its store {store}.", node.id()),
+        "It has yet to learn what is committed.".to_owned(),
+    ]
+}
+
+/// Describes a stalled election with its first voter as the example.
+fn describe_stall(view: &View<'_>, Stall { candidate, voters }: Stall) -> Option<Vec<String>> {
+    let voter = voters.iter().next()?;
+    let obstacle = if view.cluster.node(voter)?.syncs() {
+        format!("{voter}'s vote does not reach {candidate}")
+    } else {
+        format!("{voter}'s disk does not sync")
+    };
+    Some(vec![
+        format!("{obstacle}, so {candidate} keeps asking."),
+        format!("That restarts {voter}'s timer."),
+        "No leader is in sight.".to_owned(),
+    ])
+}
+
+fn describe_disturbed(
+    view: &View<'_>,
+    disturbance: Disturbance,
+    reached: Option<Tally>,
+) -> Vec<String> {
+    let leader = match reached {
+        None => Some("There is no leader.".to_owned()),
+        // A paused leader does nothing.
+        Some(reached) if view.cluster.node(reached.server()).is_some_and(NodeView::is_paused) => {
+            None
+        }
+        // With a rule off, changed members or a link that passes only some messages, the count could mislead.
+        Some(reached)
+            if !view.facts.has_standard_quorum()
+                || reached.counted().is_empty()
+                || has_filtered_link(view.cluster, reached.server()) =>
+        {
+            Some(format!("{} acts as leader.", reached.server()))
+        }
+        Some(reached) => {
+            let id = reached.server();
+            Some(format!(
+                "{id} acts as leader, and {}.",
+                view.facts.reach.direction(id).phrase(reached)
+            ))
+        }
+    };
+    let fault = match disturbance {
+        Disturbance::Irregular => {
+            let candidates = view.cluster.nodes().filter(|it| it.role() == Some(Role::Candidate));
+            let candidacies = candidates
+                .map(|it| format!("{} is a candidate in term {}.", it.id(), it.hard_state().term));
+            return leader.into_iter().chain(candidacies).collect();
+        }
+        Disturbance::SlowRoundTrip(round_trip) => sentence(&round_trip.to_string()),
+        Disturbance::Paused(id) => format!("{id} is paused."),
+        Disturbance::StoppedDisk(id) => format!("{id}'s disk does not sync."),
+        Disturbance::ClockRate(id) => format!("{id}'s clock does not run at the normal rate."),
+        Disturbance::ScheduledCrash(id) => format!("{id} is set to crash."),
+        Disturbance::FixedTimeout(id) => format!("{id} has a fixed election timeout."),
+        Disturbance::UnreliableNetwork => describe_one_way_fault(view)
+            .unwrap_or_else(|| "The network may hold back or lose messages.".to_owned()),
+        Disturbance::PartialCut => describe_one_way_fault(view)
+            .unwrap_or_else(|| "Some links are cut, but it is not a clean split.".to_owned()),
+        Disturbance::ShortTimeout => {
+            "The election timeout leaves little time for a heartbeat and its reply.".to_owned()
+        }
+    };
+    [fault].into_iter().chain(leader).collect()
+}
+
+/// `New messages to s1 are lost.` Returns `None` unless that covers all faulty links.
+fn describe_one_way_fault(view: &View<'_>) -> Option<String> {
+    let (fault, link) = as_one_way(&view.shown_faults(), view.cluster.node_count())?;
+    let from = link.from.map(|from| format!(" from {from}")).unwrap_or_default();
+    let to = link.to.map(|to| format!(" to {to}")).unwrap_or_default();
+    let fate = if fault == LinkFault::Hold { "held" } else { "lost" };
+    Some(format!("New messages{from}{to} are {fate}."))
+}
+
+fn describe_candidate(node: NodeView<'_>, votes: Tally, phase: Phase) -> Vec<String> {
+    let (singular, plural) = vote_nouns(node);
+    let activity = match phase {
+        Phase::Starting => "is about to ask for votes".to_owned(),
+        Phase::Asking => format!("asks for {plural}"),
+        Phase::Waiting => "waits for the replies".to_owned(),
+        Phase::Retrying => "will ask again if no reply comes".to_owned(),
+    };
+    let received = count(votes.counted().len() as u64, singular, plural);
+    vec![
+        format!("{} {activity}.", node.id()),
+        format!("It has {received} and needs {}: a majority.", majority_text(votes)),
+    ]
+}
+
+fn commit_rule(voters: Tally) -> String {
+    format!("It commits the entry once it knows that {} have it.", majority_text(voters))
+}
+
+fn describe_largest_group(view: &View<'_>, largest: Tally) -> String {
+    let is_everyone = largest.counted() == view.facts.servers_where(NodeView::is_up);
+    match largest.counted().len() {
+        0 => "All servers are down.".to_owned(),
+        1 if is_everyone => format!("Only {largest} servers is up."),
+        1 => "No server can reach another.".to_owned(),
+        _ if is_everyone => format!("Only {largest} servers are up."),
+        _ => format!("The largest group has {largest} servers."),
+    }
+}
+
+/// The size of a majority: `3 of 5`.
+fn majority_text(tally: Tally) -> String {
+    format!("{} of {}", tally.needed(), tally.voters().len())
+}

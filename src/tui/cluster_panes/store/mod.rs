@@ -1,0 +1,158 @@
+//! The Store pane: the [`table`] of all keys and, if there is room or the user asks for them, the latest [`requests`].
+
+pub(crate) mod requests;
+mod table;
+pub(super) mod values;
+
+use super::details;
+use crate::raft::text::visible_bytes;
+use crate::sim::cluster::NodeView;
+use crate::sim::explain::why::WhyQuestion;
+use crate::tui::state::layout::split_top;
+use crate::tui::state::{Pane, Subject};
+use crate::tui::toolkit::heading::Heading;
+use crate::tui::toolkit::pen::{Pen, cells, columns};
+use crate::tui::toolkit::scroll::{Extent, Scroll};
+use crate::tui::toolkit::wrap::wrap;
+use crate::tui::view_model::store_keys::{Keys, recent_keys};
+use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View, words};
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+use table::{HEADER_ROWS, Page, Table};
+
+pub(crate) const PANE: PaneRow = PaneRow {
+    pane: Pane::Store,
+    name: "Clients and store",
+    title,
+    rows: |view, area| extent(view, Keys::of(view).as_ref(), area),
+    draw,
+    hit,
+    texts: Some(key_texts),
+    go: |ui, motion, _, extent| !motion.is_sideways() && ui.scroll(motion, extent),
+    stays_at_questions: true,
+    details: details::binding,
+    // Explain the request that has waited longest.
+    why: |view| {
+        let waiting = view.cluster.nodes().flat_map(NodeView::waiting);
+        let oldest = waiting.map(|(request, _)| request).min();
+        Subject::Question(oldest.map_or(WhyQuestion::Nothing, WhyQuestion::NotAnswered))
+    },
+    ..PANE_DEFAULTS
+};
+
+/// From this height on, the pane lists the requests without being asked.
+const HEIGHT_FOR_REQUESTS: u16 = 20;
+/// The number of rows of keys that the table gets before the requests get any.
+const KEY_ROWS_MIN: u16 = 4;
+
+fn key_texts(view: &View<'_>) -> Vec<String> {
+    let Some(keys) = Keys::of(view) else { return Vec::new() };
+    let rows = (0..keys.count()).filter_map(|row| keys.in_row(row));
+    rows.map(|key| visible_bytes(key).into_owned()).collect()
+}
+
+/// Counts the keys, and those that differ.
+fn title(view: &View<'_>, width: u16) -> Heading {
+    let keys = Keys::of(view);
+    let all_keys = words::count(keys.as_ref().map_or(0, Keys::count) as u64, "key", "keys");
+    let wordings = match keys.map(|keys| (keys.same(), keys.differing.map(|it| it.len() as u64))) {
+        None | Some((0, Some(0))) => Vec::new(),
+        Some((_, Some(0))) => vec![all_keys],
+        Some((_, None)) => vec!["many keys differ".to_owned()],
+        Some((0, Some(count))) => vec![words::count(count, "key differs", "keys differ")],
+        Some((_, Some(count))) => vec![
+            format!("{all_keys}, {}", words::count(count, "differs", "differ")),
+            words::count(count, "key differs", "keys differ"),
+        ],
+    };
+    let counts = words::first_that_fits(wordings, width.saturating_sub(columns("─ Store ─  ─")));
+    Heading { name: Some("Store".to_owned()), ..Heading::counting(view.theme, counts) }
+}
+
+/// Whether the user, or the current page of a play, has asked for this pane.
+fn is_asked_for(view: &View<'_>) -> bool {
+    view.ui.stores || view.simulation.shows_stores()
+}
+
+/// The height that the table needs to show its first few keys.
+fn table_height_min(view: &View<'_>) -> u16 {
+    let key_count = view.seen_nodes().map(|node| node.store().iter().len()).max().unwrap_or(0);
+    HEADER_ROWS + cells(key_count).clamp(1, KEY_ROWS_MIN)
+}
+
+/// Splits the pane into the table and the requests. Only the user can ask for the requests; a play cannot.
+fn split(view: &View<'_>, area: Rect) -> (Rect, Rect) {
+    if !view.ui.stores && area.height < HEIGHT_FOR_REQUESTS {
+        return split_top(area, area.height);
+    }
+    let height = area.height.div_ceil(2).max(table_height_min(view));
+    // The requests need two rows, with their heading. If the user asked for them, they get those rows even if the keys
+    // must then scroll.
+    let height_max = area.height.saturating_sub(2);
+    let has_room = height <= height_max || (view.ui.stores && height_max > HEADER_ROWS);
+    split_top(area, if has_room { height.min(height_max) } else { area.height })
+}
+
+fn extent(view: &View<'_>, keys: Option<&Keys<'_>>, area: Rect) -> Extent {
+    let (table, _) = split(view, area);
+    Extent {
+        count: keys.map_or(0, Keys::count),
+        page: table.height.saturating_sub(HEADER_ROWS).into(),
+    }
+}
+
+/// The keys to show, or else the note that takes their place.
+fn page<'a>(view: &View<'a>, area: Rect) -> Result<Page<'a>, &'static str> {
+    let keys = Keys::of(view).ok_or("A server that is down has no store.")?;
+    let extent = extent(view, Some(&keys), area);
+    let count = extent.count;
+    if count == 0 {
+        return Err("empty");
+    }
+    let keys_from = |top: usize| -> Vec<_> {
+        (top..top + extent.page).map_while(|row| Some((row, keys.in_row(row)?))).collect()
+    };
+    if view.ui.focused_pane() == Pane::Store {
+        let Scroll { cursor, top } = view.ui.visible_scroll(Pane::Store, extent);
+        return Ok(Page { keys: keys_from(top), count, cursor: Some(cursor) });
+    }
+    let newest = recent_keys(view).first().map(|key| (keys.row_of(key), *key));
+    if newest.is_none() && view.cluster.last_request().0 == 0 && !is_asked_for(view) {
+        return Err("K lists the keys of preset entries.");
+    }
+    // Keep the most recently written key in view, in the last row. But a key on which servers differ is replaced only
+    // by another such key.
+    let mut shown = keys_from(0);
+    let differs = |row: usize| row < keys.leading().len();
+    if let (Some((row, key)), Some(last)) = (newest, shown.last_mut())
+        && row > last.0
+        && differs(row) == differs(last.0)
+    {
+        *last = (row, key);
+    }
+    Ok(Page { keys: shown, count, cursor: None })
+}
+
+fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
+    let table = Table { view, page: &page(view, area).ok()?, area: split(view, area).0 };
+    table.rows().get(usize::from(position.y.checked_sub(area.y)?))?.position.map(Target::Row)
+}
+
+fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
+    let (table, requests) = split(view, area);
+    requests::draw(view, requests, buffer);
+    let note = match page(view, area) {
+        Ok(page) => {
+            Table { view, page: &page, area: table }.draw(buffer);
+            return;
+        }
+        Err(note) => note,
+    };
+    let has_applied = view.seen_nodes().any(|node| node.applied_index().0 > 0);
+    let has_header = (has_applied || is_asked_for(view)) && table.height > HEADER_ROWS;
+    let (header, rest) = split_top(table, if has_header { HEADER_ROWS } else { 0 });
+    Table { view, page: &Page::default(), area: header }.draw(buffer);
+    for (row, line) in (0..rest.height).zip(wrap(note, rest.width.saturating_sub(1))) {
+        Pen::on(buffer, rest, row, view.theme).skip(1).text(&line, view.theme.faint());
+    }
+}

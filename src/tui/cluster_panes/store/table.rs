@@ -1,0 +1,326 @@
+//! The table of the Store pane, in the first of three forms that fits: a column per server, a column per group of
+//! servers with equal stores, or a row per value. Each value appears under or beside the names of its servers.
+
+use super::values::{KeyValues, NOT_SET, hidden_keys, value_style};
+use crate::raft::ids::{NodeId, NodeSet};
+use crate::sim::cluster::NodeView;
+use crate::tui::toolkit::pen::{Pen, cells, columns};
+use crate::tui::view_model::{View, shorten, words};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::text::Span;
+
+/// The rows above the keys: the servers' names, and lastApplied.
+pub(super) const HEADER_ROWS: u16 = 2;
+const APPLIED: &str = "applied";
+/// Short values are spread out to columns of at most this width.
+const SPREAD_WIDTH_MAX: u16 = 23;
+/// The space between values, which must be wider than a space within one.
+const GAP: u16 = 2;
+/// Values get rows of their own rather than being truncated to less than this width.
+const TRUNCATED_WIDTH_MIN: u16 = 12;
+
+#[derive(Default)]
+pub(super) struct Page<'a> {
+    /// Each key with its position in the whole list.
+    pub(super) keys: Vec<(usize, &'a [u8])>,
+    /// The length of the whole list.
+    pub(super) count: usize,
+    pub(super) cursor: Option<usize>,
+}
+
+pub(super) struct Row {
+    /// The position of the key that this row is about.
+    pub(super) position: Option<usize>,
+    /// Each text with its first column.
+    cells: Vec<(u16, Span<'static>)>,
+}
+
+struct Column {
+    servers: NodeSet,
+    /// The width without the gap after it.
+    width: u16,
+}
+
+pub(super) struct Table<'t, 'a> {
+    pub(super) view: &'t View<'a>,
+    pub(super) page: &'t Page<'a>,
+    pub(super) area: Rect,
+}
+
+impl<'a> Table<'_, 'a> {
+    pub(super) fn draw(&self, buffer: &mut Buffer) {
+        let theme = self.view.theme;
+        for (y, row) in (0..self.area.height).zip(self.rows()) {
+            let mut pen = Pen::on(buffer, self.area, y, theme);
+            if row.position.is_some() && row.position == self.page.cursor {
+                pen.symbol(theme.signs.selected, theme.loud());
+            }
+            for (x, span) in row.cells {
+                pen.go_to(x).text(&span.content, span.style);
+            }
+        }
+    }
+
+    pub(super) fn rows(&self) -> Vec<Row> {
+        let width = self.area.width;
+        let values = self.values(width);
+        let longest = values.iter().map(KeyValues::width).max().unwrap_or(0);
+        let stores = self.live_groups(|node| node.store().hash());
+        let store_count = cells(stores.len()).max(1);
+        // Keys get the width that the values leave, but at least two fifths.
+        let values_width = store_count.saturating_mul(longest.max(columns(NOT_SET)) + GAP);
+        let names = self.key_names(width.saturating_sub(1 + values_width).max(width * 2 / 5));
+        let left = 2 + names.iter().map(|name| columns(name)).fold(columns(APPLIED), u16::max);
+        let columns_width = width.saturating_sub(left);
+
+        let grid = self.server_columns(longest, columns_width);
+        if let Some(grid) = grid.or_else(|| self.group_columns(&stores, &values, columns_width)) {
+            return self.layout_in_columns(&names, &values, &grid, left);
+        }
+        // Prefer truncated columns, which take less height, unless they are too narrow or rows would show whole values.
+        let cut_width = ((columns_width + GAP) / store_count).saturating_sub(GAP);
+        let label_width = self.label_width();
+        if cut_width >= TRUNCATED_WIDTH_MIN && GAP + label_width + longest > width {
+            let values = self.values(cut_width);
+            if let Some(grid) = self.group_columns(&stores, &values, columns_width) {
+                return self.layout_in_columns(&names, &values, &grid, left);
+            }
+        }
+        self.layout_in_rows(label_width, longest)
+    }
+
+    fn values(&self, width: u16) -> Vec<KeyValues<'a>> {
+        self.page.keys.iter().map(|(_, key)| KeyValues::new(self.view, key, width)).collect()
+    }
+
+    fn key_names(&self, width: u16) -> Vec<String> {
+        let keys: Vec<_> = self.page.keys.iter().map(|(_, key)| *key).collect();
+        shorten::distinct(&keys, width, self.view.theme)
+    }
+
+    /// Groups the servers that are up by a property.
+    fn live_groups<T: PartialEq>(&self, property: impl Fn(NodeView<'a>) -> T) -> Vec<NodeSet> {
+        let live = self.view.seen_nodes().filter(|node| node.is_up());
+        let groups = words::group_servers(live.map(|node| (property(node), node.id())));
+        groups.into_iter().map(|(_, servers)| servers).collect()
+    }
+
+    fn live_nodes(&self, servers: NodeSet) -> impl Iterator<Item = NodeView<'a>> {
+        self.view.seen_nodes().filter(move |node| node.is_up() && servers.contains(node.id()))
+    }
+
+    /// Columns of equal width, one per server, if they fit.
+    fn server_columns(&self, longest: u16, width: u16) -> Option<Vec<Column>> {
+        let count = cells(self.view.seen_nodes().count()).max(1);
+        // One space is enough between names and between indexes.
+        let header_width = ((width + 1) / count).checked_sub(1)?;
+        let width = ((width + GAP) / count).checked_sub(GAP)?.min(SPREAD_WIDTH_MAX.max(longest));
+        let column = |node: NodeView<'_>| {
+            let servers = NodeSet::from_iter([node.id()]);
+            let fits = longest <= width && self.header_width(servers) <= header_width;
+            fits.then_some(Column { servers, width })
+        };
+        self.view.seen_nodes().map(column).collect()
+    }
+
+    fn header_width(&self, servers: NodeSet) -> u16 {
+        columns(&self.names(servers)).max(cells(self.applied(servers).width()))
+    }
+
+    /// One column per group of servers with equal stores, if they fit. Servers that are down get one if there is room.
+    fn group_columns(
+        &self,
+        stores: &[NodeSet],
+        values: &[KeyValues<'_>],
+        width: u16,
+    ) -> Option<Vec<Column>> {
+        let down: NodeSet =
+            self.view.seen_nodes().filter(|it| !it.is_up()).map(NodeView::id).collect();
+        let column = |servers: NodeSet, not_set_width| {
+            let first = self.live_nodes(servers).next();
+            let widths = values
+                .iter()
+                .filter_map(|it| Some(it.text_of(first?.id()).map_or(not_set_width, columns)));
+            Column { servers, width: widths.fold(self.header_width(servers), u16::max) }
+        };
+        let attempts = [down, NodeSet::EMPTY].map(|down| [(down, columns(NOT_SET)), (down, 1)]);
+        attempts.into_iter().flatten().find_map(|(down, not_set_width)| {
+            let groups = stores.iter().copied().chain([down]).filter(|it| !it.is_empty());
+            let mut groups: Vec<_> = groups.map(|servers| column(servers, not_set_width)).collect();
+            groups.sort_by_key(|column| column.servers.iter().next());
+            let needed =
+                groups.iter().map(|column| column.width + GAP).fold(0, u16::saturating_add);
+            (needed <= width + GAP).then_some(groups)
+        })
+    }
+
+    /// The rows of a table with these columns, the first of which starts at `left`.
+    fn layout_in_columns(
+        &self,
+        names: &[String],
+        values: &[KeyValues<'_>],
+        groups: &[Column],
+        left: u16,
+    ) -> Vec<Row> {
+        let theme = self.view.theme;
+        let row = |position, name: Span<'static>, cell: &dyn Fn(&Column) -> Span<'static>| {
+            let mut row = Row { position, cells: vec![(1, name)] };
+            let mut x = left;
+            for column in groups {
+                row.cells.push((x, cell(column)));
+                x += column.width + GAP;
+            }
+            row
+        };
+        let hidden = hidden_keys(self.page.count - names.len(), left - 2);
+        let heading = |column: &Column| Span::styled(self.names(column.servers), theme.label());
+        let mut rows = vec![
+            row(None, Span::styled(hidden, theme.loud()), &heading),
+            row(None, Span::styled(APPLIED, theme.label()), &|column| self.applied(column.servers)),
+        ];
+        // Use one placeholder for all missing values: `not set` if it fits in every column that needs it, or else a
+        // dot.
+        let lacks_key =
+            |node: NodeView<'_>| values.iter().any(|it| it.text_of(node.id()).is_none());
+        let lacking = groups.iter().filter(|column| self.live_nodes(column.servers).any(lacks_key));
+        let not_set_width = lacking.map(|column| column.width).min().unwrap_or(0);
+        for (((position, _), name), values) in self.page.keys.iter().zip(names).zip(values) {
+            let value = |column: &Column| self.value(values, column.servers, not_set_width);
+            rows.push(row(
+                Some(*position),
+                Span::styled(name.clone(), theme.loud().bold()),
+                &value,
+            ));
+        }
+        rows
+    }
+
+    /// The groups of servers that agree on a key, each with its label.
+    fn labels(&self, key: &[u8]) -> impl Iterator<Item = (String, NodeSet)> {
+        let groups = self.live_groups(|node| node.store().get(key).map(|entry| &*entry.value));
+        groups.into_iter().map(|servers| (self.names(servers), servers))
+    }
+
+    /// The width of the longest label, with the gap after it.
+    fn label_width(&self) -> u16 {
+        let labels = self.page.keys.iter().flat_map(|(_, key)| self.labels(key));
+        labels.map(|(label, _)| columns(&label)).max().unwrap_or(0) + GAP
+    }
+
+    /// A row for each value of each key. If the values do not fit beside their key, they go below it.
+    fn layout_in_rows(&self, label_width: u16, longest: u16) -> Vec<Row> {
+        let (theme, width) = (self.view.theme, self.area.width);
+        let names = self.key_names(width.saturating_sub(1));
+        let short_names = names.iter().map(|name| columns(name)).filter(|it| *it <= width / 3);
+        let mut key_width = short_names.max().unwrap_or(0);
+        let value_width = width.saturating_sub(GAP + label_width);
+        if columns(APPLIED) + longest.max(columns(NOT_SET)) <= value_width {
+            key_width = key_width.max(columns(APPLIED));
+        }
+        let mut blocks = Vec::new();
+        for (&(position, key), name) in self.page.keys.iter().zip(names) {
+            let values = KeyValues::new(self.view, key, value_width);
+            let is_beside = columns(&name) <= key_width
+                && key_width + values.width().max(columns(NOT_SET)) <= value_width;
+            let x = if is_beside { key_width + GAP } else { GAP };
+            let position = Some(position);
+            let row = |(label, servers)| {
+                let label = (x, Span::styled(label, theme.label()));
+                let value = (x + label_width, self.value(&values, servers, value_width));
+                Row { position, cells: vec![label, value] }
+            };
+            let mut block: Vec<_> = self.labels(key).map(row).collect();
+            if !is_beside {
+                block.insert(0, Row { position, cells: Vec::new() });
+            }
+            block[0].cells.insert(0, (1, Span::styled(name, theme.loud().bold())));
+            blocks.push(block);
+        }
+        let mut rows = self.fit(blocks);
+        let applied = self.applied_rows(key_width.max(columns(APPLIED)) + GAP, label_width);
+        let mut cells = applied.iter().flat_map(|row| &row.cells);
+        let is_whole = cells.all(|(x, text)| x + columns(&text.content) <= self.area.width);
+        if is_whole && rows.len() + applied.len() <= self.area.height.into() {
+            rows.splice(..0, applied);
+        }
+        rows
+    }
+
+    /// A row for each lastApplied, with the names of its servers at `x`.
+    fn applied_rows(&self, x: u16, label_width: u16) -> Vec<Row> {
+        let label = |text: String| Span::styled(text, self.view.theme.label());
+        let servers = self.view.seen_nodes().map(NodeView::id);
+        let groups =
+            words::group_servers(servers.map(|id| (self.applied(NodeSet::from_iter([id])), id)));
+        let widths = groups.iter().map(|(_, servers)| columns(&self.names(*servers)) + GAP);
+        let index_x = x + widths.fold(label_width, u16::max);
+        let mut name = Some((1, label(APPLIED.to_owned())));
+        let row = |(index, servers)| {
+            let cells = [(x, label(self.names(servers))), (index_x, index)];
+            Row { position: None, cells: name.take().into_iter().chain(cells).collect() }
+        };
+        groups.into_iter().map(row).collect()
+    }
+
+    /// Keeps the rows of as many keys as fit, including the one at the cursor, and counts the rest in a last row.
+    fn fit(&self, mut blocks: Vec<Vec<Row>>) -> Vec<Row> {
+        let row_count = |blocks: &[Vec<Row>]| blocks.iter().map(Vec::len).sum::<usize>();
+        if blocks.len() == self.page.count && row_count(&blocks) <= self.area.height.into() {
+            return blocks.into_iter().flatten().collect();
+        }
+        let height = usize::from(self.area.height.saturating_sub(1));
+        while blocks.len() > 1 && row_count(&blocks) > height {
+            let last = blocks.len() - 1;
+            blocks.remove(if blocks[last][0].position == self.page.cursor { 0 } else { last });
+        }
+        let mut note = hidden_keys(self.page.count - blocks.len(), self.area.width);
+        let mut rows: Vec<_> = blocks.into_iter().flatten().collect();
+        if rows.len() > height {
+            let values = words::count((rows.len() - height) as u64, "value", "values");
+            note = format!("+{values} {note}");
+            rows.truncate(height);
+        }
+        rows.push(Row {
+            position: None,
+            cells: vec![(1, Span::styled(note, self.view.theme.loud()))],
+        });
+        rows
+    }
+
+    /// Names a set of servers: `all` or `s1,3-5`. It has no spaces, which would make one heading look like several.
+    fn names(&self, servers: NodeSet) -> String {
+        if servers.len() > 1 && servers.len() == self.view.cluster.node_count() {
+            return "all".to_owned();
+        }
+        let numbers: Vec<_> = servers.iter().map(|NodeId(number)| number).collect();
+        let runs = numbers.chunk_by(|one, next| one + 1 == *next).map(|run| match run {
+            [first, last] => format!("{first},{last}"),
+            [first, .., last] => format!("{first}-{last}"),
+            _ => run[0].to_string(),
+        });
+        format!("s{}", runs.collect::<Vec<_>>().join(","))
+    }
+
+    /// The servers' lastApplied, or its range.
+    fn applied(&self, servers: NodeSet) -> Span<'static> {
+        let theme = self.view.theme;
+        let indexes = || self.live_nodes(servers).map(NodeView::applied_index);
+        match indexes().min().zip(indexes().max()) {
+            None => Span::styled(theme.signs.down.to_string(), theme.lost()),
+            Some((low, high)) if low == high => Span::styled(format!("#{low}"), theme.label()),
+            Some((low, high)) => Span::styled(format!("#{low}-{high}"), theme.label()),
+        }
+    }
+
+    /// The value that these servers share. Servers that are down have none.
+    fn value(&self, values: &KeyValues<'_>, servers: NodeSet, not_set_width: u16) -> Span<'static> {
+        let Some(node) = self.live_nodes(servers).next() else { return Span::default() };
+        let text = match values.text_of(node.id()) {
+            Some(text) => text.to_owned(),
+            None if columns(NOT_SET) <= not_set_width => NOT_SET.to_owned(),
+            None => self.view.theme.signs.free.to_string(),
+        };
+        Span::styled(text, value_style(self.view, node, values.key))
+    }
+}

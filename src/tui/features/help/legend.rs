@@ -1,0 +1,65 @@
+//! Legend of the signs in the window, and which of them a frame shows.
+//!
+//! The signs are written in Unicode; the drawing code substitutes ASCII where needed.
+
+pub const LEGEND_TITLE: &str = "Signs on the screen";
+
+/// Every sign with its meaning, and the texts by which it is recognised in a frame without colours. In those texts, `9`
+/// stands for any number.
+#[rustfmt::skip]
+pub(crate) const SIGNS: [(&str, &str, &[&str]); 28] = [
+    ("★ ☆", "a leader; a leader that is stale, or has no majority", &["★", "☆"]),
+    ("◆ ● ✗", "a candidate; a follower; a server that is down", &["◆", "●", "DOWN"]),
+    ("○ out", "a server without a vote; `out` if it does not know of its removal", &["○"]),
+    ("timer", "the bar on a card: the ticks until that server starts an election", &["timer", "━─", "╸"]),
+    ("4✓x=5", "an entry from term 4; it is marked and filled once known to be committed", &["▏9", "▏ 9"]),
+    ("match", "the last index that a follower confirmed to the leader; 0: none yet", &["next match"]),
+    ("!4", "a conflict: a different entry is committed here or earlier", &["!9", "! 9"]),
+    ("✗4 x=5", "below or after a log: an entry that was deleted or lost", &["✗9", "✗ 9", "✗ #9", " deleted"]),
+    ("no-op", "an entry without a command, which each new leader appends", &["no-op"]),
+    ("hidden", "entries that are out of view; z shows all, with their commands", &["9 hidden"]),
+    ("· ◂ ≠ =", "in a store: not set; ◂ or ≠: it lags or differs; =: it agrees", &["│◂", "≠", "·\n", "│="]),
+    ("+s4 -s3", "in a log: s4 gets a vote; s3 is removed; ○s5 makes s5 a learner", &["+s9", " -s9", "○s9"]),
+    ("next ▸7", "nextIndex; if pipelined, it rises on sending; ▸: a repair tries 7", &["▸#9", "next match"]),
+    ("»4«", "highlighted in colour: a term that an append or a vote request compares", &["«"]),
+    ("▮▮▯··", "a candidate has two votes and needs one more", &["▮", "▯"]),
+    ("▸s3", "beside a role, or on a card in Network: it voted for s3", &["▸s9 ", "voted s9", "CANDIDATE"]),
+    ("• ·", "on a link: a heartbeat (an append without entries); its reply", &["•", "heartbeat"]),
+    ("? #7-8", "on a link: a vote request; entries 7 and 8; #6? checks entry 6", &["vote?", "RequestVote", "AppendEntries", "#9↓", "↙#9", "#9↘", "↑#9", "←#9", "#9→", "↖#9", "#9↗"]),
+    ("yes no", "replies (y, n, red arrow); ok7: has #7; ✗: lost; 2×: twice; +3: 3 more", &["yes", "has #9", "refusal", "rejection", "repl", " lost"]),
+    ("◇ 3?", "a pre-candidate; on a link: would you vote for me in term 3?", &["PRE", "PreVote"]),
+    ("★ ▸ ✗", "in the lanes of Why: the sender; who acts on it; who never got it", &["─▸", "◂─"]),
+    ("▪ ▴ //", "in Time: a commit; a restart; compressed idle ticks; ◇: a timeout", &["─ Time ", "━ Time "]),
+    ("4 of 5", "connected: the largest group; split 12│345 names all the groups", &["connected", "split 9", "QUORUM"]),
+    ("off", "a rule of Raft is switched off: ! lists the rules", &["rule off", "rules off"]),
+    ("SLOW", "the clock has slowed down for an election, a write or a repair", &["SLOW"]),
+    ("#4 m26", "index 4 of a log; the 26th message; r1 is a client's first request", &["#9", " m9", " r9"]),
+    ("━▶ ━▷ ·", "the delivered message; the selected one, in flight; any other", &["▶", "◀", "▲", "▼", "▷", "◁", "△", "▽"]),
+    ("╳ ‖", "on a link: messages from the nearer server are lost; they are held", &["╳", "‖"]),
+];
+
+/// The first 26 signs with their meanings, in help order. The length is part of the public API, so further signs appear
+/// only in the help.
+pub const LEGEND: [(&str, &str); 26] = {
+    let mut legend = [("", ""); 26];
+    let mut row = 0;
+    while row < legend.len() {
+        legend[row] = (SIGNS[row].0, SIGNS[row].1);
+        row += 1;
+    }
+    legend
+};
+
+/// The signs that occur in the text of a frame, which must be drawn in Unicode and without colours.
+pub(crate) fn signs_in(frame: &str) -> Vec<&'static str> {
+    let mut text = String::with_capacity(frame.len());
+    for character in frame.chars() {
+        if !character.is_ascii_digit() {
+            text.push(character);
+        } else if !text.ends_with('9') {
+            text.push('9');
+        }
+    }
+    let shown = SIGNS.iter().filter(|(.., texts)| texts.iter().any(|it| text.contains(it)));
+    shown.map(|(sign, ..)| *sign).collect()
+}

@@ -1,0 +1,474 @@
+//! Text sheets: a play's texts, questions and tasks, shown above the Why pane, and the welcome text.
+//!
+//! A text is identified by its `position`: the index of its statement in the play.
+
+use super::task_rows as task;
+use crate::raft::node::event::words::Wording;
+use crate::raft::text::join_with;
+use crate::session::course::lesson::last_sentence;
+use crate::session::simulation::OpenPlay;
+use crate::session::story::auto_narration::StoryStop;
+use crate::session::story::surprises::{self, Remedy, Surprise};
+use crate::session::{Page, Simulation};
+use crate::sim::cluster::NodeView;
+use crate::sim::cluster::event::ClusterEvent;
+use crate::sim::play::pointing::{PointingText, without_pointing};
+use crate::sim::play::statement::{ANSWER_LETTERS, Choice};
+use crate::tui::feed::digest::is_routine;
+use crate::tui::state::Pane;
+use crate::tui::state::layout::SizeClass;
+use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::sheet::{Sheet, SheetRow};
+use crate::tui::view_model::step_words::{self, is_deletion, is_worth_showing};
+use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, words};
+
+pub(crate) const PANE: PaneRow =
+    PaneRow { pane: Pane::Text, name: "Text", sheet: Some(sheet), ..PANE_DEFAULTS };
+
+/// The welcome text: which server will start the first election, and which keys to try.
+pub fn welcome(view: &View<'_>) -> Sheet {
+    let prediction = first_timeout(view);
+    let has_timers = prediction.is_some();
+    let explanation =
+        if has_timers { explain_timers(view) } else { "No election timer runs.".to_owned() };
+    let mut rows = vec![SheetRow::Bright(format!("There is no leader yet. {explanation}"))];
+    rows.extend(prediction.map(SheetRow::Bold));
+    // While the clock runs, the timers are the thing to watch.
+    if !view.ui.is_running {
+        let election_keys: &[_] = if has_timers {
+            &[
+                (BindingId::RunOrPause, "watch the election"),
+                (BindingId::Elect, "start one yourself, and step with e"),
+            ]
+        } else {
+            &[(BindingId::Elect, "start an election"), (BindingId::Step, "step through it")]
+        };
+        let other_keys = [
+            (BindingId::Lessons, "learn Raft, or see a log repaired"),
+            (BindingId::Help, "all keys, or ask a question"),
+        ];
+        for (index, &(id, label)) in election_keys.iter().chain(&other_keys).enumerate() {
+            rows.push(SheetRow::blank());
+            rows.push(SheetRow::KeyHint { key: view.keymap.key(id), label, is_next: index == 0 });
+        }
+    }
+    let is_textbook = view.cluster.setup().is_textbook();
+    let title = if is_textbook { "Welcome: these servers follow Figure 2" } else { "Welcome" };
+    Sheet { rows, ..Sheet::titled(title) }
+}
+
+fn explain_timers(view: &View<'_>) -> String {
+    // The Network pane omits the timer bars if there are too many servers for the window.
+    let servers_with_bars_max = match view.ui.last_frame.size_class() {
+        SizeClass::TooSmall | SizeClass::Tiny => 0,
+        SizeClass::Small => 5,
+        _ => 9,
+    };
+    let has_bars = view.cluster.node_count() <= servers_with_bars_max;
+    let timers = if has_bars {
+        "Each bar is an election timer."
+    } else {
+        "Each server has an election timer."
+    };
+    let effect = if view.cluster.setup().node.prevote {
+        "its server asks whether it could win"
+    } else {
+        "an election begins"
+    };
+    format!("{timers} When one runs out, {effect}.")
+}
+
+/// Names the servers whose timers run out first. `None` if no timer runs.
+fn first_timeout(view: &View<'_>) -> Option<String> {
+    let ticks_left = |node| view.facts.runs_out_in(node);
+    let shortest = view.cluster.nodes().filter_map(ticks_left).min()?;
+    let first = view.cluster.nodes().filter(|node| ticks_left(*node) == Some(shortest));
+    let names: Vec<_> = first.map(NodeView::id).collect();
+    let verb = if names.len() == 1 { "is" } else { "are" };
+    let ticks = words::count(shortest, "tick", "ticks");
+    Some(format!("{} {verb} due first, in {ticks}.", join_with("and", names)))
+}
+
+/// The current text, under the play's title.
+fn sheet(view: &View<'_>) -> Sheet {
+    sheet_with_rows(view, page_rows(view))
+}
+
+/// Like [`sheet`], but for the text that the play is animating towards.
+pub(crate) fn upcoming_sheet(view: &View<'_>) -> Sheet {
+    sheet_with_rows(view, rows_with_solution(view, view.simulation.page_ahead()))
+}
+
+fn sheet_with_rows(view: &View<'_>, rows: Vec<SheetRow>) -> Sheet {
+    let simulation = view.simulation;
+    let progress = simulation.text_counts().map(|texts| (texts.told, texts.all));
+    let counter = match progress {
+        Some((current, total)) if simulation.page() == Some(Page::LeftStory) => {
+            format!("left at {current} of {total}")
+        }
+        Some((0, total)) if simulation.narrator().is_saved_run() => {
+            words::count(total as u64, "event", "events")
+        }
+        Some((0, total)) => words::count(total as u64, "page", "pages"),
+        Some((current, total)) => format!("{current} of {total}"),
+        None => String::new(),
+    };
+    let name = simulation.play().map(|(play, _)| words::escaped(&play.name)).unwrap_or_default();
+    Sheet { name, counter, progress, rows, has_bar: true, ..Sheet::default() }
+}
+
+/// The rows of the current text, for the reading column or the presenter view.
+pub(crate) fn page_rows(view: &View<'_>) -> Vec<SheetRow> {
+    rows_with_solution(view, view.simulation.page())
+}
+
+/// The rows after an audience vote: the question, the right answer, and why each of the others is wrong. The second form
+/// is shorter, because it repeats neither the question nor the wrong answers.
+pub(crate) fn audience_vote_rows(view: &View<'_>) -> Option<[Vec<SheetRow>; 2]> {
+    let simulation = view.simulation;
+    let Some(Page::Text(position)) = simulation.page() else { return None };
+    let question = simulation.quiz().question_answered_by(position)?;
+    let answer = format!("{} {}", view.theme.signs.yes, simulation.narrator().text_at(position)?);
+    let mut rows = vec![
+        SheetRow::Text(words::escaped(last_sentence(&without_pointing(&question.text)))),
+        SheetRow::Pointing {
+            letter: Some(ANSWER_LETTERS[question.right]),
+            text: pointing_text(view, &answer),
+        },
+    ];
+    let mut brief_rows = rows[1..].to_vec();
+    for (letter, choice) in ANSWER_LETTERS.into_iter().zip(&question.choices) {
+        add_refutation(letter, choice, &mut rows);
+        let reply = choice.reply.as_ref().map(|reply| format!("Not {letter}: {reply}"));
+        brief_rows.extend(reply.map(|text| SheetRow::Text(words::escaped(&text))));
+    }
+    Some([rows, brief_rows])
+}
+
+/// Adds a blank line, then a wrong answer with its reply. Adds nothing if the answer has no reply.
+fn add_refutation(letter: char, choice: &Choice, rows: &mut Vec<SheetRow>) {
+    let Some(reply) = &choice.reply else { return };
+    let text = words::escaped(&choice.text);
+    rows.push(SheetRow::blank());
+    rows.push(SheetRow::Refuted { letter, text, reply: words::escaped(reply) });
+}
+
+/// The rows of a page, preceded by the model solution if the play has just solved a task.
+fn rows_with_solution(view: &View<'_>, page: Option<Page>) -> Vec<SheetRow> {
+    let Some(page) = page else { return Vec::new() };
+    let mut rows = Vec::new();
+    // If the next page is another task, the previous solution is shown only until the student acts.
+    let has_acted = matches!(page, Page::Task(_)) && !view.simulation.narrator().is_in_play();
+    if let Page::Way(Some(position))
+    | Page::Text(position)
+    | Page::Question(position)
+    | Page::Task(position) = page
+        && !has_acted
+        && let Some((solution_position, solution)) = &view.ui.model
+        && *solution_position == position
+    {
+        rows.push(SheetRow::Text(words::escaped(solution)));
+        rows.push(SheetRow::blank());
+    }
+    rows.extend(rows_of_page(view, page));
+    rows
+}
+
+fn rows_of_page(view: &View<'_>, page: Page) -> Vec<SheetRow> {
+    let simulation = view.simulation;
+    match page {
+        Page::Way(_) => vec![SheetRow::Bright(animation_text(view))],
+        Page::LeftStory => left_play_rows(view),
+        Page::Introduction => match simulation.play() {
+            Some((open, _)) if open.play.about.is_none() => paragraphs(default_introduction(open)),
+            Some((open, _)) => paragraphs(&introduction(open)),
+            None => Vec::new(),
+        },
+        Page::Saved(0) => paragraphs(&saved_run_introduction(simulation)),
+        Page::Saved(stop_count) => {
+            let stops = simulation.saved_run().map(|run| run.stops_on_page(stop_count));
+            saved_run_rows(view, stops.unwrap_or_default())
+        }
+        Page::SavedEnd => {
+            let stops = simulation.saved_run().map(|run| run.stops_at_end());
+            let mut rows = saved_run_rows(view, stops.unwrap_or_default());
+            let end = "This is where the run ended. Carry on from here, or press n to read it again from the start.";
+            rows.extend(paragraphs(end));
+            rows
+        }
+        Page::Own(_) => pointing_paragraphs(view, simulation.page_text().unwrap_or_default()),
+        Page::Question(position) => question_rows(view, position),
+        Page::Reply(position) => wrong_guess_rows(view, position),
+        Page::Text(position) => text_rows(view, position),
+        Page::Task(position) => {
+            let text = simulation.narrator().text_at(position).unwrap_or_default();
+            let mut rows = pointing_paragraphs(view, text);
+            rows.extend(task::rows(view));
+            rows
+        }
+    }
+}
+
+/// The first page of a play that has no summary.
+fn default_introduction(open: &OpenPlay) -> &'static str {
+    let first_text = open.play.statements.iter().find(|statement| statement.what.words().is_some());
+    if first_text.is_some_and(|statement| statement.what.is_goal()) {
+        "Press n to see your task."
+    } else {
+        "Press n to begin."
+    }
+}
+
+fn saved_run_introduction(simulation: &Simulation) -> String {
+    let warning = match simulation.saved_run().and_then(|run| run.first_kept_tick()) {
+        Some(tick) => {
+            format!(" It is too long to show in full, so its events begin at tick {tick}.")
+        }
+        None => String::new(),
+    };
+    format!("A saved run.{warning} Press n to step through what happened, or space to play it.")
+}
+
+/// A question and its choices.
+fn question_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
+    let simulation = view.simulation;
+    let mut rows =
+        pointing_paragraphs(view, simulation.narrator().text_at(position).unwrap_or_default());
+    rows.push(SheetRow::blank());
+    let Some(question) = simulation.quiz().question(position) else { return rows };
+    rows.extend(choice_rows(view, question.choices.iter().map(|choice| &*choice.text)));
+    // In the presenter view, the guess is the audience's vote. If it is wrong, show why at once.
+    if view.ui.presents
+        && let Some(guess) = simulation.quiz().guess_at(position)
+        && let Some(choice) = question.choices.get(guess)
+    {
+        add_refutation(ANSWER_LETTERS[guess], choice, &mut rows);
+    }
+    rows
+}
+
+/// The answers to the open question, each with its letter.
+pub(crate) fn choice_rows<'a>(
+    view: &View<'_>,
+    texts: impl Iterator<Item = &'a str>,
+) -> Vec<SheetRow> {
+    let selected = view.ui.choice_cursor.selected().map(|answer| ANSWER_LETTERS[answer]);
+    let row = |(letter, text)| SheetRow::Choice {
+        letter,
+        text: words::escaped(text),
+        is_selected: Some(letter) == selected,
+    };
+    ANSWER_LETTERS.into_iter().zip(texts).map(row).collect()
+}
+
+/// Returns the page that refutes a wrong guess. `position` identifies the text with the right answer, which comes next.
+fn wrong_guess_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
+    let Some((question, guess)) = view.simulation.quiz().question_and_guess(position) else {
+        return Vec::new();
+    };
+    let choice = &question.choices[guess];
+    let mut rows = Vec::new();
+    rows.extend(question_reminder(view.simulation, position));
+    let headline = format!("{} You guessed \"{}\".", view.theme.signs.no, choice.text);
+    rows.push(SheetRow::Bold(words::escaped(&headline)));
+    rows.extend(paragraphs(choice.reply.as_deref().unwrap_or_default()));
+    rows
+}
+
+/// A text of the play, which may be the answer to an earlier question.
+fn text_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
+    let simulation = view.simulation;
+    let question_and_guess = simulation.quiz().question_and_guess(position);
+    let guess = question_and_guess.map(|(_, guess)| guess);
+    let is_right = question_and_guess.is_some_and(|(question, guess)| question.right == guess);
+    // Refute all wrong answers if there is no single guess: in front of an audience, or if the reader skipped the
+    // question.
+    let shows_all_replies =
+        view.ui.presents || simulation.narrator().chapter().is_some() || guess.is_none();
+
+    let right_mark = if is_right { format!("{} ", view.theme.signs.yes) } else { String::new() };
+    let letter = match simulation.quiz().question_answered_by(position) {
+        Some(question) if shows_all_replies => format!("{}. ", ANSWER_LETTERS[question.right]),
+        _ => String::new(),
+    };
+    let text = simulation.narrator().text_at(position).unwrap_or_default();
+
+    let mut rows = Vec::new();
+    rows.extend(question_reminder(simulation, position));
+    rows.extend(pointing_paragraphs(view, &format!("{right_mark}{letter}{text}")));
+    if !view.ui.presents
+        && let Some(reminder) = pending_guess_reminder(simulation, position)
+    {
+        rows.push(SheetRow::blank());
+        rows.push(reminder);
+    }
+    if shows_all_replies {
+        rows.extend(reply_rows(simulation, position, guess));
+    }
+    rows
+}
+
+/// The latest event during the animation to a text. Routine events pass too quickly to read.
+fn animation_text(view: &View<'_>) -> String {
+    let is_visible =
+        |it: &ClusterEvent| is_worth_showing(it) && !is_routine(it) && view.may_show(it);
+    let Some(newest) = view.simulation.newest_in_playback(is_visible) else {
+        return "Watch what happens.".to_owned();
+    };
+    // A deletion is never the last event of its step, but always the main one.
+    let deletion =
+        view.simulation.newest_in_playback(|it| is_deletion(view, it) && it.cause == newest.cause);
+    let event = deletion.unwrap_or(newest);
+    words::sentence(&words::event_sentence(view.simulation, event, Wording::IN_FULL))
+}
+
+/// Repeats the question that the text at `position` answers, if it was asked much earlier.
+fn question_reminder(simulation: &Simulation, position: usize) -> Option<SheetRow> {
+    let question = simulation.quiz().question_reminder(position)?;
+    Some(SheetRow::Text(words::escaped(&without_pointing(question))))
+}
+
+/// Repeats the user's guess if the right answer is still to come.
+fn pending_guess_reminder(simulation: &Simulation, position: usize) -> Option<SheetRow> {
+    let letter = ANSWER_LETTERS[simulation.quiz().pending_guess(position)?];
+    let when = match simulation.quiz().texts_until_answer(position) {
+        Some(1) => "next".to_owned(),
+        Some(count) => format!("{count} pages later"),
+        None => "later".to_owned(),
+    };
+    Some(SheetRow::Text(format!("You chose {letter}. The answer comes {when}.")))
+}
+
+/// The replies to the wrong answers, except for the user's guess, whose reply was shown earlier.
+fn reply_rows(simulation: &Simulation, position: usize, guess: Option<usize>) -> Vec<SheetRow> {
+    let Some(question) = simulation.quiz().question_answered_by(position) else {
+        return Vec::new();
+    };
+    let mut rows = Vec::new();
+    for (index, (letter, choice)) in ANSWER_LETTERS.into_iter().zip(&question.choices).enumerate() {
+        if let Some(reply) = &choice.reply
+            && Some(index) != guess
+        {
+            if rows.is_empty() {
+                rows.push(SheetRow::blank());
+            }
+            let text = format!("Not {letter}, \"{}\". {reply}", choice.text);
+            rows.push(SheetRow::Text(words::escaped(&text)));
+        }
+    }
+    rows
+}
+
+fn paragraphs(text: &str) -> Vec<SheetRow> {
+    text.lines().map(|line| SheetRow::Bright(words::escaped(line))).collect()
+}
+
+/// The paragraphs of a text that may point into the logs.
+fn pointing_paragraphs(view: &View<'_>, text: &str) -> Vec<SheetRow> {
+    vec![SheetRow::Pointing { letter: None, text: pointing_text(view, text) }]
+}
+
+/// Parses a text's references to servers and entries, keeping only those that the Logs pane currently highlights.
+fn pointing_text(view: &View<'_>, text: &str) -> PointingText {
+    let lines: Vec<_> = text.lines().map(words::escaped).collect();
+    let mut text = PointingText::read(&lines.join("\n"), view.cluster.node_count() as u64);
+    text.pointers
+        .retain(|pointer| view.pointers().iter().any(|shown| shown.servers == pointer.servers));
+    text
+}
+
+/// The text of one stop in a saved run.
+#[derive(PartialEq)]
+enum StopText {
+    Event { sentence: String, reason: String },
+    Note(String),
+}
+
+/// The events of a saved run with their reasons, and any notes in it.
+fn saved_run_rows(view: &View<'_>, stops: &[StoryStop]) -> Vec<SheetRow> {
+    let mut texts: Vec<_> = stops.iter().filter_map(|stop| stop_text(view, stop)).collect();
+    // One sentence can cover several events.
+    texts.dedup();
+    let mut rows = Vec::new();
+    for text in texts {
+        match text {
+            StopText::Event { sentence, reason } => {
+                rows.push(SheetRow::Bold(words::escaped(&sentence)));
+                rows.push(SheetRow::Text(words::escaped(&reason)));
+            }
+            StopText::Note(note) => rows.extend(paragraphs(&without_pointing(&note))),
+        }
+    }
+    rows
+}
+
+fn stop_text(view: &View<'_>, stop: &StoryStop) -> Option<StopText> {
+    match stop {
+        StoryStop::Event(event) => {
+            let step_words = step_words::words_of(view, *event)?;
+            // No full stop, because the reason continues the sentence.
+            let sentence = words::capitalized(&step_words.what);
+            Some(StopText::Event { sentence, reason: step_words.reason() })
+        }
+        StoryStop::Note(_, note) => Some(StopText::Note(note.to_string())),
+    }
+}
+
+/// The text after leaving a play: how to return, and anything surprising about the new path.
+fn left_play_rows(view: &View<'_>) -> Vec<SheetRow> {
+    let simulation = view.simulation;
+    let settings = view.cluster.setup().node;
+    let narrator = simulation.narrator();
+    let situation = if narrator.is_saved_run() {
+        "This is no longer the saved run"
+    } else if !narrator.has_diverged() {
+        "You went back in time"
+    } else if (settings.noop || view.cluster.setup().is_textbook())
+        && settings.election_ticks.is_some()
+    {
+        "The servers act on their own"
+    } else {
+        // Leaving a play normally switches timers and no-ops on, but not in runs saved by older versions.
+        "You left the play"
+    };
+    let clock_verb = if view.ui.is_running { "stop" } else { "run" };
+    let mut rows = vec![SheetRow::Bright(format!(
+        "{situation}. Press n to return, or space to {clock_verb} the clock."
+    ))];
+    if view.playing_as.is_none()
+        && let Some(Surprise { what: surprise, remedy }) =
+            surprises::most_important(narrator, simulation.feed(), &view.facts)
+    {
+        rows.push(SheetRow::Bright(match remedy {
+            Some(remedy) => format!("{surprise} {}", remedy_text(view, remedy)),
+            None => surprise.clone(),
+        }));
+        if let Some(noop_text) = surprises::noop_explanation(narrator, &view.facts)
+            && noop_text != surprise
+        {
+            rows.push(SheetRow::Text(noop_text));
+        }
+    }
+    rows
+}
+
+/// Names the key for a remedy.
+fn remedy_text(view: &View<'_>, remedy: Remedy) -> String {
+    let (statement, effect) = match remedy {
+        Remedy::Heal => ("heal", "heals the network"),
+        Remedy::Resume => ("pause", "resumes one"),
+        Remedy::Restart => ("restart", "restarts one"),
+        Remedy::Rules => ("rules", "lists the rules"),
+    };
+    let with_label = false;
+    format!("Key {} {effect}.", view.keymap.key_for(statement, with_label))
+}
+
+/// A play's summary, preceded by its title if that differs from its name. Empty if there is no summary.
+pub fn introduction(open_play: &OpenPlay) -> String {
+    let Some(summary) = &open_play.play.about else { return String::new() };
+    match &open_play.play.title {
+        Some(title) if *title != open_play.name => format!("{title}\n\n{summary}"),
+        _ => summary.clone(),
+    }
+}

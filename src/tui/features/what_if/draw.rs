@@ -1,0 +1,50 @@
+//! Registers [`AnswersPane`] in the table of panes, and forwards the window's calls to it.
+
+use crate::sim::cluster::NodeView;
+use crate::sim::explain::logs::Subject;
+use crate::sim::explain::why::WhyQuestion;
+use crate::tui::state::{self, Mode, Pane, modes};
+use crate::tui::toolkit::scroll::Extent;
+use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View};
+use crate::tui::widgets::log_answers::{AnswersPane, Canvas};
+
+pub(crate) const PANE: PaneRow = PaneRow {
+    pane: Pane::Answers,
+    name: "Answers",
+    modes: modes![Mode::Of(Pane::Answers), Mode::Panes, Mode::Everywhere],
+    title: |view, _| {
+        view.ui.shown_answers().map(|pane| pane.heading(view.theme)).unwrap_or_default()
+    },
+    rows: |view, area| Extent { count: texts(view).len(), page: area.height.into() },
+    draw: |view, area, buffer| {
+        if let Some(pane) = view.ui.shown_answers() {
+            pane.draw(Canvas { theme: view.theme, area }, buffer);
+        }
+    },
+    hit: |view, area, position| {
+        view.ui
+            .shown_answers()?
+            .item_at(Canvas { theme: view.theme, area }, position)
+            .map(Target::Row)
+    },
+    texts: Some(texts),
+    why,
+    ..PANE_DEFAULTS
+};
+
+fn texts(view: &View<'_>) -> Vec<String> {
+    view.ui.shown_answers().map(AnswersPane::texts).unwrap_or_default()
+}
+
+/// Returns the question for the `w` (why) key, which is about the selected answer's server or first entry.
+fn why(view: &View<'_>) -> state::Subject {
+    state::Subject::Question(match view.ui.shown_answers().and_then(AnswersPane::subject) {
+        Some(Subject::Occurrence) => WhyQuestion::Nothing,
+        Some(Subject::Election(server)) => WhyQuestion::NotLeader(server),
+        Some(Subject::Entries(term, first, _)) => {
+            let owner = view.cluster.nodes().find(|node| node.log().term_at(first) == Some(term));
+            WhyQuestion::NotCommitted(first, owner.map(NodeView::id))
+        }
+        _ => return (PANE_DEFAULTS.why)(view),
+    })
+}

@@ -1,0 +1,660 @@
+//! Read-only view of the cluster, the UI state and the theme, from which a frame is drawn.
+//!
+//! It is built for each frame, and has the queries that several panes share. Its facts about the cluster come from
+//! [`crate::sim::explain`].
+
+use super::comparison::Comparison;
+use super::keymap::Keymap;
+use super::log_check::LogChecks;
+use super::step_words::{events_of, is_deletion};
+use super::subject::PageSubject;
+use super::timers::TimerRace;
+use super::{PaneRow, deletions, words};
+use crate::raft::ids::{Index, NodeId, Term};
+use crate::raft::node::Role;
+use crate::raft::node::rules::PresetRoles;
+use crate::raft::transport::InFlight;
+use crate::session::course::role_play::RolePlay;
+use crate::session::feed::LostMessage;
+use crate::session::{Page, Simulation, given_state};
+use crate::sim::cluster::event::EventId;
+use crate::sim::cluster::{ClusterEvent, ClusterView, NodeView};
+use crate::sim::explain::facts::Facts;
+use crate::sim::explain::links::{FaultyLink, LinkFault, faulty_links};
+use crate::sim::explain::server_status::MemberStatus;
+use crate::sim::explain::topics::Topics;
+use crate::sim::follow;
+use crate::sim::play::pointing::{Pointer, PointingText};
+use crate::tui::feed::filter::FeedFilter;
+use crate::tui::feed::rows::{FeedRow, feed_rows_with_pinned, newest_rows};
+use crate::tui::state::glide::Glide;
+use crate::tui::state::played_server::RolePlayStage;
+use crate::tui::state::tick_clock::ClockReading;
+use crate::tui::state::{DiagramChoice, Mode, Pane, Ui, released};
+use crate::tui::toolkit::theme::Theme;
+use std::cell::OnceCell;
+use std::cmp::Reverse;
+
+/// Everything that a frame is drawn from.
+pub struct View<'a> {
+    pub simulation: &'a Simulation,
+    pub ui: &'a Ui,
+    pub theme: &'a Theme,
+    /// The servers and the network at this moment.
+    pub cluster: ClusterView<'a>,
+    /// Derived facts: who leads, what is committed, who reaches whom.
+    pub facts: Facts<'a>,
+    /// A question is open or comes next, so nothing may give its answer away.
+    pub hides_answers: bool,
+    /// The server that the user plays. Only what it knows is shown.
+    pub playing_as: Option<&'a RolePlay>,
+    /// How far the running clock is between two ticks.
+    pub(crate) clock: ClockReading,
+    /// The animation that moves messages while the clock is paused, and the time of this frame.
+    pub(crate) glide: Option<(&'a Glide, u64)>,
+    /// While servers glide to new places on the ring: their previous order, and the progress from 0 to 1.
+    pub(crate) reseating: Option<(&'a [NodeId], f64)>,
+    pub(crate) keymap: &'static Keymap,
+    /// In the order of [`Pane`].
+    panes: &'static [PaneRow],
+    rows: OnceCell<Vec<FeedRow>>,
+    timers: OnceCell<TimerRace>,
+    topics: OnceCell<Topics>,
+    last_action: OnceCell<EventId>,
+    pointers: OnceCell<Vec<Pointer>>,
+    repair_checks: OnceCell<Option<LogChecks>>,
+    comparison: OnceCell<Option<Comparison>>,
+    page_subject: OnceCell<Option<PageSubject>>,
+    modes: OnceCell<Vec<Mode>>,
+    pub(crate) released_modes: OnceCell<Vec<released::Mode>>,
+    /// Set by [`Self::without_overlays`].
+    ignores_overlays: bool,
+}
+
+/// A server's status, as all panes show it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ServerStatus {
+    /// It leads and reaches a majority.
+    Leader,
+    /// It leads, but others have moved on to a higher term.
+    Stale,
+    /// It leads, but reaches only this many servers, including itself, which is not a majority.
+    Alone(usize),
+    Candidate,
+    /// It is collecting pre-votes.
+    PreCandidate,
+    Follower,
+    /// It copies the log and has no vote.
+    Learner,
+    /// It has been removed from the cluster, and knows it.
+    Removed,
+    /// No leader has contacted it yet.
+    New,
+    Paused,
+    /// It has crashed, and keeps its disk.
+    Down,
+    /// It is down, and its disk cannot be read.
+    Damaged,
+}
+
+impl<'a> View<'a> {
+    /// The tables of panes and keys are arguments, because they are defined in higher layers that depend on `View`.
+    pub(crate) fn new(
+        simulation: &'a Simulation,
+        ui: &'a Ui,
+        panes: &'static [PaneRow],
+        keymap: &'static Keymap,
+    ) -> Self {
+        let facts = simulation.facts();
+        let is_question_ahead = matches!(simulation.page_ahead(), Some(Page::Question(_)));
+        let played = ui.played.as_ref().filter(|played| played.is_played());
+        let playing_as = played.map(|played| &played.being);
+        Self {
+            simulation,
+            ui,
+            theme: &ui.preferences.theme,
+            cluster: facts.view,
+            facts,
+            hides_answers: playing_as.is_some() || is_question_ahead,
+            playing_as,
+            clock: ClockReading::default(),
+            glide: None,
+            reseating: None,
+            keymap,
+            panes,
+            rows: OnceCell::new(),
+            timers: OnceCell::new(),
+            topics: OnceCell::new(),
+            last_action: OnceCell::new(),
+            pointers: OnceCell::new(),
+            repair_checks: OnceCell::new(),
+            comparison: OnceCell::new(),
+            page_subject: OnceCell::new(),
+            modes: OnceCell::new(),
+            released_modes: OnceCell::new(),
+            ignores_overlays: false,
+        }
+    }
+
+    /// The definition of a pane.
+    pub(crate) fn row(&self, pane: Pane) -> &'static PaneRow {
+        &self.panes[pane as usize]
+    }
+
+    /// The diagram that is shown, Time or States.
+    pub(crate) fn diagram(&self) -> Option<Pane> {
+        let is_lesson = self.simulation.narrator().is_lesson();
+        self.ui.diagram.shown(self.ui.last_frame.size_class(), is_lesson)
+    }
+
+    pub(crate) fn shows_diagram(&self) -> bool {
+        self.diagram().is_some()
+    }
+
+    /// Whether the window shows only the logs: `logs_only` is set, and no overlay is open except a play's text.
+    pub(crate) fn shows_only_logs(&self) -> bool {
+        self.ui.logs_only && matches!(self.ui.top_pane(), None | Some(Pane::Text))
+    }
+
+    /// The view as if no overlay or prompt were open. The help uses it to show what keys would do.
+    #[must_use]
+    pub(crate) fn without_overlays(&self) -> View<'a> {
+        View {
+            ignores_overlays: true,
+            ..View::new(self.simulation, self.ui, self.panes, self.keymap)
+        }
+    }
+
+    /// The view with the cluster of a copy of the run.
+    pub(crate) fn with_facts<'b>(&self, facts: Facts<'b>) -> View<'b>
+    where
+        'a: 'b,
+    {
+        View {
+            cluster: facts.view,
+            facts,
+            ..View::new(self.simulation, self.ui, self.panes, self.keymap)
+        }
+    }
+
+    /// The overlay in the reading column.
+    pub(crate) fn top_pane(&self) -> Option<Pane> {
+        if self.ignores_overlays { None } else { self.ui.top_pane() }
+    }
+
+    pub fn is_typing(&self) -> bool {
+        (self.ui.prompt.is_some() || self.ui.log_panes.is_editing()) && !self.ignores_overlays
+    }
+
+    /// Whether the help's search field holds text. Typed characters then extend the search instead of triggering
+    /// bindings.
+    pub(crate) fn has_help_search(&self) -> bool {
+        self.top_pane() == Some(Pane::Help) && !self.ui.opened.typed.is_empty() && !self.is_typing()
+    }
+
+    /// Returns the modes in which a key is looked up, highest priority first.
+    ///
+    /// The prompt, the help and lists disable the keys of the fixed panes; a text, details or an alarm do not. The keys
+    /// of an open question or task stay active while the user looks at something else.
+    pub(crate) fn key_modes(&self) -> &[Mode] {
+        self.modes.get_or_init(|| {
+            if self.is_typing() {
+                let is_editing = self.ui.log_panes.is_editing();
+                return vec![
+                    if is_editing { Mode::Editor } else { Mode::Prompt },
+                    Mode::Everywhere,
+                ];
+            }
+            let page = self.simulation.page();
+            let has_question = self.open_choices().is_some();
+            let is_dismissed = self.ui.text.is_closed && self.top_pane() != Some(Pane::Be);
+            let is_active = |mode: &Mode| match mode {
+                Mode::Unanswered => has_question,
+                Mode::Question => has_question && !is_dismissed,
+                Mode::Answered => {
+                    let is_reply = matches!(page, Some(Page::Reply(_))) && !is_dismissed;
+                    !has_question && (self.playing_as.is_some() || self.ui.has_answered || is_reply)
+                }
+                Mode::Task => matches!(page, Some(Page::Task(_))) && !is_dismissed,
+                Mode::Message => {
+                    self.top_pane() == Some(Pane::Details) && self.focused_message().is_some()
+                }
+                Mode::Text => !self.ignores_overlays && self.ui.is_on_text(),
+                Mode::Play => self.simulation.narrator().has_pages(),
+                Mode::Away => self.simulation.is_away_from_servers(),
+                _ => true,
+            };
+            let modes = self.row(self.top_pane().unwrap_or_default()).modes.list;
+            modes.iter().copied().filter(is_active).collect()
+        })
+    }
+
+    /// The number of choices of the open question.
+    pub fn open_choices(&self) -> Option<usize> {
+        if self.top_pane() == Some(Pane::Be) {
+            let played =
+                self.ui.played.as_ref().filter(|played| played.stage == RolePlayStage::Asked)?;
+            return played.being.question().map(|question| question.choices.len());
+        }
+        match self.simulation.page()? {
+            Page::Question(index) => Some(self.simulation.quiz().question(index)?.choices.len()),
+            _ => None,
+        }
+    }
+
+    /// Whether the run began with an edit of another run.
+    pub(crate) fn is_what_if(&self) -> bool {
+        given_state::is_what_if(self.simulation)
+    }
+
+    pub(crate) fn can_leave_edit(&self) -> bool {
+        let panes = &self.ui.log_panes;
+        (panes.has_original_run && self.has_earlier_run())
+            || panes.last_fault_edit(self.simulation.history()).is_some()
+    }
+
+    /// Whether Esc has something to leave: an overlay, a prompt, a role play, a selection, or a display mode such as
+    /// zoom.
+    pub(crate) fn has_something_to_leave(&self) -> bool {
+        self.top_pane().is_some()
+            || self.is_typing()
+            || self.ui.has_view_to_leave()
+            || self.is_in_message_list()
+            || self.ui.played.is_some()
+    }
+
+    /// Whether keys go to the Network pane's list. A role play has no such list.
+    pub(crate) fn is_in_message_list(&self) -> bool {
+        self.ui.focused_pane() == Pane::Network
+            && !self.ui.is_on_text()
+            && self.playing_as.is_none()
+    }
+
+    /// Whether a server may be shown.
+    pub fn sees(&self, node: NodeId) -> bool {
+        self.playing_as.is_none_or(|role_play| role_play.server == node)
+    }
+
+    /// Whether an event may be shown.
+    pub fn may_show(&self, event: &ClusterEvent) -> bool {
+        self.playing_as.is_none() || event.node.is_some_and(|node| self.sees(node))
+    }
+
+    /// The servers that may be shown.
+    pub fn seen_nodes(&self) -> impl Iterator<Item = NodeView<'a>> {
+        self.cluster.nodes().filter(|node| self.sees(node.id()))
+    }
+
+    /// The candidate that is closest to winning.
+    pub fn first_candidate(&self) -> Option<NodeView<'a>> {
+        self.leading_candidates().first().copied()
+    }
+
+    /// The candidates of the highest term that has any, the one with the most votes first.
+    pub(crate) fn leading_candidates(&self) -> Vec<NodeView<'a>> {
+        let mut candidates: Vec<_> =
+            self.seen_nodes().filter(|node| node.role() == Some(Role::Candidate)).collect();
+        let term = candidates.iter().map(|node| node.hard_state().term).max();
+        candidates.retain(|node| Some(node.hard_state().term) == term);
+        candidates.sort_by_key(|node| Reverse(self.vote_count(*node)));
+        candidates
+    }
+
+    /// The number of votes that count for a server.
+    pub(crate) fn vote_count(&self, node: NodeView<'_>) -> usize {
+        self.facts.votes(node).map_or(0, |tally| tally.counted().len())
+    }
+
+    /// Returns the term of a split vote. Around a quiz question it is hidden, unless the text itself says "split vote".
+    pub(crate) fn split_vote(&self) -> Option<Term> {
+        let election = self.simulation.undecided_election()?;
+        let text = self.simulation.text_around_question();
+        let is_hidden = self.hides_answers || text.is_some_and(|text| !text.contains("split vote"));
+        if !is_hidden && election.is_split() { Some(election.term) } else { None }
+    }
+
+    /// The faulty links that may be shown. In role play, the server does not know of any.
+    pub(crate) fn shown_faults(&self) -> Vec<FaultyLink> {
+        let mut links =
+            if self.playing_as.is_none() { faulty_links(self.cluster) } else { Vec::new() };
+        // A replay holds every message until the records show its arrival, and disconnects a process that has ended.
+        if self.is_replay() {
+            let is_running = |id| !self.facts.reach.around(id).is_empty();
+            links.retain(|link| {
+                link.fault != LinkFault::Hold && is_running(link.from) && is_running(link.to)
+            });
+        }
+        links
+    }
+
+    /// The messages in flight that may be shown.
+    pub fn seen_flights(&self) -> impl Iterator<Item = &'a InFlight> {
+        let is_visible = |flight: &&InFlight| match self.playing_as {
+            Some(role_play) => {
+                role_play.question().is_some_and(|question| question.message == Some(flight.number))
+            }
+            None => true,
+        };
+        self.cluster.messages_in_flight().filter(is_visible)
+    }
+
+    /// The highest committed index; in role play, the played server's commit index.
+    pub fn committed(&self) -> Index {
+        match self.playing_as.and_then(|role_play| self.cluster.node(role_play.server)) {
+            Some(played) => played.commit_index(),
+            None => self.facts.committed(),
+        }
+    }
+
+    /// The message in flight that keys act on.
+    pub(crate) fn focused_message(&self) -> Option<&'a InFlight> {
+        if self.ui.focused_pane() == Pane::Network { self.selected_message() } else { None }
+    }
+
+    /// The log index under the cursor, if the cursor is on an entry.
+    pub fn chosen_index(&self) -> Option<Index> {
+        if !self.ui.on_entry {
+            return None;
+        }
+        Some(Index(self.ui.pane_scroll(Pane::Logs).cursor as u64 + 1))
+    }
+
+    /// Returns the event whose cause is shown next when the user follows a chain of causes.
+    pub(crate) fn event_for_walk(&self) -> Option<ClusterEvent> {
+        match self.walk_event() {
+            Some(event) => Some(event.clone()),
+            None => (self.row(self.ui.focused_pane()).event)(self),
+        }
+    }
+
+    /// The rows of the Why pane, oldest first.
+    pub fn rows(&self) -> &[FeedRow] {
+        self.rows.get_or_init(|| {
+            feed_rows_with_pinned(
+                self.simulation,
+                &self.ui.filter,
+                self.walk_event(),
+                self.ui.text.reason,
+            )
+        })
+    }
+
+    /// Limits [`Self::rows`] to the end of the feed, if the Why pane shows no more than that. Grouping a full feed
+    /// takes half of a frame's time. This changes the rows' indexes, so the view must then be used only for drawing.
+    pub(crate) fn keep_only_newest_rows(&self, height: u16) {
+        let ui = self.ui;
+        let shows_only_end = ui.follows_newest
+            && ui.filter == FeedFilter::Off
+            && ui.walk.is_none()
+            && ui.top_pane().is_none()
+            && self.simulation.narrator().last_setup_event() == EventId::default();
+        if shows_only_end
+            && ui.text.reason.is_none()
+            && let Some(rows) = newest_rows(self.simulation, height.into())
+        {
+            self.rows.get_or_init(|| rows);
+        }
+    }
+
+    /// The consistency checks of a log repair that is under way.
+    pub(crate) fn repair_checks(&self) -> Option<&LogChecks> {
+        self.repair_checks.get_or_init(|| LogChecks::of_repair(self)).as_ref()
+    }
+
+    pub(super) fn page_subject(&self) -> Option<PageSubject> {
+        *self.page_subject.get_or_init(|| PageSubject::of(self))
+    }
+
+    /// The entries that the Logs pane highlights.
+    pub(crate) fn comparison(&self) -> Option<&Comparison> {
+        self.comparison.get_or_init(|| Comparison::of(self)).as_ref()
+    }
+
+    /// Returns the notable messages in flight, classified by purpose, such as a log repair.
+    pub(crate) fn topics(&self) -> &Topics {
+        self.topics.get_or_init(|| Topics::of(self.cluster))
+    }
+
+    /// A server whose log the leader is repairing, or is about to. The selected one is preferred.
+    pub(crate) fn server_in_repair(&self) -> Option<NodeId> {
+        let mut servers = std::iter::once(self.selected()).chain(self.cluster.nodes());
+        servers.find(|node| self.facts.is_in_repair(*node, self.topics())).map(NodeView::id)
+    }
+
+    /// The newest event that is an action on the cluster.
+    pub(super) fn last_action(&self) -> EventId {
+        *self.last_action.get_or_init(|| deletions::last_action(self.simulation))
+    }
+
+    pub(crate) fn timers(&self) -> &TimerRace {
+        self.timers.get_or_init(|| TimerRace::of(self))
+    }
+
+    /// Returns the play's text whose references to the logs are highlighted. The text must be on the screen, and the
+    /// cluster must still be at the moment that it describes.
+    pub(crate) fn pointing_text(&self) -> Option<&'a str> {
+        let is_text_shown = self.ui.top_pane() == Some(Pane::Text) && !self.shows_only_logs();
+        if is_text_shown { self.simulation.text_for_current_moment() } else { None }
+    }
+
+    /// Returns the servers and entries that [`Self::pointing_text`] refers to. A question without references inherits
+    /// the entries of the preceding text.
+    pub(crate) fn pointers(&self) -> &[Pointer] {
+        let read = |text| PointingText::read(text, self.cluster.node_count() as u64).pointers;
+        self.pointers.get_or_init(|| {
+            let Some(mut pointers) = self.pointing_text().map(read) else { return Vec::new() };
+            if pointers.is_empty()
+                && let Some(text) = self.simulation.text_before_question()
+            {
+                let at_entries = read(text).into_iter().filter(|it| it.indexes.is_some());
+                pointers.extend(at_entries.map(|it| Pointer {
+                    phrase: 0..0,
+                    tag: String::new(),
+                    ..it
+                }));
+            }
+            pointers
+        })
+    }
+
+    pub(crate) fn points_at_entry(&self, server: NodeId, index: Index) -> bool {
+        self.pointers().iter().any(|pointer| {
+            let has_index = pointer.indexes.as_ref().is_some_and(|range| range.contains(&index));
+            has_index && pointer.servers.contains(server)
+        })
+    }
+
+    /// The event under the Why pane's cursor.
+    pub fn selected_event(&self) -> Option<&'a ClusterEvent> {
+        let line = self.ui.pane_cursor(Pane::Why, self.rows().len());
+        let row = self.rows().get(line)?;
+        // Prefer the row's deletion, even if the same append has first raised the term.
+        let deletion = events_of(self, row).into_iter().find(|event| is_deletion(self, event));
+        deletion.or_else(|| row.event(self.simulation.feed(), self.walk_event()))
+    }
+
+    /// Returns the event whose server, message and entry are highlighted: the current event in a chain of causes, or
+    /// the one that the user has selected in the Why pane.
+    pub(crate) fn highlighted_event(&self) -> Option<&'a ClusterEvent> {
+        if let Some(event) = self.walk_event() {
+            return Some(event);
+        }
+        let has_moved_cursor = self.ui.focused_pane() == Pane::Why && !self.ui.follows_newest;
+        if has_moved_cursor { self.selected_event() } else { None }
+    }
+
+    fn walk_event(&self) -> Option<&'a ClusterEvent> {
+        self.ui.walk.as_ref().map(|walk| &walk.event)
+    }
+
+    /// The number of messages in flight, plus those that the last action lost.
+    pub fn message_count(&self) -> usize {
+        self.cluster.flight_count() + self.simulation.feed().lost().len()
+    }
+
+    /// The message in flight under the Network pane's cursor. `None` if the cursor is on a lost one.
+    pub fn selected_message(&self) -> Option<&'a InFlight> {
+        let cursor = self.ui.pane_cursor(Pane::Network, self.message_count());
+        self.cluster.flights_by_arrival(cursor).next()
+    }
+
+    /// The lost message under the Network pane's cursor, if it is on one.
+    pub fn selected_loss(&self) -> Option<&'a LostMessage> {
+        let cursor = self.ui.pane_cursor(Pane::Network, self.message_count());
+        self.simulation.feed().lost().nth(cursor.checked_sub(self.cluster.flight_count())?)
+    }
+
+    /// The server that keys act on. Falls back to the last server if the selected one does not exist.
+    ///
+    /// # Panics
+    /// Never: a cluster has at least one server.
+    pub fn selected(&self) -> NodeView<'a> {
+        let last = NodeId::at_slot(self.cluster.node_count().saturating_sub(1));
+        self.cluster.node(self.ui.selected.min(last)).expect("a cluster has at least one server")
+    }
+
+    /// Whether keys act on this server.
+    pub fn is_selected(&self, node: NodeId) -> bool {
+        self.selected().id() == node
+    }
+
+    /// Whether the current task, if there is one, allows one more statement with this verb. If acting now would start
+    /// a task, that task's limits apply.
+    pub(crate) fn task_allows(&self, verb: &str) -> bool {
+        if let Some(task) = self.simulation.narrator().task_ahead() {
+            return task.allows(verb) > 0;
+        }
+        self.simulation.attempt().is_none_or(|attempt| attempt.times_left(verb) > 0)
+    }
+
+    /// Whether the user has gone back in time. Stepping through a saved run from its start does not count.
+    pub(crate) fn has_gone_back(&self) -> bool {
+        let simulation = self.simulation;
+        simulation.is_in_past() && !simulation.saved_run().is_some_and(|run| run.is_on_path())
+    }
+
+    /// Whether there is an earlier run to return to.
+    pub fn has_earlier_run(&self) -> bool {
+        self.ui.earlier_runs > 0 || self.simulation.history().was_started_over()
+    }
+
+    /// Whether nothing has happened yet, and no play or overlay is open.
+    pub fn is_start(&self) -> bool {
+        self.simulation.history().is_at_start()
+            && self.simulation.play().is_none()
+            && self.ui.top_pane().is_none()
+            && self.playing_as.is_none()
+    }
+
+    /// Whether the welcome text is shown. It stays while the clock runs, until the first event, or until the user asks for
+    /// another pane.
+    pub(crate) fn shows_welcome(&self) -> bool {
+        let is_new_run =
+            self.simulation.play().is_none() && self.cluster.last_event() == EventId::default();
+        let is_column_free = self.ui.top_pane().is_none()
+            && self.ui.diagram == DiagramChoice::Automatic
+            && !self.ui.stores;
+        let has_only_followers =
+            self.cluster.setup().rules.preset_roles() == PresetRoles::default();
+        has_only_followers
+            && (self.is_start() || (is_new_run && is_column_free && self.playing_as.is_none()))
+    }
+
+    /// Whether election timers are on.
+    pub fn has_timers(&self) -> bool {
+        self.cluster.setup().node.election_ticks.is_some()
+    }
+
+    /// Whether this is a replay of server processes, in which nothing happens by itself.
+    pub fn is_replay(&self) -> bool {
+        follow::is_replay(self.cluster)
+    }
+
+    /// The status of a server, as all panes show it.
+    pub(crate) fn server_status(&self, node: NodeView<'a>) -> ServerStatus {
+        let is_stopped_process = self.is_replay() && (!node.is_up() || node.is_paused());
+        match node.role() {
+            // A server process that was removed never starts again.
+            _ if is_stopped_process && self.facts.is_removed(node.id()) => ServerStatus::Removed,
+            None if node.damage().is_some() => ServerStatus::Damaged,
+            None => ServerStatus::Down,
+            Some(_) if node.is_paused() => ServerStatus::Paused,
+            Some(Role::Learner) => ServerStatus::Learner,
+            Some(Role::Follower) => match self.facts.membership(node) {
+                // Until it knows that its removal is committed, it can still be elected.
+                _ if node.raft().is_some_and(|raft| raft.may_campaign().is_ok()) => {
+                    ServerStatus::Follower
+                }
+                MemberStatus::Removed => ServerStatus::Removed,
+                _ => ServerStatus::New,
+            },
+            Some(Role::Candidate) => ServerStatus::Candidate,
+            Some(Role::PreCandidate) => ServerStatus::PreCandidate,
+            // A leader cannot know whether the others still follow it.
+            Some(Role::Leader) if self.playing_as.is_some() => ServerStatus::Leader,
+            Some(Role::Leader) if self.facts.is_stale_leader(node) => ServerStatus::Stale,
+            Some(Role::Leader) if !self.facts.reach.has_majority(node.id()) => {
+                ServerStatus::Alone(self.facts.reached(node).counted().len())
+            }
+            Some(Role::Leader) => ServerStatus::Leader,
+        }
+    }
+
+    /// Whether the server is collecting votes or pre-votes.
+    pub fn gathers_votes(&self, node: NodeView<'a>) -> bool {
+        matches!(self.server_status(node), ServerStatus::Candidate | ServerStatus::PreCandidate)
+    }
+
+    /// `2 of 5 votes`, or just `2 votes` if the total would give an answer away.
+    pub fn votes(&self, node: NodeView<'_>) -> String {
+        let (singular, plural) = words::vote_nouns(node);
+        let tally = if self.hides_answers { None } else { self.facts.votes(node) };
+        match tally {
+            // `2/5 pre-votes`: a server's row has no room for more.
+            Some(tally) if node.role() == Some(Role::PreCandidate) => {
+                format!("{tally:#} {plural}")
+            }
+            Some(tally) => format!("{tally} {plural}"),
+            None => words::count(node.votes().len() as u64, singular, plural),
+        }
+    }
+
+    /// `s4 has 2 of 5 votes`. Its own vote counts only once it is on disk.
+    pub fn candidacy(&self, node: NodeView<'_>) -> String {
+        let id = node.id();
+        let is_candidate = node.role() == Some(Role::Candidate);
+        let has_voted = node.hard_state().vote == Some(id) && node.members().voters.contains(id);
+        if is_candidate && has_voted && node.votes().is_empty() && !self.hides_answers {
+            return format!("{id} saves its vote");
+        }
+        format!("{id} has {}", self.votes(node))
+    }
+
+    /// Returns the leader whose view of its followers is shown. Prefers, in this order: the one whose message is the
+    /// subject, the one that repairs a log, the selected one, and that of the highest term.
+    pub(crate) fn shown_leader(&self) -> Option<NodeView<'a>> {
+        let requester = self.subject_message().and_then(|it| self.cluster.node(it.requester()));
+        if let Some(leader) = requester.filter(|node| node.role() == Some(Role::Leader)) {
+            return Some(leader);
+        }
+        if let Some(checks) = self.repair_checks() {
+            return self.cluster.node(checks.leader);
+        }
+        let selected = self.selected();
+        let leads = selected.role() == Some(Role::Leader);
+        let leader = if leads { Some(selected) } else { self.facts.leader };
+        leader.filter(|leader| self.sees(leader.id()))
+    }
+
+    /// The highest last log index among the servers that may be shown.
+    pub fn last_index(&self) -> Index {
+        let last_indexes = self.seen_nodes().map(|node| node.log().last_index());
+        last_indexes.max().unwrap_or_default()
+    }
+
+    /// The highest current term among the servers that may be shown.
+    pub fn last_term(&self) -> Term {
+        let terms = self.seen_nodes().map(|node| node.hard_state().term);
+        terms.max().unwrap_or_default()
+    }
+}

@@ -1,0 +1,620 @@
+//! Wording of a row in the Why pane: one sentence for a server's step, and the reason for its most important part.
+//!
+//! Only the obvious is left out, and a refusal has its reason in the sentence itself. If the sentence does not fit, the
+//! clauses use their brief forms, and the pane wraps the result.
+
+use super::words::{clipped_for_line, first_that_fits};
+use crate::raft::ids::{NodeId, NodeSet};
+use crate::raft::node::Event;
+use crate::raft::node::event::words::{Actor, count, entries, nodes};
+use crate::raft::node::event::{AppendDenial, CampaignCause};
+use crate::raft::text::join_with;
+use crate::session::feed::retries::is_lasting_loss;
+use crate::sim::cluster::ClusterEvent;
+use crate::sim::cluster::event::{Cause, EventId, Fact, Outcome, UnknownReason, since};
+use crate::sim::explain::{Explanation, is_ignored_reply};
+use crate::tui::feed::digest::{has_event, is_rejection};
+use crate::tui::feed::disk_write::DiskWrite;
+use crate::tui::feed::filter::FeedFilter;
+use crate::tui::feed::recurrence::{Extension, is_repeat};
+use crate::tui::feed::refusals::{ShortReason, short_reason};
+use crate::tui::feed::rejections::{RejectionCount, count_rejections};
+use crate::tui::feed::request_names::{explain_with_request_names, request_name};
+use crate::tui::feed::rows::{FeedRow, leaves_client};
+use crate::tui::toolkit::pen::columns;
+use crate::tui::view_model::View;
+use crate::tui::view_model::deletions::Deletion;
+use crate::tui::view_model::log_check::describe_back_off;
+use std::fmt::Write;
+
+/// The most voters that a win lists by name.
+const VOTERS_NAMED_MAX: usize = 7;
+/// The most deleted entries or unanswered requests that a row lists by their commands.
+const COMMANDS_NAMED_MAX: usize = 8;
+/// The actors that a reason need not name.
+const USERS: [Actor; 2] = [Actor::You, Actor::Person];
+
+/// The wording of one row.
+pub struct StepWords<'a> {
+    /// The row's sentence: `s4 s5 append #6 and commit #5`.
+    pub what: String,
+    view: &'a View<'a>,
+    row: &'a FeedRow,
+    /// The first event of the row's step.
+    first: &'a ClusterEvent,
+    /// The clauses of [`Self::what`], if the row is a server's step.
+    clauses: Vec<Clause<'a>>,
+}
+
+/// A reason and the section of the paper that it cites. They are separate, so that the citation survives if the reason
+/// is truncated.
+#[derive(Default)]
+pub(crate) struct CitedReason {
+    text: String,
+    section: Option<&'static str>,
+}
+
+impl CitedReason {
+    fn plain(text: String) -> Self {
+        Self { text, section: None }
+    }
+
+    /// ` (§5.3)`, or nothing.
+    pub(crate) fn citation(&self) -> String {
+        self.section.map_or(String::new(), |section| format!(" ({section})"))
+    }
+
+    pub(crate) fn full_text(&self) -> String {
+        format!("{}{}", self.text, self.citation())
+    }
+}
+
+/// One part of a step.
+struct Clause<'a> {
+    event: &'a ClusterEvent,
+    /// The event's index within the step.
+    index: usize,
+    text: String,
+    /// The form of `text` for a sentence that does not fit on its line.
+    brief: String,
+    importance: Importance,
+    /// Set if the event is a refusal.
+    refusal: Option<ShortReason>,
+}
+
+/// The importance of an event within its step, lowest first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Importance {
+    /// The event only leads up to the rest of the step.
+    Preliminary,
+    Ordinary,
+    TurningPoint,
+    Deletion,
+    RuleOff,
+}
+
+impl<'a> StepWords<'a> {
+    /// Words a row whose step has these events (at least one), for lines of `width` columns.
+    pub fn of(view: &'a View<'a>, row: &'a FeedRow, step: &[&'a ClusterEvent], width: u16) -> Self {
+        let first = step[0];
+        let without_clauses = |what| Self { what, view, row, first, clauses: Vec::new() };
+        if let Some(invariant) = row.alarm {
+            return without_clauses(format!("{} {}", view.theme.signs.no, invariant.row().word));
+        }
+        if is_delay_series(row, first) {
+            // Only the newest delay says when the message is due.
+            let newest = view.simulation.feed().get(row.newest).unwrap_or(first);
+            let text = view.simulation.explain(newest).what;
+            return without_clauses(
+                text.replace(" until", &format!(" {} times, until", row.count)),
+            );
+        }
+        let repeat_note = if row.count == 1 || is_rejection_series(view, row, first) {
+            String::new()
+        } else if hides_retries(view, first) {
+            " (repeatedly)".to_owned()
+        } else {
+            format!(" ({} times)", row.count)
+        };
+        if let Fact::Lost { from, kind, .. } = first.fact {
+            let to: NodeSet = receivers(view, row, first).into_iter().collect();
+            return without_clauses(format!(
+                "{from}'s {} to {} is lost{repeat_note}",
+                kind.name(),
+                nodes(to)
+            ));
+        }
+        let subject = subject(view, row, first);
+        let free_width = width.saturating_sub(columns(&subject) + columns(&repeat_note));
+        if leaves_client(first) && step.len() > 1 {
+            let requests = request_names(view, step);
+            let clients = [format!("the clients of {requests}"), format!("{} clients", step.len())];
+            let wordings = clients.map(|it| format!("{subject}leaves {it} without an answer"));
+            return without_clauses(first_that_fits(wordings, width));
+        }
+        let mut clauses = step_clauses(view, row, step);
+        shorten_to_fit(&mut clauses, free_width);
+        let what = format!("{subject}{}{repeat_note}", join_clauses(&clauses));
+        Self { what, view, row, first, clauses }
+    }
+
+    /// Returns the line below the row in the Why pane: the reason, if it adds a fact, or the leader's next move after a
+    /// rejection.
+    pub(crate) fn second_line(&self) -> Option<CitedReason> {
+        // The delays may have different causes, so none is shown.
+        if is_delay_series(self.row, self.first) {
+            return None;
+        }
+        // An event that is due to a rule being off always shows its reason.
+        let Some(main) = self.main_clause().filter(|clause| clause.event.off.is_none()) else {
+            return Some(self.cited_reason());
+        };
+        let event = main.event;
+        if let Some(deletion) = Deletion::by_event(self.view.simulation, event) {
+            return Some(self.deletion_reason(event, deletion));
+        }
+        if let Fact::Written { .. } = event.fact
+            && let Some(server) = self.server_with_stalled_disk()
+        {
+            return Some(CitedReason::plain(format!("but {server}'s disk does not sync")));
+        }
+        let cited =
+            |text| CitedReason { text, section: self.view.simulation.explain(event).section() };
+        match event.fact {
+            Fact::Node(Event::AppendRefused {
+                from,
+                prev,
+                why: AppendDenial::TooShort { .. } | AppendDenial::Conflict { .. },
+                ..
+            }) if self.row.others.is_empty()
+                && !self.view.hides_answers
+                && !has_changed_role(self.view, from, event) =>
+            {
+                let follower = event.node?;
+                let next_try = self
+                    .view
+                    .repair_checks()
+                    .and_then(|checks| checks.describe_next_attempt(self.view, follower, prev))
+                    .or_else(|| describe_back_off(self.view, from, follower, prev.index))?;
+                Some(cited(next_try))
+            }
+            _ if main.refusal.as_ref().is_some_and(|reason| reason.is_complete) => None,
+            Fact::Node(Event::Leader { votes, members, .. })
+                if were_all_rules_on(self.view, event) =>
+            {
+                let text = format!("because {} of {members} votes is a majority", votes.len());
+                Some(CitedReason { text, section: Some("§5.2") })
+            }
+            Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
+            // With a rule off, a reply may not wait for the disk.
+            Fact::Written { .. } if were_all_rules_on(self.view, event) => {
+                match disk_write(self.view, self.row) {
+                    Some(DiskWrite { delays_reply: true, due, .. }) => {
+                        Some(CitedReason::plain(format!(
+                            "and cannot reply before that write finishes, which is due at tick {due}"
+                        )))
+                    }
+                    _ => Some(self.cited_reason()),
+                }
+            }
+            // The user already knows who pressed the key.
+            Fact::Node(Event::Campaign { why: CampaignCause::Asked, .. })
+                if USERS.contains(&self.view.simulation.actor(event)) =>
+            {
+                None
+            }
+            _ => match main.refusal.as_ref().and_then(|reason| reason.evidence.as_ref()) {
+                // Do not repeat the part of the reason that is in the row.
+                Some(evidence) if self.has_common_reason(main) => Some(cited(evidence.clone())),
+                _ => {
+                    let CitedReason { text, section } = self.cited_reason();
+                    Some(CitedReason { text: without_user(&text)?.to_owned(), section })
+                }
+            },
+        }
+    }
+
+    /// One of the row's servers whose writes wait for a disk that does not sync.
+    fn server_with_stalled_disk(&self) -> Option<NodeId> {
+        let others = self.row.others.iter().filter_map(|it| self.view.simulation.feed().get(*it));
+        std::iter::once(self.first).chain(others).find_map(|event| {
+            let Fact::Written { save, .. } = event.fact else { return None };
+            let node = self.view.cluster.node(event.node?)?;
+            (!node.syncs() && node.is_save_pending(save)).then(|| node.id())
+        })
+    }
+
+    fn deletion_reason(&self, event: &ClusterEvent, deletion: Deletion<'_>) -> CitedReason {
+        if !matches!(event.fact, Fact::Node(Event::Truncated { .. })) {
+            return CitedReason::plain(deletion.reason());
+        }
+        if !deletion.was_never_committed() {
+            return self.cited_reason();
+        }
+        let explanation = self.view.simulation.explain_as(event, self.row.wording());
+        let text = format!("{}, and was never committed", explanation.because);
+        CitedReason { text, section: explanation.section() }
+    }
+
+    /// The clause that the reason is about.
+    fn main_clause(&self) -> Option<&Clause<'a>> {
+        self.clauses.iter().max_by_key(|clause| clause.importance)
+    }
+
+    /// Whether a clause has the same reason on all of the row's servers.
+    fn has_common_reason(&self, clause: &Clause<'_>) -> bool {
+        let simulation = self.view.simulation;
+        let because = simulation.explain(clause.event).because;
+        self.row.others.iter().all(|step_start| {
+            // The same event in another server's identical step.
+            let counterpart = simulation.feed().get(step_start + clause.index);
+            counterpart.is_none_or(|event| simulation.explain(event).because == because)
+        })
+    }
+
+    /// `because ...`, with the section of the paper.
+    pub fn reason(&self) -> String {
+        self.cited_reason().full_text()
+    }
+
+    fn cited_reason(&self) -> CitedReason {
+        let Self { view, row, first, .. } = *self;
+        if let Some(invariant) = row.alarm {
+            let mut violations = view.simulation.violations().iter();
+            let violation = violations
+                .find(|violation| violation.event == first.id && violation.invariant == invariant);
+            let text = violation.map(|violation| format!("because {violation}"));
+            return CitedReason::plain(text.unwrap_or_default());
+        }
+        if let Fact::Lost { from, why, .. } = first.fact {
+            let to = receivers(view, row, first).into_iter().collect();
+            let because = view.simulation.reason_for(first, |actor| why.clause_by(from, to, actor));
+            let note =
+                if hides_retries(view, first) { "; lost retries are not listed" } else { "" };
+            return CitedReason::plain(format!("because {because}{note}"));
+        }
+        if let Fact::Answered { outcome: Outcome::Unknown(why), .. } = first.fact
+            && row.events > 1
+        {
+            let verb = if why == UnknownReason::Crashed { "crashed" } else { "stepped down" };
+            let requests = request_names(view, &events_of(view, row));
+            return CitedReason::plain(format!(
+                "because it {verb} before it could answer {requests}, so the clients do not know what became of them"
+            ));
+        }
+        let Some(main) = self.main_clause() else {
+            return CitedReason::default();
+        };
+        if !self.has_common_reason(main) {
+            let explanation = view.simulation.explain(main.event);
+            // The servers' reasons differ, so name the server whose reason this is.
+            let brief = Explanation { what: explanation.brief.clone(), ..explanation };
+            let text = format!("{} {}", brief.sentence(), brief.reason());
+            return CitedReason { text, section: brief.section() };
+        }
+        let explanation = view.simulation.explain_as(main.event, row.wording());
+        let section = explanation.section();
+        // An answer to a client is a consequence of the main clause, so the same reason covers both.
+        let mut later_clauses = self.clauses.iter().filter(|clause| clause.index > main.index);
+        if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
+            return CitedReason { text: explanation.reason(), section };
+        }
+        // Repeat the main clause, or the reason would seem to explain the last one. A deletion's reason is unambiguous.
+        let text = match main.event.fact {
+            Fact::Node(Event::Truncated { .. }) if !explanation.has_although => explanation.because,
+            _ => format!("{} {} {}", row.wording().it, main.brief, explanation.reason()),
+        };
+        CitedReason { text, section }
+    }
+}
+
+/// The row's servers, followed by a space: `s1 and s2 `, `s1 s2 s3 `. Empty if it has none.
+fn subject(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> String {
+    let feed = view.simulation.feed();
+    let mut servers: Vec<_> = first.node.into_iter().collect();
+    servers.extend(row.others.iter().filter_map(|&position| feed.get(position)?.node));
+    servers.sort_unstable();
+    if let [a, b] = servers[..] {
+        return format!("{a} and {b} ");
+    }
+    let mut names = String::new();
+    for server in servers {
+        let _ = write!(names, "{server} ");
+    }
+    names
+}
+
+/// Removes "because you asked for it" from a reason, which leaves the action's effect. `None` if nothing is left.
+pub(crate) fn without_user(reason: &str) -> Option<&str> {
+    let strip = |user| reason.strip_prefix("because ")?.strip_prefix(&since(Cause::Hand, user));
+    USERS.into_iter().find_map(strip).map_or(Some(reason), |rest| rest.strip_prefix("; "))
+}
+
+/// The requests that these events answer: `x=5, y=6 and 3 more`.
+fn request_names(view: &View<'_>, answers: &[&ClusterEvent]) -> String {
+    // Only the newest requests are still on record.
+    let more = answers.len().saturating_sub(COMMANDS_NAMED_MAX);
+    let names = answers[more..].iter().filter_map(|event| match event.fact {
+        Fact::Answered { request, .. } => {
+            Some(request_name(view.simulation, request, clipped_for_line))
+        }
+        _ => None,
+    });
+    join_with("and", names.chain((more > 0).then(|| format!("{more} more"))))
+}
+
+fn step_clauses<'a>(view: &View<'_>, row: &FeedRow, step: &[&'a ClusterEvent]) -> Vec<Clause<'a>> {
+    let step_has = |predicate: fn(&Event) -> bool| {
+        step.iter().any(|event| matches!(&event.fact, Fact::Node(event) if predicate(event)))
+    };
+    let adopts_term = step_has(|event| matches!(event, Event::TermAdopted { .. }));
+    let is_campaign = step_has(|event| matches!(event, Event::Campaign { .. }));
+    let deletes = step_has(|event| matches!(event, Event::Truncated { .. }));
+    let mut clauses = Vec::with_capacity(step.len());
+    for (index, &event) in step.iter().enumerate() {
+        let (mut text, mut brief) = verb_phrases(view, row, event);
+        // Another clause names the term already.
+        if adopts_term && matches!(event.fact, Fact::Node(Event::VoteGranted { .. })) {
+            text.clone_from(&brief);
+        }
+        // Name the sender, or the new entry could be mistaken for the deleted one.
+        if deletes && let Fact::Node(Event::Taken { from, first, last, .. }) = event.fact {
+            text = format!("append{} {from}'s {}", row.wording().s, entries(first, last));
+            brief.clone_from(&text);
+        }
+        let refusal = short_reason(event, row.wording());
+        clauses.push(Clause {
+            event,
+            index,
+            text,
+            brief,
+            importance: importance(view, event),
+            refusal,
+        });
+    }
+    if is_campaign {
+        // Omit the obvious: every candidate votes for itself, and then has one vote.
+        clauses.retain(|clause| clause.importance > Importance::Preliminary);
+    }
+    // Omit clauses that another clause implies. For example, "appends" implies that the entry has too few copies to
+    // commit, and "wins" implies that a vote was counted.
+    let answers_client = step.iter().any(|event| matches!(event.fact, Fact::Answered { .. }));
+    let appends = step_has(|event| matches!(event, Event::Appended { .. }));
+    let wins = step_has(|event| matches!(event, Event::Leader { .. }));
+    let accepts_entries = step_has(|event| matches!(event, Event::Taken { .. }));
+    clauses.retain(|clause| match clause.event.fact {
+        _ if clause.event.off.is_some() => true,
+        _ if is_ignored_reply(clause.event) => !adopts_term,
+        Fact::Node(Event::CommitHeld { .. }) => !appends,
+        Fact::Node(Event::ReadProved { .. }) => !answers_client,
+        Fact::Node(Event::VoteCounted { .. }) => !wins,
+        Fact::Node(Event::Follows { .. }) => !accepts_entries,
+        _ => true,
+    });
+    clauses.dedup_by(|next, previous| next.text == previous.text);
+    clauses
+}
+
+/// Returns an event's sentence without its subject, in full and in brief. `row` supplies the context: how often the
+/// event was repeated, and what came before it.
+fn verb_phrases(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> (String, String) {
+    let wording = row.wording();
+    let verb_ending = wording.s;
+    let Explanation { what: text, brief, .. } =
+        explain_with_request_names(view.simulation, event, wording, clipped_for_line);
+    if let Some(deletion) = Deletion::by_event(view.simulation, event) {
+        let verb = if deletion.is_loss() { "lose" } else { "delete" };
+        let deletes = format!("{verb}{verb_ending} {}", deleted_entries(deletion));
+        return match event.fact {
+            Fact::Node(Event::Truncated { .. }) => (deletes.clone(), deletes),
+            Fact::Node(_) => (format!("{deletes} and {text}"), format!("{deletes} and {brief}")),
+            _ => (format!("{text} and {deletes}"), format!("{brief} and {deletes}")),
+        };
+    }
+    match event.fact {
+        // Say "the last", because the reason that is appended applies only to the newest rejection.
+        Fact::Node(Event::AppendRefused { from, .. }) if is_rejection_series(view, row, event) => {
+            let rejects = format!("reject{verb_ending} {}", rejected_appends(view, row));
+            (format!("{rejects} from {from}; the last"), format!("{rejects}; last"))
+        }
+        // Never use the brief form for a read: its result must stay visible.
+        Fact::Answered {
+            outcome: Outcome::Value(_) | Outcome::Absent | Outcome::Seen { .. },
+            ..
+        } => (text.clone(), text),
+        Fact::Node(Event::VoteDenied { to, .. }) => (text, format!("refuse{verb_ending} {to}")),
+        Fact::Node(Event::Leader { votes, members, .. }) => {
+            let support = match votes.len() {
+                1 if event.node.is_some_and(|node| votes.contains(node)) => {
+                    "its own vote".to_owned()
+                }
+                2..=VOTERS_NAMED_MAX => {
+                    format!("the votes of {}", join_with("and", votes.iter()))
+                }
+                count => format!("{count} of {members} votes"),
+            };
+            (format!("{text} with {support}"), format!("{brief} with {support}"))
+        }
+        Fact::Written { .. } => match disk_write(view, row) {
+            Some(DiskWrite { content, .. }) => {
+                let text = format!("{} writing {content} to disk", wording.is);
+                (text.clone(), text)
+            }
+            None => (text, brief),
+        },
+        _ => match recurrence_note(view, row, event) {
+            Some(note) => (format!("{text} {note}"), format!("{brief} {note}")),
+            None => (text, brief),
+        },
+    }
+}
+
+/// `x=5 (#2, term 1)`, `#2 (term 1)` or `#2-9`.
+fn deleted_entries(deletion: Deletion<'_>) -> String {
+    let range = deletion.range();
+    match (deletion.commands(COMMANDS_NAMED_MAX), deletion.only_term()) {
+        (Some(commands), Some(term)) => format!("{commands} ({range}, term {term})"),
+        (Some(commands), None) => format!("{commands} ({range})"),
+        (None, Some(term)) if deletion.is_single() => format!("{range} (term {term})"),
+        (None, _) => range,
+    }
+}
+
+/// Whether a row stands for a series of rejections. Its count is then part of the clause: `rejects 2 appends`.
+fn is_rejection_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> bool {
+    row.count > 1 && is_rejection(first) && view.ui.filter == FeedFilter::Off
+}
+
+/// Whether a row stands for several delays of one message.
+fn is_delay_series(row: &FeedRow, first: &ClusterEvent) -> bool {
+    row.count > 1 && matches!(first.fact, Fact::Delayed { .. })
+}
+
+/// Counts a series of rejections as `6 appends` or `6 appends and 2 repeats`. Returns `more appends` if the count is
+/// unknown, or differs between the row's servers.
+fn rejected_appends(view: &View<'_>, row: &FeedRow) -> String {
+    let describe = |position: usize| {
+        let RejectionCount { total, repeats } = count_rejections(view.simulation.feed(), position)?;
+        if repeats == 0 || view.cluster.rules().is_pipelining() {
+            return Some(format!("{total} appends"));
+        }
+        let appends = count((total - repeats) as u64, "append", "appends");
+        Some(format!("{appends} and {}", count(repeats as u64, "repeat", "repeats")))
+    };
+    let text = describe(row.newest);
+    let is_common = row.others.iter().all(|&other| describe(other) == text);
+    text.filter(|_| is_common).unwrap_or_else(|| "more appends".to_owned())
+}
+
+/// Whether the feed leaves out the retries that are lost in the same way as this message.
+fn hides_retries(view: &View<'_>, event: &ClusterEvent) -> bool {
+    let is_retry = matches!(event.fact, Fact::Node(Event::Retried { .. }));
+    !view.cluster.rules().is_pipelining() && (is_retry || is_lasting_loss(event))
+}
+
+/// The words that follow an event's verb phrase if the event is the first of its kind, or repeats after a retry.
+fn recurrence_note(view: &View<'_>, row: &FeedRow, event: &ClusterEvent) -> Option<&'static str> {
+    let feed = view.simulation.feed();
+    let before = |end: usize| (0..end).filter_map(|position| feed.get(position));
+    if let Some(extension) = Extension::of(event) {
+        let first_use = before(feed.len()).find(|it| Extension::of(it) == Some(extension))?;
+        return (first_use.id == event.id).then(|| extension.citation());
+    }
+    let repeats = |position: &usize| {
+        feed.get(*position).is_some_and(|event| is_repeat(event, before(*position).rev()))
+    };
+    // A second vote in one term would look like a mistake.
+    let is_same_vote = matches!(event.fact, Fact::Node(Event::VoteGranted { .. }))
+        && repeats(&row.place?)
+        && row.others.iter().all(repeats);
+    is_same_vote.then_some("again")
+}
+
+/// Whether a server has changed its role or term since an event, so that its present state says nothing about that event.
+fn has_changed_role(view: &View<'_>, server: NodeId, event: &ClusterEvent) -> bool {
+    let changes = view.simulation.feed().timeline().role_changes();
+    changes.take_while(|change| change.is_after(event.id)).any(|change| change.server == server)
+}
+
+/// Whether all rules were on at an event, and have been ever since.
+fn were_all_rules_on(view: &View<'_>, event: &ClusterEvent) -> bool {
+    let mut later = view.simulation.feed().newest_first().take_while(|later| later.id > event.id);
+    view.cluster.rules().all_hold()
+        && !later.any(|later| matches!(later.fact, Fact::RuleSet { .. }))
+}
+
+fn disk_write(view: &View<'_>, row: &FeedRow) -> Option<DiskWrite> {
+    DiskWrite::at(view.simulation.feed(), row.place?, row.wording())
+}
+
+/// Joins the clauses into one phrase, each refusal with its reason.
+fn join_clauses(clauses: &[Clause<'_>]) -> String {
+    // Only the last clause can have its reason after a colon; the others need parentheses.
+    let with_reason = |(index, clause): (usize, &Clause<'_>)| match &clause.refusal {
+        Some(reason) if index + 1 == clauses.len() => format!("{}: {}", clause.text, reason.text),
+        Some(reason) => format!("{} ({})", clause.text, reason.text),
+        None => clause.text.clone(),
+    };
+    join_with("and", clauses.iter().enumerate().map(with_reason))
+}
+
+/// Switches to the brief forms if several clauses, or a refusal with its reason, do not fit on a line.
+fn shorten_to_fit(clauses: &mut [Clause<'_>], width: u16) {
+    let may_shorten = clauses.len() > 1 || clauses.iter().any(|clause| clause.refusal.is_some());
+    if may_shorten && columns(&join_clauses(clauses)) > width {
+        for clause in clauses {
+            clause.text.clone_from(&clause.brief);
+        }
+    }
+}
+
+/// Whether an event removed entries from a log, other than by compaction.
+pub(crate) fn is_deletion(view: &View<'_>, event: &ClusterEvent) -> bool {
+    Deletion::by_event(view.simulation, event).is_some()
+}
+
+fn importance(view: &View<'_>, event: &ClusterEvent) -> Importance {
+    match event.fact {
+        _ if event.off.is_some() => Importance::RuleOff,
+        _ if is_deletion(view, event) => Importance::Deletion,
+        _ if is_turning_point(event) => Importance::TurningPoint,
+        Fact::Node(Event::VoteGranted { to, .. }) if Some(to) == event.node => {
+            Importance::Preliminary
+        }
+        Fact::Node(
+            Event::TermAdopted { .. }
+            | Event::Follows { .. }
+            | Event::VoteCounted { .. }
+            | Event::PrevoteCounted { .. },
+        ) => Importance::Preliminary,
+        _ => Importance::Ordinary,
+    }
+}
+
+/// Whether an event is a landmark: an election, a new leader, a commit, a truncation, a crash or a partition.
+pub fn is_turning_point(event: &ClusterEvent) -> bool {
+    event.fact.is_crash()
+        || matches!(
+            event.fact,
+            Fact::Node(
+                Event::Campaign { .. }
+                    | Event::Leader { .. }
+                    | Event::Commit { .. }
+                    | Event::Truncated { .. }
+            ) | Fact::Partitioned { .. }
+        )
+}
+
+/// Whether the audience needs to see an event. Routine events are left out, and so are lost messages, which follow from an
+/// earlier action.
+pub(crate) fn is_worth_showing(event: &ClusterEvent) -> bool {
+    event.row().notable && !matches!(event.fact, Fact::Lost { .. } | Fact::Written { .. })
+}
+
+/// The intended recipients of a row's lost messages.
+pub fn receivers(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> Vec<NodeId> {
+    let others = row.others.iter().filter_map(|position| view.simulation.feed().get(*position));
+    let losses = std::iter::once(first).chain(others);
+    let receivers = losses.filter_map(|event| match event.fact {
+        Fact::Lost { to, .. } => Some(to),
+        _ => None,
+    });
+    receivers.collect()
+}
+
+/// The full wording of the row that contains an event.
+pub fn words_of<'a>(view: &'a View<'a>, event: EventId) -> Option<StepWords<'a>> {
+    let feed = view.simulation.feed();
+    let row = view.rows().iter().rfind(|row| has_event(row, feed, event))?;
+    Some(StepWords::of(view, row, &events_of(view, row), u16::MAX))
+}
+
+/// A row's events: those of its step, or the current event of a cause walk.
+pub(crate) fn events_of<'a>(view: &View<'a>, row: &FeedRow) -> Vec<&'a ClusterEvent> {
+    let Some(first_position) = row.place else {
+        return view.ui.walk.iter().map(|walk| &walk.event).collect();
+    };
+    let feed = view.simulation.feed();
+    let positions = first_position..first_position + row.events;
+    positions.filter_map(|position| feed.get(position)).collect()
+}

@@ -1,0 +1,432 @@
+//! Text formatting shared by the panes: commands, entries, requests, and escaping and clipping of untrusted text.
+
+use crate::raft::command::Command;
+use crate::raft::ids::{Index, NodeId, NodeSet, Term};
+use crate::raft::log::codec::DecodeError;
+use crate::raft::log::wire::{decode_command, members_of};
+use crate::raft::log::{Entry, LogPosition, Members, Payload};
+use crate::raft::node::event::ReadHold;
+use crate::raft::node::event::words::Wording;
+use crate::raft::node::{Role, Tally};
+use crate::raft::snapshot::Snapshot;
+use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, visible};
+use crate::session::{RequestRecord, Simulation};
+use crate::sim::cluster::action::Request;
+use crate::sim::cluster::event::{self, Outcome, TransferFailure, UnknownReason};
+use crate::sim::cluster::{ClusterEvent, NodeView};
+use crate::sim::play::names::node_word;
+use crate::tui::feed::refusals::refused_request_status;
+use crate::tui::feed::request_names::explain_with_request_names;
+use crate::tui::toolkit::pen::{columns, cut_outside_numbers};
+use crate::tui::toolkit::theme::Theme;
+use crate::tui::view_model::View;
+use crate::tui::view_model::keymap::KeyBinding;
+use ratatui::text::{Line, Span};
+use unicode_segmentation::UnicodeSegmentation;
+
+pub(crate) use crate::raft::node::event::words::{actions, count, entries};
+
+/// Escapes untrusted bytes and clips them to `chars_max` characters. Two dots mark a cut.
+pub(crate) fn clipped(bytes: &[u8], chars_max: usize) -> String {
+    match escaped_prefix(bytes, chars_max) {
+        (escaped, Some(end)) => format!("{}..", cut_outside_numbers(&escaped, end)),
+        (escaped, None) => escaped.into_owned(),
+    }
+}
+
+/// A store value. An empty one is shown as `""`.
+pub(crate) fn value(bytes: &[u8], chars_max: usize) -> String {
+    if bytes.is_empty() { "\"\"".to_owned() } else { clipped(bytes, chars_max) }
+}
+
+/// The longest suffix of a text that fits into `width` columns.
+pub(crate) fn tail(text: &str, width: u16) -> &str {
+    if columns(text) <= width {
+        return text;
+    }
+    let mut used_columns = 0_u16;
+    let mut start = text.len();
+    for (offset, _) in text.grapheme_indices(true).rev() {
+        used_columns = used_columns.saturating_add(columns(&text[offset..start]));
+        if used_columns > width {
+            break;
+        }
+        start = offset;
+    }
+    &text[start..]
+}
+
+/// Escapes untrusted text.
+pub(crate) fn escaped(text: &str) -> String {
+    visible(text).into_owned()
+}
+
+/// Like [`capitalized`], with a full stop.
+pub(crate) fn sentence(text: &str) -> String {
+    capitalized(text) + "."
+}
+
+/// Escapes a text, and capitalizes it unless it starts with a server's name.
+pub(crate) fn capitalized(text: &str) -> String {
+    let text = escaped(text);
+    let first_word =
+        text.split(|character: char| !character.is_alphanumeric()).next().unwrap_or_default();
+    if node_word(first_word).is_some() {
+        return text;
+    }
+    let mut characters = text.chars();
+    match characters.next() {
+        Some(initial) => initial.to_uppercase().chain(characters).collect(),
+        None => text,
+    }
+}
+
+/// An event as a sentence that names requests by content instead of by number: `s1 answers x=5 with ok`.
+pub(crate) fn event_sentence(
+    simulation: &Simulation,
+    event: &ClusterEvent,
+    wording: Wording,
+) -> String {
+    explain_with_request_names(simulation, event, wording, clipped_for_line).sentence()
+}
+
+/// A single request in short form: `x=7`, `x=7 c1:2`, `read x`.
+pub(crate) fn request_in_brief(request: &Request) -> String {
+    if let Request::Numbered { serial, what: inner } = request {
+        return format!("{} c{}:{}", request_in_brief(inner), serial.client, serial.number);
+    }
+    match request.as_command() {
+        Some(command) => command.in_brief(clipped_for_line),
+        None => self::request(request),
+    }
+}
+
+/// Quotes a command that has a space, such as `del x`, so that it can serve as a noun in a sentence.
+pub(crate) fn as_noun(command: String) -> String {
+    if command.contains(' ') { format!("\"{command}\"") } else { command }
+}
+
+/// A key or a value, clipped for use within a line.
+pub(super) fn clipped_for_line(bytes: &[u8]) -> String {
+    value(bytes, TEXT_CHARS_MAX)
+}
+
+/// An entry's payload in words: `set x=7`, `del x`, `get x`, `no-op`.
+pub(crate) fn payload(payload: Payload<'_>) -> String {
+    describe_payload(payload, |command| command.in_words(clipped_for_line))
+        .unwrap_or_else(|error| format!("unreadable command ({error})"))
+}
+
+fn describe_payload(
+    payload: Payload<'_>,
+    describe_command: fn(Command<'_>) -> String,
+) -> Result<String, DecodeError> {
+    let Payload::Command(bytes) = payload else { return Ok("no-op".to_owned()) };
+    if let Some(Members { voters, learners }) = members_of(bytes) {
+        let separator = if learners.is_empty() { "" } else { ", learners " };
+        return Ok(format!("members {}{separator}{}", voters.listed(), learners.listed()));
+    }
+    decode_command(bytes).map(describe_command)
+}
+
+/// An entry's payload in short form: `x=7`, `del x`, `no-op`.
+pub(crate) fn payload_in_brief(payload: Payload<'_>) -> String {
+    const BRIEF_CHARS_MAX: usize = 16;
+    describe_payload(payload, |command| command.in_brief(|bytes| clipped(bytes, BRIEF_CHARS_MAX)))
+        .unwrap_or_else(|_| "?".to_owned())
+}
+
+/// Whether an entry's command is a placeholder, such as `k7=t3`. A `preset` log gives only terms, so its commands are
+/// generated.
+pub(crate) fn has_placeholder_command(simulation: &Simulation, entry: Entry<'_>) -> bool {
+    if simulation.setup().presets.is_empty() {
+        return false;
+    }
+    let Ok(Command::Set { key, value }) = decode_command(entry.payload.as_bytes()) else {
+        return false;
+    };
+    key == format!("k{}", entry.index).as_bytes() && value == format!("t{}", entry.term).as_bytes()
+}
+
+/// The singular and the plural of what a server collects: votes or pre-votes.
+pub(crate) fn vote_nouns(node: NodeView<'_>) -> (&'static str, &'static str) {
+    if node.role() == Some(Role::PreCandidate) {
+        ("pre-vote", "pre-votes")
+    } else {
+        ("vote", "votes")
+    }
+}
+
+/// A client's request: `set x=7`.
+pub(crate) fn request(request: &Request) -> String {
+    event::request(request, clipped_for_line)
+}
+
+/// Formats seconds in the largest unit of which there are at least two: `3 s`, `5 min`, `9 h`.
+pub(crate) fn duration_text(seconds: u64) -> String {
+    match seconds {
+        0..120 => format!("{seconds} s"),
+        120..7200 => format!("{} min", seconds / 60),
+        _ => format!("{} h", seconds / 3600),
+    }
+}
+
+/// The first of the texts that fits into `width` columns, or else the last one. Pass the longest first.
+pub(crate) fn first_that_fits(texts: impl IntoIterator<Item = String>, width: u16) -> String {
+    let mut last = String::new();
+    for text in texts {
+        if columns(&text) <= width {
+            return text;
+        }
+        last = text;
+    }
+    last
+}
+
+/// Describes the entry under the log cursor in `width` columns: its command, and what it waits for.
+pub(crate) fn selected_entry_text(view: &View<'_>, width: u16) -> String {
+    let node = view.selected();
+    let index = view.chosen_index().unwrap_or(Index::FIRST);
+    let Some(entry) = node.log().entry(index) else {
+        return match node.snapshot().filter(|snapshot| index <= snapshot.last.index) {
+            Some(snapshot) => compacted_entry(node, snapshot, index),
+            None => format!("{} has no entry #{index}", node.id()),
+        };
+    };
+    let fate = view.facts.fate(node, entry);
+    let command = payload_in_brief(entry.payload);
+    let term = entry.term;
+    first_that_fits(
+        [
+            entry_sentence(entry, &fate.long),
+            entry_sentence(entry, &fate.short),
+            format!("#{index} {command} t{term}: {}", fate.short),
+            format!("#{index} t{term}: {}", fate.short),
+        ],
+        width,
+    )
+}
+
+/// How many of a snapshot's keys are searched to find the key that a compacted entry wrote.
+const KEYS_SEARCHED_MAX: usize = 10_000;
+
+/// Describes a compacted entry: `#3 is in s1's snapshot up to #8, which has its x=5`.
+fn compacted_entry(node: NodeView<'_>, snapshot: &Snapshot, index: Index) -> String {
+    let mut store_entries = snapshot.store.iter().take(KEYS_SEARCHED_MAX);
+    let fate = match store_entries.find(|(_, entry)| entry.set_by == index) {
+        Some((key, entry)) => {
+            let command = Command::Set { key, value: &entry.value };
+            format!("which has its {}", command.in_brief(clipped_for_line))
+        }
+        None if snapshot.store.iter().len() <= KEYS_SEARCHED_MAX => {
+            "and has been overwritten, or set nothing".to_owned()
+        }
+        None => "with many others".to_owned(),
+    };
+    format!("#{index} is in {}'s snapshot up to #{}, {fate}", node.id(), snapshot.last.index)
+}
+
+/// An entry as a whole sentence: `#13 set x=7, term 4: on s3; 2 more disks needed for a majority`.
+pub(crate) fn entry_sentence(entry: Entry<'_>, fate: &str) -> String {
+    format!("#{} {}, term {}: {fate}", entry.index, payload(entry.payload), entry.term)
+}
+
+/// A request's status. Red if it is stuck or was refused, or if its outcome will never be known.
+pub(crate) fn request_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
+    let Some((outcome, tick)) = &record.outcome else { return pending_status(view, record) };
+    let mut text = outcome_text(record.node, outcome);
+    let ticks_taken = tick.0.saturating_sub(record.asked.0);
+    if *outcome == Outcome::Ok && ticks_taken > 0 {
+        text = format!("{text} after {}", count(ticks_taken, "tick", "ticks"));
+    }
+    let has_failed =
+        matches!(outcome, Outcome::Refused(_) | Outcome::NotTransferred(_) | Outcome::Unknown(_));
+    Span::styled(text, if has_failed { view.theme.lost() } else { view.theme.loud() })
+}
+
+/// An outcome stays on the screen while the cluster moves on, so it is in the past tense.
+fn outcome_text(node: Option<NodeId>, outcome: &Outcome) -> String {
+    let server = node.map_or("nobody".to_owned(), |node| node.to_string());
+    match outcome {
+        Outcome::Ok => "ok".to_owned(),
+        Outcome::Value(value) => format!("value {}", clipped_for_line(value)),
+        Outcome::Absent => "no such key".to_owned(),
+        Outcome::Refused(why) => refused_request_status(*why, &server),
+        Outcome::Transferred(leader) => format!("{leader} took over"),
+        Outcome::Repeated(index) => format!("ok: already done, by #{index}"),
+        Outcome::Seen { value, applied, proof } => {
+            let value = match value {
+                Some(value) => format!("value {}", clipped_for_line(value)),
+                None => "no such key".to_owned(),
+            };
+            let confirmation = match proof {
+                None => "no other server was asked".to_owned(),
+                Some(proof) if proof.answered.is_empty() => "no other server was needed".to_owned(),
+                Some(proof) => {
+                    format!("{} answered round {}", proof.answered.listed(), proof.round)
+                }
+            };
+            format!("{value}: as of #{applied}, {confirmation}")
+        }
+        Outcome::NotTransferred(failure) => match failure {
+            TransferFailure::Ended => format!("unknown: {server} stopped waiting"),
+            TransferFailure::OtherLeads(leader) => format!("unknown: {leader} took over instead"),
+            TransferFailure::Crashed => format!("unknown: {server} crashed"),
+        },
+        Outcome::Unknown(UnknownReason::StoppedLeading) => {
+            format!("no answer: {server} stepped down")
+        }
+        Outcome::Unknown(UnknownReason::Crashed) => format!("no answer: {server} crashed"),
+    }
+}
+
+fn pending_status(view: &View<'_>, record: &RequestRecord) -> Span<'static> {
+    let waiting_style = view.theme.loud().bold();
+    let Some(node) = record.node.and_then(|node| view.cluster.node(node)) else {
+        return Span::styled("waits", waiting_style);
+    };
+    if let Some(text) = record.entry.and_then(|entry| stuck_entry_text(view, node, entry)) {
+        return Span::styled(text, view.theme.lost());
+    }
+    let text = if let Some(entry) = record.entry {
+        pending_entry_text(view, node, entry)
+    } else if node.is_paused() {
+        format!("waits: {} is {}", node.id(), view.cluster.paused_word())
+    } else if let Some(position) = node.reads().position(|read| read == record.id) {
+        pending_read_text(view, node, position)
+    } else if let Request::Transfer { to } = record.what {
+        format!("waits: {to} does not lead yet")
+    } else {
+        "waits".to_owned()
+    };
+    Span::styled(text, waiting_style)
+}
+
+/// Says why the server that took a request cannot answer it. Returns `None` if replication is merely in progress.
+fn stuck_entry_text(
+    view: &View<'_>,
+    server: NodeView<'_>,
+    position: LogPosition,
+) -> Option<String> {
+    let facts = &view.facts;
+    let is_leader = server.role() == Some(Role::Leader);
+    if is_leader && server.is_paused() {
+        return Some(format!("stuck: {}", view.cluster.paused_word()));
+    }
+    let entry = server.log().entry(position.index).filter(|entry| entry.term == position.term)?;
+    if entry.index <= server.commit_index() {
+        None
+    } else if facts.is_committed(entry) {
+        Some(format!("committed, but {} does not know", server.id()))
+    } else if is_leader && facts.can_count(server, entry.index) {
+        None
+    } else if is_leader && !facts.reached(server).is_enough() {
+        if facts.copies(entry, Some(server)).is_enough() {
+            Some("stuck: on a majority, but unconfirmed".to_owned())
+        } else {
+            Some("stuck: no majority".to_owned())
+        }
+    } else if facts.conflicts_up_to(server, entry) {
+        Some("stuck: log conflict".to_owned())
+    } else if facts.is_stale_leader(server) {
+        Some(format!("stuck: {} is stale", server.id()))
+    } else if is_leader {
+        // It reaches a majority, but too many of those servers are in a higher term.
+        Some("stuck: a higher term has begun".to_owned())
+    } else {
+        None
+    }
+}
+
+/// Describes a pending read by how many other voters have confirmed the leader: `waits: has 1 reply, needs 2`.
+/// `position` is the read's index in the server's queue.
+fn pending_read_text(view: &View<'_>, node: NodeView<'_>, position: usize) -> String {
+    let replies = match node.raft().and_then(|raft| raft.read_hold(position)) {
+        Some(ReadHold::Round { round, .. }) => view.facts.replies(node, round),
+        _ => None,
+    };
+    let Some(replies) = replies.map(Tally::of_others) else {
+        return "waits for a commit".to_owned();
+    };
+    let received = count(replies.counted().len() as u64, "reply", "replies");
+    format!("waits: has {received}{}", needs_text(view, replies))
+}
+
+/// `waits: on 1 disk, needs 3`: counts the disks that hold the entry. `server` took the request.
+fn pending_entry_text(view: &View<'_>, server: NodeView<'_>, position: LogPosition) -> String {
+    let has_same_term = |entry: &Entry<'_>| entry.term == position.term;
+    let mut nodes = std::iter::once(server).chain(view.cluster.nodes());
+    let entry = nodes.find_map(|node| node.log().entry(position.index).filter(has_same_term));
+    let Some(entry) = entry else { return "waits".to_owned() };
+    if view.facts.is_committed(entry) {
+        return "committed, not applied yet".to_owned();
+    }
+    let leader = if server.role() == Some(Role::Leader) { Some(server) } else { None };
+    let copies = view.facts.copies(entry, leader);
+    if copies.is_enough() {
+        return "waits for replies".to_owned();
+    }
+    // Only voters' copies count. Say so if a non-voter has one too.
+    let has_uncounted_copy = view.facts.held(entry) != copies.counted();
+    let disks = match copies.counted().len() {
+        0 if has_uncounted_copy => "no voter's disk yet".to_owned(),
+        disk_count if has_uncounted_copy => {
+            count(disk_count as u64, "voter's disk", "voters' disks")
+        }
+        0 => "no disk yet".to_owned(),
+        disk_count => count(disk_count as u64, "disk", "disks"),
+    };
+    format!("waits: on {disks}{}", needs_text(view, copies))
+}
+
+fn needs_text(view: &View<'_>, tally: Tally) -> String {
+    if view.hides_majority() { String::new() } else { format!(", needs {}", tally.needed()) }
+}
+
+/// The badge of a leader that cannot commit: its symbol on its term's solid colour, and the rest on the tint.
+pub fn stale_badge(theme: &Theme, term: Term, text: String) -> Line<'static> {
+    let sign = Span::styled(format!(" {} ", theme.signs.stale), theme.solid(term));
+    Line::from(vec![sign, Span::styled(text, theme.tint(term).bold())])
+}
+
+/// `12│345` or, with more than nine servers, the group sizes: `3+7`.
+pub fn split_in_short(groups: &[NodeSet], theme: &Theme) -> String {
+    let has_long_ids = groups.iter().flat_map(|group| group.iter()).any(|node| node.0 > 9);
+    if has_long_ids {
+        // The plus keeps the sizes from looking like server numbers.
+        let sizes: Vec<String> = groups.iter().map(|group| group.len().to_string()).collect();
+        return sizes.join("+");
+    }
+    let digits = |group: &NodeSet| group.iter().map(|node| node.0.to_string()).collect();
+    let texts: Vec<String> = groups.iter().map(digits).collect();
+    texts.join(&theme.signs.split.to_string())
+}
+
+/// Keys that are pressed one after another: `2 then c`.
+pub(crate) fn key_sequence<T: ToString>(keys: impl IntoIterator<Item = T>) -> String {
+    keys.into_iter().map(|key| key.to_string()).collect::<Vec<_>>().join(" then ")
+}
+
+/// The digit that selects a server, or `None` if it is already selected.
+pub(crate) fn digit_to_select(view: &View<'_>, server: NodeId) -> Option<String> {
+    (!view.is_selected(server)).then(|| server.0.to_string())
+}
+
+/// Returns what to press to apply `key` to a server: `2 then c`, or only `c` if that server is already selected.
+pub(crate) fn keys_for_server(view: &View<'_>, server: NodeId, binding: &KeyBinding) -> String {
+    key_sequence(digit_to_select(view, server).into_iter().chain([binding.shown()]))
+}
+
+/// Groups the servers that have equal values, so that they can share a text. Keeps the order of first appearance.
+pub(crate) fn group_servers<T: PartialEq>(
+    values: impl Iterator<Item = (T, NodeId)>,
+) -> Vec<(T, NodeSet)> {
+    let mut groups: Vec<(T, NodeSet)> = Vec::new();
+    for (value, server) in values {
+        match groups.iter_mut().find(|(other, _)| *other == value) {
+            Some((_, servers)) => _ = servers.insert(server),
+            None => groups.push((value, NodeSet::from_iter([server]))),
+        }
+    }
+    groups
+}
