@@ -252,7 +252,8 @@ pub mod sheets {
     }
 
     pub mod rules {
-        pub use crate::tui::features::rules::draw::{guarded, is_off};
+        pub use crate::tui::features::rules::draw::is_off;
+        pub use crate::tui::view_model::words::guarded;
         released_row!(PANE = features::rules::draw::PANE);
     }
 

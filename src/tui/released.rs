@@ -106,12 +106,12 @@ impl Pane {
 
     /// The extent of its list, given the area below its heading.
     pub fn extent(self, view: &View<'_>, area: Rect) -> Extent {
-        self.shown_in(view.ui).extent(view, area)
+        self.shown_in(view.ui).row().extent(view, area)
     }
 
     /// The searchable text of each row. `None` if the pane cannot be searched.
     pub fn texts(self, view: &View<'_>) -> Option<Vec<String>> {
-        self.shown_in(view.ui).texts(view)
+        self.shown_in(view.ui).row().row_texts(view)
     }
 
     /// Converts to the private pane type. Several private panes can map to one public pane, so the one on screen is
@@ -397,10 +397,10 @@ pub fn draw_presenter(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 
 /// Whether the screen is large enough for the presenter view.
 pub fn presenter_fits(view: &View<'_>, layout: &Layout) -> bool {
-    presenter::fits(view, &layout.current(view.ui))
+    view.presenter_fits(&layout.current(view.ui))
 }
 
 /// Whether the presenter view is showing: it is on, it fits, and nothing but a text is open.
 pub fn is_presenter_shown(view: &View<'_>, layout: &Layout) -> bool {
-    presenter::is_shown(view, &layout.current(view.ui))
+    view.shows_presenter(&layout.current(view.ui))
 }

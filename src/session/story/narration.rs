@@ -60,6 +60,17 @@ impl Page {
     pub fn waits(self) -> bool {
         matches!(self, Self::Question(_) | Self::Task(_))
     }
+
+    /// Whether the play is running on to its next text, or to its end. The released variant's name cannot change.
+    pub(crate) fn is_animation(self) -> bool {
+        matches!(self, Self::Way(_))
+    }
+
+    /// The index of the text that the play is running on to.
+    #[cfg(feature = "tui")]
+    pub(crate) fn animation_target(self) -> Option<usize> {
+        if let Self::Way(target) = self { target } else { None }
+    }
 }
 
 #[doc(hidden)]
@@ -153,7 +164,7 @@ impl Simulation {
 
     /// Whether the play has a text for this moment.
     pub(crate) fn is_at_text(&self) -> bool {
-        self.page().is_some_and(|page| !matches!(page, Page::LeftStory | Page::Way(_)))
+        self.page().is_some_and(|page| page != Page::LeftStory && !page.is_animation())
     }
 
     /// Whether the text of [`Self::page_ahead`] has the `kv` flag, which makes the Store pane list preset keys too.

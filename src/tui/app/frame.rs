@@ -8,7 +8,6 @@ use crate::tui::features::prompt::draw as prompt;
 use crate::tui::screen::bars::status_line;
 use crate::tui::screen::draw::draw;
 use crate::tui::screen::panes::PANES;
-use crate::tui::screen::presenter;
 use crate::tui::state::layout::{Layout, SizeClass};
 use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, Pane, StatusTopic, Ui};
@@ -48,7 +47,7 @@ impl App {
         self.refresh_stepping();
         self.refresh_past_steps();
         self.update_log_answers();
-        self.reserve_log_space();
+        self.ui.reserve_log_space(self.simulation.play().map(|(open, _)| open));
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
         let mut layout = self.view().arrange((width, height));
         self.layout.clone_from(&layout);
@@ -66,7 +65,7 @@ impl App {
     fn remove_outdated_status(&mut self) {
         let is_outdated = match self.ui.status_topic() {
             Some(StatusTopic::StillRunning) => !self.simulation.is_busy(),
-            Some(StatusTopic::TooSmallToPresent) => presenter::fits(&self.view(), &self.layout),
+            Some(StatusTopic::TooSmallToPresent) => self.view().presenter_fits(&self.layout),
             _ => false,
         };
         if is_outdated {
@@ -116,7 +115,7 @@ impl App {
             && played.is_played()
         {
             if is_following || played.pauses_run() {
-                self.ui.selected = played.being.server;
+                self.ui.selected = played.role_play().server;
             }
         } else if is_following
             && !self.is_writing_to_selected()

@@ -176,7 +176,7 @@ fn is_unaware_of_removal(view: &View<'_>, node: NodeView<'_>) -> bool {
 /// The leader's nextIndex for a follower whose log is being checked or repaired.
 fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
     // A lecture does not cover the leader's nextIndex.
-    if view.ui.room.is_lecture {
+    if view.ui.log_space().is_lecture {
         return None;
     }
     if let Some(checks) = view.repair_checks() {

@@ -5,7 +5,6 @@ use crate::tui::cluster_panes::{logs, members, now};
 use crate::tui::state::layout::{self, Layout, ReadingKind, ReadingSpace, SizeClass};
 use crate::tui::state::{DiagramChoice, Pane};
 use crate::tui::toolkit::pen::cells;
-use crate::tui::toolkit::scroll::Extent;
 use crate::tui::view_model::View;
 use crate::tui::widgets::log_editor::Canvas;
 use ratatui::layout::Rect;
@@ -38,7 +37,7 @@ impl View<'_> {
             zoom: if is_zoomed { Some(self.ui.focused_pane()) } else { None },
             stores: self.ui.stores,
             diagram: self.diagram(),
-            has_request: self.ui.room.has_requests
+            has_request: self.ui.log_space().has_requests
                 || !logs::clients::visible_requests(self).is_empty(),
             reading_kind: self.reading_kind(),
         };
@@ -77,11 +76,6 @@ impl View<'_> {
         }
     }
 
-    /// The server table's row count. It includes the servers that an open play will add, so that panes do not move.
-    pub(crate) fn server_rows(&self) -> usize {
-        self.cluster.node_count().max(self.ui.room.server_count)
-    }
-
     /// Makes room for an RPC's report. A text keeps all its lines, and a diagram stays if the user asked for it.
     fn place_rpc(&self, layout: &mut Layout, needs: &layout::LayoutNeeds) {
         let mut with_rpc = layout.clone();
@@ -115,16 +109,5 @@ impl View<'_> {
         layout.add_pane(Pane::Logs, logs);
         layout.reading_area = Some(answers);
         layout.completions = answers;
-    }
-
-    /// The extent of a pane's list. Empty if the pane is not visible.
-    pub(crate) fn pane_extent(&self, pane: Pane, layout: &Layout) -> Extent {
-        if pane.is_fixed() {
-            return pane.extent(self, layout.inner(pane));
-        }
-        match layout.reading_area {
-            Some(area) => pane.extent(self, layout::below_heading(area)),
-            None => Extent::default(),
-        }
     }
 }

@@ -23,7 +23,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 pub(crate) fn redraw_animation(view: &View<'_>, layout: &Layout, frame: &mut Buffer) {
     // The presenter view has its own layout, and completions or a long status may cover the Network pane.
     let has_long_status = status_line::extra_height(view.ui, layout.footer.width) > 0;
-    if presenter::is_shown(view, layout) || view.is_typing() || has_long_status {
+    if view.shows_presenter(layout) || view.is_typing() || has_long_status {
         frame.reset();
         draw(view, layout, frame);
         return;
@@ -36,7 +36,7 @@ pub(crate) fn redraw_animation(view: &View<'_>, layout: &Layout, frame: &mut Buf
 
 /// Whether a frame shows anything that moves between ticks.
 pub(crate) fn has_motion(view: &View<'_>, layout: &Layout) -> bool {
-    let shows_network = layout.place(Pane::Network).is_some() || presenter::is_shown(view, layout);
+    let shows_network = layout.place(Pane::Network).is_some() || view.shows_presenter(layout);
     let has_moving_parts = view.cluster.flight_count() > 0 || view.timers().is_running();
     let is_gliding = view.reseating.is_some()
         || view.glide.is_some_and(|(glide, now)| glide.is_moving(now, view.cluster));
@@ -52,7 +52,7 @@ fn draw_parts(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         draw_log_editor(view, editor, layout, buffer);
         return;
     }
-    if presenter::is_shown(view, layout) {
+    if view.shows_presenter(layout) {
         presenter::draw(view, layout, buffer);
     } else {
         header::draw(view, layout.header, buffer);

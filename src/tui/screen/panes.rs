@@ -4,7 +4,7 @@
 //! be unique, and must not change.
 
 use super::bars::footer;
-use super::{presenter, reading_column as overlays};
+use super::reading_column as overlays;
 use crate::tui::cluster_panes::network::{self, messages};
 use crate::tui::cluster_panes::{details, logs, now, server, states, store, time, why};
 use crate::tui::features::alarm::{draw as alarm, invariant_list as safety};
@@ -22,7 +22,6 @@ use crate::tui::toolkit::edges;
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::pen::wipe;
-use crate::tui::toolkit::scroll::Extent;
 use crate::tui::view_model::{PaneRow, Target, View, sheet};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -67,31 +66,6 @@ impl Pane {
 
     pub(crate) fn name(self) -> &'static str {
         self.row().name
-    }
-
-    /// The extent of its list, given the area below its heading.
-    pub(crate) fn extent(self, view: &View<'_>, area: Rect) -> Extent {
-        match self.row().sheet {
-            Some(sheet) => sheet(view).extent(view.theme, area),
-            None => (self.row().rows)(view, area),
-        }
-    }
-
-    /// The target of a click, given the area below its heading.
-    fn hit(self, view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
-        match self.row().sheet {
-            Some(sheet) => sheet(view).target_at(view, self, area, position),
-            None => (self.row().hit)(view, area, position),
-        }
-    }
-
-    /// The searchable text of each row. `None` if the pane cannot be searched.
-    pub(crate) fn texts(self, view: &View<'_>) -> Option<Vec<String>> {
-        if let Some(texts) = self.row().texts {
-            return Some(texts(view));
-        }
-        let sheet = self.row().sheet?;
-        sheet(view).texts()
     }
 }
 
@@ -145,15 +119,6 @@ fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer)
     (row.draw)(view, pane_place.inner(), buffer);
 }
 
-impl View<'_> {
-    /// What the heading of a pane says while its contents would give an answer away.
-    pub(crate) fn hiding_notice(&self) -> Option<&'static str> {
-        let notice =
-            if self.playing_as.is_some() { "hidden from you" } else { "after your answer" };
-        self.hides_answers.then_some(notice)
-    }
-}
-
 /// Whether the heading of a fixed pane is drawn as focused.
 fn shows_focus(ui: &Ui, pane: Pane) -> bool {
     // The selected server has its own marker, so the heading shows the focus only while the cursor is on an entry.
@@ -182,7 +147,7 @@ fn draw_reading_column(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
 
 /// The cell of the marker beside the selected row, in the pane that gets the keys. `frame` must be drawn from `view`.
 pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> Option<Position> {
-    let is_covered = presenter::is_shown(view, layout) && view.ui.shown_answers().is_none();
+    let is_covered = view.shows_presenter(layout) && view.ui.shown_answers().is_none();
     if is_covered || view.is_typing() || view.ui.is_on_text() {
         return None;
     }
@@ -194,7 +159,8 @@ pub(crate) fn selected_row(view: &View<'_>, layout: &Layout, frame: &Buffer) -> 
     // The marker is at the left edge, unless a list has several columns. Network also marks the selected server's card.
     let at_edge = markers().find(|marker| marker.x == area.x && pane != Pane::Network);
     let row = Target::Row(view.ui.pane_scroll(pane).cursor);
-    at_edge.or_else(|| markers().find(|marker| pane.hit(view, area, *marker) == Some(row)))
+    at_edge
+        .or_else(|| markers().find(|marker| pane.row().target_at(view, area, *marker) == Some(row)))
 }
 
 /// The key that a click presses, in the footer, in the list of senders or in the reading column.
@@ -206,7 +172,7 @@ pub(crate) fn key_at(view: &View<'_>, layout: &Layout, position: Position) -> Op
 
 fn key_in_reading_column(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
     let area = below_heading(layout.reading_area?);
-    if !area.contains(position) || presenter::is_shown(view, layout) {
+    if !area.contains(position) || view.shows_presenter(layout) {
         return None;
     }
     let sheet = match view.ui.top_pane() {
@@ -223,7 +189,7 @@ pub(crate) fn hit(
     position: Position,
 ) -> Option<(Pane, Option<Target>)> {
     // The presenter view has a different layout, and ignores clicks.
-    if presenter::is_shown(view, layout) {
+    if view.shows_presenter(layout) {
         return None;
     }
     let (pane, area) = match layout.reading_area {
@@ -234,6 +200,7 @@ pub(crate) fn hit(
         }
     };
     let inner = below_heading(area);
-    let target = if inner.contains(position) { pane.hit(view, inner, position) } else { None };
+    let target =
+        if inner.contains(position) { pane.row().target_at(view, inner, position) } else { None };
     Some((pane, target))
 }

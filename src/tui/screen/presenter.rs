@@ -27,7 +27,6 @@ use ratatui::style::Style;
 use ratatui::text::Line;
 use std::fmt::Write;
 
-const WIDTH_MIN: u16 = 60;
 /// The network's width if the normal layout has no network.
 const NETWORK_WIDTH: u16 = 22;
 /// The least area and width that the network leaves for the text, so that a question fits with its choices.
@@ -37,28 +36,12 @@ const TEXT_WIDTH_MIN: u16 = 44;
 const WIDTH_FOR_CLOCK: u16 = 72;
 /// From this width on, the text has a left margin of two columns instead of one.
 const WIDTH_FOR_MARGIN: u16 = 80;
-/// Minimum height of network and text, and the height they must have before servers get further rows.
-const BOTTOM_HEIGHT_MIN: u16 = 9;
+/// The height that the network and the text must have before servers get further rows.
 const BOTTOM_HEIGHT_AMPLE: u16 = 20;
 /// Width of the keys and their values on five servers.
 const STORE_WIDTH: u16 = 38;
 /// Columns that a headline takes besides its text: a gap, and a space on each side.
 const HEADLINE_PADDING: usize = 3;
-
-/// Whether the presenter view is showing: it is on, it fits, and nothing but a text or the Answers pane is open.
-pub(crate) fn is_shown(view: &View<'_>, layout: &Layout) -> bool {
-    let has_no_overlay_but_text = matches!(view.ui.top_pane(), None | Some(Pane::Text));
-    view.shows_only_logs()
-        || (view.ui.presents && view.ui.shown_answers().is_some())
-        || (view.ui.presents && has_no_overlay_but_text && !view.ui.zoom && fits(view, layout))
-}
-
-/// Whether the screen is large enough for the presenter view.
-pub(crate) fn fits(view: &View<'_>, layout: &Layout) -> bool {
-    // The headline and the row of indexes come above the servers.
-    let height_min = 2 + server_count(view) + BOTTOM_HEIGHT_MIN;
-    layout.area.width >= WIDTH_MIN && layout.area.height >= height_min
-}
 
 /// The number of servers, as a height.
 fn server_count(view: &View<'_>) -> u16 {
@@ -75,7 +58,7 @@ fn logs_height(view: &View<'_>, layout: &Layout) -> u16 {
 /// Whether the headline offers the zoomed logs, because a conflict's commands do not fit.
 pub(crate) fn offers_zoom(view: &View<'_>, layout: &Layout) -> bool {
     let table = Rect { height: logs_height(view, layout) - 1, ..layout.area };
-    is_shown(view, layout)
+    view.shows_presenter(layout)
         && !view.ui.logs_only
         && view.ui.shown_answers().is_none()
         && logs::offers_zoom(view, TableKind::Presenter, table)
@@ -351,7 +334,7 @@ fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
     };
 
     // During the animation to a text there is time only for decisive events. The text gives the reasons.
-    let is_animating = matches!(view.simulation.page(), Some(Page::Way(_)));
+    let is_animating = view.simulation.page().is_some_and(Page::is_animation);
     let newest = if is_animating {
         view.simulation.newest_in_playback(|event| is_decisive(event) && view.may_show(event))
     } else {

@@ -1,11 +1,12 @@
 //! Measures in advance how much space a play's servers, logs and store will need, so that the panes do not move during
 //! the play.
 
+use super::Ui;
 use crate::raft::command::Command;
 use crate::raft::ids::Index;
 use crate::raft::node::Event;
 use crate::session::course::lecture::chapters;
-use crate::session::{Observer, run_play};
+use crate::session::{Observer, OpenPlay, run_play};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use crate::sim::play::Play;
@@ -69,5 +70,23 @@ impl Observer for LogSpace {
                 _ => {}
             }
         }
+    }
+}
+
+impl Ui {
+    /// The space reserved for the logs of the open play. The released field's name cannot change.
+    pub(crate) fn log_space(&self) -> &LogSpace {
+        &self.room
+    }
+
+    /// Reserves space for the logs of the open play.
+    pub(crate) fn reserve_log_space(&mut self, open: Option<&OpenPlay>) {
+        if open.map(|open| &open.name) != self.room_of.as_ref() {
+            self.room = open.map(|open| LogSpace::of(&open.play)).unwrap_or_default();
+            self.room_of = open.map(|open| open.name.clone());
+        }
+        // Outside the presenter view, a lecture is shown like any other play.
+        self.room.is_lecture =
+            self.presents && open.is_some_and(|open| !chapters(&open.play.statements).is_empty());
     }
 }

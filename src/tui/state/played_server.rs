@@ -53,4 +53,13 @@ impl PlayedServer {
     pub fn is_played(&self) -> bool {
         self.stage != RolePlayStage::Over
     }
+
+    /// The released field's name cannot change, so the window reads it through this method.
+    pub(crate) fn role_play(&self) -> &RolePlay {
+        &self.being
+    }
+
+    pub(crate) fn role_play_mut(&mut self) -> &mut RolePlay {
+        &mut self.being
+    }
 }

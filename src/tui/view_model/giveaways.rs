@@ -75,4 +75,11 @@ impl<'a> View<'a> {
         self.playing_as.is_some()
             || (self.hides_answers && self.simulation.text_before_question().is_none())
     }
+
+    /// What the heading of a pane says while its contents would give an answer away.
+    pub(crate) fn hiding_notice(&self) -> Option<&'static str> {
+        let notice =
+            if self.playing_as.is_some() { "hidden from you" } else { "after your answer" };
+        self.hides_answers.then_some(notice)
+    }
 }

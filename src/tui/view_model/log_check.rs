@@ -163,7 +163,7 @@ impl LogCheck {
 impl LogChecks {
     /// `None` unless a repair is under way. Role play must not show other logs, and the lecture does not cover repairs.
     pub(super) fn of_repair(view: &View<'_>) -> Option<Self> {
-        if view.playing_as.is_some() || view.ui.room.is_lecture {
+        if view.playing_as.is_some() || view.ui.log_space().is_lecture {
             return None;
         }
         if !view.topics().iter().any(|(_, topic)| matches!(topic, Topic::Repair { .. })) {

@@ -14,6 +14,7 @@ pub(crate) mod deletions;
 mod giveaways;
 pub(crate) mod keymap;
 pub(crate) mod log_check;
+pub(crate) mod measures;
 mod pane_row;
 pub(crate) mod play_titles;
 pub(crate) mod sheet;

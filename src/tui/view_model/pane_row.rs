@@ -88,3 +88,35 @@ pub fn newest_or(
     let feed = view.simulation.feed();
     feed.last_of(predicate).or_else(|| feed.newest()).cloned()
 }
+
+impl PaneRow {
+    /// The extent of its list, given the area below its heading.
+    pub(crate) fn extent(&self, view: &View<'_>, area: Rect) -> Extent {
+        match self.sheet {
+            Some(sheet) => sheet(view).extent(view.theme, area),
+            None => (self.rows)(view, area),
+        }
+    }
+
+    /// The target of a click, given the area below its heading.
+    pub(crate) fn target_at(
+        &self,
+        view: &View<'_>,
+        area: Rect,
+        position: Position,
+    ) -> Option<Target> {
+        match self.sheet {
+            Some(sheet) => sheet(view).target_at(view, self.pane, area, position),
+            None => (self.hit)(view, area, position),
+        }
+    }
+
+    /// The searchable text of each row. `None` if the pane cannot be searched.
+    pub(crate) fn row_texts(&self, view: &View<'_>) -> Option<Vec<String>> {
+        if let Some(texts) = self.texts {
+            return Some(texts(view));
+        }
+        let sheet = self.sheet?;
+        sheet(view).texts()
+    }
+}

@@ -28,7 +28,7 @@ use crate::sim::play::pointing::{Pointer, PointingText};
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, feed_rows_with_pinned, newest_rows};
 use crate::tui::state::glide::Glide;
-use crate::tui::state::played_server::RolePlayStage;
+use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::tick_clock::ClockReading;
 use crate::tui::state::{DiagramChoice, Mode, Pane, Ui, released};
 use crate::tui::toolkit::theme::Theme;
@@ -108,7 +108,7 @@ impl<'a> View<'a> {
         let facts = simulation.facts();
         let is_question_ahead = matches!(simulation.page_ahead(), Some(Page::Question(_)));
         let played = ui.played.as_ref().filter(|played| played.is_played());
-        let playing_as = played.map(|played| &played.being);
+        let playing_as = played.map(PlayedServer::role_play);
         Self {
             simulation,
             ui,
@@ -234,7 +234,7 @@ impl<'a> View<'a> {
         if self.top_pane() == Some(Pane::Be) {
             let played =
                 self.ui.played.as_ref().filter(|played| played.stage == RolePlayStage::Asked)?;
-            return played.being.question().map(|question| question.choices.len());
+            return played.role_play().question().map(|question| question.choices.len());
         }
         match self.simulation.page()? {
             Page::Question(index) => Some(self.simulation.quiz().question(index)?.choices.len()),

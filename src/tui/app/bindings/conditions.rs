@@ -34,12 +34,13 @@ pub(crate) fn ends_role_play(view: &View<'_>) -> bool {
 /// Whether starting the clock would close a page of the play. Pages of tasks and saved runs do not count, because the
 /// clock is meant to run there.
 pub(crate) fn shows_story_page(view: &View<'_>) -> bool {
-    let is_part_of_story = matches!(
-        view.simulation.page(),
-        Some(
-            Page::Introduction | Page::Way(_) | Page::Text(_) | Page::Question(_) | Page::Reply(_)
-        )
-    );
+    let is_part_of_story = view.simulation.page().is_some_and(|page| {
+        page.is_animation()
+            || matches!(
+                page,
+                Page::Introduction | Page::Text(_) | Page::Question(_) | Page::Reply(_)
+            )
+    });
     is_part_of_story && !view.ui.text.is_closed
 }
 

@@ -54,7 +54,7 @@ impl App {
 
     /// Returns the focus from the panes to the text first, and closes the text only on the next press.
     fn leave_text(&mut self) {
-        let is_running_to_text = matches!(self.simulation.page(), Some(Page::Way(_)));
+        let is_running_to_text = self.simulation.page().is_some_and(Page::is_animation);
         if is_running_to_text {
             self.cancel_work();
             return;

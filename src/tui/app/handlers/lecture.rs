@@ -1,9 +1,7 @@
 //! Lectures: switching to the presenter view, and timing the lecture.
 
-use crate::session::course::lecture::chapters;
 use crate::tui::app::refusal::{KeyRefusal, KeyResult};
-use crate::tui::screen::presenter;
-use crate::tui::state::{App, LogSpace};
+use crate::tui::state::App;
 
 const MICROS_PER_MINUTE: u64 = 60_000_000;
 
@@ -11,7 +9,7 @@ impl App {
     pub(crate) fn toggle_presenter_view(&mut self) -> KeyResult {
         self.ui.zoom = false;
         self.ui.logs_only = false;
-        if !presenter::fits(&self.view(), &self.layout) {
+        if !self.view().presenter_fits(&self.layout) {
             self.ui.presents = false;
             return Err(KeyRefusal::TooSmallToPresent);
         }
@@ -40,7 +38,7 @@ impl App {
 
     /// In a lecture, lets the cluster run after an action, because the audience is waiting to see the effect.
     pub(crate) fn start_clock_in_lecture(&mut self) {
-        if self.ui.room.is_lecture {
+        if self.ui.log_space().is_lecture {
             self.ui.start_clock();
         }
     }
@@ -60,17 +58,5 @@ impl App {
         let elapsed_minutes = now.saturating_sub(started_at) / MICROS_PER_MINUTE;
         let next_minute_at = started_at + (elapsed_minutes + 1) * MICROS_PER_MINUTE;
         Some((first_minute + elapsed_minutes, next_minute_at))
-    }
-
-    /// Reserves space for the logs of the open play.
-    pub(crate) fn reserve_log_space(&mut self) {
-        let open = self.simulation.play().map(|(open, _)| open);
-        if open.map(|open| &open.name) != self.ui.room_of.as_ref() {
-            self.ui.room = open.map(|open| LogSpace::of(&open.play)).unwrap_or_default();
-            self.ui.room_of = open.map(|open| open.name.clone());
-        }
-        // Outside the presenter view, a lecture is shown like any other play.
-        self.ui.room.is_lecture = self.ui.presents
-            && open.is_some_and(|open| !chapters(&open.play.statements).is_empty());
     }
 }

@@ -71,7 +71,7 @@ impl App {
 
     fn has_user_work(&self) -> bool {
         let has_played_server =
-            self.ui.played.as_ref().is_some_and(|played| played.being.score().1 > 0);
+            self.ui.played.as_ref().is_some_and(|played| played.role_play().score().1 > 0);
         has_played_server || reloading::has_user_work(&self.simulation)
     }
 

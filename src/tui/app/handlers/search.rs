@@ -78,7 +78,7 @@ impl App {
     fn next_hit(&self, query: &str, back: bool) -> Option<SearchHit> {
         let view = self.view();
         for pane in [self.ui.pane_in_use(), self.ui.focused_pane()] {
-            let Some(rows) = pane.texts(&view) else { continue };
+            let Some(rows) = pane.row().row_texts(&view) else { continue };
             let cursor = self.ui.pane_scroll(pane).cursor;
             let row = next_match(rows.len(), cursor, back, |row| {
                 contains_ignoring_case(&rows[row], query)
@@ -96,7 +96,7 @@ impl App {
 
     /// Says how many matches a list has if there are several, because the others may be off screen.
     fn say_match_count(&mut self, list: Pane, query: &str) {
-        let rows = list.texts(&self.view()).unwrap_or_default();
+        let rows = list.row().row_texts(&self.view()).unwrap_or_default();
         let count = rows.iter().filter(|row| contains_ignoring_case(row, query)).count();
         if count > 1 {
             self.ui.say(format!("{count} matches: n goes to the next one, N to the one before"));

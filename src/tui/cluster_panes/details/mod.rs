@@ -13,7 +13,6 @@ use crate::session::feed::{LostMessage, is_notable};
 use crate::sim::cluster::NodeView;
 use crate::sim::cluster::event::MessageSummary;
 use crate::sim::explain::facts::UncommittedReason;
-use crate::tui::features::rules::draw as rules;
 use crate::tui::feed::rows::FeedRow;
 use crate::tui::state::Pane;
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
@@ -324,7 +323,7 @@ pub fn event(view: &View<'_>) -> Option<Sheet> {
     if let Some(rule) = explanation.rule {
         sheet.group(&format!("the rule ({})", rule.source));
         sheet.text(rule.sentence);
-        sheet.text(format!("It protects this guarantee: {}.", rules::guarded(rule)));
+        sheet.text(format!("It protects this guarantee: {}.", words::guarded(rule)));
     }
     sheet.group("when and how").fact("event", format!("{} of the run", event.id.0));
     sheet.fact("tick", event.tick.to_string());

@@ -111,7 +111,7 @@ fn zoom_hint(view: &View<'_>, table: &Table<'_>) -> Option<[Span<'static>; 2]> {
         _ if keymap::meaning(view.keymap.key(BindingId::Zoom), view).is_none() => return None,
         TableKind::Panes if view.ui.focused_pane() == Pane::Logs => " shows all",
         // A lecture's pages are designed for the room that they have.
-        TableKind::Presenter if !view.ui.room.is_lecture && !table.offers_zoom(view) => {
+        TableKind::Presenter if !view.ui.log_space().is_lecture && !table.offers_zoom(view) => {
             " shows only the logs"
         }
         _ => return None,

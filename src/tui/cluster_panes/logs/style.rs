@@ -53,7 +53,7 @@ impl TableStyle {
     /// `area` includes the column headings, but not the titles.
     pub(super) fn new(view: &View<'_>, kind: TableKind, area: Rect) -> Self {
         let width = area.width;
-        let play_space = &view.ui.room;
+        let play_space = view.ui.log_space();
         let has_variables = kind == TableKind::Panes && width >= WIDTH_FOR_STORE_TABLE;
         let usual_strip_width = match width {
             _ if has_variables || kind == TableKind::LogsOnly => 0,

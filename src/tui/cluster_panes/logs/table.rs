@@ -69,7 +69,7 @@ impl<'a> Table<'a> {
     pub(super) fn offers_zoom(&self, view: &View<'_>) -> bool {
         let key = view.keymap.key(BindingId::Zoom);
         outline::abridges_conflict(view, &self.grid, &self.style)
-            && !(view.hides_majority() || view.hides_conflicts() || view.ui.room.is_lecture)
+            && !(view.hides_majority() || view.hides_conflicts() || view.ui.log_space().is_lecture)
             && view.ui.receiver.is_none()
             && matches!(keymap::meaning(key, view), Some(Ok((row, _))) if row.is(BindingId::Zoom))
     }

@@ -176,8 +176,7 @@ pub(crate) fn keys_at(view: &View<'_>, layout: &Layout, position: Position) -> O
         let end = start + columns(&offer.keycap(view)) + 1 + columns(&offer.label);
         return (start..end).contains(&position.x).then(|| offer.keys_for_click(view));
     }
-    let has_offers =
-        view.stepped_rpc().is_none() && !crate::tui::screen::presenter::is_shown(view, layout);
+    let has_offers = view.stepped_rpc().is_none() && !view.shows_presenter(layout);
     if position.y + 1 != area.bottom() || !has_offers {
         return None;
     }

@@ -159,10 +159,11 @@ fn rows_with_solution(view: &View<'_>, page: Option<Page>) -> Vec<SheetRow> {
     let mut rows = Vec::new();
     // If the next page is another task, the previous solution is shown only until the student acts.
     let has_acted = matches!(page, Page::Task(_)) && !view.simulation.narrator().is_in_play();
-    if let Page::Way(Some(position))
-    | Page::Text(position)
-    | Page::Question(position)
-    | Page::Task(position) = page
+    let position = match page {
+        Page::Text(position) | Page::Question(position) | Page::Task(position) => Some(position),
+        _ => page.animation_target(),
+    };
+    if let Some(position) = position
         && !has_acted
         && let Some((solution_position, solution)) = &view.ui.model
         && *solution_position == position

@@ -65,10 +65,9 @@ impl App {
 
     /// Selects the first server that the play's text names, so that it is easy to find.
     fn select_server_named_in_text(&mut self) {
-        let is_text_of_play = !matches!(
-            self.ui.text.page,
-            Some(Page::Own(_) | Page::LeftStory | Page::Way(_)) | None
-        );
+        let is_text_of_play = self.ui.text.page.is_some_and(|page| {
+            !page.is_animation() && !matches!(page, Page::Own(_) | Page::LeftStory)
+        });
         let narrator = self.simulation.narrator();
         if !is_text_of_play || self.ui.played.is_some() || narrator.is_saved_run() {
             return;
@@ -169,7 +168,7 @@ impl App {
         if is_solved_differently {
             self.ui.say("B lists the branches: your own path is there");
         }
-        if let Some(Page::Way(Some(next_text_position))) = self.simulation.page() {
+        if let Some(next_text_position) = self.simulation.page().and_then(Page::animation_target) {
             self.ui.model = Some((next_text_position, solution));
         } else {
             self.ui.say(solution);

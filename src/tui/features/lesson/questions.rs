@@ -10,7 +10,6 @@ use crate::sim::play::statement::{ANSWER_LETTERS, Instruction, Statement};
 use crate::tui::app::bindings::KEYMAP;
 use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::parsers::first_word;
-use crate::tui::screen::presenter;
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::{App, Pane, WarnedKey};
@@ -67,7 +66,7 @@ impl App {
         };
         let guess_at = |question| self.simulation.quiz().guess_at(question);
         let mut progress = LessonProgress::new(&open.play, texts, guess_at, task_actions);
-        let role_play_score = self.ui.played.as_ref().map(|played| played.being.score());
+        let role_play_score = self.ui.played.as_ref().map(|played| played.role_play().score());
         progress.as_server = role_play_score.filter(|(_, answered)| *answered > 0);
         self.ui.preferences.course.progress.note(lesson.name, progress.clone());
         self.unsaved_progress = Some((lesson.name, progress));
@@ -168,8 +167,8 @@ impl App {
 
     fn is_choice_visible(&self, pane: Pane, answer: usize) -> bool {
         let view = self.view();
-        match (pane.row().sheet, self.layout.reading_area) {
-            (Some(sheet), Some(area)) if !presenter::is_shown(&view, &self.layout) => {
+        match (view.row(pane).sheet, self.layout.reading_area) {
+            (Some(sheet), Some(area)) if !view.shows_presenter(&self.layout) => {
                 sheet(&view).shows_choice(&view, below_heading(area), ANSWER_LETTERS[answer])
             }
             _ => true,

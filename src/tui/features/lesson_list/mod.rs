@@ -112,7 +112,7 @@ impl App {
         if let Some(played) = &mut self.ui.played
             && let Some(score) = role_play_score
         {
-            played.being.restore_score(self.simulation.history().here(), score);
+            played.role_play_mut().restore_score(self.simulation.history().here(), score);
         }
         self.ui.say(format!("resumed at {texts_read} of {text_count}; N and R go back"));
     }

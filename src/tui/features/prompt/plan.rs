@@ -113,7 +113,7 @@ impl App {
             Plan::Window(command) => self.check_command_allowed(command),
             Plan::StartChaos => self.check_chaos(),
             Plan::Reload => self.file_to_reload().map(drop),
-            Plan::ShowLectureTime(true) if !self.ui.room.is_lecture => {
+            Plan::ShowLectureTime(true) if !self.ui.log_space().is_lecture => {
                 Err("only a lecture in the presenter view has a plan; try `open lecture`"
                     .to_owned())
             }

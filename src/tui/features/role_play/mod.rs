@@ -77,7 +77,7 @@ impl App {
     /// Switches to playing this server, or none.
     fn switch_role(&mut self, server: Option<NodeId>) {
         let current_server = match &self.ui.played {
-            Some(played) if played.stage != RolePlayStage::Over => Some(played.being.server),
+            Some(played) if played.stage != RolePlayStage::Over => Some(played.role_play().server),
             _ => None,
         };
         if server == current_server {
@@ -95,7 +95,7 @@ impl App {
     /// Ends the role play and shows its summary, or dismisses the summary if it is showing.
     pub(crate) fn end_role_play(&mut self) {
         let Some(played) = &mut self.ui.played else { return };
-        let (_, answered) = played.being.score();
+        let (_, answered) = played.role_play().score();
         if played.stage != RolePlayStage::Over && answered > 0 {
             played.stage = RolePlayStage::Over;
             self.ui.pause_for_role_play();
@@ -140,7 +140,8 @@ impl App {
             return false;
         }
         let is_in_past = |moment| history.has_passed(moment) && !history.is_at(moment);
-        let question = played.being.look(history.current_run(), history.here(), is_in_past);
+        let question =
+            played.role_play_mut().look(history.current_run(), history.here(), is_in_past);
         if question.is_none() {
             return false;
         }
@@ -159,11 +160,12 @@ impl App {
     /// Answers as the server. The answer does not affect what the real node does.
     pub(crate) fn answer_as_server(&mut self, choice: usize) -> KeyResult {
         let Some(played) = &mut self.ui.played else { return Ok(()) };
-        if let Some(is_right) = played.being.choose(choice) {
+        if let Some(is_right) = played.role_play_mut().choose(choice) {
             self.reveal_decision(if is_right { Reveal::Briefly } else { Reveal::UntilKey });
             Ok(())
         } else {
-            let choice_count = played.being.question().map_or(0, |question| question.choices.len());
+            let choice_count =
+                played.role_play().question().map_or(0, |question| question.choices.len());
             Err(no_such_answer(choice, choice_count))
         }
     }
@@ -172,7 +174,7 @@ impl App {
     fn reveal_decision(&mut self, reveal: Reveal) {
         if let Some(played) = &mut self.ui.played {
             let reason_chars =
-                played.being.question().map_or(0, |question| question.reason.len() as u64);
+                played.role_play().question().map_or(0, |question| question.reason.len() as u64);
             let reading_ends_at = self.now + READ_TIME_BASE + READ_TIME_PER_CHAR * reason_chars;
             // Continue automatically only if the clock was running before.
             let continues_by_itself = reveal == Reveal::Briefly && played.was_running;

@@ -2,10 +2,9 @@
 
 use crate::raft::node::rules::Rule;
 use crate::raft::node::{RULES, RuleName};
-use crate::sim::check::Invariant;
-use crate::sim::fuzz::LivenessGoal;
 use crate::tui::state::{Mode, Pane, Ui, modes};
 use crate::tui::view_model::sheet::{Sheet, SheetRow};
+use crate::tui::view_model::words::guarded;
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View};
 
 pub(crate) const PANE: PaneRow = PaneRow {
@@ -107,18 +106,6 @@ fn rule_row(view: &View<'_>, rule: &Rule, is_on: bool) -> SheetRow {
         remark: if is_on { String::new() } else { "off".to_owned() },
         is_wrong: !is_on,
     }
-}
-
-/// What a rule protects: an invariant, or a liveness goal.
-pub fn guarded(rule: &Rule) -> String {
-    let sentence = if let Some(goal) = LivenessGoal::named(rule.protects) {
-        goal.row().sentence
-    } else if let Some(invariant) = Invariant::named(rule.protects) {
-        invariant.row().sentence
-    } else {
-        ""
-    };
-    format!("{} ({})", sentence.trim_end_matches('.'), rule.protects)
 }
 
 fn description(rule: &Rule) -> String {

@@ -7,13 +7,16 @@ use crate::raft::log::wire::{decode_command, members_of};
 use crate::raft::log::{Entry, LogPosition, Members, Payload};
 use crate::raft::node::event::ReadHold;
 use crate::raft::node::event::words::Wording;
+use crate::raft::node::rules::Rule;
 use crate::raft::node::{Role, Tally};
 use crate::raft::snapshot::Snapshot;
 use crate::raft::text::{TEXT_CHARS_MAX, escaped_prefix, visible};
 use crate::session::{RequestRecord, Simulation};
+use crate::sim::check::Invariant;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{self, Outcome, TransferFailure, UnknownReason};
 use crate::sim::cluster::{ClusterEvent, NodeView};
+use crate::sim::fuzz::LivenessGoal;
 use crate::sim::play::names::node_word;
 use crate::tui::feed::refusals::refused_request_status;
 use crate::tui::feed::request_names::explain_with_request_names;
@@ -429,4 +432,16 @@ pub(crate) fn group_servers<T: PartialEq>(
         }
     }
     groups
+}
+
+/// What a rule protects: an invariant, or a liveness goal.
+pub fn guarded(rule: &Rule) -> String {
+    let sentence = if let Some(goal) = LivenessGoal::named(rule.protects) {
+        goal.row().sentence
+    } else if let Some(invariant) = Invariant::named(rule.protects) {
+        invariant.row().sentence
+    } else {
+        ""
+    };
+    format!("{} ({})", sentence.trim_end_matches('.'), rule.protects)
 }

@@ -11,7 +11,6 @@ pub(crate) mod urgency;
 use super::{advice, status_line};
 use crate::tui::cluster_panes::network::inbox;
 use crate::tui::features::prompt::draw as prompt;
-use crate::tui::screen::presenter;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::{Pane, StatusLine};
 use crate::tui::toolkit::input::Key;
@@ -133,7 +132,7 @@ fn hints(view: &View<'_>, layout: &Layout) -> Vec<KeyHint> {
     if view.ui.log_panes.is_editing() {
         return editor_hints(view, layout.footer.width);
     }
-    if presenter::is_shown(view, layout) {
+    if view.shows_presenter(layout) {
         return Vec::new();
     }
     let repeat_label = repeat_label(view);
