@@ -1,6 +1,7 @@
 //! Renders a frame: updates the derived state of an [`App`], lays out the screen, and draws it.
 
 use super::bindings::KEYMAP;
+use super::layers::LAYERS;
 use crate::raft::node::Role;
 use crate::session::Simulation;
 use crate::tui::features::help::draw as help;
@@ -18,7 +19,7 @@ use ratatui::layout::Position;
 
 impl<'a> View<'a> {
     pub fn of(simulation: &'a Simulation, ui: &'a Ui) -> Self {
-        Self::new(simulation, ui, &PANES, &KEYMAP)
+        Self::new(simulation, ui, &PANES, &KEYMAP, LAYERS)
     }
 }
 

@@ -1,13 +1,13 @@
 //! Dispatches a key press. [`App::handle_key`] lists the stages that a key passes through, in order.
 
 use super::bindings::conditions::{ONLY_OWN, shows_choices};
-use super::refusal::KeyResult;
 use crate::raft::ids::NodeId;
 use crate::sim::history::Moment;
 use crate::tui::features::delivery::SenderAnswer;
 use crate::tui::state::{App, Mode, Pane, WarnedKey};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::pace::HELD_MAX;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::keymap::{self, BindingId, KeyKind, ResolvedKey};
 
 const ESC: Key = Key::plain(KeyCode::Esc);

@@ -13,6 +13,7 @@ pub(crate) mod bindings;
 pub(crate) mod frame;
 pub(crate) mod handlers;
 mod keys;
+pub(crate) mod layers;
 pub(crate) mod recording;
 pub(crate) mod refusal;
 pub(crate) mod replacing;

@@ -13,6 +13,7 @@ pub(crate) mod comparison;
 pub(crate) mod deletions;
 mod giveaways;
 pub(crate) mod keymap;
+pub(crate) mod layer;
 pub(crate) mod log_check;
 pub(crate) mod measures;
 mod pane_row;

@@ -119,4 +119,13 @@ impl PaneRow {
         let sheet = self.sheet?;
         sheet(view).texts()
     }
+
+    /// The text for a screen reader: a whole text, or the selected row of a list.
+    pub(crate) fn spoken_text(&self, view: &View<'_>) -> Option<String> {
+        let scroll = view.ui.pane_scroll(self.pane);
+        match self.sheet {
+            Some(sheet) => Some(sheet(view).into_screen_reader_text(scroll)),
+            None => (self.texts?)(view).into_iter().nth(scroll.cursor),
+        }
+    }
 }

@@ -5,6 +5,7 @@
 
 use super::comparison::Comparison;
 use super::keymap::Keymap;
+use super::layer::Layer;
 use super::log_check::LogChecks;
 use super::step_words::{events_of, is_deletion};
 use super::subject::PageSubject;
@@ -28,7 +29,7 @@ use crate::sim::play::pointing::{Pointer, PointingText};
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, feed_rows_with_pinned, newest_rows};
 use crate::tui::state::glide::Glide;
-use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
+use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::tick_clock::ClockReading;
 use crate::tui::state::{DiagramChoice, Mode, Pane, Ui, released};
 use crate::tui::toolkit::theme::Theme;
@@ -57,6 +58,8 @@ pub struct View<'a> {
     pub(crate) keymap: &'static Keymap,
     /// In the order of [`Pane`].
     panes: &'static [PaneRow],
+    /// Topmost first.
+    pub(super) layers: &'static [&'static Layer],
     rows: OnceCell<Vec<FeedRow>>,
     timers: OnceCell<TimerRace>,
     topics: OnceCell<Topics>,
@@ -65,10 +68,10 @@ pub struct View<'a> {
     repair_checks: OnceCell<Option<LogChecks>>,
     comparison: OnceCell<Option<Comparison>>,
     page_subject: OnceCell<Option<PageSubject>>,
-    modes: OnceCell<Vec<Mode>>,
+    pub(super) modes: OnceCell<Vec<Mode>>,
     pub(crate) released_modes: OnceCell<Vec<released::Mode>>,
     /// Set by [`Self::without_overlays`].
-    ignores_overlays: bool,
+    pub(super) ignores_overlays: bool,
 }
 
 /// A server's status, as all panes show it.
@@ -98,12 +101,13 @@ pub enum ServerStatus {
 }
 
 impl<'a> View<'a> {
-    /// The tables of panes and keys are arguments, because they are defined in higher layers that depend on `View`.
+    /// The tables of panes, keys and layers are arguments, because they are defined in higher layers that depend on `View`.
     pub(crate) fn new(
         simulation: &'a Simulation,
         ui: &'a Ui,
         panes: &'static [PaneRow],
         keymap: &'static Keymap,
+        layers: &'static [&'static Layer],
     ) -> Self {
         let facts = simulation.facts();
         let is_question_ahead = matches!(simulation.page_ahead(), Some(Page::Question(_)));
@@ -122,6 +126,7 @@ impl<'a> View<'a> {
             reseating: None,
             keymap,
             panes,
+            layers,
             rows: OnceCell::new(),
             timers: OnceCell::new(),
             topics: OnceCell::new(),
@@ -161,7 +166,7 @@ impl<'a> View<'a> {
     pub(crate) fn without_overlays(&self) -> View<'a> {
         View {
             ignores_overlays: true,
-            ..View::new(self.simulation, self.ui, self.panes, self.keymap)
+            ..View::new(self.simulation, self.ui, self.panes, self.keymap, self.layers)
         }
     }
 
@@ -173,73 +178,13 @@ impl<'a> View<'a> {
         View {
             cluster: facts.view,
             facts,
-            ..View::new(self.simulation, self.ui, self.panes, self.keymap)
+            ..View::new(self.simulation, self.ui, self.panes, self.keymap, self.layers)
         }
     }
 
     /// The overlay in the reading column.
     pub(crate) fn top_pane(&self) -> Option<Pane> {
         if self.ignores_overlays { None } else { self.ui.top_pane() }
-    }
-
-    pub fn is_typing(&self) -> bool {
-        (self.ui.prompt.is_some() || self.ui.log_panes.is_editing()) && !self.ignores_overlays
-    }
-
-    /// Whether the help's search field holds text. Typed characters then extend the search instead of triggering
-    /// bindings.
-    pub(crate) fn has_help_search(&self) -> bool {
-        self.top_pane() == Some(Pane::Help) && !self.ui.opened.typed.is_empty() && !self.is_typing()
-    }
-
-    /// Returns the modes in which a key is looked up, highest priority first.
-    ///
-    /// The prompt, the help and lists disable the keys of the fixed panes; a text, details or an alarm do not. The keys
-    /// of an open question or task stay active while the user looks at something else.
-    pub(crate) fn key_modes(&self) -> &[Mode] {
-        self.modes.get_or_init(|| {
-            if self.is_typing() {
-                let is_editing = self.ui.log_panes.is_editing();
-                return vec![
-                    if is_editing { Mode::Editor } else { Mode::Prompt },
-                    Mode::Everywhere,
-                ];
-            }
-            let page = self.simulation.page();
-            let has_question = self.open_choices().is_some();
-            let is_dismissed = self.ui.text.is_closed && self.top_pane() != Some(Pane::Be);
-            let is_active = |mode: &Mode| match mode {
-                Mode::Unanswered => has_question,
-                Mode::Question => has_question && !is_dismissed,
-                Mode::Answered => {
-                    let is_reply = matches!(page, Some(Page::Reply(_))) && !is_dismissed;
-                    !has_question && (self.playing_as.is_some() || self.ui.has_answered || is_reply)
-                }
-                Mode::Task => matches!(page, Some(Page::Task(_))) && !is_dismissed,
-                Mode::Message => {
-                    self.top_pane() == Some(Pane::Details) && self.focused_message().is_some()
-                }
-                Mode::Text => !self.ignores_overlays && self.ui.is_on_text(),
-                Mode::Play => self.simulation.narrator().has_pages(),
-                Mode::Away => self.simulation.is_away_from_servers(),
-                _ => true,
-            };
-            let modes = self.row(self.top_pane().unwrap_or_default()).modes.list;
-            modes.iter().copied().filter(is_active).collect()
-        })
-    }
-
-    /// The number of choices of the open question.
-    pub fn open_choices(&self) -> Option<usize> {
-        if self.top_pane() == Some(Pane::Be) {
-            let played =
-                self.ui.played.as_ref().filter(|played| played.stage == RolePlayStage::Asked)?;
-            return played.role_play().question().map(|question| question.choices.len());
-        }
-        match self.simulation.page()? {
-            Page::Question(index) => Some(self.simulation.quiz().question(index)?.choices.len()),
-            _ => None,
-        }
     }
 
     /// Whether the run began with an edit of another run.
@@ -251,23 +196,6 @@ impl<'a> View<'a> {
         let panes = &self.ui.log_panes;
         (panes.has_original_run && self.has_earlier_run())
             || panes.last_fault_edit(self.simulation.history()).is_some()
-    }
-
-    /// Whether Esc has something to leave: an overlay, a prompt, a role play, a selection, or a display mode such as
-    /// zoom.
-    pub(crate) fn has_something_to_leave(&self) -> bool {
-        self.top_pane().is_some()
-            || self.is_typing()
-            || self.ui.has_view_to_leave()
-            || self.is_in_message_list()
-            || self.ui.played.is_some()
-    }
-
-    /// Whether keys go to the Network pane's list. A role play has no such list.
-    pub(crate) fn is_in_message_list(&self) -> bool {
-        self.ui.focused_pane() == Pane::Network
-            && !self.ui.is_on_text()
-            && self.playing_as.is_none()
     }
 
     /// Whether a server may be shown.

@@ -11,9 +11,9 @@ use crate::sim::cluster::event::{Fact, Outcome, Refusal};
 use crate::sim::explain::why::ahead::{is_event, wait_for};
 use crate::sim::play::print::action_text;
 use crate::sim::play::statement::Instruction;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::features::menu::draw::matching_holds;
 use crate::tui::state::App;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 
 /// Ticks between the writes of the client that the load key starts.
 const LOAD_INTERVAL_TICKS: u64 = 5;

@@ -4,12 +4,12 @@ use crate::session::feed::is_notable;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::mentions::mentions;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::cluster_panes::why::{about_violation, origin};
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, feed_rows, feed_rows_with_pinned, line_of};
 use crate::tui::state::{App, CauseWalk, Pane, Subject};
 use crate::tui::toolkit::scroll::Extent;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::words;
 
 impl App {

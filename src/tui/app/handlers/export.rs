@@ -6,7 +6,6 @@ use crate::session::saved::saving::{open_at_end, replay_line, replay_statements,
 use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
 use crate::tui::app::recording::{cast, frames_so_far, picture};
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::cluster_panes::logs::slide::slide;
 use crate::tui::features::lesson::hand_in::is_file_name;
 use crate::tui::parsers::path;
@@ -14,6 +13,7 @@ use crate::tui::state::prompt::{Candidate, LineKind, Prompt};
 use crate::tui::state::{App, LoopRequest, PendingHandIn};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
 use crate::tui::toolkit::theme::{Palette, Theme};
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use std::path::is_separator;
 
 /// The separator before the tick in a file name.

@@ -3,12 +3,12 @@
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::NodeView;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::cluster_panes::now;
 use crate::tui::screen::panes;
 use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key, KeyCode};
 use crate::tui::toolkit::scroll::{Extent, Motion};
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::{Target, keymap, words};
 use ratatui::layout::Position;
 use std::cmp::Reverse;

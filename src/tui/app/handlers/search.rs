@@ -1,12 +1,12 @@
 //! Text search in a pane or a list: the keys `/`, `n` and `N`.
 
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::cluster_panes::why;
 use crate::tui::features::help::search as help_search;
 use crate::tui::features::lesson_list::draw as lessons;
 use crate::tui::feed::filter::contains_ignoring_case;
 use crate::tui::state::{App, Pane, StatusTopic};
 use crate::tui::toolkit::scroll::Extent;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 
 /// A row that matches a search.
 struct SearchHit {

@@ -9,8 +9,8 @@ use crate::sim::cluster::event::{Cause, EventId, Loss};
 use crate::sim::explain::rpc::{ObservedStep, RpcReport};
 use crate::sim::history::steps::StepRecord;
 use crate::sim::play::statement::Instruction;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::state::{App, Pane};
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::words;
 
 impl App {

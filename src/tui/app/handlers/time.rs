@@ -6,11 +6,11 @@ use crate::session::Simulation;
 use crate::sim::cluster::Action;
 use crate::sim::history::{Moment, TravelError};
 use crate::sim::play::names::{MOMENTS, is_mark, is_number};
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::parsers::moment::{self, Destination};
 use crate::tui::state::App;
 use crate::tui::state::prompt::{Candidate, Prompt};
 use crate::tui::toolkit::scroll::Motion;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::words;
 use std::collections::BTreeSet;
 

@@ -6,12 +6,12 @@ pub(crate) mod invariant_list;
 use crate::session::Simulation;
 use crate::sim::check::Violation;
 use crate::tui::app::bindings::KEYMAP;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::state::{AlarmDetails, App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use invariant_list::selected_invariant;
 
 /// Keys that users press repeatedly without looking.

@@ -5,10 +5,10 @@ pub(crate) mod draw;
 
 use crate::sim::explain::reach::Reach;
 use crate::sim::history::{BranchId, History, TravelError};
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::{App, BranchEnd, Pane};
 use crate::tui::toolkit::wrap::wrap_hanging;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::sheet::footer_text_width;
 use comparison as branch_comparison;
 use draw::{BranchLayout, HANGING_INDENT, branches_in_order, selected_branch, visible_line_count};

@@ -3,11 +3,11 @@
 use crate::raft::ids::NodeId;
 use crate::sim::explain::election::deliver_oldest;
 use crate::tui::app::bindings::KEYMAP;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::cluster_panes::network::inbox;
 use crate::tui::state::App;
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::view_model::keymap::BindingId;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 
 /// The user's reply when asked whose message to deliver.
 #[derive(Clone, Copy)]

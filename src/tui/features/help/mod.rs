@@ -6,7 +6,6 @@ pub(crate) mod legend;
 pub(crate) mod search;
 
 use crate::sim::play::verbs::Verb;
-use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::features::menu::draw::MenuAction;
 use crate::tui::screen::draw::draw;
 use crate::tui::state::{App, HelpPage, Pane};
@@ -14,6 +13,7 @@ use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::print::line;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::toolkit::theme::{Palette, Theme};
+use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
 use draw::matching_items;
 use ratatui::buffer::Buffer;
 use search as help_search;

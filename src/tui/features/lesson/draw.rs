@@ -18,7 +18,7 @@ use crate::tui::feed::digest::is_routine;
 use crate::tui::state::Pane;
 use crate::tui::state::layout::SizeClass;
 use crate::tui::view_model::keymap::BindingId;
-use crate::tui::view_model::sheet::{Sheet, SheetRow};
+use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
 use crate::tui::view_model::step_words::{self, is_deletion, is_worth_showing};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, words};
 
@@ -246,20 +246,6 @@ fn question_rows(view: &View<'_>, position: usize) -> Vec<SheetRow> {
         add_refutation(ANSWER_LETTERS[guess], choice, &mut rows);
     }
     rows
-}
-
-/// The answers to the open question, each with its letter.
-pub(crate) fn choice_rows<'a>(
-    view: &View<'_>,
-    texts: impl Iterator<Item = &'a str>,
-) -> Vec<SheetRow> {
-    let selected = view.ui.choice_cursor.selected().map(|answer| ANSWER_LETTERS[answer]);
-    let row = |(letter, text)| SheetRow::Choice {
-        letter,
-        text: words::escaped(text),
-        is_selected: Some(letter) == selected,
-    };
-    ANSWER_LETTERS.into_iter().zip(texts).map(row).collect()
 }
 
 /// Returns the page that refutes a wrong guess. `position` identifies the text with the right answer, which comes next.

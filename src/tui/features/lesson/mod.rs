@@ -13,12 +13,12 @@ use crate::session::course::shipped::{lesson_number, numbered_lesson};
 use crate::session::{NextText, Page, ShippedPlay, Simulation, TaskState, shipped_play};
 use crate::sim::play::names::node_word;
 use crate::tui::app::bindings::conditions::AT_END;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, Pane, Run, TextState};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::keymap::KeyKind;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use solution::solution_keys;
 
 /// The most earlier runs that are kept. The oldest is dropped first.

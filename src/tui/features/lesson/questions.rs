@@ -8,7 +8,6 @@ use crate::sim::cluster::Action;
 use crate::sim::play::lesson::ActionNotAllowed;
 use crate::sim::play::statement::{ANSWER_LETTERS, Instruction, Statement};
 use crate::tui::app::bindings::KEYMAP;
-use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::parsers::first_word;
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
@@ -16,6 +15,7 @@ use crate::tui::state::{App, Pane, WarnedKey};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Motion;
 use crate::tui::view_model::keymap::KeyKind;
+use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
 use crate::tui::view_model::words;
 
 /// If a task allows more keys than this, they are listed without labels, so that they fit.

@@ -6,10 +6,10 @@ use crate::session::course::figures;
 use crate::session::course::progress::OldQuestion;
 use crate::session::{LessonProgress, ShippedPlay, Texts};
 use crate::sim::play::pointing::without_pointing;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::features::help::key_list::ON_HEADING;
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::scroll::Scroll;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use draw::{LessonSelection, chosen, line_of, line_of_figure, numbered};
 
 /// Marks the typed number as that of a figure instead of a lesson.

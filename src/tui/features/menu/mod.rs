@@ -10,11 +10,11 @@ use crate::sim::explain::why::ahead::{is_answer, wait_for};
 use crate::sim::play::Statement;
 use crate::sim::play::print::statement_text;
 use crate::tui::app::handlers::actions::STATEMENT_STEPS_MAX;
-use crate::tui::app::refusal::{KeyRefusal, KeyResult};
 use crate::tui::features::prompt::plan::Plan;
 use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::input::Key;
+use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
 use crate::tui::view_model::words;
 use draw::{Menu, MenuAction, MenuItem, MenuRow, menu};
 

@@ -12,10 +12,10 @@ pub(crate) mod wishes;
 
 use crate::session::Simulation;
 use crate::sim::play::completion::Completion;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::cluster_panes::now::offers::minority_split;
 use crate::tui::state::prompt::{Candidate, LineKind, Prompt, PromptKind};
 use crate::tui::state::{App, Pane};
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::window_verbs;
 use plan::Plan;
 

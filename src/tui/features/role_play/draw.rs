@@ -4,11 +4,10 @@ use crate::raft::ids::NodeId;
 use crate::session::course::role_play::{RolePlay, ServerQuestion};
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::explain;
-use crate::tui::features::lesson::draw::choice_rows;
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::{Mode, Pane, modes};
 use crate::tui::view_model::keymap::BindingId;
-use crate::tui::view_model::sheet::{Sheet, SheetRow};
+use crate::tui::view_model::sheet::{Sheet, SheetRow, choice_rows};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, View, play_titles, words};
 
 pub(crate) const PANE: PaneRow = PaneRow {

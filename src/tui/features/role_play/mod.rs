@@ -8,11 +8,11 @@ use crate::raft::ids::NodeId;
 use crate::session::{Simulation, StatementOutcome};
 use crate::sim::follow::is_replay;
 use crate::sim::play::statement::{Instruction, Statement};
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::features::lesson::questions::no_such_answer;
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::scroll::Scroll;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 
 /// How long the reason for a right answer is shown, in microseconds: a base time, and a time per character.
 const READ_TIME_BASE: u64 = 1_000_000;

@@ -4,9 +4,9 @@ pub(crate) mod draw;
 
 use crate::session::shipped_play;
 use crate::sim::cluster::Action;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::features::help::key_list::ON_HEADING;
 use crate::tui::state::{App, Pane};
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use draw::{find_line, play_name, selected_rule};
 
 impl App {

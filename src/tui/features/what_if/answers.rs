@@ -6,9 +6,9 @@ use crate::sim::cluster::action::{Heal, NetworkAction};
 use crate::sim::cluster::{Action, Setup};
 use crate::sim::explain::logs::{Analysis, Answers, Logs};
 use crate::sim::play::{parse_play, parse_play_with_defaults};
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::{App, LogsPurpose, PendingLogs, StatusTopic};
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::widgets::log_answers::{AnswersPane, Canvas, Command, Request};
 use crate::tui::widgets::log_editor::LogEditor;
 

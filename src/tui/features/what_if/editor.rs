@@ -3,13 +3,13 @@
 use crate::session::{Simulation, given_state};
 use crate::sim::explain::logs::{Analysis, RunFacts, omissions};
 use crate::sim::history::Moment;
-use crate::tui::app::refusal::KeyResult;
 use crate::tui::screen::bars::footer;
 use crate::tui::state::log_panes::FaultEdit;
 use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, LogsPurpose, PendingLogs, Run};
 use crate::tui::toolkit::input::{self, Key, KeyCode};
 use crate::tui::toolkit::line_editor::Edit;
+use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::keymap::{self, BindingId};
 use crate::tui::widgets::log_editor::{LogEditor, Original, Request};
 use ratatui::layout::Position;

@@ -4,6 +4,8 @@
 //! [`crate::tui::app::bindings`].
 
 mod binding_id;
+mod modes;
+pub(crate) mod refusal;
 pub(crate) mod row;
 
 use super::View;

@@ -6,10 +6,11 @@ mod columns;
 mod drawing;
 mod row_lines;
 
-use super::{Target, View};
+use super::{Target, View, words};
 use crate::raft::node::Tally;
 use crate::sim::explain::rpc::RpcRow;
 use crate::sim::play::pointing::PointingText;
+use crate::sim::play::statement::ANSWER_LETTERS;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::input::{self, Key};
 use crate::tui::toolkit::scroll::{Extent, Scroll};
@@ -316,4 +317,18 @@ impl Sheet {
 pub(crate) fn meter(theme: &Theme, tally: Tally) -> String {
     let sign = |position| theme.signs.vote(position, tally.counted().len(), tally.needed());
     (0..tally.voters().len().min(METER_VOTERS_MAX)).map(sign).collect()
+}
+
+/// The answers to the open question, each with its letter.
+pub(crate) fn choice_rows<'a>(
+    view: &View<'_>,
+    texts: impl Iterator<Item = &'a str>,
+) -> Vec<SheetRow> {
+    let selected = view.ui.choice_cursor.selected().map(|answer| ANSWER_LETTERS[answer]);
+    let row = |(letter, text)| SheetRow::Choice {
+        letter,
+        text: words::escaped(text),
+        is_selected: Some(letter) == selected,
+    };
+    ANSWER_LETTERS.into_iter().zip(texts).map(row).collect()
 }

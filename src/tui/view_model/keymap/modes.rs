@@ -1,0 +1,82 @@
+//! Decides which key modes are active, and what keys can act on.
+
+use crate::session::Page;
+use crate::tui::state::played_server::RolePlayStage;
+use crate::tui::state::{Mode, Pane};
+use crate::tui::view_model::View;
+
+impl View<'_> {
+    pub fn is_typing(&self) -> bool {
+        (self.ui.prompt.is_some() || self.ui.log_panes.is_editing()) && !self.ignores_overlays
+    }
+
+    /// Whether the help's search field holds text. Typed characters then extend the search instead of triggering
+    /// bindings.
+    pub(crate) fn has_help_search(&self) -> bool {
+        self.top_pane() == Some(Pane::Help) && !self.ui.opened.typed.is_empty() && !self.is_typing()
+    }
+
+    /// Returns the modes in which a key is looked up, highest priority first.
+    ///
+    /// The prompt, the help and lists disable the keys of the fixed panes; a text, details or an alarm do not. The keys
+    /// of an open question or task stay active while the user looks at something else.
+    pub(crate) fn key_modes(&self) -> &[Mode] {
+        self.modes.get_or_init(|| {
+            let text_field = self.open_layers().find_map(|layer| layer.modes);
+            if let Some(modes) = text_field.filter(|_| !self.ignores_overlays) {
+                return modes.list.to_vec();
+            }
+            let page = self.simulation.page();
+            let has_question = self.open_choices().is_some();
+            let is_dismissed = self.ui.text.is_closed && self.top_pane() != Some(Pane::Be);
+            let is_active = |mode: &Mode| match mode {
+                Mode::Unanswered => has_question,
+                Mode::Question => has_question && !is_dismissed,
+                Mode::Answered => {
+                    let is_reply = matches!(page, Some(Page::Reply(_))) && !is_dismissed;
+                    !has_question && (self.playing_as.is_some() || self.ui.has_answered || is_reply)
+                }
+                Mode::Task => matches!(page, Some(Page::Task(_))) && !is_dismissed,
+                Mode::Message => {
+                    self.top_pane() == Some(Pane::Details) && self.focused_message().is_some()
+                }
+                Mode::Text => !self.ignores_overlays && self.ui.is_on_text(),
+                Mode::Play => self.simulation.narrator().has_pages(),
+                Mode::Away => self.simulation.is_away_from_servers(),
+                _ => true,
+            };
+            let modes = self.row(self.top_pane().unwrap_or_default()).modes.list;
+            modes.iter().copied().filter(is_active).collect()
+        })
+    }
+
+    /// The number of choices of the open question.
+    pub fn open_choices(&self) -> Option<usize> {
+        if self.top_pane() == Some(Pane::Be) {
+            let played =
+                self.ui.played.as_ref().filter(|played| played.stage == RolePlayStage::Asked)?;
+            return played.role_play().question().map(|question| question.choices.len());
+        }
+        match self.simulation.page()? {
+            Page::Question(index) => Some(self.simulation.quiz().question(index)?.choices.len()),
+            _ => None,
+        }
+    }
+
+    /// Whether Esc has something to leave: an overlay, a prompt, a role play, a selection, or a display mode such as
+    /// zoom.
+    pub(crate) fn has_something_to_leave(&self) -> bool {
+        self.top_pane().is_some()
+            || self.is_typing()
+            || self.ui.has_view_to_leave()
+            || self.is_in_message_list()
+            || self.ui.played.is_some()
+    }
+
+    /// Whether keys go to the Network pane's list. A role play has no such list.
+    pub(crate) fn is_in_message_list(&self) -> bool {
+        self.ui.focused_pane() == Pane::Network
+            && !self.ui.is_on_text()
+            && self.playing_as.is_none()
+    }
+}
