@@ -57,13 +57,15 @@ pub mod input {
 }
 
 pub mod keymap {
-    pub use crate::tui::app::bindings::conditions::{AT_END, ONLY_OWN};
     pub use crate::tui::app::bindings::table::BINDINGS;
     pub use crate::tui::app::bindings::verb_of_key;
-    pub use crate::tui::features::help::key_list::{HelpLine, HelpRow, ON_HEADING, help};
+    pub use crate::tui::features::help::key_list::{HelpLine, HelpRow, help};
+    pub use crate::tui::features::lesson::AT_END;
     pub use crate::tui::old_names::keymap::*;
     pub use crate::tui::state::released::Mode;
     pub use crate::tui::toolkit::input::name;
+    pub use crate::tui::view_model::keymap::conditions::ONLY_OWN;
+    pub use crate::tui::view_model::keymap::refusal::ON_HEADING;
     pub use crate::tui::view_model::keymap::{
         KeyBinding, KeyGroup, KeyHandler, KeyKind, Label, ResolvedKey, chords, footer, meaning,
         needs_message,
@@ -74,7 +76,8 @@ pub mod keymap {
     }
 
     pub mod help {
-        pub use crate::tui::features::help::key_list::{HelpLine, HelpRow, ON_HEADING, help};
+        pub use crate::tui::features::help::key_list::{HelpLine, HelpRow, help};
+        pub use crate::tui::view_model::keymap::refusal::ON_HEADING;
     }
 
     pub mod legend {
@@ -206,7 +209,8 @@ pub mod sequence {
 
 pub mod sheets {
     pub use crate::tui::old_names::sheets::*;
-    pub use crate::tui::screen::reading_column::{height, page_lines, screen_reader_text, unasked};
+    pub use crate::tui::screen::reading_column::{height, page_lines, unasked};
+    pub use crate::tui::screen::screen_reader::screen_reader_text;
     pub use crate::tui::toolkit::wrap::wrap;
     #[doc(hidden)]
     pub use crate::tui::toolkit::wrap::{wrap_beside, wrap_hanging};
@@ -267,7 +271,8 @@ pub mod sheets {
     }
 
     pub mod text {
-        pub use crate::tui::features::lesson::draw::{introduction, welcome};
+        pub use crate::tui::features::lesson::draw::introduction;
+        pub use crate::tui::screen::welcome::welcome;
         released_row!(PANE = features::lesson::draw::PANE);
     }
 }

@@ -6,19 +6,27 @@ use crate::raft::log::Entry;
 use crate::raft::transport::{InFlight, MessageNumber};
 use crate::session::Simulation;
 use crate::session::old_names::old_methods;
+use crate::sim::check::Violation;
 use crate::sim::cluster::action::{MessageAction, NodeAction};
 use crate::sim::cluster::event::EventId;
 use crate::sim::cluster::{Action, ClusterEvent, NodeView};
+use crate::sim::explain::logs::Answers;
 use crate::sim::explain::why::quorum;
 use crate::sim::follow::News;
 use crate::sim::history::TravelError;
 use crate::sim::play::Statement;
+use crate::tui::app::layers::LAYERS;
+use crate::tui::features::lesson::{self, hand_in, questions, tasks};
+use crate::tui::features::prompt::{completion, plan};
+use crate::tui::features::what_if::answers;
+use crate::tui::features::{self, alarm, branches, help, lesson_list, role_play, rules};
 use crate::tui::state::played_server::PlayedServer;
-use crate::tui::state::prompt::{Candidate, Prompt};
+use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
 use crate::tui::state::{App, LoopRequest, Ui};
 use crate::tui::toolkit::input::Key;
-use crate::tui::view_model::keymap::refusal::KeyResult;
+use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
 use crate::tui::view_model::keymap::{KeyKind, ResolvedKey};
+use crate::tui::view_model::layer::Flow;
 use crate::tui::view_model::window_verbs::WindowCommand;
 use crate::tui::view_model::{ServerStatus, View};
 use ratatui::layout::Position;
@@ -207,95 +215,155 @@ pub(super) mod window_verbs {
 
 /// Like `old_methods!`, for handlers whose successors return their refusal instead of showing it.
 macro_rules! old_handlers {
-    ($(fn $old:ident(&mut self $(, $name:ident: $Type:ty)*) = $new:ident;)*) => {
+    ($(fn $old:ident(&mut self $(, $name:ident: $Type:ty)*) = $new:path;)*) => {
         $(pub fn $old(&mut self $(, $name: $Type)*) {
-            self.run_handler(|app| app.$new($($name),*));
+            self.run_handler(|app| $new(app $(, $name)*));
         })*
     };
+}
+
+/// Defines methods that forward to a feature's function, which takes the `App` as its first argument.
+macro_rules! feature_methods {
+    ($($(#[$attribute:meta])* fn $old:ident $parameters:tt $(-> $Output:ty)? = $new:path;)*) => {
+        $(feature_methods! { @method $(#[$attribute])* $old $parameters $(-> $Output)? = $new })*
+    };
+    (@method $(#[$attribute:meta])* $old:ident(&self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:path) => {
+        $(#[$attribute])*
+        pub fn $old(&self $(, $name: $Type)*) $(-> $Output)? {
+            $new(self $(, $name)*)
+        }
+    };
+    (@method $(#[$attribute:meta])* $old:ident(&mut self $(, $name:ident: $Type:ty)*) $(-> $Output:ty)? = $new:path) => {
+        $(#[$attribute])*
+        pub fn $old(&mut self $(, $name: $Type)*) $(-> $Output)? {
+            $new(self $(, $name)*)
+        }
+    };
+}
+
+impl App {
+    feature_methods! {
+        /// Returns to the last question or task. Returns whether there is one, even if going there failed.
+        fn back_to_question(&mut self) -> bool = questions::back_to_question;
+        /// Handles Up and Down: goes through the lines typed before or, in a prompt that keeps none, through its candidates.
+        fn browse_history(&mut self, newer: bool) = features::prompt::browse_history;
+        /// Handles Tab in the prompt: inserts the next completion.
+        fn complete(&mut self) = completion::complete;
+        fn open_branches(&mut self) = branches::open;
+        fn open_help(&mut self) = help::open;
+        /// Opens the list, with the cursor on the open play or the next unfinished one.
+        fn open_lessons(&mut self) = lesson_list::open;
+        /// Opens the prompt with this initial text.
+        fn open_line(&mut self, kind: PromptKind, text: &str) = features::prompt::open_line;
+        /// Opens the rule list, with the cursor on the first rule that is off, or else on one that the open play names.
+        fn open_rules(&mut self) = rules::open;
+        /// Runs the line. On an error, the prompt stays open and shows it.
+        fn run_line(&mut self) = features::prompt::run_line;
+        /// Asks the event loop to save the student's steps in the task. `input` is the student's name or a file name. If it
+        /// has the extension of a picture or a recording, that is saved instead.
+        fn save_hand_in(&mut self, input: &str) -> Result<(), String> = hand_in::save;
+        /// Opens the alarm, and pauses until the user has read it.
+        fn show_alarm(&mut self, violations: Vec<Violation>) = alarm::show;
+        /// Shows the answers about the logs with which the current run starts.
+        #[doc(hidden)]
+        fn show_log_answers(&mut self, answers: Answers) = answers::show;
+    }
+
+    /// Presses the key that is shown at this position, or else selects what is there.
+    pub fn click(&mut self, position: Position) {
+        // Unlike `Input::Click`, this reaches the panes even if the editor, which is the first layer, covers them.
+        for layer in &LAYERS[1..] {
+            if (layer.is_open)(&self.ui) && (layer.click)(self, position) == Flow::Handled {
+                return;
+            }
+        }
+    }
 }
 
 #[doc(hidden)]
 impl App {
     pub fn tell_end(&mut self) {
         self.ui.clear_status();
-        self.report_end_of_play();
+        lesson::report_end_of_play(self);
     }
 
     old_methods! {
         fn ask_loop(&mut self, request: LoopRequest) = send_loop_request;
         fn ask_selected(&mut self) = explain_selection;
-        fn be(&mut self, server: Option<NodeId>) = play_as_server;
-        fn begin_save(&mut self) = prompt_for_save;
-        fn begin_submit(&mut self) = prompt_for_write;
         fn carry_out(&mut self, key: ResolvedKey) = run_binding;
         fn close(&mut self) = close_or_cancel;
         fn deliver_opened(&mut self) = deliver_shown_message;
-        fn file_offers(&self, prompt: &Prompt) -> Vec<Candidate> = file_candidates;
         fn follow(&mut self) = follow_leader_and_events;
         fn give_mouse(&mut self) = toggle_mouse_capture;
-        fn go_on_after_alarm(&mut self) = dismiss_and_resume;
-        fn go_on_in_time(&mut self, now: u64) -> bool = continue_role_play_if_due;
-        fn go_to_last_good(&mut self) = go_before_violation;
         fn hear_servers(&mut self, activity: News) -> bool = queue_server_activity;
-        fn hint(&mut self) = show_next_hint;
         fn let_hall_watch(&mut self) = start_clock_in_lecture;
-        fn mark_offers(&self, prompt: &Prompt) -> Vec<Candidate> = mark_candidates;
         fn name_message(&mut self) = describe_selected_message;
-        fn note_progress(&mut self) = record_progress;
-        fn offer_completions(&mut self) = update_completions;
         fn on_message(&mut self, action: MessageAction) = act_on_message;
         fn on_node(&mut self, action: NodeAction) = act_on_server;
         fn open_new(&mut self) = open_new_cluster;
-        fn open_safety(&mut self) = open_invariants;
+        fn paste(&mut self, text: &str) = dispatch_paste;
         fn put_why_on(&mut self, event: EventId) = select_event;
-        fn reads_note(&self) -> bool = has_unread_alarm_or_note;
-        fn reads_until(&self) -> Option<u64> = role_play_continues_at;
-        fn refuse_in_task(&self, statements: &[Statement]) -> Result<(), String> = check_task_allows;
-        fn refuse_while_under_way(&self) -> Result<(), String> = check_ready_for_line;
         fn run_window_verb(&mut self, command: WindowCommand) -> Result<(), String> = run_window_command;
-        fn show_reason(&mut self) = select_deciding_event;
         fn show_stores(&mut self) = toggle_stores;
-        fn show_text(&mut self) = sync_text;
-        fn skip_to_text(&mut self, kind: KeyKind) -> bool = skip_animation_for_key;
         fn stop(&mut self) -> bool = cancel_work;
         fn tell_by_hand(&mut self) = show_message_report;
         fn tell_found(&mut self) = report_search_result;
-        fn turn_page(&mut self) = pause_for_text;
-        fn usual_name(&self) -> String = default_file_name;
         fn wheel(&mut self, up: bool, position: Position) = scroll_with_wheel;
     }
 
+    feature_methods! {
+        fn be(&mut self, server: Option<NodeId>) = role_play::play_as_server;
+        fn begin_save(&mut self) = features::prompt::prompt_for_save;
+        fn begin_submit(&mut self) = features::prompt::prompt_for_write;
+        fn file_offers(&self, prompt: &Prompt) -> Vec<Candidate> = completion::file_candidates;
+        fn go_on_after_alarm(&mut self) = alarm::dismiss_and_resume;
+        fn go_on_in_time(&mut self, now: u64) -> bool = role_play::continue_if_due;
+        fn go_to_last_good(&mut self) = alarm::go_before_violation;
+        fn hint(&mut self) = tasks::show_next_hint;
+        fn mark_offers(&self, prompt: &Prompt) -> Vec<Candidate> = completion::mark_candidates;
+        fn note_progress(&mut self) = lesson::record_progress;
+        fn offer_completions(&mut self) = completion::update_completions;
+        fn open_safety(&mut self) = alarm::open_invariants;
+        fn reads_until(&self) -> Option<u64> = role_play::continues_at;
+        fn refuse_in_task(&self, statements: &[Statement]) -> Result<(), String> = tasks::check_task_allows;
+        fn refuse_while_under_way(&self) -> Result<(), String> = plan::check_ready_for_line;
+        fn show_reason(&mut self) = questions::select_deciding_event;
+        fn show_text(&mut self) = lesson::sync_text;
+        fn skip_to_text(&mut self, kind: KeyKind) -> bool = lesson::skip_animation_for_key;
+        fn turn_page(&mut self) = lesson::pause_for_text;
+        fn usual_name(&self) -> String = completion::default_file_name;
+    }
+
     old_handlers! {
-        fn begin(&mut self, action: Action) = start_action;
-        fn begin_next_of_play(&mut self) = run_next_statement;
-        fn begin_or_end_load(&mut self) = toggle_load;
-        fn break_or_mend(&mut self) = toggle_selected_rule;
-        fn choose_lesson(&mut self, digit: u8) = type_lesson_digit;
-        fn claim_impossible(&mut self) = claim_task_impossible;
-        fn compare_branch(&mut self) = compare_selected_branch;
-        fn copy_line(&mut self) = copy_replay_command;
-        fn go_on(&mut self, movement: fn(&mut Simulation) -> Result<(), TravelError>, action: Action) = move_forward;
-        fn go_to_branch(&mut self) = go_to_selected_branch;
-        fn guess(&mut self, choice: usize) = answer_question;
-        fn hold_or_release(&mut self) = toggle_hold;
-        fn next_text(&mut self) = go_to_next_text;
-        fn open_lesson(&mut self) = open_selected_lesson;
-        fn open_rule_play(&mut self) = open_rule_example;
-        fn paste(&mut self, text: &str) = paste_text;
-        fn present(&mut self) = toggle_presenter_view;
-        fn previous_text(&mut self) = go_to_previous_text;
-        fn run_help_line(&mut self) = run_selected_help_line;
-        fn search_again(&mut self, back: bool) = repeat_search;
-        fn search_anew(&mut self) = clear_help_search;
-        fn select(&mut self, number: u8) = select_server_by_number;
-        fn tick_back(&mut self) = go_back_one_tick;
-        fn travel(&mut self, movement: impl FnOnce(&mut Simulation) -> Result<(), TravelError>) = move_in_time;
-        fn undo(&mut self) = undo_or_leave_play;
-        fn walk(&mut self, back: bool) = walk_causes;
+        fn begin(&mut self, action: Action) = App::start_action;
+        fn begin_next_of_play(&mut self) = lesson::run_next_statement;
+        fn begin_or_end_load(&mut self) = App::toggle_load;
+        fn break_or_mend(&mut self) = rules::toggle_selected;
+        fn choose_lesson(&mut self, digit: u8) = lesson_list::type_digit;
+        fn claim_impossible(&mut self) = tasks::claim_task_impossible;
+        fn compare_branch(&mut self) = branches::compare_selected;
+        fn copy_line(&mut self) = App::copy_replay_command;
+        fn go_on(&mut self, movement: fn(&mut Simulation) -> Result<(), TravelError>, action: Action) = App::move_forward;
+        fn go_to_branch(&mut self) = branches::go_to_selected;
+        fn guess(&mut self, choice: usize) = questions::answer_question;
+        fn hold_or_release(&mut self) = App::toggle_hold;
+        fn next_text(&mut self) = lesson::go_to_next_text;
+        fn open_lesson(&mut self) = lesson_list::open_selected;
+        fn open_rule_play(&mut self) = rules::open_example;
+        fn present(&mut self) = App::toggle_presenter_view;
+        fn previous_text(&mut self) = lesson::go_to_previous_text;
+        fn run_help_line(&mut self) = help::run_selected_line;
+        fn search_again(&mut self, back: bool) = App::repeat_search;
+        fn search_anew(&mut self) = help::clear_search;
+        fn select(&mut self, number: u8) = App::select_server_by_number;
+        fn tick_back(&mut self) = App::go_back_one_tick;
+        fn travel(&mut self, movement: impl FnOnce(&mut Simulation) -> Result<(), TravelError>) = App::move_in_time;
+        fn undo(&mut self) = App::undo_or_leave_play;
+        fn walk(&mut self, back: bool) = App::walk_causes;
     }
 
     pub fn holds_back(&mut self, kind: KeyKind, is_held: bool) -> bool {
-        self.show_if_refused(self.check_not_too_soon(kind, is_held))
+        self.show_if_refused(questions::check_not_too_soon(self, kind, is_held))
     }
 
     pub fn is_under_way(&mut self) -> bool {
@@ -303,7 +371,7 @@ impl App {
     }
 
     pub fn may(&mut self, action: &Action) -> bool {
-        let result = self.admit_action(action);
+        let result = tasks::admit_action(self, action);
         !self.show_if_refused(result)
     }
 
@@ -313,16 +381,20 @@ impl App {
         }
     }
 
+    pub fn reads_note(&self) -> bool {
+        self.ui.has_unread_alarm_or_note()
+    }
+
     pub fn say_what_is_broken(simulation: &Simulation, ui: &mut Ui) {
-        Self::warn_of_violation(simulation, ui);
+        alarm::warn_of_violation(simulation, ui);
     }
 
     pub fn say_why_not(&mut self, reason: &str) {
-        self.run_handler(|app| Err(app.binding_refusal(reason)));
+        self.run_handler(|app| Err(KeyRefusal::of_binding(reason, app.ui.selected)));
     }
 
     pub fn search_help(&mut self, key: Key) -> bool {
-        self.edit_help_search(key).unwrap_or_else(|refusal| self.show_if_refused(Err(refusal)))
+        help::edit_search(self, key).unwrap_or_else(|refusal| self.show_if_refused(Err(refusal)))
     }
 
     /// Returns whether the result is a refusal.

@@ -4,7 +4,7 @@
 //! has private types of the same names, and this file converts between the two. The window must not use this file.
 
 use crate::sim::cluster::ClusterEvent;
-use crate::tui::features::prompt::draw as prompt;
+use crate::tui::features::prompt;
 use crate::tui::screen::bars::footer;
 use crate::tui::screen::{self, panes, presenter};
 use crate::tui::state::layout::{self, ReadingSpace, SizeClass, below_heading};
@@ -14,9 +14,8 @@ use crate::tui::state::{self, App, Subject, Ui};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::input::Key;
 use crate::tui::toolkit::scroll::{Extent, Motion, Scroll};
-use crate::tui::view_model as context;
 use crate::tui::view_model::sheet::Sheet;
-use crate::tui::view_model::{Target, View};
+use crate::tui::view_model::{self, Target, View};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 use std::collections::BTreeSet;
@@ -53,7 +52,7 @@ pub struct PaneRow {
 }
 
 impl PaneRow {
-    pub(super) const fn of(row: &context::PaneRow) -> Self {
+    pub(super) const fn of(row: &view_model::PaneRow) -> Self {
         Self {
             pane: row.pane.released(),
             name: row.name,
@@ -74,7 +73,7 @@ impl PaneRow {
 }
 
 /// The defaults for a pane's definition.
-pub const PLAIN: PaneRow = PaneRow::of(&context::PANE_DEFAULTS);
+pub const PLAIN: PaneRow = PaneRow::of(&view_model::PANE_DEFAULTS);
 
 /// Every pane, in the order of [`Pane`].
 pub static PANES: [PaneRow; Pane::COUNT] = {
@@ -377,7 +376,7 @@ pub fn hit_footer(view: &View<'_>, layout: &Layout, position: Position) -> Optio
 }
 
 pub fn draw_prompt(view: &View<'_>, prompt: &Prompt, layout: &Layout, buffer: &mut Buffer) {
-    prompt::draw(view, prompt, &layout.current(view.ui), buffer);
+    prompt::draw::draw_prompt(view, prompt, &layout.current(view.ui), buffer);
 }
 
 /// The key beside the prompt that a click presses.
@@ -387,7 +386,7 @@ pub fn hit_prompt(
     layout: &Layout,
     position: Position,
 ) -> Option<Key> {
-    prompt::hit(view, prompt, &layout.current(view.ui), position)
+    prompt::draw::hit(view, prompt, &layout.current(view.ui), position)
 }
 
 /// Draws the presenter view, except for the footer.

@@ -4,8 +4,9 @@ use super::bindings::KEYMAP;
 use super::layers::LAYERS;
 use crate::raft::node::Role;
 use crate::session::Simulation;
-use crate::tui::features::help::draw as help;
-use crate::tui::features::prompt::draw as prompt;
+use crate::tui::features::prompt::{self, completion};
+use crate::tui::features::what_if::answers;
+use crate::tui::features::{lesson, role_play};
 use crate::tui::screen::bars::status_line;
 use crate::tui::screen::draw::draw;
 use crate::tui::screen::panes::PANES;
@@ -13,6 +14,7 @@ use crate::tui::state::layout::{Layout, SizeClass};
 use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, Pane, StatusTopic, Ui};
 use crate::tui::toolkit::print::line;
+use crate::tui::toolkit::theme::{Palette, Theme};
 use crate::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Position;
@@ -38,16 +40,16 @@ impl App {
             self.ui.logs_only = true;
         }
         self.ui.logs_only &= self.ui.presents;
-        self.apply_be_statements();
+        role_play::apply_be_statements(self);
         self.follow_leader();
         self.track_selected_message();
-        self.update_completions();
-        self.sync_text();
-        self.update_preview();
+        completion::update_completions(self);
+        lesson::sync_text(self);
+        prompt::update_preview(self);
         self.refresh_explanation();
         self.refresh_stepping();
         self.refresh_past_steps();
-        self.update_log_answers();
+        answers::update(self);
         self.ui.reserve_log_space(self.simulation.play().map(|(open, _)| open));
         self.ui.minute = self.minute_at(self.now).map(|(minute, _)| minute);
         let mut layout = self.view().arrange((width, height));
@@ -80,14 +82,9 @@ impl App {
         if self.layout.class == SizeClass::TooSmall {
             return None;
         }
-        if let Some(editor) = &self.ui.log_panes.editor {
-            return editor.caret(self.view().editor_canvas(&self.layout));
-        }
-        match (&self.ui.prompt, self.ui.opened_pane()) {
-            (Some(prompt), _) => Some(prompt::caret(&self.view(), prompt, &self.layout)),
-            (None, Some(Pane::Help)) => Some(help::caret(&self.view(), self.layout.reading_area?)),
-            (None, _) => None,
-        }
+        let view = self.view();
+        let find_caret = view.open_layers().find_map(|layer| layer.caret)?;
+        find_caret(&view, &self.layout)
     }
 
     fn clamp_cursors(&mut self, layout: &Layout) {
@@ -132,6 +129,20 @@ impl App {
         let selected = self.simulation.view().node(self.ui.selected);
         self.ui.prompt.as_ref().is_some_and(|prompt| prompt.line_kind() == LineKind::Client)
             && selected.is_some_and(|node| node.role() == Some(Role::Leader))
+    }
+
+    /// The text of the current frame, drawn without colours so that every sign is a character.
+    pub(crate) fn screen_as_plain_text(&self) -> String {
+        let is_ascii = false;
+        let theme = Theme::new(Palette::Never, is_ascii);
+        let mut view = self.view();
+        view.theme = &theme;
+        let area = self.layout.area;
+        let mut frame = Buffer::empty(area);
+        draw(&view, &view.arrange((area.width, area.height)), &mut frame);
+        let is_styled = false;
+        let lines: Vec<_> = (0..area.height).map(|row| line(&frame, row, is_styled)).collect();
+        lines.join("\n")
     }
 }
 

@@ -1,17 +1,19 @@
 //! Dispatches a key press. [`App::handle_key`] lists the stages that a key passes through, in order.
 
-use super::bindings::conditions::{ONLY_OWN, shows_choices};
 use crate::raft::ids::NodeId;
 use crate::sim::history::Moment;
-use crate::tui::features::delivery::SenderAnswer;
-use crate::tui::state::{App, Mode, Pane, WarnedKey};
+use crate::tui::features::help;
+use crate::tui::features::lesson::keys::page_key;
+use crate::tui::features::lesson::{self, questions};
+use crate::tui::state::{App, Pane, WarnedKey};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::pace::HELD_MAX;
-use crate::tui::view_model::keymap::refusal::KeyResult;
+use crate::tui::view_model::keymap::conditions::ONLY_OWN;
+use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
 use crate::tui::view_model::keymap::{self, BindingId, KeyKind, ResolvedKey};
+use crate::tui::view_model::layer::{Flow, KeyPress};
 
 const ESC: Key = Key::plain(KeyCode::Esc);
-const ENTER: Key = Key::plain(KeyCode::Enter);
 
 /// What a key means now, according to the keymap.
 enum KeyMeaning {
@@ -25,14 +27,6 @@ enum KeyMeaning {
     Refuse(&'static str),
     /// It has no binding in the current modes.
     Unbound,
-}
-
-/// How a key press relates to the one before it.
-struct KeyTiming {
-    /// When the previous key was pressed, on the window's clock. 0 if there was none.
-    previous_at: u64,
-    /// The same key came again so soon that it must be held down.
-    is_held: bool,
 }
 
 /// The run's position, and whether it is about to advance.
@@ -50,55 +44,39 @@ impl App {
 
     /// Passes a key through these stages, until one of them consumes it.
     fn handle_key(&mut self, key: Key) -> KeyResult {
-        // 1. The log editor takes every key, and an open prompt takes every character.
-        if self.ui.log_panes.is_editing() {
-            return self.press_in_editor(script::to_ascii_key(key));
-        }
-        if key.types() && self.ui.prompt.is_some() {
-            self.ui.edit(key);
-            self.completions_are_stale = true;
+        // 1. A layer may take the key, as the log editor does.
+        if self.offer(|layer, app| (layer.capture_key)(app, key))? == Flow::Handled {
             return Ok(());
         }
-        let key = self.page_key(key).unwrap_or_else(|| self.normalize_key(key));
+
+        // 2. Some keys stand for others.
+        let key = page_key(self, key).unwrap_or_else(|| help::normalize_key(self, key));
         let step_key = self.step_key(key);
         self.stepping_arrow = step_key.and(Some(key));
         let key = step_key.unwrap_or(key);
 
-        // 2. After `<` has asked whose message to deliver, the key may be the answer. Any other key closes that question and
-        // keeps its usual meaning.
-        if let Some(receiver) = self.ui.receiver {
-            self.ui.clear_status();
-            if let Some(answer) = SenderAnswer::of(key) {
-                self.answer_with_sender(receiver, answer);
-                return Ok(());
-            }
-            self.ui.receiver = None;
-        }
+        // 3. A layer may refuse a key that was probably pressed out of habit.
+        let press = self.record_press(key);
+        self.offer(|layer, app| (layer.check_key)(app, press).map(|()| Flow::Passed))?;
 
-        // 3. The key that raised an alarm cannot dismiss it before the user has had time to read it.
-        let previous_key = self.last_key();
-        let timing = self.record_press(key);
-        self.protect_unread_alarm(key, timing.previous_at)?;
-
-        // 4. People often press Enter after typing a question into the help. Do not open a result yet.
-        if key == ENTER && self.is_enter_after_help_query(previous_key) {
-            return Err("these are the answers: arrows choose, Enter opens one".into());
-        }
-
-        // 5. The keymap decides.
+        // 4. The keymap decides, and the layers get a key that it does not know.
         match self.meaning_of(key) {
-            KeyMeaning::Run(resolved) => self.press_bound(resolved, timing.is_held)?,
+            KeyMeaning::Run(resolved) => self.press_bound(resolved, press.is_held)?,
             KeyMeaning::ProposeMessage { row } => self.propose_message(row, key),
             KeyMeaning::StopWork(reason) => self.stop_or_refuse(reason)?,
-            KeyMeaning::Refuse(reason) => return Err(self.binding_refusal(reason)),
-            KeyMeaning::Unbound => self.press_unbound(key)?,
+            KeyMeaning::Refuse(reason) => {
+                return Err(KeyRefusal::of_binding(reason, self.ui.selected));
+            }
+            KeyMeaning::Unbound => {
+                self.offer(|layer, app| (layer.unbound_key)(app, key))?;
+            }
         }
-        self.suggest_crash_key(key, previous_key);
+        self.suggest_crash_key(press);
         Ok(())
     }
 
     /// People try `k` to kill a server. A user who moves with `j` and `k` needs no hint.
-    fn suggest_crash_key(&mut self, key: Key, previous_key: Option<Key>) {
+    fn suggest_crash_key(&mut self, KeyPress { key, previous_key, .. }: KeyPress) {
         let is_moving = previous_key
             .is_some_and(|key| matches!(key.code, KeyCode::Char('h' | 'j' | 'k' | 'l')));
         if key == Key::char('k')
@@ -108,55 +86,6 @@ impl App {
         {
             self.ui.say("k moves up; x crashes the selected server");
         }
-    }
-
-    /// Converts a full-width character to its ASCII key. In the help, the character stays as search text unless that
-    /// key is bound.
-    fn normalize_key(&self, key: Key) -> Key {
-        let ascii_key = script::to_ascii_key(key);
-        let is_text = ascii_key != key
-            && self.ui.opened_pane() == Some(Pane::Help)
-            && keymap::meaning(ascii_key, &self.view()).is_none();
-        if is_text { key } else { ascii_key }
-    }
-
-    /// In a play, translates Right and Left to the keys for the next and the previous page, unless the arrow has
-    /// another use now.
-    fn page_key(&self, key: Key) -> Option<Key> {
-        let is_forward = key == Key::plain(KeyCode::Right);
-        if !is_forward && key != Key::plain(KeyCode::Left) {
-            return None;
-        }
-        let (ui, view) = (&self.ui, self.view());
-        if !view.key_modes().contains(&Mode::Play) || ui.opened_pane().is_some() || ui.zoom {
-            return None;
-        }
-        let turns_page = if shows_choices(&view) {
-            // The arrows select an answer. In the presenter view, Right on the last answer turns the page, because a
-            // clicker has no other keys.
-            let is_on_last =
-                ui.choice_cursor.selected().map(|answer| answer + 1) == view.open_choices();
-            if is_forward {
-                ui.presents && is_on_last
-            } else {
-                ui.choice_cursor.selected().is_none()
-            }
-        } else {
-            // A stray arrow must not take the user away from their own experiment.
-            let is_reading = ui.is_on_text() || self.simulation.narrator().is_in_play();
-            is_reading
-                && match ui.focused_pane() {
-                    Pane::Why => false,
-                    Pane::Logs if ui.on_entry => false,
-                    Pane::Logs if is_forward => {
-                        ui.is_text_focused || ui.presents || view.last_index().0 == 0
-                    }
-                    Pane::Logs | Pane::Network | Pane::Store => true,
-                    _ => ui.is_text_focused,
-                }
-        };
-        let binding = if is_forward { BindingId::NextPage } else { BindingId::PreviousPage };
-        turns_page.then(|| view.keymap.key(binding))
     }
 
     /// Translates Right and Left to the keys for a step forwards and back, unless the arrow has another use now.
@@ -202,7 +131,7 @@ impl App {
 
     /// Runs an available key, unless it would skip or answer a question that has only just appeared.
     fn press_bound(&mut self, (binding, handler): ResolvedKey, is_held: bool) -> KeyResult {
-        self.check_not_too_soon(binding.kind, is_held)?;
+        questions::check_not_too_soon(self, binding.kind, is_held)?;
         self.ui.clear_status();
         self.ui.has_answered = false;
         // A "press again" warning applies only to the very next key.
@@ -226,7 +155,7 @@ impl App {
         if !keeps_walk {
             self.end_walk();
         }
-        let is_consumed = self.skip_animation_for_key(binding.kind);
+        let is_consumed = lesson::skip_animation_for_key(self, binding.kind);
         if is_consumed {
             return;
         }
@@ -238,26 +167,9 @@ impl App {
         }
     }
 
-    /// Offers a key without a binding to the prompt, the help's search and the menu of actions, in this order.
-    fn press_unbound(&mut self, key: Key) -> KeyResult {
-        let has_edited_prompt = self.ui.edit(key);
-        if has_edited_prompt {
-            self.completions_are_stale = true;
-            return Ok(());
-        }
-        let has_edited_search = self.edit_help_search(key)?;
-        if has_edited_search {
-            return Ok(());
-        }
-        let has_run_action = self.run_action_by_key(key);
-        if has_run_action {
-            return Ok(());
-        }
-        if let Some(prompt) = &mut self.ui.prompt {
-            prompt.fail(format!("{} does nothing while you type", input::name(key)));
-        } else if self.view().has_help_search() {
-            return Err(format!("{} does nothing while you type", input::name(key)).into());
-        } else if script::is_non_latin_key(key) {
+    /// Handles a key that has no binding, and that no layer above the panes wants.
+    pub(super) fn press_unbound(&mut self, key: Key) -> KeyResult {
+        if script::is_non_latin_key(key) {
             return Err(script::NEEDS_LATIN.into());
         } else if key.alt {
             // Outside a text field, no Alt key is bound. So treat this as Esc and another key, pressed so quickly that
@@ -282,20 +194,20 @@ impl App {
 
     fn stop_or_refuse(&mut self, reason: &str) -> KeyResult {
         let had_work = self.cancel_work();
-        if had_work { Ok(()) } else { Err(self.binding_refusal(reason)) }
+        if had_work { Ok(()) } else { Err(KeyRefusal::of_binding(reason, self.ui.selected)) }
     }
 
     /// Makes this the last key, and compares it with the one before.
-    fn record_press(&mut self, key: Key) -> KeyTiming {
+    fn record_press(&mut self, key: Key) -> KeyPress {
         let Some((previous_key, previous_at)) = self.last_key.replace((key, self.now)) else {
-            return KeyTiming { previous_at: 0, is_held: false };
+            return KeyPress { key, previous_key: None, previous_at: 0, is_held: false };
         };
         let is_held = previous_key == key && self.now < previous_at.saturating_add(HELD_MAX);
         // At the end of a lesson, a held key restarts the wait, so that it never opens the next lesson.
         if is_held && let Some(ended_at) = &mut self.ui.text.ended {
             *ended_at = self.now;
         }
-        KeyTiming { previous_at, is_held }
+        KeyPress { key, previous_key: Some(previous_key), previous_at, is_held }
     }
 
     pub(crate) fn last_key(&self) -> Option<Key> {

@@ -1,17 +1,132 @@
-//! The stack of layers.
+//! The stack of layers, which decides who gets keys, pastes, clicks and Esc, and whose caret and text are shown.
 
-use crate::tui::state::{Mode, modes};
-use crate::tui::view_model::layer::{LAYER_DEFAULTS, Layer};
+use crate::tui::features::what_if::{answers, editor};
+use crate::tui::features::{alarm, delivery, help, lesson, menu, prompt, role_play};
+use crate::tui::screen::screen_reader;
+use crate::tui::state::{App, Pane};
+use crate::tui::view_model::layer::{Flow, InputResult, LAYER_DEFAULTS, Layer};
+use ratatui::layout::Position;
 
+/// Every layer, topmost first. An overlay that needs only its rows of the keymap has no entry: [`READING_COLUMN`] serves it.
 pub(crate) static LAYERS: &[&Layer] = &[
-    &Layer {
-        is_open: |ui| ui.log_panes.is_editing(),
-        modes: Some(modes![Mode::Editor, Mode::Everywhere]),
-        ..LAYER_DEFAULTS
-    },
-    &Layer {
-        is_open: |ui| ui.prompt.is_some(),
-        modes: Some(modes![Mode::Prompt, Mode::Everywhere]),
-        ..LAYER_DEFAULTS
-    },
+    &editor::LAYER,
+    &prompt::LAYER,
+    &KEY_HINTS,
+    &delivery::LAYER,
+    &COMPUTATION,
+    &help::LAYER,
+    &menu::LAYER,
+    &alarm::LAYER,
+    &role_play::LAYER,
+    &answers::LAYER,
+    &lesson::LAYER,
+    &READING_COLUMN,
+    &PANES,
 ];
+
+/// The keys that are shown in the footer and in the panes. A click on one presses it.
+const KEY_HINTS: Layer = Layer {
+    click: |app, position| Flow::handled_if(app.click_key_hint(position)),
+    ..LAYER_DEFAULTS
+};
+
+/// A search for a state, or an analysis of logs. Esc stops it first, unless a key has opened an overlay.
+const COMPUTATION: Layer = Layer {
+    is_open: |ui| ui.opened_pane().is_none(),
+    escape: |app| {
+        let is_computing = app.simulation.current_search().is_some() || app.pending_logs.is_some();
+        if is_computing {
+            app.cancel_work();
+        }
+        Flow::handled_if(is_computing)
+    },
+    ..LAYER_DEFAULTS
+};
+
+/// Whichever pane has the reading column. Esc closes it, and a screen reader reads it.
+const READING_COLUMN: Layer = Layer {
+    is_open: |ui| ui.top_pane().is_some(),
+    escape: |app| Flow::handled_if(app.ui.close()),
+    spoken_text: |view| view.row(view.top_pane()?).spoken_text(view),
+    ..LAYER_DEFAULTS
+};
+
+/// The panes that show the cluster. They get whatever no other layer wants.
+const PANES: Layer = Layer {
+    unbound_key: |app, key| app.press_unbound(key).map(|()| Flow::Handled),
+    paste: |_, _| Err("to paste, first press : for a command, c for a write, or I for logs".into()),
+    click: |app, position| {
+        app.click_pane(position);
+        Flow::Handled
+    },
+    wheel: |app, up, position| {
+        app.scroll_with_wheel(up, position);
+        Flow::Handled
+    },
+    escape: |app| {
+        app.escape_in_panes();
+        Flow::Handled
+    },
+    spoken_text: screen_reader::text_of_panes,
+    ..LAYER_DEFAULTS
+};
+
+impl App {
+    /// Offers an input to each open layer, topmost first, until one of them handles or refuses it.
+    pub(super) fn offer(
+        &mut self,
+        handle: impl Fn(&Layer, &mut Self) -> InputResult,
+    ) -> InputResult {
+        for layer in LAYERS {
+            if (layer.is_open)(&self.ui) && handle(layer, self)? == Flow::Handled {
+                return Ok(Flow::Handled);
+            }
+        }
+        Ok(Flow::Passed)
+    }
+
+    /// Like [`Self::offer`], but shows a refusal instead of returning it.
+    fn dispatch(&mut self, handle: impl Fn(&Layer, &mut Self) -> InputResult) {
+        self.run_handler(|app| app.offer(handle).map(drop));
+    }
+
+    pub(crate) fn dispatch_paste(&mut self, text: &str) {
+        self.dispatch(|layer, app| (layer.paste)(app, text));
+    }
+
+    pub(super) fn dispatch_click(&mut self, position: Position) {
+        self.dispatch(|layer, app| Ok((layer.click)(app, position)));
+    }
+
+    pub(super) fn dispatch_wheel(&mut self, up: bool, position: Position) {
+        self.dispatch(|layer, app| Ok((layer.wheel)(app, up, position)));
+    }
+
+    /// Handles Esc: closes the topmost thing, or stops the work in progress.
+    pub(crate) fn close_or_cancel(&mut self) {
+        self.dispatch(|layer, app| Ok((layer.escape)(app)));
+    }
+
+    /// Does the first of these that has an effect: leave the zoom or a similar view, stop the work, return to the newest event, leave the
+    /// list of messages, close the RPC or end the role play.
+    fn escape_in_panes(&mut self) {
+        let has_closed = self.ui.close();
+        if has_closed {
+            return;
+        }
+        let has_stopped = self.cancel_work();
+        if has_stopped {
+            return;
+        }
+        let has_moved = self.ui.follow_newest();
+        if has_moved {
+            return;
+        }
+        if self.view().is_in_message_list() {
+            self.ui.focus_pane(Pane::Logs);
+            return;
+        }
+        self.ui.rpcs.close_last_step();
+        role_play::end(self);
+    }
+}

@@ -1,8 +1,8 @@
 //! Runs handlers, and shows the user why one has refused its key.
 
+use crate::tui::features::lesson;
 use crate::tui::state::{App, StatusTopic, WarnedKey};
 use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
-use crate::tui::view_model::keymap::refusal_text;
 
 impl App {
     /// Runs a handler, and shows its refusal if it returns one.
@@ -29,16 +29,11 @@ impl App {
             }
             KeyRefusal::TooSoon(warning) => {
                 self.ui.say(warning);
-                self.sync_text();
+                lesson::sync_text(self);
                 self.ui.text.warned_of = Some(WarnedKey::PastTask);
             }
             KeyRefusal::Other(reason) => self.ui.say(reason),
         }
-    }
-
-    /// Turns the reason why a binding is unavailable into a refusal.
-    pub(crate) fn binding_refusal(&self, reason: &str) -> KeyRefusal {
-        refusal_text(reason, self.ui.selected).into()
     }
 
     /// Refuses while a command is running.

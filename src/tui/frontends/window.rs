@@ -12,6 +12,8 @@ use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
 use crate::tui::app::replacing::Loss;
 use crate::tui::cluster_panes::network::regions::Regions;
+use crate::tui::features::role_play;
+use crate::tui::features::what_if::editor;
 use crate::tui::screen::draw;
 use crate::tui::state::glide::{Glide, ScenePacer, Seating, newest_message};
 use crate::tui::state::tick_clock::{TickClock, is_readable};
@@ -190,7 +192,7 @@ impl<D: Device> Window<D> {
             if let Some(editor) = &self.app.ui.log_panes.editor
                 && let Some((editor, paste)) = self.pasted_keys.take(&mut inputs, start, editor)
             {
-                self.app.set_editor(editor);
+                editor::show(&mut self.app, editor);
                 self.handle_input(&paste);
                 continue;
             }
@@ -212,7 +214,7 @@ impl<D: Device> Window<D> {
 
     /// A turn without input: ends a pause for reading if it is over, then runs the ticks and the work that are due.
     fn advance_time(&mut self, now: u64) {
-        let has_pause_ended = self.app.continue_role_play_if_due(now);
+        let has_pause_ended = role_play::continue_if_due(&mut self.app, now);
         if has_pause_ended {
             self.tick_clock.resume(now);
             self.mark_changed();
@@ -313,7 +315,7 @@ impl<D: Device> Window<D> {
         let next_minute =
             self.app.minute_at(now).map(|(_, next_minute_at)| next_minute_at.saturating_sub(now));
         let role_play_wait =
-            self.app.role_play_continues_at().map(|until| until.saturating_sub(now));
+            role_play::continues_at(&self.app).map(|until| until.saturating_sub(now));
         [next_frame, next_work, next_minute, role_play_wait].into_iter().flatten().min()
     }
 

@@ -4,6 +4,7 @@
 //! Servers are read by [`crate::sim::play::typed_server`], which the play parser and the command line share.
 
 pub(crate) mod client;
+pub(crate) mod file_name;
 pub(crate) mod groups;
 pub(crate) mod moment;
 pub(crate) mod path;

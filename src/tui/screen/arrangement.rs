@@ -1,13 +1,11 @@
 //! Chooses the layout for what a view shows, and measures the lists in it.
 
-use super::reading_column as overlays;
+use super::reading_column;
 use crate::tui::cluster_panes::{logs, members, now};
 use crate::tui::state::layout::{self, Layout, ReadingKind, ReadingSpace, SizeClass};
 use crate::tui::state::{DiagramChoice, Pane};
 use crate::tui::toolkit::pen::cells;
 use crate::tui::view_model::View;
-use crate::tui::widgets::log_editor::Canvas;
-use ratatui::layout::Rect;
 
 /// The height that the Answers pane keeps, including its heading, even if some logs are then out of view.
 const ANSWERS_HEIGHT_MIN: u16 = 5;
@@ -46,7 +44,7 @@ impl View<'_> {
             self.place_logs_above_answers(&mut layout);
         }
         if has_text && let Some(area) = layout.reading_area {
-            needs.reading = ReadingSpace::Text(overlays::height(self, area.width));
+            needs.reading = ReadingSpace::Text(reading_column::height(self, area.width));
             layout = Layout::of((width, height), &needs);
         }
         let has_situation = overlay_space == ReadingSpace::Nothing && now::is_wanted(self);
@@ -58,12 +56,6 @@ impl View<'_> {
             layout.make_room_for_now(now::height(layout.completions.width));
         }
         layout
-    }
-
-    pub(crate) fn editor_canvas(&self, layout: &Layout) -> Canvas<'_> {
-        let y = layout.header.bottom();
-        let area = Rect { y, height: layout.footer.y.saturating_sub(y), ..layout.area };
-        Canvas { theme: self.theme, area, hides_answers: self.hides_log_verdict() }
     }
 
     fn reading_kind(&self) -> ReadingKind {

@@ -2,14 +2,13 @@
 
 use super::bars::{footer, header, status_line};
 use super::{panes, presenter};
-use crate::tui::cluster_panes::logs::given;
 use crate::tui::cluster_panes::network;
-use crate::tui::features::prompt::draw as prompt;
+use crate::tui::features::prompt::draw::draw_prompt;
+use crate::tui::features::what_if::draw::draw_editor;
 use crate::tui::state::Pane;
 use crate::tui::state::layout::{Layout, SizeClass};
 use crate::tui::toolkit::pen::wipe;
 use crate::tui::view_model::View;
-use crate::tui::widgets::log_editor::LogEditor;
 use ratatui::buffer::Buffer;
 
 /// Draws a frame into a blank buffer. Anything outside the layout's area stays blank.
@@ -49,7 +48,11 @@ fn draw_parts(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         return;
     }
     if let Some(editor) = &view.ui.log_panes.editor {
-        draw_log_editor(view, editor, layout, buffer);
+        if !view.ui.presents {
+            header::draw(view, layout.header, buffer);
+        }
+        draw_editor(view, editor, layout, buffer);
+        footer::draw(view, layout, buffer);
         return;
     }
     if view.shows_presenter(layout) {
@@ -59,18 +62,7 @@ fn draw_parts(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
         panes::draw(view, layout, buffer);
     }
     match &view.ui.prompt {
-        Some(open_prompt) => prompt::draw(view, open_prompt, layout, buffer),
+        Some(open_prompt) => draw_prompt(view, open_prompt, layout, buffer),
         None => footer::draw(view, layout, buffer),
     }
-}
-
-/// The editor covers all panes, so that its logs cannot be mistaken for those of the open run.
-fn draw_log_editor(view: &View<'_>, editor: &LogEditor, layout: &Layout, buffer: &mut Buffer) {
-    let canvas = view.editor_canvas(layout);
-    if !view.ui.presents {
-        header::draw(view, layout.header, buffer);
-    }
-    editor.draw(canvas, buffer);
-    given::draw_edited(view, editor, canvas, buffer);
-    footer::draw(view, layout, buffer);
 }

@@ -21,3 +21,5 @@ pub(crate) mod draw;
 pub(crate) mod panes;
 pub(crate) mod presenter;
 pub(crate) mod reading_column;
+pub(crate) mod screen_reader;
+pub(crate) mod welcome;

@@ -4,18 +4,12 @@
 //! be unique, and must not change.
 
 use super::bars::footer;
-use super::reading_column as overlays;
+use super::reading_column;
 use crate::tui::cluster_panes::network::{self, messages};
 use crate::tui::cluster_panes::{details, logs, now, server, states, store, time, why};
-use crate::tui::features::alarm::{draw as alarm, invariant_list as safety};
-use crate::tui::features::branches::draw as branches;
-use crate::tui::features::help::draw as help;
-use crate::tui::features::lesson::draw as text;
-use crate::tui::features::lesson_list::draw as lessons;
-use crate::tui::features::menu::draw as actions;
-use crate::tui::features::role_play::draw as role_play;
-use crate::tui::features::rules::draw as rules;
-use crate::tui::features::what_if::draw as log_answers;
+use crate::tui::features::{
+    alarm, branches, help, lesson, lesson_list, menu, role_play, rules, what_if,
+};
 use crate::tui::state::layout::{Layout, PanePlace, below_heading};
 use crate::tui::state::{Pane, Ui};
 use crate::tui::toolkit::edges;
@@ -37,17 +31,17 @@ pub(crate) static PANES: [PaneRow; Pane::COUNT] = [
     server::PANE,
     store::PANE,
     now::PANE,
-    text::PANE,
-    role_play::PANE,
-    log_answers::PANE,
-    alarm::PANE,
+    lesson::draw::PANE,
+    role_play::draw::PANE,
+    what_if::draw::PANE,
+    alarm::draw::PANE,
     details::DETAILS,
-    lessons::PANE,
-    safety::PANE,
-    rules::PANE,
-    branches::PANE,
-    help::PANE,
-    actions::PANE,
+    lesson_list::draw::PANE,
+    alarm::invariant_list::PANE,
+    rules::draw::PANE,
+    branches::draw::PANE,
+    help::draw::PANE,
+    menu::draw::PANE,
 ];
 
 // A pane finds its row by position, so a table that is out of order must not compile.
@@ -131,7 +125,7 @@ fn shows_focus(ui: &Ui, pane: Pane) -> bool {
 
 fn draw_reading_column(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let Some(pane) = view.ui.top_pane() else {
-        sheet::draw(&overlays::unasked(view), view, area, buffer);
+        sheet::draw(&reading_column::unasked(view), view, area, buffer);
         return;
     };
     let row = pane.row();
@@ -177,7 +171,7 @@ fn key_in_reading_column(view: &View<'_>, layout: &Layout, position: Position) -
     }
     let sheet = match view.ui.top_pane() {
         Some(pane) => (pane.row().sheet?)(view),
-        None => overlays::unasked(view),
+        None => reading_column::unasked(view),
     };
     sheet.key_at(view, area, position)
 }

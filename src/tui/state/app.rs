@@ -3,7 +3,7 @@
 use super::Ui;
 use super::layout::Layout;
 use crate::raft::transport::MessageNumber;
-use crate::session::{LessonProgress, Simulation};
+use crate::session::{LessonProgress, Simulation, given_state};
 use crate::sim::cluster::event::EventId;
 use crate::sim::explain::logs::Analysis;
 use crate::sim::history::Moment;
@@ -43,6 +43,13 @@ pub struct App {
 pub(crate) struct Run {
     pub(crate) simulation: Simulation,
     pub(crate) ui: Ui,
+}
+
+impl Run {
+    /// Whether this run began with an edit of the run before it.
+    pub(crate) fn is_edit(&self) -> bool {
+        given_state::is_what_if(&self.simulation) && self.ui.log_panes.has_original_run
+    }
 }
 
 /// Logs whose answers are still being computed.

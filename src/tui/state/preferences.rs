@@ -2,6 +2,7 @@
 
 use super::prompt::{LineKind, PromptKind, TypedLines};
 use crate::session::course::progress::{CourseProgress, OldQuestion};
+use crate::tui::parsers::path;
 use crate::tui::toolkit::colors;
 use crate::tui::toolkit::pace::{SPEED_DEFAULT, SPEEDS, Speed};
 use crate::tui::toolkit::theme::{Palette, Theme};
@@ -159,5 +160,10 @@ impl Preferences {
             LineKind::Command => Some(&mut self.typed),
             _ => None,
         }
+    }
+
+    /// Replaces a leading `~` in a path with the user's home folder.
+    pub(crate) fn expand_home(&self, path: &str) -> String {
+        path::expand_home(path, self.home.as_deref())
     }
 }

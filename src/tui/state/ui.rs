@@ -292,7 +292,7 @@ impl Ui {
             Some(pane)
         } else if self.alarm.is_some() {
             Some(Pane::Alarm)
-        } else if self.played.as_ref().is_some_and(PlayedServer::pauses_run) {
+        } else if self.is_paused_for_role_play() {
             Some(Pane::Be)
         } else if self.log_panes.are_answers_open() {
             Some(Pane::Answers)
@@ -301,6 +301,16 @@ impl Ui {
         } else {
             None
         }
+    }
+
+    /// Whether a question of the role play, its answer or the summary is holding up the run.
+    pub(crate) fn is_paused_for_role_play(&self) -> bool {
+        self.played.as_ref().is_some_and(PlayedServer::pauses_run)
+    }
+
+    /// Whether an alarm or a `note` is waiting to be read.
+    pub(crate) fn has_unread_alarm_or_note(&self) -> bool {
+        self.alarm.is_some() || self.text.holds_up
     }
 
     /// The Answers pane, if it is the topmost overlay.
@@ -416,6 +426,11 @@ impl Ui {
 
     pub fn open_prompt(&mut self, kind: PromptKind, text: &str) -> &mut Prompt {
         self.prompt.insert(Prompt::open(kind, text))
+    }
+
+    /// Whether the user has typed this file name again after being told that the file exists.
+    pub(crate) fn is_overwrite_confirmed(&self, name: &str) -> bool {
+        self.prompt.as_ref().is_some_and(|prompt| prompt.may_write_over.as_deref() == Some(name))
     }
 
     /// Passes a key to the open prompt. Returns whether it was handled.

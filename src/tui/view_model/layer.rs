@@ -34,11 +34,13 @@ pub(crate) struct KeyPress {
     pub(crate) previous_key: Option<Key>,
     /// When the previous key was pressed, on the window's clock. 0 if there was none.
     pub(crate) previous_at: u64,
+    /// The same key came again so soon that it must be held down.
+    pub(crate) is_held: bool,
 }
 
-/// How something that is open responds to input. Start from [`LAYER_DEFAULTS`] or [`OVERLAY_DEFAULTS`].
+/// How something that is open responds to input. Start from [`LAYER_DEFAULTS`].
 pub(crate) struct Layer {
-    /// Whether it is open, even if another layer covers it.
+    /// For a pane of the reading column, ask [`Ui::top_pane`], so that a covered pane gets no input.
     pub(crate) is_open: fn(&Ui) -> bool,
     /// Key modes that replace those of the panes, because the layer is a text field.
     pub(crate) modes: Option<Modes>,
@@ -72,14 +74,6 @@ pub(crate) const LAYER_DEFAULTS: Layer = Layer {
     escape: |_| Flow::Passed,
     caret: None,
     spoken_text: |_| None,
-};
-
-/// A layer in the reading column. Esc closes it, and a screen reader reads its pane.
-pub(crate) const OVERLAY_DEFAULTS: Layer = Layer {
-    is_open: |ui| ui.opened_pane().is_some(),
-    escape: |app| Flow::handled_if(app.ui.close()),
-    spoken_text: |view| view.row(view.top_pane()?).spoken_text(view),
-    ..LAYER_DEFAULTS
 };
 
 impl View<'_> {

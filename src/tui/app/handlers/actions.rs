@@ -11,7 +11,10 @@ use crate::sim::cluster::event::{Fact, Outcome, Refusal};
 use crate::sim::explain::why::ahead::{is_event, wait_for};
 use crate::sim::play::print::action_text;
 use crate::sim::play::statement::Instruction;
+use crate::tui::features::alarm;
+use crate::tui::features::lesson::{questions, tasks};
 use crate::tui::features::menu::draw::matching_holds;
+use crate::tui::features::what_if::editor;
 use crate::tui::state::App;
 use crate::tui::view_model::keymap::refusal::KeyResult;
 
@@ -82,6 +85,12 @@ impl App {
         self.ui.close_overlay();
     }
 
+    /// Starts the delivery of a message, and prepares the reports on it for the status line and the Now pane.
+    pub(crate) fn deliver_with_report(&mut self, delivery: Action, message: Option<MessageNumber>) {
+        self.prepare_step_report();
+        self.run_handler(|app| app.start_with_report(delivery, message));
+    }
+
     /// Holds messages like the selected one, or ends the narrowest hold on it.
     pub(crate) fn toggle_hold(&mut self) -> KeyResult {
         let view = self.view();
@@ -130,8 +139,8 @@ impl App {
     /// Starts an action, unless a command is still running or the task does not allow it.
     pub(crate) fn start_action(&mut self, action: Action) -> KeyResult {
         // Check this first: a refused action must not close the alarm or cancel the paused work.
-        self.admit_action(&action)?;
-        self.close_alarm_to_act();
+        tasks::admit_action(self, &action)?;
+        alarm::close_to_act(self);
         self.check_idle()?;
         if self.would_fork(action.clone()) {
             self.ui.say(NEW_BRANCH);
@@ -151,7 +160,7 @@ impl App {
     pub(crate) fn toggle_load(&mut self) -> KeyResult {
         let has_load = self.simulation.view().load().is_some();
         let action = Action::Load(if has_load { None } else { Some(LOAD_INTERVAL_TICKS) });
-        self.admit_action(&action)?;
+        tasks::admit_action(self, &action)?;
         if has_load {
             self.ui.say("the client has stopped writing");
         } else {
@@ -206,14 +215,14 @@ impl App {
     /// Returns to the last question or task of a lesson, to the last edited state, or else to the start of the run.
     pub fn start_over(&mut self) {
         self.ui.alarm = None;
-        let has_question = self.back_to_question();
+        let has_question = questions::back_to_question(self);
         if has_question {
             self.offer_reload();
             return;
         }
         self.ui.pause_clock();
         self.ui.follow();
-        let has_edit = self.restart_edit();
+        let has_edit = editor::restart_edit(self);
         if has_edit {
             return;
         }

@@ -3,6 +3,7 @@
 use crate::session::chaos::Chaos;
 use crate::sim::history::Moment;
 use crate::tui::features::menu::draw::chaos_obstacle;
+use crate::tui::features::prompt::plan;
 use crate::tui::state::tick_clock::is_readable;
 use crate::tui::state::{App, Pane};
 
@@ -10,18 +11,10 @@ impl App {
     /// Starts the clock, with random faults and requests. The error says why that is not possible now.
     #[doc(hidden)]
     pub fn start_chaos(&mut self) -> Result<(), String> {
-        self.check_chaos()?;
+        plan::check_chaos(self)?;
         self.simulation.chaos = Some(Chaos::new(self.simulation.view()));
         self.ui.start_clock();
         self.ui.say("chaos is on: space pauses, and :chaos turns it off");
-        Ok(())
-    }
-
-    pub(crate) fn check_chaos(&self) -> Result<(), String> {
-        let before_task = self.simulation.narrator().goal_ahead().map(|_| "just before a task");
-        if let Some(reason) = chaos_obstacle(&self.view()).or(before_task) {
-            return Err(format!("chaos is not available {reason}"));
-        }
         Ok(())
     }
 

@@ -7,32 +7,18 @@ use crate::sim::play::Play;
 use crate::sim::play::lesson::task;
 use crate::tui::app::recording::{cast, frames_so_far, picture};
 use crate::tui::cluster_panes::logs::slide::slide;
-use crate::tui::features::lesson::hand_in::is_file_name;
-use crate::tui::parsers::path;
-use crate::tui::state::prompt::{Candidate, LineKind, Prompt};
+use crate::tui::features::lesson::hand_in;
+use crate::tui::features::prompt;
+use crate::tui::parsers::file_name::{
+    self, LOGS_PICTURE_EXTENSION, PICTURE_EXTENSION, PLAY_EXTENSION, RECORDING_EXTENSION,
+    is_file_name, next_name, split_extension,
+};
+use crate::tui::state::prompt::{LineKind, Prompt};
 use crate::tui::state::{App, LoopRequest, PendingHandIn};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
 use crate::tui::toolkit::theme::{Palette, Theme};
 use crate::tui::view_model::keymap::refusal::KeyResult;
 use std::path::is_separator;
-
-/// The separator before the tick in a file name.
-const TICK_SEPARATOR: &str = "-tick-";
-pub(crate) const PLAY_EXTENSION: &str = ".play";
-const PICTURE_EXTENSION: &str = ".svg";
-const LOGS_PICTURE_EXTENSION: &str = ".logs.svg";
-const RECORDING_EXTENSION: &str = ".cast";
-/// Each extension with its description.
-const FILE_TYPES: [(&str, &str); 4] = [
-    (PLAY_EXTENSION, "the run as a play that you can open again"),
-    (PICTURE_EXTENSION, "this moment as a picture"),
-    (LOGS_PICTURE_EXTENSION, "only the logs, for a slide"),
-    (RECORDING_EXTENSION, "the run up to here as a recording, for asciinema"),
-];
-/// Extensions that people try for a picture or a recording.
-const UNSUPPORTED_PICTURE_EXTENSIONS: [&str; 11] =
-    [".png", ".jpg", ".jpeg", ".gif", ".pdf", ".webp", ".bmp", ".tif", ".tiff", ".eps", ".heic"];
-const UNSUPPORTED_RECORDING_EXTENSIONS: [&str; 5] = [".mp4", ".mov", ".webm", ".mkv", ".avi"];
 
 /// Why a file was not written.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -71,36 +57,6 @@ impl App {
         if self.simulation.attempt().is_some() { ", without the task" } else { "" }
     }
 
-    /// The default file name: the last one used, with the next number if the run has moved on, or else one made from the
-    /// run's subject and tick.
-    pub(crate) fn default_file_name(&self) -> String {
-        let simulation = &self.simulation;
-        if let Some(name) = &self.ui.saved_as {
-            let is_unchanged = self.ui.saved_at == Some(simulation.history().here());
-            return if is_unchanged { name.clone() } else { next_name(name) };
-        }
-        let subject = match simulation.play() {
-            Some((open, _)) => slug(open.name.strip_suffix(PLAY_EXTENSION).unwrap_or(&open.name)),
-            None => format!("{}-servers", simulation.view().node_count()),
-        };
-        // A saved run already has a tick in its name.
-        let (stem, _) = subject.rsplit_once(TICK_SEPARATOR).unwrap_or((&subject, ""));
-        format!("{stem}{TICK_SEPARATOR}{}{PLAY_EXTENSION}", simulation.view().now())
-    }
-
-    /// Completions for the save prompt, one per file type, with the name that is typed.
-    pub(crate) fn file_candidates(&self, prompt: &Prompt) -> Vec<Candidate> {
-        let default_name = self.default_file_name();
-        let typed = &path::unquote(prompt.text());
-        let (stem, _) = split_extension(if typed.is_empty() { &default_name } else { typed });
-        let candidate = |(extension, about): (&str, &str)| Candidate {
-            replaces: 0..prompt.text().len(),
-            text: format!("{stem}{extension}"),
-            about: about.to_owned(),
-        };
-        FILE_TYPES.map(candidate).into()
-    }
-
     /// Draws the logs of this moment as an SVG picture for a slide.
     #[doc(hidden)]
     pub fn into_slide(mut self, palette: Palette) -> String {
@@ -130,30 +86,10 @@ impl App {
         }
     }
 
-    pub(crate) fn export_path(&self, input: &str) -> Result<String, String> {
-        let input = &self.expand_home(&path::unquote(input));
-        let (stem, extension) = split_extension(input);
-        if stem.is_empty() || stem.ends_with(is_separator) {
-            return Err("a file needs a name, such as run.play".to_owned());
-        }
-        if cfg!(windows) && path::is_windows_device(stem) {
-            return Err("Windows reserves this name for a device: choose another".to_owned());
-        }
-        if UNSUPPORTED_PICTURE_EXTENSIONS.contains(&extension) {
-            return Err(format!("pictures are saved only as SVG: type {stem}{PICTURE_EXTENSION}"));
-        }
-        if UNSUPPORTED_RECORDING_EXTENSIONS.contains(&extension) {
-            return Err(format!(
-                "recordings are saved only for asciinema: type {stem}{RECORDING_EXTENSION}"
-            ));
-        }
-        Ok(format!("{stem}{extension}"))
-    }
-
     /// Asks the event loop to write the file named by `input`. An existing file is overwritten only if the user enters
     /// its name a second time.
     pub fn save_as(&mut self, input: &str) -> Result<(), String> {
-        let name = self.export_path(input)?;
+        let name = file_name::parse(input, self.ui.preferences.home.as_deref())?;
         let (stem, _) = split_extension(&name);
         let text = if let Some(text) = self.render_for_extension(&name) {
             text
@@ -165,15 +101,10 @@ impl App {
             let title = stem.rsplit(is_separator).next().unwrap_or(stem);
             saved_text(&self.simulation, title).map_err(|error| error.to_string())?
         };
-        let overwrite = self.is_overwrite_confirmed(&name);
+        let overwrite = self.ui.is_overwrite_confirmed(&name);
         self.ui.hand_in = None;
         self.send_loop_request(LoopRequest::Save { name, text, over: overwrite });
         Ok(())
-    }
-
-    /// Whether the user has typed this name again after being told that the file exists.
-    pub(crate) fn is_overwrite_confirmed(&self, name: &str) -> bool {
-        self.ui.prompt.as_ref().is_some_and(|prompt| prompt.may_write_over.as_deref() == Some(name))
     }
 
     /// Reports the result of a save. On failure, reopens the prompt.
@@ -182,7 +113,7 @@ impl App {
             Ok(()) if name.ends_with(PLAY_EXTENSION) => {
                 self.ui.saved_as = Some(name.to_owned());
                 if let Some(hand_in) = self.ui.hand_in.take() {
-                    self.report_hand_in(name, &hand_in);
+                    hand_in::report(self, name, &hand_in);
                     // A hand-in holds only the student's own steps, not the whole run.
                     self.ui.saved_at = None;
                 } else {
@@ -211,8 +142,8 @@ impl App {
     }
 
     fn open_save_prompt(&mut self, text: &str) -> &mut Prompt {
-        let kind = if self.saves_hand_in() { LineKind::Student } else { LineKind::Save };
-        self.open_prompt(kind, text)
+        let kind = if hand_in::is_expected(self) { LineKind::Student } else { LineKind::Save };
+        prompt::open(self, kind, text)
     }
 
     /// The status line after a run has been saved as a play.
@@ -233,40 +164,4 @@ impl App {
 fn is_hand_out(play: &Play) -> bool {
     let first_task = (0..play.statements.len()).find_map(|index| task(&play.statements, index));
     first_task.is_some_and(|task| task.solution.is_empty())
-}
-
-/// The name's extension in lower case, if it is a known format of a play, picture or recording. The longest match wins.
-pub(crate) fn known_extension(name: &str) -> Option<&'static str> {
-    let supported = FILE_TYPES.into_iter().map(|(extension, _)| extension);
-    let known =
-        supported.chain(UNSUPPORTED_PICTURE_EXTENSIONS).chain(UNSUPPORTED_RECORDING_EXTENSIONS);
-    let lower_case = name.to_ascii_lowercase();
-    let matching = known.filter(|extension| lower_case.ends_with(extension));
-    matching.max_by_key(|extension| extension.len())
-}
-
-/// Splits a file name into its stem and its known extension. The default extension is `.play`.
-fn split_extension(name: &str) -> (&str, &'static str) {
-    match known_extension(name) {
-        Some(extension) => (&name[..name.len() - extension.len()], extension),
-        None => (name, PLAY_EXTENSION),
-    }
-}
-
-/// Turns text into part of a file name: `Two leaders` becomes `two-leaders`.
-pub(crate) fn slug(text: &str) -> String {
-    let words = text.split(|c: char| !c.is_alphanumeric());
-    let words: Vec<_> = words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect();
-    words.join("-")
-}
-
-/// The next name in a series: after `mine.play` comes `mine_2.play`.
-fn next_name(name: &str) -> String {
-    let (stem, extension) = split_extension(name);
-    if let Some((base, suffix)) = stem.rsplit_once('_')
-        && let Ok(number) = suffix.parse::<u64>()
-    {
-        return format!("{base}_{}{extension}", number.saturating_add(1));
-    }
-    format!("{stem}_2{extension}")
 }

@@ -43,15 +43,6 @@ impl App {
         }
     }
 
-    /// Starts timing the lecture when the lecturer first turns a page.
-    pub(crate) fn start_lecture_timer(&mut self) {
-        if self.ui.lecture.is_none()
-            && let Some(chapter) = self.simulation.narrator().chapter()
-        {
-            self.ui.lecture = Some((self.now, chapter.minute));
-        }
-    }
-
     /// The lecture's minute at a time on the window's clock, and when the next minute starts.
     pub fn minute_at(&self, now: u64) -> Option<(u64, u64)> {
         let (started_at, first_minute) = self.ui.lecture?;

@@ -3,12 +3,14 @@
 pub(crate) mod actions;
 mod chaos;
 pub(crate) mod diagrams;
-mod escape;
+mod display;
 mod explanations;
 pub(crate) mod export;
 pub(crate) mod lecture;
 mod message_report;
+mod mouse;
 mod navigation;
+mod plans;
 mod reload;
 mod search;
 mod stepping;

@@ -3,18 +3,12 @@
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::{InFlight, MessageKind};
 use crate::sim::cluster::NodeView;
-use crate::tui::cluster_panes::now;
-use crate::tui::screen::panes;
 use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key, KeyCode};
 use crate::tui::toolkit::scroll::{Extent, Motion};
 use crate::tui::view_model::keymap::refusal::KeyResult;
-use crate::tui::view_model::{Target, keymap, words};
-use ratatui::layout::Position;
+use crate::tui::view_model::{keymap, words};
 use std::cmp::Reverse;
-
-/// How far the mouse wheel scrolls.
-const ROWS_PER_NOTCH: usize = 3;
 
 impl App {
     /// Applies a motion. In the Why pane, the other panes follow the cursor.
@@ -180,52 +174,6 @@ impl App {
         }
     }
 
-    /// Presses the key that is shown at this position, or else selects what is there.
-    pub fn click(&mut self, position: Position) {
-        let keys = match panes::key_at(&self.view(), &self.layout, position) {
-            Some(key) => Some(vec![key]),
-            None => now::keys_at(&self.view(), &self.layout, position),
-        };
-        self.ui.clear_status();
-        self.stepping_arrow = None;
-        if let Some(keys) = keys {
-            for key in keys {
-                self.press(key);
-            }
-            return;
-        }
-        // A click anywhere else cancels the choice of a sender.
-        if self.ui.receiver.is_some() {
-            self.ui.receiver = None;
-            return;
-        }
-        let Some((pane, target)) = panes::hit(&self.view(), &self.layout, position) else { return };
-        if pane.is_fixed() {
-            self.ui.focus_pane(pane);
-            self.ui.is_text_focused = false;
-        }
-        match target {
-            Some(Target::Server(node)) => {
-                self.select_server(node);
-                self.ui.focus_pane(Pane::Logs);
-                self.ui.on_entry = false;
-            }
-            Some(Target::Entry(node, index)) => {
-                self.select_server(node);
-                self.ui.on_entry = true;
-                self.move_cursor_to_entry(pane, index);
-            }
-            Some(Target::Row(row)) if pane == Pane::Help => self.click_help_line(row),
-            Some(Target::Row(row)) => self.move_cursor_to_row(pane, row),
-            Some(Target::Moment(tick)) => {
-                self.leave_question();
-                self.go_to_tick(tick);
-                self.ui.follow_newest();
-            }
-            None => {}
-        }
-    }
-
     pub(crate) fn move_cursor_to_row(&mut self, pane: Pane, row: usize) {
         let extent = self.view().pane_extent(pane, &self.layout);
         if pane == Pane::Why {
@@ -246,25 +194,25 @@ impl App {
         self.ui.select(node, node_count);
     }
 
-    /// Scrolls the open overlay, or else the pane under the mouse.
-    pub(crate) fn scroll_with_wheel(&mut self, up: bool, position: Position) {
-        if self.ui.pane_in_use().is_fixed() {
-            let hovered = self.layout.pane_at(position).map(|placed| placed.pane);
-            let Some(pane) = hovered.filter(|pane| pane.can_have_focus()) else { return };
-            self.ui.focus_pane(pane);
+    /// Focuses the next pane, or the previous one if `back`.
+    pub fn next_pane(&mut self, back: bool) {
+        let was_on_text = self.ui.is_on_text();
+        self.ui.log_panes.close_answers();
+        self.ui.focus_next_pane(&self.layout, back);
+        self.describe_selected_message();
+        // The heading of the Logs pane has no room to show the focus, so the status line reports it.
+        if was_on_text {
+            let pane = self.ui.focused_pane().name();
+            self.ui.say_as_fallback(format!(
+                "the focus is on {pane}: Enter shows details, Tab goes on"
+            ));
         }
-        let pane = self.ui.pane_in_use();
-        let is_on_entry = pane == Pane::Logs && self.ui.on_entry;
-        let (back, forward) =
-            if is_on_entry { (Motion::Left, Motion::Right) } else { (Motion::Up, Motion::Down) };
-        let motion = if up { back } else { forward };
-        let extent = self.view().pane_extent(pane, &self.layout);
-        let node_count = self.simulation.view().node_count();
-        // In the Logs pane a notch is one step: there are few servers, and the selection moves with the cursor.
-        let steps = if pane == Pane::Logs { 1 } else { ROWS_PER_NOTCH };
-        for _ in 0..steps {
-            self.ui.go(motion, node_count, extent);
-        }
+    }
+
+    /// Makes the window follow the leader and the newest events again.
+    pub(crate) fn follow_leader_and_events(&mut self) {
+        self.ui.follow();
+        self.ui.say("following the leader and the newest events");
     }
 }
 

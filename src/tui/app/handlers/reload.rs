@@ -3,33 +3,22 @@
 use crate::raft::text::visible;
 use crate::session::Simulation;
 use crate::session::reloading::{self, Version};
+use crate::tui::app::runs::OldRun;
+use crate::tui::features::help;
+use crate::tui::features::prompt::plan;
 use crate::tui::state::{App, LoopRequest, Pane};
 use std::path::is_separator;
 
 impl App {
-    /// The file that `:reload` reads, or why there is none.
-    pub(crate) fn file_to_reload(&self) -> Result<&str, String> {
-        match reloading::file_of(&self.simulation) {
-            Some(file) => Ok(&file.path),
-            None if self.ui.preferences.in_browser => {
-                Err("to reload a play, drop its file on this page again".to_owned())
-            }
-            None => {
-                Err("no file is being watched: type `open` and the name of a play's file"
-                    .to_owned())
-            }
-        }
-    }
-
     /// The path of the open play's file, split into folder and name. The status line has room only for the name.
     fn folder_and_file_name(&self) -> (String, String) {
-        let path = visible(self.file_to_reload().unwrap_or_default());
+        let path = visible(plan::file_to_reload(self).unwrap_or_default());
         let (folder, name) = path.split_at(path.rfind(is_separator).map_or(0, |index| index + 1));
         (folder.to_owned(), name.to_owned())
     }
 
     pub(crate) fn request_reload(&mut self) -> Result<(), String> {
-        self.send_loop_request(LoopRequest::Open(self.file_to_reload()?.to_owned()));
+        self.send_loop_request(LoopRequest::Open(plan::file_to_reload(self)?.to_owned()));
         Ok(())
     }
 
@@ -105,14 +94,14 @@ impl App {
             // Reuse the session file. Only the newest few are kept, so a new file per reload would evict other
             // sessions.
             simulation.journal.file = self.simulation.journal.file;
-            self.replace_simulation(simulation);
+            self.replace_simulation(simulation, OldRun::Discard);
         }
         self.ui.lecture = old_ui.lecture;
         self.ui.zoom = old_ui.zoom;
         self.ui.logs_only = old_ui.logs_only;
         self.ui.presents_zoomed = old_ui.presents_zoomed;
         if old_ui.opened_pane() == Some(Pane::Help) {
-            self.open_help_on(&old_ui.opened.typed);
+            help::open_on(self, &old_ui.opened.typed);
             *self.ui.pane_scroll_mut(Pane::Help) = old_ui.pane_scroll(Pane::Help);
         }
         if !self.ui.has_warning() {

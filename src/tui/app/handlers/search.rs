@@ -1,8 +1,7 @@
 //! Text search in a pane or a list: the keys `/`, `n` and `N`.
 
 use crate::tui::cluster_panes::why;
-use crate::tui::features::help::search as help_search;
-use crate::tui::features::lesson_list::draw as lessons;
+use crate::tui::features::{help, lesson_list};
 use crate::tui::feed::filter::contains_ignoring_case;
 use crate::tui::state::{App, Pane, StatusTopic};
 use crate::tui::toolkit::scroll::Extent;
@@ -21,7 +20,7 @@ impl App {
     /// the query names a part of the Raft paper, opens the help (from a list) or suggests it (from a fixed pane).
     pub(crate) fn start_text_search(&mut self, query: &str) -> Result<(), String> {
         if self.ui.pane_in_use() == Pane::Lessons
-            && let Some(row) = lessons::line_called(query, &self.ui)
+            && let Some(row) = lesson_list::draw::line_called(query, &self.ui)
         {
             self.ui.pane_scroll_mut(Pane::Lessons).cursor = row;
             self.say_match_count(Pane::Lessons, query);
@@ -29,11 +28,11 @@ impl App {
         }
         let back = false;
         let result = self.search(query, back);
-        if result.is_err() && help_search::names_part_of_paper(query) {
+        if result.is_err() && help::search::names_part_of_paper(query) {
             if self.ui.pane_in_use().is_fixed() {
                 return Err(format!("no match for {query}; `:help {query}` explains it"));
             }
-            self.open_help_on(query);
+            help::open_on(self, query);
             return Ok(());
         }
         result

@@ -9,6 +9,7 @@ use crate::sim::cluster::event::{Cause, EventId, Loss};
 use crate::sim::explain::rpc::{ObservedStep, RpcReport};
 use crate::sim::history::steps::StepRecord;
 use crate::sim::play::statement::Instruction;
+use crate::tui::features::alarm;
 use crate::tui::state::{App, Pane};
 use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::words;
@@ -26,7 +27,7 @@ impl App {
             self.ui.alarm = None;
             return Ok(());
         }
-        self.close_alarm_to_act();
+        alarm::close_to_act(self);
         self.check_idle()?;
         self.ui.pause_clock();
         // Ticks of the running clock may still be queued.

@@ -5,14 +5,13 @@ use crate::raft::ids::Tick;
 use crate::session::Simulation;
 use crate::sim::cluster::Action;
 use crate::sim::history::{Moment, TravelError};
-use crate::sim::play::names::{MOMENTS, is_mark, is_number};
+use crate::tui::features::prompt::plan::{check_mark_name, unknown_moment};
+use crate::tui::features::{alarm, lesson};
 use crate::tui::parsers::moment::{self, Destination};
 use crate::tui::state::App;
-use crate::tui::state::prompt::{Candidate, Prompt};
 use crate::tui::toolkit::scroll::Motion;
 use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::words;
-use std::collections::BTreeSet;
 
 /// In the Why pane, Left or Right crosses the whole run in this many presses.
 const SCRUB_PRESSES: u64 = 20;
@@ -23,7 +22,7 @@ impl App {
         &mut self,
         movement: impl FnOnce(&mut Simulation) -> Result<(), TravelError>,
     ) -> KeyResult {
-        self.close_alarm_to_act();
+        alarm::close_to_act(self);
         self.check_idle()?;
         self.ui.pause_clock();
         let result = movement(&mut self.simulation);
@@ -98,7 +97,7 @@ impl App {
 
     /// Undoes the last action. At the start of a run or at the end of a play, returns to the earlier run instead.
     pub(crate) fn undo_or_leave_play(&mut self) -> KeyResult {
-        if self.has_finished_play() {
+        if lesson::has_finished_play(self) {
             self.go_back_to_earlier_run();
             return Ok(());
         }
@@ -176,18 +175,6 @@ impl App {
         self.go_to_destination(&moment::parse(name, self.simulation.view().now(), None))
     }
 
-    pub(crate) fn check_destination(&self, destination: &Destination) -> Result<(), String> {
-        match destination {
-            Destination::Named(name)
-                if !MOMENTS.contains(&name.as_str())
-                    && !self.mark_names().contains(name.as_str()) =>
-            {
-                Err(unknown_moment(name))
-            }
-            _ => Ok(()),
-        }
-    }
-
     pub(crate) fn go_to_destination(&mut self, destination: &Destination) -> Result<(), String> {
         match destination {
             Destination::Named(name) => self.go_to_mark(name)?,
@@ -202,16 +189,11 @@ impl App {
         Ok(())
     }
 
-    pub(crate) fn mark_names(&self) -> BTreeSet<&str> {
-        let marks_of_run = self.simulation.history().marks().map(|(name, _)| name);
-        marks_of_run.chain(self.simulation.narrator().mark_names()).collect()
-    }
-
     fn go_to_mark(&mut self, name: &str) -> Result<(), String> {
         let is_mark_of_play =
             self.simulation.go_to_mark_of_play(name).map_err(|error| error.to_string())?;
         if is_mark_of_play {
-            self.pause_for_text();
+            lesson::pause_for_text(self);
             return Ok(());
         }
         let history = self.simulation.history();
@@ -228,16 +210,6 @@ impl App {
         Ok(())
     }
 
-    /// The marks, as completion candidates.
-    pub(crate) fn mark_candidates(&self, prompt: &Prompt) -> Vec<Candidate> {
-        let candidate = |name: &str| Candidate {
-            replaces: 0..prompt.text().len(),
-            text: name.to_owned(),
-            about: String::new(),
-        };
-        self.mark_names().into_iter().map(candidate).collect()
-    }
-
     /// Shows the error of a move in time, or else any violations that the move has come across.
     pub fn report_travel(&mut self, result: Result<(), TravelError>) {
         if let Err(error) = result {
@@ -247,18 +219,4 @@ impl App {
             self.report(outcome);
         }
     }
-}
-
-pub(crate) fn check_mark_name(name: &str) -> Result<(), String> {
-    if !is_mark(name) || is_number(name) {
-        return Err(
-            "use letters, digits, _ and - for the name; it cannot be a number, `start` or `end`"
-                .to_owned(),
-        );
-    }
-    Ok(())
-}
-
-fn unknown_moment(name: &str) -> String {
-    format!("there is no moment {name}: type a tick, +N or -N, or a name that you gave with m")
 }

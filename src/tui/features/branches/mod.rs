@@ -2,6 +2,7 @@
 
 pub(crate) mod comparison;
 pub(crate) mod draw;
+pub(crate) mod keys;
 
 use crate::sim::explain::reach::Reach;
 use crate::sim::history::{BranchId, History, TravelError};
@@ -10,86 +11,82 @@ use crate::tui::state::{App, BranchEnd, Pane};
 use crate::tui::toolkit::wrap::wrap_hanging;
 use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::sheet::footer_text_width;
-use comparison as branch_comparison;
 use draw::{BranchLayout, HANGING_INDENT, branches_in_order, selected_branch, visible_line_count};
 use ratatui::layout::Rect;
 
 /// Only this many of the newest branches show a leader, because finding it means replaying to the branch's end.
 const REPLAYED_BRANCHES_MAX: usize = 16;
 
-impl App {
-    pub fn open_branches(&mut self) {
-        self.ui.open_pane(Pane::Branches);
-        let history = self.simulation.history();
-        let branches = branches_in_order(history);
-        let newest = branches.iter().rev().take(REPLAYED_BRANCHES_MAX);
-        self.ui.opened.ends = newest.filter_map(|branch| branch_end(history, *branch)).collect();
+pub(crate) fn open(app: &mut App) {
+    app.ui.open_pane(Pane::Branches);
+    let history = app.simulation.history();
+    let branches = branches_in_order(history);
+    let newest = branches.iter().rev().take(REPLAYED_BRANCHES_MAX);
+    app.ui.opened.ends = newest.filter_map(|branch| branch_end(history, *branch)).collect();
 
-        let current = history.here().branch;
-        let is_at_end = history.here() == history.end_of(current);
-        let selected = if is_at_end {
-            // At the end of the current branch there is nothing to go to or compare, so select the newest other branch.
-            branches.iter().copied().filter(|branch| *branch != current).max().unwrap_or(current)
-        } else {
-            current
-        };
-        let row = branches.iter().position(|branch| *branch == selected);
-        self.ui.pane_scroll_mut(Pane::Branches).cursor = row.unwrap_or(0);
-    }
+    let current = history.here().branch;
+    let is_at_end = history.here() == history.end_of(current);
+    let selected = if is_at_end {
+        // At the end of the current branch there is nothing to go to or compare, so select the newest other branch.
+        branches.iter().copied().filter(|branch| *branch != current).max().unwrap_or(current)
+    } else {
+        current
+    };
+    let row = branches.iter().position(|branch| *branch == selected);
+    app.ui.pane_scroll_mut(Pane::Branches).cursor = row.unwrap_or(0);
+}
 
-    /// Goes to the end of the branch under the cursor.
-    pub(crate) fn go_to_selected_branch(&mut self) -> KeyResult {
-        let branch = selected_branch(&self.view()).ok_or("choose a branch first")?;
-        self.ui.close_overlay();
-        self.ui.alarm = None;
-        let outcome = self.simulation.go_to_branch(branch);
-        self.report_travel(outcome);
-        Ok(())
-    }
+/// Goes to the end of the branch under the cursor.
+pub(crate) fn go_to_selected(app: &mut App) -> KeyResult {
+    let branch = selected_branch(&app.view()).ok_or("choose a branch first")?;
+    app.ui.close_overlay();
+    app.ui.alarm = None;
+    let outcome = app.simulation.go_to_branch(branch);
+    app.report_travel(outcome);
+    Ok(())
+}
 
-    /// Compares the current moment with the branch under the cursor: another branch at the same tick, or the end of the
-    /// current one.
-    pub(crate) fn compare_selected_branch(&mut self) -> KeyResult {
-        let branch = selected_branch(&self.view()).ok_or("choose a branch first")?;
-        let footer = match self.layout.reading_area {
-            Some(area) => BranchLayout::new(&self.view(), below_heading(area)).footer,
-            None => Rect::ZERO,
-        };
-        // Pressing the key again shows the lines that did not fit.
-        if let Some((compared_branch, lines)) = &mut self.ui.opened.comparison
-            && *compared_branch == branch
-        {
-            let visible_count = visible_line_count(lines, footer.height);
-            if visible_count < lines.len() {
-                lines.drain(..visible_count);
-                return Ok(());
-            }
+/// Compares the current moment with the branch under the cursor: another branch at the same tick, or the end of the
+/// current one.
+pub(crate) fn compare_selected(app: &mut App) -> KeyResult {
+    let branch = selected_branch(&app.view()).ok_or("choose a branch first")?;
+    let footer = match app.layout.reading_area {
+        Some(area) => BranchLayout::new(&app.view(), below_heading(area)).footer,
+        None => Rect::ZERO,
+    };
+    // Pressing the key again shows the lines that did not fit.
+    if let Some((compared_branch, lines)) = &mut app.ui.opened.comparison
+        && *compared_branch == branch
+    {
+        let visible_count = visible_line_count(lines, footer.height);
+        if visible_count < lines.len() {
+            lines.drain(..visible_count);
+            return Ok(());
         }
-        match self.comparison_lines(branch, footer_text_width(footer)) {
-            Ok(lines) => self.ui.opened.comparison = Some((branch, lines)),
-            Err(error) => self.report_travel(Err(error)),
-        }
-        Ok(())
     }
+    match comparison_lines(app, branch, footer_text_width(footer)) {
+        Ok(lines) => app.ui.opened.comparison = Some((branch, lines)),
+        Err(error) => app.report_travel(Err(error)),
+    }
+    Ok(())
+}
 
-    fn comparison_lines(&self, branch: BranchId, width: u16) -> Result<Vec<String>, TravelError> {
-        let history = self.simulation.history();
-        let moment = if branch == history.here().branch {
-            history.end_of(branch)
-        } else {
-            // At a later tick, most differences would be due to elapsed time alone.
-            history.last_through(branch, history.view().now())?
-        };
-        let differences = history.compare(moment)?;
-        let run = history.run_at(moment)?;
-        let theme = self.view().theme;
-        let sentences =
-            branch_comparison::sentences(history.view(), run.view(), differences, theme);
-        Ok(sentences
-            .iter()
-            .flat_map(|sentence| wrap_hanging(sentence, width, HANGING_INDENT))
-            .collect())
-    }
+fn comparison_lines(app: &App, branch: BranchId, width: u16) -> Result<Vec<String>, TravelError> {
+    let history = app.simulation.history();
+    let moment = if branch == history.here().branch {
+        history.end_of(branch)
+    } else {
+        // At a later tick, most differences would be due to elapsed time alone.
+        history.last_through(branch, history.view().now())?
+    };
+    let differences = history.compare(moment)?;
+    let run = history.run_at(moment)?;
+    let theme = app.view().theme;
+    let sentences = comparison::sentences(history.view(), run.view(), differences, theme);
+    Ok(sentences
+        .iter()
+        .flat_map(|sentence| wrap_hanging(sentence, width, HANGING_INDENT))
+        .collect())
 }
 
 /// Replays to the end of a branch, to find its leader. `None` if that fails.

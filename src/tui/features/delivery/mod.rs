@@ -1,13 +1,16 @@
 //! Manual delivery: the user presses `<` and a sender's digit, and the selected server receives that sender's message.
 
+pub(crate) mod keys;
+
 use crate::raft::ids::NodeId;
 use crate::sim::explain::election::deliver_oldest;
-use crate::tui::app::bindings::KEYMAP;
 use crate::tui::cluster_panes::network::inbox;
+use crate::tui::features::lesson::tasks;
 use crate::tui::state::App;
-use crate::tui::toolkit::input::{Key, KeyCode};
-use crate::tui::view_model::keymap::BindingId;
+use crate::tui::toolkit::input::{Key, KeyCode, script};
 use crate::tui::view_model::keymap::refusal::KeyResult;
+use crate::tui::view_model::keymap::{BindingId, Keymap};
+use crate::tui::view_model::layer::{Flow, LAYER_DEFAULTS, Layer};
 
 /// The user's reply when asked whose message to deliver.
 #[derive(Clone, Copy)]
@@ -19,8 +22,8 @@ pub(crate) enum SenderAnswer {
 }
 
 impl SenderAnswer {
-    pub(crate) fn of(key: Key) -> Option<Self> {
-        if key == Key::plain(KeyCode::Enter) || key == KEYMAP.key(BindingId::Deliver) {
+    pub(crate) fn of(key: Key, keymap: &Keymap) -> Option<Self> {
+        if key == Key::plain(KeyCode::Enter) || key == keymap.key(BindingId::Deliver) {
             Some(Self::OnlySender)
         } else if key == Key::plain(KeyCode::Esc) {
             Some(Self::Cancel)
@@ -30,54 +33,74 @@ impl SenderAnswer {
     }
 }
 
-impl App {
-    /// Asks for the sender of the message that the selected server gets next.
-    pub(crate) fn ask_for_sender(&mut self) -> KeyResult {
-        let receiver = self.view().selected().id();
-        let senders = inbox::senders(self.simulation.view(), receiver);
-        let Some(sender) = senders.iter().next() else { return Ok(()) };
-        // A task that allows no delivery should say so before the user has chosen.
-        self.admit_action(&deliver_oldest(sender, receiver))?;
-        // Pause, or the messages would be gone before the next key.
-        self.ui.pause_clock();
-        self.ui.follows_leader = false;
-        self.ui.receiver = Some(receiver);
-        Ok(())
-    }
+/// The question whose message to deliver. A click that presses no key cancels it.
+pub(crate) const LAYER: Layer = Layer {
+    is_open: |ui| ui.receiver.is_some(),
+    capture_key: |app, key| Ok(press(app, key)),
+    click: |app, _| {
+        app.ui.receiver = None;
+        Flow::Handled
+    },
+    ..LAYER_DEFAULTS
+};
 
-    /// Delivers the chosen sender's message. The question stays open while there is still a choice to make.
-    pub(crate) fn answer_with_sender(&mut self, receiver: NodeId, answer: SenderAnswer) {
-        let senders = inbox::senders(self.simulation.view(), receiver);
-        match answer {
-            SenderAnswer::Sender(sender) if senders.contains(sender) => {
-                self.deliver(sender, receiver);
-            }
-            SenderAnswer::Sender(_) if senders.is_empty() => {
-                self.ui.receiver = None;
-                self.ui.say(format!("no message is in flight to {receiver} any more"));
-            }
-            SenderAnswer::Sender(sender) => {
-                let digits: Vec<_> = senders.iter().map(|sender| sender.0.to_string()).collect();
-                self.ui.say(format!("nothing from {sender}: choose from {}", digits.join(" ")));
-            }
-            SenderAnswer::OnlySender => {
-                if senders.len() == 1
-                    && let Some(sender) = senders.iter().next()
-                {
-                    self.deliver(sender, receiver);
-                }
-            }
-            SenderAnswer::Cancel => self.ui.receiver = None,
+/// Asks for the sender of the message that the selected server gets next.
+pub(crate) fn ask_for_sender(app: &mut App) -> KeyResult {
+    let receiver = app.view().selected().id();
+    let senders = inbox::senders(app.simulation.view(), receiver);
+    let Some(sender) = senders.iter().next() else { return Ok(()) };
+    // A task that allows no delivery should say so before the user has chosen.
+    tasks::admit_action(app, &deliver_oldest(sender, receiver))?;
+    // Pause, or the messages would be gone before the next key.
+    app.ui.pause_clock();
+    app.ui.follows_leader = false;
+    app.ui.receiver = Some(receiver);
+    Ok(())
+}
+
+/// A key that is not an answer closes the question, and keeps its usual meaning.
+fn press(app: &mut App, key: Key) -> Flow {
+    let Some(receiver) = app.ui.receiver else { return Flow::Passed };
+    app.ui.clear_status();
+    let Some(answer) = SenderAnswer::of(script::to_ascii_key(key), app.view().keymap) else {
+        app.ui.receiver = None;
+        return Flow::Passed;
+    };
+    answer_with_sender(app, receiver, answer);
+    Flow::Handled
+}
+
+/// Delivers the chosen sender's message. The question stays open while there is still a choice to make.
+pub(crate) fn answer_with_sender(app: &mut App, receiver: NodeId, answer: SenderAnswer) {
+    let senders = inbox::senders(app.simulation.view(), receiver);
+    match answer {
+        SenderAnswer::Sender(sender) if senders.contains(sender) => {
+            deliver(app, sender, receiver);
         }
+        SenderAnswer::Sender(_) if senders.is_empty() => {
+            app.ui.receiver = None;
+            app.ui.say(format!("no message is in flight to {receiver} any more"));
+        }
+        SenderAnswer::Sender(sender) => {
+            let digits: Vec<_> = senders.iter().map(|sender| sender.0.to_string()).collect();
+            app.ui.say(format!("nothing from {sender}: choose from {}", digits.join(" ")));
+        }
+        SenderAnswer::OnlySender => {
+            if senders.len() == 1
+                && let Some(sender) = senders.iter().next()
+            {
+                deliver(app, sender, receiver);
+            }
+        }
+        SenderAnswer::Cancel => app.ui.receiver = None,
     }
+}
 
-    fn deliver(&mut self, sender: NodeId, receiver: NodeId) {
-        self.ui.receiver = None;
-        let action = deliver_oldest(sender, receiver);
-        let oldest = inbox::on_link(self.simulation.view(), sender, receiver).next();
-        let number = oldest.map(|flight| flight.number);
-        self.prepare_step_report();
-        self.run_handler(|app| app.start_with_report(action, number));
-        self.ui.follow_newest();
-    }
+fn deliver(app: &mut App, sender: NodeId, receiver: NodeId) {
+    app.ui.receiver = None;
+    let action = deliver_oldest(sender, receiver);
+    let oldest = inbox::on_link(app.simulation.view(), sender, receiver).next();
+    let number = oldest.map(|flight| flight.number);
+    app.deliver_with_report(action, number);
+    app.ui.follow_newest();
 }

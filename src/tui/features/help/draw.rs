@@ -2,8 +2,7 @@
 //! shown in full at the bottom while it is selected.
 
 use super::key_list::HelpLine;
-use super::search as help_search;
-use super::search::{HelpAction, HelpItem};
+use super::search::{self, HelpAction, HelpItem};
 use crate::tui::state::{HelpPage, Mode, Pane, modes};
 use crate::tui::toolkit::heading::Heading;
 use crate::tui::toolkit::pen::{Pen, cells, columns};
@@ -94,7 +93,7 @@ fn hit(view: &View<'_>, inner: Rect, position: Position) -> Option<Target> {
 
 /// The lines for the search.
 pub(crate) fn matching_items(view: &View<'_>) -> Vec<HelpItem> {
-    let mut items = help_search::lines(&view.ui.opened.typed, &view.without_overlays());
+    let mut items = search::lines(&view.ui.opened.typed, &view.without_overlays());
     if view.theme.is_ascii() {
         for answer in items.iter_mut().filter_map(|item| item.answer.as_mut()) {
             *answer = view.theme.drawn(&answer.replace('§', "section "));
@@ -237,7 +236,7 @@ fn describe(view: &View<'_>, item: &HelpItem) -> String {
             "* lists all keys. Or type a question, such as: what is a term?".to_owned()
         }
         (_, HelpAction::OpenAtStart(play)) => {
-            format!("Enter opens {}. {esc_hint}", help_search::play_name(play))
+            format!("Enter opens {}. {esc_hint}", search::play_name(play))
         }
         (_, HelpAction::Read(_)) => format!("Enter or a click shows all of it. {esc_hint}"),
         _ if item.answer.is_some() => esc_hint.to_owned(),

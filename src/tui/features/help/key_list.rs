@@ -3,10 +3,8 @@
 use super::legend::{LEGEND_TITLE, SIGNS};
 use crate::tui::state::{Mode, Pane};
 use crate::tui::view_model::View;
+use crate::tui::view_model::keymap::refusal::ON_HEADING;
 use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, ResolvedKey, meaning};
-
-/// The message for pressing Enter on a list heading.
-pub const ON_HEADING: &str = "this is a heading: choose a line below it";
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum HelpLine {

@@ -2,179 +2,205 @@
 
 pub(crate) mod draw;
 pub(crate) mod key_list;
+pub(crate) mod keys;
 pub(crate) mod legend;
 pub(crate) mod search;
 
 use crate::sim::play::verbs::Verb;
 use crate::tui::features::menu::draw::MenuAction;
-use crate::tui::screen::draw::draw;
+use crate::tui::features::{lesson_list, menu};
+use crate::tui::state::layout::below_heading;
 use crate::tui::state::{App, HelpPage, Pane};
-use crate::tui::toolkit::input::{Key, KeyCode};
-use crate::tui::toolkit::print::line;
+use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::scroll::Scroll;
-use crate::tui::toolkit::theme::{Palette, Theme};
 use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
+use crate::tui::view_model::layer::{Flow, InputResult, KeyPress, LAYER_DEFAULTS, Layer};
+use crate::tui::view_model::{Target, keymap};
 use draw::matching_items;
-use ratatui::buffer::Buffer;
-use search as help_search;
+use ratatui::layout::Position;
 use search::{FIRST_LINE, HelpAction, HelpItem, LEGEND_SEARCH};
 
-impl App {
-    pub fn open_help(&mut self) {
-        if self.ui.opened_pane() != Some(Pane::Help) {
-            let signs = self.signs_on_screen();
-            self.ui.help.remember_signs(signs);
+pub(crate) const LAYER: Layer = Layer {
+    is_open: |ui| ui.top_pane() == Some(Pane::Help),
+    check_key: refuse_enter_after_query,
+    unbound_key: type_key,
+    paste,
+    click,
+    escape: |app| {
+        let is_on_other_page = app.ui.help.page() != HelpPage::Main;
+        if is_on_other_page {
+            show_main_page(app);
         }
-        self.ui.open_pane(Pane::Help);
-        self.go_to_help_line(FIRST_LINE);
-    }
+        Flow::handled_if(is_on_other_page)
+    },
+    caret: Some(|view, layout| Some(draw::caret(view, layout.reading_area?))),
+    ..LAYER_DEFAULTS
+};
 
-    /// Finds the legend's signs in the current frame, drawn without colours so that every sign is a character.
-    fn signs_on_screen(&self) -> Vec<&'static str> {
-        let is_ascii = false;
-        let theme = Theme::new(Palette::Never, is_ascii);
-        let mut view = self.view();
-        view.theme = &theme;
-        let area = self.layout.area;
-        let mut frame = Buffer::empty(area);
-        draw(&view, &view.arrange((area.width, area.height)), &mut frame);
-        let is_styled = false;
-        let lines: Vec<_> = (0..area.height).map(|row| line(&frame, row, is_styled)).collect();
-        legend::signs_in(&lines.join("\n"))
+pub(crate) fn open(app: &mut App) {
+    if app.ui.opened_pane() != Some(Pane::Help) {
+        let signs = legend::signs_in(&app.screen_as_plain_text());
+        app.ui.help.remember_signs(signs);
     }
+    app.ui.open_pane(Pane::Help);
+    go_to_line(app, FIRST_LINE);
+}
 
-    /// Switches the help between the legend and the keys.
-    pub(crate) fn toggle_legend(&mut self) {
-        let is_on_legend = self.ui.opened.typed == LEGEND_SEARCH;
-        self.open_help_on(if is_on_legend { "" } else { LEGEND_SEARCH });
+/// Switches the help between the legend and the keys.
+pub(crate) fn toggle_legend(app: &mut App) {
+    let is_on_legend = app.ui.opened.typed == LEGEND_SEARCH;
+    open_on(app, if is_on_legend { "" } else { LEGEND_SEARCH });
+}
+
+pub(crate) fn toggle_all_keys(app: &mut App) {
+    if app.ui.help.page() == HelpPage::AllKeys {
+        show_main_page(app);
+    } else {
+        app.ui.help.turn_to(HelpPage::AllKeys);
+        go_to_line(app, FIRST_LINE);
     }
+}
 
-    pub(crate) fn toggle_all_keys(&mut self) {
-        if self.ui.help.page() == HelpPage::AllKeys {
-            self.show_main_help_page();
-        } else {
-            self.ui.help.turn_to(HelpPage::AllKeys);
-            self.go_to_help_line(FIRST_LINE);
+pub(crate) fn show_main_page(app: &mut App) {
+    let page = app.ui.help.page();
+    go_to_best_line(app);
+    let was_open = |item: &HelpItem| item.choice().map(HelpPage::Choice) == Some(page);
+    if let Some(line) = matching_items(&app.view()).iter().position(was_open) {
+        go_to_line(app, line);
+    }
+}
+
+/// Handles a click. A search result opens its full text. Any other line is only selected, because running it may
+/// change the cluster.
+fn click(app: &mut App, position: Position) -> Flow {
+    let area = app.layout.reading_area.map(below_heading).filter(|area| area.contains(position));
+    let target = area.and_then(|area| draw::PANE.target_at(&app.view(), area, position));
+    let Some(Target::Row(line)) = target else { return Flow::Passed };
+    match matching_items(&app.view()).get(line).and_then(HelpItem::choice) {
+        Some(choice) => open_choice(app, choice),
+        None => go_to_line(app, line),
+    }
+    Flow::Handled
+}
+
+fn open_choice(app: &mut App, position: usize) {
+    let (_, line) = search::choice_page(&app.ui.opened.typed, position, &app.view());
+    app.ui.help.turn_to(HelpPage::Choice(position));
+    go_to_line(app, line);
+}
+
+/// Opens the help with a search already typed.
+pub(crate) fn open_on(app: &mut App, search: &str) {
+    open(app);
+    search.trim().clone_into(&mut app.ui.opened.typed);
+    go_to_best_line(app);
+}
+
+/// Types a key into the search if the help is open. Returns whether the key was handled.
+pub(crate) fn edit_search(app: &mut App, key: Key) -> Result<bool, KeyRefusal> {
+    if app.ui.opened_pane() != Some(Pane::Help) {
+        return Ok(false);
+    }
+    let is_handled = app.ui.help.edit_search(key, &mut app.ui.opened.typed)?;
+    if is_handled {
+        app.ui.clear_status();
+        go_to_best_line(app);
+    }
+    Ok(is_handled)
+}
+
+fn type_key(app: &mut App, key: Key) -> InputResult {
+    let has_edited = edit_search(app, key)?;
+    if !has_edited && app.view().has_help_search() {
+        return Err(format!("{} does nothing while you type", input::name(key)).into());
+    }
+    Ok(Flow::handled_if(has_edited))
+}
+
+fn paste(app: &mut App, text: &str) -> InputResult {
+    app.ui.help.paste(text, &mut app.ui.opened.typed)?;
+    app.ui.clear_status();
+    go_to_best_line(app);
+    Ok(Flow::Handled)
+}
+
+fn go_to_best_line(app: &mut App) {
+    app.ui.help.turn_to(HelpPage::Main);
+    go_to_line(app, search::best_line(&app.ui.opened.typed, &app.view().without_overlays()));
+}
+
+fn go_to_line(app: &mut App, cursor: usize) {
+    *app.ui.pane_scroll_mut(Pane::Help) = Scroll { cursor, top: 0 };
+}
+
+/// People press Enter after typing a question out of habit. Such an Enter must not hide the answers.
+fn refuse_enter_after_query(app: &mut App, press: KeyPress) -> KeyResult {
+    let has_just_typed =
+        press.previous_key.is_some_and(|key| key.types() || key.code == KeyCode::Backspace);
+    if press.key == Key::plain(KeyCode::Enter)
+        && has_just_typed
+        && app.ui.help.page() == HelpPage::Main
+        && app.view().has_help_search()
+        && search::is_question(&app.ui.opened.typed)
+    {
+        return Err("these are the answers: arrows choose, Enter opens one".into());
+    }
+    Ok(())
+}
+
+pub(crate) fn clear_search(app: &mut App) -> KeyResult {
+    if app.ui.opened.typed.is_empty() {
+        return Err("type to search".into());
+    }
+    app.ui.opened.typed.clear();
+    app.ui.help.reset();
+    go_to_best_line(app);
+    Ok(())
+}
+
+pub(crate) fn run_selected_line(app: &mut App) -> KeyResult {
+    let cursor = app.ui.pane_scroll(Pane::Help).cursor;
+    let item = matching_items(&app.view()).into_iter().nth(cursor).ok_or("choose a line first")?;
+    match item.action {
+        HelpAction::Key(Ok(resolved_key)) => {
+            app.ui.close_overlay();
+            app.run_binding(resolved_key);
+        }
+        HelpAction::Key(Err(reason)) => {
+            return Err(KeyRefusal::of_binding(reason, app.ui.selected));
+        }
+        HelpAction::Action(action) => app.run_menu_action(action),
+        HelpAction::Verb(verb) => app.run_menu_action(action_for_verb(app, verb)),
+        HelpAction::Read(position) => open_choice(app, position),
+        HelpAction::Open(play) => lesson_list::resume_play(app, play),
+        HelpAction::OpenAtStart(play) => {
+            app.open_play(play.name);
         }
     }
+    Ok(())
+}
 
-    pub(crate) fn show_main_help_page(&mut self) {
-        let page = self.ui.help.page();
-        self.go_to_best_line();
-        let was_open = |item: &HelpItem| item.choice().map(HelpPage::Choice) == Some(page);
-        if let Some(line) = matching_items(&self.view()).iter().position(was_open) {
-            self.go_to_help_line(line);
-        }
+/// Chooses to run the verb if it needs at most a server as its argument, or else to open the prompt.
+fn action_for_verb(app: &App, verb: &Verb) -> MenuAction {
+    let word = verb.word;
+    if verb.acts()
+        && let Ok([statement]) = app.simulation.parse(word).as_deref()
+    {
+        return MenuAction::Run(statement.what.clone());
     }
+    if let Some(statement) = menu::complete_with_server(app, word) {
+        return MenuAction::Run(statement.what);
+    }
+    let prefix = if verb.is_statement() { "" } else { "new " };
+    MenuAction::OpenPrompt(format!("{prefix}{word} "), String::new())
+}
 
-    /// Handles a click. A search result opens its full text. Any other line is only selected, because running it may
-    /// change the cluster.
-    pub(crate) fn click_help_line(&mut self, line: usize) {
-        match matching_items(&self.view()).get(line).and_then(HelpItem::choice) {
-            Some(position) => self.open_help_choice(position),
-            None => self.go_to_help_line(line),
-        }
-    }
-
-    fn open_help_choice(&mut self, position: usize) {
-        let (_, line) = help_search::choice_page(&self.ui.opened.typed, position, &self.view());
-        self.ui.help.turn_to(HelpPage::Choice(position));
-        self.go_to_help_line(line);
-    }
-
-    /// Opens the help with a search already typed.
-    pub(crate) fn open_help_on(&mut self, search: &str) {
-        self.open_help();
-        search.trim().clone_into(&mut self.ui.opened.typed);
-        self.go_to_best_line();
-    }
-
-    /// Types a key into the search if the help is open. Returns whether the key was handled.
-    pub(crate) fn edit_help_search(&mut self, key: Key) -> Result<bool, KeyRefusal> {
-        if self.ui.opened_pane() != Some(Pane::Help) {
-            return Ok(false);
-        }
-        let is_handled = self.ui.help.edit_search(key, &mut self.ui.opened.typed)?;
-        if is_handled {
-            self.ui.clear_status();
-            self.go_to_best_line();
-        }
-        Ok(is_handled)
-    }
-
-    pub(crate) fn paste_into_search(&mut self, text: &str) -> KeyResult {
-        self.ui.help.paste(text, &mut self.ui.opened.typed)?;
-        self.ui.clear_status();
-        self.go_to_best_line();
-        Ok(())
-    }
-
-    fn go_to_best_line(&mut self) {
-        self.ui.help.turn_to(HelpPage::Main);
-        self.go_to_help_line(help_search::best_line(
-            &self.ui.opened.typed,
-            &self.view().without_overlays(),
-        ));
-    }
-
-    fn go_to_help_line(&mut self, cursor: usize) {
-        *self.ui.pane_scroll_mut(Pane::Help) = Scroll { cursor, top: 0 };
-    }
-
-    /// Whether Enter directly follows the typing of a question. Such an Enter is a habit, and must not hide the
-    /// answers.
-    pub(crate) fn is_enter_after_help_query(&self, previous_key: Option<Key>) -> bool {
-        let has_just_typed =
-            previous_key.is_some_and(|key| key.types() || key.code == KeyCode::Backspace);
-        has_just_typed
-            && self.ui.help.page() == HelpPage::Main
-            && self.view().has_help_search()
-            && help_search::is_question(&self.ui.opened.typed)
-    }
-
-    pub(crate) fn clear_help_search(&mut self) -> KeyResult {
-        if self.ui.opened.typed.is_empty() {
-            return Err("type to search".into());
-        }
-        self.ui.opened.typed.clear();
-        self.ui.help.reset();
-        self.go_to_best_line();
-        Ok(())
-    }
-
-    pub(crate) fn run_selected_help_line(&mut self) -> KeyResult {
-        let cursor = self.ui.pane_scroll(Pane::Help).cursor;
-        let item =
-            matching_items(&self.view()).into_iter().nth(cursor).ok_or("choose a line first")?;
-        match item.action {
-            HelpAction::Key(Ok(resolved_key)) => {
-                self.ui.close_overlay();
-                self.run_binding(resolved_key);
-            }
-            HelpAction::Key(Err(reason)) => return Err(self.binding_refusal(reason)),
-            HelpAction::Action(action) => self.run_menu_action(action),
-            HelpAction::Verb(verb) => self.run_menu_action(self.action_for_verb(verb)),
-            HelpAction::Read(position) => self.open_help_choice(position),
-            HelpAction::Open(play) => self.resume_play(play),
-            HelpAction::OpenAtStart(play) => {
-                self.open_play(play.name);
-            }
-        }
-        Ok(())
-    }
-
-    /// Chooses to run the verb if it needs at most a server as its argument, or else to open the prompt.
-    fn action_for_verb(&self, verb: &Verb) -> MenuAction {
-        let word = verb.word;
-        if verb.acts()
-            && let Ok([statement]) = self.simulation.parse(word).as_deref()
-        {
-            return MenuAction::Run(statement.what.clone());
-        }
-        if let Some(statement) = self.complete_with_server(word) {
-            return MenuAction::Run(statement.what);
-        }
-        let prefix = if verb.is_statement() { "" } else { "new " };
-        MenuAction::OpenPrompt(format!("{prefix}{word} "), String::new())
-    }
+/// Converts a full-width character to its ASCII key. In the help, the character stays as search text unless that
+/// key is bound.
+pub(crate) fn normalize_key(app: &App, key: Key) -> Key {
+    let ascii_key = script::to_ascii_key(key);
+    let is_text = ascii_key != key
+        && app.ui.opened_pane() == Some(Pane::Help)
+        && keymap::meaning(ascii_key, &app.view()).is_none();
+    if is_text { key } else { ascii_key }
 }

@@ -5,7 +5,7 @@
 
 use crate::session::TaskState;
 use crate::session::course::grading::{Judgement, best_hand_in};
-use crate::tui::app::handlers::export::{PLAY_EXTENSION, known_extension, slug};
+use crate::tui::parsers::file_name::{self, PLAY_EXTENSION, is_file_name, slug};
 use crate::tui::parsers::path;
 use crate::tui::state::{App, LoopRequest, PendingHandIn};
 use crate::tui::view_model::words;
@@ -18,113 +18,107 @@ const TITLE_CHARS_MAX: usize = 40;
 /// Extensions that students try for their homework, and that would otherwise be taken for part of their name.
 const DOCUMENT_EXTENSIONS: [&str; 6] = [".txt", ".md", ".doc", ".docx", ".pdf", ".zip"];
 
-impl App {
-    /// Whether saving now writes a hand-in, and not the run.
-    pub(crate) fn saves_hand_in(&self) -> bool {
-        self.simulation.attempt().is_some_and(|attempt| attempt.is_graded())
-    }
-
-    /// The preview for a save prompt: which file Enter would write, or why the input is refused.
-    pub(crate) fn describe_saving(&self, input: &str) -> Result<String, String> {
-        if !self.saves_hand_in() {
-            return Ok(format!("saves {}", self.export_path(input)?));
-        }
-        let names = self.hand_in_file_names(input)?;
-        Ok(match self.file_to_overwrite(&names) {
-            Some(name) => format!("saves {name}"),
-            None if names.len() == 1 => format!("saves {}", names[0]),
-            None => format!("saves {}, or uses a free name if that file has other work", names[0]),
-        })
-    }
-
-    /// The files to try for this input, in order: `ada.play`, `ada-part-2.play`, `ada-part-2-2.play` and so on.
-    fn hand_in_file_names(&self, input: &str) -> Result<Vec<String>, String> {
-        let lower_case = path::unquote(input).to_ascii_lowercase();
-        if DOCUMENT_EXTENSIONS.iter().any(|extension| lower_case.ends_with(extension)) {
-            return Err(format!("type your name, or a file name that ends in {PLAY_EXTENSION}"));
-        }
-        if is_file_name(input) {
-            return Ok(vec![self.export_path(input)?]);
-        }
-        let student = slug(input);
-        if student.is_empty() {
-            return Err("type your name, so that the file can be identified as yours".to_owned());
-        }
-        let title = self.simulation.play().map_or("", |(open, _)| {
-            let file = open.name.rsplit(is_separator).next().unwrap_or_default();
-            open.play.title.as_deref().unwrap_or(file.trim_end_matches(PLAY_EXTENSION))
-        });
-        let title: String = title.chars().take(TITLE_CHARS_MAX).collect();
-        let with_title = slug(&format!("{student} {title}"));
-        let numbered = (2..=NAMES_MAX).map(|number| format!("{with_title}-{number}"));
-        let mut stems: Vec<_> = [student, with_title.clone()].into_iter().chain(numbered).collect();
-        stems.dedup();
-        // The teacher may use Windows even if the student does not.
-        stems.retain(|stem| !path::is_windows_device(stem));
-        Ok(stems.into_iter().map(|stem| stem + PLAY_EXTENSION).collect())
-    }
-
-    fn file_to_overwrite<'a>(&self, names: &'a [String]) -> Option<&'a String> {
-        names.iter().find(|name| self.is_overwrite_confirmed(name))
-    }
-
-    /// Asks the event loop to save the student's steps in the task. `input` is the student's name or a file name. If it
-    /// has the extension of a picture or a recording, that is saved instead.
-    pub fn save_hand_in(&mut self, input: &str) -> Result<(), String> {
-        let input = input.trim();
-        let names = self.hand_in_file_names(input)?;
-        if !names[0].ends_with(PLAY_EXTENSION) {
-            return self.save_as(input);
-        }
-        if !is_file_name(input) {
-            input.clone_into(&mut self.ui.preferences.student);
-        }
-        let student = Some(self.ui.preferences.student.as_str()).filter(|name| !name.is_empty());
-        let (text, judgement) = best_hand_in(&self.simulation, student)
-            .ok_or("this is too long for a hand-in: R begins the task again")?;
-        let confirmed = self.file_to_overwrite(&names);
-        let name = confirmed.unwrap_or(&names[0]).clone();
-        self.send_loop_request(LoopRequest::Save { name, text, over: confirmed.is_some() });
-        self.ui.hand_in = Some(PendingHandIn::new(input, names, judgement));
-        Ok(())
-    }
-
-    /// Tells the student what the saved hand-in holds, and warns if its solution will not be accepted.
-    pub(crate) fn report_hand_in(&mut self, name: &str, hand_in: &PendingHandIn) {
-        let Some(attempt) = self.simulation.attempt() else { return };
-        let summary = match (hand_in.judgement(), &attempt.state()) {
-            (Some(Judgement::Reached(actions)), Some(TaskState::Done { .. }))
-            | (None, Some(TaskState::Done { actions, .. })) => {
-                format!("goal reached, {}", words::actions(*actions))
-            }
-            (Some(Judgement::Reached(_)), _) => {
-                "your earlier attempt, which reached the goal".to_owned()
-            }
-            (Some(failure), _) => {
-                let why = match failure {
-                    Judgement::NotAllowed(step) => format!("`{step}` is not allowed"),
-                    _ => failure.to_string(),
-                };
-                self.ui.warn(format!("saved {name}, but it will not pass: {why}; R begins again"));
-                return;
-            }
-            (None, _) if attempt.claims_impossible() => "you say that it cannot be done".to_owned(),
-            (None, _) => "the goal is not reached yet".to_owned(),
-        };
-        let preferred_name = hand_in.preferred_name();
-        let remark = match self.ui.preferences.student.as_str() {
-            "" => " (without your name)".to_owned(),
-            student if is_file_name(hand_in.input()) => format!(" (your name: {student})"),
-            _ if name != preferred_name => format!(" ({preferred_name} already exists)"),
-            _ => String::new(),
-        };
-        self.ui.say(format!("saved {name}: {summary}{remark}"));
-    }
+/// Whether saving now writes a hand-in, and not the run.
+pub(crate) fn is_expected(app: &App) -> bool {
+    app.simulation.attempt().is_some_and(|attempt| attempt.is_graded())
 }
 
-/// Whether the input has a known extension, or begins with a folder. A person's name may have a slash further on.
-pub(crate) fn is_file_name(input: &str) -> bool {
-    let input = path::unquote(input);
-    let first_word = input.split(' ').next().unwrap_or_default();
-    known_extension(&input).is_some() || first_word.contains(is_separator)
+/// The preview for a save prompt: which file Enter would write, or why the input is refused.
+pub(crate) fn describe_saving(app: &App, input: &str) -> Result<String, String> {
+    if !is_expected(app) {
+        return Ok(format!(
+            "saves {}",
+            file_name::parse(input, app.ui.preferences.home.as_deref())?
+        ));
+    }
+    let names = hand_in_file_names(app, input)?;
+    Ok(match file_to_overwrite(app, &names) {
+        Some(name) => format!("saves {name}"),
+        None if names.len() == 1 => format!("saves {}", names[0]),
+        None => format!("saves {}, or uses a free name if that file has other work", names[0]),
+    })
+}
+
+/// The files to try for this input, in order: `ada.play`, `ada-part-2.play`, `ada-part-2-2.play` and so on.
+fn hand_in_file_names(app: &App, input: &str) -> Result<Vec<String>, String> {
+    let lower_case = path::unquote(input).to_ascii_lowercase();
+    if DOCUMENT_EXTENSIONS.iter().any(|extension| lower_case.ends_with(extension)) {
+        return Err(format!("type your name, or a file name that ends in {PLAY_EXTENSION}"));
+    }
+    if is_file_name(input) {
+        return Ok(vec![file_name::parse(input, app.ui.preferences.home.as_deref())?]);
+    }
+    let student = slug(input);
+    if student.is_empty() {
+        return Err("type your name, so that the file can be identified as yours".to_owned());
+    }
+    let title = app.simulation.play().map_or("", |(open, _)| {
+        let file = open.name.rsplit(is_separator).next().unwrap_or_default();
+        open.play.title.as_deref().unwrap_or(file.trim_end_matches(PLAY_EXTENSION))
+    });
+    let title: String = title.chars().take(TITLE_CHARS_MAX).collect();
+    let with_title = slug(&format!("{student} {title}"));
+    let numbered = (2..=NAMES_MAX).map(|number| format!("{with_title}-{number}"));
+    let mut stems: Vec<_> = [student, with_title.clone()].into_iter().chain(numbered).collect();
+    stems.dedup();
+    // The teacher may use Windows even if the student does not.
+    stems.retain(|stem| !path::is_windows_device(stem));
+    Ok(stems.into_iter().map(|stem| stem + PLAY_EXTENSION).collect())
+}
+
+fn file_to_overwrite<'a>(app: &App, names: &'a [String]) -> Option<&'a String> {
+    names.iter().find(|name| app.ui.is_overwrite_confirmed(name))
+}
+
+/// Asks the event loop to save the student's steps in the task. `input` is the student's name or a file name. If it
+/// has the extension of a picture or a recording, that is saved instead.
+pub(crate) fn save(app: &mut App, input: &str) -> Result<(), String> {
+    let input = input.trim();
+    let names = hand_in_file_names(app, input)?;
+    if !names[0].ends_with(PLAY_EXTENSION) {
+        return app.save_as(input);
+    }
+    if !is_file_name(input) {
+        input.clone_into(&mut app.ui.preferences.student);
+    }
+    let student = Some(app.ui.preferences.student.as_str()).filter(|name| !name.is_empty());
+    let (text, judgement) = best_hand_in(&app.simulation, student)
+        .ok_or("this is too long for a hand-in: R begins the task again")?;
+    let confirmed = file_to_overwrite(app, &names);
+    let name = confirmed.unwrap_or(&names[0]).clone();
+    app.send_loop_request(LoopRequest::Save { name, text, over: confirmed.is_some() });
+    app.ui.hand_in = Some(PendingHandIn::new(input, names, judgement));
+    Ok(())
+}
+
+/// Tells the student what the saved hand-in holds, and warns if its solution will not be accepted.
+pub(crate) fn report(app: &mut App, name: &str, hand_in: &PendingHandIn) {
+    let Some(attempt) = app.simulation.attempt() else { return };
+    let summary = match (hand_in.judgement(), &attempt.state()) {
+        (Some(Judgement::Reached(actions)), Some(TaskState::Done { .. }))
+        | (None, Some(TaskState::Done { actions, .. })) => {
+            format!("goal reached, {}", words::actions(*actions))
+        }
+        (Some(Judgement::Reached(_)), _) => {
+            "your earlier attempt, which reached the goal".to_owned()
+        }
+        (Some(failure), _) => {
+            let why = match failure {
+                Judgement::NotAllowed(step) => format!("`{step}` is not allowed"),
+                _ => failure.to_string(),
+            };
+            app.ui.warn(format!("saved {name}, but it will not pass: {why}; R begins again"));
+            return;
+        }
+        (None, _) if attempt.claims_impossible() => "you say that it cannot be done".to_owned(),
+        (None, _) => "the goal is not reached yet".to_owned(),
+    };
+    let preferred_name = hand_in.preferred_name();
+    let remark = match app.ui.preferences.student.as_str() {
+        "" => " (without your name)".to_owned(),
+        student if is_file_name(hand_in.input()) => format!(" (your name: {student})"),
+        _ if name != preferred_name => format!(" ({preferred_name} already exists)"),
+        _ => String::new(),
+    };
+    app.ui.say(format!("saved {name}: {summary}{remark}"));
 }

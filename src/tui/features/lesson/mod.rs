@@ -4,28 +4,27 @@
 
 pub(crate) mod draw;
 pub(crate) mod hand_in;
+pub(crate) mod keys;
 pub(crate) mod questions;
 pub(crate) mod solution;
 pub(crate) mod task_rows;
+pub(crate) mod tasks;
 
 use crate::session::course::lesson::Attempt;
 use crate::session::course::shipped::{lesson_number, numbered_lesson};
-use crate::session::{NextText, Page, ShippedPlay, Simulation, TaskState, shipped_play};
+use crate::session::{LessonProgress, NextText, Page, ShippedPlay, TaskState};
 use crate::sim::play::names::node_word;
-use crate::tui::app::bindings::conditions::AT_END;
-use crate::tui::state::prompt::PromptKind;
-use crate::tui::state::{App, Pane, Run, TextState};
+use crate::tui::features::{alarm, role_play};
+use crate::tui::state::{App, Pane, TextState};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::keymap::KeyKind;
 use crate::tui::view_model::keymap::refusal::KeyResult;
+use crate::tui::view_model::layer::{Flow, LAYER_DEFAULTS, Layer};
 use solution::solution_keys;
 
-/// The most earlier runs that are kept. The oldest is dropped first.
-const EARLIER_RUNS_MAX: usize = 8;
-/// The most slices of work that a key waits for when it skips to a text, and the steps per slice.
-const SKIP_SLICES_MAX: usize = 100;
-const STEPS_PER_SLICE: usize = 1000;
+/// The message at the end of a play.
+pub const AT_END: &str = "this is the end of the play: R goes back, L lists more";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Direction {
@@ -33,389 +32,346 @@ enum Direction {
     Back,
 }
 
-impl App {
-    /// Syncs the shown text with the simulation. A text stays only as long as it describes the cluster, or until it is
-    /// closed.
-    pub(crate) fn sync_text(&mut self) {
-        let page = self.simulation.page();
-        if page == self.ui.text.page {
-            return;
-        }
-        let previous = std::mem::replace(
-            &mut self.ui.text,
-            TextState { page, since: self.now, ..TextState::default() },
-        );
-        self.ui.text.holds_up = previous.holds_up;
-        // A user who steps through their own logs needs the Now pane, so close the page that says how to return to the
-        // play.
-        self.ui.text.is_closed =
-            self.ui.log_panes.demonstrates_answer && page == Some(Page::LeftStory);
-        self.ui.choice_cursor.clear();
-        for pane in [Pane::Text, Pane::Alarm] {
-            *self.ui.pane_scroll_mut(pane) = Scroll::default();
-        }
-        self.ui.is_text_focused = !matches!(page, Some(Page::LeftStory | Page::Task(_)));
-        if previous.reason.is_some() {
-            self.ui.follows_newest = true;
-        }
-        self.select_deciding_event();
-        self.record_progress();
-        self.select_server_named_in_text();
-    }
+pub(crate) const LAYER: Layer = Layer {
+    is_open: |ui| ui.top_pane() == Some(Pane::Text),
+    escape: |app| {
+        leave_text(app);
+        Flow::Handled
+    },
+    ..LAYER_DEFAULTS
+};
 
-    /// Selects the first server that the play's text names, so that it is easy to find.
-    fn select_server_named_in_text(&mut self) {
-        let is_text_of_play = self.ui.text.page.is_some_and(|page| {
-            !page.is_animation() && !matches!(page, Page::Own(_) | Page::LeftStory)
+/// Syncs the shown text with the simulation. A text stays only as long as it describes the cluster, or until it is
+/// closed.
+pub(crate) fn sync_text(app: &mut App) {
+    let page = app.simulation.page();
+    if page == app.ui.text.page {
+        return;
+    }
+    let previous = std::mem::replace(
+        &mut app.ui.text,
+        TextState { page, since: app.now, ..TextState::default() },
+    );
+    app.ui.text.holds_up = previous.holds_up;
+    // A user who steps through their own logs needs the Now pane, so close the page that says how to return to the
+    // play.
+    app.ui.text.is_closed = app.ui.log_panes.demonstrates_answer && page == Some(Page::LeftStory);
+    app.ui.choice_cursor.clear();
+    for pane in [Pane::Text, Pane::Alarm] {
+        *app.ui.pane_scroll_mut(pane) = Scroll::default();
+    }
+    app.ui.is_text_focused = !matches!(page, Some(Page::LeftStory | Page::Task(_)));
+    if previous.reason.is_some() {
+        app.ui.follows_newest = true;
+    }
+    questions::select_deciding_event(app);
+    record_progress(app);
+    select_server_named_in_text(app);
+}
+
+/// Selects the first server that the play's text names, so that it is easy to find.
+fn select_server_named_in_text(app: &mut App) {
+    let is_text_of_play = app.ui.text.page.is_some_and(|page| {
+        !page.is_animation() && !matches!(page, Page::Own(_) | Page::LeftStory)
+    });
+    let narrator = app.simulation.narrator();
+    if !is_text_of_play || app.ui.played.is_some() || narrator.is_saved_run() {
+        return;
+    }
+    let Some(text) = app.simulation.page_text() else { return };
+    let is_lecture = narrator.chapter().is_some();
+    // In a lecture, the audience's suggestions are tried on the leader.
+    let leader = app.simulation.view().leader().filter(|_| is_lecture);
+    if let Some(server) =
+        leader.or_else(|| text.split(|c: char| !c.is_alphanumeric()).find_map(node_word))
+    {
+        app.ui.select(server, app.simulation.view().node_count());
+    }
+}
+
+/// Advances to the next text. Work that was waiting for a text to be read resumes first.
+pub(crate) fn go_to_next_text(app: &mut App) -> KeyResult {
+    if app.ui.top_pane() == Some(Pane::Be) {
+        role_play::advance(app);
+        return Ok(());
+    }
+    if app.simulation.narrator().is_saved_run() && !app.ui.has_unread_alarm_or_note() {
+        step_narration(app, Direction::Forward);
+        return Ok(());
+    }
+    if app.ui.has_unread_alarm_or_note() || !app.simulation.narrator().has_texts() {
+        alarm::dismiss_and_resume(app);
+        return Ok(());
+    }
+    app.check_idle()?;
+    let is_question_closed =
+        app.simulation.page().is_some_and(Page::waits) && app.ui.text.is_closed;
+    pause_for_text(app);
+    if is_question_closed {
+        questions::warn_at_task(app);
+        return Ok(());
+    }
+    start_lecture_timer(app);
+    if matches!(app.simulation.page(), Some(Page::Task(_))) {
+        let shows_text_over_own_solution = app.simulation.show_text_over_own_solution();
+        if shows_text_over_own_solution {
+            return Ok(());
+        }
+    }
+    start_playing_to_next_text(app);
+    Ok(())
+}
+
+fn start_playing_to_next_text(app: &mut App) {
+    let attempt = app.simulation.attempt();
+    let is_solved = attempt.as_ref().is_some_and(Attempt::is_done);
+    let is_solved_differently = attempt.as_ref().is_some_and(Attempt::differs_from_solution);
+    let is_before_first_text = app.simulation.text_counts().is_some_and(|texts| texts.told == 0)
+        || app.simulation.narrator().rewinds_before_next_text();
+    // Skip the animation before the first text, where it has no context, and if the user has just done the same thing.
+    let skips_animation = is_before_first_text || (is_solved && !is_solved_differently);
+    let solution = attempt.and_then(|attempt| describe_solution(app, &attempt));
+    match app.simulation.play_to_next_text() {
+        Ok(NextText::On) => {
+            if let Some(solution) = solution {
+                show_solution(app, solution, is_solved_differently);
+            }
+            if skips_animation {
+                app.finish_animation();
+            }
+        }
+        Ok(NextText::Back) => app.ui.say("back in the play, where you left it"),
+        Ok(NextText::End) => end_play(app),
+        Err(error) => app.report_travel(Err(error)),
+    }
+}
+
+/// Describes the play's own solution to the task. `None` if there is none, or if the user's solution is the same.
+fn describe_solution(app: &App, attempt: &Attempt<'_>) -> Option<String> {
+    attempt.solution_to_show()?;
+    let keys = solution_keys(&app.simulation)?;
+    if !attempt.is_done() {
+        return Some(format!("One way to do it: press {keys}."));
+    }
+    let writes = attempt.solution_writes();
+    if attempt.resembles_solution() && !writes.is_empty() {
+        return Some(format!("Solved. The lesson continues with {}.", writes.join(" ")));
+    }
+    let is_last_page_next =
+        app.simulation.text_counts().is_some_and(|texts| texts.told + 1 >= texts.all);
+    Some(if is_last_page_next {
+        "Your way works too. This page shows the story's own solution, not your cluster.".to_owned()
+    } else {
+        format!("Your way works too. The story goes on from its own solution, not yours: {keys}.")
+    })
+}
+
+/// Shows the play's own solution to the task, because the play continues from that solution.
+fn show_solution(app: &mut App, solution: String, is_solved_differently: bool) {
+    if is_solved_differently {
+        app.ui.say("B lists the branches: your own path is there");
+    }
+    if let Some(next_text_position) = app.simulation.page().and_then(Page::animation_target) {
+        app.ui.model = Some((next_text_position, solution));
+    } else {
+        app.ui.say(solution);
+    }
+}
+
+/// Handles "next" at the end of a play. A second press opens the next lesson, but a held key does not.
+fn end_play(app: &mut App) {
+    let ended_at = *app.ui.text.ended.get_or_insert(app.now);
+    let has_seen_end = app.now >= ended_at.saturating_add(SEEN_MIN);
+    if let Some(attempt) = app.simulation.attempt()
+        && !attempt.has_solution()
+        && let Some(task_state) = attempt.state()
+    {
+        app.ui.say(match task_state {
+            TaskState::Done { .. } => "goal reached: W saves your hand-in",
+            _ => "no solution comes with this exercise",
         });
-        let narrator = self.simulation.narrator();
-        if !is_text_of_play || self.ui.played.is_some() || narrator.is_saved_run() {
-            return;
-        }
-        let Some(text) = self.simulation.page_text() else { return };
-        let is_lecture = narrator.chapter().is_some();
-        // In a lecture, the audience's suggestions are tried on the leader.
-        if is_lecture && let Some(leader) = self.simulation.view().leader() {
-            self.select_server(leader);
-        } else if let Some(node) = text.split(|c: char| !c.is_alphanumeric()).find_map(node_word) {
-            self.select_server(node);
-        }
+    } else if has_seen_end && let Some(next) = next_lesson(app) {
+        app.open_play(next.name);
+    } else {
+        app.ui.say(end_of_play_message(app));
     }
+}
 
-    /// Advances to the next text. Work that was waiting for a text to be read resumes first.
-    pub(crate) fn go_to_next_text(&mut self) -> KeyResult {
-        if self.ui.top_pane() == Some(Pane::Be) {
-            self.continue_role_play();
-            return Ok(());
+/// Reports that the play's last statement has run. Its last text may have come earlier.
+pub(crate) fn report_end_of_play(app: &mut App) {
+    let is_announced = app.ui.say_as_fallback(end_of_play_message(app));
+    // The next key may open the next lesson only if the user has been told that this one is over.
+    if is_announced {
+        app.ui.text.ended = Some(app.now);
+    }
+}
+
+fn end_of_play_message(app: &App) -> String {
+    match next_lesson(app).and_then(ShippedPlay::open) {
+        Some(next) => format!("the end of this lesson: n opens the next one, {}", next.name),
+        None if app.ui.log_panes.demonstrates_answer => {
+            "this is the end of the play: X returns to the answers".to_owned()
         }
-        if self.simulation.narrator().is_saved_run() && !self.has_unread_alarm_or_note() {
-            self.step_narration(Direction::Forward);
-            return Ok(());
+        None if has_finished_play(app) => {
+            "this is the end of the play: u goes back to your run, L lists more".to_owned()
         }
-        if self.has_unread_alarm_or_note() || !self.simulation.narrator().has_texts() {
-            self.dismiss_and_resume();
-            return Ok(());
+        None if app.simulation.narrator().chapter().is_some() => {
+            "this is the end of the lecture: N goes back".to_owned()
         }
-        self.check_idle()?;
-        let is_question_closed =
-            self.simulation.page().is_some_and(Page::waits) && self.ui.text.is_closed;
-        self.pause_for_text();
-        if is_question_closed {
-            self.warn_at_task();
-            return Ok(());
-        }
-        self.start_lecture_timer();
-        if matches!(self.simulation.page(), Some(Page::Task(_))) {
-            let shows_text_over_own_solution = self.simulation.show_text_over_own_solution();
-            if shows_text_over_own_solution {
-                return Ok(());
+        None => AT_END.to_owned(),
+    }
+}
+
+/// Whether a play that replaced another run is at its end, and the user has done nothing since.
+pub(crate) fn has_finished_play(app: &App) -> bool {
+    let narrator = app.simulation.narrator();
+    let is_at_end = narrator.is_in_play() && narrator.next_statement().is_none();
+    is_at_end && !narrator.is_saved_run() && !app.earlier_runs.is_empty()
+}
+
+fn next_lesson(app: &App) -> Option<&'static ShippedPlay> {
+    let (open, _) = app.simulation.play()?;
+    numbered_lesson(lesson_number(open.shipped?.name)? + 1)
+}
+
+/// Returns to the previous text, with the cluster as it was then.
+pub(crate) fn go_to_previous_text(app: &mut App) -> KeyResult {
+    if app.simulation.narrator().is_saved_run() {
+        step_narration(app, Direction::Back);
+        return Ok(());
+    }
+    role_play::leave_question(app);
+    pause_for_text(app);
+    match app.simulation.back_to_previous_text() {
+        Ok(true) => {}
+        Ok(false) => return Err("this is the first page".into()),
+        Err(error) => app.report_travel(Err(error)),
+    }
+    Ok(())
+}
+
+/// Moves forward or back through the automatic narration of a saved run.
+fn step_narration(app: &mut App, direction: Direction) {
+    pause_for_text(app);
+    let result = app.simulation.turn_saved_page(direction == Direction::Back);
+    match result {
+        Ok(None) => app.ui.say("this is the start of the saved run"),
+        Ok(Some(NextText::Back)) => app.ui.say("back in the saved run"),
+        _ => {}
+    }
+    app.report_travel(result.map(|_| ()));
+}
+
+/// Pauses the clock, and closes everything but the text.
+pub(crate) fn pause_for_text(app: &mut App) {
+    app.ui.pause_clock();
+    app.ui.text.is_closed = false;
+    app.ui.text.holds_up = false;
+    app.ui.close_overlay();
+    app.ui.alarm = None;
+    *app.ui.pane_scroll_mut(Pane::Text) = Scroll::default();
+}
+
+/// Runs the play's next statement. If the user has left the play, returns to it instead.
+pub(crate) fn run_next_statement(app: &mut App) -> KeyResult {
+    let alarm = app.ui.alarm.take();
+    // If an alarm interrupted a statement, this key only resumes it.
+    if alarm.is_some() && app.simulation.has_requested_work() {
+        return Ok(());
+    }
+    app.check_idle()?;
+    pause_for_text(app);
+    if app.simulation.narrator().is_in_play() {
+        app.simulation.queue_next_statement();
+        return Ok(());
+    }
+    let result = app.simulation.back_to_play();
+    app.report_travel(result);
+    app.ui.say("back in the play, where you left it: . goes on");
+    Ok(())
+}
+
+/// During the animation to a text, skips to the text. Returns whether that consumes the key.
+pub(crate) fn skip_animation_for_key(app: &mut App, kind: KeyKind) -> bool {
+    let ignores_animation = matches!(kind, KeyKind::Leaves | KeyKind::ChangesNothing);
+    let is_role_play_shown = app.ui.top_pane() == Some(Pane::Be);
+    if ignores_animation
+        || is_role_play_shown
+        || app.ui.alarm.is_some()
+        || !app.simulation.narrator().is_playing()
+    {
+        return false;
+    }
+    app.finish_animation();
+    // If the skip ended at a question or an alarm, the user pressed the key before seeing it, so the key does nothing more.
+    matches!(kind, KeyKind::GoesOn | KeyKind::Answers | KeyKind::OnlyFinishesWay)
+        || matches!(app.simulation.page(), Some(Page::Question(_)))
+        || app.ui.alarm.is_some()
+}
+
+/// Records the user's progress in the open lesson.
+pub(crate) fn record_progress(app: &mut App) {
+    let Some((open, _)) = app.simulation.play() else { return };
+    let Some(lesson) = open.shipped else { return };
+    let Some(texts) = app.simulation.text_counts() else { return };
+    if !app.simulation.narrator().is_lesson() || texts.told == 0 {
+        return;
+    }
+    let last_task = app.simulation.attempt().filter(Attempt::is_last_task);
+    let task_actions = match last_task.and_then(|attempt| attempt.state()) {
+        Some(TaskState::Done { actions, .. }) => Some(actions),
+        _ => None,
+    };
+    let guess_at = |question| app.simulation.quiz().guess_at(question);
+    let mut progress = LessonProgress::new(&open.play, texts, guess_at, task_actions);
+    let role_play_score = app.ui.played.as_ref().map(|played| played.role_play().score());
+    progress.as_server = role_play_score.filter(|(_, answered)| *answered > 0);
+    app.ui.preferences.course.progress.note(lesson.name, progress.clone());
+    app.unsaved_progress = Some((lesson.name, progress));
+}
+
+/// Starts timing the lecture when the lecturer first turns a page.
+pub(crate) fn start_lecture_timer(app: &mut App) {
+    if app.ui.lecture.is_none()
+        && let Some(chapter) = app.simulation.narrator().chapter()
+    {
+        app.ui.lecture = Some((app.now, chapter.minute));
+    }
+}
+
+/// Returns the focus from the panes to the text first, and closes the text only on the next press.
+fn leave_text(app: &mut App) {
+    let is_running_to_text = app.simulation.page().is_some_and(Page::is_animation);
+    if is_running_to_text {
+        app.cancel_work();
+        return;
+    }
+    if !app.ui.is_text_focused {
+        // An event that the text refers to stays selected.
+        if app.ui.text.reason.is_none() {
+            let has_moved = app.ui.follow_newest();
+            if has_moved {
+                return;
             }
         }
-        self.start_playing_to_next_text();
-        Ok(())
-    }
-
-    fn start_playing_to_next_text(&mut self) {
-        let attempt = self.simulation.attempt();
-        let is_solved = attempt.as_ref().is_some_and(Attempt::is_done);
-        let is_solved_differently = attempt.as_ref().is_some_and(Attempt::differs_from_solution);
-        let is_before_first_text =
-            self.simulation.text_counts().is_some_and(|texts| texts.told == 0)
-                || self.simulation.narrator().rewinds_before_next_text();
-        // Skip the animation before the first text, where it has no context, and if the user has just done the same thing.
-        let skips_animation = is_before_first_text || (is_solved && !is_solved_differently);
-        let solution = attempt.and_then(|attempt| self.describe_solution(&attempt));
-        match self.simulation.play_to_next_text() {
-            Ok(NextText::On) => {
-                if let Some(solution) = solution {
-                    self.show_solution(solution, is_solved_differently);
-                }
-                if skips_animation {
-                    self.finish_animation();
-                }
+        match app.ui.text.page {
+            // Esc first deselects the message, which a key may have selected automatically.
+            _ if app.ui.focused_pane() == Pane::Network => {
+                app.ui.focus_pane(Pane::Logs);
+                app.ui.is_text_focused = true;
+                return;
             }
-            Ok(NextText::Back) => self.ui.say("back in the play, where you left it"),
-            Ok(NextText::End) => self.end_play(),
-            Err(error) => self.report_travel(Err(error)),
-        }
-    }
-
-    /// Describes the play's own solution to the task. `None` if there is none, or if the user's solution is the same.
-    fn describe_solution(&self, attempt: &Attempt<'_>) -> Option<String> {
-        attempt.solution_to_show()?;
-        let keys = solution_keys(&self.simulation)?;
-        if !attempt.is_done() {
-            return Some(format!("One way to do it: press {keys}."));
-        }
-        let writes = attempt.solution_writes();
-        if attempt.resembles_solution() && !writes.is_empty() {
-            return Some(format!("Solved. The lesson continues with {}.", writes.join(" ")));
-        }
-        let is_last_page_next =
-            self.simulation.text_counts().is_some_and(|texts| texts.told + 1 >= texts.all);
-        Some(if is_last_page_next {
-            "Your way works too. This page shows the story's own solution, not your cluster."
-                .to_owned()
-        } else {
-            format!(
-                "Your way works too. The story goes on from its own solution, not yours: {keys}."
-            )
-        })
-    }
-
-    /// Shows the play's own solution to the task, because the play continues from that solution.
-    fn show_solution(&mut self, solution: String, is_solved_differently: bool) {
-        if is_solved_differently {
-            self.ui.say("B lists the branches: your own path is there");
-        }
-        if let Some(next_text_position) = self.simulation.page().and_then(Page::animation_target) {
-            self.ui.model = Some((next_text_position, solution));
-        } else {
-            self.ui.say(solution);
-        }
-    }
-
-    /// Handles "next" at the end of a play. A second press opens the next lesson, but a held key does not.
-    fn end_play(&mut self) {
-        let ended_at = *self.ui.text.ended.get_or_insert(self.now);
-        let has_seen_end = self.now >= ended_at.saturating_add(SEEN_MIN);
-        if let Some(attempt) = self.simulation.attempt()
-            && !attempt.has_solution()
-            && let Some(task_state) = attempt.state()
-        {
-            self.ui.say(match task_state {
-                TaskState::Done { .. } => "goal reached: W saves your hand-in",
-                _ => "no solution comes with this exercise",
-            });
-        } else if has_seen_end && let Some(next) = self.next_lesson() {
-            self.open_play(next.name);
-        } else {
-            self.ui.say(self.end_of_play_message());
-        }
-    }
-
-    /// Reports that the play's last statement has run. Its last text may have come earlier.
-    pub(crate) fn report_end_of_play(&mut self) {
-        let is_announced = self.ui.say_as_fallback(self.end_of_play_message());
-        // The next key may open the next lesson only if the user has been told that this one is over.
-        if is_announced {
-            self.ui.text.ended = Some(self.now);
-        }
-    }
-
-    fn end_of_play_message(&self) -> String {
-        match self.next_lesson().and_then(ShippedPlay::open) {
-            Some(next) => format!("the end of this lesson: n opens the next one, {}", next.name),
-            None if self.ui.log_panes.demonstrates_answer => {
-                "this is the end of the play: X returns to the answers".to_owned()
-            }
-            None if self.has_finished_play() => {
-                "this is the end of the play: u goes back to your run, L lists more".to_owned()
-            }
-            None if self.simulation.narrator().chapter().is_some() => {
-                "this is the end of the lecture: N goes back".to_owned()
-            }
-            None => AT_END.to_owned(),
-        }
-    }
-
-    /// Whether a play that replaced another run is at its end, and the user has done nothing since.
-    pub(crate) fn has_finished_play(&self) -> bool {
-        let narrator = self.simulation.narrator();
-        let is_at_end = narrator.is_in_play() && narrator.next_statement().is_none();
-        is_at_end && !narrator.is_saved_run() && !self.earlier_runs.is_empty()
-    }
-
-    fn next_lesson(&self) -> Option<&'static ShippedPlay> {
-        let (open, _) = self.simulation.play()?;
-        numbered_lesson(lesson_number(open.shipped?.name)? + 1)
-    }
-
-    /// Returns to the previous text, with the cluster as it was then.
-    pub(crate) fn go_to_previous_text(&mut self) -> KeyResult {
-        if self.simulation.narrator().is_saved_run() {
-            self.step_narration(Direction::Back);
-            return Ok(());
-        }
-        self.leave_question();
-        self.pause_for_text();
-        match self.simulation.back_to_previous_text() {
-            Ok(true) => {}
-            Ok(false) => return Err("this is the first page".into()),
-            Err(error) => self.report_travel(Err(error)),
-        }
-        Ok(())
-    }
-
-    /// Moves forward or back through the automatic narration of a saved run.
-    fn step_narration(&mut self, direction: Direction) {
-        self.pause_for_text();
-        let result = self.simulation.turn_saved_page(direction == Direction::Back);
-        match result {
-            Ok(None) => self.ui.say("this is the start of the saved run"),
-            Ok(Some(NextText::Back)) => self.ui.say("back in the saved run"),
-            _ => {}
-        }
-        self.report_travel(result.map(|_| ()));
-    }
-
-    /// Pauses the clock, and closes everything but the text.
-    pub(crate) fn pause_for_text(&mut self) {
-        self.ui.pause_clock();
-        self.ui.text.is_closed = false;
-        self.ui.text.holds_up = false;
-        self.ui.close_overlay();
-        self.ui.alarm = None;
-        *self.ui.pane_scroll_mut(Pane::Text) = Scroll::default();
-    }
-
-    /// Runs the play's next statement. If the user has left the play, returns to it instead.
-    pub(crate) fn run_next_statement(&mut self) -> KeyResult {
-        let alarm = self.ui.alarm.take();
-        // If an alarm interrupted a statement, this key only resumes it.
-        if alarm.is_some() && self.simulation.has_requested_work() {
-            return Ok(());
-        }
-        self.check_idle()?;
-        self.pause_for_text();
-        if self.simulation.narrator().is_in_play() {
-            self.simulation.queue_next_statement();
-            return Ok(());
-        }
-        let result = self.simulation.back_to_play();
-        self.report_travel(result);
-        self.ui.say("back in the play, where you left it: . goes on");
-        Ok(())
-    }
-
-    /// Skips the rest of the animation to the next text.
-    fn finish_animation(&mut self) {
-        for _ in 0..SKIP_SLICES_MAX {
-            if self.simulation.narrator().is_playing() && self.has_work() {
-                self.work(STEPS_PER_SLICE);
+            // These texts leave the focus in the panes, so they close at once.
+            Some(Page::Task(_) | Page::LeftStory) => {}
+            _ => {
+                app.ui.is_text_focused = true;
+                return;
             }
         }
     }
-
-    /// During the animation to a text, skips to the text. Returns whether that consumes the key.
-    pub(crate) fn skip_animation_for_key(&mut self, kind: KeyKind) -> bool {
-        let ignores_animation = matches!(kind, KeyKind::Leaves | KeyKind::ChangesNothing);
-        let is_role_play_shown = self.ui.top_pane() == Some(Pane::Be);
-        if ignores_animation
-            || is_role_play_shown
-            || self.ui.alarm.is_some()
-            || !self.simulation.narrator().is_playing()
-        {
-            return false;
-        }
-        self.finish_animation();
-        // If the skip ended at a question or an alarm, the user pressed the key before seeing it, so the key does nothing more.
-        matches!(kind, KeyKind::GoesOn | KeyKind::Answers | KeyKind::OnlyFinishesWay)
-            || matches!(self.simulation.page(), Some(Page::Question(_)))
-            || self.ui.alarm.is_some()
-    }
-
-    /// Opens a built-in play, and sets the current run aside. Returns whether the play exists.
-    pub fn open_play(&mut self, name: &str) -> bool {
-        // The lesson list shows numbers, so accept those too.
-        let number = name.strip_prefix("lesson ").unwrap_or(name).parse::<usize>().ok();
-        let lesson = number.and_then(numbered_lesson);
-        let Some(play) = lesson.or_else(|| shipped_play(name)).and_then(ShippedPlay::open) else {
-            return false;
-        };
-        self.switch_to(Simulation::open(play));
-        true
-    }
-
-    /// Switches to the run loaded from a file, and sets the current one aside. On failure, reopens the prompt with the
-    /// error. The open play's own file is reloaded instead.
-    pub fn opened(&mut self, name: &str, result: Result<Simulation, String>) {
-        if self.file_to_reload() == Ok(name) {
-            self.reload(result);
-            return;
-        }
-        match result {
-            Ok(simulation) => self.switch_to(simulation),
-            Err(error) => {
-                self.ui.open_prompt(PromptKind::Verb, &format!("open {name}")).fail(error);
-            }
-        }
-    }
-
-    /// Sets the current run aside, and opens this one.
-    pub(crate) fn switch_to(&mut self, simulation: Simulation) {
-        let previous = self.replace_simulation(simulation);
-        self.earlier_runs.push(previous);
-        while self.earlier_runs.len() > EARLIER_RUNS_MAX {
-            // A series of edits must not push out the run that it began with.
-            let oldest_edit = self.earlier_runs[..EARLIER_RUNS_MAX].iter().position(Run::is_edit);
-            self.earlier_runs.remove(oldest_edit.unwrap_or(0));
-        }
-        self.ui.earlier_runs = self.earlier_runs.len();
-    }
-
-    /// Opens a simulation in place of the current run, and returns that run.
-    pub(crate) fn replace_simulation(&mut self, simulation: Simulation) -> Run {
-        // Set up the new run's UI state exactly as in a new window.
-        let Self { simulation, ui, pending_logs, .. } = Self::new(simulation);
-        self.simulation.stop();
-        self.ui.prompt = None;
-        let previous = self.replace_run(Run { simulation, ui });
-        self.pending_logs = pending_logs;
-        self.ui.presents = previous.ui.presents;
-        self.ui.is_textbook_mode = previous.ui.is_textbook_mode;
-        self.ui.earlier_runs = self.earlier_runs.len();
-        previous
-    }
-
-    /// Makes a run the current one, with the user's preferences, and returns the run that it replaces.
-    fn replace_run(&mut self, run: Run) -> Run {
-        let previous = Run {
-            simulation: std::mem::replace(&mut self.simulation, run.simulation),
-            ui: std::mem::replace(&mut self.ui, run.ui),
-        };
-        self.ui.preferences.clone_from(&previous.ui.preferences);
-        // Reset the text, so that it counts as just shown.
-        self.ui.text = TextState::default();
-        self.found = None;
-        self.pending_logs = None;
-        self.message_report = None;
-        previous
-    }
-
-    /// Returns to the previous run, from anywhere in the current one.
-    pub fn leave_play(&mut self) {
-        if self.earlier_runs.is_empty() {
-            return;
-        }
-        // Keep the current run too, if the user did something in it.
-        let has_user_actions =
-            !self.simulation.narrator().is_in_play() && !self.simulation.history().is_at_start();
-        let run_to_keep = if has_user_actions {
-            Some(Run { simulation: self.simulation.clone(), ui: self.ui.clone() })
-        } else {
-            None
-        };
-        self.go_back_to_earlier_run();
-        // Skip runs in which nothing was done.
-        while self.simulation.history().tree().is_blank() && !self.earlier_runs.is_empty() {
-            self.go_back_to_earlier_run();
-        }
-        if let Some(mut run) = run_to_keep {
-            run.simulation.stop();
-            self.earlier_runs.insert(0, run);
-            self.ui.earlier_runs = self.earlier_runs.len();
-        }
-    }
-
-    /// Returns to the run that was set aside last. Returns whether there is one.
-    pub fn go_back_to_earlier_run(&mut self) -> bool {
-        let Some(run) = self.earlier_runs.pop() else { return false };
-        self.replace_run(run);
-        self.ui.close_overlay();
-        self.ui.earlier_runs = self.earlier_runs.len();
-        self.ui.pause_clock();
-        self.ui.say("back in what was open before");
-        true
+    app.ui.text.is_closed = true;
+    app.ui.text.holds_up = false;
+    if app.ui.text.page.is_some_and(Page::waits) {
+        app.ui.say("n opens the page again");
     }
 }

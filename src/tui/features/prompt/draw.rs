@@ -36,7 +36,7 @@ struct KeyHint {
 }
 
 /// Draws the line and its completions.
-pub(crate) fn draw(view: &View<'_>, prompt: &Prompt, layout: &Layout, buffer: &mut Buffer) {
+pub(crate) fn draw_prompt(view: &View<'_>, prompt: &Prompt, layout: &Layout, buffer: &mut Buffer) {
     let theme = view.theme;
     let mut pen = Pen::on(buffer, layout.footer, 0, theme);
     draw_text(view, prompt, &mut pen);

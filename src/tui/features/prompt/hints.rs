@@ -1,6 +1,7 @@
 //! Builds the error messages for typed lines. Each suggests a statement or a key to use instead.
 
-use super::new_cluster::advise_new_cluster;
+use super::new_cluster::{advise_new_cluster, read_new_cluster};
+use super::reading::read_setting;
 use crate::raft::ids::NodeId;
 use crate::raft::text::join_with;
 use crate::sim::cluster::action::RequestTarget;
@@ -9,8 +10,7 @@ use crate::sim::play::parse_error::ParseErrorKind;
 use crate::sim::play::print::statement_text;
 use crate::sim::play::verbs::{Verb, verb_named};
 use crate::sim::play::{ParseError, typed_server};
-use crate::tui::app::bindings::KEYMAP;
-use crate::tui::features::help::key_list as help;
+use crate::tui::features::{help, menu};
 use crate::tui::parsers::{client, first_word, is_one_of, setting};
 use crate::tui::state::App;
 use crate::tui::view_model::keymap::BindingId;
@@ -29,163 +29,149 @@ const FOREIGN_COMMANDS: [(&str, &str); 8] = [
     ("config", "type a line such as `set loss 10`; Tab lists the settings"),
 ];
 
-impl App {
-    /// The refusal of a line such as `kill 2` at the prompt for a client or for groups.
-    pub(crate) fn suggest_key(&self, line: &str) -> Option<String> {
-        let verb = client::cluster_verb(line)?;
-        let (word, rest) = first_word(line);
-        let advice = match (KEYMAP.binding_for_verb(verb), typed_server::parse(rest)) {
-            (None, _) => {
-                format!(
-                    "type :{}",
-                    self.without_filler_word(line).unwrap_or(format!("{verb} {rest}"))
-                )
-            }
-            (Some(key), Some(RequestTarget::Node(server)))
-                if self.check_server(server).is_ok()
-                    && self.complete_with_server(verb).is_some() =>
-            {
-                keys_for_server(&self.view(), server, key)
-            }
-            (Some(key), _) => key.shown(),
-        };
-        Some(format!(
-            "`{word}` does not work at this prompt: press Esc, then {}",
-            advice.trim_end()
-        ))
-    }
-
-    /// The refusal of a line such as `delay 3`, whose verb is also the name of a setting.
-    pub(crate) fn suggest_setting(&self, text: &str, verb: &str) -> Option<String> {
-        let (name, value) = setting::parse(text)?.ok()?;
-        let is_number =
-            value.starts_with(|first: char| first.is_ascii_digit()) && !value.contains('>');
-        if !is_number || !matches!(name, "delay" | "loss" | "duplicate" | "election") {
-            return None;
+/// The refusal of a line such as `kill 2` at the prompt for a client or for groups.
+pub(crate) fn suggest_key(app: &App, line: &str) -> Option<String> {
+    let verb = client::cluster_verb(line)?;
+    let (word, rest) = first_word(line);
+    let advice = match (app.view().keymap.binding_for_verb(verb), typed_server::parse(rest)) {
+        (None, _) => {
+            format!("type :{}", without_filler_word(app, line).unwrap_or(format!("{verb} {rest}")))
         }
-        let usage = verb_named(verb)?.usage.first()?;
-        let value = if self.read_setting(name, &value).is_ok() { &value } else { "VALUE" };
-        Some(format!("type `set {name} {value}` to change the setting, or else `{usage}`"))
-    }
-
-    pub(crate) fn check_server(&self, server: NodeId) -> Result<(), String> {
-        let count = self.simulation.view().node_count() as u64;
-        if (1..=count).contains(&server.0) {
-            return Ok(());
-        }
-        Err(format!("there is no {server}: type a server from s1 to s{count}"))
-    }
-
-    /// The refusal of a statement that starts with `verb`, or with a synonym of it.
-    pub(crate) fn describe_error(&self, text: &str, verb: &str, error: ParseError) -> String {
-        let (word, rest) = first_word(text);
-        let has_hint = matches!(error.fault, ParseErrorKind::Unexpected { hint: Some(_), .. });
-        if !has_hint && let Some(statement) = self.without_filler_word(text) {
-            return format!("did you mean `{statement}`?");
-        }
-        let Some(verb) = verb_named(verb).filter(|verb| verb.word != "cluster") else {
-            return self
-                .describe_unknown(text)
-                .unwrap_or_else(|| error.fault.without_help().to_string());
-        };
-        if !verb.is_statement() && self.read_new_cluster(text).is_ok() {
-            return advise_new_cluster(text);
-        }
-        if let Some(RequestTarget::Node(server)) = typed_server::parse(rest)
-            && self.simulation.parse(&format!("{} all", verb.word)).is_ok()
-            && let Err(error) = self.check_server(server)
+        (Some(key), Some(RequestTarget::Node(server)))
+            if check_server(app, server).is_ok()
+                && menu::complete_with_server(app, verb).is_some() =>
         {
-            return error;
+            keys_for_server(&app.view(), server, key)
         }
-        // A web page has no shell in which to ask for help.
-        let fault =
-            if self.ui.preferences.in_browser { error.fault.without_help() } else { error.fault };
-        if has_hint {
-            return fault.to_string();
-        }
-        let key = help::key_described_by(word, &self.view()).filter(|_| rest.is_empty());
-        let key =
-            key.map(|key| format!(". Or press Esc, then {} to {}", key.shown(), key.sentence));
-        format!("{fault}; {}{}", self.examples(verb), key.unwrap_or_default())
-    }
+        (Some(key), _) => key.shown(),
+    };
+    Some(format!("`{word}` does not work at this prompt: press Esc, then {}", advice.trim_end()))
+}
 
-    /// Offers the statements of a verb's example that are possible now, or else says how the verb is used.
-    fn examples(&self, verb: &Verb) -> String {
-        let is_possible = |line: &&str| {
-            let statements = self.simulation.parse(line).unwrap_or_default();
-            statements.first().is_some_and(|statement| self.simulation.is_possible(statement))
-        };
-        let lines = verb.example.split([';', '\n']).map(str::trim);
-        let possible = lines.filter(|line| line.starts_with(verb.word)).filter(is_possible).take(2);
-        let offers = join_with("or", possible.map(|line| format!("`{line}`")));
-        let usage = verb.usage.first().copied().unwrap_or_default();
-        if !offers.is_empty() {
-            format!("for example, type {offers}")
-        } else if usage.contains("MESSAGE") {
-            format!("usage: {usage}, where MESSAGE is in flight, such as s1->s2 or m7")
-        } else {
-            format!("usage: {usage}")
-        }
+/// The refusal of a line such as `delay 3`, whose verb is also the name of a setting.
+pub(crate) fn suggest_setting(app: &App, text: &str, verb: &str) -> Option<String> {
+    let (name, value) = setting::parse(text)?.ok()?;
+    let is_number = value.starts_with(|first: char| first.is_ascii_digit()) && !value.contains('>');
+    if !is_number || !matches!(name, "delay" | "loss" | "duplicate" | "election") {
+        return None;
     }
+    let usage = verb_named(verb)?.usage.first()?;
+    let value = if read_setting(app, name, &value).is_ok() { &value } else { "VALUE" };
+    Some(format!("type `set {name} {value}` to change the setting, or else `{usage}`"))
+}
 
-    /// The statement that is left if one word is removed from a short line, as in `crash the leader`.
-    fn without_filler_word(&self, text: &str) -> Option<String> {
-        const WORDS_MAX: usize = 6;
-        let words: Vec<_> = text.split_whitespace().collect();
-        if words.len() > WORDS_MAX || self.simulation.parse_typed(text).is_ok() {
-            return None;
-        }
-        let mut fillers =
-            (0..words.len()).filter(|&index| typed_server::parse(words[index]).is_none());
-        fillers.find_map(|index| {
-            let mut line = [&words[..index], &words[index + 1..]].concat().join(" ");
-            if index == 0
-                && let Some(Ok((name, value))) = setting::parse(&line)
-            {
-                line = format!("set {name} {value}");
-            }
-            match &self.simulation.parse_typed(&line).ok()?[..] {
-                [statement] if statement.what.action().is_some() => Some(statement_text(statement)),
-                _ => None,
-            }
-        })
+pub(crate) fn check_server(app: &App, server: NodeId) -> Result<(), String> {
+    let count = app.simulation.view().node_count() as u64;
+    if (1..=count).contains(&server.0) {
+        return Ok(());
     }
+    Err(format!("there is no {server}: type a server from s1 to s{count}"))
+}
 
-    /// Refuses an unknown first word, and suggests a key or a similar verb.
-    fn describe_unknown(&self, text: &str) -> Option<String> {
-        let view = self.view();
-        let (word, rest) = first_word(text);
-        if text.trim_start_matches(['+', '-']).parse::<u64>().is_ok() {
-            return Some(format!("to move in time, type `goto {text}`"));
-        }
-        if let Some((_, advice)) = FOREIGN_COMMANDS.iter().find(|(words, _)| is_one_of(word, words))
+/// The refusal of a statement that starts with `verb`, or with a synonym of it.
+pub(crate) fn describe_error(app: &App, text: &str, verb: &str, error: ParseError) -> String {
+    let (word, rest) = first_word(text);
+    let has_hint = matches!(error.fault, ParseErrorKind::Unexpected { hint: Some(_), .. });
+    if !has_hint && let Some(statement) = without_filler_word(app, text) {
+        return format!("did you mean `{statement}`?");
+    }
+    let Some(verb) = verb_named(verb).filter(|verb| verb.word != "cluster") else {
+        return describe_unknown(app, text)
+            .unwrap_or_else(|| error.fault.without_help().to_string());
+    };
+    if !verb.is_statement() && read_new_cluster(app, text).is_ok() {
+        return advise_new_cluster(text);
+    }
+    if let Some(RequestTarget::Node(server)) = typed_server::parse(rest)
+        && app.simulation.parse(&format!("{} all", verb.word)).is_ok()
+        && let Err(error) = check_server(app, server)
+    {
+        return error;
+    }
+    // A web page has no shell in which to ask for help.
+    let fault =
+        if app.ui.preferences.in_browser { error.fault.without_help() } else { error.fault };
+    if has_hint {
+        return fault.to_string();
+    }
+    let key = help::key_list::key_described_by(word, &app.view()).filter(|_| rest.is_empty());
+    let key = key.map(|key| format!(". Or press Esc, then {} to {}", key.shown(), key.sentence));
+    format!("{fault}; {}{}", examples(app, verb), key.unwrap_or_default())
+}
+
+/// Offers the statements of a verb's example that are possible now, or else says how the verb is used.
+fn examples(app: &App, verb: &Verb) -> String {
+    let is_possible = |line: &&str| {
+        let statements = app.simulation.parse(line).unwrap_or_default();
+        statements.first().is_some_and(|statement| app.simulation.is_possible(statement))
+    };
+    let lines = verb.example.split([';', '\n']).map(str::trim);
+    let possible = lines.filter(|line| line.starts_with(verb.word)).filter(is_possible).take(2);
+    let offers = join_with("or", possible.map(|line| format!("`{line}`")));
+    let usage = verb.usage.first().copied().unwrap_or_default();
+    if !offers.is_empty() {
+        format!("for example, type {offers}")
+    } else if usage.contains("MESSAGE") {
+        format!("usage: {usage}, where MESSAGE is in flight, such as s1->s2 or m7")
+    } else {
+        format!("usage: {usage}")
+    }
+}
+
+/// The statement that is left if one word is removed from a short line, as in `crash the leader`.
+fn without_filler_word(app: &App, text: &str) -> Option<String> {
+    const WORDS_MAX: usize = 6;
+    let words: Vec<_> = text.split_whitespace().collect();
+    if words.len() > WORDS_MAX || app.simulation.parse_typed(text).is_ok() {
+        return None;
+    }
+    let mut fillers = (0..words.len()).filter(|&index| typed_server::parse(words[index]).is_none());
+    fillers.find_map(|index| {
+        let mut line = [&words[..index], &words[index + 1..]].concat().join(" ");
+        if index == 0
+            && let Some(Ok((name, value))) = setting::parse(&line)
         {
-            return Some(format!("`{word}` is not a command: {advice}"));
+            line = format!("set {name} {value}");
         }
-        let resembles_no_verb =
-            !word.eq_ignore_ascii_case("cluster") && window_verbs::nearest_verb(word).is_none();
-        // A word such as `show` occurs in the help of many keys, so the rest of the line must occur there too.
-        let mentions_rest =
-            |sentence: &str| rest.split_whitespace().all(|it| is_one_of(it, sentence));
-        let key = help::key_named(word, &view).or_else(|| {
-            help::key_described_by(word, &view)
-                .filter(|key| resembles_no_verb && mentions_rest(key.sentence))
-        });
-        let server = text
-            .split(' ')
-            .filter_map(node_word)
-            .find(|server| resembles_no_verb && self.check_server(*server).is_ok());
-        match (key, server) {
-            (Some(key), _) => Some(format!(
-                "`{word}` is not a command: press Esc, then {} to {}",
-                key.shown(),
-                key.sentence
-            )),
-            (None, Some(server)) => Some(format!(
-                "`{word}` is not a command: press Esc, then {} to list what can be done to {server}",
-                keys_for_server(&view, server, view.keymap.binding(BindingId::Actions))
-            )),
-            (None, None) => window_verbs::why_no_verb(text, view.cluster.node_count()),
+        match &app.simulation.parse_typed(&line).ok()?[..] {
+            [statement] if statement.what.action().is_some() => Some(statement_text(statement)),
+            _ => None,
         }
+    })
+}
+
+/// Refuses an unknown first word, and suggests a key or a similar verb.
+fn describe_unknown(app: &App, text: &str) -> Option<String> {
+    let view = app.view();
+    let (word, rest) = first_word(text);
+    if text.trim_start_matches(['+', '-']).parse::<u64>().is_ok() {
+        return Some(format!("to move in time, type `goto {text}`"));
+    }
+    if let Some((_, advice)) = FOREIGN_COMMANDS.iter().find(|(words, _)| is_one_of(word, words)) {
+        return Some(format!("`{word}` is not a command: {advice}"));
+    }
+    let resembles_no_verb =
+        !word.eq_ignore_ascii_case("cluster") && window_verbs::nearest_verb(word).is_none();
+    // A word such as `show` occurs in the help of many keys, so the rest of the line must occur there too.
+    let mentions_rest = |sentence: &str| rest.split_whitespace().all(|it| is_one_of(it, sentence));
+    let key = help::key_list::key_named(word, &view).or_else(|| {
+        help::key_list::key_described_by(word, &view)
+            .filter(|key| resembles_no_verb && mentions_rest(key.sentence))
+    });
+    let server = text
+        .split(' ')
+        .filter_map(node_word)
+        .find(|server| resembles_no_verb && check_server(app, *server).is_ok());
+    match (key, server) {
+        (Some(key), _) => Some(format!(
+            "`{word}` is not a command: press Esc, then {} to {}",
+            key.shown(),
+            key.sentence
+        )),
+        (None, Some(server)) => Some(format!(
+            "`{word}` is not a command: press Esc, then {} to list what can be done to {server}",
+            keys_for_server(&view, server, view.keymap.binding(BindingId::Actions))
+        )),
+        (None, None) => window_verbs::why_no_verb(text, view.cluster.node_count()),
     }
 }

@@ -10,76 +10,56 @@ use crate::sim::play::parse_play_with_defaults;
 use crate::sim::play::statement::Play;
 use crate::tui::state::{App, Run, SERVERS_MAX};
 
-impl App {
-    /// Starts textbook mode, without changing the current run.
-    #[doc(hidden)]
-    pub fn enter_textbook_mode(&mut self) {
-        self.ui.is_textbook_mode = true;
-    }
+/// Whether textbook mode is on, or the user's own run has textbook settings, as a restored session may.
+pub(crate) fn is_textbook_mode(app: &App) -> bool {
+    let is_built_in = app.simulation.play().is_some_and(|(open, _)| open.shipped.is_some());
+    app.ui.is_textbook_mode || (app.simulation.setup().is_textbook() && !is_built_in)
+}
 
-    /// Whether textbook mode is on, or the user's own run has textbook settings, as a restored session may.
-    fn is_textbook_mode(&self) -> bool {
-        let is_built_in = self.simulation.play().is_some_and(|(open, _)| open.shipped.is_some());
-        self.ui.is_textbook_mode || (self.simulation.setup().is_textbook() && !is_built_in)
-    }
+pub(crate) fn open_typed_cluster(app: &mut App, cluster: NewCluster) {
+    let description = cluster.description;
+    let mut simulation = match cluster.start_play {
+        Some(play) => given_state::open(Play { setup: cluster.setup, ..play }),
+        None => Simulation::new(cluster.setup),
+    };
+    simulation.own_logs = cluster.own_logs;
+    app.switch_to(simulation);
+    app.ui.log_panes.has_original_run =
+        app.view().is_what_if() && app.earlier_runs.last().is_some_and(Run::is_edit);
+    app.ui.is_textbook_mode = cluster.is_textbook_mode;
+    app.ui
+        .say_as_fallback(format!("{description}: u goes back to the run before{}", cluster.advice));
+}
 
-    /// Opens a cluster with the default settings.
-    pub(crate) fn open_new_cluster(&mut self) {
-        let is_textbook_mode = self.is_textbook_mode();
-        self.switch_to(Simulation::new(defaults(is_textbook_mode)));
-        self.ui.is_textbook_mode = is_textbook_mode;
-    }
+/// Reads the settings after `:new`.
+pub(crate) fn read_new_cluster(app: &App, text: &str) -> Result<Plan, String> {
+    let is_textbook_mode = is_textbook_mode(app);
+    let cluster = NewCluster::read(text, &defaults(is_textbook_mode), is_textbook_mode)?;
+    Ok(Plan::NewCluster(Box::new(cluster)))
+}
 
-    pub(crate) fn open_typed_cluster(&mut self, cluster: NewCluster) {
-        let description = cluster.description;
-        let mut simulation = match cluster.start_play {
-            Some(play) => given_state::open(Play { setup: cluster.setup, ..play }),
-            None => Simulation::new(cluster.setup),
-        };
-        simulation.own_logs = cluster.own_logs;
-        self.switch_to(simulation);
-        self.ui.log_panes.has_original_run =
-            self.view().is_what_if() && self.earlier_runs.last().is_some_and(Run::is_edit);
-        self.ui.is_textbook_mode = cluster.is_textbook_mode;
-        self.ui.say_as_fallback(format!(
-            "{description}: u goes back to the run before{}",
-            cluster.advice
-        ));
+/// Reads the settings after `:textbook`. By default, the size, the seed and the initial logs are kept.
+pub(crate) fn read_textbook_command(
+    app: &App,
+    text: &str,
+    is_textbook_mode: bool,
+) -> Result<Plan, String> {
+    let current = app.simulation.setup();
+    let defaults = Setup { nodes: current.nodes, seed: current.seed, ..defaults(is_textbook_mode) };
+    let mut cluster = NewCluster::read(text, &defaults, is_textbook_mode)?;
+    let can_keep_logs = cluster.setup.presets.is_empty() && cluster.setup.nodes == current.nodes;
+    if can_keep_logs && !current.presets.is_empty() {
+        cluster.setup.presets.clone_from(&current.presets);
+        cluster.setup.rules = cluster.setup.rules.with_preset_roles(current.rules.preset_roles());
+        cluster.own_logs.clone_from(&app.simulation.own_logs);
+        cluster.description.push_str(", from the same logs");
+        cluster.start_play = given_state::start_play(&app.simulation)
+            .filter(|it| !it.statements.is_empty() || app.view().is_what_if())
+            .cloned();
+    } else if can_keep_logs && app.view().last_index().0 > 0 {
+        cluster.advice = ". To keep the logs, press I, Ctrl-O and Enter before :textbook";
     }
-
-    /// Reads the settings after `:new`.
-    pub(crate) fn read_new_cluster(&self, text: &str) -> Result<Plan, String> {
-        let is_textbook_mode = self.is_textbook_mode();
-        let cluster = NewCluster::read(text, &defaults(is_textbook_mode), is_textbook_mode)?;
-        Ok(Plan::NewCluster(Box::new(cluster)))
-    }
-
-    /// Reads the settings after `:textbook`. By default, the size, the seed and the initial logs are kept.
-    pub(crate) fn read_textbook_command(
-        &self,
-        text: &str,
-        is_textbook_mode: bool,
-    ) -> Result<Plan, String> {
-        let current = self.simulation.setup();
-        let defaults =
-            Setup { nodes: current.nodes, seed: current.seed, ..defaults(is_textbook_mode) };
-        let mut cluster = NewCluster::read(text, &defaults, is_textbook_mode)?;
-        let can_keep_logs =
-            cluster.setup.presets.is_empty() && cluster.setup.nodes == current.nodes;
-        if can_keep_logs && !current.presets.is_empty() {
-            cluster.setup.presets.clone_from(&current.presets);
-            cluster.setup.rules =
-                cluster.setup.rules.with_preset_roles(current.rules.preset_roles());
-            cluster.own_logs.clone_from(&self.simulation.own_logs);
-            cluster.description.push_str(", from the same logs");
-            cluster.start_play = given_state::start_play(&self.simulation)
-                .filter(|it| !it.statements.is_empty() || self.view().is_what_if())
-                .cloned();
-        } else if can_keep_logs && self.view().last_index().0 > 0 {
-            cluster.advice = ". To keep the logs, press I, Ctrl-O and Enter before :textbook";
-        }
-        Ok(Plan::NewCluster(Box::new(cluster)))
-    }
+    Ok(Plan::NewCluster(Box::new(cluster)))
 }
 
 /// The error for a setting that can only be chosen when a cluster is created.
@@ -87,7 +67,7 @@ pub(crate) fn advise_new_cluster(header: &str) -> String {
     format!("this setting needs a new cluster: type `new {header}`")
 }
 
-fn defaults(is_textbook_mode: bool) -> Setup {
+pub(crate) fn defaults(is_textbook_mode: bool) -> Setup {
     if is_textbook_mode { Setup::textbook() } else { Setup::paper() }
 }
 

@@ -2,14 +2,23 @@
 //! which [`App::run_plan`] carries out on Enter. So the preview and the action cannot disagree.
 
 use super::new_cluster::NewCluster;
+use crate::session::{Page, reloading};
+use crate::sim::play::names::{MOMENTS, is_mark, is_number};
 use crate::sim::play::{Instruction, Statement};
-use crate::tui::app::handlers::time::check_mark_name;
-use crate::tui::app::handlers::window_commands::ANSWER_FIRST;
+use crate::tui::features::lesson::tasks;
+use crate::tui::features::menu::draw::chaos_obstacle;
 use crate::tui::parsers::moment::Destination;
-use crate::tui::state::played_server::PlayedServer;
-use crate::tui::state::{App, LoopRequest};
+use crate::tui::state::App;
 use crate::tui::toolkit::theme::Palette;
+use crate::tui::view_model::keymap::conditions::ONLY_OWN;
 use crate::tui::view_model::window_verbs::WindowCommand;
+use std::collections::BTreeSet;
+
+/// The refusal of a command that is typed during a question.
+const ANSWER_FIRST: &str = "answer the question first: Esc closes this line";
+
+pub(super) const STILL_RUNNING: &str =
+    "the last statement is still running: Esc closes this line, Esc again stops it";
 
 /// What Enter will do.
 pub(crate) enum Plan {
@@ -36,91 +45,96 @@ pub(crate) enum Plan {
     Quit,
 }
 
-impl App {
-    pub(crate) fn run_plan(&mut self, plan: Plan) -> Result<(), String> {
-        match plan {
-            Plan::Statements(statements) => self.queue_statements(statements),
-            Plan::BareVerb(statement) => self.queue_statements(vec![statement]),
-            Plan::Window(command) => self.run_window_command(command)?,
-            Plan::GoTo(destination) => self.go_to_destination(&destination)?,
-            Plan::NewCluster(cluster) => self.open_typed_cluster(*cluster),
-            Plan::Speed(label) => {
-                self.ui.preferences.set_speed(label);
-                self.ui.say(format!("the speed is {label}"));
-            }
-            Plan::Theme(palette) => {
-                self.ui.preferences.follows_background = false;
-                self.ui.preferences.theme.palette = palette;
-            }
-            Plan::Help(search) => self.open_help_on(&search),
-            Plan::AskForLogs => self.open_log_editor(),
-            Plan::Logs(text) => self.enter_logs(&text)?,
-            Plan::Search(query) => self.start_text_search(&query)?,
-            Plan::Mark(name) => self.mark(&name)?,
-            Plan::StartChaos => self.start_chaos()?,
-            Plan::StopChaos => self.stop_chaos(),
-            Plan::Reload => self.request_reload()?,
-            Plan::ShowLectureTime(shows) => self.ui.preferences.shows_lecture_time = shows,
-            Plan::Quit => self.send_loop_request(LoopRequest::Quit),
+/// Refuses a plan that is not possible at this moment.
+pub(crate) fn check_plan(app: &App, plan: &Plan) -> Result<(), String> {
+    if app.ui.is_paused_for_role_play() {
+        let is_be = matches!(plan.statements(), [Statement { what: Instruction::Be(_), .. }]);
+        return if is_be || matches!(plan, Plan::Quit | Plan::Reload) {
+            Ok(())
+        } else {
+            Err(ANSWER_FIRST.to_owned())
+        };
+    }
+    match plan {
+        Plan::Statements(_) | Plan::BareVerb(_) => {
+            check_ready_for_line(app)?;
+            tasks::check_task_allows(app, plan.statements())
         }
-        Ok(())
+        Plan::GoTo(destination) => {
+            check_ready_for_line(app)?;
+            check_destination(app, destination)
+        }
+        Plan::Window(command) => check_command_allowed(app, command),
+        Plan::StartChaos => check_chaos(app),
+        Plan::Reload => file_to_reload(app).map(drop),
+        Plan::ShowLectureTime(true) if !app.ui.log_space().is_lecture => {
+            Err("only a lecture in the presenter view has a plan; try `open lecture`".to_owned())
+        }
+        Plan::Mark(name) => check_mark_name(name),
+        _ => Ok(()),
     }
+}
 
-    /// Runs statements as if they had been typed at the prompt.
-    pub(crate) fn run_statements(&mut self, line: &str) -> Result<(), String> {
-        let plan = Plan::Statements(self.read_as_play(line)?);
-        self.check_plan(&plan)?;
-        self.run_plan(plan)
+/// Refuses a command that would give away an answer, a solution, or what the played server cannot know.
+pub(crate) fn check_command_allowed(app: &App, command: &WindowCommand) -> Result<(), String> {
+    let page = app.simulation.page();
+    if command.asks() && matches!(page, Some(Page::Question(_))) {
+        return Err(ANSWER_FIRST.to_owned());
     }
+    if command.asks() && app.view().playing_as.is_some() {
+        return Err(ONLY_OWN.to_owned());
+    }
+    let is_at_task =
+        matches!(page, Some(Page::Task(_))) || app.simulation.narrator().goal_ahead().is_some();
+    if matches!(command, WindowCommand::Find(_)) && is_at_task {
+        return Err("in a task you find the path yourself; ? has a hint".to_owned());
+    }
+    Ok(())
+}
 
-    fn queue_statements(&mut self, statements: Vec<Statement>) {
-        // Run `be` at once, because the queue is blocked until the role play's question is answered.
-        if self.is_paused_for_role_play()
-            && let [Statement { what: Instruction::Be(server), .. }] = statements[..]
+pub(crate) fn check_chaos(app: &App) -> Result<(), String> {
+    let before_task = app.simulation.narrator().goal_ahead().map(|_| "just before a task");
+    if let Some(reason) = chaos_obstacle(&app.view()).or(before_task) {
+        return Err(format!("chaos is not available {reason}"));
+    }
+    Ok(())
+}
+
+/// The file that `:reload` reads, or why there is none.
+pub(crate) fn file_to_reload(app: &App) -> Result<&str, String> {
+    match reloading::file_of(&app.simulation) {
+        Some(file) => Ok(&file.path),
+        None if app.ui.preferences.in_browser => {
+            Err("to reload a play, drop its file on this page again".to_owned())
+        }
+        None => {
+            Err("no file is being watched: type `open` and the name of a play's file".to_owned())
+        }
+    }
+}
+
+pub(crate) fn check_destination(app: &App, destination: &Destination) -> Result<(), String> {
+    match destination {
+        Destination::Named(name)
+            if !MOMENTS.contains(&name.as_str()) && !mark_names(app).contains(name.as_str()) =>
         {
-            self.play_as_server(server);
-            return;
+            Err(unknown_moment(name))
         }
-        self.close_alarm_to_act();
-        let is_typed = true;
-        self.simulation.queue_statements(statements, is_typed);
-        self.start_clock_in_lecture();
+        _ => Ok(()),
     }
+}
 
-    fn is_paused_for_role_play(&self) -> bool {
-        self.ui.played.as_ref().is_some_and(PlayedServer::pauses_run)
-    }
+pub(crate) fn mark_names(app: &App) -> BTreeSet<&str> {
+    let marks_of_run = app.simulation.history().marks().map(|(name, _)| name);
+    marks_of_run.chain(app.simulation.narrator().mark_names()).collect()
+}
 
-    /// Refuses a plan that is not possible at this moment.
-    pub(crate) fn check_plan(&self, plan: &Plan) -> Result<(), String> {
-        if self.is_paused_for_role_play() {
-            let is_be = matches!(plan.statements(), [Statement { what: Instruction::Be(_), .. }]);
-            return if is_be || matches!(plan, Plan::Quit | Plan::Reload) {
-                Ok(())
-            } else {
-                Err(ANSWER_FIRST.to_owned())
-            };
-        }
-        match plan {
-            Plan::Statements(_) | Plan::BareVerb(_) => {
-                self.check_ready_for_line()?;
-                self.check_task_allows(plan.statements())
-            }
-            Plan::GoTo(destination) => {
-                self.check_ready_for_line()?;
-                self.check_destination(destination)
-            }
-            Plan::Window(command) => self.check_command_allowed(command),
-            Plan::StartChaos => self.check_chaos(),
-            Plan::Reload => self.file_to_reload().map(drop),
-            Plan::ShowLectureTime(true) if !self.ui.log_space().is_lecture => {
-                Err("only a lecture in the presenter view has a plan; try `open lecture`"
-                    .to_owned())
-            }
-            Plan::Mark(name) => check_mark_name(name),
-            _ => Ok(()),
-        }
+/// Refuses a line while another is running, unless that one is only waiting for a text to be read.
+pub(crate) fn check_ready_for_line(app: &App) -> Result<(), String> {
+    if app.simulation.has_requested_work() && !app.ui.has_unread_alarm_or_note() {
+        return Err(STILL_RUNNING.to_owned());
     }
+    Ok(())
 }
 
 impl Plan {
@@ -131,4 +145,18 @@ impl Plan {
             _ => &[],
         }
     }
+}
+
+pub(crate) fn check_mark_name(name: &str) -> Result<(), String> {
+    if !is_mark(name) || is_number(name) {
+        return Err(
+            "use letters, digits, _ and - for the name; it cannot be a number, `start` or `end`"
+                .to_owned(),
+        );
+    }
+    Ok(())
+}
+
+pub(crate) fn unknown_moment(name: &str) -> String {
+    format!("there is no moment {name}: type a tick, +N or -N, or a name that you gave with m")
 }

@@ -1,13 +1,16 @@
 //! Chooses the parser for a typed line, and fills in defaults, such as the selected server.
 
-use super::new_cluster::advise_new_cluster;
-use super::plan::Plan;
+use super::hints::{check_server, suggest_key};
+use super::new_cluster::{advise_new_cluster, read_new_cluster, read_textbook_command};
+use super::plan::{Plan, check_plan, mark_names};
+use super::statements::{read_as_play, read_statements};
 use crate::raft::node::Role;
 use crate::raft::text::join_with;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{NetworkAction, RequestTarget};
 use crate::sim::play::settings::SETTINGS;
 use crate::sim::play::{Instruction, parse_play};
+use crate::tui::features::lesson::hand_in;
 use crate::tui::parsers::{client, first_word, groups, moment};
 use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, SERVERS_MAX};
@@ -16,164 +19,158 @@ use crate::tui::toolkit::pace::Speed;
 use crate::tui::toolkit::theme::Palette;
 use crate::tui::view_model::window_verbs::{self, WindowCommand};
 
-impl App {
-    /// What a line means now, or why it is refused.
-    pub(crate) fn read_line(&self, kind: LineKind, line: &str) -> Result<Plan, String> {
-        let plan = match kind {
-            LineKind::Command => self.read_command(line)?,
-            LineKind::Client => self
-                .read_client_command(line, self.client_target())
-                .map_err(|error| self.suggest_key(line).unwrap_or(error))?,
-            LineKind::Groups => {
-                self.read_groups(line).map_err(|error| self.suggest_key(line).unwrap_or(error))?
-            }
-            LineKind::GoTo => Plan::GoTo(moment::parse(line, self.simulation.view().now(), None)),
-            LineKind::Search => Plan::Search(line.to_owned()),
-            LineKind::Mark => Plan::Mark(line.trim().to_owned()),
-            LineKind::Save | LineKind::Student => {
-                self.describe_saving(line)?;
-                return Ok(Plan::Window(WindowCommand::Save(line.to_owned())));
-            }
-        };
-        self.check_plan(&plan)?;
-        Ok(plan)
-    }
-
-    /// The leader, or the selected server if that is a stale leader.
-    fn client_target(&self) -> RequestTarget {
-        let view = self.simulation.view();
-        let selected = self.ui.selected;
-        let is_leader = view.node(selected).is_some_and(|node| node.role() == Some(Role::Leader));
-        if is_leader && view.leader() != Some(selected) {
-            RequestTarget::Node(selected)
-        } else {
-            RequestTarget::Leader
+/// What a line means now, or why it is refused.
+pub(crate) fn read_line(app: &App, kind: LineKind, line: &str) -> Result<Plan, String> {
+    let plan = match kind {
+        LineKind::Command => read_command(app, line)?,
+        LineKind::Client => read_client_command(app, line, client_target(app))
+            .map_err(|error| suggest_key(app, line).unwrap_or(error))?,
+        LineKind::Groups => {
+            read_groups(app, line).map_err(|error| suggest_key(app, line).unwrap_or(error))?
         }
-    }
-
-    pub(crate) fn read_client_command(
-        &self,
-        line: &str,
-        default_target: RequestTarget,
-    ) -> Result<Plan, String> {
-        let command = client::parse(line)?;
-        let target = command.target.unwrap_or(default_target);
-        if let RequestTarget::Node(server) = target {
-            self.check_server(server)?;
+        LineKind::GoTo => Plan::GoTo(moment::parse(line, app.simulation.view().now(), None)),
+        LineKind::Search => Plan::Search(line.to_owned()),
+        LineKind::Mark => Plan::Mark(line.trim().to_owned()),
+        LineKind::Save | LineKind::Student => {
+            hand_in::describe_saving(app, line)?;
+            return Ok(Plan::Window(WindowCommand::Save(line.to_owned())));
         }
-        let submit = |request| Instruction::act(Action::Submit(target, request)).into();
-        Ok(Plan::Statements(command.requests.into_iter().map(submit).collect()))
-    }
+    };
+    check_plan(app, &plan)?;
+    Ok(plan)
+}
 
-    pub(crate) fn read_groups(&self, text: &str) -> Result<Plan, String> {
-        let view = self.simulation.view();
-        let text: String = text.chars().map(ascii_equivalent).collect();
-        let mut groups = groups::parse(&text, view.node_count() as u64, view.leader())?;
-        // The play parser sorts each group, and a saved run must replay the same action.
-        for group in &mut groups {
-            group.sort_unstable();
-        }
-        let action = Action::Network(NetworkAction::Partition(groups));
-        Ok(Plan::Statements(vec![Instruction::act(action).into()]))
+/// The leader, or the selected server if that is a stale leader.
+fn client_target(app: &App) -> RequestTarget {
+    let view = app.simulation.view();
+    let selected = app.ui.selected;
+    let is_leader = view.node(selected).is_some_and(|node| node.role() == Some(Role::Leader));
+    if is_leader && view.leader() != Some(selected) {
+        RequestTarget::Node(selected)
+    } else {
+        RequestTarget::Leader
     }
+}
 
-    /// Reads a line of the `:` prompt.
-    pub(crate) fn read_command(&self, line: &str) -> Result<Plan, String> {
-        let line = line.trim().trim_start_matches(':');
-        self.read_window_command(line).unwrap_or_else(|| self.read_statements(line))
+pub(crate) fn read_client_command(
+    app: &App,
+    line: &str,
+    default_target: RequestTarget,
+) -> Result<Plan, String> {
+    let command = client::parse(line)?;
+    let target = command.target.unwrap_or(default_target);
+    if let RequestTarget::Node(server) = target {
+        check_server(app, server)?;
     }
+    let submit = |request| Instruction::act(Action::Submit(target, request)).into();
+    Ok(Plan::Statements(command.requests.into_iter().map(submit).collect()))
+}
 
-    /// `None` if the line is not a command of the window.
-    fn read_window_command(&self, line: &str) -> Option<Result<Plan, String>> {
-        let view = self.simulation.view();
-        let (word, rest) = first_word(line);
-        let go_to = |text, sign| Plan::GoTo(moment::parse(text, view.now(), sign));
-        let count = if rest.is_empty() { "1" } else { rest };
-        let plan = match (word.to_ascii_lowercase().as_str(), rest.to_ascii_lowercase().as_str()) {
-            ("q" | "q!" | "qa" | "qa!" | "quit" | "exit", "") => Plan::Quit,
-            ("chaos", "") if self.simulation.chaos.is_some() => Plan::StopChaos,
-            ("chaos", "" | "on" | "start") => Plan::StartChaos,
-            ("chaos", "off" | "stop") => Plan::StopChaos,
-            ("chaos", _) => return Some(Err("type `chaos on` or `chaos off`".to_owned())),
-            ("plan", "") => Plan::ShowLectureTime(!self.ui.preferences.shows_lecture_time),
-            ("plan", "on") => Plan::ShowLectureTime(true),
-            ("plan", "off") => Plan::ShowLectureTime(false),
-            ("plan", _) => return Some(Err("type `plan on` or `plan off`".to_owned())),
-            ("reload", "") => Plan::Reload,
-            ("reload", _) => {
-                return Some(Err(
-                    "`reload` takes no arguments: it reads the open play again".to_owned()
-                ));
-            }
-            ("logs", "") => Plan::AskForLogs,
-            ("logs", _) => Plan::Logs(rest.to_owned()),
-            ("help" | "h" | "?" | "man", _) => Plan::Help(rest.to_owned()),
-            ("textbook", "" | "on") | ("new", "textbook") => {
-                return Some(self.read_textbook_command("", true));
-            }
-            ("textbook", "off") => return Some(self.read_textbook_command("", false)),
-            ("textbook", _) if rest.starts_with("off;") => {
-                return Some(
-                    self.read_textbook_command(rest.trim_start_matches("off;").trim(), false),
-                );
-            }
-            ("textbook", _) => return Some(self.read_textbook_command(rest, true)),
-            ("new", _) if !rest.is_empty() => return Some(self.read_new_cluster(rest)),
-            ("go" | "jump", words)
-                if first_word(words).0 == "back" && !self.mark_names().contains(rest) =>
-            {
-                return Some(self.read_command(rest));
-            }
-            ("goto" | "go" | "jump", _) if !rest.is_empty() => {
-                go_to(rest.trim_start_matches("to "), None)
-            }
-            ("goto", "") => return Some(Err("type a tick or a mark, as in `goto 12`".to_owned())),
-            ("back" | "rewind", _) if !rest.contains(';') && self.read_as_play(line).is_err() => {
-                match rest.strip_prefix("to ") {
-                    Some(moment) => go_to(moment, None),
-                    None => go_to(count, Some('-')),
-                }
-            }
-            _ => return Some(window_verbs::parse(line, view.leader())?.map(Plan::Window)),
-        };
-        Some(Ok(plan))
+pub(crate) fn read_groups(app: &App, text: &str) -> Result<Plan, String> {
+    let view = app.simulation.view();
+    let text: String = text.chars().map(ascii_equivalent).collect();
+    let mut groups = groups::parse(&text, view.node_count() as u64, view.leader())?;
+    // The play parser sorts each group, and a saved run must replay the same action.
+    for group in &mut groups {
+        group.sort_unstable();
     }
+    let action = Action::Network(NetworkAction::Partition(groups));
+    Ok(Plan::Statements(vec![Instruction::act(action).into()]))
+}
 
-    pub(crate) fn read_setting(&self, name: &str, value: &str) -> Result<Plan, String> {
-        match name {
-            "speed" => return Speed::parse(value).map(|speed| Plan::Speed(speed.label)),
-            "theme" => {
-                let palette = Palette::ALL.into_iter().find(|(_, name)| *name == value);
-                let names = join_with("or", Palette::ALL.map(|(_, name)| name));
-                return palette
-                    .map(|(palette, _)| Plan::Theme(palette))
-                    .ok_or(format!("type `theme` and one of {names}"));
-            }
-            "chaos" => return self.read_command(&format!("chaos {value}")),
-            "nodes" if !value.parse().is_ok_and(|count| (1..=SERVERS_MAX).contains(&count)) => {
-                return Err(format!("type `nodes` and a number from 1 to {SERVERS_MAX}"));
-            }
-            "nodes" => return self.read_new_cluster(&format!("cluster {value}")),
-            "seed" => {
-                return Err(advise_new_cluster(&format!("seed {value}")));
-            }
-            _ => {}
+/// Reads a line of the `:` prompt.
+pub(crate) fn read_command(app: &App, line: &str) -> Result<Plan, String> {
+    let line = line.trim().trim_start_matches(':');
+    read_window_command(app, line).unwrap_or_else(|| read_statements(app, line))
+}
+
+/// `None` if the line is not a command of the window.
+fn read_window_command(app: &App, line: &str) -> Option<Result<Plan, String>> {
+    let view = app.simulation.view();
+    let (word, rest) = first_word(line);
+    let go_to = |text, sign| Plan::GoTo(moment::parse(text, view.now(), sign));
+    let count = if rest.is_empty() { "1" } else { rest };
+    let plan = match (word.to_ascii_lowercase().as_str(), rest.to_ascii_lowercase().as_str()) {
+        ("q" | "q!" | "qa" | "qa!" | "quit" | "exit", "") => Plan::Quit,
+        ("chaos", "") if app.simulation.chaos.is_some() => Plan::StopChaos,
+        ("chaos", "" | "on" | "start") => Plan::StartChaos,
+        ("chaos", "off" | "stop") => Plan::StopChaos,
+        ("chaos", _) => return Some(Err("type `chaos on` or `chaos off`".to_owned())),
+        ("plan", "") => Plan::ShowLectureTime(!app.ui.preferences.shows_lecture_time),
+        ("plan", "on") => Plan::ShowLectureTime(true),
+        ("plan", "off") => Plan::ShowLectureTime(false),
+        ("plan", _) => return Some(Err("type `plan on` or `plan off`".to_owned())),
+        ("reload", "") => Plan::Reload,
+        ("reload", _) => {
+            return Some(Err(
+                "`reload` takes no arguments: it reads the open play again".to_owned()
+            ));
         }
-        let statement = format!("set {name} {value}");
-        if let Ok(statements) = self.simulation.parse(&statement) {
-            return Ok(Plan::Statements(statements));
+        ("logs", "") => Plan::AskForLogs,
+        ("logs", _) => Plan::Logs(rest.to_owned()),
+        ("help" | "h" | "?" | "man", _) => Plan::Help(rest.to_owned()),
+        ("textbook", "" | "on") | ("new", "textbook") => {
+            return Some(read_textbook_command(app, "", true));
         }
-        if parse_play(&statement).is_ok() {
-            return Err(advise_new_cluster(&statement));
+        ("textbook", "off") => return Some(read_textbook_command(app, "", false)),
+        ("textbook", _) if rest.starts_with("off;") => {
+            return Some(read_textbook_command(app, rest.trim_start_matches("off;").trim(), false));
         }
-        let row =
-            SETTINGS.iter().find(|row| row.word == name).expect("the other settings have rows");
-        let prefix = if row.is_action() { "" } else { "new " };
-        Err(format!(
-            "type a line such as `{prefix}set {name} {}` or `{prefix}set {}`. {}",
-            row.example,
-            row.default_text(),
-            row.sentence
-        ))
+        ("textbook", _) => return Some(read_textbook_command(app, rest, true)),
+        ("new", _) if !rest.is_empty() => return Some(read_new_cluster(app, rest)),
+        ("go" | "jump", words)
+            if first_word(words).0 == "back" && !mark_names(app).contains(rest) =>
+        {
+            return Some(read_command(app, rest));
+        }
+        ("goto" | "go" | "jump", _) if !rest.is_empty() => {
+            go_to(rest.trim_start_matches("to "), None)
+        }
+        ("goto", "") => return Some(Err("type a tick or a mark, as in `goto 12`".to_owned())),
+        ("back" | "rewind", _) if !rest.contains(';') && read_as_play(app, line).is_err() => {
+            match rest.strip_prefix("to ") {
+                Some(moment) => go_to(moment, None),
+                None => go_to(count, Some('-')),
+            }
+        }
+        _ => return Some(window_verbs::parse(line, view.leader())?.map(Plan::Window)),
+    };
+    Some(Ok(plan))
+}
+
+pub(crate) fn read_setting(app: &App, name: &str, value: &str) -> Result<Plan, String> {
+    match name {
+        "speed" => return Speed::parse(value).map(|speed| Plan::Speed(speed.label)),
+        "theme" => {
+            let palette = Palette::ALL.into_iter().find(|(_, name)| *name == value);
+            let names = join_with("or", Palette::ALL.map(|(_, name)| name));
+            return palette
+                .map(|(palette, _)| Plan::Theme(palette))
+                .ok_or(format!("type `theme` and one of {names}"));
+        }
+        "chaos" => return read_command(app, &format!("chaos {value}")),
+        "nodes" if !value.parse().is_ok_and(|count| (1..=SERVERS_MAX).contains(&count)) => {
+            return Err(format!("type `nodes` and a number from 1 to {SERVERS_MAX}"));
+        }
+        "nodes" => return read_new_cluster(app, &format!("cluster {value}")),
+        "seed" => {
+            return Err(advise_new_cluster(&format!("seed {value}")));
+        }
+        _ => {}
     }
+    let statement = format!("set {name} {value}");
+    if let Ok(statements) = app.simulation.parse(&statement) {
+        return Ok(Plan::Statements(statements));
+    }
+    if parse_play(&statement).is_ok() {
+        return Err(advise_new_cluster(&statement));
+    }
+    let row = SETTINGS.iter().find(|row| row.word == name).expect("the other settings have rows");
+    let prefix = if row.is_action() { "" } else { "new " };
+    Err(format!(
+        "type a line such as `{prefix}set {name} {}` or `{prefix}set {}`. {}",
+        row.example,
+        row.default_text(),
+        row.sentence
+    ))
 }

@@ -1,5 +1,7 @@
 //! Advice for a line that says in everyday words what the user wants, such as `reboot s2` or `run 100`.
 
+use super::hints::check_server;
+use super::statements::read_as_play;
 use crate::raft::ids::NodeId;
 use crate::sim::cluster::NodeView;
 use crate::sim::play::typed_server;
@@ -21,121 +23,109 @@ const ELECTION_FILLER: &str = "leader lead candidate be become as new";
 const INSPECTION_FILLER: &str = "log logs state status info details about on";
 const DELAY_FILLER: &str = "down link messages between and by tick ticks ms";
 
-impl App {
-    /// What to type instead of a line that was refused. `None` if its meaning is not clear.
-    pub(crate) fn suggest_command(&self, line: &str) -> Option<String> {
-        let (verb, rest) = first_word(line);
-        if is_one_of(line, HINT_WORDS)
-            && let Some(attempt) = self.simulation.attempt()
-        {
-            let (_, hint_count) = attempt.hints();
-            let advice = match (hint_count > 0, attempt.has_solution()) {
-                (true, true) => {
-                    "press Esc; at the task, ? shows a hint, and n leads to the solution"
-                }
-                (true, false) => "press Esc; at the task, ? shows a hint",
-                (false, true) => "this task has no hints; press Esc, and n leads to the solution",
-                (false, false) => "this task comes with no hints and no solution",
-            };
-            return Some(advice.to_owned());
-        }
-        let has_any = |words| line.split(' ').any(|word| is_one_of(word, words));
-        let is_about_time = is_one_of(verb, TIME_VERBS);
-        // In `wait until s2 is back`, it is a server that comes back.
-        let mut words = rest.split_whitespace().filter(|word| !is_number(word));
-        let wants_to_go_back =
-            words.next().is_some_and(|word| is_one_of(word, "back backward backwards"));
-        if (is_about_time || is_one_of(verb, "step")) && wants_to_go_back {
-            let keymap = self.view().keymap;
-            let [step, tick] = [BindingId::StepBack, BindingId::Back].map(|id| keymap.key_name(id));
-            return Some(format!(
-                "press Esc, then {step} to go back one step, or {tick} to go back one tick"
-            ));
-        }
-        if is_about_time {
-            return self.advise_on_time(rest);
-        }
-        let view = self.simulation.view();
-        let is_delay = is_one_of(verb, DELAY_VERBS) && !line.contains('>');
-        let is_election = is_one_of(verb, ELECTION_VERBS) && has_any("leader lead candidate");
-        if is_one_of(verb, "random inject") && is_one_of(rest, "faults failures crashes") {
-            return Some("did you mean `chaos on`?".to_owned());
-        }
-        // Skip words that only look like servers, such as `3` in `delay 3` and `leader` in `make s2 leader`.
-        let is_filler = |word: &str| {
-            is_one_of(word, FILLER)
-                || (is_election && is_one_of(word, ELECTION_FILLER))
-                || (is_one_of(verb, INSPECTION_VERBS) && is_one_of(word, INSPECTION_FILLER))
-                || (is_delay
-                    && (is_one_of(word, DELAY_FILLER) || is_number(word) || is_duration(word)))
+/// What to type instead of a line that was refused. `None` if its meaning is not clear.
+pub(crate) fn suggest_command(app: &App, line: &str) -> Option<String> {
+    let (verb, rest) = first_word(line);
+    if is_one_of(line, HINT_WORDS)
+        && let Some(attempt) = app.simulation.attempt()
+    {
+        let (_, hint_count) = attempt.hints();
+        let advice = match (hint_count > 0, attempt.has_solution()) {
+            (true, true) => "press Esc; at the task, ? shows a hint, and n leads to the solution",
+            (true, false) => "press Esc; at the task, ? shows a hint",
+            (false, true) => "this task has no hints; press Esc, and n leads to the solution",
+            (false, false) => "this task comes with no hints and no solution",
         };
-        // Any other word may change the meaning, as in `show entry 2`.
-        let servers: Vec<NodeId> = rest
-            .split([' ', ','])
-            .filter(|word| !word.is_empty() && !is_filler(word))
-            .map(|word| typed_server::resolve(typed_server::parse(word)?, view.leader()))
-            .collect::<Option<_>>()?;
-        let is_up = |server| view.node(server).is_some_and(NodeView::is_up);
-        let advice = match servers[..] {
-            [server] if is_election && view.leader() == Some(server) => {
-                format!("{server} is already the leader")
-            }
-            [server] if is_election => {
-                let restart =
-                    if is_up(server) { String::new() } else { format!("restart {server}; ") };
-                format!("type `{restart}elect {server}` to make it start an election")
-            }
-            [server] if is_one_of(verb, REBOOT_VERBS) => {
-                let crash = if is_up(server) { format!("crash {server}; ") } else { String::new() };
-                format!("did you mean `{crash}restart {server}`?")
-            }
-            [server] if is_one_of(verb, INSPECTION_VERBS) => {
-                let keys = keys_for_server(
-                    &self.view(),
-                    server,
-                    self.view().keymap.binding(BindingId::Details),
-                );
-                format!("press Esc, then {keys} for the details of {server}")
-            }
-            [server] if is_delay => advise_on_delay(&format!("*->{server}")),
-            [from, to] if is_delay && from != to => advise_on_delay(&format!("{from}->{to}")),
-            _ => return None,
-        };
-        let unknown_server = servers.iter().find_map(|server| self.check_server(*server).err());
-        Some(unknown_server.unwrap_or(advice))
+        return Some(advice.to_owned());
     }
-
-    /// `arguments` follow a verb such as `run`.
-    fn advise_on_time(&self, arguments: &str) -> Option<String> {
-        let is_filler = |word: &&str| is_one_of(word, "for until till a the new is elected");
-        let words: Vec<_> = arguments.split_whitespace().filter(|word| !is_filler(word)).collect();
-        let has_any = |wanted| arguments.split(' ').any(|word| is_one_of(word, wanted));
-        let statement = match words[..] {
-            [count] | [count, "tick" | "ticks"] if !has_any("until till") && is_number(count) => {
-                format!("tick {count}")
-            }
-            [count, "step" | "steps" | "event" | "events"] => format!("step {count}"),
-            _ if is_duration(&words.concat()) => {
-                return Some("time is counted in ticks: type a line such as `tick 10`".to_owned());
-            }
-            [server, "leader" | "leads"] if server != "no" => format!("until leader {server}"),
-            ["leader"] if has_any("new") => {
-                let view = self.simulation.view();
-                let leader = view.leader().and_then(|leader| view.node(leader));
-                format!(
-                    "until leader term>{}",
-                    leader.map_or(0, |leader| leader.hard_state().term.0)
-                )
-            }
-            _ => format!("until {}", words.join(" ")),
-        };
-        if self.read_as_play(&statement).is_ok() {
-            Some(format!("did you mean `{statement}`?"))
-        } else if has_any("until till") {
-            Some("type a line such as `until leader`; Tab lists the conditions".to_owned())
-        } else {
-            None
+    let has_any = |words| line.split(' ').any(|word| is_one_of(word, words));
+    let is_about_time = is_one_of(verb, TIME_VERBS);
+    // In `wait until s2 is back`, it is a server that comes back.
+    let mut words = rest.split_whitespace().filter(|word| !is_number(word));
+    let wants_to_go_back =
+        words.next().is_some_and(|word| is_one_of(word, "back backward backwards"));
+    if (is_about_time || is_one_of(verb, "step")) && wants_to_go_back {
+        let keymap = app.view().keymap;
+        let [step, tick] = [BindingId::StepBack, BindingId::Back].map(|id| keymap.key_name(id));
+        return Some(format!(
+            "press Esc, then {step} to go back one step, or {tick} to go back one tick"
+        ));
+    }
+    if is_about_time {
+        return advise_on_time(app, rest);
+    }
+    let view = app.simulation.view();
+    let is_delay = is_one_of(verb, DELAY_VERBS) && !line.contains('>');
+    let is_election = is_one_of(verb, ELECTION_VERBS) && has_any("leader lead candidate");
+    if is_one_of(verb, "random inject") && is_one_of(rest, "faults failures crashes") {
+        return Some("did you mean `chaos on`?".to_owned());
+    }
+    // Skip words that only look like servers, such as `3` in `delay 3` and `leader` in `make s2 leader`.
+    let is_filler = |word: &str| {
+        is_one_of(word, FILLER)
+            || (is_election && is_one_of(word, ELECTION_FILLER))
+            || (is_one_of(verb, INSPECTION_VERBS) && is_one_of(word, INSPECTION_FILLER))
+            || (is_delay && (is_one_of(word, DELAY_FILLER) || is_number(word) || is_duration(word)))
+    };
+    // Any other word may change the meaning, as in `show entry 2`.
+    let servers: Vec<NodeId> = rest
+        .split([' ', ','])
+        .filter(|word| !word.is_empty() && !is_filler(word))
+        .map(|word| typed_server::resolve(typed_server::parse(word)?, view.leader()))
+        .collect::<Option<_>>()?;
+    let is_up = |server| view.node(server).is_some_and(NodeView::is_up);
+    let advice = match servers[..] {
+        [server] if is_election && view.leader() == Some(server) => {
+            format!("{server} is already the leader")
         }
+        [server] if is_election => {
+            let restart = if is_up(server) { String::new() } else { format!("restart {server}; ") };
+            format!("type `{restart}elect {server}` to make it start an election")
+        }
+        [server] if is_one_of(verb, REBOOT_VERBS) => {
+            let crash = if is_up(server) { format!("crash {server}; ") } else { String::new() };
+            format!("did you mean `{crash}restart {server}`?")
+        }
+        [server] if is_one_of(verb, INSPECTION_VERBS) => {
+            let keys =
+                keys_for_server(&app.view(), server, app.view().keymap.binding(BindingId::Details));
+            format!("press Esc, then {keys} for the details of {server}")
+        }
+        [server] if is_delay => advise_on_delay(&format!("*->{server}")),
+        [from, to] if is_delay && from != to => advise_on_delay(&format!("{from}->{to}")),
+        _ => return None,
+    };
+    let unknown_server = servers.iter().find_map(|server| check_server(app, *server).err());
+    Some(unknown_server.unwrap_or(advice))
+}
+
+/// `arguments` follow a verb such as `run`.
+fn advise_on_time(app: &App, arguments: &str) -> Option<String> {
+    let is_filler = |word: &&str| is_one_of(word, "for until till a the new is elected");
+    let words: Vec<_> = arguments.split_whitespace().filter(|word| !is_filler(word)).collect();
+    let has_any = |wanted| arguments.split(' ').any(|word| is_one_of(word, wanted));
+    let statement = match words[..] {
+        [count] | [count, "tick" | "ticks"] if !has_any("until till") && is_number(count) => {
+            format!("tick {count}")
+        }
+        [count, "step" | "steps" | "event" | "events"] => format!("step {count}"),
+        _ if is_duration(&words.concat()) => {
+            return Some("time is counted in ticks: type a line such as `tick 10`".to_owned());
+        }
+        [server, "leader" | "leads"] if server != "no" => format!("until leader {server}"),
+        ["leader"] if has_any("new") => {
+            let view = app.simulation.view();
+            let leader = view.leader().and_then(|leader| view.node(leader));
+            format!("until leader term>{}", leader.map_or(0, |leader| leader.hard_state().term.0))
+        }
+        _ => format!("until {}", words.join(" ")),
+    };
+    if read_as_play(app, &statement).is_ok() {
+        Some(format!("did you mean `{statement}`?"))
+    } else if has_any("until till") {
+        Some("type a line such as `until leader`; Tab lists the conditions".to_owned())
+    } else {
+        None
     }
 }
 

@@ -1,17 +1,18 @@
 //! The keys that open [`AnswersPane`], and the key for each of its commands.
 
-use crate::tui::app::bindings::conditions::{hidden_in_role_play, refuse_if};
+use super::{answers, editor};
 use crate::tui::state::{App, Mode, Pane, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::view_model::View;
 use crate::tui::view_model::keymap::Label::{Always, Unless};
+use crate::tui::view_model::keymap::conditions::{hidden_in_role_play, refuse_if};
 use crate::tui::view_model::keymap::row::{char_key, digits, named_key, row};
 use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler, Label};
 use crate::tui::widgets::log_answers::{AnswersPane, Command};
 
 pub(crate) const ENTER_LOGS: KeyBinding = row(
     KeyGroup::Window,
-    &[char_key('I', App::open_log_editor)],
+    &[char_key('I', editor::open)],
     Unless("own logs", |view| view.ui.log_panes.answers.is_some(), "edit logs"),
 )
 .id(BindingId::EnterLogs)
@@ -22,7 +23,7 @@ pub(crate) const ENTER_LOGS: KeyBinding = row(
 .footer(26);
 
 pub(crate) const SHOW: KeyBinding =
-    row(KeyGroup::Window, &[char_key('X', App::show_answers_now)], Always("answers"))
+    row(KeyGroup::Window, &[char_key('X', answers::show_for_moment)], Always("answers"))
         .id(BindingId::Answers)
         .help("show the answers about the logs on screen: who can win, and what is safe")
         .leaves()
@@ -30,19 +31,19 @@ pub(crate) const SHOW: KeyBinding =
         .footer(2);
 
 pub(crate) const ACTIVATE: KeyBinding = pane_row(
-    &[named_key(KeyCode::Enter, |app| app.send_to_answers(Command::Activate))],
+    &[named_key(KeyCode::Enter, |app| answers::send(app, Command::Activate))],
     Unless("play it", |view| is_shown_and(view, AnswersPane::is_selection_hidden), "reveal"),
 )
 .help("on an answer about your logs: reveal it, or play it")
 .refusal(|view| view.ui.shown_answers()?.nothing_to_play())
 .footer(1);
 
-pub(crate) const SELECT: KeyBinding = pane_row(digits!(select_in_answers), Always("select"))
+pub(crate) const SELECT: KeyBinding = pane_row(digits!(answers::select), Always("select"))
     .spelled("1-9")
     .help("on the answers about logs: show this server's election and repair");
 
 pub(crate) const TOGGLE_HIDDEN: KeyBinding = pane_row(
-    &[named_key(KeyCode::Tab, |app| app.send_to_answers(Command::ToggleHidden))],
+    &[named_key(KeyCode::Tab, |app| answers::send(app, Command::ToggleHidden))],
     Unless("hide", |view| is_shown_and(view, AnswersPane::has_hidden_answers), "show all"),
 )
 .help("hide the answers about your logs, or show them all")
@@ -63,8 +64,8 @@ pub(crate) const PREVIOUS: KeyBinding =
 
 pub(crate) const CHOOSE_LEADER: KeyBinding = pane_row(
     &[
-        named_key(KeyCode::Right, |app| app.send_to_answers(Command::NextLeader)),
-        named_key(KeyCode::Left, |app| app.send_to_answers(Command::PreviousLeader)),
+        named_key(KeyCode::Right, |app| answers::send(app, Command::NextLeader)),
+        named_key(KeyCode::Left, |app| answers::send(app, Command::PreviousLeader)),
     ],
     Unless("repair", |view| is_shown_and(view, AnswersPane::is_on_repair), "new leader"),
 )
@@ -72,7 +73,7 @@ pub(crate) const CHOOSE_LEADER: KeyBinding = pane_row(
 .footer(1);
 
 pub(crate) const ADD_SERVERS: KeyBinding =
-    pane_row(&[char_key('+', |app| app.send_to_answers(Command::AddServers))], Always("add logs"))
+    pane_row(&[char_key('+', |app| answers::send(app, Command::AddServers))], Always("add logs"))
         .help("add servers, if your logs can occur only in a larger cluster")
         .refusal(|view| {
             refuse_if(
@@ -88,11 +89,11 @@ pub(crate) fn are_presented(view: &View<'_>) -> bool {
 }
 
 fn next(app: &mut App) {
-    app.send_to_answers(Command::Next);
+    answers::send(app, Command::Next);
 }
 
 fn previous(app: &mut App) {
-    app.send_to_answers(Command::Previous);
+    answers::send(app, Command::Previous);
 }
 
 const fn pane_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {

@@ -1,12 +1,17 @@
-//! Registers [`AnswersPane`] in the table of panes, and forwards the window's calls to it.
+//! Draws the Answers pane and the editor, by calling their widgets.
 
 use crate::sim::cluster::NodeView;
 use crate::sim::explain::logs::Subject;
 use crate::sim::explain::why::WhyQuestion;
+use crate::tui::cluster_panes::logs::given;
+use crate::tui::state::layout::Layout;
 use crate::tui::state::{self, Mode, Pane, modes};
 use crate::tui::toolkit::scroll::Extent;
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View};
 use crate::tui::widgets::log_answers::{AnswersPane, Canvas};
+use crate::tui::widgets::log_editor::{self, LogEditor};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Answers,
@@ -47,4 +52,23 @@ fn why(view: &View<'_>) -> state::Subject {
         }
         _ => return (PANE_DEFAULTS.why)(view),
     })
+}
+
+/// The editor covers all panes, so that its logs cannot be mistaken for those of the open run.
+pub(super) fn editor_canvas<'a>(view: &View<'a>, layout: &Layout) -> log_editor::Canvas<'a> {
+    let y = layout.header.bottom();
+    let area = Rect { y, height: layout.footer.y.saturating_sub(y), ..layout.area };
+    log_editor::Canvas { theme: view.theme, area, hides_answers: view.hides_log_verdict() }
+}
+
+/// Draws the editor, with the table of the edited logs.
+pub(crate) fn draw_editor(
+    view: &View<'_>,
+    editor: &LogEditor,
+    layout: &Layout,
+    buffer: &mut Buffer,
+) {
+    let canvas = editor_canvas(view, layout);
+    editor.draw(canvas, buffer);
+    given::draw_edited(view, editor, canvas, buffer);
 }

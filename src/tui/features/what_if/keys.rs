@@ -1,37 +1,41 @@
 //! The keys of [`LogEditor`], besides those that every text field has, and the key that leaves an edited run.
 
-use crate::tui::app::bindings::conditions::refuse_if;
-use crate::tui::state::{App, Mode, modes};
+use super::editor;
+use crate::tui::state::{Mode, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::view_model::keymap::Label::{Always, Unless};
+use crate::tui::view_model::keymap::conditions::refuse_if;
 use crate::tui::view_model::keymap::row::{char_key, ctrl_key, named_key, row};
 use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler, Label};
 use crate::tui::widgets::log_editor::LogEditor;
 
-pub(crate) const LEAVE_EDIT: KeyBinding =
-    row(KeyGroup::Time, &[char_key('Y', |app| app.run_handler(App::leave_edit))], Always("return"))
-        .id(BindingId::LeaveEdit)
-        .help("after an edit with I: return to the moment before the edit")
-        .refusal(|view| {
-            let reason = if view.is_what_if() {
-                "the original run is no longer open"
-            } else {
-                "there is no edit to return from: press I to make one"
-            };
-            refuse_if(!view.can_leave_edit(), reason)
-        })
-        .urgent_if(|view| !view.is_what_if())
-        .footer(4);
+pub(crate) const LEAVE_EDIT: KeyBinding = row(
+    KeyGroup::Time,
+    &[char_key('Y', |app| app.run_handler(editor::leave_edit))],
+    Always("return"),
+)
+.id(BindingId::LeaveEdit)
+.help("after an edit with I: return to the moment before the edit")
+.refusal(|view| {
+    let reason = if view.is_what_if() {
+        "the original run is no longer open"
+    } else {
+        "there is no edit to return from: press I to make one"
+    };
+    refuse_if(!view.can_leave_edit(), reason)
+})
+.urgent_if(|view| !view.is_what_if())
+.footer(4);
 
 pub(crate) const ACCEPT: KeyBinding = editor_row(
-    &[named_key(KeyCode::Enter, |app| app.run_handler(App::accept_edit))],
+    &[named_key(KeyCode::Enter, |app| app.run_handler(editor::accept_edit))],
     Always("start"),
 )
 .help("in the editor: go on from the edited state")
 .footer(1);
 
 pub(crate) const TOGGLE_NEW_RUN: KeyBinding = editor_row(
-    &[ctrl_key('o', |app| app.send_to_editor(LogEditor::toggle_new_run))],
+    &[ctrl_key('o', |app| editor::send(app, LogEditor::toggle_new_run))],
     Unless(
         "new run",
         |view| view.ui.log_panes.editor.as_deref().is_some_and(LogEditor::wants_new_run),
@@ -42,14 +46,14 @@ pub(crate) const TOGGLE_NEW_RUN: KeyBinding = editor_row(
 .footer(9);
 
 pub(crate) const CLOSE: KeyBinding =
-    editor_row(&[named_key(KeyCode::Esc, App::close_log_editor)], Always("close"))
+    editor_row(&[named_key(KeyCode::Esc, editor::close)], Always("close"))
         .help("in the editor: close it, and keep the draft for this moment")
         .footer(2);
 
 pub(crate) const UNDO: KeyBinding = editor_row(
     &[
-        ctrl_key('z', |app| app.send_to_editor(LogEditor::undo)),
-        ctrl_key('y', |app| app.send_to_editor(LogEditor::redo)),
+        ctrl_key('z', |app| editor::send(app, LogEditor::undo)),
+        ctrl_key('y', |app| editor::send(app, LogEditor::redo)),
     ],
     Always("undo"),
 )
@@ -59,8 +63,8 @@ pub(crate) const UNDO: KeyBinding = editor_row(
 
 pub(crate) const CHOOSE_ROW: KeyBinding = editor_row(
     &[
-        named_key(KeyCode::Up, |app| app.send_to_editor(LogEditor::go_up)),
-        named_key(KeyCode::Down, |app| app.send_to_editor(LogEditor::go_down)),
+        named_key(KeyCode::Up, |app| editor::send(app, LogEditor::go_up)),
+        named_key(KeyCode::Down, |app| editor::send(app, LogEditor::go_down)),
     ],
     Always("choose row"),
 )
@@ -68,19 +72,19 @@ pub(crate) const CHOOSE_ROW: KeyBinding = editor_row(
 .help("in the editor: go to the end of another server's log");
 
 pub(crate) const ADD_ROW: KeyBinding = editor_row(
-    &[char_key('/', |app| app.send_to_editor(|editor| editor.type_character('/')))],
+    &[char_key('/', |app| editor::send(app, |editor| editor.type_character('/')))],
     Always("add row"),
 )
 .help("in the editor: add a row for a server, a split or a cut")
 .footer(4);
 
 pub(crate) const REMOVE_ROW: KeyBinding =
-    editor_row(&[ctrl_key('x', |app| app.send_to_editor(LogEditor::remove_row))], Always("remove"))
+    editor_row(&[ctrl_key('x', |app| editor::send(app, LogEditor::remove_row))], Always("remove"))
         .help("in the editor: remove the row")
         .footer(5);
 
 pub(crate) const CLEAR: KeyBinding =
-    editor_row(&[ctrl_key('u', |app| app.send_to_editor(LogEditor::clear))], Always("clear"))
+    editor_row(&[ctrl_key('u', |app| editor::send(app, LogEditor::clear))], Always("clear"))
         .help("in the editor: remove all rows, to type other logs")
         .footer(6);
 
@@ -92,7 +96,7 @@ pub(crate) const TOGGLE_ANSWERS: KeyBinding = editor_row(
 .footer(7);
 
 pub(crate) const RECALL: KeyBinding = editor_row(
-    &[named_key(KeyCode::PageUp, |app| app.send_to_editor(LogEditor::recall))],
+    &[named_key(KeyCode::PageUp, |app| editor::send(app, LogEditor::recall))],
     Always("earlier"),
 )
 .help("in the editor: recall your last edit, and then earlier logs")

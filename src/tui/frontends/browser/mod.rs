@@ -16,7 +16,7 @@ use crate::sim::cluster::Setup;
 use crate::sim::play::parse_error::nearest;
 use crate::sim::play::parse_play;
 use crate::tui::app::handlers::export::ExportError;
-use crate::tui::screen::reading_column as overlays;
+use crate::tui::screen::screen_reader::screen_reader_text;
 use crate::tui::state::{App, SERVERS_MAX};
 use crate::tui::toolkit::input::Input;
 use crate::tui::toolkit::svg::DefaultColors;
@@ -243,7 +243,7 @@ impl<P: WebPage> Device for Browser<P> {
             None => {}
         }
         let view = app.view();
-        self.screen.announce(overlays::screen_reader_text(&view), &mut self.page);
+        self.screen.announce(screen_reader_text(&view), &mut self.page);
         let capture = KeyCapture { is_typing: view.is_typing(), chords: keymap::chords(&view) };
         if self.key_capture.as_ref() != Some(&capture) {
             self.page.listen(capture.is_typing, &capture.chords);

@@ -13,7 +13,7 @@ use crate::session::reloading::{self, PlayFile, Version};
 use crate::session::{LessonProgress, Simulation};
 use crate::sim::follow::News;
 use crate::tui::app::handlers::export::ExportError;
-use crate::tui::features::help::search as help_search;
+use crate::tui::features::help;
 use crate::tui::frontends::window::{Device, Window};
 use crate::tui::screen::panes;
 use crate::tui::state::{App, Pane};
@@ -264,5 +264,5 @@ impl Device for Terminal<'_> {
 fn prepare_help_search() {
     static STARTED: Once = Once::new();
     // If the thread cannot be spawned, the first search builds the index.
-    STARTED.call_once(|| drop(std::thread::Builder::new().spawn(help_search::prepare)));
+    STARTED.call_once(|| drop(std::thread::Builder::new().spawn(help::search::prepare)));
 }

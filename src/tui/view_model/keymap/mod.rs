@@ -4,6 +4,7 @@
 //! [`crate::tui::app::bindings`].
 
 mod binding_id;
+pub(crate) mod conditions;
 mod modes;
 pub(crate) mod refusal;
 pub(crate) mod row;
@@ -266,6 +267,16 @@ impl Keymap {
     /// A binding's first key as it is written in a message.
     pub(crate) fn key_name(&self, id: BindingId) -> String {
         name(self.key(id))
+    }
+
+    /// The verb that a key stands for, in case the user types the key as a command: `crash` for `x`.
+    pub(crate) fn verb_of_key(&self, word: &str) -> Option<&'static str> {
+        let key = Key::char(word.parse().ok()?);
+        let row = self
+            .bindings
+            .iter()
+            .find(|row| row.key_modes.contains(&Mode::Panes) && row.does(key).is_some())?;
+        row.verb.split(' ').next().filter(|verb| verb_named(verb).is_some())
     }
 
     /// The first binding whose statement has this verb.

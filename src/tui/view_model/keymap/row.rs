@@ -20,20 +20,20 @@ pub(crate) const fn named_key(code: KeyCode, handler: KeyHandler) -> (Key, KeyHa
     (Key::plain(code), handler)
 }
 
-/// Binds every digit to a method that takes its value.
+/// Binds every digit to a handler that takes its value.
 macro_rules! digits {
-    ($method:ident) => {
+    ($handler:expr) => {
         &[
-            char_key('1', |app| app.run_handler(|app| app.$method(1))),
-            char_key('2', |app| app.run_handler(|app| app.$method(2))),
-            char_key('3', |app| app.run_handler(|app| app.$method(3))),
-            char_key('4', |app| app.run_handler(|app| app.$method(4))),
-            char_key('5', |app| app.run_handler(|app| app.$method(5))),
-            char_key('6', |app| app.run_handler(|app| app.$method(6))),
-            char_key('7', |app| app.run_handler(|app| app.$method(7))),
-            char_key('8', |app| app.run_handler(|app| app.$method(8))),
-            char_key('9', |app| app.run_handler(|app| app.$method(9))),
-            char_key('0', |app| app.run_handler(|app| app.$method(0))),
+            char_key('1', |app| app.run_handler(|app| $handler(app, 1))),
+            char_key('2', |app| app.run_handler(|app| $handler(app, 2))),
+            char_key('3', |app| app.run_handler(|app| $handler(app, 3))),
+            char_key('4', |app| app.run_handler(|app| $handler(app, 4))),
+            char_key('5', |app| app.run_handler(|app| $handler(app, 5))),
+            char_key('6', |app| app.run_handler(|app| $handler(app, 6))),
+            char_key('7', |app| app.run_handler(|app| $handler(app, 7))),
+            char_key('8', |app| app.run_handler(|app| $handler(app, 8))),
+            char_key('9', |app| app.run_handler(|app| $handler(app, 9))),
+            char_key('0', |app| app.run_handler(|app| $handler(app, 0))),
         ]
     };
 }

@@ -6,9 +6,8 @@ use crate::session::ShippedPlay;
 use crate::session::course::figures;
 use crate::sim::play::settings::{SETTINGS, SettingRow};
 use crate::sim::play::verbs::verbs;
-use crate::tui::features::help::key_list as help;
-use crate::tui::features::help::key_list::HelpLine;
-use crate::tui::features::menu::draw as actions;
+use crate::tui::features::help::key_list::{self, HelpLine};
+use crate::tui::features::menu;
 use crate::tui::features::menu::draw::MenuAction;
 use crate::tui::view_model::keymap::{BindingId, KeyGroup};
 use crate::tui::view_model::window_verbs::all_window_verbs;
@@ -132,14 +131,14 @@ pub(super) fn essential_keys(beneath: &View<'_>) -> Vec<HelpItem> {
             let keys = format!(":{command}");
             Some(HelpItem::new(&keys, "", about.to_owned(), HelpAction::Action(action)))
         }
-        Control::Key(id) => help::row_for_binding(id, about, beneath).map(HelpItem::from),
+        Control::Key(id) => key_list::row_for_binding(id, about, beneath).map(HelpItem::from),
     };
     let groups = ESSENTIAL_KEYS.iter();
     groups.flat_map(|(title, keys)| titled(title, keys.iter().filter_map(line).collect())).collect()
 }
 
 pub(super) fn all_keys(beneath: &View<'_>) -> Vec<HelpItem> {
-    help::help("", beneath).into_iter().map(HelpItem::from).collect()
+    key_list::help("", beneath).into_iter().map(HelpItem::from).collect()
 }
 
 /// The keys for a search that only names an action, perhaps with its object: `kill`, `pause a server`.
@@ -163,7 +162,7 @@ pub(super) fn keys_for_action(search: &str, beneath: &View<'_>) -> Vec<HelpItem>
             let binding = beneath.keymap.binding(id);
             if groups.is_empty() || groups.contains(&binding.group) {
                 lines.extend(
-                    help::row_for_binding(id, binding.sentence, beneath).map(HelpItem::from),
+                    key_list::row_for_binding(id, binding.sentence, beneath).map(HelpItem::from),
                 );
             }
         }
@@ -214,7 +213,7 @@ fn with_search_texts(lines: Vec<HelpItem>) -> Vec<(HelpItem, String)> {
 
 /// Whether each keyword begins a word of a text, as it was typed or in its usual spelling.
 fn has_keywords(text: &str, keywords: &[(&str, Cow<'_, str>)]) -> bool {
-    let has = |word: &str| help::has_word(text, word);
+    let has = |word: &str| key_list::has_word(text, word);
     keywords.iter().all(|(typed, usual)| has(typed) || (usual != typed && has(usual)))
 }
 
@@ -249,9 +248,9 @@ pub(super) fn figure_lines(number: u8) -> Vec<HelpItem> {
 
 /// The subject of the action menu, and those of its items that are statements. In role play there are none.
 fn menu_lines(beneath: &View<'_>) -> (String, Vec<HelpItem>) {
-    let (subject, items) = actions::menu(beneath);
+    let (subject, items) = menu::draw::menu(beneath);
     let is_role_play = beneath.playing_as.is_some();
-    let line = |item: actions::MenuItem| {
+    let line = |item: menu::draw::MenuItem| {
         let verb = item.verb.filter(|_| !is_role_play)?;
         // A user who types `add` or `snapshot` wants this line rather than the bare statement.
         let word = if verb == "learner" { "add" } else { verb };

@@ -18,7 +18,7 @@ mod ranking;
 mod sections;
 mod words;
 
-use super::key_list::{HelpLine, HelpRow, ON_HEADING, legend_rows};
+use super::key_list::{HelpLine, HelpRow, legend_rows};
 use crate::raft::text::visible;
 use crate::session::course::figures;
 use crate::session::course::shipped::lesson_number;
@@ -31,6 +31,7 @@ use crate::tui::toolkit::input::script;
 use crate::tui::toolkit::wrap::{wrap, wrap_beside};
 use crate::tui::view_model::View;
 use crate::tui::view_model::keymap::ResolvedKey;
+use crate::tui::view_model::keymap::refusal::ON_HEADING;
 use paper_terms::{SECTIONS, TERMS, TermSearch};
 use ranking::{Results, Topic};
 

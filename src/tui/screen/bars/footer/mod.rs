@@ -10,7 +10,7 @@ pub(crate) mod urgency;
 
 use super::{advice, status_line};
 use crate::tui::cluster_panes::network::inbox;
-use crate::tui::features::prompt::draw as prompt;
+use crate::tui::features::prompt;
 use crate::tui::state::layout::Layout;
 use crate::tui::state::{Pane, StatusLine};
 use crate::tui::toolkit::input::Key;
@@ -54,7 +54,7 @@ fn gap_before(index: usize) -> u16 {
 /// The key that a click in the footer presses.
 pub(crate) fn hit(view: &View<'_>, layout: &Layout, position: Position) -> Option<Key> {
     if let Some(prompt) = &view.ui.prompt {
-        return prompt::hit(view, prompt, layout, position);
+        return prompt::draw::hit(view, prompt, layout, position);
     }
     if !layout.footer.contains(position) || status(view).is_some() {
         return None;

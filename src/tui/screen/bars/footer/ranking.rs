@@ -4,9 +4,11 @@ use super::urgency;
 use crate::session::course::lesson::Attempt;
 use crate::session::{Page, TaskState};
 use crate::sim::play::lesson::Task;
+use crate::tui::features::delivery;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::input::KeyCode;
 use crate::tui::view_model::View;
+use crate::tui::view_model::keymap::conditions::is_paused;
 use crate::tui::view_model::keymap::{self, BindingId, KeyBinding, KeyGroup};
 
 /// The rank of the most important hints.
@@ -106,9 +108,9 @@ fn rank_election_keys(view: &View<'_>, bindings: &mut Vec<&'static KeyBinding>) 
     {
         put_first(&mut bindings[write_index..], |binding| binding.is(BindingId::Elect));
     }
-    if urgency::is_delivery_urgent(view) {
+    if delivery::keys::is_urgent(view) {
         put_after_tick(bindings, BindingId::Deliver);
-    } else if !urgency::is_paused(view) {
+    } else if !is_paused(view) {
         bindings.retain(|binding| !binding.is(BindingId::Deliver));
     }
 }

@@ -3,17 +3,9 @@
 
 use crate::raft::ids::NodeId;
 use crate::raft::transport::MessageKind;
-use crate::sim::cluster::event::MessageSummary;
 use crate::tui::state::Pane;
 use crate::tui::view_model::View;
-
-/// The most messages in flight that a condition examines.
-const FLIGHTS_SEARCHED_MAX: usize = 1000;
-
-/// Whether the cluster waits for a key. Hints that depend on messages appear only then, so that they do not flicker.
-pub(super) fn is_paused(view: &View<'_>) -> bool {
-    !view.ui.is_running && !view.simulation.is_live()
-}
+use crate::tui::view_model::keymap::conditions::{FLIGHTS_SEARCHED_MAX, is_paused};
 
 /// Stepping is urgent during an election, and while the Now pane shows an RPC, because that pane then suggests no keys.
 pub(crate) fn is_step_urgent(view: &View<'_>) -> bool {
@@ -27,10 +19,6 @@ pub(crate) fn is_election_urgent(view: &View<'_>) -> bool {
 /// Whether the cluster is paused without a leader. The start screen does not count, because it suggests its own keys.
 pub(super) fn needs_leader(view: &View<'_>) -> bool {
     is_paused(view) && view.facts.leader.is_none() && !view.is_start()
-}
-
-pub(crate) fn is_delivery_urgent(view: &View<'_>) -> bool {
-    is_paused(view) && selected_awaits_notable_message(view)
 }
 
 /// The server whose log repair the footer offers to follow. `None` on a page of a play, which has its own keys.
@@ -49,15 +37,4 @@ fn has_votes_in_flight(view: &View<'_>) -> bool {
     let flights = view.seen_flights().take(FLIGHTS_SEARCHED_MAX);
     let mut kinds = flights.map(|flight| flight.envelope.message.kind());
     kinds.any(|kind| matches!(kind, Vote | VoteReply | PreVote | PreVoteReply))
-}
-
-/// Whether a rejection, or a message that is not routine, is in flight to the selected server.
-fn selected_awaits_notable_message(view: &View<'_>) -> bool {
-    let receiver = view.selected().id();
-    let flights = view.cluster.messages_in_flight().take(FLIGHTS_SEARCHED_MAX);
-    let envelopes = flights.map(|flight| &flight.envelope);
-    envelopes.filter(|envelope| envelope.to == receiver).any(|envelope| {
-        let is_rejection = || MessageSummary::of(envelope).is_yes() == Some(false);
-        !envelope.message.kind().is_routine() || is_rejection()
-    })
 }

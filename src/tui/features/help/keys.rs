@@ -1,0 +1,73 @@
+//! The keys of the help, besides those that type a search.
+
+use crate::tui::state::{App, HelpPage, Mode, Pane, modes};
+use crate::tui::toolkit::input::KeyCode;
+use crate::tui::view_model::keymap::Label::{Always, Unless};
+use crate::tui::view_model::keymap::conditions::refuse_if;
+use crate::tui::view_model::keymap::row::{char_key, ctrl_key, named_key, row};
+use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup};
+
+pub(crate) const OPEN: KeyBinding = row(
+    KeyGroup::Window,
+    &[char_key('?', super::open), named_key(KeyCode::Function(1), super::open)],
+    Always("help"),
+)
+.spelled_in_help("? F1")
+.id(BindingId::Help)
+.help("show the help: type a question there, or a word")
+.keeps_walk()
+.within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Be)])
+.footer(10);
+
+pub(crate) const CLOSE: KeyBinding = row(
+    KeyGroup::Window,
+    &[char_key('?', App::close_or_cancel), named_key(KeyCode::Function(1), App::close_or_cancel)],
+    Always("close"),
+)
+.spelled_in_help("? F1")
+.help("close the help if it is open; in a search, ? types a question mark")
+.leaves()
+.within(modes![Mode::Of(Pane::Help)]);
+
+pub(crate) const TOGGLE_ALL_KEYS: KeyBinding = row(
+    KeyGroup::Help,
+    &[char_key('*', super::toggle_all_keys)],
+    Unless("all keys", |view| view.ui.help.page() == HelpPage::AllKeys, "fewer keys"),
+)
+.help("list all keys; press again for the essential ones")
+.within(modes![Mode::Of(Pane::Help)])
+.footer(1);
+
+pub(crate) const TOGGLE_LEGEND: KeyBinding =
+    row(KeyGroup::Help, &[named_key(KeyCode::Tab, super::toggle_legend)], Always("signs"))
+        .help("explain the signs on the screen; press again for the keys")
+        .within(modes![Mode::Of(Pane::Help)])
+        .footer(1);
+
+pub(crate) const NEW_SEARCH: KeyBinding = row(
+    KeyGroup::Help,
+    &[char_key('/', |app| app.run_handler(super::clear_search))],
+    Always("search"),
+)
+.help("begin a new search; you can also just start typing")
+.within(modes![Mode::Of(Pane::Help)])
+.footer(2);
+
+pub(crate) const CLEAR_SEARCH: KeyBinding = row(
+    KeyGroup::Help,
+    &[ctrl_key('u', |app| app.run_handler(super::clear_search))],
+    Always("clear"),
+)
+.help("clear the search")
+.within(modes![Mode::Of(Pane::Help)])
+.refusal(|view| refuse_if(!view.has_help_search(), "type to search"))
+.footer(2);
+
+pub(crate) const RUN_SELECTED: KeyBinding = row(
+    KeyGroup::Help,
+    &[named_key(KeyCode::Enter, |app| app.run_handler(super::run_selected_line))],
+    Always("run"),
+)
+.help("do what the chosen line says")
+.within(modes![Mode::Of(Pane::Help)])
+.footer(1);

@@ -1,0 +1,44 @@
+//! The keys of the lesson list.
+
+use crate::tui::state::{App, Mode, Pane, modes};
+use crate::tui::toolkit::input::KeyCode;
+use crate::tui::view_model::keymap::Label::Always;
+use crate::tui::view_model::keymap::conditions::refuse_if;
+use crate::tui::view_model::keymap::row::{char_key, digits, named_key, row};
+use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup};
+
+pub(crate) const OPEN: KeyBinding =
+    row(KeyGroup::Window, &[char_key('L', super::open)], Always("lessons"))
+        .id(BindingId::Lessons)
+        .help("list all lessons, challenges, figures of the paper and plays")
+        .verb("lessons")
+        .footer(3);
+
+pub(crate) const OPEN_SELECTED: KeyBinding = row(
+    KeyGroup::Lists,
+    &[named_key(KeyCode::Enter, |app| app.run_handler(super::open_selected))],
+    Always("open"),
+)
+.help("on a lesson, a challenge or a play: open it")
+.within(modes![Mode::Of(Pane::Lessons)])
+.footer(1);
+
+pub(crate) const GO_BACK: KeyBinding =
+    row(KeyGroup::Lists, &[char_key('u', App::leave_play)], Always("go back"))
+        .help("in the list of lessons: go back to what was open before")
+        .within(modes![Mode::Of(Pane::Lessons)])
+        .refusal(|view| refuse_if(view.ui.earlier_runs == 0, "nothing was open before this"))
+        .footer(2);
+
+pub(crate) const CHOOSE_BY_NUMBER: KeyBinding =
+    row(KeyGroup::Lists, digits!(super::type_digit), Always("choose"))
+        .spelled("0-9")
+        .help("in the list of lessons: choose the lesson with this number")
+        .within(modes![Mode::Of(Pane::Lessons)])
+        .footer(2);
+
+pub(crate) const GO_TO_FIGURES: KeyBinding =
+    row(KeyGroup::Lists, &[char_key('f', super::go_to_figures)], Always("figures"))
+        .help("in the list of lessons: go to the figures of the Raft paper")
+        .within(modes![Mode::Of(Pane::Lessons)])
+        .footer(2);
