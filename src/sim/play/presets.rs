@@ -1,6 +1,7 @@
 //! Presets: merges `preset` lines into initial node states, and rejects states that Raft could never reach.
 //!
-//! The checks work on runs of entries, so long logs cost little until they are accepted.
+//! The checks work on runs of entries, so long logs cost little until they are accepted. The rules that also apply to logs
+//! that a user types are in [`start_rules`].
 
 use super::log_literal::{EntryKind, LogLiteral};
 use super::statement::SourcePosition;
@@ -13,6 +14,7 @@ use crate::raft::node::Role;
 use crate::raft::node::rules::PresetRoles;
 use crate::sim::cluster::settings::{Preset, Setup};
 use crate::sim::explain::logs::GivenCommand;
+use crate::sim::explain::logs::start_rules::{self, StartState};
 use std::collections::BTreeMap;
 
 /// The maximum total number of entries in all preset logs, counting equal logs once.
@@ -103,12 +105,13 @@ struct InitialState {
 /// Stores a preset in `setup` for each node that does not start blank. The error says why Raft could not reach this
 /// state.
 pub(super) fn apply_presets(setup: &mut Setup, lines: &[PresetLine]) -> Result<(), String> {
-    let states = merge_lines(setup.nodes, lines);
-    check_terms(&states)?;
-    check_logs(&distinct_logs(&states))?;
-    check_commits(&states)?;
-    check_leader_completeness(&states)?;
-    setup.presets = to_presets(&states, &merge_commands(lines)?);
+    let merged = merge_lines(setup.nodes, lines);
+    let states = merged.as_slice();
+    check_terms(states)?;
+    check_logs(&distinct_logs(states))?;
+    check_commits(states)?;
+    check_leader_completeness(states)?;
+    setup.presets = to_presets(states, &merge_commands(lines)?);
     let in_role = |role| states.iter().filter(|it| it.role == role).map(|it| it.node).collect();
     let roles =
         PresetRoles { leaders: in_role(Role::Leader), candidates: in_role(Role::Candidate) };
@@ -116,10 +119,10 @@ pub(super) fn apply_presets(setup: &mut Setup, lines: &[PresetLine]) -> Result<(
     if setup.rules.preset_roles() != roles {
         return Err("candidates and additional leaders must be among s1 to s16".to_owned());
     }
-    for state in &states {
+    for state in states {
         match state.role {
-            Role::Leader => check_leader(state, &states, setup)?,
-            Role::Candidate => check_candidate(state, states.len())?,
+            Role::Leader => start_rules::check_leader(&states, state.node)?,
+            Role::Candidate => start_rules::check_candidate(&states, state.node)?,
             _ => {}
         }
     }
@@ -200,33 +203,53 @@ impl InitialState {
     }
 }
 
+impl StartState for &[InitialState] {
+    fn server_count(&self) -> usize {
+        self.len()
+    }
+
+    fn term(&self, server: NodeId) -> Term {
+        self[server.slot()].term
+    }
+
+    fn vote(&self, server: NodeId) -> Option<NodeId> {
+        self[server.slot()].vote
+    }
+
+    fn commit_index(&self, server: NodeId) -> Index {
+        self[server.slot()].commit
+    }
+
+    fn is_leader(&self, server: NodeId) -> bool {
+        self[server.slot()].role == Role::Leader
+    }
+
+    fn last_term(&self, server: NodeId) -> Term {
+        self[server.slot()].log.last_term()
+    }
+
+    fn last_index_from(&self, server: NodeId, term: Term) -> Option<Index> {
+        let runs = || self[server.slot()].log.runs().iter().take_while(|run| run.term <= term);
+        runs().any(|run| run.term == term).then(|| Index(runs().map(|run| run.count).sum()))
+    }
+
+    fn has_entries_of(&self, server: NodeId, other: NodeId, through: Index) -> bool {
+        self[server.slot()].has_entries_of(&self[other.slot()], through)
+    }
+}
+
 /// Checks each node's term against its log and its vote, and that a majority has reached the newest entry's term.
 fn check_terms(states: &[InitialState]) -> Result<(), String> {
-    for InitialState { node, term, vote, log, .. } in states {
+    for InitialState { node, term, log, .. } in states {
         let last_term = log.last_term();
         if last_term > *term {
             return Err(format!(
                 "the log of {node} has an entry from term {last_term}, but its current term is only {term}"
             ));
         }
-        if let Some(vote) = vote
-            && *term == Term::ZERO
-        {
-            return Err(format!(
-                "{node} votes for {vote} in term 0, but elections begin in term 1"
-            ));
-        }
+        start_rules::check_vote(&states, *node)?;
     }
-    let highest_term = states.iter().map(|state| state.log.last_term()).max().unwrap_or(Term::ZERO);
-    let servers_in_term = states.iter().filter(|state| state.term >= highest_term).count();
-    if servers_in_term < majority_of(states.len()) {
-        return Err(format!(
-            "a log has an entry from term {highest_term}, which only {servers_in_term} of {} servers have reached: \
-             no leader could have created it",
-            states.len()
-        ));
-    }
-    Ok(())
+    start_rules::check_last_term(&states)
 }
 
 /// The first node with each distinct log.
@@ -312,17 +335,7 @@ fn check_commits(states: &[InitialState]) -> Result<(), String> {
     let Some(committer) = highest_committer(states) else {
         return Ok(());
     };
-    let copies =
-        states.iter().filter(|state| state.has_entries_of(committer, committer.commit)).count();
-    if copies < majority_of(states.len()) {
-        return Err(format!(
-            "{} has commit index {}, but only {copies} of {} servers have that entry",
-            committer.node,
-            committer.commit,
-            states.len()
-        ));
-    }
-    Ok(())
+    start_rules::check_copies(&states, committer.node)
 }
 
 /// The node with the highest commit index, unless that is 0.
@@ -348,48 +361,6 @@ fn check_leader_completeness(states: &[InitialState]) -> Result<(), String> {
         }
     }
     Ok(())
-}
-
-/// Checks that a leader has won its term, and that its log has every entry from that term, and every entry that a
-/// follower has committed.
-fn check_leader(
-    leader: &InitialState,
-    states: &[InitialState],
-    setup: &Setup,
-) -> Result<(), String> {
-    let InitialState { node, term, .. } = leader;
-    let is_rival =
-        |it: &&InitialState| (it.role, it.term) == (Role::Leader, *term) && it.node != *node;
-    if let Some(InitialState { node: rival, .. }) = states.iter().find(is_rival) {
-        return Err(format!("only one server can lead term {term}, but {node} and {rival} do"));
-    }
-    for state in states {
-        let runs = || state.log.runs().iter().take_while(|run| run.term <= *term);
-        let mut needed = if state.term <= *term { state.commit } else { Index::ZERO };
-        if runs().any(|run| run.term == *term) {
-            needed = Index(runs().map(|run| run.count).sum());
-        }
-        if !leader.has_entries_of(state, needed) {
-            return Err(format!("{node} leads term {term}, but lacks {}'s #{needed}", state.node));
-        }
-    }
-    if setup.preset_role(*node) != Role::Leader {
-        return Err(format!("{node} leads, so it and a majority need `vote={node}` in its term"));
-    }
-    Ok(())
-}
-
-fn check_candidate(candidate: &InitialState, servers: usize) -> Result<(), String> {
-    let InitialState { node, term, vote, log, .. } = candidate;
-    if *vote != Some(*node) {
-        Err(format!("{node} is a candidate, so it needs `vote={node}`"))
-    } else if log.last_term() == *term {
-        Err(format!("{node} is a candidate in term {term}, but has an entry from that term"))
-    } else if servers == 1 {
-        Err(format!("{node} cannot be a candidate, because its own vote is a majority"))
-    } else {
-        Ok(())
-    }
 }
 
 fn to_presets(states: &[InitialState], commands: &Commands<'_>) -> Vec<Preset> {

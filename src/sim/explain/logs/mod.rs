@@ -11,10 +11,9 @@
 //!
 //! Read [`tree`] next. [`future`] decides what can still happen, and [`search`] what can have happened: to the logs alone
 //! for [`occurrence`], and to the whole state for [`state_check`]. [`repair`] and [`live_repair`] describe a
-//! leader's repair. [`start`] chooses the initial
-//! state of simulated servers that are given these logs. [`moment`] takes the logs from a running cluster, together with
-//! what that run knows, [`edit`] compares the user's changes with them, and [`adjustment`] finds the values that
-//! follow from those changes.
+//! leader's repair. [`start`] chooses the initial state of simulated servers that are given these logs, within the
+//! [`start_rules`]. [`moment`] takes the logs from a running cluster, together with what that run knows, [`edit`] compares
+//! the user's changes with them, and [`adjustment`] finds the values that follow from those changes.
 
 mod adjustment;
 mod analysis;
@@ -42,6 +41,7 @@ mod row_changes;
 mod safety;
 mod search;
 mod start;
+pub(crate) mod start_rules;
 mod state_check;
 mod tree;
 

@@ -8,6 +8,7 @@ use super::answers::{Answers, Verdict};
 use super::constraints::Constraints;
 use super::given::{GivenLog, GivenState, GivenVote, Logs};
 use super::search::History;
+use super::start_rules::{self, StartState};
 use super::state_check::{StateCheck, StateVerdict};
 use super::tree::LogTree;
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
@@ -293,16 +294,18 @@ impl Draft<'_> {
     fn check_other_roles(&mut self) {
         let PresetRoles { leaders, candidates } = std::mem::take(&mut self.other_roles);
         for server in leaders.union(candidates).iter() {
-            let term = self.term(server);
             let state = self.states[server.slot()];
-            let has_own_vote =
-                term > Term::ZERO && state.vote.is_none_or(|it| it == GivenVote::For(server));
+            // Read the term before the vote is filled in, because a vote raises the default term to 1.
+            let has_own_vote = self.term(server) > Term::ZERO
+                && state.vote.is_none_or(|it| it == GivenVote::For(server));
             self.states[server.slot()].vote = Some(GivenVote::For(server));
             let is_leader = leaders.contains(server);
-            let can_campaign = self.tree.log(server).term < term && self.states.len() > 1;
-            if has_own_vote && is_leader && self.can_be_earlier_leader(server) {
+            if has_own_vote && is_leader && start_rules::check_leader(self, server).is_ok() {
                 self.other_roles.leaders.insert(server);
-            } else if has_own_vote && !is_leader && can_campaign {
+            } else if has_own_vote
+                && !is_leader
+                && start_rules::check_candidate(self, server).is_ok()
+            {
                 self.other_roles.candidates.insert(server);
             } else {
                 self.states[server.slot()] = state;
@@ -312,22 +315,6 @@ impl Draft<'_> {
                 ));
             }
         }
-    }
-
-    /// Whether a server can have won its term, and has all entries from that term and all that its followers have
-    /// committed.
-    fn can_be_earlier_leader(&self, leader: NodeId) -> bool {
-        let (tree, term) = (self.tree, self.term(leader));
-        let has = |entry| tree.has(tree.log(leader), entry);
-        let supporters = self.servers_where(|it| {
-            self.term(it) > term || (self.term(it) == term && self.vote(it) == Some(leader))
-        });
-        let mut leaders = self.other_roles.leaders.iter().chain(self.leader.map(|it| it.server));
-        let mut followers = tree.servers().filter(|it| self.term(*it) <= term);
-        self.is_majority(supporters)
-            && leaders.all(|other| self.term(other) != term)
-            && tree.term_ends().get(&term).is_none_or(|end| has(*end))
-            && followers.all(|it| has(tree.entry_at(tree.log(it), self.commit_index(it))))
     }
 
     fn constraints(&self) -> Constraints {
@@ -356,31 +343,6 @@ impl Draft<'_> {
         constraints
     }
 
-    fn term(&self, server: NodeId) -> Term {
-        match (self.leader, self.states[server.slot()].term) {
-            (Some(leader), _) if leader.server == server => leader.term,
-            (_, Some(term)) => term,
-            (Some(leader), None) => {
-                // A server has reached every term in which it got a vote.
-                let voters =
-                    self.states.iter().filter(|it| it.vote == Some(GivenVote::For(server)));
-                voters.filter_map(|voter| voter.term).fold(leader.followers_term, Term::max)
-            }
-            (None, None) => {
-                let has_vote = self.servers_where(|server| self.vote(server).is_some());
-                let lowest = self.answers.preset_term().max(Term(u64::from(!has_vote.is_empty())));
-                self.states.iter().filter_map(|state| state.term).fold(lowest, Term::max)
-            }
-        }
-    }
-
-    fn vote(&self, server: NodeId) -> Option<NodeId> {
-        match self.states[server.slot()].vote? {
-            GivenVote::For(candidate) => Some(candidate),
-            GivenVote::Nobody => None,
-        }
-    }
-
     fn servers_where(&self, is_wanted: impl Fn(NodeId) -> bool) -> NodeSet {
         self.tree.servers().filter(|server| is_wanted(*server)).collect()
     }
@@ -391,10 +353,6 @@ impl Draft<'_> {
         let mut servers: Vec<_> = self.tree.servers().collect();
         servers.sort_by_key(|server| !reached.contains(*server));
         servers
-    }
-
-    fn is_majority(&self, servers: NodeSet) -> bool {
-        self.tree.votes(NodeId(1)).of(servers).is_enough()
     }
 
     /// Discards each of a server's given values that is `Some` in `values`, and adds a note with the reason.
@@ -435,7 +393,7 @@ impl Draft<'_> {
     /// Drops votes in term 0, and terms that are too low for the logs.
     fn check_terms(&mut self) {
         for server in self.tree.servers() {
-            if self.vote(server).is_some() && self.term(server) == Term::ZERO {
+            if start_rules::check_vote(self, server).is_err() {
                 self.ignore_vote(server, "there is no election in term 0");
             }
         }
@@ -445,7 +403,7 @@ impl Draft<'_> {
         for server in self.nearest_to(newest) {
             let is_too_low = self.states[server.slot()].term.is_some_and(|given| given < term)
                 && self.leader.is_none_or(|leader| leader.server != server);
-            if is_too_low && !self.is_majority(self.servers_where(|it| self.term(it) >= term)) {
+            if is_too_low && start_rules::check_last_term(self).is_err() {
                 self.ignore_term(server, &reason);
             }
         }
@@ -462,14 +420,13 @@ impl Draft<'_> {
         let reason = format!("{name} needs its vote to lead term {term}");
         let voters = self.tree.possible_voters(leader, term);
         for server in self.nearest_to(leader) {
-            // A server in a later term may have voted for the leader before.
-            let supporters = self.servers_where(|it| {
-                self.term(it) > term || (self.term(it) == term && self.vote(it) == Some(leader))
-            });
-            if self.is_majority(supporters) {
+            let supporters = start_rules::supporters(self, leader);
+            if supporters.is_enough() {
                 return;
             }
-            if supporters.contains(server) || !(voters.contains(server) || followers_term > term) {
+            if supporters.counted().contains(server)
+                || !(voters.contains(server) || followers_term > term)
+            {
                 continue;
             }
             if self.term(server) == term && followers_term == term {
@@ -499,14 +456,13 @@ impl Draft<'_> {
             let commit_index = self.states[server.slot()].commit_index;
             let Some(index) = commit_index.filter(|index| *index > Index::ZERO) else { continue };
             let entry = tree.entry_at(tree.log(server), index);
-            let lacks_entry = |leader: &Leader| {
-                self.term(server) <= leader.term && !tree.has(tree.log(leader.server), entry)
-            };
-            let reason = if !self.is_majority(tree.servers_where(|log| tree.has(log, entry))) {
+            let lacks_entry =
+                |leader: Leader| start_rules::missing_commit(self, leader.server, server).is_some();
+            let reason = if start_rules::check_copies(self, server).is_err() {
                 format!("no majority has its #{index}")
             } else if !tree.has(tree.safe_prefix(), entry) {
                 format!("its #{index} can still be lost")
-            } else if self.leader.as_ref().is_some_and(lacks_entry) {
+            } else if self.leader.is_some_and(lacks_entry) {
                 format!("the leader lacks its #{index}")
             } else {
                 continue;
@@ -517,6 +473,45 @@ impl Draft<'_> {
 
     fn hard_state(&self, server: NodeId) -> HardState {
         HardState { term: self.term(server), vote: self.vote(server) }
+    }
+
+    fn finish(self) -> Start {
+        let servers = self.tree.servers().map(|it| (self.hard_state(it), self.commit_index(it)));
+        let leader = self.leader.iter().map(|leader| leader.server).collect();
+        let roles =
+            PresetRoles { leaders: self.other_roles.leaders.union(leader), ..self.other_roles };
+        Start { servers: servers.collect(), roles, notes: self.notes }
+    }
+}
+
+impl StartState for Draft<'_> {
+    fn server_count(&self) -> usize {
+        self.states.len()
+    }
+
+    fn term(&self, server: NodeId) -> Term {
+        match (self.leader, self.states[server.slot()].term) {
+            (Some(leader), _) if leader.server == server => leader.term,
+            (_, Some(term)) => term,
+            (Some(leader), None) => {
+                // A server has reached every term in which it got a vote.
+                let voters =
+                    self.states.iter().filter(|it| it.vote == Some(GivenVote::For(server)));
+                voters.filter_map(|voter| voter.term).fold(leader.followers_term, Term::max)
+            }
+            (None, None) => {
+                let has_vote = self.servers_where(|server| self.vote(server).is_some());
+                let lowest = self.answers.preset_term().max(Term(u64::from(!has_vote.is_empty())));
+                self.states.iter().filter_map(|state| state.term).fold(lowest, Term::max)
+            }
+        }
+    }
+
+    fn vote(&self, server: NodeId) -> Option<NodeId> {
+        match self.states[server.slot()].vote? {
+            GivenVote::For(candidate) => Some(candidate),
+            GivenVote::Nobody => None,
+        }
     }
 
     fn commit_index(&self, server: NodeId) -> Index {
@@ -538,11 +533,21 @@ impl Draft<'_> {
         }
     }
 
-    fn finish(self) -> Start {
-        let servers = self.tree.servers().map(|it| (self.hard_state(it), self.commit_index(it)));
-        let leader = self.leader.iter().map(|leader| leader.server).collect();
-        let roles =
-            PresetRoles { leaders: self.other_roles.leaders.union(leader), ..self.other_roles };
-        Start { servers: servers.collect(), roles, notes: self.notes }
+    fn is_leader(&self, server: NodeId) -> bool {
+        self.leader.is_some_and(|leader| leader.server == server)
+            || self.other_roles.leaders.contains(server)
+    }
+
+    fn last_term(&self, server: NodeId) -> Term {
+        self.tree.log(server).term
+    }
+
+    fn last_index_from(&self, server: NodeId, term: Term) -> Option<Index> {
+        self.tree.runs(self.tree.log(server)).find(|run| run.term == term).map(|run| run.index)
+    }
+
+    fn has_entries_of(&self, server: NodeId, other: NodeId, through: Index) -> bool {
+        let entry = self.tree.entry_at(self.tree.log(other), through);
+        self.tree.has(self.tree.log(server), entry)
     }
 }
