@@ -13,7 +13,6 @@ mod support;
 
 // The tests.
 mod behaviour;
-mod broken;
 mod browser;
 mod bytes;
 mod cli;
@@ -33,9 +32,9 @@ mod manual_pictures;
 mod mutations;
 mod node;
 mod old_names;
-mod owners;
 mod plays;
 mod rules;
+mod rules_switched_off;
 #[cfg(unix)]
 mod servers;
 mod spec;
@@ -43,3 +42,4 @@ mod spec;
 mod terminal;
 mod texts;
 mod tui;
+mod window_state_writers;
