@@ -1,6 +1,7 @@
-//! Robustness with Raft rules switched off: the cluster may lose every guarantee, but it must never panic.
+//! Tests that a cluster never panics while Raft rules are switched off, and that a rule applies again once it is on.
 //!
-//! `tests/mutations` and `tests/spec` check which violations follow, and how soon they are detected.
+//! The cluster may lose every guarantee. `tests/mutations` and `tests/spec` check which violations follow, and how soon
+//! they are detected.
 
 use crate::support::effort::short_or_long;
 use granary::cluster::action::{Action, NodeAction, NodeSelector};

@@ -1,5 +1,7 @@
-//! The clock and the status line each have one file that changes them. Their fields are public, so the compiler cannot
-//! check that. Nor can it check that drawing leaves the running of statements to the handlers.
+//! Checks in the source that only one file writes the window's clock, and only one its status line.
+//!
+//! Their fields are public, so the compiler cannot check that. Nor can it check that drawing leaves the running of
+//! statements to the handlers.
 
 use crate::support::play_files::files_below;
 
