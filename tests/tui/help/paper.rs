@@ -102,12 +102,13 @@ fn the_search_says_what_granary_does_not_have() {
 
 #[test]
 fn every_play_that_the_index_names_exists() {
-    let index = include_str!("../../../src/tui/features/help/search/paper_terms.rs");
-    let rows: Vec<_> = index.lines().filter(|line| line.starts_with("    term(")).collect();
+    let index = include_str!("../../../assets/paper-terms.txt");
+    let rows: Vec<_> =
+        index.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).collect();
     assert!(rows.len() > 90);
     for row in rows {
-        let name = row.rsplit('"').nth(1).expect("a row ends in a name");
-        assert!(name.is_empty() || granary::session::shipped_play(name).is_some(), "{row}");
+        let (_, name) = row.rsplit_once(" | ").expect("a row ends in a name");
+        assert!(name == "-" || granary::session::shipped_play(name).is_some(), "{row}");
     }
 }
 

@@ -274,7 +274,7 @@ pub(crate) fn names_part_of_paper(search: &str) -> bool {
 fn section_lines(search: &str) -> Vec<HelpItem> {
     let Some(wanted) = paper_terms::section_in(search) else { return Vec::new() };
     let mut lines = Vec::new();
-    for section in SECTIONS {
+    for section in SECTIONS.iter() {
         if let Some(number) = section.names().next()
             && let Some(rest) = number.strip_prefix(wanted)
             && (rest.is_empty() || rest.starts_with('.'))
