@@ -158,7 +158,7 @@ impl LogEditor {
     fn following_values(&self, index: usize, canvas: Canvas<'_>) -> Vec<(usize, String)> {
         let rows = &self.draft.rows;
         let text = &rows.list()[index].text;
-        let changes = rows.server_at(index).and_then(|server| self.changes.get(server.slot()));
+        let changes = rows.server_at(index).and_then(|server| self.changes().get(server.slot()));
         let Some(changes) = changes.filter(|_| self.shows_changes(canvas.hides_answers)) else {
             return vec![(0, String::new())];
         };

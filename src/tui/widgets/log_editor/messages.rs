@@ -1,7 +1,7 @@
 //! What the editor says about its text: an error or a verdict, what Enter will do, and how to write a row.
 
-use super::LogEditor;
 use super::draft::Reading;
+use super::{Findings, LogEditor};
 use crate::raft::text::join_with;
 use crate::sim::explain::logs::{Answers, Row, Subject, Verdict};
 
@@ -89,8 +89,9 @@ impl LogEditor {
             notes.push(format!("The network is `{cuts}`."));
         }
         messages.extend(notes.into_iter().map(|note| (Tone::Important, note)));
-        match self.answers.as_ref().filter(|_| !hides_answers) {
-            Some(answers) => {
+        match self.findings.as_ref().filter(|_| !hides_answers) {
+            Some(findings) => {
+                let answers = &findings.answers;
                 let Row { verdict, text, .. } = answers.brief_verdict();
                 messages.push((
                     if verdict == Verdict::No { Tone::Problem } else { Tone::Important },
@@ -100,8 +101,8 @@ impl LogEditor {
                 let summary = summarize(answers, loses_or_holds);
                 messages.extend(summary.map(|text| (Tone::Important, text)));
                 if reading.base.is_some() {
-                    messages
-                        .extend(self.explain_changes(reading, answers).map(|it| (Tone::Plain, it)));
+                    let explanation = self.explain_changes(reading, findings);
+                    messages.extend(explanation.map(|text| (Tone::Plain, text)));
                 } else if let Some(note) = answers.start_notes().into_iter().next() {
                     messages.push((Tone::Help, note));
                 }
@@ -115,23 +116,23 @@ impl LogEditor {
     }
 
     /// Says where the marked values come from.
-    fn explain_changes(&self, reading: &Reading, answers: &Answers) -> Option<String> {
+    fn explain_changes(&self, reading: &Reading, findings: &Findings) -> Option<String> {
         if self.statements().is_some() {
             let has_crash =
-                reading.typed.by_server().zip(&self.changes).any(|((_, log), changes)| {
+                reading.typed.by_server().zip(&findings.changes).any(|((_, log), changes)| {
                     log.is_down()
                         && (changes.log.is_some()
                             || changes.words.iter().any(|it| it.contains('=')))
                 });
             return has_crash.then(|| "A crash loses what is not on the disk yet.".to_owned());
         }
-        if !self.can_start {
+        if !findings.can_start {
             return Some("Servers cannot start with these logs.".to_owned());
         }
         if self.replaces_values() {
             return Some("Enter starts with the marked values instead.".to_owned());
         }
-        let wins = join_with("and", answers.wins_behind_changes(&reading.typed));
+        let wins = join_with("and", findings.answers.wins_behind_changes(&reading.typed));
         (self.has_changes() && !wins.is_empty())
             .then(|| format!("The marked values come from a run in which {wins}."))
     }
@@ -156,7 +157,7 @@ impl LogEditor {
         let (index, _) = self.draft.rows.cursor();
         let name = self.name_of_row(index);
         let changed = self
-            .changes
+            .changes()
             .iter()
             .zip(1..)
             .filter(|(it, _)| !it.is_empty() && self.shows_changes(hides_answers));

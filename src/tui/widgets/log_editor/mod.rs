@@ -57,6 +57,16 @@ impl PartialEq for EditedRun {
 
 impl Eq for EditedRun {}
 
+/// The result of analysing the rows. Any edit discards it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Findings {
+    answers: Answers,
+    /// For each server, the values that follow from the edit. Empty if the rows are not an edit, or no run can have them.
+    changes: Vec<RowChanges>,
+    /// Whether servers can start with the logs that the answers are about.
+    can_start: bool,
+}
+
 /// What the window has to do after a key.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Request {
@@ -81,14 +91,10 @@ pub(crate) struct LogEditor {
     /// Whether the last edit was a typed character. The rest of its word is undone together with it.
     is_in_word: bool,
     reading: Result<Reading, LogsError>,
-    /// `None` while they are being computed.
-    answers: Option<Answers>,
+    /// `None` while the analysis is pending, or if the text is invalid.
+    findings: Option<Findings>,
     /// `None` unless the edit has [`Self::statements`], and they can be carried out.
     edited_run: Option<EditedRun>,
-    /// For each server, the values that follow from the edit. Empty without answers.
-    changes: Vec<RowChanges>,
-    /// Whether servers can start with the logs that the answers are about.
-    can_start: bool,
     /// Whether the user has asked for a new run, even if only crashes and cuts have changed.
     wants_new_run: bool,
     /// Why the moment on screen cannot be edited, if it cannot.
@@ -119,10 +125,8 @@ impl LogEditor {
             undo: Vec::new(),
             redo: Vec::new(),
             is_in_word: false,
-            answers: None,
+            findings: None,
             edited_run: None,
-            changes: Vec::new(),
-            can_start: true,
             wants_new_run: false,
             obstacle,
             history,
@@ -280,8 +284,9 @@ impl LogEditor {
 
     fn reread(&mut self) -> Request {
         self.reading = self.draft.read();
-        (self.answers, self.changes, self.is_in_word) = (None, Vec::new(), false);
+        self.findings = None;
         self.edited_run = None;
+        self.is_in_word = false;
         Request::Analyse
     }
 
@@ -353,26 +358,30 @@ impl LogEditor {
     }
 
     pub(crate) fn answers(&self) -> Option<&Answers> {
-        self.answers.as_ref()
+        self.findings.as_ref().map(|findings| &findings.answers)
     }
 
     pub(crate) fn set_answers(&mut self, answers: Answers) {
-        self.can_start =
-            self.original().is_none_or(|original| can_start(&answers, &original.setup));
-        self.changes = match &self.reading {
+        let can_start = self.original().is_none_or(|original| can_start(&answers, &original.setup));
+        let changes = match &self.reading {
             Ok(Reading { typed, .. }) if self.statements().is_some() => {
                 answers.changes_in_run(typed)
             }
-            Ok(Reading { typed, base: Some(_), .. }) if self.can_start => {
+            Ok(Reading { typed, base: Some(_), .. }) if can_start => {
                 answers.changes_at_start(typed, self.edits_moment())
             }
             _ => Vec::new(),
         };
-        self.answers = Some(answers);
+        self.findings = Some(Findings { answers, changes, can_start });
+    }
+
+    /// For each server, the values that follow from the edit. Empty while the analysis is pending.
+    fn changes(&self) -> &[RowChanges] {
+        self.findings.as_ref().map_or(&[], |findings| &findings.changes)
     }
 
     fn has_changes(&self) -> bool {
-        self.changes.iter().any(|changes| !changes.is_empty())
+        self.changes().iter().any(|changes| !changes.is_empty())
     }
 
     /// Whether the edited state cannot occur, and Enter starts a different one.
