@@ -20,6 +20,7 @@ use super::read::{LINE_ENDS, is_heading_or_range};
 use crate::raft::ids::{Index, NodeId, NodeSet, Term};
 use crate::raft::node::Role;
 use crate::raft::text::TEXT_CHARS_MAX;
+use std::fmt;
 use std::ops::Range;
 
 const EXPECTED_WORD: &str = "expected an entry such as 2 or 2:x=3, or one of leader, candidate, down, paused, term=2, vote=s1 and commit=1";
@@ -119,6 +120,33 @@ pub(crate) fn is_about_network(row: &str) -> bool {
 pub(crate) fn topic(word: &str) -> Option<usize> {
     let name = word.split_inclusive('=').next()?.to_ascii_lowercase();
     STATE_WORDS.iter().position(|group| group.contains(&name.as_str()))
+}
+
+/// A word for a server's state, such as `leader` or `term=3`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(crate) struct StateWord {
+    pub(crate) name: &'static str,
+    /// The text after `=`, if the word gives a variable's value.
+    pub(crate) value: Option<String>,
+}
+
+impl StateWord {
+    pub(super) fn plain(name: &'static str) -> Self {
+        Self { name, value: None }
+    }
+
+    fn with_value(name: &'static str, value: impl fmt::Display) -> Self {
+        Self { name, value: Some(value.to_string()) }
+    }
+}
+
+impl fmt::Display for StateWord {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.value {
+            Some(value) => write!(f, "{}={value}", self.name),
+            None => f.write_str(self.name),
+        }
+    }
 }
 
 /// Whether a word is part of a server's state. This excludes `term=2`, which other notations have too.
@@ -348,24 +376,26 @@ impl Logs {
         let rows = self.by_server().map(|(server, log)| {
             let label = has_labels.then(|| format!("{}:", self.name(server)));
             let state = self.given_values(server);
-            let words =
-                label.into_iter().chain([log.to_string()]).chain(self.words_for(server, state));
+            let state_words = self.words_for(server, state).into_iter().map(|it| it.to_string());
+            let words = label.into_iter().chain([log.to_string()]).chain(state_words);
             words.collect::<Vec<_>>().join(" ")
         });
         rows.chain(self.cut_statements()).collect()
     }
 
-    pub(super) fn words_for(&self, server: NodeId, state: GivenState) -> Vec<String> {
+    pub(super) fn words_for(&self, server: NodeId, state: GivenState) -> Vec<StateWord> {
+        let term = self.term_led_by(server).or(state.term);
+        let vote = state.vote.map(|vote| match vote {
+            GivenVote::Nobody => "none".to_owned(),
+            GivenVote::For(candidate) => self.reference_to(candidate, &self.name(candidate)),
+        });
         let words = [
-            (self.role(server) == Role::Leader).then(|| "leader".to_owned()),
-            self.candidates.contains(server).then(|| "candidate".to_owned()),
-            self.log(server).outage.map(|outage| outage.word().to_owned()),
-            self.term_led_by(server).or(state.term).map(|term| format!("term={term}")),
-            state.vote.map(|vote| match vote {
-                GivenVote::Nobody => "vote=none".to_owned(),
-                GivenVote::For(it) => format!("vote={}", self.reference_to(it, &self.name(it))),
-            }),
-            state.commit_index.map(|index| format!("commit={index}")),
+            (self.role(server) == Role::Leader).then(|| StateWord::plain("leader")),
+            self.candidates.contains(server).then(|| StateWord::plain("candidate")),
+            self.log(server).outage.map(|outage| StateWord::plain(outage.word())),
+            term.map(|term| StateWord::with_value("term", term)),
+            vote.map(|vote| StateWord::with_value("vote", vote)),
+            state.commit_index.map(|index| StateWord::with_value("commit", index)),
         ];
         words.into_iter().flatten().collect()
     }

@@ -2,6 +2,7 @@
 
 use super::answers::Answers;
 use super::given::{GivenLog, GivenState, GivenVote, Logs};
+use super::notation::StateWord;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
 use crate::raft::text::join_with;
@@ -15,7 +16,7 @@ pub(crate) struct RowChanges {
     /// The log that replaces the row's, if a crash leaves an older one on the disk.
     pub(crate) log: Option<String>,
     /// The words that replace the row's words on the same topic, or that the row lacks.
-    pub(crate) words: Vec<String>,
+    pub(crate) words: Vec<StateWord>,
 }
 
 impl RowChanges {
@@ -35,13 +36,13 @@ impl RowChanges {
         let typed_words = typed.words_for(server, given);
         let mut words = actual.words_for(server, shown);
         // A leader's words always include its term.
-        words.retain(|word| shown.term.is_some() || !word.starts_with("term="));
+        words.retain(|word| shown.term.is_some() || word.name != "term");
         words.retain(|word| !typed_words.contains(word));
         if typed.role(server) != Role::Follower {
             if is_down {
-                words.push("crashed".to_owned());
+                words.push(StateWord::plain("crashed"));
             } else if actual.role(server) == Role::Follower {
-                words.push("follower".to_owned());
+                words.push(StateWord::plain("follower"));
             }
         }
         let terms = |log: &GivenLog| log.entries.iter().map(|entry| entry.term).collect::<Vec<_>>();
@@ -55,6 +56,11 @@ impl RowChanges {
 
     pub(crate) fn is_empty(&self) -> bool {
         *self == Self::default()
+    }
+
+    /// Whether the log is replaced, or the term, the vote or the commit index differs. Roles and outages do not count.
+    pub(crate) fn replaces_log_or_value(&self) -> bool {
+        self.log.is_some() || self.words.iter().any(|word| word.value.is_some())
     }
 }
 
@@ -73,7 +79,8 @@ impl fmt::Display for RowChanges {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let log = self.log.iter().map(|log| format!("the log {log}"));
         let entries = self.entries.iter().map(|term| format!("an entry from term {term}"));
-        f.write_str(&join_with("and", log.chain(entries).chain(self.words.iter().cloned())))
+        let words = self.words.iter().map(StateWord::to_string);
+        f.write_str(&join_with("and", log.chain(entries).chain(words)))
     }
 }
 

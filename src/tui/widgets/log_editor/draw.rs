@@ -175,8 +175,8 @@ impl LogEditor {
         let mut values = vec![(row.map_or(text.len(), |row| span_in(text, row.log).end), entries)];
         for word in &changes.words {
             // `crashed` is no word of the notation, and replaces a role.
-            let topic = notation::topic(word).or(notation::topic("leader"));
-            let value = word.split_once('=').map_or(word.as_str(), |(_, value)| value);
+            let topic = notation::topic(&word.to_string()).or(notation::topic("leader"));
+            let value = word.value.as_deref().unwrap_or(word.name);
             values.push(match notation::words(state).find(|old| notation::topic(old) == topic) {
                 Some(old) => (span_in(text, old).end, format!("{arrow}{value}")),
                 None => (text.len(), format!(" +{word}")),

@@ -118,12 +118,9 @@ impl LogEditor {
     /// Says where the marked values come from.
     fn explain_changes(&self, reading: &Reading, findings: &Findings) -> Option<String> {
         if self.statements().is_some() {
+            let mut servers = reading.typed.by_server().zip(&findings.changes);
             let has_crash =
-                reading.typed.by_server().zip(&findings.changes).any(|((_, log), changes)| {
-                    log.is_down()
-                        && (changes.log.is_some()
-                            || changes.words.iter().any(|it| it.contains('=')))
-                });
+                servers.any(|((_, log), changes)| log.is_down() && changes.replaces_log_or_value());
             return has_crash.then(|| "A crash loses what is not on the disk yet.".to_owned());
         }
         if !findings.can_start {
