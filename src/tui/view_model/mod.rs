@@ -11,7 +11,7 @@
 
 pub(crate) mod comparison;
 pub(crate) mod deletions;
-mod giveaways;
+mod disclosure;
 pub(crate) mod keymap;
 pub(crate) mod layer;
 pub(crate) mod log_check;
