@@ -3,26 +3,13 @@
 //! Keywords in a note can bring a mark back. The words of a question and of its choices never do.
 
 use super::View;
+use super::prose::Prose;
 use crate::raft::transport::{InFlight, MessageKind};
-use crate::session::Page;
 use crate::sim::cluster::event::MessageSummary;
-use crate::sim::play::pointing::{Pointer, PointingText};
 
-impl<'a> View<'a> {
-    /// The text whose keywords and pointers decide which messages and checks the panes stress. A question keeps the
-    /// topic of the note before it, because new marks could give its answer away.
-    pub(crate) fn topic_text(&self) -> Option<&'a str> {
-        let text = self.pointing_text()?;
-        match self.simulation.page() {
-            Some(Page::Question(_)) => self.simulation.text_before_question(),
-            _ => Some(text),
-        }
-    }
-
-    /// The servers and entries that [`Self::topic_text`] refers to.
-    pub(super) fn topic_pointers(&self) -> Vec<Pointer> {
-        let read = |text| PointingText::read(text, self.cluster.node_count() as u64).pointers;
-        self.topic_text().map(read).unwrap_or_default()
+impl View<'_> {
+    pub(crate) fn is_about_heartbeats(&self) -> bool {
+        Prose::topic(self).is_some_and(Prose::mentions_heartbeats)
     }
 
     /// Whether the log editor leaves out its verdict.
@@ -41,16 +28,13 @@ impl<'a> View<'a> {
     /// around a quiz question it is drawn only if a note mentions `!`. A play that has explained the mark also keeps it
     /// during a repair, which would otherwise look finished. In role play, the played server cannot know of a conflict.
     pub(crate) fn hides_conflicts(&self) -> bool {
-        let is_mark =
-            |word: &str| word.trim_matches(['(', ')', '.', ',', ':', '?', '`', '"']) == "!";
-        let mentions_mark = |text: &str| text.split(' ').any(is_mark);
         let is_explained_repair = || {
             self.server_in_repair().is_some()
-                && self.simulation.narrator().past_notes().any(mentions_mark)
+                && Prose::past_notes(self).any(Prose::mentions_conflict_mark)
         };
-        let text = self.simulation.text_around_question();
+        let text = Prose::around_question(self);
         self.playing_as.is_some()
-            || text.is_some_and(|text| !mentions_mark(text) && !is_explained_repair())
+            || text.is_some_and(|text| !text.mentions_conflict_mark() && !is_explained_repair())
     }
 
     /// Whether to hide the yes or no of a vote reply, or the no of another reply. It could answer the open question, unless
@@ -60,20 +44,17 @@ impl<'a> View<'a> {
         let is_verdict =
             matches!(envelope.message.kind(), MessageKind::VoteReply | MessageKind::PreVoteReply)
                 || MessageSummary::of(envelope).is_yes() == Some(false);
-        let names_refusal =
-            |text: &str| ["refus", "reject", "split vote"].iter().any(|it| text.contains(it));
         is_verdict
             && self.hides_answers
             && self.playing_as.is_none()
-            && !self.simulation.text_before_question().is_some_and(names_refusal)
+            && !Prose::before_question(self).is_some_and(Prose::mentions_refusal)
     }
 
     /// Whether to hide the upcoming consistency check of an append in flight. Its mark reveals that a log needs repair,
     /// which a question may be asking. A mark that was visible during the preceding text stays, because the question
     /// may refer to it.
     pub(crate) fn hides_next_check(&self) -> bool {
-        self.playing_as.is_some()
-            || (self.hides_answers && self.simulation.text_before_question().is_none())
+        self.playing_as.is_some() || (self.hides_answers && Prose::before_question(self).is_none())
     }
 
     /// What the heading of a pane says while its contents would give an answer away.

@@ -5,6 +5,7 @@
 
 use super::View;
 use super::comparison::{Comparison, Verdict};
+use super::prose::Prose;
 use super::subject::SubjectMessage;
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::log::LogPosition;
@@ -220,7 +221,7 @@ impl LogChecks {
             _ => check_of_append(view, leader, flight).filter(|_| !view.hides_next_check())?,
         };
         // Outside a repair, a check is shown only if it compares an entry, and no page points somewhere else.
-        let pointers = view.topic_pointers();
+        let pointers = Prose::topic(view).map(|text| text.pointers(view)).unwrap_or_default();
         let is_pointed_at = pointers.is_empty() || check.is_pointed_at(&pointers);
         let is_shown = (check.prev.index > Index::ZERO && is_pointed_at)
             || view.repair_checks().is_some_and(|repair| repair.has_follower(check.follower));

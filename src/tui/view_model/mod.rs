@@ -18,6 +18,7 @@ pub(crate) mod log_check;
 pub(crate) mod measures;
 mod pane_row;
 pub(crate) mod play_titles;
+pub(crate) mod prose;
 pub(crate) mod sheet;
 pub(crate) mod store_keys;
 pub(crate) mod subject;

@@ -4,6 +4,7 @@
 //! its event.
 
 use super::View;
+use super::prose::Prose;
 use crate::raft::ids::NodeId;
 use crate::raft::node::Event;
 use crate::raft::transport::{InFlight, MessageNumber};
@@ -11,15 +12,6 @@ use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::Fact;
 use crate::sim::explain::rpc::RpcReport;
 use crate::tui::state::Pane;
-
-/// Word prefixes that identify a page's topic. A page about an election hides the checks of the new leader's appends,
-/// which a reader could mistake for the comparison that the voters made.
-const ELECTION_WORDS: [&str; 3] = ["vote", "elect", "term"];
-#[rustfmt::skip]
-const APPEND_WORDS: [&str; 13] = [
-    "append", "heartbeat", "check", "accept", "reject", "match", "mismatch", "conflict", "delet", "repair", "nextindex",
-    "prevlog", "highlight",
-];
 
 /// What a play's page is about. Unlike a [`FrameSubject`] it borrows nothing, so a view can cache it.
 #[derive(Clone, Copy)]
@@ -168,13 +160,9 @@ impl PageSubject {
     ///
     /// Returns `None` if the page has no topic, or is about appends in general and so needs all their checks.
     pub(super) fn of(view: &View<'_>) -> Option<Self> {
-        let text = view.topic_text()?.to_lowercase();
-        let pointers = view.topic_pointers();
-        let mentions = |beginnings: &[&str]| {
-            let mut words = text.split(|character: char| !character.is_alphabetic());
-            words.any(|word| beginnings.iter().any(|beginning| word.starts_with(beginning)))
-        };
-        let is_about_appends = mentions(&APPEND_WORDS);
+        let text = Prose::topic(view)?;
+        let pointers = text.pointers(view);
+        let is_about_appends = text.is_about_appends();
 
         let checks = view.repair_checks().filter(|_| is_about_appends);
         if let Some(number) = checks.and_then(|checks| checks.append_pointed_at(&pointers)) {
@@ -187,7 +175,8 @@ impl PageSubject {
         {
             return Some(Self::Delivered);
         }
-        let has_other_topic = !pointers.is_empty() || mentions(&ELECTION_WORDS);
+        // A reader could mistake the checks of a new leader's appends for the comparison that the voters made.
+        let has_other_topic = !pointers.is_empty() || text.is_about_election();
         (has_other_topic && !is_about_appends).then_some(Self::Other)
     }
 }

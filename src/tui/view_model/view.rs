@@ -7,10 +7,11 @@ use super::comparison::Comparison;
 use super::keymap::Keymap;
 use super::layer::Layer;
 use super::log_check::LogChecks;
+use super::prose::Prose;
 use super::step_words::{events_of, is_deletion};
 use super::subject::PageSubject;
 use super::timers::TimerRace;
-use super::{PaneRow, deletions, words};
+use super::{PaneRow, deletions, prose, words};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
 use crate::raft::node::rules::PresetRoles;
@@ -25,7 +26,7 @@ use crate::sim::explain::links::{FaultyLink, LinkFault, faulty_links};
 use crate::sim::explain::server_status::MemberStatus;
 use crate::sim::explain::topics::Topics;
 use crate::sim::follow;
-use crate::sim::play::pointing::{Pointer, PointingText};
+use crate::sim::play::pointing::Pointer;
 use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, feed_rows_with_pinned, newest_rows};
 use crate::tui::state::glide::Glide;
@@ -236,8 +237,8 @@ impl<'a> View<'a> {
     /// Returns the term of a split vote. Around a quiz question it is hidden, unless the text itself says "split vote".
     pub(crate) fn split_vote(&self) -> Option<Term> {
         let election = self.simulation.undecided_election()?;
-        let text = self.simulation.text_around_question();
-        let is_hidden = self.hides_answers || text.is_some_and(|text| !text.contains("split vote"));
+        let text = Prose::around_question(self);
+        let is_hidden = self.hides_answers || text.is_some_and(|text| !text.mentions_split_vote());
         if !is_hidden && election.is_split() { Some(election.term) } else { None }
     }
 
@@ -358,31 +359,9 @@ impl<'a> View<'a> {
         self.timers.get_or_init(|| TimerRace::of(self))
     }
 
-    /// Returns the play's text whose references to the logs are highlighted. The text must be on the screen, and the
-    /// cluster must still be at the moment that it describes.
-    pub(crate) fn pointing_text(&self) -> Option<&'a str> {
-        let is_text_shown = self.ui.top_pane() == Some(Pane::Text) && !self.shows_only_logs();
-        if is_text_shown { self.simulation.text_for_current_moment() } else { None }
-    }
-
-    /// Returns the servers and entries that [`Self::pointing_text`] refers to. A question without references inherits
-    /// the entries of the preceding text.
+    /// The servers and entries that the play's text on the screen refers to.
     pub(crate) fn pointers(&self) -> &[Pointer] {
-        let read = |text| PointingText::read(text, self.cluster.node_count() as u64).pointers;
-        self.pointers.get_or_init(|| {
-            let Some(mut pointers) = self.pointing_text().map(read) else { return Vec::new() };
-            if pointers.is_empty()
-                && let Some(text) = self.simulation.text_before_question()
-            {
-                let at_entries = read(text).into_iter().filter(|it| it.indexes.is_some());
-                pointers.extend(at_entries.map(|it| Pointer {
-                    phrase: 0..0,
-                    tag: String::new(),
-                    ..it
-                }));
-            }
-            pointers
-        })
+        self.pointers.get_or_init(|| prose::pointers(self))
     }
 
     pub(crate) fn points_at_entry(&self, server: NodeId, index: Index) -> bool {

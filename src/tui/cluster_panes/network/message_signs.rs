@@ -152,10 +152,7 @@ impl MessageSign {
 
     pub(super) fn of(view: &View<'_>, flight: &InFlight) -> Self {
         // Show heartbeats as chips when they matter: in role play, or if the play's text mentions them.
-        let is_about_heartbeats = || {
-            view.playing_as.is_some()
-                || view.topic_text().is_some_and(|it| it.to_lowercase().contains("heartbeat"))
-        };
+        let is_about_heartbeats = || view.playing_as.is_some() || view.is_about_heartbeats();
         if is_held(view, flight) || !is_routine(view, flight) || is_about_heartbeats() {
             return Self::with_word(view, flight);
         }
