@@ -168,15 +168,14 @@ pub(super) fn draw_timer(view: &View<'_>, node: NodeView<'_>, pen: &mut Pen<'_>)
 
 /// A removed server often never learns of its removal, and carries on as if it were a member.
 fn is_unaware_of_removal(view: &View<'_>, node: NodeView<'_>) -> bool {
-    view.playing_as.is_none()
+    view.shows().viewpoint.is_none()
         && view.facts.is_removed(node.id())
         && view.server_status(node) != ServerStatus::Removed
 }
 
 /// The leader's nextIndex for a follower whose log is being checked or repaired.
 fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
-    // A lecture does not cover the leader's nextIndex.
-    if view.ui.log_space().is_lecture {
+    if !view.shows().repair_steps {
         return None;
     }
     if let Some(checks) = view.repair_checks() {
@@ -192,8 +191,8 @@ fn shown_next_index(view: &View<'_>, follower: NodeView<'_>) -> Option<Index> {
 fn votes_in_short(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
     let votes = view.facts.votes(node)?;
     if votes.voters().len() > METER_VOTERS_MAX {
-        return (!view.hides_answers).then(|| format!("{votes:#}"));
+        return view.shows().explanations.then(|| format!("{votes:#}"));
     }
-    let length = if view.hides_majority() { votes.counted().len() } else { usize::MAX };
+    let length = if view.shows().majority { usize::MAX } else { votes.counted().len() };
     Some(meter(view.theme, votes).chars().take(length.min(VOTES_WIDTH.into())).collect())
 }

@@ -64,10 +64,10 @@ impl Comparison {
         let voter = request.flight.envelope.to;
         let voter_decisions: Vec<_> = if request.has_arrived {
             request.decisions().collect()
-        } else if view.hides_answers {
-            return None;
-        } else {
+        } else if view.shows().explanations {
             decisions(&view.simulation.if_delivered(request.flight.number)).collect()
+        } else {
+            return None;
         };
         let voter_last = voter_decisions.into_iter().find_map(|decision| match decision {
             Event::VoteGranted { mine, .. }

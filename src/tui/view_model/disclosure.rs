@@ -1,66 +1,160 @@
-//! Decides what the panes leave out, because it would give away the answer to a question.
+//! Decides what the panes may show, so that they need not know about lessons, questions or role play.
 //!
-//! Keywords in a note can bring a mark back. The words of a question and of its choices never do.
+//! Most things are left out because they would give away the answer to a question. Keywords in a note can bring a mark
+//! back: see [`super::prose`]. The words of a question and of its choices never do.
 
 use super::View;
 use super::prose::Prose;
+use crate::raft::ids::NodeId;
 use crate::raft::transport::{InFlight, MessageKind};
-use crate::sim::cluster::event::MessageSummary;
+use crate::session::Page;
+use crate::sim::cluster::event::{EventId, MessageSummary};
+
+/// What the panes may show in a frame. Get it from [`View::shows`].
+#[derive(Clone, Copy)]
+#[expect(clippy::struct_excessive_bools, reason = "each is shown or left out independently")]
+pub(crate) struct Disclosure {
+    /// If set, only what this server knows is shown.
+    pub(crate) viewpoint: Option<NodeId>,
+    /// Words that interpret the state: whom a server follows, `2 of 5 votes`, what a request waits for.
+    pub(crate) explanations: bool,
+    /// How many votes or copies are needed, and the reports on an RPC, which include that number.
+    pub(crate) majority: bool,
+    /// The reasons in the Why pane that say what a server needs.
+    pub(crate) requirements: bool,
+    /// The Now pane's description of the situation, and the keys that it offers.
+    pub(crate) advice: bool,
+    /// The words "split vote".
+    pub(crate) split_vote: bool,
+    /// Which election timer runs out first.
+    pub(crate) first_timer: bool,
+    /// The `!` on conflicting entries, which reveals that they will be overwritten.
+    pub(crate) conflict_marks: bool,
+    /// The consistency check that an append in flight will cause, which reveals that a log needs repair.
+    pub(crate) next_check: bool,
+    /// The steps of a log repair: its checks, and the `nextIndex` beside a follower's role.
+    pub(crate) repair_steps: bool,
+    /// The log editor's verdict on the logs.
+    pub(crate) log_verdict: bool,
+    /// Requests that have been answered, on the client line.
+    pub(crate) answered_requests: bool,
+    /// A word on routine heartbeats, instead of only a symbol.
+    pub(crate) heartbeat_labels: bool,
+    /// Tags beside the logs. They can appear at any moment, so the table keeps room for them and a steady layout.
+    pub(crate) log_tags: bool,
+    /// The presenter view's line of keys that lead to a log repair.
+    pub(crate) repair_keys: bool,
+    /// Hints that the zoom would show more of the logs.
+    pub(crate) zoom_hints: bool,
+    /// The lanes of the Why pane, while no diagram is open.
+    pub(crate) lanes: bool,
+    /// Only later events are highlighted, or listed before the user looks for them.
+    pub(crate) events_after: EventId,
+    /// See [`Self::verdict_of`].
+    verdicts: bool,
+}
+
+impl Disclosure {
+    /// Nothing that this calls may ask [`View::shows`], or it would never return.
+    fn of(view: &View<'_>) -> Self {
+        let View { simulation, ui, .. } = *view;
+        let narrator = simulation.narrator();
+        let viewpoint = view.viewpoint();
+        let sees_all = viewpoint.is_none();
+        let explanations = !view.hides_answers;
+        let is_answer_pending = simulation.is_answer_pending();
+        let majority = explanations && !is_answer_pending && !simulation.is_question_next();
+        let around_question = Prose::around_question(view);
+        let before_question = Prose::before_question(view);
+        let has_texts = narrator.has_texts();
+        // A lecture does not cover repairs, and its pages are designed for the room that they have.
+        let is_lecture = ui.log_space().is_lecture;
+        Self {
+            viewpoint,
+            explanations,
+            majority,
+            requirements: !is_answer_pending,
+            advice: majority && simulation.attempt().is_none() && !ui.has_answered,
+            split_vote: explanations && around_question.is_none_or(Prose::mentions_split_vote),
+            first_timer: explanations && around_question.is_none(),
+            conflict_marks: sees_all
+                && around_question.is_none_or(|text| keeps_conflict_marks(view, text)),
+            // A check that was visible during the preceding note stays, because the question may refer to it.
+            next_check: sees_all && (explanations || before_question.is_some()),
+            repair_steps: !is_lecture,
+            log_verdict: majority && !ui.preferences.hides_log_answers,
+            // A request's outcome could be mistaken for the answer to the question.
+            answered_requests: !matches!(simulation.page(), Some(Page::Question(_))),
+            heartbeat_labels: !sees_all
+                || Prose::topic(view).is_some_and(Prose::mentions_heartbeats),
+            log_tags: has_texts,
+            repair_keys: !has_texts,
+            zoom_hints: !is_lecture,
+            lanes: !narrator.is_lesson(),
+            events_after: narrator.last_setup_event(),
+            // The played server must be able to read the message that it gets.
+            verdicts: explanations
+                || !sees_all
+                || before_question.is_some_and(Prose::mentions_refusal),
+        }
+    }
+
+    /// Whether a message may show its verdict: the yes or no of a vote reply, or the no of another reply. True for a
+    /// message that has none.
+    pub(crate) fn verdict_of(self, flight: &InFlight) -> bool {
+        if self.verdicts {
+            return true;
+        }
+        let envelope = &flight.envelope;
+        let is_vote =
+            matches!(envelope.message.kind(), MessageKind::VoteReply | MessageKind::PreVoteReply);
+        !is_vote && MessageSummary::of(envelope).is_yes() != Some(false)
+    }
+
+    /// What a heading says in place of contents that need [`Self::explanations`]. `None` if they are shown.
+    pub(crate) fn placeholder(self) -> Option<&'static str> {
+        let text = if self.viewpoint.is_some() { "hidden from you" } else { "after your answer" };
+        (!self.explanations).then_some(text)
+    }
+}
+
+/// Whether a text around a question keeps the `!`. A play that has explained the mark also keeps it during a repair,
+/// which would otherwise look finished.
+fn keeps_conflict_marks(view: &View<'_>, text: Prose<'_>) -> bool {
+    text.mentions_conflict_mark()
+        || (view.server_in_repair().is_some()
+            && Prose::past_notes(view).any(Prose::mentions_conflict_mark))
+}
 
 impl View<'_> {
-    pub(crate) fn is_about_heartbeats(&self) -> bool {
-        Prose::topic(self).is_some_and(Prose::mentions_heartbeats)
+    /// What the panes may show. It is computed on first use, and again after a program has changed the public field
+    /// [`Self::hides_answers`] or [`Self::playing_as`].
+    #[inline]
+    pub(crate) fn shows(&self) -> Disclosure {
+        if let Some(cached) = self.disclosure.get()
+            && cached.explanations != self.hides_answers
+            && cached.viewpoint == self.viewpoint()
+        {
+            return cached;
+        }
+        let disclosure = Disclosure::of(self);
+        self.disclosure.set(Some(disclosure));
+        disclosure
     }
 
-    /// Whether the log editor leaves out its verdict.
-    pub(crate) fn hides_log_verdict(&self) -> bool {
-        self.ui.preferences.hides_log_answers || self.hides_majority()
-    }
-
-    /// Whether to leave out how many votes or copies are needed, because a question may ask for that.
     pub(crate) fn hides_majority(&self) -> bool {
-        self.hides_answers
-            || self.simulation.is_question_next()
-            || self.simulation.is_answer_pending()
+        !self.shows().majority
     }
 
-    /// Whether to hide the `!` that marks conflicting entries. The mark reveals which entries will be overwritten, so
-    /// around a quiz question it is drawn only if a note mentions `!`. A play that has explained the mark also keeps it
-    /// during a repair, which would otherwise look finished. In role play, the played server cannot know of a conflict.
-    pub(crate) fn hides_conflicts(&self) -> bool {
-        let is_explained_repair = || {
-            self.server_in_repair().is_some()
-                && Prose::past_notes(self).any(Prose::mentions_conflict_mark)
-        };
-        let text = Prose::around_question(self);
-        self.playing_as.is_some()
-            || text.is_some_and(|text| !text.mentions_conflict_mark() && !is_explained_repair())
+    pub(crate) fn hides_log_verdict(&self) -> bool {
+        !self.shows().log_verdict
     }
 
-    /// Whether to hide the yes or no of a vote reply, or the no of another reply. It could answer the open question, unless
-    /// the note before the question already speaks of a refusal.
-    pub(crate) fn hides_verdict(&self, flight: &InFlight) -> bool {
-        let envelope = &flight.envelope;
-        let is_verdict =
-            matches!(envelope.message.kind(), MessageKind::VoteReply | MessageKind::PreVoteReply)
-                || MessageSummary::of(envelope).is_yes() == Some(false);
-        is_verdict
-            && self.hides_answers
-            && self.playing_as.is_none()
-            && !Prose::before_question(self).is_some_and(Prose::mentions_refusal)
-    }
-
-    /// Whether to hide the upcoming consistency check of an append in flight. Its mark reveals that a log needs repair,
-    /// which a question may be asking. A mark that was visible during the preceding text stays, because the question
-    /// may refer to it.
-    pub(crate) fn hides_next_check(&self) -> bool {
-        self.playing_as.is_some() || (self.hides_answers && Prose::before_question(self).is_none())
-    }
-
-    /// What the heading of a pane says while its contents would give an answer away.
     pub(crate) fn hiding_notice(&self) -> Option<&'static str> {
-        let notice =
-            if self.playing_as.is_some() { "hidden from you" } else { "after your answer" };
-        self.hides_answers.then_some(notice)
+        self.shows().placeholder()
+    }
+
+    fn viewpoint(&self) -> Option<NodeId> {
+        self.playing_as.map(|role_play| role_play.server)
     }
 }

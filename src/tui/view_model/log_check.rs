@@ -162,9 +162,9 @@ impl LogCheck {
 }
 
 impl LogChecks {
-    /// `None` unless a repair is under way. Role play must not show other logs, and the lecture does not cover repairs.
+    /// `None` unless a repair is under way and may be shown. A single server cannot see the logs that are compared.
     pub(super) fn of_repair(view: &View<'_>) -> Option<Self> {
-        if view.playing_as.is_some() || view.ui.log_space().is_lecture {
+        if view.shows().viewpoint.is_some() || !view.shows().repair_steps {
             return None;
         }
         if !view.topics().iter().any(|(_, topic)| matches!(topic, Topic::Repair { .. })) {
@@ -203,7 +203,7 @@ impl LogChecks {
             Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
                 let is_rejection = matches!(reply.outcome, AppendOutcome::Refused { .. });
                 let is_in_term = flight.envelope.term == leader.hard_state().term;
-                if !is_rejection || !is_in_term || view.hides_verdict(flight) {
+                if !is_rejection || !is_in_term || !view.shows().verdict_of(flight) {
                     return None;
                 }
                 check_of_reply(view, leader, flight, reply)?
@@ -218,7 +218,7 @@ impl LogChecks {
                 let check = LogCheck { is_done: true, ..check_of_append(view, leader, flight)? };
                 Some(check).filter(|check| check.prev_entry.is_match() == is_accepted)?
             }
-            _ => check_of_append(view, leader, flight).filter(|_| !view.hides_next_check())?,
+            _ => check_of_append(view, leader, flight).filter(|_| view.shows().next_check)?,
         };
         // Outside a repair, a check is shown only if it compares an entry, and no page points somewhere else.
         let pointers = Prose::topic(view).map(|text| text.pointers(view)).unwrap_or_default();
@@ -358,7 +358,7 @@ fn checks_in_flight(view: &View<'_>, leader: NodeView<'_>) -> Vec<LogCheck> {
             _ => {}
         }
     }
-    if !view.hides_next_check() {
+    if view.shows().next_check {
         for (follower, flight) in next_arrivals {
             let is_up = view.cluster.node(follower).is_some_and(|it| it.is_up() && !it.is_paused());
             if let Some(check) = check_of_append(view, leader, flight).filter(|_| is_up) {

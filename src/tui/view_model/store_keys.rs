@@ -43,7 +43,7 @@ pub struct Keys<'a> {
 impl<'a> Keys<'a> {
     /// The current keys. `None` if there is no store to show.
     pub fn of(view: &View<'a>) -> Option<Self> {
-        if view.playing_as.is_some() {
+        if view.shows().viewpoint.is_some() {
             return Some(Self {
                 owner: reference_server(view)?,
                 differing: Some(Vec::new()),

@@ -93,7 +93,7 @@ impl<'a> View<'a> {
     /// Returns the subject of the frame. The user's last step or selection takes precedence over a page. Without a
     /// subject, the panes show all messages alike.
     pub(crate) fn subject(&self) -> Option<FrameSubject<'a>> {
-        if self.ui.is_running || self.playing_as.is_some() {
+        if self.ui.is_running || self.shows().viewpoint.is_some() {
             return None;
         }
         let step = self.stepped_rpc();
@@ -135,7 +135,7 @@ impl<'a> View<'a> {
     pub(crate) fn stepped_rpc(&self) -> Option<&'a RpcReport> {
         let selected = self.listed_number();
         let has_details = selected.is_some() && self.top_pane() == Some(Pane::Details);
-        self.ui.rpcs.last_step(selected).filter(|_| !has_details && !self.hides_majority())
+        self.ui.rpcs.last_step(selected).filter(|_| !has_details && self.shows().majority)
     }
 
     /// The message under the cursor of the Network pane's list, while keys go to that list. Unlike

@@ -1,6 +1,5 @@
 //! Computes the election timers for display: the ticks that each has left, a common scale, and which runs out first.
 
-use super::prose::Prose;
 use super::{ServerStatus, View};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::{Event, Role};
@@ -124,7 +123,7 @@ fn waits_for_election(view: &View<'_>) -> bool {
     };
     // In the middle of a tick, only some clocks have advanced, so the timers cannot be compared.
     let in_sync = !cluster.is_advancing_clocks();
-    let may_show = !view.hides_answers && Prose::around_question(view).is_none();
+    let may_show = view.shows().first_timer;
     in_sync && may_show && !has_leader && !cluster.messages_in_flight().any(may_restart_timer)
 }
 

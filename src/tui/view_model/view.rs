@@ -4,10 +4,10 @@
 //! [`crate::sim::explain`].
 
 use super::comparison::Comparison;
+use super::disclosure::Disclosure;
 use super::keymap::Keymap;
 use super::layer::Layer;
 use super::log_check::LogChecks;
-use super::prose::Prose;
 use super::step_words::{events_of, is_deletion};
 use super::subject::PageSubject;
 use super::timers::TimerRace;
@@ -34,7 +34,7 @@ use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::tick_clock::ClockReading;
 use crate::tui::state::{DiagramChoice, Mode, Pane, Ui, released};
 use crate::tui::toolkit::theme::Theme;
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 use std::cmp::Reverse;
 
 /// Everything that a frame is drawn from.
@@ -61,6 +61,7 @@ pub struct View<'a> {
     panes: &'static [PaneRow],
     /// Topmost first.
     pub(super) layers: &'static [&'static Layer],
+    pub(super) disclosure: Cell<Option<Disclosure>>,
     rows: OnceCell<Vec<FeedRow>>,
     timers: OnceCell<TimerRace>,
     topics: OnceCell<Topics>,
@@ -128,6 +129,7 @@ impl<'a> View<'a> {
             keymap,
             panes,
             layers,
+            disclosure: Cell::new(None),
             rows: OnceCell::new(),
             timers: OnceCell::new(),
             topics: OnceCell::new(),
@@ -234,12 +236,10 @@ impl<'a> View<'a> {
         self.facts.votes(node).map_or(0, |tally| tally.counted().len())
     }
 
-    /// Returns the term of a split vote. Around a quiz question it is hidden, unless the text itself says "split vote".
+    /// The term of a split vote, if there is one and it may be shown.
     pub(crate) fn split_vote(&self) -> Option<Term> {
         let election = self.simulation.undecided_election()?;
-        let text = Prose::around_question(self);
-        let is_hidden = self.hides_answers || text.is_some_and(|text| !text.mentions_split_vote());
-        if !is_hidden && election.is_split() { Some(election.term) } else { None }
+        if self.shows().split_vote && election.is_split() { Some(election.term) } else { None }
     }
 
     /// The faulty links that may be shown. In role play, the server does not know of any.
@@ -316,7 +316,7 @@ impl<'a> View<'a> {
             && ui.filter == FeedFilter::Off
             && ui.walk.is_none()
             && ui.top_pane().is_none()
-            && self.simulation.narrator().last_setup_event() == EventId::default();
+            && self.shows().events_after == EventId::default();
         if shows_only_end
             && ui.text.reason.is_none()
             && let Some(rows) = newest_rows(self.simulation, height.into())
@@ -440,6 +440,20 @@ impl<'a> View<'a> {
         simulation.is_in_past() && !simulation.saved_run().is_some_and(|run| run.is_on_path())
     }
 
+    /// Whether the open play has a statement to run next.
+    pub(crate) fn has_next_statement(&self) -> bool {
+        self.simulation.narrator().can_continue()
+    }
+
+    /// If a play has brought the run here in one step from text to text, returns the last event before that step.
+    pub(crate) fn last_event_before_play_step(&self) -> Option<EventId> {
+        let narrator = self.simulation.narrator();
+        let is_at_text =
+            self.simulation.is_at_text() && narrator.is_in_play() && !narrator.is_saved_run();
+        (is_at_text || narrator.is_playing_to_text())
+            .then(|| narrator.last_event_of_previous_text())
+    }
+
     /// Whether there is an earlier run to return to.
     pub fn has_earlier_run(&self) -> bool {
         self.ui.earlier_runs > 0 || self.simulation.history().was_started_over()
@@ -498,7 +512,7 @@ impl<'a> View<'a> {
             Some(Role::Candidate) => ServerStatus::Candidate,
             Some(Role::PreCandidate) => ServerStatus::PreCandidate,
             // A leader cannot know whether the others still follow it.
-            Some(Role::Leader) if self.playing_as.is_some() => ServerStatus::Leader,
+            Some(Role::Leader) if self.shows().viewpoint.is_some() => ServerStatus::Leader,
             Some(Role::Leader) if self.facts.is_stale_leader(node) => ServerStatus::Stale,
             Some(Role::Leader) if !self.facts.reach.has_majority(node.id()) => {
                 ServerStatus::Alone(self.facts.reached(node).counted().len())
@@ -515,7 +529,7 @@ impl<'a> View<'a> {
     /// `2 of 5 votes`, or just `2 votes` if the total would give an answer away.
     pub fn votes(&self, node: NodeView<'_>) -> String {
         let (singular, plural) = words::vote_nouns(node);
-        let tally = if self.hides_answers { None } else { self.facts.votes(node) };
+        let tally = if self.shows().explanations { self.facts.votes(node) } else { None };
         match tally {
             // `2/5 pre-votes`: a server's row has no room for more.
             Some(tally) if node.role() == Some(Role::PreCandidate) => {
@@ -531,7 +545,7 @@ impl<'a> View<'a> {
         let id = node.id();
         let is_candidate = node.role() == Some(Role::Candidate);
         let has_voted = node.hard_state().vote == Some(id) && node.members().voters.contains(id);
-        if is_candidate && has_voted && node.votes().is_empty() && !self.hides_answers {
+        if is_candidate && has_voted && node.votes().is_empty() && self.shows().explanations {
             return format!("{id} saves its vote");
         }
         format!("{id} has {}", self.votes(node))

@@ -315,7 +315,7 @@ pub fn event(view: &View<'_>) -> Option<Sheet> {
     }
     if let Some(report) = view.ui.rpcs.past_delivery.get()
         && let Some(source) = report.source()
-        && !view.hides_majority()
+        && view.shows().majority
     {
         sheet.group(&format!("the RPC ({source})"));
         sheet.rows.extend(report.rows.iter().cloned().map(SheetRow::Rpc));

@@ -1,6 +1,6 @@
 //! Client line below the servers: pending requests, and the one that was just answered.
 
-use crate::session::{Page, RequestRecord};
+use crate::session::RequestRecord;
 use crate::sim::cluster::action::Request;
 use crate::sim::cluster::event::{Outcome, RequestId};
 use crate::tui::toolkit::pen::{Pen, columns};
@@ -42,9 +42,9 @@ pub(crate) fn visible_requests<'a>(view: &View<'a>) -> Vec<&'a RequestRecord> {
     order.into_iter().flatten().collect()
 }
 
-/// In role play, the server does not know about requests to other servers.
+/// A single server does not know about requests to other servers.
 fn is_visible(view: &View<'_>, record: &RequestRecord) -> bool {
-    view.playing_as.is_none() || record.node.is_some_and(|node| view.sees(node))
+    view.shows().viewpoint.is_none() || record.node.is_some_and(|node| view.sees(node))
 }
 
 fn is_recently_answered(view: &View<'_>, record: &RequestRecord) -> bool {
@@ -57,8 +57,7 @@ pub(crate) fn draw(view: &View<'_>, listed: &[RequestId], area: Rect, buffer: &m
     let theme = view.theme;
     let mut records = visible_requests(view);
     records.retain(|record| !listed.contains(&record.id));
-    // During a quiz question, hide answered requests: their outcome could be mistaken for the quiz answer.
-    if matches!(view.simulation.page(), Some(Page::Question(_))) {
+    if !view.shows().answered_requests {
         records.retain(|record| matches!(record.outcome, None | Some((Outcome::Unknown(_), _))));
     }
     if records.is_empty() {
@@ -69,15 +68,14 @@ pub(crate) fn draw(view: &View<'_>, listed: &[RequestId], area: Rect, buffer: &m
     // The pending requests that have not been drawn are counted at the end of the line.
     let unlisted = view.simulation.requests().iter().filter(|record| !listed.contains(&record.id));
     let pending = unlisted.filter(|record| record.outcome.is_none());
-    let mut undrawn_count = if view.playing_as.is_some() { 0 } else { pending.count() };
+    let mut undrawn_count = if view.shows().viewpoint.is_some() { 0 } else { pending.count() };
     let mut free_width = pen.room();
     let mut shown = Vec::new();
     for record in records {
         let request = words::request_in_brief(&record.what);
         let server = server_suffix(record);
         let is_pending = record.outcome.is_none();
-        let status = if is_pending && view.hides_answers {
-            // What it waits for could give the answer away.
+        let status = if is_pending && !view.shows().explanations {
             Span::styled("waits", theme.loud().bold())
         } else {
             words::request_status(view, record)

@@ -137,15 +137,15 @@ pub(super) fn cell(
             String::new()
         },
         mark: if knows_commit { theme.committed_sign() } else { ' ' },
-        is_conflict: is_conflict(view, node, entry) && !view.hides_conflicts(),
+        is_conflict: is_conflict(view, node, entry) && view.shows().conflict_marks,
         fill,
         command_fill,
     }
 }
 
-/// Whether to mark an entry as conflicting. Always false in role play, because the played server cannot know.
+/// Whether to mark an entry as conflicting. Always false from one server's viewpoint, because it cannot know.
 fn is_conflict(view: &View<'_>, node: NodeView<'_>, entry: Entry<'_>) -> bool {
-    view.playing_as.is_none() && view.facts.conflicts_up_to(node, entry)
+    view.shows().viewpoint.is_none() && view.facts.conflicts_up_to(node, entry)
 }
 
 /// Highlights the term that a message compares, or shows that there is none. Without colours, it is `»4«`.
@@ -160,7 +160,7 @@ fn draw_compared_term(
     let [open, close] = theme.comparison_signs();
     let style = theme.ask().not_underlined();
     let conflicts = node.log().entry(index).is_some_and(|entry| is_conflict(view, node, entry));
-    if conflicts && !view.hides_conflicts() {
+    if conflicts && view.shows().conflict_marks {
         pen.skip(1);
     } else {
         pen.clear_ahead(1).symbol(if theme.has_fills() { ' ' } else { open }, style);

@@ -87,7 +87,7 @@ pub(crate) fn draw_edited(
         let logs = editor.answers().map_or(typed, Answers::logs);
         draw_table(view, logs, Source::Run(&view.with_facts(facts_of(copy))), area, buffer);
     } else {
-        let answers = editor.answers().filter(|_| !canvas.hides_answers);
+        let answers = editor.answers().filter(|_| view.shows().log_verdict);
         let started = answers.map(Answers::logs_as_started);
         let rules = editor.original().map_or(Rules::ALL, |original| original.setup.rules);
         draw_table(view, started.as_ref().unwrap_or(typed), Source::Text(rules), area, buffer);
@@ -203,7 +203,7 @@ fn given_cell(
     };
     let (_, committer) = logs.by_server().max_by_key(|(_, log)| log.commit_index())?;
     let is_conflict = matches!(source, Source::Text(_))
-        && !view.hides_log_verdict()
+        && view.shows().log_verdict
         && !view.ui.log_panes.has_hidden_answers()
         && committer
             .first_difference(log)

@@ -110,8 +110,7 @@ fn zoom_hint(view: &View<'_>, table: &Table<'_>) -> Option<[Span<'static>; 2]> {
     let effect = match table.style.kind {
         _ if keymap::meaning(view.keymap.key(BindingId::Zoom), view).is_none() => return None,
         TableKind::Panes if view.ui.focused_pane() == Pane::Logs => " shows all",
-        // A lecture's pages are designed for the room that they have.
-        TableKind::Presenter if !view.ui.log_space().is_lecture && !table.offers_zoom(view) => {
+        TableKind::Presenter if view.shows().zoom_hints && !table.offers_zoom(view) => {
             " shows only the logs"
         }
         _ => return None,
@@ -128,9 +127,7 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
         let end = if columns(&text) > width { "" } else { " " };
         Some(Line::from(Span::styled(format!(" {text}{end}"), style)))
     };
-    // The entry's description is hidden in role play, where the server cannot know who else has it, and at a quiz
-    // question, which it might answer.
-    if view.ui.on_entry && !view.hides_answers {
+    if view.ui.on_entry && view.shows().explanations {
         return padded(words::selected_entry_text(view, width), theme.loud());
     }
     let checks = view.comparison();
@@ -170,14 +167,14 @@ fn caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<Line<'stati
 }
 
 fn has_conflict(view: &View<'_>) -> bool {
-    view.playing_as.is_none()
+    view.shows().viewpoint.is_none()
         && view.seen_nodes().any(|node| view.facts.first_conflict(node).is_some())
 }
 
 /// Describes the first conflicting entry or the newest one, if the table has no room for its command. Omits the newest
 /// entry if the client line shows it.
 fn hidden_command_caption(view: &View<'_>, table: &Table<'_>, width: u16) -> Option<String> {
-    if view.hides_conflicts() {
+    if !view.shows().conflict_marks {
         return None;
     }
     let conflicts =
@@ -220,7 +217,7 @@ fn legend(view: &View<'_>, table: &Table<'_>, width: u16) -> Line<'static> {
     let sample = format!("{} committed", theme.committed_sign());
     let committed = Span::styled(sample, theme.command(Term::ZERO, true));
     if has_conflict(view) {
-        if !view.hides_conflicts() {
+        if view.shows().conflict_marks {
             add(Span::styled("!", theme.alarm()), &[" conflict"]);
         }
         // Omit "up to #N": it would suggest that the conflicting entries are committed too.

@@ -184,7 +184,7 @@ impl LogNotes {
                 });
             }
         }
-        if !view.hides_answers && style.kind != TableKind::LogsOnly {
+        if view.shows().explanations && style.kind != TableKind::LogsOnly {
             let subject = view.subject_message();
             for (server, wordings) in log_behind_notes(view.simulation) {
                 if subject.is_some_and(|message| !message.involves(server)) {
@@ -242,15 +242,15 @@ impl LogNotes {
     }
 
     /// Returns the columns needed after the longest log for every note's longest wording. Width is reserved in
-    /// advance if the play has texts or the logs conflict, so that entries do not shift when a note appears.
+    /// advance if tags can appear or the logs conflict, so that entries do not shift when a note appears.
     pub(super) fn preferred_width(
         &self,
         view: &View<'_>,
         outline: &Outline,
         style: &TableStyle,
     ) -> u16 {
-        let has_texts = view.simulation.narrator().has_texts();
-        let usual = if has_texts || outline.conflict.is_some() { TAG_OR_DELETION_WIDTH } else { 0 };
+        let has_tags = view.shows().log_tags;
+        let usual = if has_tags || outline.conflict.is_some() { TAG_OR_DELETION_WIDTH } else { 0 };
         let tags = tagged_pointers(view).filter(|it| style.lines == 1 || it.servers.len() > 1);
         let tags = tags.map(|pointer| columns(&pointer.label) + 1 + SIGN_WIDTH);
         let beside = self.claiming_room(outline).filter(|_| style.lines == 1);

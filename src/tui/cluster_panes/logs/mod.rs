@@ -152,7 +152,7 @@ fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
 /// True if the cursor is on an entry. Also true if the Logs title is too narrow for the caption and the client line is
 /// not needed: it is empty, or has only finished writes during a consistency check.
 fn caption_replaces_client_line(view: &View<'_>, width: u16) -> bool {
-    let is_entry_selected = view.ui.on_entry && view.playing_as.is_none();
+    let is_entry_selected = view.ui.on_entry && view.shows().viewpoint.is_none();
     let can_be_hidden = |record: &&RequestRecord| {
         view.repair_checks().is_some()
             && matches!(record.outcome, Some((Outcome::Ok | Outcome::Unknown(_), _)))
@@ -178,7 +178,7 @@ pub(crate) fn draw_panes(
         return;
     }
     if is_zoomed(view.ui) {
-        let text = if view.ui.on_entry && view.playing_as.is_none() {
+        let text = if view.ui.on_entry && view.shows().viewpoint.is_none() {
             words::selected_entry_text(view, area.width.saturating_sub(columns("─ Logs ─  ─")))
         } else {
             "Up and Down scroll, z returns".to_owned()

@@ -40,7 +40,8 @@ fn newest<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
 /// From the first conflicting entry to the last one.
 pub(super) fn conflict(view: &View<'_>) -> Option<RangeInclusive<Index>> {
     let newest = newest(view);
-    let conflicting = view.seen_nodes().filter(|_| view.playing_as.is_none()).filter_map(|node| {
+    let sees_all = view.shows().viewpoint.is_none();
+    let conflicting = view.seen_nodes().filter(|_| sees_all).filter_map(|node| {
         let starts = [first_difference(node.log(), newest?.log()), view.facts.first_conflict(node)];
         Some((starts.into_iter().flatten().min()?, node.log().last_index()))
     });
@@ -81,13 +82,12 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
     }
 }
 
-/// The entries that a text points at. A task cannot point at the entries that the student adds, so a play's recent serial
-/// numbers and membership changes count too.
+/// The entries that a text points at. A text cannot point at the entries that the user adds, so wherever tags can
+/// appear, recent serial numbers and membership changes count too.
 fn mentioned(view: &View<'_>) -> Vec<RangeInclusive<Index>> {
     let mut ranges: Vec<_> = view.pointers().iter().filter_map(|it| it.indexes.clone()).collect();
     let leader = view.facts.leader.filter(|leader| view.sees(leader.id()));
-    if let Some(log) = leader.map(NodeView::log).filter(|_| view.simulation.narrator().has_texts())
-    {
+    if let Some(log) = leader.map(NodeView::log).filter(|_| view.shows().log_tags) {
         let recent = (1..=log.last_index().0).rev().take(RECENT_ENTRIES);
         for entry in recent.filter_map(|index| log.entry(Index(index))) {
             let bytes = entry.payload.as_bytes();

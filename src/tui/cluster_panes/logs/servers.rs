@@ -112,9 +112,9 @@ impl ServerColumns {
     }
 }
 
-/// The leader whose nextIndex and matchIndex are shown. `None` if they could give away a question's answer.
+/// The leader whose nextIndex and matchIndex are shown. From its own viewpoint, they are always shown.
 fn shown_leader<'a>(view: &View<'a>) -> Option<NodeView<'a>> {
-    view.shown_leader().filter(|_| !view.hides_answers || view.playing_as.is_some())
+    view.shown_leader().filter(|_| view.shows().explanations || view.shows().viewpoint.is_some())
 }
 
 /// Draws the leader's nextIndex and matchIndex for a follower.

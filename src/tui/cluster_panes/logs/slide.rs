@@ -120,7 +120,7 @@ fn note(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
         return Some(format!("{} {}", deletion.verb(), deletion.described()));
     }
     // Without this note, the bracket below the logs would seem to mark a conflicting entry as committed.
-    if view.playing_as.is_none()
+    if view.shows().viewpoint.is_none()
         && let Some(entry) = node.log().iter().find(|entry| view.facts.conflicts(*entry))
     {
         return Some(format!("its #{} is not the committed entry", entry.index));

@@ -59,7 +59,7 @@ impl<'a> StoreStrip<'a> {
     pub(super) fn new(view: &View<'a>, width: u16) -> Self {
         let reference = reference_server(view);
         let keys_max = 0;
-        let differing = if view.playing_as.is_some() {
+        let differing = if view.shows().viewpoint.is_some() {
             NodeSet::EMPTY
         } else {
             view.facts.stores(keys_max).differing

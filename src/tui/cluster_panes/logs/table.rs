@@ -51,9 +51,7 @@ impl<'a> Table<'a> {
     /// The table of the cluster's servers.
     pub(super) fn new(view: &View<'a>, kind: TableKind, area: Rect) -> Self {
         let table = Self::with_style(view, TableStyle::new(view, kind, area), area);
-        // A play's pages are designed for the room that they have.
-        let may_drop_store =
-            kind == TableKind::Presenter && !view.simulation.narrator().has_texts();
+        let may_drop_store = kind == TableKind::Presenter && !view.shows().log_tags;
         let is_tight = || {
             table.grid.hides_main_command
                 || outline::abridges_conflict(view, &table.grid, &table.style)
@@ -68,8 +66,11 @@ impl<'a> Table<'a> {
     /// Whether the zoom is offered as the way to read a conflict's commands.
     pub(super) fn offers_zoom(&self, view: &View<'_>) -> bool {
         let key = view.keymap.key(BindingId::Zoom);
+        let shows = view.shows();
         outline::abridges_conflict(view, &self.grid, &self.style)
-            && !(view.hides_majority() || view.hides_conflicts() || view.ui.log_space().is_lecture)
+            && shows.zoom_hints
+            && shows.majority
+            && shows.conflict_marks
             && view.ui.receiver.is_none()
             && matches!(keymap::meaning(key, view), Some(Ok((row, _))) if row.is(BindingId::Zoom))
     }
@@ -80,7 +81,7 @@ impl<'a> Table<'a> {
         let reserved_width = notes.reserved_width(view, &outline, &style);
         let preferred_width = notes.preferred_width(view, &outline, &style);
         // Tags need their room, but notes on a conflict can go into the caption.
-        let conflict = outline.conflict.clone().filter(|_| !view.simulation.narrator().has_texts());
+        let conflict = outline.conflict.clone().filter(|_| !view.shows().log_tags);
         // Reserve room for the gaps in a conflict, even if that hides the word `no-op` in one entry.
         let gaps_width = match (&conflict, outline::spare_width(&outline, &style)) {
             (Some(it), Some(_)) => cells(it.end().above(*it.start()) + 2).min(columns("no-op")),
@@ -189,8 +190,8 @@ impl<'a> Table<'a> {
         let [servers, logs, store] = self.split(area);
         let name_end = 1 + columns(&node.id().to_string());
         self.style.servers.draw(view, node, Pen::on(buffer, servers, 0, theme).go_to(name_end));
-        if let Some(role_play) = view.playing_as.filter(|_| !view.sees(node.id())) {
-            let text = format!("{} cannot see this log", role_play.server);
+        if let Some(viewpoint) = view.shows().viewpoint.filter(|_| !view.sees(node.id())) {
+            let text = format!("{viewpoint} cannot see this log");
             Pen::on(buffer, logs, 0, theme).text(&text, theme.faint());
             return;
         }

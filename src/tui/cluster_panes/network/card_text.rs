@@ -38,9 +38,10 @@ pub(super) fn election_wordings(view: &View<'_>, node: NodeView<'_>) -> Vec<Stri
     vec![format!("voted {vote}"), format!("{}{vote}", view.theme.signs.next)]
 }
 
-/// `follows s2`. `None` during a question, whose answer it could give away.
+/// `follows s2`. `None` if it follows no other server, or if that may not be shown.
 pub(super) fn followed_leader(view: &View<'_>, node: NodeView<'_>) -> Option<String> {
-    let leader = node.leader().filter(|leader| *leader != node.id() && !view.hides_answers)?;
+    let leader =
+        node.leader().filter(|leader| *leader != node.id() && view.shows().explanations)?;
     Some(format!("follows {leader}"))
 }
 
@@ -59,8 +60,8 @@ pub(super) fn mixes_terms(view: &View<'_>) -> bool {
 /// term is omitted, because it would seem to count in that term.
 fn current_vote(view: &View<'_>, voter: NodeView<'_>) -> Option<NodeId> {
     let vote = role::shown_vote(view, voter)?;
-    // In role play, the server does not know what has become of the election.
-    if view.playing_as.is_some() {
+    // A single server does not know what has become of the election.
+    if view.shows().viewpoint.is_some() {
         return Some(vote);
     }
     let is_in_term = |node: NodeView<'_>| node.hard_state().term == voter.hard_state().term;
@@ -82,7 +83,7 @@ fn tally_wordings(view: &View<'_>, candidate: NodeView<'_>) -> Vec<String> {
     let received = tally.counted().len();
     let (singular, plural) = words::vote_nouns(candidate);
     let count = words::count(received as u64, singular, plural);
-    let length = if view.hides_majority() { received } else { tally.needed().max(received) };
+    let length = if view.shows().majority { tally.needed().max(received) } else { received };
     let mut wordings = Vec::new();
     // In ASCII, a meter is hard to tell from a timer.
     if !view.theme.is_ascii() && (1..=METER_LENGTH_MAX).contains(&length) {
@@ -90,11 +91,11 @@ fn tally_wordings(view: &View<'_>, candidate: NodeView<'_>) -> Vec<String> {
         let meter: String = (0..length).map(sign).collect();
         wordings.extend([format!("{meter} {count}"), meter]);
     }
-    if view.hides_answers {
+    if view.shows().explanations {
+        wordings.extend([view.votes(candidate), count, format!("{tally:#}")]);
+    } else {
         // A bare number would look like a timer.
         wordings.extend([count, String::new()]);
-    } else {
-        wordings.extend([view.votes(candidate), count, format!("{tally:#}")]);
     }
     wordings
 }

@@ -43,7 +43,7 @@ impl Kind {
     fn of(view: &View<'_>, flight: &InFlight) -> Self {
         let is_no = MessageSummary::of(&flight.envelope).is_yes() == Some(false);
         match flight.envelope.message.kind() {
-            _ if view.hides_verdict(flight) => Self::Reply,
+            _ if !view.shows().verdict_of(flight) => Self::Reply,
             MessageKind::VoteReply | MessageKind::PreVoteReply if is_no => Self::Refusal,
             _ if is_no => Self::Rejection,
             MessageKind::Heartbeat if is_routine(view, flight) => Self::Heartbeat,
@@ -80,9 +80,9 @@ impl Kind {
 
 pub(super) fn heading(view: &View<'_>, width: u16) -> Heading {
     let theme = view.theme;
-    if let Some(role_play) = view.playing_as {
+    if let Some(viewpoint) = view.shows().viewpoint {
         let count = view.seen_flights().count();
-        return Heading::counting(theme, format!("{count} to {}", role_play.server));
+        return Heading::counting(theme, format!("{count} to {viewpoint}"));
     }
     let free_width = width.saturating_sub(NAME_WIDTH);
     let regions = Regions::of(view);

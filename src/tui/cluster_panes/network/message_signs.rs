@@ -69,9 +69,10 @@ pub(super) fn is_routine(view: &View<'_>, flight: &InFlight) -> bool {
                 reply.outcome == AppendOutcome::Accepted { match_index: reply.prev_index };
             is_plain && topic.is_none()
         }
-        // At a question, a heartbeat that stands out would reveal its coming rejection.
+        // A heartbeat that stands out reveals its coming rejection.
         message => {
-            message.kind() == MessageKind::Heartbeat && (topic.is_none() || view.hides_next_check())
+            message.kind() == MessageKind::Heartbeat
+                && (topic.is_none() || !view.shows().next_check)
         }
     }
 }
@@ -119,7 +120,7 @@ impl Content {
             Message::AppendEntries(append) | Message::RoundHeartbeat { append, .. } => {
                 let index = append.prev.index;
                 match view.topics().get(flight.number) {
-                    Some(Topic::Repair { .. }) if !view.hides_next_check() => {
+                    Some(Topic::Repair { .. }) if view.shows().next_check => {
                         Self::fixed(&format!("after #{index}?"), &format!("#{index}?"), '?')
                     }
                     _ => Self::fixed("heartbeat", "beat", signs.heartbeat),
@@ -151,9 +152,7 @@ impl MessageSign {
     }
 
     pub(super) fn of(view: &View<'_>, flight: &InFlight) -> Self {
-        // Show heartbeats as chips when they matter: in role play, or if the play's text mentions them.
-        let is_about_heartbeats = || view.playing_as.is_some() || view.is_about_heartbeats();
-        if is_held(view, flight) || !is_routine(view, flight) || is_about_heartbeats() {
+        if is_held(view, flight) || !is_routine(view, flight) || view.shows().heartbeat_labels {
             return Self::with_word(view, flight);
         }
         let signs = view.theme.signs;
@@ -170,7 +169,7 @@ impl MessageSign {
             MessageKind::PreVote | MessageKind::PreVoteReply
         );
         let term = if is_pre_vote { Term::ZERO } else { flight.envelope.term };
-        let sign = if view.hides_verdict(flight) {
+        let sign = if !view.shows().verdict_of(flight) {
             Self::with(
                 Content::fixed("reply", "reply", view.theme.signs.free),
                 SignLook::Symbol(term),

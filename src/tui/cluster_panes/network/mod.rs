@@ -174,7 +174,7 @@ fn flight_path(view: &View<'_>, flight: &InFlight) -> FlightPath {
 
 fn all_messages(view: &View<'_>) -> Vec<Placement> {
     let placement = |it: &InFlight| (it.number, (flight_path(view, it), MessageSign::of(view, it)));
-    if view.playing_as.is_some() {
+    if view.shows().viewpoint.is_some() {
         return view.seen_flights().map(placement).collect();
     }
     let mut placements: Vec<_> = view.cluster.flights_by_arrival(0).map(placement).collect();

@@ -32,6 +32,10 @@ pub(super) fn current_groups(view: &View<'_>) -> Vec<NodeSet> {
         let mut envelopes = view.cluster.messages_in_flight().chain(subject).map(|it| &it.envelope);
         envelopes.any(|envelope| are_apart(&groups, envelope.from, envelope.to))
     };
-    // In role play, the server does not know which links are cut.
-    if groups.len() < 2 || view.playing_as.is_some() || is_crossed() { Vec::new() } else { groups }
+    // A single server does not know which links are cut.
+    if groups.len() < 2 || view.shows().viewpoint.is_some() || is_crossed() {
+        Vec::new()
+    } else {
+        groups
+    }
 }

@@ -35,9 +35,7 @@ const OFFER_GAP: u16 = 2;
 /// Whether the Now pane is shown. This does not depend on the situation, because the Why pane would move each time that
 /// the Now pane appeared.
 pub(crate) fn is_wanted(view: &View<'_>) -> bool {
-    let is_in_lesson =
-        view.hides_majority() || view.simulation.attempt().is_some() || view.ui.has_answered;
-    !is_in_lesson
+    view.shows().advice
         && (is_readable(view.ui.preferences.speed()) || !view.ui.is_running)
         && (2..=SERVERS_MAX).contains(&(view.cluster.node_count() as u64))
         && view.simulation.violations().is_empty()
@@ -68,8 +66,7 @@ pub(crate) fn presenter_sentences(view: &View<'_>) -> Vec<String> {
 
 /// The offers that lead to a log repair, as one faint line. The presenter view shows no other keys.
 pub(crate) fn presenter_offers(view: &View<'_>, width: u16) -> Option<Line<'static>> {
-    if !is_wanted(view) || view.simulation.narrator().has_texts() || view.simulation.chaos.is_some()
-    {
+    if !is_wanted(view) || !view.shows().repair_keys || view.simulation.chaos.is_some() {
         return None;
     }
     let situation = situation(view)?;

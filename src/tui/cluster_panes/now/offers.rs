@@ -73,7 +73,7 @@ impl Offer {
 /// The offers, best first.
 pub(super) fn of<'a>(view: &View<'a>, situation: Situation<'a>) -> Vec<Offer> {
     // Most other offers would leave the play.
-    if view.simulation.narrator().can_continue() {
+    if view.has_next_statement() {
         return vec![Offer::new(BindingId::NextStatement, "run the play's next line")];
     }
     let is_voting = view.topics().iter().any(|(_, topic)| topic == Topic::Election);

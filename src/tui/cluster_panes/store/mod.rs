@@ -18,7 +18,7 @@ use crate::tui::view_model::store_keys::{Keys, recent_keys};
 use crate::tui::view_model::{PANE_DEFAULTS, PaneRow, Target, View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
-use table::{HEADER_ROWS, Page, Table};
+use table::{HEADER_ROWS, Table, VisibleKeys};
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Store,
@@ -102,7 +102,7 @@ fn extent(view: &View<'_>, keys: Option<&Keys<'_>>, area: Rect) -> Extent {
 }
 
 /// The keys to show, or else the note that takes their place.
-fn page<'a>(view: &View<'a>, area: Rect) -> Result<Page<'a>, &'static str> {
+fn page<'a>(view: &View<'a>, area: Rect) -> Result<VisibleKeys<'a>, &'static str> {
     let keys = Keys::of(view).ok_or("A server that is down has no store.")?;
     let extent = extent(view, Some(&keys), area);
     let count = extent.count;
@@ -114,7 +114,7 @@ fn page<'a>(view: &View<'a>, area: Rect) -> Result<Page<'a>, &'static str> {
     };
     if view.ui.focused_pane() == Pane::Store {
         let Scroll { cursor, top } = view.ui.visible_scroll(Pane::Store, extent);
-        return Ok(Page { keys: keys_from(top), count, cursor: Some(cursor) });
+        return Ok(VisibleKeys { keys: keys_from(top), count, cursor: Some(cursor) });
     }
     let newest = recent_keys(view).first().map(|key| (keys.row_of(key), *key));
     if newest.is_none() && view.cluster.last_request().0 == 0 && !is_asked_for(view) {
@@ -130,7 +130,7 @@ fn page<'a>(view: &View<'a>, area: Rect) -> Result<Page<'a>, &'static str> {
     {
         *last = (row, key);
     }
-    Ok(Page { keys: shown, count, cursor: None })
+    Ok(VisibleKeys { keys: shown, count, cursor: None })
 }
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
@@ -151,7 +151,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let has_applied = view.seen_nodes().any(|node| node.applied_index().0 > 0);
     let has_header = (has_applied || is_asked_for(view)) && table.height > HEADER_ROWS;
     let (header, rest) = split_top(table, if has_header { HEADER_ROWS } else { 0 });
-    Table { view, page: &Page::default(), area: header }.draw(buffer);
+    Table { view, page: &VisibleKeys::default(), area: header }.draw(buffer);
     for (row, line) in (0..rest.height).zip(wrap(note, rest.width.saturating_sub(1))) {
         Pen::on(buffer, rest, row, view.theme).skip(1).text(&line, view.theme.faint());
     }

@@ -35,7 +35,7 @@ pub(crate) fn listed(view: &View<'_>, store: Rect) -> Vec<RequestId> {
 
 /// The rows that fit into an area, newest first.
 fn rows<'a>(view: &View<'a>, area: Rect) -> Vec<RequestRow<'a>> {
-    if view.hiding_notice().is_some() {
+    if !view.shows().explanations {
         return Vec::new();
     }
     let records = || view.simulation.requests().iter().rev().take(area.height.into());
@@ -78,7 +78,8 @@ pub(super) fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let requests = view.simulation.requests();
     let waiting_count = requests.iter().filter(|record| record.outcome.is_none()).count();
     let is_focused = false;
-    let counter = view.hiding_notice().map_or(format!("{waiting_count} waiting"), str::to_owned);
+    let counter =
+        view.shows().placeholder().map_or(format!("{waiting_count} waiting"), str::to_owned);
     Heading::counting(theme, counter).draw("Clients", is_focused, theme, area, buffer);
     let area = below_heading(area);
     let mut y = 0;

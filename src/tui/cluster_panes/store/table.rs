@@ -21,7 +21,7 @@ const GAP: u16 = 2;
 const TRUNCATED_WIDTH_MIN: u16 = 12;
 
 #[derive(Default)]
-pub(super) struct Page<'a> {
+pub(super) struct VisibleKeys<'a> {
     /// Each key with its position in the whole list.
     pub(super) keys: Vec<(usize, &'a [u8])>,
     /// The length of the whole list.
@@ -44,7 +44,7 @@ struct Column {
 
 pub(super) struct Table<'t, 'a> {
     pub(super) view: &'t View<'a>,
-    pub(super) page: &'t Page<'a>,
+    pub(super) page: &'t VisibleKeys<'a>,
     pub(super) area: Rect,
 }
 

@@ -82,7 +82,7 @@ fn previous_applied_index(view: &View<'_>, node: NodeView<'_>) -> Option<Index> 
         }
         if event.node == Some(node.id())
             && let Fact::Node(Event::Commit { from, .. }) = event.fact
-            && event.id > view.simulation.narrator().last_setup_event()
+            && event.id > view.shows().events_after
         {
             return Some(from);
         }

@@ -20,10 +20,10 @@ pub(super) const FIRST_COLUMN: u16 = 6;
 /// The width of one lane in a pane of this width. `None` if no lanes are shown.
 pub(super) fn width(view: &View<'_>, pane_width: u16) -> Option<u16> {
     let is_zoomed = view.ui.zoom && view.ui.focused_pane() == Pane::Why;
-    // The Time pane already shows these lanes. A lesson shows none, unless the user has opened a diagram.
+    // The Time pane already shows these lanes.
     let is_wanted = match view.diagram() {
         Some(diagram) => diagram != Pane::Time,
-        None => !view.simulation.narrator().is_lesson(),
+        None => view.shows().lanes,
     };
     if !(is_zoomed || (is_wanted && view.ui.last_frame.size_class() == SizeClass::Full)) {
         return None;

@@ -61,13 +61,10 @@ enum UserStep {
 
 impl UserStep {
     fn of(view: &View<'_>) -> Self {
-        let simulation = view.simulation;
-        let narrator = simulation.narrator();
-        let is_at_text =
-            simulation.is_at_text() && narrator.is_in_play() && !narrator.is_saved_run();
-        if is_at_text || narrator.is_playing_to_text() {
-            return Self::ToText(narrator.last_event_of_previous_text());
+        if let Some(last_before) = view.last_event_before_play_step() {
+            return Self::ToText(last_before);
         }
+        let simulation = view.simulation;
         let here = simulation.history().here();
         let Some(record) = simulation.history().tree().before(here) else { return Self::Action };
         match **record.asked {

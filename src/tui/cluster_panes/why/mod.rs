@@ -47,7 +47,7 @@ pub(crate) const PANE: PaneRow = PaneRow {
 };
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
-    let page = Page::of(view, area);
+    let page = VisibleRows::of(view, area);
     let line = usize::from(position.y.checked_sub(area.y)?);
     let mut row_end = 0;
     for row in &page.rows {
@@ -116,7 +116,7 @@ const INDENT: u16 = 2;
 /// In a narrower pane, reasons are not indented.
 const WIDTH_FOR_INDENT: u16 = 40;
 
-/// Width of the tick column. Zero while the clock has never advanced, as in many lessons.
+/// Width of the tick column. Zero while the clock has never advanced.
 fn tick_column_width(view: &View<'_>, pane_width: u16) -> u16 {
     if lanes::width(view, pane_width).is_some() {
         return lanes::FIRST_COLUMN - 1;
@@ -171,9 +171,9 @@ fn rows(view: &View<'_>, area: Rect) -> Extent {
     Extent { count: view.rows().len(), page: usize::from(page) }
 }
 
-/// The first row to show. A lesson hides the events before its current text until the user looks for them.
+/// The first row to show. The rows before it are hidden until the user looks for them.
 fn first_row(view: &View<'_>) -> usize {
-    let setup_end = view.simulation.narrator().last_setup_event();
+    let setup_end = view.shows().events_after;
     if setup_end == EventId::default()
         || view.ui.focused_pane() == Pane::Why
         || view.ui.walk.is_some()
@@ -221,11 +221,10 @@ impl<'a> WrappedRow<'a> {
         let text_width = area.width.saturating_sub(text_column(view, area.width) + mark_width);
         let step_words = StepWords::of(view, &row, &step, text_width);
         let second_line = if shows_reason { step_words.second_line() } else { None };
-        // While a quiz answer is pending, hide reasons that say how many votes or copies are needed, unless the user
-        // has moved the cursor there.
-        let hides_count = view.ui.follows_newest && view.simulation.is_answer_pending();
+        // A user who has moved the cursor to a row always gets its reason.
+        let shows_requirements = view.shows().requirements || !view.ui.follows_newest;
         let second_line = second_line
-            .filter(|line| !(hides_count && line.full_text().contains(" needs ")))
+            .filter(|line| shows_requirements || !line.full_text().contains(" needs "))
             .unwrap_or_default();
 
         // What happened has priority over its reason.
@@ -270,13 +269,13 @@ fn truncate(view: &View<'_>, lines: &mut Vec<String>, lines_max: u16, width: u16
 }
 
 /// The rows that fit around the cursor.
-struct Page<'a> {
+struct VisibleRows<'a> {
     rows: Vec<WrappedRow<'a>>,
     /// The [`WrappedRow::index`] of the row under the cursor.
     cursor: Option<usize>,
 }
 
-impl<'a> Page<'a> {
+impl<'a> VisibleRows<'a> {
     /// Takes the rows from the cursor to the end of its page, then earlier ones, then later ones, for as long as they fit.
     fn of(view: &'a View<'a>, area: Rect) -> Self {
         let extent = rows(view, area);
@@ -368,7 +367,7 @@ impl<'a> RowFitter<'a> {
 
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
-    let page = Page::of(view, area);
+    let page = VisibleRows::of(view, area);
     let tick_column_width = tick_column_width(view, area.width);
     // In a theme that cannot highlight a row, only the mark shows which event belongs to the message.
     let marks_cursor =

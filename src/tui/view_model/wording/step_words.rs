@@ -167,7 +167,7 @@ impl<'a> StepWords<'a> {
                 why: AppendDenial::TooShort { .. } | AppendDenial::Conflict { .. },
                 ..
             }) if self.row.others.is_empty()
-                && !self.view.hides_answers
+                && self.view.shows().explanations
                 && !has_changed_role(self.view, from, event) =>
             {
                 let follower = event.node?;

@@ -383,7 +383,7 @@ fn pending_entry_text(view: &View<'_>, server: NodeView<'_>, position: LogPositi
 }
 
 fn needs_text(view: &View<'_>, tally: Tally) -> String {
-    if view.hides_majority() { String::new() } else { format!(", needs {}", tally.needed()) }
+    if view.shows().majority { format!(", needs {}", tally.needed()) } else { String::new() }
 }
 
 /// The badge of a leader that cannot commit: its symbol on its term's solid colour, and the rest on the tint.
