@@ -45,8 +45,9 @@ use crate::raft::ids::NodeId;
 use crate::raft::log::HardState;
 use crate::raft::node::Event;
 use crate::raft::node::event::words::{Sentence, Wording, compared_as};
+use crate::raft::node::event::{CampaignCause, CommitCause, CommitHold};
 use crate::raft::node::rules::{Rule, RuleName};
-use crate::sim::cluster::event::{ClusterEvent, Fact};
+use crate::sim::cluster::event::{ClusterEvent, Fact, Outcome};
 use std::fmt;
 
 pub use facts::Facts;
@@ -92,6 +93,36 @@ impl Explanation {
     /// The reason as a subordinate clause: `because ...` or `although ...`.
     pub fn reason(&self) -> String {
         if self.has_although { self.because.clone() } else { format!("because {}", self.because) }
+    }
+
+    /// Whether the reason says what a server needs, or no longer needs. `event` and `wording` must be those that it was
+    /// made from.
+    pub(crate) fn states_requirement(&self, event: &ClusterEvent, wording: Wording) -> bool {
+        // A rule's own `although` clause replaces the event's reason.
+        if self.has_although && self.rule.is_some_and(|rule| !rule.although.is_empty()) {
+            return false;
+        }
+        match event.fact {
+            Fact::Node(Event::VoteCounted { votes, needed, .. }) => votes.len() <= needed,
+            Fact::Node(
+                Event::PrevoteCounted { .. }
+                | Event::Campaign { why: CampaignCause::Prevote { .. }, .. }
+                | Event::Appended { noop: true, .. },
+            ) => true,
+            Fact::Node(Event::Commit {
+                by: CommitCause::Counted { term, current, .. }, ..
+            }) => term == current,
+            // `correct_for_leader_term` changes the rule along with the reason.
+            Fact::Node(Event::CommitHeld { why: CommitHold::Minority { .. }, .. }) => {
+                self.rule.map(|rule| rule.name) == event.rule()
+            }
+            Fact::Node(Event::ReadProved { answered, .. }) => answered.is_empty(),
+            Fact::Answered { outcome: Outcome::Seen { proof: Some(proof), .. }, .. } => {
+                proof.answered.is_empty()
+            }
+            Fact::Node(Event::Compacted { .. }) => wording.plural.is_empty(),
+            _ => false,
+        }
     }
 
     /// Adds to the reason for a vote whether that vote is new or repeated. The event does not say, and a new field

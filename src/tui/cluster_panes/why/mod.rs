@@ -224,7 +224,7 @@ impl<'a> WrappedRow<'a> {
         // A user who has moved the cursor to a row always gets its reason.
         let shows_requirements = view.shows().requirements || !view.ui.follows_newest;
         let second_line = second_line
-            .filter(|line| shows_requirements || !line.full_text().contains(" needs "))
+            .filter(|line| shows_requirements || !line.states_requirement)
             .unwrap_or_default();
 
         // What happened has priority over its reason.

@@ -6,10 +6,11 @@
 use super::words::{clipped_for_line, first_that_fits};
 use crate::raft::ids::{NodeId, NodeSet};
 use crate::raft::node::Event;
-use crate::raft::node::event::words::{Actor, count, entries, nodes};
+use crate::raft::node::event::words::{Actor, Wording, count, entries, nodes};
 use crate::raft::node::event::{AppendDenial, CampaignCause};
 use crate::raft::text::join_with;
 use crate::session::feed::retries::is_lasting_loss;
+use crate::sim::check::Invariant;
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::{Cause, EventId, Fact, Outcome, UnknownReason, since};
 use crate::sim::explain::{Explanation, is_ignored_reply};
@@ -52,11 +53,17 @@ pub struct StepWords<'a> {
 pub(crate) struct CitedReason {
     text: String,
     section: Option<&'static str>,
+    /// Whether it says what a server needs, such as a number of votes.
+    pub(crate) states_requirement: bool,
 }
 
 impl CitedReason {
     fn plain(text: String) -> Self {
-        Self { text, section: None }
+        Self::citing(text, None)
+    }
+
+    fn citing(text: String, section: Option<&'static str>) -> Self {
+        Self { text, section, states_requirement: false }
     }
 
     /// ` (§5.3)`, or nothing.
@@ -158,8 +165,7 @@ impl<'a> StepWords<'a> {
         {
             return Some(CitedReason::plain(format!("but {server}'s disk does not sync")));
         }
-        let cited =
-            |text| CitedReason { text, section: self.view.simulation.explain(event).section() };
+        let cited = |text| CitedReason::citing(text, self.view.simulation.explain(event).section());
         match event.fact {
             Fact::Node(Event::AppendRefused {
                 from,
@@ -183,7 +189,7 @@ impl<'a> StepWords<'a> {
                 if were_all_rules_on(self.view, event) =>
             {
                 let text = format!("because {} of {members} votes is a majority", votes.len());
-                Some(CitedReason { text, section: Some("§5.2") })
+                Some(CitedReason::citing(text, Some("§5.2")))
             }
             Fact::Asked { .. } | Fact::Node(Event::Leader { .. }) => None,
             // With a rule off, a reply may not wait for the disk.
@@ -207,8 +213,8 @@ impl<'a> StepWords<'a> {
                 // Do not repeat the part of the reason that is in the row.
                 Some(evidence) if self.has_common_reason(main) => Some(cited(evidence.clone())),
                 _ => {
-                    let CitedReason { text, section } = self.cited_reason();
-                    Some(CitedReason { text: without_user(&text)?.to_owned(), section })
+                    let reason = self.cited_reason();
+                    Some(CitedReason { text: without_user(&reason.text)?.to_owned(), ..reason })
                 }
             },
         }
@@ -233,7 +239,7 @@ impl<'a> StepWords<'a> {
         }
         let explanation = self.view.simulation.explain_as(event, self.row.wording());
         let text = format!("{}, and was never committed", explanation.because);
-        CitedReason { text, section: explanation.section() }
+        CitedReason::citing(text, explanation.section())
     }
 
     /// The clause that the reason is about.
@@ -264,7 +270,13 @@ impl<'a> StepWords<'a> {
             let violation = violations
                 .find(|violation| violation.event == first.id && violation.invariant == invariant);
             let text = violation.map(|violation| format!("because {violation}"));
-            return CitedReason::plain(text.unwrap_or_default());
+            let states_requirement =
+                invariant == Invariant::ElectedByQuorum && wins_without_majority(first);
+            return CitedReason {
+                text: text.unwrap_or_default(),
+                section: None,
+                states_requirement,
+            };
         }
         if let Fact::Lost { from, why, .. } = first.fact {
             let to = receivers(view, row, first).into_iter().collect();
@@ -290,22 +302,28 @@ impl<'a> StepWords<'a> {
             // The servers' reasons differ, so name the server whose reason this is.
             let brief = Explanation { what: explanation.brief.clone(), ..explanation };
             let text = format!("{} {}", brief.sentence(), brief.reason());
-            return CitedReason { text, section: brief.section() };
+            let states_requirement = brief.states_requirement(main.event, Wording::ONE);
+            return CitedReason { text, section: brief.section(), states_requirement };
         }
         let explanation = view.simulation.explain_as(main.event, row.wording());
         let section = explanation.section();
+        let states_requirement = explanation.states_requirement(main.event, row.wording());
         // An answer to a client is a consequence of the main clause, so the same reason covers both.
         let mut later_clauses = self.clauses.iter().filter(|clause| clause.index > main.index);
         if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
-            return CitedReason { text: explanation.reason(), section };
+            return CitedReason { text: explanation.reason(), section, states_requirement };
         }
         // Repeat the main clause, or the reason would seem to explain the last one. A deletion's reason is unambiguous.
         let text = match main.event.fact {
             Fact::Node(Event::Truncated { .. }) if !explanation.has_although => explanation.because,
             _ => format!("{} {} {}", row.wording().it, main.brief, explanation.reason()),
         };
-        CitedReason { text, section }
+        CitedReason { text, section, states_requirement }
     }
+}
+
+fn wins_without_majority(event: &ClusterEvent) -> bool {
+    matches!(event.fact, Fact::Node(Event::Leader { votes, members, .. }) if 2 * votes.len() <= members)
 }
 
 /// The row's servers, followed by a space: `s1 and s2 `, `s1 s2 s3 `. Empty if it has none.
