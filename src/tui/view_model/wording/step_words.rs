@@ -9,6 +9,7 @@ use crate::raft::node::Event;
 use crate::raft::node::event::words::{Actor, Wording, count, entries, nodes};
 use crate::raft::node::event::{AppendDenial, CampaignCause};
 use crate::raft::text::join_with;
+use crate::session::feed::message_name;
 use crate::session::feed::retries::is_lasting_loss;
 use crate::sim::check::Invariant;
 use crate::sim::cluster::ClusterEvent;
@@ -108,13 +109,10 @@ impl<'a> StepWords<'a> {
         if let Some(invariant) = row.alarm {
             return without_clauses(format!("{} {}", view.theme.signs.no, invariant.row().word));
         }
-        if is_delay_series(row, first) {
-            // Only the newest delay says when the message is due.
-            let newest = view.simulation.feed().get(row.newest).unwrap_or(first);
-            let text = view.simulation.explain(newest).what;
-            return without_clauses(
-                text.replace(" until", &format!(" {} times, until", row.count)),
-            );
+        if is_delay_series(row, first)
+            && let Some(text) = describe_delays(view, row)
+        {
+            return without_clauses(text);
         }
         let repeat_note = if row.count == 1 || is_rejection_series(view, row, first) {
             String::new()
@@ -486,6 +484,20 @@ fn is_rejection_series(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> 
 /// Whether a row stands for several delays of one message.
 fn is_delay_series(row: &FeedRow, first: &ClusterEvent) -> bool {
     row.count > 1 && matches!(first.fact, Fact::Delayed { .. })
+}
+
+/// `s1's append to s2 is delayed 3 times, until tick 9`. Only the newest delay says when the message is due.
+fn describe_delays(view: &View<'_>, row: &FeedRow) -> Option<String> {
+    let feed = view.simulation.feed();
+    let newest = feed.get(row.newest)?;
+    let Fact::Delayed { number, due } = newest.fact else { return None };
+    // The feed does not know a message that was sent long before the event.
+    let name = feed.message_of(newest.id).or_else(|| {
+        let envelope = &view.simulation.view().message_in_flight(number)?.envelope;
+        Some(message_name((envelope.from, envelope.to), envelope.message.kind()))
+    });
+    let name = name.unwrap_or_else(|| number.to_string());
+    Some(format!("{name} is delayed {} times, until tick {due}", row.count))
 }
 
 /// Counts a series of rejections as `6 appends` or `6 appends and 2 repeats`. Returns `more appends` if the count is
