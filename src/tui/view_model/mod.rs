@@ -20,6 +20,7 @@ mod pane_row;
 pub(crate) mod play_titles;
 pub(crate) mod prose;
 pub(crate) mod sheet;
+mod status;
 pub(crate) mod store_keys;
 pub(crate) mod subject;
 pub(crate) mod timers;
@@ -29,5 +30,6 @@ mod wording;
 
 pub(crate) use pane_row::{PANE_DEFAULTS, PaneRow};
 pub use pane_row::{Target, newest_or};
-pub use view::{ServerStatus, View};
+pub use status::ServerStatus;
+pub use view::View;
 pub(crate) use wording::{rpc_lines, shorten, step_words, words};
