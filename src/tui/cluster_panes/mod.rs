@@ -1,4 +1,21 @@
-//! The panes that show the cluster.
+//! The panes that show the cluster. They depend on no feature, and drawing changes nothing but the buffer.
+//!
+//! Begin with [`server`], which is the shortest, and then read [`logs`] or [`network`]. Those three have a fixed
+//! position, as do [`time`], [`states`], [`now`], [`why`] and [`store`]. [`details`] and [`members`] open as overlays.
+//! [`role`] draws a server's role for several panes. The manual's `inside.md` has the steps for adding a pane.
+//!
+//! A pane is defined by a [`PaneRow`](crate::tui::view_model::PaneRow). A text pane is a
+//! [`Sheet`](crate::tui::view_model::sheet::Sheet), and all sheets are drawn alike. A graphical pane draws itself with
+//! `title`, `rows`, `draw` and `hit`, which should all get their positions from one function.
+//!
+//! A pane gets everything from the [`View`](crate::tui::view_model::View): the cluster, the selection and the theme.
+//! `view.ui.visible_scroll(pane, rows)` gives its cursor. Text from clients and files must go through
+//! [`Pen`](crate::tui::toolkit::pen::Pen), which escapes it, or through [`crate::raft::text::visible`] before a ratatui
+//! widget draws it. [`crate::sim::explain`] has the sentences for events and their reasons. Panes such as [`now`] also
+//! have their own.
+//!
+//! A pane asks `view.shows()` what it may reveal, and never why. Only that value knows what the user is doing, so that
+//! all panes keep the same secrets. If no field fits, add one that names the thing to be shown.
 
 pub(crate) mod details;
 pub(crate) mod logs;

@@ -2,7 +2,7 @@
 //! and [`refused_request_status`] for the lists of client requests.
 //!
 //! Keep them consistent with the full wordings in [`crate::raft::node::event`] and [`crate::sim::cluster::event`]. The
-//! Logs pane's wording of a failed consistency check is in `context/log_check.rs`.
+//! Logs pane's wording of a failed consistency check is in `view_model/log_check.rs`.
 
 use crate::raft::ids::{NodeId, NodeSet, Term};
 use crate::raft::log::LogPosition;

@@ -90,6 +90,7 @@ impl Disclosure {
             log_tags: has_texts,
             repair_keys: !has_texts,
             zoom_hints: !is_lecture,
+            // A lesson shows no diagram unless the user opens one.
             lanes: !narrator.is_lesson(),
             events_after: narrator.last_setup_event(),
             // The played server must be able to read the message that it gets.

@@ -1,20 +1,23 @@
 //! Types and helpers that all drawing code shares. They read the window's state, but depend on no pane or key handler.
 //!
 //! Begin with [`View`], from which a frame is drawn, and [`PaneRow`], which defines a pane. The tables of panes and
-//! keys are defined in higher layers: reach them through `view.row(pane)` and `view.keymap`.
+//! keys are defined in higher modules: reach them through `view.row(pane)` and `view.keymap`.
 //!
+//! - [`disclosure`] decides what the panes may show, and [`prose`] reads the keywords in a play's texts.
 //! - [`keymap`] says what a key means now, and [`window_verbs`] what a word at the prompt means.
+//! - A [`layer`] is something that opens on top of the panes and gets input before them.
+//! - [`measures`] has the sizes that depend on the layout.
 //! - [`subject`] decides which message a frame is about.
 //! - A [`sheet`] is a pane that consists of text rows.
 //! - [`wording`] turns values and events into text.
 //! - The other files compute what several panes show.
 
-pub(crate) mod comparison;
+mod comparison;
 pub(crate) mod deletions;
 mod disclosure;
 pub(crate) mod keymap;
 pub(crate) mod layer;
-pub(crate) mod log_check;
+mod log_check;
 pub(crate) mod measures;
 mod pane_row;
 pub(crate) mod play_titles;

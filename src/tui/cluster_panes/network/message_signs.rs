@@ -169,7 +169,8 @@ impl MessageSign {
             MessageKind::PreVote | MessageKind::PreVoteReply
         );
         let term = if is_pre_vote { Term::ZERO } else { flight.envelope.term };
-        let sign = if !view.shows().verdict_of(flight) {
+        let is_neutral = !view.shows().verdict_of(flight);
+        let sign = if is_neutral {
             Self::with(
                 Content::fixed("reply", "reply", view.theme.signs.free),
                 SignLook::Symbol(term),
