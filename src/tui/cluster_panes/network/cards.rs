@@ -189,7 +189,7 @@ impl<'v, 'a> Card<'v, 'a> {
             pen.symbol(open, style).repeat(' ', inner_width, style).symbol(close, style);
         }
         if !self.view.sees(self.node.id()) {
-            // In role play, another server is only a name.
+            // From one server's viewpoint, another server is only a name.
             self.pen(0, buffer).text(&self.node.id().to_string(), self.title_style);
             return;
         }
