@@ -101,7 +101,7 @@ fn draw_edges(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
 
 fn draw_fixed_pane(view: &View<'_>, pane_place: &PanePlace, buffer: &mut Buffer) {
     let row = pane_place.pane.row();
-    if let Some(notice) = view.hiding_notice().filter(|_| !row.stays_at_questions) {
+    if let Some(notice) = view.shows().placeholder().filter(|_| !row.stays_at_questions) {
         let heading = Heading::counting(view.theme, notice);
         let is_focused = false;
         heading.draw(row.name, is_focused, view.theme, pane_place.area, buffer);

@@ -143,18 +143,6 @@ impl View<'_> {
         disclosure
     }
 
-    pub(crate) fn hides_majority(&self) -> bool {
-        !self.shows().majority
-    }
-
-    pub(crate) fn hides_log_verdict(&self) -> bool {
-        !self.shows().log_verdict
-    }
-
-    pub(crate) fn hiding_notice(&self) -> Option<&'static str> {
-        self.shows().placeholder()
-    }
-
     fn viewpoint(&self) -> Option<NodeId> {
         self.playing_as.map(|role_play| role_play.server)
     }

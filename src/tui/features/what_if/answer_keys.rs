@@ -109,5 +109,5 @@ fn no_answers_to_show(view: &View<'_>) -> Option<&'static str> {
         return Some("these are the answers: Enter plays the selected one");
     }
     hidden_in_role_play(view)
-        .or(refuse_if(view.hides_majority(), "answer the question first: X could give it away"))
+        .or(refuse_if(!view.shows().majority, "answer the question first: X could give it away"))
 }
