@@ -14,6 +14,8 @@ use crate::raft::ids::Tick;
 use crate::raft::node::event::words::{Actor, Wording};
 use crate::session::why::circumstances;
 use crate::sim::cluster::action::NodeAction;
+#[cfg(feature = "tui")]
+use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{Cause, EventId, since};
 use crate::sim::cluster::{Action, ClusterEvent};
 use crate::sim::explain::{Explanation, explain_as};
@@ -257,6 +259,16 @@ impl Simulation {
             return recorded_reason.to_owned();
         }
         reason(actor)
+    }
+
+    /// The form of the reason for an event that the user has caused. Any other event counts as having its own reason.
+    #[cfg(feature = "tui")]
+    pub(crate) fn form_of_user_reason(&self, event: &ClusterEvent) -> ReasonForm {
+        let is_by_user = event.cause == Cause::Hand
+            && event.off.is_none()
+            && matches!(self.actor(event), Actor::You | Actor::Person)
+            && !self.chaos_actions.is_explained_by_chaos(&self.history, event);
+        if is_by_user { event.fact.reason_form() } else { ReasonForm::Own }
     }
 
     /// Describes an event's immediate cause.

@@ -19,7 +19,7 @@ use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::toolkit::wrap::wrap;
 use crate::tui::view_model::keymap::BindingId;
 use crate::tui::view_model::rpc_lines::fitting_rpc_lines;
-use crate::tui::view_model::step_words::{is_turning_point, is_worth_showing, without_user};
+use crate::tui::view_model::step_words::{is_turning_point, is_worth_showing};
 use crate::tui::view_model::{ServerStatus, View, words};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
@@ -357,8 +357,9 @@ fn text_lines(view: &View<'_>, area: Rect) -> Vec<Line<'static>> {
                 emphasis.bold(),
             );
             if !is_animating {
-                if let Some(reason) = without_user(&view.simulation.explain(event).reason()) {
-                    add_paragraph(reason, view.theme.text());
+                let form = view.simulation.form_of_user_reason(event);
+                if let Some(reason) = form.without_cause(view.simulation.explain(event).reason()) {
+                    add_paragraph(&reason, view.theme.text());
                 }
                 for sentence in now::presenter_sentences(view) {
                     add_paragraph(&sentence, emphasis);

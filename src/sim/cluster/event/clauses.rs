@@ -223,12 +223,9 @@ pub(super) fn repeated(retry: Retry, wording: Wording) -> Sentence {
     )
 }
 
-pub(super) fn crashed(kind: CrashKind, cause_clause: &str) -> Sentence {
+pub(super) fn crashed(kind: CrashKind, by_cause: impl FnOnce() -> String) -> Sentence {
     match kind {
-        CrashKind::Plain => sentence(
-            "crashes",
-            format!("{cause_clause}; it loses its memory and keeps what was synced"),
-        ),
+        CrashKind::Plain => sentence("crashes", by_cause()),
         CrashKind::AtSync => sentence(
             "crashes between a write and its sync",
             "it loses its memory and its last write, and keeps what was synced",
@@ -297,11 +294,6 @@ pub(super) fn armed(crash: ArmedCrash) -> String {
         }
         ArmedCrash::WriteFails => "will fail at its next write to disk".to_owned(),
     }
-}
-
-/// The reason clause for a cut, an isolation or a partition.
-pub(super) fn cut_consequence(cause_clause: &str) -> String {
-    format!("{cause_clause}; messages on a cut link are lost")
 }
 
 pub(super) fn cut(cut: Cut) -> String {

@@ -304,18 +304,18 @@ impl Fact {
     /// Describes what happened and why. If the event has no reason of its own, `cause` is given as the reason.
     #[expect(clippy::too_many_lines, reason = "one arm per event")]
     pub fn sentence_as(&self, node: Option<NodeId>, cause: Cause, wording: Wording) -> Sentence {
-        // For example, "m3 arrived".
-        let cause_clause = clauses::since(cause, wording.actor);
+        // For example, "you asked for it; it loses its memory".
+        let by_cause = || self.reason_form().with_cause(clauses::since(cause, wording.actor));
         match *self {
             Self::Node(event) => event.sentence_as(node.unwrap_or(NodeId(0)), wording),
-            Self::Sent { number, to, term, brief: ref summary } => sentence(
+            Self::Sent { number, to, brief: ref summary, .. } => sentence(
                 format!("sends {to} the {} {number} ({})", summary.kind().name(), summary.says()),
-                format!("{cause_clause}; the message carries term {term}"),
+                by_cause(),
             ),
             Self::Copied { original, number } => sentence(
                 format!("a second copy of {original} is in flight, as {number}"),
                 match cause {
-                    Cause::Hand => cause_clause,
+                    Cause::Hand => by_cause(),
                     _ => "this network duplicates messages by chance".to_owned(),
                 },
             ),
@@ -327,10 +327,9 @@ impl Fact {
                 format!("the {} {number} from {from} to {to} is lost", kind.name()),
                 why.clause_by(from, NodeSet::from_iter([to]), wording.actor),
             ),
-            Self::Delayed { number, due } => sentence(
-                format!("{number} is delayed until tick {due}"),
-                format!("{cause_clause}; it keeps its place in the order of sending"),
-            ),
+            Self::Delayed { number, due } => {
+                sentence(format!("{number} is delayed until tick {due}"), by_cause())
+            }
             Self::Written { due, .. } => sentence(
                 wording.of("is writing to its disk", "are writing to their disks"),
                 format!("a change counts only once it is synced, at tick {due} or later"),
@@ -350,7 +349,7 @@ impl Fact {
             Self::Answered { request, ref outcome } => {
                 clauses::answered(&request.to_string(), outcome)
             }
-            Self::Crashed { how } | Self::Torn { how } => clauses::crashed(how, &cause_clause),
+            Self::Crashed { how } | Self::Torn { how } => clauses::crashed(how, by_cause),
             Self::Restarted { hard_state: HardState { term, vote }, last } => {
                 let vote = vote.map_or("no vote".to_owned(), |to| format!("its vote for {to}"));
                 sentence(
@@ -370,54 +369,34 @@ impl Fact {
                 "does not start",
                 format!("its disk is damaged at byte {at}: {}", crate::raft::text::visible(why)),
             ),
-            Self::Rotted { index, damage, .. } => sentence(
+            Self::Rotted { index, .. } => sentence(
                 format!(
                     "now has a damaged record of {} on its disk",
                     wording.entries(index, index)
                 ),
-                match damage {
-                    Damage::Bit => format!("{cause_clause}; one bit of it is flipped"),
-                    Damage::Zeros => format!("{cause_clause}; a sector of it holds zeros"),
-                },
+                by_cause(),
             ),
-            Self::Paused => sentence(
-                "is paused",
-                format!("{cause_clause}; it keeps its memory, and messages to it wait"),
-            ),
-            Self::Resumed => sentence(
-                "is resumed",
-                format!("{cause_clause}; it now gets the messages that waited"),
-            ),
-            Self::ClockSet { thousandths } => sentence(
-                clauses::clock(thousandths),
-                format!("{cause_clause}; Raft does not need clocks to agree"),
-            ),
+            Self::Paused => sentence("is paused", by_cause()),
+            Self::Resumed => sentence("is resumed", by_cause()),
+            Self::ClockSet { thousandths } => sentence(clauses::clock(thousandths), by_cause()),
             Self::TimeoutSet { ticks: Some(ticks) } => sentence(
                 format!("has its election timeout set to {}", clauses::ticks(ticks)),
-                cause_clause,
+                by_cause(),
             ),
             Self::TimeoutSet { ticks: None } => {
-                sentence("draws its election timeouts at random again", cause_clause)
+                sentence("draws its election timeouts at random again", by_cause())
             }
-            Self::SyncSwitched { on: true } => sentence(
-                "syncs its disk again",
-                format!("{cause_clause}; all waiting writes are synced at once"),
-            ),
-            Self::SyncSwitched { on: false } => sentence(
-                "stops syncing its disk",
-                format!("{cause_clause}; its writes do not count until they are synced"),
-            ),
-            Self::CrashArmed(crash) => sentence(clauses::armed(crash), cause_clause),
-            Self::WasCut(cut) => {
-                sentence(clauses::cut(cut), clauses::cut_consequence(&cause_clause))
-            }
+            Self::SyncSwitched { on: true } => sentence("syncs its disk again", by_cause()),
+            Self::SyncSwitched { on: false } => sentence("stops syncing its disk", by_cause()),
+            Self::CrashArmed(crash) => sentence(clauses::armed(crash), by_cause()),
+            Self::WasCut(cut) => sentence(clauses::cut(cut), by_cause()),
             Self::Isolated { nodes: isolated } => sentence(
                 format!(
                     "{} {} cut off from all others",
                     nodes(isolated),
                     clauses::is_or_are(isolated)
                 ),
-                clauses::cut_consequence(&cause_clause),
+                by_cause(),
             ),
             Self::Partitioned { ref groups } => {
                 let names: Vec<_> = groups.iter().map(|group| nodes(*group)).collect();
@@ -425,55 +404,37 @@ impl Fact {
                 Sentence {
                     what: format!("the network is split into {list}"),
                     brief: format!("split into {list}"),
-                    because: clauses::cut_consequence(&cause_clause),
+                    because: by_cause(),
                 }
             }
-            Self::Healed(heal) => sentence(
-                clauses::healed(heal),
-                format!("{cause_clause}; messages that were lost stay lost"),
-            ),
-            Self::Held(filter) => sentence(
-                format!("{} is held", clauses::messages(filter)),
-                format!("{cause_clause}; it stays in flight until released"),
-            ),
-            Self::Released(filter) => sentence(
-                clauses::released(filter),
-                format!("{cause_clause}; those that are due arrive now"),
-            ),
-            Self::Losing(filter) => sentence(
-                format!("{} is lost from now on", clauses::messages(filter)),
-                format!("{cause_clause}; those already in flight are not affected"),
-            ),
-            Self::Keeping(filter) => sentence(
-                clauses::no_longer_dropped(filter),
-                format!("{cause_clause}; messages that were lost stay lost"),
-            ),
-            Self::Set(setting) => sentence(clauses::setting(setting), cause_clause),
-            Self::LoadSet { every: Some(1) } => {
-                sentence("a client writes every tick", cause_clause)
+            Self::Healed(heal) => sentence(clauses::healed(heal), by_cause()),
+            Self::Held(filter) => {
+                sentence(format!("{} is held", clauses::messages(filter)), by_cause())
             }
+            Self::Released(filter) => sentence(clauses::released(filter), by_cause()),
+            Self::Losing(filter) => {
+                sentence(format!("{} is lost from now on", clauses::messages(filter)), by_cause())
+            }
+            Self::Keeping(filter) => sentence(clauses::no_longer_dropped(filter), by_cause()),
+            Self::Set(setting) => sentence(clauses::setting(setting), by_cause()),
+            Self::LoadSet { every: Some(1) } => sentence("a client writes every tick", by_cause()),
             Self::LoadSet { every: Some(every) } => {
-                sentence(format!("a client writes every {}", clauses::ticks(every)), cause_clause)
+                sentence(format!("a client writes every {}", clauses::ticks(every)), by_cause())
             }
             Self::LoadSet { every: None } => {
-                sentence("the client of `load` stops writing", cause_clause)
+                sentence("the client of `load` stops writing", by_cause())
             }
             Self::Repeated(retry) => clauses::repeated(retry, wording),
-            Self::ServerStarted => sentence(
-                "starts as a new server",
-                format!("{cause_clause}; it does nothing until a leader contacts it"),
-            )
-            .and("with an empty disk"),
+            Self::ServerStarted => {
+                sentence("starts as a new server", by_cause()).and("with an empty disk")
+            }
             Self::RuleSet { rule, in_force } => sentence(
                 if in_force {
                     format!("the rule {rule} is on again")
                 } else {
                     format!("THE RULE {rule} IS OFF from now on")
                 },
-                format!(
-                    "{cause_clause}; the rule says: {}",
-                    rule.row().sentence.trim_end_matches('.')
-                ),
+                by_cause(),
             ),
         }
     }

@@ -6,6 +6,7 @@
 pub(crate) mod clauses;
 pub mod fact;
 mod message;
+pub(crate) mod reason_form;
 mod values;
 
 use super::action::{Cut, Damage, Heal, MessageFilter, Request};

@@ -1,5 +1,4 @@
-//! Lets the user choose which message a server receives next, after pressing `<`. Draws the list of senders in the
-//! Network pane, and the question in the footer.
+//! The list of senders, from which the user chooses the message that a server receives next.
 
 use super::messages::describe;
 use crate::raft::ids::{NodeId, NodeSet};
@@ -10,7 +9,6 @@ use crate::tui::toolkit::pen::{Pen, cells, columns};
 use crate::tui::view_model::View;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
-use ratatui::style::Style;
 
 /// From this width on, a row of the list names its link.
 const WIDTH_WITH_LINKS: u16 = 28;
@@ -40,7 +38,7 @@ pub(crate) fn sender_of(key: Key) -> Option<NodeId> {
     }
 }
 
-fn key_of(sender: NodeId) -> Option<Key> {
+pub(crate) fn key_of(sender: NodeId) -> Option<Key> {
     char::from_digit(u32::try_from(sender.0).ok()?, 10).map(Key::char)
 }
 
@@ -88,54 +86,4 @@ pub(super) fn list_key(
     }
     let (_, sender) = rows(view, receiver, list).find(|(row, _)| list.y + row == position.y)?;
     key_of(sender)
-}
-
-/// A piece of the question, and the key that a click on it presses.
-struct Piece {
-    text: String,
-    style: Style,
-    key: Option<Key>,
-}
-
-/// The question in the longest wording that fits.
-fn question(view: &View<'_>, receiver: NodeId, width: u16) -> Vec<Piece> {
-    let theme = view.theme;
-    let esc = Some(Key::plain(KeyCode::Esc));
-    let mut pieces = Vec::new();
-    for sender in senders(view.cluster, receiver).iter() {
-        let text = format!(" {} ", sender.0);
-        pieces.push(Piece { text, style: theme.ask(), key: key_of(sender) });
-        pieces.push(Piece { text: " ".to_owned(), style: theme.text(), key: None });
-    }
-    pieces.push(Piece { text: " Esc".to_owned(), style: theme.loud().bold(), key: esc });
-    pieces.push(Piece { text: " cancel".to_owned(), style: theme.label(), key: esc });
-    let used_width: u16 = pieces.iter().map(|piece| columns(&piece.text)).sum();
-    let long_text = format!(" Which server does {receiver} hear next? ");
-    let text =
-        if used_width + columns(&long_text) <= width { long_text } else { " From? ".to_owned() };
-    pieces.insert(0, Piece { text, style: theme.loud(), key: None });
-    pieces
-}
-
-pub(crate) fn draw_question(view: &View<'_>, receiver: NodeId, pen: &mut Pen<'_>) {
-    for piece in question(view, receiver, pen.room()) {
-        pen.text(&piece.text, piece.style);
-    }
-}
-
-/// The key that a click on the question presses.
-pub(crate) fn question_key(
-    view: &View<'_>,
-    receiver: NodeId,
-    footer: Rect,
-    position: Position,
-) -> Option<Key> {
-    let mut end = footer.x;
-    for piece in question(view, receiver, footer.width) {
-        end += columns(&piece.text);
-        if position.x < end {
-            return piece.key;
-        }
-    }
-    None
 }

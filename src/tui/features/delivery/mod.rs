@@ -1,5 +1,6 @@
 //! Manual delivery: the user presses `<` and a sender's digit, and the selected server receives that sender's message.
 
+pub(crate) mod draw;
 pub(crate) mod keys;
 
 use crate::raft::ids::NodeId;

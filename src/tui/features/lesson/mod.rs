@@ -13,7 +13,6 @@ pub(crate) mod tasks;
 use crate::session::course::lesson::Attempt;
 use crate::session::course::shipped::{lesson_number, numbered_lesson};
 use crate::session::{LessonProgress, NextText, Page, ShippedPlay, TaskState};
-use crate::sim::play::names::node_word;
 use crate::tui::features::{alarm, role_play};
 use crate::tui::state::{App, Pane, TextState};
 use crate::tui::toolkit::pace::SEEN_MIN;
@@ -21,6 +20,7 @@ use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::keymap::KeyKind;
 use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::layer::{Flow, LAYER_DEFAULTS, Layer};
+use crate::tui::view_model::prose;
 use solution::solution_keys;
 
 /// The message at the end of a play.
@@ -82,9 +82,7 @@ fn select_server_named_in_text(app: &mut App) {
     let is_lecture = narrator.chapter().is_some();
     // In a lecture, the audience's suggestions are tried on the leader.
     let leader = app.simulation.view().leader().filter(|_| is_lecture);
-    if let Some(server) =
-        leader.or_else(|| text.split(|c: char| !c.is_alphanumeric()).find_map(node_word))
-    {
+    if let Some(server) = leader.or_else(|| prose::first_server_named(text)) {
         app.ui.select(server, app.simulation.view().node_count());
     }
 }

@@ -9,6 +9,7 @@ use crate::tui::features::alarm;
 use crate::tui::features::lesson::tasks;
 use crate::tui::state::{App, Pane};
 use crate::tui::view_model::keymap::refusal::{KeyResult, ON_HEADING};
+use crate::tui::view_model::prose;
 use draw::{find_line, play_name, selected_rule};
 
 /// Opens the rule list, with the cursor on the first rule that is off, or else on one that the open play names.
@@ -23,19 +24,10 @@ pub(crate) fn open(app: &mut App) {
 /// The line of the first rule that the open play's texts mention by name.
 fn line_of_named_rule(app: &App) -> Option<usize> {
     // The rule may be the answer to a question.
-    let (open_play, _) = app.simulation.play().filter(|_| !app.view().hides_majority())?;
-    for statement in &open_play.play.statements {
-        let Some(text) = statement.what.words() else { continue };
-        for word in text.split(|c: char| !c.is_alphabetic() && c != '-') {
-            // Only words with a hyphen count: `majority` is a rule's name too, but in a text it is an ordinary word.
-            if word.contains('-')
-                && let Some(line) = find_line(|rule| rule.word == word)
-            {
-                return Some(line);
-            }
-        }
-    }
-    None
+    let (open_play, _) = app.simulation.play().filter(|_| app.view().shows().majority)?;
+    let texts = open_play.play.statements.iter().filter_map(|statement| statement.what.words());
+    let mut words = texts.flat_map(|text| prose::hyphenated_words(text));
+    words.find_map(|word| find_line(|rule| rule.word == word))
 }
 
 /// Switches the rule under the cursor off, or on again.

@@ -58,7 +58,7 @@ fn why(view: &View<'_>) -> state::Subject {
 pub(super) fn editor_canvas<'a>(view: &View<'a>, layout: &Layout) -> log_editor::Canvas<'a> {
     let y = layout.header.bottom();
     let area = Rect { y, height: layout.footer.y.saturating_sub(y), ..layout.area };
-    log_editor::Canvas { theme: view.theme, area, hides_answers: view.hides_log_verdict() }
+    log_editor::Canvas { theme: view.theme, area, hides_answers: !view.shows().log_verdict }
 }
 
 /// Draws the editor, with the table of the edited logs.

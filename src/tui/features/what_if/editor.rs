@@ -158,7 +158,7 @@ fn click(app: &mut App, position: Position) -> Flow {
 /// An open prompt is read instead, because it shows why it was opened.
 fn spoken_text(view: &View<'_>) -> Option<String> {
     let editor = view.ui.log_panes.editor.as_ref().filter(|_| view.ui.prompt.is_none())?;
-    Some(editor.spoken_text(view.hides_log_verdict()))
+    Some(editor.spoken_text(!view.shows().log_verdict))
 }
 
 /// Lets the editor do something, and carries out its request.

@@ -13,7 +13,8 @@ use crate::session::feed::message_name;
 use crate::session::feed::retries::is_lasting_loss;
 use crate::sim::check::Invariant;
 use crate::sim::cluster::ClusterEvent;
-use crate::sim::cluster::event::{Cause, EventId, Fact, Outcome, UnknownReason, since};
+use crate::sim::cluster::event::reason_form::ReasonForm;
+use crate::sim::cluster::event::{EventId, Fact, Outcome, UnknownReason};
 use crate::sim::explain::{Explanation, is_ignored_reply};
 use crate::tui::feed::digest::{has_event, is_rejection};
 use crate::tui::feed::disk_write::DiskWrite;
@@ -56,6 +57,8 @@ pub(crate) struct CitedReason {
     section: Option<&'static str>,
     /// Whether it says what a server needs, such as a number of votes.
     pub(crate) states_requirement: bool,
+    /// Says whether the text begins with "because you asked for it", and what follows that.
+    form: ReasonForm,
 }
 
 impl CitedReason {
@@ -64,7 +67,7 @@ impl CitedReason {
     }
 
     fn citing(text: String, section: Option<&'static str>) -> Self {
-        Self { text, section, states_requirement: false }
+        Self { text, section, ..Self::default() }
     }
 
     /// ` (§5.3)`, or nothing.
@@ -212,7 +215,8 @@ impl<'a> StepWords<'a> {
                 Some(evidence) if self.has_common_reason(main) => Some(cited(evidence.clone())),
                 _ => {
                     let reason = self.cited_reason();
-                    Some(CitedReason { text: without_user(&reason.text)?.to_owned(), ..reason })
+                    let text = reason.form.without_cause(reason.text)?;
+                    Some(CitedReason { text, form: ReasonForm::Own, ..reason })
                 }
             },
         }
@@ -271,9 +275,8 @@ impl<'a> StepWords<'a> {
             let states_requirement =
                 invariant == Invariant::ElectedByQuorum && wins_without_majority(first);
             return CitedReason {
-                text: text.unwrap_or_default(),
-                section: None,
                 states_requirement,
+                ..CitedReason::plain(text.unwrap_or_default())
             };
         }
         if let Fact::Lost { from, why, .. } = first.fact {
@@ -301,7 +304,10 @@ impl<'a> StepWords<'a> {
             let brief = Explanation { what: explanation.brief.clone(), ..explanation };
             let text = format!("{} {}", brief.sentence(), brief.reason());
             let states_requirement = brief.states_requirement(main.event, Wording::ONE);
-            return CitedReason { text, section: brief.section(), states_requirement };
+            return CitedReason {
+                states_requirement,
+                ..CitedReason::citing(text, brief.section())
+            };
         }
         let explanation = view.simulation.explain_as(main.event, row.wording());
         let section = explanation.section();
@@ -309,17 +315,19 @@ impl<'a> StepWords<'a> {
         // An answer to a client is a consequence of the main clause, so the same reason covers both.
         let mut later_clauses = self.clauses.iter().filter(|clause| clause.index > main.index);
         if later_clauses.all(|clause| matches!(clause.event.fact, Fact::Answered { .. })) {
-            return CitedReason { text: explanation.reason(), section, states_requirement };
+            let form = view.simulation.form_of_user_reason(main.event);
+            return CitedReason { text: explanation.reason(), section, states_requirement, form };
         }
         // Repeat the main clause, or the reason would seem to explain the last one. A deletion's reason is unambiguous.
         let text = match main.event.fact {
             Fact::Node(Event::Truncated { .. }) if !explanation.has_although => explanation.because,
             _ => format!("{} {} {}", row.wording().it, main.brief, explanation.reason()),
         };
-        CitedReason { text, section, states_requirement }
+        CitedReason { states_requirement, ..CitedReason::citing(text, section) }
     }
 }
 
+/// Whether a leader had too few votes, rather than a false one. A [`crate::sim::check::Violation`] cannot get a field for that.
 fn wins_without_majority(event: &ClusterEvent) -> bool {
     matches!(event.fact, Fact::Node(Event::Leader { votes, members, .. }) if 2 * votes.len() <= members)
 }
@@ -338,12 +346,6 @@ fn subject(view: &View<'_>, row: &FeedRow, first: &ClusterEvent) -> String {
         let _ = write!(names, "{server} ");
     }
     names
-}
-
-/// Removes "because you asked for it" from a reason, which leaves the action's effect. `None` if nothing is left.
-pub(crate) fn without_user(reason: &str) -> Option<&str> {
-    let strip = |user| reason.strip_prefix("because ")?.strip_prefix(&since(Cause::Hand, user));
-    USERS.into_iter().find_map(strip).map_or(Some(reason), |rest| rest.strip_prefix("; "))
 }
 
 /// The requests that these events answer: `x=5, y=6 and 3 more`.

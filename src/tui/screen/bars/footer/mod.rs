@@ -9,8 +9,7 @@ mod ranking;
 pub(crate) mod urgency;
 
 use super::{advice, status_line};
-use crate::tui::cluster_panes::network::inbox;
-use crate::tui::features::prompt;
+use crate::tui::features::{delivery, prompt};
 use crate::tui::state::layout::Layout;
 use crate::tui::state::{Pane, StatusLine};
 use crate::tui::toolkit::input::Key;
@@ -60,7 +59,7 @@ pub(crate) fn hit(view: &View<'_>, layout: &Layout, position: Position) -> Optio
         return None;
     }
     if let Some(receiver) = view.ui.receiver {
-        return inbox::question_key(view, receiver, layout.footer, position);
+        return delivery::draw::question_key(view, receiver, layout.footer, position);
     }
     if advice::text(view, layout.footer.width).is_some() {
         return None;
@@ -85,7 +84,7 @@ pub(crate) fn draw(view: &View<'_>, layout: &Layout, buffer: &mut Buffer) {
     }
     let mut pen = Pen::on(buffer, area, 0, theme);
     if let Some(receiver) = view.ui.receiver {
-        inbox::draw_question(view, receiver, &mut pen);
+        delivery::draw::draw_question(view, receiver, &mut pen);
         return;
     }
     if let Some(text) = advice::text(view, area.width) {

@@ -1,0 +1,75 @@
+//! The reasons that consist of an event's cause and its consequence. A caller can leave out a cause that is obvious.
+
+use super::{CrashKind, Damage, Fact};
+use std::borrow::Cow;
+
+/// How the reason for an event is put together.
+#[derive(Default)]
+pub(crate) enum ReasonForm {
+    /// The event has a reason of its own.
+    #[default]
+    Own,
+    /// Only the cause: "you asked for it".
+    Cause,
+    /// The cause, and then this consequence.
+    CauseAnd(Cow<'static, str>),
+}
+
+impl ReasonForm {
+    pub(super) fn with_cause(self, cause: String) -> String {
+        match self {
+            Self::CauseAnd(consequence) => format!("{cause}; {consequence}"),
+            Self::Own | Self::Cause => cause,
+        }
+    }
+
+    /// What remains of the full `reason` without its cause. `None` if nothing does.
+    #[cfg(feature = "tui")]
+    pub(crate) fn without_cause(self, reason: String) -> Option<String> {
+        match self {
+            Self::Own => Some(reason),
+            Self::Cause => None,
+            Self::CauseAnd(consequence) => Some(consequence.into_owned()),
+        }
+    }
+}
+
+impl Fact {
+    /// The form of its reason if it was caused by hand. Otherwise, a copy of a message has a reason of its own.
+    pub(crate) fn reason_form(&self) -> ReasonForm {
+        let consequence = match *self {
+            Self::Copied { .. }
+            | Self::TimeoutSet { .. }
+            | Self::CrashArmed(_)
+            | Self::Set(_)
+            | Self::LoadSet { .. } => return ReasonForm::Cause,
+            Self::Sent { term, .. } => format!("the message carries term {term}").into(),
+            Self::RuleSet { rule, .. } => {
+                format!("the rule says: {}", rule.row().sentence.trim_end_matches('.')).into()
+            }
+            Self::Delayed { .. } => "it keeps its place in the order of sending".into(),
+            Self::Crashed { how: CrashKind::Plain } | Self::Torn { how: CrashKind::Plain } => {
+                "it loses its memory and keeps what was synced".into()
+            }
+            Self::Rotted { damage: Damage::Bit, .. } => "one bit of it is flipped".into(),
+            Self::Rotted { damage: Damage::Zeros, .. } => "a sector of it holds zeros".into(),
+            Self::Paused => "it keeps its memory, and messages to it wait".into(),
+            Self::Resumed => "it now gets the messages that waited".into(),
+            Self::ClockSet { .. } => "Raft does not need clocks to agree".into(),
+            Self::SyncSwitched { on: true } => "all waiting writes are synced at once".into(),
+            Self::SyncSwitched { on: false } => {
+                "its writes do not count until they are synced".into()
+            }
+            Self::WasCut(_) | Self::Isolated { .. } | Self::Partitioned { .. } => {
+                "messages on a cut link are lost".into()
+            }
+            Self::Healed(_) | Self::Keeping(_) => "messages that were lost stay lost".into(),
+            Self::Held(_) => "it stays in flight until released".into(),
+            Self::Released(_) => "those that are due arrive now".into(),
+            Self::Losing(_) => "those already in flight are not affected".into(),
+            Self::ServerStarted => "it does nothing until a leader contacts it".into(),
+            _ => return ReasonForm::Own,
+        };
+        ReasonForm::CauseAnd(consequence)
+    }
+}
