@@ -24,11 +24,9 @@ use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
 use crate::tui::state::{App, LoopRequest, Ui};
 use crate::tui::toolkit::input::Key;
-use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
 use crate::tui::view_model::keymap::{KeyKind, ResolvedKey};
-use crate::tui::view_model::layer::Flow;
 use crate::tui::view_model::window_verbs::WindowCommand;
-use crate::tui::view_model::{ServerStatus, View};
+use crate::tui::view_model::{Flow, KeyRefusal, KeyResult, ServerStatus, View};
 use ratatui::layout::Position;
 
 pub(super) mod top {

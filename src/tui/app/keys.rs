@@ -9,9 +9,8 @@ use crate::tui::state::{App, Pane, WarnedKey};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::pace::HELD_MAX;
 use crate::tui::view_model::keymap::conditions::ONLY_OWN;
-use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
 use crate::tui::view_model::keymap::{self, BindingId, KeyKind, ResolvedKey};
-use crate::tui::view_model::layer::{Flow, KeyPress};
+use crate::tui::view_model::{Flow, KeyPress, KeyRefusal, KeyResult};
 
 const ESC: Key = Key::plain(KeyCode::Esc);
 

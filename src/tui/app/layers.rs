@@ -4,7 +4,7 @@ use crate::tui::features::what_if::{answers, editor};
 use crate::tui::features::{alarm, delivery, help, lesson, menu, prompt, role_play};
 use crate::tui::screen::screen_reader;
 use crate::tui::state::{App, Pane};
-use crate::tui::view_model::layer::{Flow, InputResult, LAYER_DEFAULTS, Layer};
+use crate::tui::view_model::{Flow, InputResult, LAYER_DEFAULTS, Layer};
 use ratatui::layout::Position;
 
 /// Every layer, topmost first. An overlay that needs only its rows of the keymap has no entry: [`READING_COLUMN`] serves it.

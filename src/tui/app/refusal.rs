@@ -2,7 +2,7 @@
 
 use crate::tui::features::lesson;
 use crate::tui::state::{App, StatusTopic, WarnedKey};
-use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
+use crate::tui::view_model::{KeyRefusal, KeyResult};
 
 impl App {
     /// Runs a handler, and shows its refusal if it returns one.

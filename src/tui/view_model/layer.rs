@@ -3,8 +3,7 @@
 //! An input is offered to each open layer, topmost first, until one of them handles it. The stack itself is
 //! [`crate::tui::app::layers::LAYERS`].
 
-use super::View;
-use super::keymap::refusal::{KeyRefusal, KeyResult};
+use super::{KeyRefusal, KeyResult, View};
 use crate::tui::state::layout::Layout;
 use crate::tui::state::{App, Modes, Ui};
 use crate::tui::toolkit::input::Key;

@@ -16,7 +16,7 @@ mod comparison;
 pub(crate) mod deletions;
 mod disclosure;
 pub(crate) mod keymap;
-pub(crate) mod layer;
+mod layer;
 mod log_check;
 pub(crate) mod measures;
 mod pane_row;
@@ -31,6 +31,8 @@ mod view;
 pub(crate) mod window_verbs;
 mod wording;
 
+pub(crate) use keymap::refusal::{KeyRefusal, KeyResult};
+pub(crate) use layer::{Flow, InputResult, KeyPress, LAYER_DEFAULTS, Layer};
 pub(crate) use pane_row::{PANE_DEFAULTS, PaneRow};
 pub use pane_row::{Target, newest_or};
 pub use status::ServerStatus;

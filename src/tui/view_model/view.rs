@@ -6,12 +6,11 @@
 use super::comparison::Comparison;
 use super::disclosure::Disclosure;
 use super::keymap::Keymap;
-use super::layer::Layer;
 use super::log_check::LogChecks;
 use super::step_words::{events_of, is_deletion};
 use super::subject::PageSubject;
 use super::timers::TimerRace;
-use super::{PaneRow, deletions, prose};
+use super::{Layer, PaneRow, deletions, prose};
 use crate::raft::ids::{Index, NodeId, Term};
 use crate::raft::node::Role;
 use crate::raft::node::rules::PresetRoles;

@@ -1,21 +1,7 @@
-//! Table of all key bindings, in help order.
+//! The table of all key bindings, in the order of the help.
 //!
-//! To add a key, add a row here. Keys that type text are elsewhere: line editing is in [`crate::tui::state::prompt`], and
-//! help search in `App::edit_help_search`. The longer conditions are in [`super::conditions`]. In a refusal, `NODE` stands for
-//! the selected server.
-//!
-//! A row is `row(heading in the help, keys with their handlers, label in the footer)`, and then its options:
-//!
-//! - `Unless(label, condition, other)` shows `label`, or `other` while the condition holds.
-//! - `.id(..)` names the row, so that the footer, the action menu and other code can refer to it.
-//! - `.footer(rank)` lists the key in the footer, rank 1 first. `.urgent_if(..)` keeps it there in free play.
-//! - `.verb(..)` is the statement that does the same at the prompt.
-//! - `.within(..)` names the modes in which the key applies; the default is the panes.
-//! - `.has_priority(..)`: while the condition holds, the row gets its keys even if a higher mode binds them too.
-//! - `.refusal(..)` gives the reason why the key is unavailable, which the footer and the help also use.
-//! - `.keeps_walk()`: the key does not end a walk from event to cause (`[` and `]`), as other keys do.
-//!
-//! A handler that returns a `KeyResult` is bound as `|app| app.run_handler(App::handler)`.
+//! A feature's rows are in its `keys.rs`, and are only named here. [`crate::tui::view_model::keymap::row`] explains how to
+//! write one. Keys that type text have no rows: a [`Layer`](crate::tui::view_model::Layer) takes them.
 
 use super::conditions::{
     AT_START, no_details_to_open, no_election_timer, no_message, nothing_to_close, unless_cut,
@@ -27,15 +13,10 @@ use crate::tui::features::{
     alarm, branches, delivery, help, lesson, lesson_list, menu, prompt, role_play, rules, what_if,
 };
 use crate::tui::screen::bars::footer::urgency;
-use crate::tui::state::{App, LoopRequest, Mode, Pane, StatusTopic, modes};
-use crate::tui::toolkit::input::KeyCode;
+use crate::tui::state::{LoopRequest, StatusTopic};
 use crate::tui::toolkit::scroll::Motion;
-use crate::tui::view_model::keymap::Label::{Always, Unless};
-use crate::tui::view_model::keymap::conditions::{damaged, down, hidden_in_role_play, refuse_if};
-use crate::tui::view_model::keymap::row::{
-    PANES_AND_LISTS, char_key, ctrl_key, digits, named_key, row,
-};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler};
+use crate::tui::view_model::keymap::conditions::{damaged, down};
+use crate::tui::view_model::keymap::row::prelude::*;
 
 // Names for the direction that some handlers take as a `bool`.
 const FASTER: bool = true;
@@ -43,8 +24,8 @@ const SLOWER: bool = false;
 const BACKWARD: bool = true;
 const FORWARD: bool = false;
 
-const TO_CAUSE: KeyHandler = |app| app.run_handler(|app| app.walk_causes(BACKWARD));
-const TO_EFFECT: KeyHandler = |app| app.run_handler(|app| app.walk_causes(FORWARD));
+const TO_CAUSE: KeyHandler = fallible!(App::walk_causes, BACKWARD);
+const TO_EFFECT: KeyHandler = fallible!(App::walk_causes, FORWARD);
 
 pub static BINDINGS: &[KeyBinding] = &[
     row(
@@ -58,64 +39,44 @@ pub static BINDINGS: &[KeyBinding] = &[
         view.ui.is_running || !(shows_story_page(view) || what_if::answer_keys::are_presented(view))
     })
     .footer(2),
-    row(
-        KeyGroup::Time,
-        &[char_key('s', |app| app.run_handler(App::advance_one_tick))],
-        Always("tick"),
-    )
-    .id(BindingId::Tick)
-    .help("advance the clock by one tick; in the past, also replay your actions")
-    .verb("tick")
-    .footer(2),
-    row(KeyGroup::Time, &[char_key('e', |app| app.run_handler(App::step_forward))], Always("step"))
+    row(KeyGroup::Time, &[char_key('s', fallible!(App::advance_one_tick))], Always("tick"))
+        .id(BindingId::Tick)
+        .help("advance the clock by one tick; in the past, also replay your actions")
+        .verb("tick")
+        .footer(2),
+    row(KeyGroup::Time, &[char_key('e', fallible!(App::step_forward))], Always("step"))
         .id(BindingId::Step)
         .help("go on to the next event, such as a delivery or a timeout")
         .verb("step")
         .footer(11)
         .urgent_if(urgency::is_step_urgent),
-    row(
-        KeyGroup::Time,
-        &[char_key('J', |app| app.run_handler(App::follow_selected_server))],
-        Always("follow"),
-    )
-    .id(BindingId::FollowServer)
-    .help("follow the selected server: jump to the next message that affects it")
-    .refusal(hidden_in_role_play)
-    .footer(22)
-    .urgent_if(|view| urgency::server_to_follow(view).is_some()),
-    row(
-        KeyGroup::Time,
-        &[char_key('b', |app| app.run_handler(App::go_back_one_tick))],
-        Always("back"),
-    )
-    .id(BindingId::Back)
-    .help("go back by one tick; at tick 0, undo one action instead")
-    .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
-    .footer(9),
-    row(
-        KeyGroup::Time,
-        &[char_key('E', |app| app.run_handler(App::step_back))],
-        Always("step back"),
-    )
-    .id(BindingId::StepBack)
-    .help("go back one step, which is the reverse of e")
-    .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
-    .footer(21),
-    row(
-        KeyGroup::Time,
-        &[char_key('u', |app| app.run_handler(App::undo_or_leave_play))],
-        Always("undo"),
-    )
-    .id(BindingId::Undo)
-    .help("undo the last action; at a play's start or end, leave the play")
-    .refusal(|view| {
-        refuse_if(
-            view.simulation.history().is_at_start() && !view.has_earlier_run(),
-            "there is nothing to undo",
-        )
-    })
-    .footer(11),
-    row(KeyGroup::Time, &[char_key('U', |app| app.run_handler(App::redo))], Always("redo"))
+    row(KeyGroup::Time, &[char_key('J', fallible!(App::follow_selected_server))], Always("follow"))
+        .id(BindingId::FollowServer)
+        .help("follow the selected server: jump to the next message that affects it")
+        .refusal(hidden_in_role_play)
+        .footer(22)
+        .urgent_if(|view| urgency::server_to_follow(view).is_some()),
+    row(KeyGroup::Time, &[char_key('b', fallible!(App::go_back_one_tick))], Always("back"))
+        .id(BindingId::Back)
+        .help("go back by one tick; at tick 0, undo one action instead")
+        .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
+        .footer(9),
+    row(KeyGroup::Time, &[char_key('E', fallible!(App::step_back))], Always("step back"))
+        .id(BindingId::StepBack)
+        .help("go back one step, which is the reverse of e")
+        .refusal(|view| refuse_if(view.simulation.history().is_at_start(), AT_START))
+        .footer(21),
+    row(KeyGroup::Time, &[char_key('u', fallible!(App::undo_or_leave_play))], Always("undo"))
+        .id(BindingId::Undo)
+        .help("undo the last action; at a play's start or end, leave the play")
+        .refusal(|view| {
+            refuse_if(
+                view.simulation.history().is_at_start() && !view.has_earlier_run(),
+                "there is nothing to undo",
+            )
+        })
+        .footer(11),
+    row(KeyGroup::Time, &[char_key('U', fallible!(App::redo))], Always("redo"))
         .id(BindingId::Redo)
         .help("redo the action that was undone")
         .refusal(|view| {
@@ -159,7 +120,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     branches::keys::OPEN,
     row(
         KeyGroup::Time,
-        &[named_key(KeyCode::End, |app| app.run_handler(App::return_to_servers))],
+        &[named_key(KeyCode::End, fallible!(App::return_to_servers))],
         Always("live"),
     )
     .help("while watching server processes: return to their live state")
@@ -178,7 +139,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     lesson::keys::CONFIRM_OR_SKIP,
     lesson::keys::withheld_at_question(&[
         char_key('w', App::explain_selection),
-        named_key(KeyCode::Enter, |app| app.ui.open_pane(Pane::Details)),
+        named_key(Enter, |app| app.ui.open_pane(Pane::Details)),
         char_key('K', App::toggle_stores),
         char_key('[', TO_CAUSE),
         char_key(']', TO_EFFECT),
@@ -266,15 +227,11 @@ pub static BINDINGS: &[KeyBinding] = &[
     .verb("heal")
     .refusal(unless_cut)
     .footer(4),
-    row(
-        KeyGroup::Messages,
-        &[named_key(KeyCode::Enter, App::deliver_shown_message)],
-        Always("deliver"),
-    )
-    .help("in the details of a message: deliver it now")
-    .verb("deliver m7")
-    .within(modes![Mode::Message])
-    .footer(1),
+    row(KeyGroup::Messages, &[named_key(Enter, App::deliver_shown_message)], Always("deliver"))
+        .help("in the details of a message: deliver it now")
+        .verb("deliver m7")
+        .within(modes![Mode::Message])
+        .footer(1),
     row(
         KeyGroup::Messages,
         &[char_key('d', |app| app.act_on_message(MessageAction::Drop))],
@@ -297,7 +254,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(4),
     row(
         KeyGroup::Messages,
-        &[char_key('o', |app| app.run_handler(App::toggle_hold))],
+        &[char_key('o', fallible!(App::toggle_hold))],
         Unless("hold", |view| view.selected_message().is_some_and(|flight| flight.held), "release"),
     )
     .id(BindingId::HoldMessages)
@@ -318,7 +275,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     prompt::keys::WRITE,
     row(
         KeyGroup::Clients,
-        &[char_key('a', |app| app.run_handler(App::toggle_load))],
+        &[char_key('a', fallible!(App::toggle_load))],
         Unless("load", |view| view.cluster.load().is_some(), "load off"),
     )
     .id(BindingId::Load)
@@ -391,7 +348,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(
         KeyGroup::Moving,
         &[
-            named_key(KeyCode::Tab, |app| app.next_pane(FORWARD)),
+            named_key(Tab, |app| app.next_pane(FORWARD)),
             named_key(KeyCode::BackTab, |app| app.next_pane(BACKWARD)),
         ],
         Always("pane"),
@@ -402,7 +359,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(18),
     row(
         KeyGroup::Moving,
-        &[named_key(KeyCode::Enter, |app| app.ui.open_pane(Pane::Details))],
+        &[named_key(Enter, |app| app.ui.open_pane(Pane::Details))],
         Always("details"),
     )
     .id(BindingId::Details)
@@ -436,8 +393,8 @@ pub static BINDINGS: &[KeyBinding] = &[
     row(
         KeyGroup::Moving,
         &[
-            char_key('n', |app| app.run_handler(|app| app.repeat_search(FORWARD))),
-            char_key('N', |app| app.run_handler(|app| app.repeat_search(BACKWARD))),
+            char_key('n', fallible!(App::repeat_search, FORWARD)),
+            char_key('N', fallible!(App::repeat_search, BACKWARD)),
         ],
         Always("next match"),
     )
@@ -508,13 +465,9 @@ pub static BINDINGS: &[KeyBinding] = &[
     alarm::keys::OPEN_INVARIANTS,
     rules::keys::OPEN,
     prompt::keys::SAVE,
-    row(
-        KeyGroup::Window,
-        &[char_key('y', |app| app.run_handler(App::copy_replay_command))],
-        Always("copy"),
-    )
-    .help("copy the command that opens this moment again")
-    .in_browser("copy a link to this moment"),
+    row(KeyGroup::Window, &[char_key('y', fallible!(App::copy_replay_command))], Always("copy"))
+        .help("copy the command that opens this moment again")
+        .in_browser("copy a link to this moment"),
     help::keys::OPEN,
     help::keys::CLOSE,
     row(
@@ -530,7 +483,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .footer(11),
     row(
         KeyGroup::Window,
-        &[char_key('V', |app| app.run_handler(App::toggle_presenter_view))],
+        &[char_key('V', fallible!(App::toggle_presenter_view))],
         Unless("presenter", |view| view.ui.presents, "back"),
     )
     .help("show only the essentials, for a projector; press again to return"),
@@ -554,7 +507,7 @@ pub static BINDINGS: &[KeyBinding] = &[
     .not_in_browser(),
     row(
         KeyGroup::Window,
-        &[named_key(KeyCode::Esc, App::close_or_cancel)],
+        &[named_key(Esc, App::close_or_cancel)],
         Unless("close", role_play::is_ended_by_escape, "end game"),
     )
     .id(BindingId::Close)

@@ -16,7 +16,7 @@ use crate::tui::features::lesson::{questions, tasks};
 use crate::tui::features::menu::draw::matching_holds;
 use crate::tui::features::what_if::editor;
 use crate::tui::state::App;
-use crate::tui::view_model::keymap::refusal::KeyResult;
+use crate::tui::view_model::KeyResult;
 
 /// Ticks between the writes of the client that the load key starts.
 const LOAD_INTERVAL_TICKS: u64 = 5;

@@ -9,8 +9,7 @@ use crate::tui::feed::filter::FeedFilter;
 use crate::tui::feed::rows::{FeedRow, feed_rows, feed_rows_with_pinned, line_of};
 use crate::tui::state::{App, CauseWalk, Pane, Subject};
 use crate::tui::toolkit::scroll::Extent;
-use crate::tui::view_model::keymap::refusal::KeyResult;
-use crate::tui::view_model::words;
+use crate::tui::view_model::{KeyResult, words};
 
 impl App {
     /// Explains the open alarm, or else the selection in the focused pane.
@@ -123,9 +122,7 @@ impl App {
 
     /// Ends a cause walk, and keeps the cursor on its row.
     pub fn end_walk(&mut self) {
-        let Some(walk) = self.ui.walk.take() else {
-            return;
-        };
+        let Some(walk) = self.ui.walk.take() else { return };
         let rows = self.rows_during_walk(&walk);
         let scroll = self.ui.pane_scroll_mut(Pane::Why);
         // If the walk's event is not in the feed, it has an extra row, which is about to disappear.
@@ -138,9 +135,7 @@ impl App {
 
     /// Selects the server, entry and message that the highlighted event mentions.
     pub fn select_what_event_mentions(&mut self) {
-        let Some(event) = self.view().highlighted_event() else {
-            return;
-        };
+        let Some(event) = self.view().highlighted_event() else { return };
         let mentioned = mentions(event);
         let message_row = self
             .simulation

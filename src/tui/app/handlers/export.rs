@@ -17,7 +17,7 @@ use crate::tui::state::prompt::{LineKind, Prompt};
 use crate::tui::state::{App, LoopRequest, PendingHandIn};
 use crate::tui::toolkit::svg::{DefaultColors, svg};
 use crate::tui::toolkit::theme::{Palette, Theme};
-use crate::tui::view_model::keymap::refusal::KeyResult;
+use crate::tui::view_model::KeyResult;
 use std::path::is_separator;
 
 /// Why a file was not written.

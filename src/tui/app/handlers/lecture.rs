@@ -1,7 +1,7 @@
 //! Lectures: switching to the presenter view, and timing the lecture.
 
 use crate::tui::state::App;
-use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
+use crate::tui::view_model::{KeyRefusal, KeyResult};
 
 const MICROS_PER_MINUTE: u64 = 60_000_000;
 

@@ -6,8 +6,7 @@ use crate::sim::cluster::NodeView;
 use crate::tui::state::{App, Pane, Ui};
 use crate::tui::toolkit::input::{self, Key, KeyCode};
 use crate::tui::toolkit::scroll::{Extent, Motion};
-use crate::tui::view_model::keymap::refusal::KeyResult;
-use crate::tui::view_model::{keymap, words};
+use crate::tui::view_model::{KeyResult, keymap, words};
 use std::cmp::Reverse;
 
 impl App {

@@ -15,8 +15,7 @@ use crate::tui::features::what_if::{answers, editor};
 use crate::tui::features::{alarm, help, role_play};
 use crate::tui::state::prompt::PromptKind;
 use crate::tui::state::{App, LoopRequest};
-use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
-use crate::tui::view_model::words;
+use crate::tui::view_model::{KeyRefusal, KeyResult, words};
 
 impl App {
     pub(crate) fn run_plan(&mut self, plan: Plan) -> Result<(), String> {

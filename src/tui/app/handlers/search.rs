@@ -5,7 +5,7 @@ use crate::tui::features::{help, lesson_list};
 use crate::tui::feed::filter::contains_ignoring_case;
 use crate::tui::state::{App, Pane, StatusTopic};
 use crate::tui::toolkit::scroll::Extent;
-use crate::tui::view_model::keymap::refusal::KeyResult;
+use crate::tui::view_model::KeyResult;
 
 /// A row that matches a search.
 struct SearchHit {

@@ -11,8 +11,7 @@ use crate::sim::history::steps::StepRecord;
 use crate::sim::play::statement::Instruction;
 use crate::tui::features::alarm;
 use crate::tui::state::{App, Pane};
-use crate::tui::view_model::keymap::refusal::KeyResult;
-use crate::tui::view_model::words;
+use crate::tui::view_model::{KeyResult, words};
 
 impl App {
     pub(crate) fn step_forward(&mut self) -> KeyResult {

@@ -10,8 +10,7 @@ use crate::tui::features::{alarm, lesson};
 use crate::tui::parsers::moment::{self, Destination};
 use crate::tui::state::App;
 use crate::tui::toolkit::scroll::Motion;
-use crate::tui::view_model::keymap::refusal::KeyResult;
-use crate::tui::view_model::words;
+use crate::tui::view_model::{KeyResult, words};
 
 /// In the Why pane, Left or Right crosses the whole run in this many presses.
 const SCRUB_PRESSES: u64 = 20;

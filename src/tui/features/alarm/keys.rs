@@ -1,12 +1,7 @@
 //! The keys of the alarm and of the invariant list.
 
 use super::invariant_list;
-use crate::tui::state::{Mode, Pane, modes};
-use crate::tui::toolkit::input::KeyCode;
-use crate::tui::view_model::keymap::Label::Always;
-use crate::tui::view_model::keymap::conditions::refuse_if;
-use crate::tui::view_model::keymap::row::{char_key, named_key, row};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup};
+use crate::tui::view_model::keymap::row::prelude::*;
 
 pub(crate) const GO_BEFORE_VIOLATION: KeyBinding =
     row(KeyGroup::Alarm, &[char_key('E', super::go_before_violation)], Always("last good"))
@@ -15,7 +10,7 @@ pub(crate) const GO_BEFORE_VIOLATION: KeyBinding =
         .footer(1);
 
 pub(crate) const DISMISS: KeyBinding =
-    row(KeyGroup::Alarm, &[named_key(KeyCode::Enter, super::dismiss_and_resume)], Always("go on"))
+    row(KeyGroup::Alarm, &[named_key(Enter, super::dismiss_and_resume)], Always("go on"))
         .help("close the alarm, and resume the clock if it was running")
         .within(modes![Mode::Of(Pane::Alarm)])
         .footer(1);
@@ -28,10 +23,7 @@ pub(crate) const OPEN_INVARIANTS: KeyBinding =
 
 pub(crate) const GO_BEFORE_SELECTED: KeyBinding = row(
     KeyGroup::Lists,
-    &[
-        named_key(KeyCode::Enter, super::go_before_violation),
-        char_key('E', super::go_before_violation),
-    ],
+    &[named_key(Enter, super::go_before_violation), char_key('E', super::go_before_violation)],
     Always("last good"),
 )
 .spelled("Enter E")

@@ -11,8 +11,7 @@ use crate::tui::toolkit::input;
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::keymap::BindingId;
-use crate::tui::view_model::keymap::refusal::KeyResult;
-use crate::tui::view_model::layer::{KeyPress, LAYER_DEFAULTS, Layer};
+use crate::tui::view_model::{KeyPress, KeyResult, LAYER_DEFAULTS, Layer};
 use invariant_list::selected_invariant;
 
 /// Keys that users press repeatedly without looking.
@@ -92,9 +91,7 @@ pub(crate) fn open_invariants(app: &mut App) {
 
 /// Goes to the last moment before the selected invariant was violated.
 pub(crate) fn go_before_violation(app: &mut App) {
-    let Some(invariant) = selected_invariant(&app.ui) else {
-        return;
-    };
+    let Some(invariant) = selected_invariant(&app.ui) else { return };
     app.ui.pause_clock();
     app.ui.close_overlay();
     app.ui.alarm = None;

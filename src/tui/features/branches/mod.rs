@@ -9,7 +9,7 @@ use crate::sim::history::{BranchId, History, TravelError};
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::{App, BranchEnd, Pane};
 use crate::tui::toolkit::wrap::wrap_hanging;
-use crate::tui::view_model::keymap::refusal::KeyResult;
+use crate::tui::view_model::KeyResult;
 use crate::tui::view_model::sheet::footer_text_width;
 use draw::{BranchLayout, HANGING_INDENT, branches_in_order, selected_branch, visible_line_count};
 use ratatui::layout::Rect;

@@ -1,25 +1,19 @@
 //! The key that asks whose message to deliver.
 
 use crate::sim::cluster::event::MessageSummary;
-use crate::tui::view_model::View;
-use crate::tui::view_model::keymap::Label::Always;
 use crate::tui::view_model::keymap::conditions::{
     FLIGHTS_SEARCHED_MAX, NO_MESSAGE, ONLY_OWN, PAUSED, down, is_paused,
 };
-use crate::tui::view_model::keymap::row::{char_key, row};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup};
+use crate::tui::view_model::keymap::row::prelude::*;
 
-pub(crate) const ASK_FOR_SENDER: KeyBinding = row(
-    KeyGroup::Nodes,
-    &[char_key('<', |app| app.run_handler(super::ask_for_sender))],
-    Always("deliver"),
-)
-.id(BindingId::Deliver)
-.help("deliver a message to the selected server now: the sender's digit chooses")
-.verb("deliver s3->s2")
-.refusal(nothing_to_deliver)
-.footer(13)
-.urgent_if(is_urgent);
+pub(crate) const ASK_FOR_SENDER: KeyBinding =
+    row(KeyGroup::Nodes, &[char_key('<', fallible!(super::ask_for_sender))], Always("deliver"))
+        .id(BindingId::Deliver)
+        .help("deliver a message to the selected server now: the sender's digit chooses")
+        .verb("deliver s3->s2")
+        .refusal(nothing_to_deliver)
+        .footer(13)
+        .urgent_if(is_urgent);
 
 fn nothing_to_deliver(view: &View<'_>) -> Option<&'static str> {
     let receiver = view.selected();

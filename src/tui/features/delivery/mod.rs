@@ -9,9 +9,8 @@ use crate::tui::cluster_panes::network::inbox;
 use crate::tui::features::lesson::tasks;
 use crate::tui::state::App;
 use crate::tui::toolkit::input::{Key, KeyCode, script};
-use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::keymap::{BindingId, Keymap};
-use crate::tui::view_model::layer::{Flow, LAYER_DEFAULTS, Layer};
+use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer};
 
 /// The user's reply when asked whose message to deliver.
 #[derive(Clone, Copy)]

@@ -1,11 +1,7 @@
 //! The keys of the help, besides those that type a search.
 
-use crate::tui::state::{App, HelpPage, Mode, Pane, modes};
-use crate::tui::toolkit::input::KeyCode;
-use crate::tui::view_model::keymap::Label::{Always, Unless};
-use crate::tui::view_model::keymap::conditions::refuse_if;
-use crate::tui::view_model::keymap::row::{char_key, ctrl_key, named_key, row};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup};
+use crate::tui::state::HelpPage;
+use crate::tui::view_model::keymap::row::prelude::*;
 
 pub(crate) const OPEN: KeyBinding = row(
     KeyGroup::Window,
@@ -39,35 +35,26 @@ pub(crate) const TOGGLE_ALL_KEYS: KeyBinding = row(
 .footer(1);
 
 pub(crate) const TOGGLE_LEGEND: KeyBinding =
-    row(KeyGroup::Help, &[named_key(KeyCode::Tab, super::toggle_legend)], Always("signs"))
+    row(KeyGroup::Help, &[named_key(Tab, super::toggle_legend)], Always("signs"))
         .help("explain the signs on the screen; press again for the keys")
         .within(modes![Mode::Of(Pane::Help)])
         .footer(1);
 
-pub(crate) const NEW_SEARCH: KeyBinding = row(
-    KeyGroup::Help,
-    &[char_key('/', |app| app.run_handler(super::clear_search))],
-    Always("search"),
-)
-.help("begin a new search; you can also just start typing")
-.within(modes![Mode::Of(Pane::Help)])
-.footer(2);
+pub(crate) const NEW_SEARCH: KeyBinding =
+    row(KeyGroup::Help, &[char_key('/', fallible!(super::clear_search))], Always("search"))
+        .help("begin a new search; you can also just start typing")
+        .within(modes![Mode::Of(Pane::Help)])
+        .footer(2);
 
-pub(crate) const CLEAR_SEARCH: KeyBinding = row(
-    KeyGroup::Help,
-    &[ctrl_key('u', |app| app.run_handler(super::clear_search))],
-    Always("clear"),
-)
-.help("clear the search")
-.within(modes![Mode::Of(Pane::Help)])
-.refusal(|view| refuse_if(!view.has_help_search(), "type to search"))
-.footer(2);
+pub(crate) const CLEAR_SEARCH: KeyBinding =
+    row(KeyGroup::Help, &[ctrl_key('u', fallible!(super::clear_search))], Always("clear"))
+        .help("clear the search")
+        .within(modes![Mode::Of(Pane::Help)])
+        .refusal(|view| refuse_if(!view.has_help_search(), "type to search"))
+        .footer(2);
 
-pub(crate) const RUN_SELECTED: KeyBinding = row(
-    KeyGroup::Help,
-    &[named_key(KeyCode::Enter, |app| app.run_handler(super::run_selected_line))],
-    Always("run"),
-)
-.help("do what the chosen line says")
-.within(modes![Mode::Of(Pane::Help)])
-.footer(1);
+pub(crate) const RUN_SELECTED: KeyBinding =
+    row(KeyGroup::Help, &[named_key(Enter, fallible!(super::run_selected_line))], Always("run"))
+        .help("do what the chosen line says")
+        .within(modes![Mode::Of(Pane::Help)])
+        .footer(1);

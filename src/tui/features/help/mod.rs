@@ -13,9 +13,9 @@ use crate::tui::state::layout::below_heading;
 use crate::tui::state::{App, HelpPage, Pane};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::scroll::Scroll;
-use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
-use crate::tui::view_model::layer::{Flow, InputResult, KeyPress, LAYER_DEFAULTS, Layer};
-use crate::tui::view_model::{Target, keymap};
+use crate::tui::view_model::{
+    Flow, InputResult, KeyPress, KeyRefusal, KeyResult, LAYER_DEFAULTS, Layer, Target, keymap,
+};
 use draw::matching_items;
 use ratatui::layout::Position;
 use search::{FIRST_LINE, HelpAction, HelpItem, LEGEND_SEARCH};

@@ -1,36 +1,26 @@
 //! The keys for pages, questions and tasks. Role play uses them too.
 
-use super::{AT_END, questions, tasks};
+use super::questions::{self, answer_question};
+use super::{AT_END, tasks};
 use crate::session::Page;
-use crate::tui::state::{App, Mode, Pane, modes};
-use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::toolkit::scroll::Motion;
-use crate::tui::view_model::View;
-use crate::tui::view_model::keymap::Label::{Always, Unless};
-use crate::tui::view_model::keymap::conditions::refuse_if;
-use crate::tui::view_model::keymap::row::{char_key, named_key, row};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler};
-
-/// The handler that gives the answer at this position, from 0.
-fn answer<const POSITION: usize>(app: &mut App) {
-    app.run_handler(|app| questions::answer_question(app, POSITION));
-}
+use crate::tui::view_model::keymap::row::prelude::*;
 
 /// The keys that answer a question.
 const ANSWERS: &[(Key, KeyHandler)] = &[
-    char_key('a', answer::<0>),
-    char_key('b', answer::<1>),
-    char_key('c', answer::<2>),
-    char_key('d', answer::<3>),
-    char_key('A', answer::<0>),
-    char_key('B', answer::<1>),
-    char_key('C', answer::<2>),
-    char_key('D', answer::<3>),
+    char_key('a', fallible!(answer_question, 0)),
+    char_key('b', fallible!(answer_question, 1)),
+    char_key('c', fallible!(answer_question, 2)),
+    char_key('d', fallible!(answer_question, 3)),
+    char_key('A', fallible!(answer_question, 0)),
+    char_key('B', fallible!(answer_question, 1)),
+    char_key('C', fallible!(answer_question, 2)),
+    char_key('D', fallible!(answer_question, 3)),
 ];
 
-const PREVIOUS_TEXT: KeyHandler = |app| app.run_handler(super::go_to_previous_text);
+const PREVIOUS_TEXT: KeyHandler = fallible!(super::go_to_previous_text);
 
-const NEXT_TEXT: KeyHandler = |app| app.run_handler(super::go_to_next_text);
+const NEXT_TEXT: KeyHandler = fallible!(super::go_to_next_text);
 
 /// The keys that advance a play. Presentation clickers send `PgDn`, but many laptops lack that key.
 const NEXT: &[(Key, KeyHandler)] =
@@ -74,7 +64,7 @@ pub(crate) const SELECT_ANSWER: KeyBinding = row(
 
 pub(crate) const CONFIRM_ANSWER: KeyBinding = row(
     KeyGroup::Lesson,
-    &[named_key(KeyCode::Enter, |app| app.run_handler(questions::answer_or_skip))],
+    &[named_key(Enter, fallible!(questions::answer_or_skip))],
     Always("confirm"),
 )
 .help("at a question: give the selected answer")
@@ -88,14 +78,11 @@ pub(crate) const CONFIRM_ANSWER: KeyBinding = row(
 })
 .footer(1);
 
-pub(crate) const CONFIRM_OR_SKIP: KeyBinding = row(
-    KeyGroup::Lesson,
-    &[char_key(' ', |app| app.run_handler(questions::answer_or_skip))],
-    Always("next"),
-)
-.help("at a question: give the selected answer, or else skip")
-.advances_play()
-.within(modes![Mode::Question]);
+pub(crate) const CONFIRM_OR_SKIP: KeyBinding =
+    row(KeyGroup::Lesson, &[char_key(' ', fallible!(questions::answer_or_skip))], Always("next"))
+        .help("at a question: give the selected answer, or else skip")
+        .advances_play()
+        .within(modes![Mode::Question]);
 
 pub(crate) const HINT: KeyBinding =
     row(KeyGroup::Lesson, &[char_key('?', tasks::show_next_hint)], Always("hint"))
@@ -127,7 +114,7 @@ pub(crate) const RESTART_TASK: KeyBinding =
 
 pub(crate) const CLAIM_IMPOSSIBLE: KeyBinding = row(
     KeyGroup::Lesson,
-    &[char_key('0', |app| app.run_handler(tasks::claim_task_impossible))],
+    &[char_key('0', fallible!(tasks::claim_task_impossible))],
     Always("impossible"),
 )
 .help("at a task: claim that it cannot be done")
@@ -154,7 +141,7 @@ pub(crate) const PREVIOUS_PAGE: KeyBinding = row(
 .footer(1);
 
 pub(crate) const NEXT_PAGE_BY_ENTER: KeyBinding =
-    row(KeyGroup::Play, &[named_key(KeyCode::Enter, NEXT_TEXT)], Always("next"))
+    row(KeyGroup::Play, &[named_key(Enter, NEXT_TEXT)], Always("next"))
         .help("on a page: go on to the next one")
         .advances_play()
         .within(modes![Mode::Text, Mode::Of(Pane::Be)])
@@ -168,7 +155,7 @@ pub(crate) const NEXT_PAGE_BY_SPACE: KeyBinding =
 
 pub(crate) const NEXT_STATEMENT: KeyBinding = row(
     KeyGroup::Play,
-    &[char_key('.', |app| app.run_handler(super::run_next_statement))],
+    &[char_key('.', fallible!(super::run_next_statement))],
     Always("next line"),
 )
 .id(BindingId::NextStatement)

@@ -18,9 +18,7 @@ use crate::tui::state::{App, Pane, TextState};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Scroll;
 use crate::tui::view_model::keymap::KeyKind;
-use crate::tui::view_model::keymap::refusal::KeyResult;
-use crate::tui::view_model::layer::{Flow, LAYER_DEFAULTS, Layer};
-use crate::tui::view_model::prose;
+use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer, prose};
 use solution::solution_keys;
 
 /// The message at the end of a play.

@@ -11,7 +11,7 @@ use crate::tui::state::{App, Pane, WarnedKey};
 use crate::tui::toolkit::pace::SEEN_MIN;
 use crate::tui::toolkit::scroll::Motion;
 use crate::tui::view_model::keymap::KeyKind;
-use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
+use crate::tui::view_model::{KeyRefusal, KeyResult};
 
 const TASK_WARNING: &str = "your turn: press n again to see how it is done";
 const SOLVED_WARNING: &str = "the task is solved: press n to go on";
@@ -184,9 +184,7 @@ pub(crate) fn back_to_question(app: &mut App) -> bool {
 
 /// Moves the Why pane's cursor to the event that decided the answer.
 pub(crate) fn select_deciding_event(app: &mut App) {
-    let Some(Page::Reply(answer) | Page::Text(answer)) = app.ui.text.page else {
-        return;
-    };
+    let Some(Page::Reply(answer) | Page::Text(answer)) = app.ui.text.page else { return };
     let event = app.simulation.quiz().deciding_event(answer, app.simulation.feed());
     let Some(event) = event.map(|event| event.id) else { return };
     app.select_event(event);

@@ -7,8 +7,7 @@ use crate::tui::features::{alarm, help};
 use crate::tui::parsers::first_word;
 use crate::tui::state::App;
 use crate::tui::view_model::keymap::Keymap;
-use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
-use crate::tui::view_model::words;
+use crate::tui::view_model::{KeyRefusal, KeyResult, words};
 
 /// If a task allows more keys than this, they are listed without labels, so that they fit.
 const LABELLED_KEYS_MAX: usize = 4;

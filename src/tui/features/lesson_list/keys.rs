@@ -1,11 +1,6 @@
 //! The keys of the lesson list.
 
-use crate::tui::state::{App, Mode, Pane, modes};
-use crate::tui::toolkit::input::KeyCode;
-use crate::tui::view_model::keymap::Label::Always;
-use crate::tui::view_model::keymap::conditions::refuse_if;
-use crate::tui::view_model::keymap::row::{char_key, digits, named_key, row};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup};
+use crate::tui::view_model::keymap::row::prelude::*;
 
 pub(crate) const OPEN: KeyBinding =
     row(KeyGroup::Window, &[char_key('L', super::open)], Always("lessons"))
@@ -14,14 +9,11 @@ pub(crate) const OPEN: KeyBinding =
         .verb("lessons")
         .footer(3);
 
-pub(crate) const OPEN_SELECTED: KeyBinding = row(
-    KeyGroup::Lists,
-    &[named_key(KeyCode::Enter, |app| app.run_handler(super::open_selected))],
-    Always("open"),
-)
-.help("on a lesson, a challenge or a play: open it")
-.within(modes![Mode::Of(Pane::Lessons)])
-.footer(1);
+pub(crate) const OPEN_SELECTED: KeyBinding =
+    row(KeyGroup::Lists, &[named_key(Enter, fallible!(super::open_selected))], Always("open"))
+        .help("on a lesson, a challenge or a play: open it")
+        .within(modes![Mode::Of(Pane::Lessons)])
+        .footer(1);
 
 pub(crate) const GO_BACK: KeyBinding =
     row(KeyGroup::Lists, &[char_key('u', App::leave_play)], Always("go back"))

@@ -10,7 +10,8 @@ use crate::sim::play::pointing::without_pointing;
 use crate::tui::features::role_play;
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::scroll::Scroll;
-use crate::tui::view_model::keymap::refusal::{KeyResult, ON_HEADING};
+use crate::tui::view_model::KeyResult;
+use crate::tui::view_model::keymap::refusal::ON_HEADING;
 use draw::{LessonSelection, chosen, line_of, line_of_figure, numbered};
 
 /// Marks the typed number as that of a figure instead of a lesson.

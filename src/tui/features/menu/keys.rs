@@ -1,11 +1,6 @@
 //! The keys of the action menu.
 
-use crate::tui::state::{App, Mode, Pane, modes};
-use crate::tui::toolkit::input::KeyCode;
-use crate::tui::view_model::keymap::Label::Always;
-use crate::tui::view_model::keymap::conditions::hidden_in_role_play;
-use crate::tui::view_model::keymap::row::{char_key, named_key, row};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup};
+use crate::tui::view_model::keymap::row::prelude::*;
 
 pub(crate) const OPEN: KeyBinding =
     row(KeyGroup::Nodes, &[char_key('A', super::open)], Always("actions"))
@@ -14,14 +9,11 @@ pub(crate) const OPEN: KeyBinding =
         .refusal(hidden_in_role_play)
         .footer(6);
 
-pub(crate) const RUN_SELECTED: KeyBinding = row(
-    KeyGroup::Lists,
-    &[named_key(KeyCode::Enter, |app| app.run_handler(super::run_selected))],
-    Always("do it"),
-)
-.help("on an action: do it")
-.within(modes![Mode::Of(Pane::Actions)])
-.footer(1);
+pub(crate) const RUN_SELECTED: KeyBinding =
+    row(KeyGroup::Lists, &[named_key(Enter, fallible!(super::run_selected))], Always("do it"))
+        .help("on an action: do it")
+        .within(modes![Mode::Of(Pane::Actions)])
+        .footer(1);
 
 pub(crate) const CLOSE: KeyBinding =
     row(KeyGroup::Lists, &[char_key('A', App::close_or_cancel)], Always("close"))

@@ -8,8 +8,7 @@ use crate::sim::play::Statement;
 use crate::sim::play::verbs::{Verb, verb_named};
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::input::Key;
-use crate::tui::view_model::keymap::refusal::KeyResult;
-use crate::tui::view_model::layer::{Flow, LAYER_DEFAULTS, Layer};
+use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer};
 use draw::{Menu, MenuAction, MenuItem, MenuRow, menu};
 
 /// The keys that the menu shows work while it is open, although the panes' other keys do not.

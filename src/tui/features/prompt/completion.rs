@@ -35,9 +35,7 @@ pub(crate) fn update_completions(app: &mut App) {
 /// Handles Tab in the prompt: inserts the next completion.
 pub(crate) fn complete(app: &mut App) {
     update_completions(app);
-    let Some(prompt) = &mut app.ui.prompt else {
-        return;
-    };
+    let Some(prompt) = &mut app.ui.prompt else { return };
     let is_completed = prompt.complete();
     if is_completed {
         return;

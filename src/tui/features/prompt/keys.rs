@@ -2,11 +2,7 @@
 
 use super::completion;
 use crate::tui::state::prompt::PromptKind;
-use crate::tui::state::{Mode, Pane, modes};
-use crate::tui::toolkit::input::KeyCode;
-use crate::tui::view_model::keymap::Label::Always;
-use crate::tui::view_model::keymap::row::{PANES_AND_LISTS, char_key, named_key, row};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup};
+use crate::tui::view_model::keymap::row::prelude::*;
 
 // Names for the direction in the history.
 const NEWER: bool = true;
@@ -23,27 +19,21 @@ pub(crate) const COMMAND: KeyBinding = row(
 .within(modes![Mode::Panes, Mode::List, Mode::Of(Pane::Be), Mode::Of(Pane::Help)])
 .footer(11);
 
-pub(crate) const WRITE: KeyBinding = row(
-    KeyGroup::Clients,
-    &[char_key('c', |app| app.run_handler(super::begin_request))],
-    Always("write"),
-)
-.id(BindingId::Write)
-.help("set, get or delete a key; select a stale leader to send it there")
-.keeps_walk()
-.verb("submit set x 5")
-.footer(5);
+pub(crate) const WRITE: KeyBinding =
+    row(KeyGroup::Clients, &[char_key('c', fallible!(super::begin_request))], Always("write"))
+        .id(BindingId::Write)
+        .help("set, get or delete a key; select a stale leader to send it there")
+        .keeps_walk()
+        .verb("submit set x 5")
+        .footer(5);
 
-pub(crate) const SPLIT: KeyBinding = row(
-    KeyGroup::Network,
-    &[char_key('p', |app| app.run_handler(super::begin_partition))],
-    Always("split"),
-)
-.id(BindingId::Split)
-.help("split the network: type the groups, such as 12|345")
-.keeps_walk()
-.verb("partition s1 s2 | s3 s4 s5")
-.footer(11);
+pub(crate) const SPLIT: KeyBinding =
+    row(KeyGroup::Network, &[char_key('p', fallible!(super::begin_partition))], Always("split"))
+        .id(BindingId::Split)
+        .help("split the network: type the groups, such as 12|345")
+        .keeps_walk()
+        .verb("partition s1 s2 | s3 s4 s5")
+        .footer(11);
 
 pub(crate) const MARK: KeyBinding = row(
     KeyGroup::Time,
@@ -89,13 +79,13 @@ pub(crate) const SAVE: KeyBinding =
         .keeps_walk();
 
 pub(crate) const RUN_LINE: KeyBinding =
-    row(KeyGroup::Typing, &[named_key(KeyCode::Enter, super::run_line)], Always("run"))
+    row(KeyGroup::Typing, &[named_key(Enter, super::run_line)], Always("run"))
         .help("run the line")
         .within(modes![Mode::Prompt])
         .footer(1);
 
 pub(crate) const COMPLETE: KeyBinding =
-    row(KeyGroup::Typing, &[named_key(KeyCode::Tab, completion::complete)], Always("accept"))
+    row(KeyGroup::Typing, &[named_key(Tab, completion::complete)], Always("accept"))
         .help("complete the word; press again for the next match")
         .keeps_walk()
         .within(modes![Mode::Prompt])

@@ -11,9 +11,7 @@ use crate::sim::play::statement::{Instruction, Statement};
 use crate::tui::state::played_server::{PlayedServer, RolePlayStage};
 use crate::tui::state::{App, Pane};
 use crate::tui::toolkit::scroll::Scroll;
-use crate::tui::view_model::View;
-use crate::tui::view_model::keymap::refusal::{KeyRefusal, KeyResult};
-use crate::tui::view_model::layer::{Flow, LAYER_DEFAULTS, Layer};
+use crate::tui::view_model::{Flow, KeyRefusal, KeyResult, LAYER_DEFAULTS, Layer, View};
 
 /// How long the reason for a right answer is shown, in microseconds: a base time, and a time per character.
 const READ_TIME_BASE: u64 = 1_000_000;

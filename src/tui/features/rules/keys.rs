@@ -1,11 +1,7 @@
 //! The keys of the rule list.
 
 use super::draw;
-use crate::tui::state::{Mode, Pane, modes};
-use crate::tui::toolkit::input::KeyCode;
-use crate::tui::view_model::keymap::Label::{Always, Unless};
-use crate::tui::view_model::keymap::row::{char_key, named_key, row};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup};
+use crate::tui::view_model::keymap::row::prelude::*;
 
 pub(crate) const OPEN: KeyBinding =
     row(KeyGroup::Window, &[char_key('!', super::open)], Always("rules"))
@@ -13,18 +9,15 @@ pub(crate) const OPEN: KeyBinding =
         .help("list the rules of Raft, to read them or to switch one off")
         .verb("rules");
 
-pub(crate) const OPEN_EXAMPLE: KeyBinding = row(
-    KeyGroup::Lists,
-    &[named_key(KeyCode::Enter, |app| app.run_handler(super::open_example))],
-    Always("example"),
-)
-.help("on a rule: open a play that shows what goes wrong without it")
-.within(modes![Mode::Of(Pane::Rules)])
-.footer(1);
+pub(crate) const OPEN_EXAMPLE: KeyBinding =
+    row(KeyGroup::Lists, &[named_key(Enter, fallible!(super::open_example))], Always("example"))
+        .help("on a rule: open a play that shows what goes wrong without it")
+        .within(modes![Mode::Of(Pane::Rules)])
+        .footer(1);
 
 pub(crate) const TOGGLE: KeyBinding = row(
     KeyGroup::Lists,
-    &[char_key('b', |app| app.run_handler(super::toggle_selected))],
+    &[char_key('b', fallible!(super::toggle_selected))],
     Unless("switch off", draw::is_off, "switch on"),
 )
 .help("on a rule: switch it off, or on again")

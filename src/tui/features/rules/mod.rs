@@ -8,8 +8,8 @@ use crate::sim::cluster::Action;
 use crate::tui::features::alarm;
 use crate::tui::features::lesson::tasks;
 use crate::tui::state::{App, Pane};
-use crate::tui::view_model::keymap::refusal::{KeyResult, ON_HEADING};
-use crate::tui::view_model::prose;
+use crate::tui::view_model::keymap::refusal::ON_HEADING;
+use crate::tui::view_model::{KeyResult, prose};
 use draw::{find_line, play_name, selected_rule};
 
 /// Opens the rule list, with the cursor on the first rule that is off, or else on one that the open play names.

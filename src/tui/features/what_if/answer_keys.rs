@@ -1,13 +1,7 @@
 //! The keys that open [`AnswersPane`], and the key for each of its commands.
 
 use super::{answers, editor};
-use crate::tui::state::{App, Mode, Pane, modes};
-use crate::tui::toolkit::input::{Key, KeyCode};
-use crate::tui::view_model::View;
-use crate::tui::view_model::keymap::Label::{Always, Unless};
-use crate::tui::view_model::keymap::conditions::{hidden_in_role_play, refuse_if};
-use crate::tui::view_model::keymap::row::{char_key, digits, named_key, row};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler, Label};
+use crate::tui::view_model::keymap::row::prelude::*;
 use crate::tui::widgets::log_answers::{AnswersPane, Command};
 
 pub(crate) const ENTER_LOGS: KeyBinding = row(
@@ -31,7 +25,7 @@ pub(crate) const SHOW: KeyBinding =
         .footer(2);
 
 pub(crate) const ACTIVATE: KeyBinding = pane_row(
-    &[named_key(KeyCode::Enter, |app| answers::send(app, Command::Activate))],
+    &[named_key(Enter, |app| answers::send(app, Command::Activate))],
     Unless("play it", |view| is_shown_and(view, AnswersPane::is_selection_hidden), "reveal"),
 )
 .help("on an answer about your logs: reveal it, or play it")
@@ -43,7 +37,7 @@ pub(crate) const SELECT: KeyBinding = pane_row(digits!(answers::select), Always(
     .help("on the answers about logs: show this server's election and repair");
 
 pub(crate) const TOGGLE_HIDDEN: KeyBinding = pane_row(
-    &[named_key(KeyCode::Tab, |app| answers::send(app, Command::ToggleHidden))],
+    &[named_key(Tab, |app| answers::send(app, Command::ToggleHidden))],
     Unless("hide", |view| is_shown_and(view, AnswersPane::has_hidden_answers), "show all"),
 )
 .help("hide the answers about your logs, or show them all")

@@ -10,8 +10,7 @@ use crate::sim::play::{parse_play, parse_play_with_defaults};
 use crate::tui::features::lesson;
 use crate::tui::state::layout::below_heading;
 use crate::tui::state::{App, LogsPurpose, Pane, PendingLogs, StatusTopic};
-use crate::tui::view_model::keymap::refusal::KeyResult;
-use crate::tui::view_model::layer::{Flow, LAYER_DEFAULTS, Layer};
+use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer};
 use crate::tui::widgets::log_answers::{AnswersPane, Canvas, Command, Request};
 use crate::tui::widgets::log_editor::LogEditor;
 

@@ -10,10 +10,8 @@ use crate::tui::state::prompt::LineKind;
 use crate::tui::state::{App, LogsPurpose, Mode, PendingLogs, Run, modes};
 use crate::tui::toolkit::input::{self, Key, KeyCode, script};
 use crate::tui::toolkit::line_editor::Edit;
-use crate::tui::view_model::View;
-use crate::tui::view_model::keymap::refusal::KeyResult;
 use crate::tui::view_model::keymap::{self, BindingId};
-use crate::tui::view_model::layer::{Flow, InputResult, LAYER_DEFAULTS, Layer};
+use crate::tui::view_model::{Flow, InputResult, KeyResult, LAYER_DEFAULTS, Layer, View};
 use crate::tui::widgets::log_editor::{LogEditor, Original, Request};
 use ratatui::layout::Position;
 

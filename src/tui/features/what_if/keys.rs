@@ -1,38 +1,28 @@
 //! The keys of [`LogEditor`], besides those that every text field has, and the key that leaves an edited run.
 
 use super::editor;
-use crate::tui::state::{Mode, modes};
-use crate::tui::toolkit::input::{Key, KeyCode};
-use crate::tui::view_model::keymap::Label::{Always, Unless};
-use crate::tui::view_model::keymap::conditions::refuse_if;
-use crate::tui::view_model::keymap::row::{char_key, ctrl_key, named_key, row};
-use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler, Label};
+use crate::tui::view_model::keymap::row::prelude::*;
 use crate::tui::widgets::log_editor::LogEditor;
 
-pub(crate) const LEAVE_EDIT: KeyBinding = row(
-    KeyGroup::Time,
-    &[char_key('Y', |app| app.run_handler(editor::leave_edit))],
-    Always("return"),
-)
-.id(BindingId::LeaveEdit)
-.help("after an edit with I: return to the moment before the edit")
-.refusal(|view| {
-    let reason = if view.is_what_if() {
-        "the original run is no longer open"
-    } else {
-        "there is no edit to return from: press I to make one"
-    };
-    refuse_if(!view.can_leave_edit(), reason)
-})
-.urgent_if(|view| !view.is_what_if())
-.footer(4);
+pub(crate) const LEAVE_EDIT: KeyBinding =
+    row(KeyGroup::Time, &[char_key('Y', fallible!(editor::leave_edit))], Always("return"))
+        .id(BindingId::LeaveEdit)
+        .help("after an edit with I: return to the moment before the edit")
+        .refusal(|view| {
+            let reason = if view.is_what_if() {
+                "the original run is no longer open"
+            } else {
+                "there is no edit to return from: press I to make one"
+            };
+            refuse_if(!view.can_leave_edit(), reason)
+        })
+        .urgent_if(|view| !view.is_what_if())
+        .footer(4);
 
-pub(crate) const ACCEPT: KeyBinding = editor_row(
-    &[named_key(KeyCode::Enter, |app| app.run_handler(editor::accept_edit))],
-    Always("start"),
-)
-.help("in the editor: go on from the edited state")
-.footer(1);
+pub(crate) const ACCEPT: KeyBinding =
+    editor_row(&[named_key(Enter, fallible!(editor::accept_edit))], Always("start"))
+        .help("in the editor: go on from the edited state")
+        .footer(1);
 
 pub(crate) const TOGGLE_NEW_RUN: KeyBinding = editor_row(
     &[ctrl_key('o', |app| editor::send(app, LogEditor::toggle_new_run))],
@@ -45,10 +35,9 @@ pub(crate) const TOGGLE_NEW_RUN: KeyBinding = editor_row(
 .help("in the editor: make Enter start a new run, even if only crashes or cuts have changed")
 .footer(9);
 
-pub(crate) const CLOSE: KeyBinding =
-    editor_row(&[named_key(KeyCode::Esc, editor::close)], Always("close"))
-        .help("in the editor: close it, and keep the draft for this moment")
-        .footer(2);
+pub(crate) const CLOSE: KeyBinding = editor_row(&[named_key(Esc, editor::close)], Always("close"))
+    .help("in the editor: close it, and keep the draft for this moment")
+    .footer(2);
 
 pub(crate) const UNDO: KeyBinding = editor_row(
     &[
@@ -89,7 +78,7 @@ pub(crate) const CLEAR: KeyBinding =
         .footer(6);
 
 pub(crate) const TOGGLE_ANSWERS: KeyBinding = editor_row(
-    &[named_key(KeyCode::Tab, |app| app.ui.preferences.hides_log_answers ^= true)],
+    &[named_key(Tab, |app| app.ui.preferences.hides_log_answers ^= true)],
     Unless("quiz", |view| view.ui.preferences.hides_log_answers, "answers"),
 )
 .help("in the editor: hide the answers, or show them")

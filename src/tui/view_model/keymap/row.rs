@@ -1,9 +1,35 @@
-//! Builder for keymap rows. The rows themselves are in [`super::table`].
+//! Builds the rows of the keymap. A file of rows imports the [`prelude`].
+//!
+//! A row is `row(heading in the help, keys with their handlers, label in the footer)`, and then its options:
+//!
+//! - `Unless(label, condition, other)` shows `label`, or `other` while the condition holds.
+//! - `.id(..)` names the row, so that the footer, the action menu and other code can refer to it.
+//! - `.footer(rank)` lists the key in the footer, rank 1 first. `.urgent_if(..)` keeps it there in free play.
+//! - `.verb(..)` is the statement that does the same at the prompt.
+//! - `.within(..)` names the modes in which the key applies; the default is the panes.
+//! - `.has_priority(..)`: while the condition holds, the row gets its keys even if a higher mode binds them too.
+//! - `.refusal(..)` gives the reason why the key is unavailable, which the footer and the help also use.
+//! - `.keeps_walk()`: the key does not end a walk from event to cause (`[` and `]`), as other keys do.
+//!
+//! A handler that returns a `KeyResult` is bound as `fallible!(handler)`, which shows its refusal. In a refusal, `NODE`
+//! stands for the selected server.
 
 use super::{BindingId, KeyBinding, KeyGroup, KeyHandler, KeyKind, Label};
 use crate::tui::state::{Mode, Modes, modes};
 use crate::tui::toolkit::input::{Key, KeyCode};
 use crate::tui::view_model::View;
+
+/// Everything that a file of rows needs.
+pub(crate) mod prelude {
+    pub(crate) use super::{PANES_AND_LISTS, char_key, ctrl_key, digits, fallible, named_key, row};
+    pub(crate) use crate::tui::state::{App, Mode, Pane, modes};
+    pub(crate) use crate::tui::toolkit::input::Key;
+    pub(crate) use crate::tui::toolkit::input::KeyCode::{self, Enter, Esc, Tab};
+    pub(crate) use crate::tui::view_model::View;
+    pub(crate) use crate::tui::view_model::keymap::Label::{self, Always, Unless};
+    pub(crate) use crate::tui::view_model::keymap::conditions::{hidden_in_role_play, refuse_if};
+    pub(crate) use crate::tui::view_model::keymap::{BindingId, KeyBinding, KeyGroup, KeyHandler};
+}
 
 const PANES: Modes = modes![Mode::Panes];
 pub(crate) const PANES_AND_LISTS: Modes = modes![Mode::Panes, Mode::List];
@@ -20,20 +46,28 @@ pub(crate) const fn named_key(code: KeyCode, handler: KeyHandler) -> (Key, KeyHa
     (Key::plain(code), handler)
 }
 
+/// Makes a [`KeyHandler`] from a function that may refuse. Any further arguments are passed to it after the `App`.
+macro_rules! fallible {
+    ($handler:expr $(, $argument:expr)*) => {
+        |app| app.run_handler(|app| $handler(app $(, $argument)*))
+    };
+}
+pub(crate) use fallible;
+
 /// Binds every digit to a handler that takes its value.
 macro_rules! digits {
     ($handler:expr) => {
         &[
-            char_key('1', |app| app.run_handler(|app| $handler(app, 1))),
-            char_key('2', |app| app.run_handler(|app| $handler(app, 2))),
-            char_key('3', |app| app.run_handler(|app| $handler(app, 3))),
-            char_key('4', |app| app.run_handler(|app| $handler(app, 4))),
-            char_key('5', |app| app.run_handler(|app| $handler(app, 5))),
-            char_key('6', |app| app.run_handler(|app| $handler(app, 6))),
-            char_key('7', |app| app.run_handler(|app| $handler(app, 7))),
-            char_key('8', |app| app.run_handler(|app| $handler(app, 8))),
-            char_key('9', |app| app.run_handler(|app| $handler(app, 9))),
-            char_key('0', |app| app.run_handler(|app| $handler(app, 0))),
+            char_key('1', fallible!($handler, 1)),
+            char_key('2', fallible!($handler, 2)),
+            char_key('3', fallible!($handler, 3)),
+            char_key('4', fallible!($handler, 4)),
+            char_key('5', fallible!($handler, 5)),
+            char_key('6', fallible!($handler, 6)),
+            char_key('7', fallible!($handler, 7)),
+            char_key('8', fallible!($handler, 8)),
+            char_key('9', fallible!($handler, 9)),
+            char_key('0', fallible!($handler, 0)),
         ]
     };
 }
