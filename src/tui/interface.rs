@@ -57,8 +57,7 @@ pub mod input {
 }
 
 pub mod keymap {
-    pub use crate::tui::app::bindings::table::BINDINGS;
-    pub use crate::tui::app::bindings::verb_of_key;
+    pub use crate::tui::app::bindings::BINDINGS;
     pub use crate::tui::features::help::key_list::{HelpLine, HelpRow, help};
     pub use crate::tui::features::lesson::AT_END;
     pub use crate::tui::old_names::keymap::*;
@@ -70,6 +69,11 @@ pub mod keymap {
         KeyBinding, KeyGroup, KeyHandler, KeyKind, Label, ResolvedKey, chords, footer, meaning,
         needs_message,
     };
+
+    /// The verb that a key stands for, in case the user types the key as a command: `crash` for `x`.
+    pub fn verb_of_key(word: &str) -> Option<&'static str> {
+        crate::tui::app::bindings::KEYMAP.verb_of_key(word)
+    }
 
     pub fn key_for(statement: &str, with_label: bool) -> String {
         crate::tui::app::bindings::KEYMAP.key_for(statement, with_label)

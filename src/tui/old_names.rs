@@ -299,7 +299,6 @@ impl App {
         fn on_message(&mut self, action: MessageAction) = act_on_message;
         fn on_node(&mut self, action: NodeAction) = act_on_server;
         fn open_new(&mut self) = open_new_cluster;
-        fn paste(&mut self, text: &str) = dispatch_paste;
         fn put_why_on(&mut self, event: EventId) = select_event;
         fn run_window_verb(&mut self, command: WindowCommand) -> Result<(), String> = run_window_command;
         fn show_stores(&mut self) = toggle_stores;
@@ -377,6 +376,10 @@ impl App {
         if let Some(report) = self.report_on_message(number, action) {
             self.message_report = Some(report);
         }
+    }
+
+    pub fn paste(&mut self, text: &str) {
+        self.dispatch(|layer, app| (layer.paste)(app, text));
     }
 
     pub fn reads_note(&self) -> bool {

@@ -5,7 +5,6 @@ use crate::tui::features::{alarm, delivery, help, lesson, menu, prompt, role_pla
 use crate::tui::screen::screen_reader;
 use crate::tui::state::{App, Pane};
 use crate::tui::view_model::{Flow, InputResult, LAYER_DEFAULTS, Layer};
-use ratatui::layout::Position;
 
 /// Every layer, topmost first. An overlay that needs only its rows of the keymap has no entry: [`READING_COLUMN`] serves it.
 pub(crate) static LAYERS: &[&Layer] = &[
@@ -86,20 +85,8 @@ impl App {
     }
 
     /// Like [`Self::offer`], but shows a refusal instead of returning it.
-    fn dispatch(&mut self, handle: impl Fn(&Layer, &mut Self) -> InputResult) {
+    pub(crate) fn dispatch(&mut self, handle: impl Fn(&Layer, &mut Self) -> InputResult) {
         self.run_handler(|app| app.offer(handle).map(drop));
-    }
-
-    pub(crate) fn dispatch_paste(&mut self, text: &str) {
-        self.dispatch(|layer, app| (layer.paste)(app, text));
-    }
-
-    pub(super) fn dispatch_click(&mut self, position: Position) {
-        self.dispatch(|layer, app| Ok((layer.click)(app, position)));
-    }
-
-    pub(super) fn dispatch_wheel(&mut self, up: bool, position: Position) {
-        self.dispatch(|layer, app| Ok((layer.wheel)(app, up, position)));
     }
 
     /// Handles Esc: closes the topmost thing, or stops the work in progress.

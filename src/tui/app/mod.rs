@@ -1,13 +1,9 @@
-//! Handles input. This module has all methods of [`App`], which turn an input into changes of the UI state and the
-//! simulation.
+//! Routes input, runs the pending work, and reports its outcomes. This module has all methods of [`App`].
 //!
-//! Begin with `App::handle_key` in [`keys`]. Most keys have a row in [`bindings`], which gives their handler, or the reason why
-//! they are unavailable. The handlers are in [`handlers`], or in [`overlays`] for a list, the help or the alarm. Anything
-//! that only the event loop can do, such as quitting, is returned as a [`LoopRequest`]. A handler that cannot do its work
-//! returns a [`refusal::KeyRefusal`].
-//!
-//! This file takes an input and runs the pending work. [`frame`] prepares the next frame, and [`recording`] a series of
-//! them.
+//! Begin with [`layers`], which decides who gets an input, and then read `App::handle_key` in [`keys`]. Most keys have a
+//! row in [`bindings`], whose handler is a function of a [feature](crate::tui::features) or one of the [`handlers`].
+//! Anything that only the event loop can do, such as quitting, is returned as a [`LoopRequest`]. [`work`] runs what the
+//! handlers have queued, [`frame`] prepares the next frame, and [`recording`] a series of them.
 
 pub(crate) mod bindings;
 pub(crate) mod frame;
@@ -97,10 +93,14 @@ impl App {
         self.track_selected_message();
         match input {
             Input::Key(key) => self.press(*key),
-            Input::Paste(text) => self.dispatch_paste(text),
-            Input::Click { column, row } => self.dispatch_click(Position::new(*column, *row)),
+            Input::Paste(text) => self.dispatch(|layer, app| (layer.paste)(app, text)),
+            Input::Click { column, row } => {
+                self.dispatch(|layer, app| Ok((layer.click)(app, Position::new(*column, *row))));
+            }
             Input::Wheel { up, column, row } => {
-                self.dispatch_wheel(*up, Position::new(*column, *row))
+                self.dispatch(|layer, app| {
+                    Ok((layer.wheel)(app, *up, Position::new(*column, *row)))
+                });
             }
             Input::Background { is_light } => self.ui.preferences.heed_background(*is_light),
             Input::Resize | Input::Resumed => {}

@@ -1,4 +1,9 @@
-//! The features of the window, one folder each.
+//! The features of the window. Each is a folder of plain functions that take the [`App`](crate::tui::state::App).
+//!
+//! A feature has `mod.rs` for what it does, `keys.rs` for its rows of the keymap, and `draw.rs` for its pane. Begin with
+//! [`rules`], a short one. The manual's `inside.md` has the order in which features may import each other, and the steps
+//! for adding one. A handler that opens a play or runs a binding may have switched to another run, so it must read the
+//! state again afterwards.
 
 pub(crate) mod alarm;
 pub(crate) mod branches;

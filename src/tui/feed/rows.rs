@@ -539,9 +539,7 @@ fn merge_last(rows: &mut Vec<FeedRow>, feed: &FeedEvents<'_>) {
 
 /// Whether two different servers did the same thing.
 fn is_same_decision(a: &ClusterEvent, b: &ClusterEvent) -> bool {
-    let (Fact::Node(decision_a), Fact::Node(decision_b)) = (&a.fact, &b.fact) else {
-        return false;
-    };
+    let (Fact::Node(decision_a), Fact::Node(decision_b)) = (&a.fact, &b.fact) else { return false };
     let differs_in_rule_off = a.off != b.off;
     if a.node == b.node || differs_in_rule_off {
         return false;

@@ -1,10 +1,4 @@
-//! Overlays: the panes that a key or a play opens in the *reading column*, beside the fixed panes.
-//!
-//! There are [`texts`] to read, [`details`] of the selection, [`lists`] to choose from, the [`log_answers`], and the
-//! [`help`] with its [`help_search`]. Most are a [`Sheet`]; begin with `lists/safety.rs`, a short one. What their keys do is in
-//! `app/overlays`, and [`crate::tui::screen`] explains how to add one.
-//!
-//! This file computes the column's height, its default contents, and its text for screen readers.
+//! The *reading column*, which shows the topmost overlay beside the fixed panes: its height, and its default contents.
 
 use super::welcome;
 use crate::session::Page;

@@ -1,4 +1,5 @@
-//! The window's state, as plain values. Nothing here draws, or handles key bindings.
+//! The window's state, as plain values. Nothing here draws, or handles key bindings. A feature's state is here too, because
+//! [`Ui`] contains it.
 //!
 //! Begin with [`App`], which is a simulation and a [`Ui`]. The type is here so that a key binding can name it; its methods
 //! are in [`crate::tui::app`]. [`layout`] computes the rectangle of each [`Pane`], and [`prompt`] is the line being typed.

@@ -170,9 +170,7 @@ impl Prompt {
             self.type_in(character.encode_utf8(&mut [0; 4]));
             return true;
         }
-        let Some(edit) = Edit::of_key(key) else {
-            return false;
-        };
+        let Some(edit) = Edit::of_key(key) else { return false };
         self.suggested_from = None;
         if matches!(edit, Edit::CutTo(_)) {
             self.clear_transient_state();
@@ -249,9 +247,7 @@ impl Prompt {
 
     /// Recalls the next history line, or the draft after the last one. Returns whether there is one.
     pub fn newer(&mut self, history: &TypedLines) -> bool {
-        let Some(RecalledLine { draft, index }) = self.recalled.take() else {
-            return false;
-        };
+        let Some(RecalledLine { draft, index }) = self.recalled.take() else { return false };
         if let Some(line) = history.lines.get(index + 1) {
             self.set_text(line);
             self.recalled = Some(RecalledLine { draft, index: index + 1 });

@@ -2,7 +2,7 @@
 
 use crate::tui::parsers::groups;
 
-/// The kind of line that a prompt asks for. `app/prompts` interprets each kind.
+/// The kind of line that a prompt asks for. `features/prompt` interprets each kind.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum LineKind {
     /// Statements of the play language, or a command of the window.

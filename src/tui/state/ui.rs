@@ -1,6 +1,6 @@
 //! UI state: selection, focus, scroll positions, open overlays, the prompt, and whether the clock runs.
 //!
-//! Nothing here changes the cluster. That happens in [`crate::tui::app`].
+//! Nothing here changes the cluster. That happens in [`crate::tui::app`] and [`crate::tui::features`].
 
 use super::choice_cursor::ChoiceCursor;
 use super::clock::MenuPause;

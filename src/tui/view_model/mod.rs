@@ -5,7 +5,7 @@
 //!
 //! - [`disclosure`] decides what the panes may show, and [`prose`] reads the keywords in a play's texts.
 //! - [`keymap`] says what a key means now, and [`window_verbs`] what a word at the prompt means.
-//! - A [`layer`] is something that opens on top of the panes and gets input before them.
+//! - A [`layer`] is an entry in the stack that decides who gets an input.
 //! - [`measures`] has the sizes that depend on the layout.
 //! - [`subject`] decides which message a frame is about.
 //! - A [`sheet`] is a pane that consists of text rows.

@@ -166,9 +166,7 @@ pub(crate) fn newest_keys(node: NodeView<'_>) -> impl Iterator<Item = &[u8]> {
     let previous_indexes = applied.saturating_sub(RECENT_ENTRIES_MAX)..applied;
     previous_indexes.rev().filter_map(move |previous_index| {
         let entry = node.log().entry(Index(previous_index + 1))?;
-        let Payload::Command(bytes) = entry.payload else {
-            return None;
-        };
+        let Payload::Command(bytes) = entry.payload else { return None };
         match decode_command(bytes) {
             Ok(Command::Set { key, .. }) if node.store().get(key).is_some() => Some(key),
             _ => None,

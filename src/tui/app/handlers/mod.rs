@@ -1,4 +1,4 @@
-//! Handlers for the keys of the panes and for the prompt, one file per topic. [`actions`] is the easiest to start with.
+//! Handlers that belong to no single feature, one file per topic. [`actions`] is the easiest to start with.
 
 pub(crate) mod actions;
 mod chaos;

@@ -1,4 +1,4 @@
-//! Handlers for the alarm: showing it, keeping it until it is read, and going on.
+//! The alarm that a violation raises, and the [list of invariants](invariant_list).
 
 pub(crate) mod draw;
 pub(crate) mod invariant_list;

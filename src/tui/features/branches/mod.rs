@@ -1,4 +1,4 @@
-//! Handlers for the branch tree: opening it, going to a branch, and comparing with one.
+//! The branch tree: opening it, going to a branch, and comparing with one.
 
 pub(crate) mod comparison;
 pub(crate) mod draw;

@@ -2,7 +2,7 @@
 
 use crate::sim::cluster::event::MessageSummary;
 use crate::tui::view_model::keymap::conditions::{
-    FLIGHTS_SEARCHED_MAX, NO_MESSAGE, ONLY_OWN, PAUSED, down, is_paused,
+    FLIGHTS_SEARCHED_MAX, NO_MESSAGE, is_paused, not_running,
 };
 use crate::tui::view_model::keymap::row::prelude::*;
 
@@ -16,28 +16,21 @@ pub(crate) const ASK_FOR_SENDER: KeyBinding =
         .urgent_if(is_urgent);
 
 fn nothing_to_deliver(view: &View<'_>) -> Option<&'static str> {
-    let receiver = view.selected();
-    if view.playing_as.is_some() {
-        Some(ONLY_OWN)
-    } else if !receiver.is_up() {
-        down(view)
-    } else if receiver.is_paused() {
-        Some(PAUSED)
-    } else if view.cluster.flight_count() == 0 {
-        Some(NO_MESSAGE)
-    } else if !view.cluster.messages_in_flight().any(|flight| flight.envelope.to == receiver.id()) {
-        Some("no message is in flight to NODE: select the receiver first, by its digit")
-    } else {
-        None
-    }
+    let receiver = view.selected().id();
+    let has_message =
+        view.cluster.messages_in_flight().any(|flight| flight.envelope.to == receiver);
+    let wrong_receiver = "no message is in flight to NODE: select the receiver first, by its digit";
+    hidden_in_role_play(view)
+        .or(not_running(view))
+        .or(refuse_if(view.cluster.flight_count() == 0, NO_MESSAGE))
+        .or(refuse_if(!has_message, wrong_receiver))
 }
 
+/// Whether the cluster is paused, and a rejection or a message that is not routine is in flight to the selected server.
 pub(crate) fn is_urgent(view: &View<'_>) -> bool {
-    is_paused(view) && selected_awaits_notable_message(view)
-}
-
-/// Whether a rejection, or a message that is not routine, is in flight to the selected server.
-fn selected_awaits_notable_message(view: &View<'_>) -> bool {
+    if !is_paused(view) {
+        return false;
+    }
     let receiver = view.selected().id();
     let flights = view.cluster.messages_in_flight().take(FLIGHTS_SEARCHED_MAX);
     let envelopes = flights.map(|flight| &flight.envelope);

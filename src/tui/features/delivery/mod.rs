@@ -9,29 +9,7 @@ use crate::tui::cluster_panes::network::inbox;
 use crate::tui::features::lesson::tasks;
 use crate::tui::state::App;
 use crate::tui::toolkit::input::{Key, KeyCode, script};
-use crate::tui::view_model::keymap::{BindingId, Keymap};
 use crate::tui::view_model::{Flow, KeyResult, LAYER_DEFAULTS, Layer};
-
-/// The user's reply when asked whose message to deliver.
-#[derive(Clone, Copy)]
-pub(crate) enum SenderAnswer {
-    Sender(NodeId),
-    /// The only server with a message in flight to the receiver. Does nothing if there are several.
-    OnlySender,
-    Cancel,
-}
-
-impl SenderAnswer {
-    pub(crate) fn of(key: Key, keymap: &Keymap) -> Option<Self> {
-        if key == Key::plain(KeyCode::Enter) || key == keymap.key(BindingId::Deliver) {
-            Some(Self::OnlySender)
-        } else if key == Key::plain(KeyCode::Esc) {
-            Some(Self::Cancel)
-        } else {
-            inbox::sender_of(key).map(Self::Sender)
-        }
-    }
-}
 
 /// The question whose message to deliver. A click that presses no key cancels it.
 pub(crate) const LAYER: Layer = Layer {
@@ -58,42 +36,35 @@ pub(crate) fn ask_for_sender(app: &mut App) -> KeyResult {
     Ok(())
 }
 
-/// A key that is not an answer closes the question, and keeps its usual meaning.
+/// The question stays open while there is still a choice to make. A key that is not an answer closes it, and keeps its
+/// usual meaning.
 fn press(app: &mut App, key: Key) -> Flow {
     let Some(receiver) = app.ui.receiver else { return Flow::Passed };
     app.ui.clear_status();
-    let Some(answer) = SenderAnswer::of(script::to_ascii_key(key), app.view().keymap) else {
-        app.ui.receiver = None;
-        return Flow::Passed;
-    };
-    answer_with_sender(app, receiver, answer);
-    Flow::Handled
-}
-
-/// Delivers the chosen sender's message. The question stays open while there is still a choice to make.
-pub(crate) fn answer_with_sender(app: &mut App, receiver: NodeId, answer: SenderAnswer) {
+    let key = script::to_ascii_key(key);
     let senders = inbox::senders(app.simulation.view(), receiver);
-    match answer {
-        SenderAnswer::Sender(sender) if senders.contains(sender) => {
-            deliver(app, sender, receiver);
-        }
-        SenderAnswer::Sender(_) if senders.is_empty() => {
+    match inbox::sender_of(key) {
+        Some(sender) if senders.contains(sender) => deliver(app, sender, receiver),
+        Some(_) if senders.is_empty() => {
             app.ui.receiver = None;
             app.ui.say(format!("no message is in flight to {receiver} any more"));
         }
-        SenderAnswer::Sender(sender) => {
+        Some(sender) => {
             let digits: Vec<_> = senders.iter().map(|sender| sender.0.to_string()).collect();
             app.ui.say(format!("nothing from {sender}: choose from {}", digits.join(" ")));
         }
-        SenderAnswer::OnlySender => {
-            if senders.len() == 1
-                && let Some(sender) = senders.iter().next()
-            {
+        // These keys choose the only sender, and do nothing if there are several.
+        None if key == Key::plain(KeyCode::Enter) || key == keys::ASK_FOR_SENDER.first_key() => {
+            if let Some(sender) = senders.iter().next().filter(|_| senders.len() == 1) {
                 deliver(app, sender, receiver);
             }
         }
-        SenderAnswer::Cancel => app.ui.receiver = None,
+        None => {
+            app.ui.receiver = None;
+            return Flow::handled_if(key == Key::plain(KeyCode::Esc));
+        }
     }
+    Flow::Handled
 }
 
 fn deliver(app: &mut App, sender: NodeId, receiver: NodeId) {

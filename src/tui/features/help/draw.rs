@@ -1,4 +1,4 @@
-//! Draws the help: the lines of [`help_search`] in columns. An answer appears below its question. Any other line is
+//! Draws the help: the lines of [`search`] in columns. An answer appears below its question. Any other line is
 //! shown in full at the bottom while it is selected.
 
 use super::key_list::HelpLine;

@@ -1,4 +1,4 @@
-//! Handlers for the help: typing a search, and running a line.
+//! The help: typing a search, and running a line. [`search`] finds the lines, and [`key_list`] lists the keys.
 
 pub(crate) mod draw;
 pub(crate) mod key_list;

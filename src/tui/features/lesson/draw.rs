@@ -1,4 +1,4 @@
-//! Text sheets: a play's texts, questions and tasks, shown above the Why pane, and the welcome text.
+//! Draws a play's pages: texts, questions and tasks.
 //!
 //! A text is identified by its `position`: the index of its statement in the play.
 

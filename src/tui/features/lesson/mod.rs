@@ -1,6 +1,7 @@
-//! Handlers for plays: moving between the texts of the open play, opening another, and returning to earlier runs.
+//! The pages of the open play, and moving between them. A page can be one of the [`questions`] or [`tasks`].
 //!
-//! The play's own logic and position are in [`crate::session::story::narration`].
+//! The play's own logic and position are in [`crate::session::story::narration`]. Turning a page does not look for
+//! violations.
 
 pub(crate) mod draw;
 pub(crate) mod hand_in;

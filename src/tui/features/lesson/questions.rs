@@ -1,6 +1,4 @@
-//! Handlers for lessons: answers, hints, and tasks that allow only some actions.
-//!
-//! The lesson logic is in [`crate::session::course::lesson`].
+//! Answering a question, and the guard against skipping a question or a task that the user cannot have read.
 
 use crate::session::Page;
 use crate::sim::play::statement::ANSWER_LETTERS;

@@ -1,4 +1,4 @@
-//! Handlers for the lesson list: choosing by number, and opening a play where it was left.
+//! The lesson list: choosing by number, and opening a play where it was left.
 
 pub(crate) mod draw;
 pub(crate) mod keys;

@@ -1,4 +1,4 @@
-//! Handlers for the action menu: opening it, and running one of its lines.
+//! The action menu: opening it, and running one of its lines.
 
 pub(crate) mod draw;
 pub(crate) mod keys;
@@ -43,9 +43,6 @@ pub(crate) fn run_selected(app: &mut App) -> KeyResult {
 
 /// Runs the menu item that has this key. Returns whether there is one.
 pub(crate) fn run_by_key(app: &mut App, key: Key) -> bool {
-    if app.ui.opened_pane() != Some(Pane::Actions) {
-        return false;
-    }
     let (_, items) = menu(&app.view());
     let has_key =
         |item: &MenuItem| matches!(item.action, MenuAction::Press(item_key) if item_key == key);

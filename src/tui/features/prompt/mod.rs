@@ -1,5 +1,7 @@
-//! The keys of the prompt: opening it, completing and recalling a line, and Enter. What a line means is decided in
-//! [`crate::tui::features::prompt::plan`].
+//! The prompt: opening it, editing and recalling a line, and Enter.
+//!
+//! [`reading`] turns the line into a [`Plan`], which [`mod@preview`] describes while the user types, and which
+//! `App::run_plan` carries out on Enter. So the preview and the action cannot disagree.
 
 pub(crate) mod completion;
 pub(crate) mod draw;
@@ -59,10 +61,16 @@ pub(crate) fn begin_request(app: &mut App) -> KeyResult {
     Ok(())
 }
 
-/// Opens the prompt for a partition, unless the current task allows none.
+/// Opens the prompt for a partition, unless the current task allows none. Suggests the same split as the Now pane.
 pub(crate) fn begin_partition(app: &mut App) -> KeyResult {
     tasks::admit_prompt(app, &["partition"], "partition s1 | s2")?;
-    prompt_for_groups(app);
+    open(app, LineKind::Groups, "");
+    if app.layout.place(Pane::Now).is_some()
+        && let Some(groups) = minority_split(&app.view())
+        && let Some(prompt) = &mut app.ui.prompt
+    {
+        prompt.suggest(&groups);
+    }
     Ok(())
 }
 
@@ -71,17 +79,6 @@ pub(crate) fn prompt_for_write(app: &mut App) {
     // Suggest a new value each time, so that the write is visible in the stores.
     let value = app.simulation.view().last_request().0 + FIRST_SUGGESTED_VALUE;
     open(app, LineKind::Client, "").suggest(&format!("x={value}"));
-}
-
-/// Opens the prompt for a partition, and suggests the same split as the Now pane.
-pub(crate) fn prompt_for_groups(app: &mut App) {
-    open(app, LineKind::Groups, "");
-    if app.layout.place(Pane::Now).is_some()
-        && let Some(groups) = minority_split(&app.view())
-        && let Some(prompt) = &mut app.ui.prompt
-    {
-        prompt.suggest(&groups);
-    }
 }
 
 /// Asks for a file name or, for a hand-in, for the student's name.

@@ -1,5 +1,4 @@
-//! Interprets a typed line. [`reading`] turns it into a [`Plan`], which [`preview`] describes while the user types, and
-//! which [`App::run_plan`] carries out on Enter. So the preview and the action cannot disagree.
+//! What a typed line asks for, and whether that is possible now.
 
 use super::new_cluster::NewCluster;
 use crate::session::{Page, reloading};

@@ -1,4 +1,4 @@
-//! Handlers for the rule list: switching a rule off or on, and opening its play.
+//! The rule list: switching a rule off or on, and opening its play.
 
 pub(crate) mod draw;
 pub(crate) mod keys;

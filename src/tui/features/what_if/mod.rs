@@ -1,4 +1,4 @@
-//! What-if questions about logs: the editor, and the answers.
+//! "What if" questions about logs. The [`editor`] changes the state on screen, and [`answers`] says what follows from it.
 
 pub(crate) mod answer_keys;
 pub(crate) mod answers;

@@ -19,18 +19,14 @@ static IS_KEY_PRESSED: AtomicBool = AtomicBool::new(false);
 
 /// Panics if a panic was requested for this site, and its key has been pressed.
 pub(super) fn panic_if_asked(site: &str) {
-    let Some(request) = REQUEST.get_or_init(read_request) else {
-        return;
-    };
+    let Some(request) = REQUEST.get_or_init(read_request) else { return };
     let must_panic = request.site == site && IS_KEY_PRESSED.swap(false, Ordering::SeqCst);
     assert!(!must_panic, "GRANARY_PANIC_ON_KEY asked for it: {}", request.message);
 }
 
 /// Like [`panic_if_asked`], but first checks `bytes` for the key.
 pub(super) fn panic_if_typed(site: &str, bytes: &[u8]) {
-    let Some(request) = REQUEST.get_or_init(read_request) else {
-        return;
-    };
+    let Some(request) = REQUEST.get_or_init(read_request) else { return };
     if request.message.as_bytes().first().is_some_and(|key| bytes.contains(key)) {
         IS_KEY_PRESSED.store(true, Ordering::SeqCst);
     }

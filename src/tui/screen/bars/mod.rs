@@ -1,4 +1,4 @@
-//! The lines above and below the panes: the header, and the footer or the prompt.
+//! The lines above and below the panes: the header and the footer.
 
 pub(crate) mod advice;
 pub(crate) mod candidates;

@@ -98,9 +98,7 @@ const WHEEL_DOWN: u64 = 65;
 
 /// Interprets `ESC [ < button ; column ; row X`. Only a click and the wheel give an input.
 fn mouse_report(numbers: &[u64], final_byte: u8) -> Option<Input> {
-    let &[button, column, row] = numbers else {
-        return None;
-    };
+    let &[button, column, row] = numbers else { return None };
     let column = zero_based(column)?;
     let row = zero_based(row)?;
     // The final byte is `M` for a press, and `m` for a release.

@@ -53,9 +53,7 @@ type Visibility = Vec<(usize, usize)>;
 
 /// Renders one SVG. Several frames make a looping animation.
 pub fn svg(pictures: &[Picture], defaults: DefaultColors) -> String {
-    let Some(first) = pictures.first() else {
-        return String::new();
-    };
+    let Some(first) = pictures.first() else { return String::new() };
     let area = first.frame.area;
     let size = |cell_count: u16, cell_size: u32| {
         format_tenths(u32::from(cell_count) * cell_size + 2 * MARGIN)

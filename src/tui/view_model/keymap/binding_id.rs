@@ -2,7 +2,7 @@
 
 use strum::VariantArray;
 
-/// The name of one row in [`crate::tui::app::bindings::table`]. A row needs a name only if other code refers to it.
+/// The name of one row in [`crate::tui::app::bindings`]. A row needs a name only if other code refers to it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, VariantArray)]
 pub(crate) enum BindingId {
     RunOrPause,

@@ -4,8 +4,6 @@
 
 use crate::tui::view_model::View;
 
-pub(crate) const PAUSED: &str = "NODE is paused: P resumes it";
-
 pub(crate) const NO_MESSAGE: &str = "no message is in flight";
 
 /// The refusal to show more than the played server knows.
@@ -22,6 +20,15 @@ pub(crate) fn refuse_if(condition: bool, reason: &'static str) -> Option<&'stati
 /// Refuses keys that would show what the played server cannot know.
 pub(crate) fn hidden_in_role_play(view: &View<'_>) -> Option<&'static str> {
     refuse_if(view.playing_as.is_some(), ONLY_OWN)
+}
+
+pub(crate) fn not_running(view: &View<'_>) -> Option<&'static str> {
+    let node = view.selected();
+    if node.is_up() {
+        refuse_if(node.is_paused(), "NODE is paused: P resumes it")
+    } else {
+        down(view)
+    }
 }
 
 pub(crate) fn down(view: &View<'_>) -> Option<&'static str> {

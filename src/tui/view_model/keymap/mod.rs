@@ -1,7 +1,7 @@
 //! Keymap: what a key means now. One table of bindings drives input, the footer, the help, the manual and the tests.
 //!
-//! A key has at most one meaning per [`Mode`]. If a key is unavailable, its row gives the user a reason. The rows are in
-//! [`crate::tui::app::bindings`].
+//! A key has at most one meaning per [`Mode`]. If a key is unavailable, its row gives the user a reason. The rows are
+//! listed in [`crate::tui::app::bindings`], and [`row`] builds them.
 
 mod binding_id;
 pub(crate) mod conditions;
@@ -238,7 +238,7 @@ impl Keymap {
                 for mode in key_meanings.iter().flat_map(|(earlier, _)| earlier.key_modes) {
                     assert!(
                         !row.key_modes.contains(mode),
-                        "{} is bound twice in {mode:?}: see the row \"{}\" in app/bindings",
+                        "{} is bound twice in {mode:?}: see the row \"{}\"",
                         name(key),
                         row.sentence
                     );

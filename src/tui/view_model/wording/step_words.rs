@@ -295,9 +295,7 @@ impl<'a> StepWords<'a> {
                 "because it {verb} before it could answer {requests}, so the clients do not know what became of them"
             ));
         }
-        let Some(main) = self.main_clause() else {
-            return CitedReason::default();
-        };
+        let Some(main) = self.main_clause() else { return CitedReason::default() };
         if !self.has_common_reason(main) {
             let explanation = view.simulation.explain(main.event);
             // The servers' reasons differ, so name the server whose reason this is.

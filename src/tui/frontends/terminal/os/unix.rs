@@ -70,9 +70,7 @@ pub(crate) fn allow_text_selection(_is_allowed: bool) {}
 /// Raw means no line editing, no echo, no signals and no output processing. Any other setting is assumed to be deliberate.
 pub(crate) fn make_sane_if_raw() -> bool {
     let stdin = io::stdin();
-    let Ok(mut modes) = tcgetattr(stdin.as_fd()) else {
-        return false;
-    };
+    let Ok(mut modes) = tcgetattr(stdin.as_fd()) else { return false };
     let is_raw =
         !modes.local_modes.intersects(LocalModes::ICANON | LocalModes::ECHO | LocalModes::ISIG)
             && !modes.output_modes.contains(OutputModes::OPOST);

@@ -3,9 +3,7 @@
 //! A feature's rows are in its `keys.rs`, and are only named here. [`crate::tui::view_model::keymap::row`] explains how to
 //! write one. Keys that type text have no rows: a [`Layer`](crate::tui::view_model::Layer) takes them.
 
-use super::conditions::{
-    AT_START, no_details_to_open, no_election_timer, no_message, nothing_to_close, unless_cut,
-};
+use crate::raft::node::Role;
 use crate::sim::cluster::Action;
 use crate::sim::cluster::action::{Heal, MessageAction, NetworkAction, NodeAction};
 use crate::tui::features::lesson::keys::{shows_choices, shows_story_page};
@@ -15,8 +13,10 @@ use crate::tui::features::{
 use crate::tui::screen::bars::footer::urgency;
 use crate::tui::state::{LoopRequest, StatusTopic};
 use crate::tui::toolkit::scroll::Motion;
-use crate::tui::view_model::keymap::conditions::{damaged, down};
+use crate::tui::view_model::keymap::Keymap;
+use crate::tui::view_model::keymap::conditions::{NO_MESSAGE, damaged, down, not_running};
 use crate::tui::view_model::keymap::row::prelude::*;
+use std::sync::LazyLock;
 
 // Names for the direction that some handlers take as a `bool`.
 const FASTER: bool = true;
@@ -26,6 +26,10 @@ const FORWARD: bool = false;
 
 const TO_CAUSE: KeyHandler = fallible!(App::walk_causes, BACKWARD);
 const TO_EFFECT: KeyHandler = fallible!(App::walk_causes, FORWARD);
+
+const AT_START: &str = "this is the start of the run";
+
+pub(crate) static KEYMAP: LazyLock<Keymap> = LazyLock::new(|| Keymap::new(BINDINGS));
 
 pub static BINDINGS: &[KeyBinding] = &[
     row(
@@ -545,3 +549,47 @@ pub static BINDINGS: &[KeyBinding] = &[
     .changes_nothing()
     .within(modes![Mode::Everywhere]),
 ];
+
+fn no_message(view: &View<'_>) -> Option<&'static str> {
+    refuse_if(view.focused_message().is_none(), NO_MESSAGE)
+}
+
+fn no_election_timer(view: &View<'_>) -> Option<&'static str> {
+    let is_leader = view.selected().role() == Some(Role::Leader);
+    not_running(view)
+        .or(refuse_if(is_leader, "NODE is the leader, and a leader has no election timer"))
+}
+
+fn no_details_to_open(view: &View<'_>) -> Option<&'static str> {
+    if view.top_pane() == Some(Pane::Details) {
+        return Some("these are the details: Esc closes");
+    }
+    hidden_in_role_play(view)
+}
+
+fn nothing_to_close(view: &View<'_>) -> Option<&'static str> {
+    if view.has_something_to_leave() || view.stepped_rpc().is_some() {
+        None
+    } else if view.ui.preferences.in_browser {
+        Some("nothing is open")
+    } else {
+        Some("nothing is open: q quits")
+    }
+}
+
+/// Refuses to heal the network unless a link is cut.
+fn unless_cut(view: &View<'_>) -> Option<&'static str> {
+    let network = view.cluster.network();
+    if network.has_cuts() {
+        return None;
+    }
+    let loses_by_chance = network.settings().loss_percent > 0;
+    Some(match (loses_by_chance, network.has_filters()) {
+        (false, false) => "no link is cut",
+        (false, true) => "no link is cut: :keep ends a `lose`, and :release ends a `hold`",
+        (true, false) => "no link is cut: :set loss 0 stops the network from losing messages",
+        (true, true) => {
+            "no link is cut: :set loss 0 and :keep end losses, and :release ends a `hold`"
+        }
+    })
+}
