@@ -37,7 +37,7 @@ struct RunState {
 }
 
 impl App {
-    pub(crate) fn press(&mut self, key: Key) {
+    pub(super) fn press(&mut self, key: Key) {
         self.run_handler(|app| app.handle_key(key));
     }
 
@@ -209,7 +209,7 @@ impl App {
         KeyPress { key, previous_key: Some(previous_key), previous_at, is_held }
     }
 
-    pub(crate) fn last_key(&self) -> Option<Key> {
+    pub(super) fn last_key(&self) -> Option<Key> {
         self.last_key.map(|(key, _)| key)
     }
 

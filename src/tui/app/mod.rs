@@ -11,9 +11,9 @@ pub(crate) mod handlers;
 mod keys;
 pub(crate) mod layers;
 pub(crate) mod recording;
-pub(crate) mod refusal;
+mod refusal;
 pub(crate) mod replacing;
-pub(crate) mod runs;
+mod runs;
 mod saved_focus;
 mod work;
 

@@ -66,7 +66,7 @@ impl App {
     }
 
     /// Opens a simulation in place of the current run.
-    pub(crate) fn replace_simulation(&mut self, simulation: Simulation, old_run: OldRun) {
+    pub(super) fn replace_simulation(&mut self, simulation: Simulation, old_run: OldRun) {
         // Set up the new run's UI state exactly as in a new window.
         let Self { simulation, mut ui, pending_logs, .. } = Self::new(simulation);
         ui.presents = self.ui.presents;

@@ -61,7 +61,7 @@ impl App {
 
     /// Runs at most `steps` steps, letting chaos act before each tick. Stops before a step in which the played server
     /// has a choice.
-    pub(crate) fn work_until_question(&mut self, steps: usize) -> Option<StatementOutcome> {
+    fn work_until_question(&mut self, steps: usize) -> Option<StatementOutcome> {
         if self.ui.played.is_none()
             && self.ui.be_read_up_to.is_none()
             && self.simulation.chaos.is_none()
@@ -103,7 +103,7 @@ impl App {
     }
 
     /// Raises the alarm of work that could not stop for it: an edit, or the rest of an interrupted tick.
-    pub(crate) fn raise_postponed_alarm(&mut self) {
+    pub(super) fn raise_postponed_alarm(&mut self) {
         if let Some(alarm) = self.simulation.take_postponed_alarm() {
             self.report(alarm);
         }

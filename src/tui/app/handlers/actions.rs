@@ -22,12 +22,12 @@ use crate::tui::view_model::KeyResult;
 const LOAD_INTERVAL_TICKS: u64 = 5;
 
 /// The most steps that a statement runs before its result is reported.
-pub(crate) const STATEMENT_STEPS_MAX: usize = 100;
+pub(super) const STATEMENT_STEPS_MAX: usize = 100;
 
 /// The hint for an idle cluster after `set election off`.
 const NO_TIMERS: &str = "election timers are off: only t starts an election";
 
-pub(crate) const NEW_BRANCH: &str = "a new branch begins here: B shows the other one";
+pub(super) const NEW_BRANCH: &str = "a new branch begins here: B shows the other one";
 
 impl App {
     /// Performs an action on the cluster. For an action on the selected message, also reports the outcome.
@@ -36,11 +36,7 @@ impl App {
     }
 
     /// Starts an action, and prepares a report on what it does to this message. A refused action gets no report.
-    pub(crate) fn start_with_report(
-        &mut self,
-        action: Action,
-        message: Option<MessageNumber>,
-    ) -> KeyResult {
+    fn start_with_report(&mut self, action: Action, message: Option<MessageNumber>) -> KeyResult {
         self.message_report = None;
         let report = message.and_then(|number| self.report_on_message(number, &action));
         self.start_action(action)?;
@@ -151,7 +147,7 @@ impl App {
     }
 
     /// Whether this action would start a new branch, other than by leaving a play's story.
-    pub(crate) fn would_fork(&self, action: Action) -> bool {
+    pub(super) fn would_fork(&self, action: Action) -> bool {
         let history = self.simulation.history();
         history.would_fork(&Instruction::act(action)) && !self.simulation.would_leave_story()
     }
@@ -172,7 +168,7 @@ impl App {
     }
 
     /// If a write has just been refused for lack of a leader, says so and suggests a key.
-    pub(crate) fn say_no_leader(&mut self) {
+    pub(in crate::tui::app) fn say_no_leader(&mut self) {
         let view = self.simulation.view();
         let Some(event) = self.simulation.feed().newest() else { return };
         let is_current = event.id == view.last_event() && event.tick == view.now();

@@ -18,13 +18,13 @@ impl App {
         Ok(())
     }
 
-    pub(crate) fn stop_chaos(&mut self) {
+    pub(super) fn stop_chaos(&mut self) {
         self.simulation.chaos = None;
         self.ui.say("chaos is off");
     }
 
     /// Lets chaos act if a tick is about to begin, whether for the clock, a key or a command.
-    pub(crate) fn run_chaos_before_tick(&mut self) {
+    pub(in crate::tui::app) fn run_chaos_before_tick(&mut self) {
         if self.simulation.chaos.is_none() || !self.simulation.is_chaos_turn() {
             return;
         }
@@ -36,7 +36,7 @@ impl App {
     }
 
     /// Says what chaos has done since the given moment, if anything.
-    pub(crate) fn report_chaos_since(&mut self, since: Moment) {
+    pub(in crate::tui::app) fn report_chaos_since(&mut self, since: Moment) {
         let Some(Chaos { report: Some((report, moment)), .. }) = &self.simulation.chaos else {
             return;
         };

@@ -4,7 +4,7 @@ use crate::session::Simulation;
 use crate::tui::state::{App, DiagramChoice, Pane, Ui};
 
 impl App {
-    pub(crate) fn next_diagram(&mut self) {
+    pub(in crate::tui::app) fn next_diagram(&mut self) {
         let previous = self.view().diagram();
         self.ui.diagram = DiagramChoice::after(previous);
         let next = self.ui.diagram.chosen();
@@ -27,7 +27,7 @@ impl App {
 }
 
 /// Shows the diagram that corresponds to Figure 4 or Figure 5, if the open play is one of them.
-pub(crate) fn show_diagram_of_figure(simulation: &Simulation, ui: &mut Ui) {
+pub(in crate::tui::app) fn show_diagram_of_figure(simulation: &Simulation, ui: &mut Ui) {
     match simulation.play().and_then(|(open, _)| open.shipped).map(|play| play.name) {
         Some("figure-4") => ui.diagram = DiagramChoice::Shown(Pane::States),
         Some("figure-5") => ui.diagram = DiagramChoice::Shown(Pane::Time),

@@ -18,7 +18,7 @@ impl App {
         }
     }
 
-    pub(crate) fn toggle_zoom(&mut self) {
+    pub(in crate::tui::app) fn toggle_zoom(&mut self) {
         if presenter::offers_zoom(&self.view(), &self.layout) {
             self.ui.focus_pane(Pane::Logs);
             self.ui.presents_zoomed = true;
@@ -45,7 +45,7 @@ impl App {
         self.send_loop_request(LoopRequest::Mouse(captures_mouse));
     }
 
-    pub(crate) fn toggle_motion(&mut self) {
+    pub(in crate::tui::app) fn toggle_motion(&mut self) {
         let has_motion = !self.ui.preferences.has_motion();
         self.ui.preferences.set_motion(has_motion);
         self.ui.say(if has_motion {

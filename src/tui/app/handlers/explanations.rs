@@ -26,14 +26,14 @@ impl App {
         self.open_explanation(subject);
     }
 
-    pub(crate) fn open_explanation(&mut self, subject: Subject) {
+    pub(super) fn open_explanation(&mut self, subject: Subject) {
         self.ui.open_pane(Pane::Details);
         self.ui.opened.asked = Some(subject);
         self.refresh_explanation();
     }
 
     /// Recomputes the answers if the run has moved since they were computed.
-    pub(crate) fn refresh_explanation(&mut self) {
+    pub(in crate::tui::app) fn refresh_explanation(&mut self) {
         let here = self.simulation.history().here();
         let opened = &mut self.ui.opened;
         if opened.answered_at != Some(here)
@@ -153,7 +153,7 @@ impl App {
         }
     }
 
-    pub(crate) fn set_filter(&mut self, filter: FeedFilter) {
+    pub(super) fn set_filter(&mut self, filter: FeedFilter) {
         let rows = feed_rows(&self.simulation, &filter, None);
         let text = match &filter {
             FeedFilter::Off => "the feed shows all servers and kinds of events".to_owned(),

@@ -50,7 +50,7 @@ impl App {
     }
 
     /// Discards the prepared report once no requested work is left: its action failed, had no effect or was cancelled.
-    pub(crate) fn discard_unused_message_report(&mut self) {
+    pub(in crate::tui::app) fn discard_unused_message_report(&mut self) {
         if !self.simulation.has_requested_work() {
             self.message_report = None;
         }

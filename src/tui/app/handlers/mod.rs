@@ -1,12 +1,12 @@
 //! Handlers that belong to no single feature, one file per topic. [`actions`] is the easiest to start with.
 
-pub(crate) mod actions;
+mod actions;
 mod chaos;
-pub(crate) mod diagrams;
+pub(super) mod diagrams;
 mod display;
 mod explanations;
 pub(crate) mod export;
-pub(crate) mod lecture;
+mod lecture;
 mod message_report;
 mod mouse;
 mod navigation;
@@ -14,5 +14,5 @@ mod plans;
 mod reload;
 mod search;
 mod stepping;
-pub(crate) mod time;
-pub(crate) mod window_commands;
+mod time;
+mod window_commands;

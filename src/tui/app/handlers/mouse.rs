@@ -21,7 +21,7 @@ impl App {
     }
 
     /// Presses the keys that are shown at this position, in the footer or in a pane. Returns whether there are any.
-    pub(crate) fn click_key_hint(&mut self, position: Position) -> bool {
+    pub(in crate::tui::app) fn click_key_hint(&mut self, position: Position) -> bool {
         let keys = match panes::key_at(&self.view(), &self.layout, position) {
             Some(key) => Some(vec![key]),
             None => now::keys_at(&self.view(), &self.layout, position),
@@ -36,7 +36,7 @@ impl App {
     }
 
     /// Selects what a pane shows at this position.
-    pub(crate) fn click_pane(&mut self, position: Position) {
+    pub(in crate::tui::app) fn click_pane(&mut self, position: Position) {
         let Some((pane, target)) = panes::hit(&self.view(), &self.layout, position) else { return };
         if pane.is_fixed() {
             self.ui.focus_pane(pane);

@@ -30,7 +30,7 @@ impl App {
         }
     }
 
-    pub(crate) fn track_selected_message(&mut self) {
+    pub(in crate::tui::app) fn track_selected_message(&mut self) {
         let focus = self.ui.focused_pane();
         self.ui.cursors.track_message(self.simulation.view(), focus);
     }
@@ -38,7 +38,7 @@ impl App {
     /// Chooses a message for a key that needs one when none is selected, and returns its row in the Network pane.
     /// Prefers, in this order: a receiver that is up, an append, the selected receiver, the newest append, and the
     /// earliest arrival.
-    pub(crate) fn best_message_row(&self) -> Option<usize> {
+    pub(in crate::tui::app) fn best_message_row(&self) -> Option<usize> {
         let cluster = self.simulation.view();
         let priority = |(row, flight): &(usize, &InFlight)| {
             let to = flight.envelope.to;
@@ -52,7 +52,7 @@ impl App {
     }
 
     /// Selects the message at this row of the Network pane, so that a second press of the key acts on it.
-    pub(crate) fn propose_message(&mut self, row: usize, key: Key) {
+    pub(in crate::tui::app) fn propose_message(&mut self, row: usize, key: Key) {
         let Some(flight) = self.simulation.view().flights_by_arrival(0).nth(row) else { return };
         let text = format!(
             "{}: press {} again, or choose another (Up, Down)",
@@ -182,13 +182,13 @@ impl App {
     }
 
     /// Moves a pane's cursor to the log entry with this index.
-    pub(crate) fn move_cursor_to_entry(&mut self, pane: Pane, index: Index) {
+    pub(super) fn move_cursor_to_entry(&mut self, pane: Pane, index: Index) {
         // Log indexes count from 1, and the cursor from 0.
         let cursor = usize::try_from(index.prev().0).unwrap_or(usize::MAX);
         self.move_cursor_to_row(pane, cursor);
     }
 
-    pub(crate) fn select_server(&mut self, node: NodeId) {
+    pub(super) fn select_server(&mut self, node: NodeId) {
         let node_count = self.simulation.view().node_count();
         self.ui.select(node, node_count);
     }

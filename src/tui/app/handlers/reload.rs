@@ -17,7 +17,7 @@ impl App {
         (folder.to_owned(), name.to_owned())
     }
 
-    pub(crate) fn request_reload(&mut self) -> Result<(), String> {
+    pub(super) fn request_reload(&mut self) -> Result<(), String> {
         self.send_loop_request(LoopRequest::Open(plan::file_to_reload(self)?.to_owned()));
         Ok(())
     }
@@ -49,7 +49,7 @@ impl App {
     }
 
     /// Tells the user if the file differs from the open play.
-    pub(crate) fn offer_reload(&mut self) {
+    pub(super) fn offer_reload(&mut self) {
         if let Some(file) = reloading::file_of(&self.simulation)
             && file.noticed.is_some_and(|version| version != file.opened)
         {
@@ -65,7 +65,7 @@ impl App {
     }
 
     /// Opens the play's new version at the same place. If the current run has the user's work, it is set aside.
-    pub(crate) fn reload(&mut self, result: Result<Simulation, String>) {
+    pub(in crate::tui::app) fn reload(&mut self, result: Result<Simulation, String>) {
         let (folder, name) = self.folder_and_file_name();
         let mut simulation = match result {
             Ok(simulation) if reloading::file_of(&simulation).is_some() => simulation,

@@ -18,7 +18,7 @@ struct SearchHit {
 impl App {
     /// Moves the cursor to the next match. In the lesson list, a matching title is preferred. If nothing matches and
     /// the query names a part of the Raft paper, opens the help (from a list) or suggests it (from a fixed pane).
-    pub(crate) fn start_text_search(&mut self, query: &str) -> Result<(), String> {
+    pub(super) fn start_text_search(&mut self, query: &str) -> Result<(), String> {
         if self.ui.pane_in_use() == Pane::Lessons
             && let Some(row) = lesson_list::draw::line_called(query, &self.ui)
         {

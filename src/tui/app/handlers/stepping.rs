@@ -14,13 +14,13 @@ use crate::tui::state::{App, Pane};
 use crate::tui::view_model::{KeyResult, words};
 
 impl App {
-    pub(crate) fn step_forward(&mut self) -> KeyResult {
+    pub(in crate::tui::app) fn step_forward(&mut self) -> KeyResult {
         self.prepare_step_report();
         self.move_forward(Simulation::step_forward, Action::Step(1))
     }
 
     /// Runs on to the next message that the selected server receives.
-    pub(crate) fn follow_selected_server(&mut self) -> KeyResult {
+    pub(in crate::tui::app) fn follow_selected_server(&mut self) -> KeyResult {
         // Closing the alarm resumes the interrupted steps.
         if self.simulation.has_requested_work() && self.ui.alarm.is_some() {
             self.ui.alarm = None;
@@ -51,13 +51,13 @@ impl App {
         Ok(())
     }
 
-    pub(crate) fn step_back(&mut self) -> KeyResult {
+    pub(in crate::tui::app) fn step_back(&mut self) -> KeyResult {
         self.prepare_step_report();
         self.move_in_time(|simulation| simulation.step_back().map(drop))
     }
 
     /// Makes the Now pane show the step that the caller is about to ask for.
-    pub(crate) fn prepare_step_report(&mut self) {
+    pub(super) fn prepare_step_report(&mut self) {
         // While work is pending, the key starts no new step: it is refused, or only resumes that work.
         if self.simulation.has_requested_work() {
             return;
@@ -67,7 +67,7 @@ impl App {
     }
 
     /// Shows the RPC if the last action before this moment was a step or a single delivery.
-    pub(crate) fn resume_stepping(&mut self) {
+    pub(in crate::tui::app) fn resume_stepping(&mut self) {
         if self.ui.is_running
             || self.simulation.is_live()
             || self.simulation.narrator().is_playing()
@@ -92,7 +92,7 @@ impl App {
     }
 
     /// Describes the step that was asked for, or ends the stepping if the run has moved in any other way.
-    pub(crate) fn refresh_stepping(&mut self) {
+    pub(in crate::tui::app) fn refresh_stepping(&mut self) {
         let describe = || describe_latest_step(&self.simulation);
         let selected = self.view().listed_number();
         let is_stepping =
@@ -104,7 +104,7 @@ impl App {
     }
 
     /// Replays the earlier steps that the details and the frame's subject refer to.
-    pub(crate) fn refresh_past_steps(&mut self) {
+    pub(in crate::tui::app) fn refresh_past_steps(&mut self) {
         let simulation = &self.simulation;
         let history = simulation.history();
         let here = history.here();

@@ -48,7 +48,7 @@ impl App {
         Ok(())
     }
 
-    pub(crate) fn advance_one_tick(&mut self) -> KeyResult {
+    pub(in crate::tui::app) fn advance_one_tick(&mut self) -> KeyResult {
         let simulation = &self.simulation;
         let has_stopped = !simulation.is_busy() && !simulation.is_in_past();
         if self.ui.alarm.is_some() && has_stopped && simulation.view().is_mid_tick() {
@@ -117,12 +117,12 @@ impl App {
         Ok(())
     }
 
-    pub(crate) fn redo(&mut self) -> KeyResult {
+    pub(in crate::tui::app) fn redo(&mut self) -> KeyResult {
         self.move_in_time(|simulation| simulation.redo().map(drop))
     }
 
     /// Returns to the live state of the server processes that the window follows.
-    pub(crate) fn return_to_servers(&mut self) -> KeyResult {
+    pub(in crate::tui::app) fn return_to_servers(&mut self) -> KeyResult {
         self.move_in_time(Simulation::return_to_servers)
     }
 
@@ -174,7 +174,7 @@ impl App {
         self.go_to_destination(&moment::parse(name, self.simulation.view().now(), None))
     }
 
-    pub(crate) fn go_to_destination(&mut self, destination: &Destination) -> Result<(), String> {
+    pub(super) fn go_to_destination(&mut self, destination: &Destination) -> Result<(), String> {
         match destination {
             Destination::Named(name) => self.go_to_mark(name)?,
             Destination::Tick(tick) => {

@@ -27,7 +27,7 @@ fn sheet(view: &View<'_>) -> Sheet {
 }
 
 /// The alarm's invariant, or the one under the cursor of the list.
-pub(crate) fn selected_invariant(ui: &Ui) -> Option<Invariant> {
+pub(super) fn selected_invariant(ui: &Ui) -> Option<Invariant> {
     match ui.top_pane()? {
         Pane::Alarm => ui.alarm.as_ref()?.broken.first().map(|violation| violation.invariant),
         Pane::Invariants => {

@@ -24,7 +24,7 @@ const TEXT_CHARS_MAX: usize = 12;
 const CUTS_MAX: usize = 4;
 
 /// The differences between two moments. Servers with the same difference share a sentence.
-pub(crate) fn sentences(
+pub(super) fn sentences(
     here: ClusterView<'_>,
     there: ClusterView<'_>,
     mut differences: Vec<Difference>,

@@ -28,7 +28,7 @@ const ROW_HEIGHT_MAX: u16 = 3;
 /// Minimum number of columns between two labels of the axis.
 const LABEL_DISTANCE_MIN: u64 = 5;
 /// The indent of a continuation line.
-pub(crate) const HANGING_INDENT: &str = "  ";
+pub(super) const HANGING_INDENT: &str = "  ";
 
 pub(crate) const PANE: PaneRow = PaneRow {
     pane: Pane::Branches,
@@ -62,7 +62,7 @@ fn searchable_texts(view: &View<'_>) -> Vec<String> {
 }
 
 /// All branches, from the top row to the bottom one.
-pub(crate) fn branches_in_order(history: &History) -> Vec<BranchId> {
+pub(super) fn branches_in_order(history: &History) -> Vec<BranchId> {
     history.tree().in_order().into_iter().map(|(branch, _)| branch).collect()
 }
 
@@ -75,7 +75,7 @@ fn shown_comparison<'a>(view: &View<'a>) -> &'a [String] {
 }
 
 /// The branch under the cursor.
-pub(crate) fn selected_branch(view: &View<'_>) -> Option<BranchId> {
+pub(super) fn selected_branch(view: &View<'_>) -> Option<BranchId> {
     let order = view.simulation.history().tree().in_order();
     order.get(view.ui.pane_scroll(Pane::Branches).cursor).map(|(branch, _)| *branch)
 }
@@ -148,7 +148,7 @@ pub(crate) struct BranchLayout {
 }
 
 impl BranchLayout {
-    pub(crate) fn new(view: &View<'_>, inner: Rect) -> Self {
+    pub(super) fn new(view: &View<'_>, inner: Rect) -> Self {
         let branches = branch_rows(view.simulation.history());
         let (_, below_axis) = split_top(inner, AXIS_HEIGHT);
         let comparison_height = cells(shown_comparison(view).len() + 1).min(below_axis.height / 2);
@@ -252,7 +252,7 @@ fn draw_comparison(lines: &[String], footer: Rect, theme: &Theme, buffer: &mut B
 
 /// How many lines of a comparison the footer shows. If any remain, one row is kept free to say so. A sentence is split only
 /// if it is longer than a page.
-pub(crate) fn visible_line_count(lines: &[String], footer_height: u16) -> usize {
+pub(super) fn visible_line_count(lines: &[String], footer_height: u16) -> usize {
     let rows_below_rule = usize::from(footer_height.saturating_sub(1));
     if lines.len() <= rows_below_rule {
         return lines.len();

@@ -1,6 +1,6 @@
 //! The branch tree: opening it, going to a branch, and comparing with one.
 
-pub(crate) mod comparison;
+mod comparison;
 pub(crate) mod draw;
 pub(crate) mod keys;
 

@@ -23,7 +23,7 @@ pub(crate) const LAYER: Layer = Layer {
 };
 
 /// Asks for the sender of the message that the selected server gets next.
-pub(crate) fn ask_for_sender(app: &mut App) -> KeyResult {
+fn ask_for_sender(app: &mut App) -> KeyResult {
     let receiver = app.view().selected().id();
     let senders = inbox::senders(app.simulation.view(), receiver);
     let Some(sender) = senders.iter().next() else { return Ok(()) };

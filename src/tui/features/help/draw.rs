@@ -80,7 +80,7 @@ fn visible_search<'a>(view: &View<'a>, width: u16) -> &'a str {
 }
 
 /// The cell at which the next letter of the search will appear. `area` includes the heading.
-pub(crate) fn caret(view: &View<'_>, area: Rect) -> Position {
+pub(super) fn caret(view: &View<'_>, area: Rect) -> Position {
     Position::new(area.x + SEARCH_COLUMN + columns(visible_search(view, area.width)), area.y)
 }
 
@@ -92,7 +92,7 @@ fn hit(view: &View<'_>, inner: Rect, position: Position) -> Option<Target> {
 }
 
 /// The lines for the search.
-pub(crate) fn matching_items(view: &View<'_>) -> Vec<HelpItem> {
+pub(super) fn matching_items(view: &View<'_>) -> Vec<HelpItem> {
     let mut items = search::lines(&view.ui.opened.typed, &view.without_overlays());
     if view.theme.is_ascii() {
         for answer in items.iter_mut().filter_map(|item| item.answer.as_mut()) {

@@ -60,7 +60,7 @@ fn push_group(
 }
 
 /// The legend entries that match a search.
-pub(crate) fn legend_rows(search: &str) -> Vec<HelpRow> {
+pub(super) fn legend_rows(search: &str) -> Vec<HelpRow> {
     let mut rows = Vec::new();
     for (sign, about, _) in SIGNS {
         if has_words(&format!("{sign} {about}"), search) {
@@ -127,7 +127,7 @@ fn has_words(text: &str, search: &str) -> bool {
 }
 
 /// Whether any word of `text` starts with the stem of `word`. Both must be lower case.
-pub(crate) fn has_word(text: &str, word: &str) -> bool {
+pub(super) fn has_word(text: &str, word: &str) -> bool {
     let is_word_start = |start: usize| !text[..start].ends_with(char::is_alphabetic);
     // Most texts do not contain the word at all, and `contains` is much faster than `match_indices`.
     text.contains(stem(word))
@@ -142,7 +142,7 @@ fn stem(word: &str) -> &str {
 }
 
 /// The help line of a binding, with a different description. `None` if the binding does not apply on this platform.
-pub(crate) fn row_for_binding(
+pub(super) fn row_for_binding(
     id: BindingId,
     sentence: &str,
     beneath: &View<'_>,

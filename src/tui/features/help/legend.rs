@@ -7,7 +7,7 @@ pub const LEGEND_TITLE: &str = "Signs on the screen";
 /// Every sign with its meaning, and the texts by which it is recognised in a frame without colours. In those texts, `9`
 /// stands for any number.
 #[rustfmt::skip]
-pub(crate) const SIGNS: [(&str, &str, &[&str]); 28] = [
+pub(super) const SIGNS: [(&str, &str, &[&str]); 28] = [
     ("★ ☆", "a leader; a leader that is stale, or has no majority", &["★", "☆"]),
     ("◆ ● ✗", "a candidate; a follower; a server that is down", &["◆", "●", "DOWN"]),
     ("○ out", "a server without a vote; `out` if it does not know of its removal", &["○"]),
@@ -51,7 +51,7 @@ pub const LEGEND: [(&str, &str); 26] = {
 };
 
 /// The signs that occur in the text of a frame, which must be drawn in Unicode and without colours.
-pub(crate) fn signs_in(frame: &str) -> Vec<&'static str> {
+pub(super) fn signs_in(frame: &str) -> Vec<&'static str> {
     let mut text = String::with_capacity(frame.len());
     for character in frame.chars() {
         if !character.is_ascii_digit() {

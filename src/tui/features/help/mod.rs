@@ -47,12 +47,12 @@ pub(crate) fn open(app: &mut App) {
 }
 
 /// Switches the help between the legend and the keys.
-pub(crate) fn toggle_legend(app: &mut App) {
+fn toggle_legend(app: &mut App) {
     let is_on_legend = app.ui.opened.typed == LEGEND_SEARCH;
     open_on(app, if is_on_legend { "" } else { LEGEND_SEARCH });
 }
 
-pub(crate) fn toggle_all_keys(app: &mut App) {
+fn toggle_all_keys(app: &mut App) {
     if app.ui.help.page() == HelpPage::AllKeys {
         show_main_page(app);
     } else {
@@ -61,7 +61,7 @@ pub(crate) fn toggle_all_keys(app: &mut App) {
     }
 }
 
-pub(crate) fn show_main_page(app: &mut App) {
+fn show_main_page(app: &mut App) {
     let page = app.ui.help.page();
     go_to_best_line(app);
     let was_open = |item: &HelpItem| item.choice().map(HelpPage::Choice) == Some(page);

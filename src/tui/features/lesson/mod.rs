@@ -7,8 +7,8 @@ pub(crate) mod draw;
 pub(crate) mod hand_in;
 pub(crate) mod keys;
 pub(crate) mod questions;
-pub(crate) mod solution;
-pub(crate) mod task_rows;
+mod solution;
+mod task_rows;
 pub(crate) mod tasks;
 
 use crate::session::course::lesson::Attempt;
@@ -328,7 +328,7 @@ pub(crate) fn record_progress(app: &mut App) {
 }
 
 /// Starts timing the lecture when the lecturer first turns a page.
-pub(crate) fn start_lecture_timer(app: &mut App) {
+fn start_lecture_timer(app: &mut App) {
     if app.ui.lecture.is_none()
         && let Some(chapter) = app.simulation.narrator().chapter()
     {

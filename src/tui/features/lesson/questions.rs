@@ -83,7 +83,7 @@ fn needs_second_press(app: &App, page: Option<Page>) -> bool {
 }
 
 /// After a key has reopened a task, says what pressing it again does.
-pub(crate) fn warn_at_task(app: &mut App) {
+pub(super) fn warn_at_task(app: &mut App) {
     if app.simulation.attempt().is_some_and(|attempt| attempt.has_solution()) {
         app.ui.say(task_warning(app));
         app.ui.text.warned_of = Some(WarnedKey::PastTask);
@@ -91,7 +91,7 @@ pub(crate) fn warn_at_task(app: &mut App) {
 }
 
 /// Selects the answer above or below. Scrolls instead while that answer is out of view, so that no line is skipped.
-pub(crate) fn select_answer(app: &mut App, motion: Motion) {
+pub(super) fn select_answer(app: &mut App, motion: Motion) {
     let Some(pane) = app.ui.top_pane() else { return };
     let wanted = app.ui.choice_cursor.target(motion, app.view().open_choices().unwrap_or(0));
     if !wanted.is_some_and(|answer| is_choice_visible(app, pane, answer)) {
@@ -117,7 +117,7 @@ fn is_choice_visible(app: &App, pane: Pane, answer: usize) -> bool {
 }
 
 /// Submits the selected answer. If none is selected, skips the question.
-pub(crate) fn answer_or_skip(app: &mut App) -> KeyResult {
+pub(super) fn answer_or_skip(app: &mut App) -> KeyResult {
     match app.ui.choice_cursor.selected() {
         Some(answer) => answer_question(app, answer),
         None => super::go_to_next_text(app),

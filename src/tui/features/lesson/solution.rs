@@ -29,7 +29,7 @@ const REPETITIONS: [&str; TICK_KEYS_MAX - 1] =
 
 /// The keys that solve the current task from its start: `3 then x (crash s3), space (wait)`. They always select a
 /// server, because the selection may be different by the time that the student tries them.
-pub(crate) fn solution_keys(simulation: &Simulation) -> Option<String> {
+pub(super) fn solution_keys(simulation: &Simulation) -> Option<String> {
     let attempt = simulation.attempt()?;
     let task = &attempt.task;
     let (open, _) = simulation.play()?;

@@ -13,7 +13,7 @@ const UNLIMITED: u64 = u64::MAX;
 /// How many ticks are simulated to see whether waiting alone would solve the task: three typical election timeouts.
 const LOOK_AHEAD_TICKS: u64 = 60;
 
-pub(crate) fn rows(view: &View<'_>) -> Vec<SheetRow> {
+pub(super) fn rows(view: &View<'_>) -> Vec<SheetRow> {
     let simulation = view.simulation;
     let Some(attempt) = &simulation.attempt() else { return Vec::new() };
     let state = attempt.state();

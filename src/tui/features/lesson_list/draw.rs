@@ -175,7 +175,7 @@ pub fn numbered(number: &str, ui: &Ui) -> Option<usize> {
     })
 }
 
-pub(crate) fn line_of_figure(number: u8, ui: &Ui) -> Option<usize> {
+pub(super) fn line_of_figure(number: u8, ui: &Ui) -> Option<usize> {
     let play = figures::numbered(number)?;
     find_line(ui, |listed| listed.play == play)
 }

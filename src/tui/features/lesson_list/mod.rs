@@ -35,7 +35,7 @@ pub(crate) fn open(app: &mut App) {
 }
 
 /// Moves to the first figure. Until the cursor leaves the figures, digits choose among them.
-pub(crate) fn go_to_figures(app: &mut App) {
+fn go_to_figures(app: &mut App) {
     let Some(line) = line_of_figure(1, &app.ui) else { return };
     // Scroll the heading to the top, so that as many figures as possible are visible.
     *app.ui.pane_scroll_mut(Pane::Lessons) = Scroll { cursor: line, top: line - 1 };

@@ -83,7 +83,7 @@ pub(crate) struct Menu {
 }
 
 impl Menu {
-    pub(crate) fn for_selection(view: &View<'_>) -> Self {
+    pub(super) fn for_selection(view: &View<'_>) -> Self {
         let mut builder = MenuBuilder { view: &view.without_overlays(), rows: Vec::new() };
         let node = view.selected();
         let subject = if let Some(flight) = view.focused_message() {
@@ -111,7 +111,7 @@ pub(crate) struct MenuRow {
 }
 
 impl MenuRow {
-    pub(crate) fn is_possible(&self) -> bool {
+    pub(super) fn is_possible(&self) -> bool {
         self.obstacle.is_none()
     }
 

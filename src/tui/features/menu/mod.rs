@@ -18,7 +18,7 @@ pub(crate) const LAYER: Layer = Layer {
     ..LAYER_DEFAULTS
 };
 
-pub(crate) fn open(app: &mut App) {
+fn open(app: &mut App) {
     // A user who acts on a single message is stepping by hand, so the clock stays paused after the menu.
     if app.view().focused_message().is_some() {
         app.ui.pause_clock();
@@ -30,7 +30,7 @@ pub(crate) fn open(app: &mut App) {
     app.ui.pane_scroll_mut(Pane::Actions).cursor = first_possible.unwrap_or(0);
 }
 
-pub(crate) fn run_selected(app: &mut App) -> KeyResult {
+fn run_selected(app: &mut App) -> KeyResult {
     let cursor = app.ui.pane_scroll(Pane::Actions).cursor;
     let rows = Menu::for_selection(&app.view()).rows;
     let Some(row) = rows.into_iter().nth(cursor) else { return Ok(()) };
@@ -42,7 +42,7 @@ pub(crate) fn run_selected(app: &mut App) -> KeyResult {
 }
 
 /// Runs the menu item that has this key. Returns whether there is one.
-pub(crate) fn run_by_key(app: &mut App, key: Key) -> bool {
+fn run_by_key(app: &mut App, key: Key) -> bool {
     let (_, items) = menu(&app.view());
     let has_key =
         |item: &MenuItem| matches!(item.action, MenuAction::Press(item_key) if item_key == key);

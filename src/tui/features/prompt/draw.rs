@@ -109,7 +109,7 @@ pub(crate) fn hit(
 }
 
 /// The cell of the line's cursor.
-pub(crate) fn caret(view: &View<'_>, prompt: &Prompt, layout: &Layout) -> Position {
+pub(super) fn caret(view: &View<'_>, prompt: &Prompt, layout: &Layout) -> Position {
     let mut scratch = Buffer::empty(layout.footer);
     let column = draw_text(view, prompt, &mut Pen::on(&mut scratch, layout.footer, 0, view.theme));
     Position::new(layout.footer.x + column, layout.footer.y)

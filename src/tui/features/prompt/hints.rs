@@ -30,7 +30,7 @@ const FOREIGN_COMMANDS: [(&str, &str); 8] = [
 ];
 
 /// The refusal of a line such as `kill 2` at the prompt for a client or for groups.
-pub(crate) fn suggest_key(app: &App, line: &str) -> Option<String> {
+pub(super) fn suggest_key(app: &App, line: &str) -> Option<String> {
     let verb = client::cluster_verb(line)?;
     let (word, rest) = first_word(line);
     let advice = match (app.view().keymap.binding_for_verb(verb), typed_server::parse(rest)) {
@@ -49,7 +49,7 @@ pub(crate) fn suggest_key(app: &App, line: &str) -> Option<String> {
 }
 
 /// The refusal of a line such as `delay 3`, whose verb is also the name of a setting.
-pub(crate) fn suggest_setting(app: &App, text: &str, verb: &str) -> Option<String> {
+pub(super) fn suggest_setting(app: &App, text: &str, verb: &str) -> Option<String> {
     let (name, value) = setting::parse(text)?.ok()?;
     let is_number = value.starts_with(|first: char| first.is_ascii_digit()) && !value.contains('>');
     if !is_number || !matches!(name, "delay" | "loss" | "duplicate" | "election") {
@@ -60,7 +60,7 @@ pub(crate) fn suggest_setting(app: &App, text: &str, verb: &str) -> Option<Strin
     Some(format!("type `set {name} {value}` to change the setting, or else `{usage}`"))
 }
 
-pub(crate) fn check_server(app: &App, server: NodeId) -> Result<(), String> {
+pub(super) fn check_server(app: &App, server: NodeId) -> Result<(), String> {
     let count = app.simulation.view().node_count() as u64;
     if (1..=count).contains(&server.0) {
         return Ok(());
@@ -69,7 +69,7 @@ pub(crate) fn check_server(app: &App, server: NodeId) -> Result<(), String> {
 }
 
 /// The refusal of a statement that starts with `verb`, or with a synonym of it.
-pub(crate) fn describe_error(app: &App, text: &str, verb: &str, error: ParseError) -> String {
+pub(super) fn describe_error(app: &App, text: &str, verb: &str, error: ParseError) -> String {
     let (word, rest) = first_word(text);
     let has_hint = matches!(error.fault, ParseErrorKind::Unexpected { hint: Some(_), .. });
     if !has_hint && let Some(statement) = without_filler_word(app, text) {

@@ -5,14 +5,14 @@
 
 pub(crate) mod completion;
 pub(crate) mod draw;
-pub(crate) mod hints;
+mod hints;
 pub(crate) mod keys;
 pub(crate) mod new_cluster;
 pub(crate) mod plan;
-pub(crate) mod preview;
-pub(crate) mod reading;
-pub(crate) mod statements;
-pub(crate) mod wishes;
+mod preview;
+mod reading;
+mod statements;
+mod wishes;
 
 use crate::tui::cluster_panes::now::offers::minority_split;
 use crate::tui::features::lesson::{hand_in, tasks};
@@ -55,14 +55,14 @@ pub(crate) fn open<'a>(app: &'a mut App, kind: LineKind, text: &str) -> &'a mut 
 }
 
 /// Opens the client's prompt, unless the current task allows no request.
-pub(crate) fn begin_request(app: &mut App) -> KeyResult {
+fn begin_request(app: &mut App) -> KeyResult {
     tasks::admit_prompt(app, &["submit", "read"], "submit set x 5")?;
     prompt_for_write(app);
     Ok(())
 }
 
 /// Opens the prompt for a partition, unless the current task allows none. Suggests the same split as the Now pane.
-pub(crate) fn begin_partition(app: &mut App) -> KeyResult {
+fn begin_partition(app: &mut App) -> KeyResult {
     tasks::admit_prompt(app, &["partition"], "partition s1 | s2")?;
     open(app, LineKind::Groups, "");
     if app.layout.place(Pane::Now).is_some()

@@ -32,14 +32,14 @@ pub(crate) fn open_typed_cluster(app: &mut App, cluster: NewCluster) {
 }
 
 /// Reads the settings after `:new`.
-pub(crate) fn read_new_cluster(app: &App, text: &str) -> Result<Plan, String> {
+pub(super) fn read_new_cluster(app: &App, text: &str) -> Result<Plan, String> {
     let is_textbook_mode = is_textbook_mode(app);
     let cluster = NewCluster::read(text, &defaults(is_textbook_mode), is_textbook_mode)?;
     Ok(Plan::NewCluster(Box::new(cluster)))
 }
 
 /// Reads the settings after `:textbook`. By default, the size, the seed and the initial logs are kept.
-pub(crate) fn read_textbook_command(
+pub(super) fn read_textbook_command(
     app: &App,
     text: &str,
     is_textbook_mode: bool,
@@ -63,7 +63,7 @@ pub(crate) fn read_textbook_command(
 }
 
 /// The error for a setting that can only be chosen when a cluster is created.
-pub(crate) fn advise_new_cluster(header: &str) -> String {
+pub(super) fn advise_new_cluster(header: &str) -> String {
     format!("this setting needs a new cluster: type `new {header}`")
 }
 

@@ -112,7 +112,7 @@ pub(crate) fn file_to_reload(app: &App) -> Result<&str, String> {
     }
 }
 
-pub(crate) fn check_destination(app: &App, destination: &Destination) -> Result<(), String> {
+fn check_destination(app: &App, destination: &Destination) -> Result<(), String> {
     match destination {
         Destination::Named(name)
             if !MOMENTS.contains(&name.as_str()) && !mark_names(app).contains(name.as_str()) =>
@@ -123,7 +123,7 @@ pub(crate) fn check_destination(app: &App, destination: &Destination) -> Result<
     }
 }
 
-pub(crate) fn mark_names(app: &App) -> BTreeSet<&str> {
+pub(super) fn mark_names(app: &App) -> BTreeSet<&str> {
     let marks_of_run = app.simulation.history().marks().map(|(name, _)| name);
     marks_of_run.chain(app.simulation.narrator().mark_names()).collect()
 }
@@ -137,7 +137,7 @@ pub(crate) fn check_ready_for_line(app: &App) -> Result<(), String> {
 }
 
 impl Plan {
-    pub(crate) fn statements(&self) -> &[Statement] {
+    pub(super) fn statements(&self) -> &[Statement] {
         match self {
             Self::Statements(statements) => statements,
             Self::BareVerb(statement) => std::slice::from_ref(statement),

@@ -23,7 +23,7 @@ use crate::tui::view_model::window_verbs::WindowCommand;
 /// A line that repeats a statement more often than this is not parsed for the preview.
 const REPETITIONS_MAX: u64 = 200;
 
-pub(crate) fn preview(app: &App, prompt: &Prompt) -> Preview {
+pub(super) fn preview(app: &App, prompt: &Prompt) -> Preview {
     let kind = prompt.line_kind();
     let line = prompt.text().trim();
     let cluster_size = app.simulation.view().node_count() as u64;

@@ -20,7 +20,7 @@ use crate::tui::toolkit::theme::Palette;
 use crate::tui::view_model::window_verbs::{self, WindowCommand};
 
 /// What a line means now, or why it is refused.
-pub(crate) fn read_line(app: &App, kind: LineKind, line: &str) -> Result<Plan, String> {
+pub(super) fn read_line(app: &App, kind: LineKind, line: &str) -> Result<Plan, String> {
     let plan = match kind {
         LineKind::Command => read_command(app, line)?,
         LineKind::Client => read_client_command(app, line, client_target(app))
@@ -52,7 +52,7 @@ fn client_target(app: &App) -> RequestTarget {
     }
 }
 
-pub(crate) fn read_client_command(
+pub(super) fn read_client_command(
     app: &App,
     line: &str,
     default_target: RequestTarget,
@@ -66,7 +66,7 @@ pub(crate) fn read_client_command(
     Ok(Plan::Statements(command.requests.into_iter().map(submit).collect()))
 }
 
-pub(crate) fn read_groups(app: &App, text: &str) -> Result<Plan, String> {
+pub(super) fn read_groups(app: &App, text: &str) -> Result<Plan, String> {
     let view = app.simulation.view();
     let text: String = text.chars().map(ascii_equivalent).collect();
     let mut groups = groups::parse(&text, view.node_count() as u64, view.leader())?;
@@ -79,7 +79,7 @@ pub(crate) fn read_groups(app: &App, text: &str) -> Result<Plan, String> {
 }
 
 /// Reads a line of the `:` prompt.
-pub(crate) fn read_command(app: &App, line: &str) -> Result<Plan, String> {
+pub(super) fn read_command(app: &App, line: &str) -> Result<Plan, String> {
     let line = line.trim().trim_start_matches(':');
     read_window_command(app, line).unwrap_or_else(|| read_statements(app, line))
 }
@@ -138,7 +138,7 @@ fn read_window_command(app: &App, line: &str) -> Option<Result<Plan, String>> {
     Some(Ok(plan))
 }
 
-pub(crate) fn read_setting(app: &App, name: &str, value: &str) -> Result<Plan, String> {
+pub(super) fn read_setting(app: &App, name: &str, value: &str) -> Result<Plan, String> {
     match name {
         "speed" => return Speed::parse(value).map(|speed| Plan::Speed(speed.label)),
         "theme" => {

@@ -13,7 +13,7 @@ use crate::tui::parsers::quotes::split_unquoted;
 use crate::tui::parsers::{client, first_word, groups, is_one_of, setting};
 use crate::tui::state::App;
 
-pub(crate) fn read_statements(app: &App, line: &str) -> Result<Plan, String> {
+pub(super) fn read_statements(app: &App, line: &str) -> Result<Plan, String> {
     let line = split_unquoted(line, " #").first().copied().unwrap_or_default();
     let error = match read_as_play(app, line) {
         Ok(statements) => return Ok(Plan::Statements(statements)),
@@ -54,7 +54,7 @@ pub(crate) fn read_statements(app: &App, line: &str) -> Result<Plan, String> {
 
 /// Parses a line of the play language. Refuses lines that parse but probably mean something else, such as a value
 /// with `#`, which starts a comment.
-pub(crate) fn read_as_play(app: &App, line: &str) -> Result<Vec<Statement>, String> {
+pub(super) fn read_as_play(app: &App, line: &str) -> Result<Vec<Statement>, String> {
     let statements =
         app.simulation.parse_typed(line).map_err(|error| error.fault.without_help().to_string())?;
     let has_hash_in_word =

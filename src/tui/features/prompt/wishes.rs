@@ -24,7 +24,7 @@ const INSPECTION_FILLER: &str = "log logs state status info details about on";
 const DELAY_FILLER: &str = "down link messages between and by tick ticks ms";
 
 /// What to type instead of a line that was refused. `None` if its meaning is not clear.
-pub(crate) fn suggest_command(app: &App, line: &str) -> Option<String> {
+pub(super) fn suggest_command(app: &App, line: &str) -> Option<String> {
     let (verb, rest) = first_word(line);
     if is_one_of(line, HINT_WORDS)
         && let Some(attempt) = app.simulation.attempt()

@@ -53,7 +53,7 @@ fn lines() -> impl Iterator<Item = ListLine> {
 }
 
 /// The line of the first rule that satisfies a predicate.
-pub(crate) fn find_line(predicate: impl Fn(&Rule) -> bool) -> Option<usize> {
+pub(super) fn find_line(predicate: impl Fn(&Rule) -> bool) -> Option<usize> {
     lines().position(|line| matches!(line, ListLine::Rule(rule) if predicate(rule)))
 }
 
@@ -79,7 +79,7 @@ fn sheet(view: &View<'_>) -> Sheet {
 }
 
 /// The rule under the cursor, if the rule list is open.
-pub(crate) fn selected_rule(ui: &Ui) -> Option<RuleName> {
+pub(super) fn selected_rule(ui: &Ui) -> Option<RuleName> {
     if ui.top_pane() != Some(Pane::Rules) {
         return None;
     }
@@ -94,7 +94,7 @@ pub fn is_off(view: &View<'_>) -> bool {
     selected_rule(view.ui).is_some_and(|rule| !view.cluster.rules().is_on(rule))
 }
 
-pub(crate) fn play_name(rule: RuleName) -> String {
+pub(super) fn play_name(rule: RuleName) -> String {
     format!("rules/{rule}")
 }
 

@@ -40,7 +40,7 @@ pub(crate) fn enter_logs(app: &mut App, text: &str) -> Result<(), String> {
     Ok(())
 }
 
-pub(crate) fn analyse(app: &mut App, analysis: Analysis, purpose: LogsPurpose) {
+pub(super) fn analyse(app: &mut App, analysis: Analysis, purpose: LogsPurpose) {
     app.ui.say_about(StatusTopic::Analysis, COMPUTING);
     app.pending_logs = Some(PendingLogs { analysis, purpose });
 }
@@ -77,7 +77,7 @@ pub(crate) fn continue_analysis(app: &mut App) {
 }
 
 /// Opens a run that starts from the analysed logs. If they are an edit, it keeps the original's settings.
-pub(crate) fn open_given_state(app: &mut App, answers: Answers, editor: Option<Box<LogEditor>>) {
+pub(super) fn open_given_state(app: &mut App, answers: Answers, editor: Option<Box<LogEditor>>) {
     let original = editor.as_deref().and_then(LogEditor::original);
     let play = match original {
         Some(original) => parse_play_with_defaults(&answers.what_if_play(), &original.setup),
@@ -166,14 +166,14 @@ pub(crate) fn are_about_moment(app: &App) -> bool {
 }
 
 /// Selects a server, both in the window and in the pane.
-pub(crate) fn select(app: &mut App, number: u8) -> KeyResult {
+pub(super) fn select(app: &mut App, number: u8) -> KeyResult {
     app.select_server_by_number(number)?;
     send(app, Command::Select(NodeId(number.into())));
     Ok(())
 }
 
 /// Passes a command to the pane, and does what the pane requests in return.
-pub(crate) fn send(app: &mut App, command: Command) {
+pub(super) fn send(app: &mut App, command: Command) {
     let Some(pane) = &mut app.ui.log_panes.answers else { return };
     let area = below_heading(app.layout.reading_area.unwrap_or_default());
     match pane.handle(command, Canvas { theme: &app.ui.preferences.theme, area }) {
@@ -221,7 +221,7 @@ fn play_answer(app: &mut App, text: &str, selected: Option<NodeId>) {
 }
 
 /// Shows the answers about the moment on screen, or returns to them from the play of an answer.
-pub(crate) fn show_for_moment(app: &mut App) {
+pub(super) fn show_for_moment(app: &mut App) {
     if app.ui.log_panes.demonstrates_answer
         && let Some(index) =
             app.earlier_runs.iter().rposition(|run| run.ui.log_panes.answers.is_some())

@@ -59,7 +59,7 @@ pub(crate) fn show(app: &mut App, editor: Box<LogEditor>) {
     send(app, |_| Request::Analyse);
 }
 
-pub(crate) fn close(app: &mut App) {
+pub(super) fn close(app: &mut App) {
     take_editor(app, Some(app.simulation.history().here()));
 }
 
@@ -160,7 +160,7 @@ fn spoken_text(view: &View<'_>) -> Option<String> {
 }
 
 /// Lets the editor do something, and carries out its request.
-pub(crate) fn send(app: &mut App, act: impl FnOnce(&mut LogEditor) -> Request) {
+pub(super) fn send(app: &mut App, act: impl FnOnce(&mut LogEditor) -> Request) {
     app.ui.clear_status();
     let Some(editor) = &mut app.ui.log_panes.editor else { return };
     match act(editor) {
@@ -184,7 +184,7 @@ fn analyse_edit(app: &mut App) {
 }
 
 /// Makes the edit in this run if it only changes faults, and otherwise starts a new run.
-pub(crate) fn accept_edit(app: &mut App) -> KeyResult {
+pub(super) fn accept_edit(app: &mut App) -> KeyResult {
     let Some(statements) = app.ui.log_panes.editor.as_ref().and_then(|it| it.statements()) else {
         return start_edited_run(app);
     };
@@ -204,7 +204,7 @@ pub(crate) fn accept_edit(app: &mut App) -> KeyResult {
     Ok(())
 }
 
-pub(crate) fn say_how_to_return(app: &mut App, news: &str) {
+pub(super) fn say_how_to_return(app: &mut App, news: &str) {
     let key = app.view().keymap.key_name(BindingId::LeaveEdit);
     app.ui.say_as_fallback(format!("{news}; {key} returns to the original"));
 }
@@ -232,7 +232,7 @@ fn start_edited_run(app: &mut App) -> KeyResult {
 }
 
 /// Opens a run that the user has entered, and remembers how to return from it.
-pub(crate) fn switch_to_entered(app: &mut App, simulation: Simulation) {
+pub(super) fn switch_to_entered(app: &mut App, simulation: Simulation) {
     let is_worth_returning =
         given_state::is_what_if(&simulation) || !app.simulation.history().tree().is_blank();
     let last_editor = app.ui.log_panes.last_editor.clone();
@@ -242,7 +242,7 @@ pub(crate) fn switch_to_entered(app: &mut App, simulation: Simulation) {
 }
 
 /// Returns to the moment before the last edit. After several edited runs in a row, returns to the run before the first.
-pub(crate) fn leave_edit(app: &mut App) -> KeyResult {
+pub(super) fn leave_edit(app: &mut App) -> KeyResult {
     let panes = &app.ui.log_panes;
     let is_edited_run = app.view().is_what_if() && panes.has_original_run;
     if let Some(edit) = panes.last_fault_edit(app.simulation.history()).filter(|_| !is_edited_run) {
