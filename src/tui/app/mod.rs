@@ -25,14 +25,14 @@ use crate::tui::features::{alarm, lesson, role_play};
 use crate::tui::state::layout::Layout;
 use crate::tui::state::{App, LoopRequest, Run, StatusTopic, Ui};
 use crate::tui::toolkit::input::Input;
-use handlers::diagrams;
+use handlers::display;
 use ratatui::layout::Position;
 
 impl App {
     pub fn new(simulation: Simulation) -> Self {
         let mut ui = Ui::default();
         ui.be_read_up_to = role_play::be_scan_start(&simulation);
-        diagrams::show_diagram_of_figure(&simulation, &mut ui);
+        display::show_diagram_of_figure(&simulation, &mut ui);
         ui.restore_focus(&simulation.saved_focus, 0);
         Self::say_how_to_advance_play(&simulation, &mut ui);
         if simulation.play().is_some_and(|(open, _)| grading::is_hand_in(&open.play)) {

@@ -1,7 +1,8 @@
-//! Handlers for the keys that change how the window looks: the stores, the zoom, the mouse, motion and the colours.
+//! Handlers for the window's own settings: the stores, the diagrams, the zoom, the mouse, motion and the colours.
 
+use crate::session::Simulation;
 use crate::tui::screen::presenter;
-use crate::tui::state::{App, LoopRequest, Pane};
+use crate::tui::state::{App, DiagramChoice, LoopRequest, Pane, Ui};
 
 impl App {
     /// Toggles the Store pane in the reading column, and closes any open list or answers.
@@ -58,5 +59,35 @@ impl App {
     pub fn next_theme(&mut self) {
         let name = self.ui.preferences.next_theme();
         self.ui.say(format!("colours: {name}"));
+    }
+
+    pub(in crate::tui::app) fn next_diagram(&mut self) {
+        let previous = self.view().diagram();
+        self.ui.diagram = DiagramChoice::after(previous);
+        let next = self.ui.diagram.chosen();
+        // The Server pane is hidden together with the diagrams.
+        let focused = self.ui.focused_pane();
+        if Some(focused) == previous || (next.is_none() && focused == Pane::Server) {
+            self.ui.focus_pane(next.unwrap_or_default());
+        }
+        let layout = self.view().arrange((self.layout.area.width, self.layout.area.height));
+        match next {
+            Some(pane) if layout.place(pane).is_none() => {
+                self.ui.say(format!("{} appears once there is room for it", pane.name()));
+            }
+            None if layout.places == self.layout.places => {
+                self.ui.say("Time and States are hidden");
+            }
+            _ => {}
+        }
+    }
+}
+
+/// Shows the diagram that corresponds to Figure 4 or Figure 5, if the open play is one of them.
+pub(in crate::tui::app) fn show_diagram_of_figure(simulation: &Simulation, ui: &mut Ui) {
+    match simulation.play().and_then(|(open, _)| open.shipped).map(|play| play.name) {
+        Some("figure-4") => ui.diagram = DiagramChoice::Shown(Pane::States),
+        Some("figure-5") => ui.diagram = DiagramChoice::Shown(Pane::Time),
+        _ => {}
     }
 }

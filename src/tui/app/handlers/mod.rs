@@ -2,8 +2,7 @@
 
 mod actions;
 mod chaos;
-pub(super) mod diagrams;
-mod display;
+pub(super) mod display;
 mod explanations;
 pub(crate) mod export;
 mod lecture;
@@ -15,4 +14,3 @@ mod reload;
 mod search;
 mod stepping;
 mod time;
-mod window_commands;

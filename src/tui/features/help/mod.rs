@@ -133,7 +133,7 @@ fn go_to_line(app: &mut App, cursor: usize) {
     *app.ui.pane_scroll_mut(Pane::Help) = Scroll { cursor, top: 0 };
 }
 
-/// People press Enter after typing a question out of habit. Such an Enter must not hide the answers.
+/// Out of habit, people press Enter after typing a question. That must not hide the answers.
 fn refuse_enter_after_query(app: &mut App, press: KeyPress) -> KeyResult {
     let has_just_typed =
         press.previous_key.is_some_and(|key| key.types() || key.code == KeyCode::Backspace);

@@ -19,7 +19,6 @@ const ANSWERS: &[(Key, KeyHandler)] = &[
 ];
 
 const PREVIOUS_TEXT: KeyHandler = fallible!(super::go_to_previous_text);
-
 const NEXT_TEXT: KeyHandler = fallible!(super::go_to_next_text);
 
 /// The keys that advance a play. Presentation clickers send `PgDn`, but many laptops lack that key.

@@ -4,6 +4,9 @@ use super::{answers, editor};
 use crate::tui::view_model::keymap::row::prelude::*;
 use crate::tui::widgets::log_answers::{AnswersPane, Command};
 
+const SHOW_NEXT: KeyHandler = |app| answers::send(app, Command::Next);
+const SHOW_PREVIOUS: KeyHandler = |app| answers::send(app, Command::Previous);
+
 pub(crate) const ENTER_LOGS: KeyBinding = row(
     KeyGroup::Window,
     &[char_key('I', editor::open)],
@@ -44,17 +47,19 @@ pub(crate) const TOGGLE_HIDDEN: KeyBinding = pane_row(
 .footer(1);
 
 pub(crate) const NEXT: KeyBinding = pane_row(
-    &[char_key('n', next), named_key(KeyCode::PageDown, next), char_key(' ', next)],
+    &[char_key('n', SHOW_NEXT), named_key(KeyCode::PageDown, SHOW_NEXT), char_key(' ', SHOW_NEXT)],
     Always("next"),
 )
 .spelled_in_help("n PgDn")
 .help("on the answers about logs: show the next one")
 .footer(1);
 
-pub(crate) const PREVIOUS: KeyBinding =
-    pane_row(&[char_key('N', previous), named_key(KeyCode::PageUp, previous)], Always("back"))
-        .spelled_in_help("N PgUp")
-        .help("on the answers about logs: return to the previous question");
+pub(crate) const PREVIOUS: KeyBinding = pane_row(
+    &[char_key('N', SHOW_PREVIOUS), named_key(KeyCode::PageUp, SHOW_PREVIOUS)],
+    Always("back"),
+)
+.spelled_in_help("N PgUp")
+.help("on the answers about logs: return to the previous question");
 
 pub(crate) const CHOOSE_LEADER: KeyBinding = pane_row(
     &[
@@ -80,14 +85,6 @@ pub(crate) const ADD_SERVERS: KeyBinding =
 /// Whether the answers are being presented. Space then shows the next one instead of starting the clock.
 pub(crate) fn are_presented(view: &View<'_>) -> bool {
     view.ui.shown_answers().is_some_and(|pane| pane.is_quiz() || view.ui.presents)
-}
-
-fn next(app: &mut App) {
-    answers::send(app, Command::Next);
-}
-
-fn previous(app: &mut App) {
-    answers::send(app, Command::Previous);
 }
 
 const fn pane_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {

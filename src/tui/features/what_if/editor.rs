@@ -25,7 +25,7 @@ pub(crate) const LAYER: Layer = Layer {
     is_open: |ui| ui.log_panes.is_editing(),
     modes: Some(modes![Mode::Editor, Mode::Everywhere]),
     capture_key: press,
-    paste,
+    paste: |app, text| Ok(paste(app, text)),
     click,
     wheel: |_, _, _| Flow::Handled,
     caret: Some(|view, layout| {
@@ -135,12 +135,12 @@ fn press(app: &mut App, key: Key) -> InputResult {
 }
 
 /// A file that fails to open or to save can open the prompt at any time. That line then gets the paste.
-fn paste(app: &mut App, text: &str) -> InputResult {
+fn paste(app: &mut App, text: &str) -> Flow {
     if app.ui.prompt.is_some() {
-        return Ok(Flow::Passed);
+        return Flow::Passed;
     }
     send(app, |editor| editor.paste(text));
-    Ok(Flow::Handled)
+    Flow::Handled
 }
 
 fn click(app: &mut App, position: Position) -> Flow {
