@@ -15,10 +15,9 @@ use crate::sim::explain::why::quorum;
 use crate::sim::follow::News;
 use crate::sim::history::TravelError;
 use crate::sim::play::Statement;
-use crate::tui::app::layers::LAYERS;
 use crate::tui::features::lesson::{self, hand_in, questions, tasks};
 use crate::tui::features::prompt::{completion, plan};
-use crate::tui::features::what_if::answers;
+use crate::tui::features::what_if::{answers, editor};
 use crate::tui::features::{self, alarm, branches, help, lesson_list, role_play, rules};
 use crate::tui::state::played_server::PlayedServer;
 use crate::tui::state::prompt::{Candidate, Prompt, PromptKind};
@@ -269,12 +268,11 @@ impl App {
 
     /// Presses the key that is shown at this position, or else selects what is there.
     pub fn click(&mut self, position: Position) {
-        // Unlike `Input::Click`, this reaches the panes even if the editor, which is the first layer, covers them.
-        for layer in &LAYERS[1..] {
-            if (layer.is_open)(&self.ui) && (layer.click)(self, position) == Flow::Handled {
-                return;
-            }
-        }
+        // Unlike `Input::Click`, this reaches the panes even if the editor covers them.
+        self.dispatch(|layer, app| {
+            let is_editor = std::ptr::eq(layer, &raw const editor::LAYER);
+            Ok(if is_editor { Flow::Passed } else { (layer.click)(app, position) })
+        });
     }
 }
 

@@ -9,7 +9,7 @@ use granary::node::event::words::Wording;
 use granary::play::parse_play;
 use granary::session::{BUDGET, Observer, run_play};
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::LazyLock;
 
@@ -17,6 +17,8 @@ use std::sync::LazyLock;
 #[derive(Default)]
 pub struct Catalogue {
     pub kinds: BTreeMap<&'static str, Kind>,
+    /// The kinds of event whose reason can say what a server needs.
+    kinds_with_requirement: BTreeSet<&'static str>,
 }
 
 /// Events of one kind.
@@ -63,6 +65,9 @@ impl Observer for Catalogue {
                 }
             }
             let sentence = explain(event).to_string();
+            if explain(event).because.split(' ').any(|word| word == "needs") {
+                self.kinds_with_requirement.insert(event.fact.word());
+            }
             assert_readable(&sentence);
             assert_has_plural(event);
             let known = kind.sentences.entry(detail).or_insert_with(|| sentence.clone());
@@ -126,4 +131,22 @@ impl fmt::Display for Catalogue {
         }
         Ok(())
     }
+}
+
+/// The window hides these reasons while a question waits for its answer. A new one needs a case in
+/// `Explanation::states_requirement`.
+#[test]
+fn only_known_reasons_say_what_a_server_needs() {
+    let known = [
+        "answered",
+        "appended",
+        "campaign",
+        "commit",
+        "commit-held",
+        "compacted",
+        "prevote-counted",
+        "read-proved",
+        "vote-counted",
+    ];
+    assert_eq!(SHOWN.kinds_with_requirement, BTreeSet::from(known));
 }

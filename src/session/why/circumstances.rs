@@ -5,7 +5,7 @@ use crate::raft::log::HardState;
 use crate::raft::node::event::Wording;
 use crate::raft::node::settings::Backtrack;
 use crate::raft::node::{Event, RuleName};
-use crate::session::feed::{Feed, message_name};
+use crate::session::feed::Feed;
 use crate::sim::cluster::event::{ClusterEvent, Fact};
 use crate::sim::cluster::{ClusterView, Preset};
 use crate::sim::explain::Explanation;
@@ -44,10 +44,7 @@ pub(in crate::session) fn add_context(
             explanation.because = format!("{peer} rejected prevLogIndex {to}");
         }
         Fact::Delayed { number, .. } | Fact::Copied { original: number, .. } => {
-            // The feed does not know a message that was sent long before the event.
-            let envelope = view.message_in_flight(number).map(|flight| &flight.envelope);
-            let in_flight = envelope.map(|it| message_name((it.from, it.to), it.message.kind()));
-            if let Some(name) = feed.message_of(event.id).or(in_flight) {
+            if let Some(name) = feed.name_of_message(event, number, view) {
                 explanation.what = match event.fact {
                     Fact::Delayed { due, .. } => format!("{name} is delayed until tick {due}"),
                     _ => format!("a second copy of {name} is in flight"),

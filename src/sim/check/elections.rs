@@ -201,3 +201,14 @@ impl Checker {
         last_equal.next().min(through)
     }
 }
+
+/// Whether the event elects a leader without a majority. That is one of two ways to violate [`Invariant::ElectedByQuorum`],
+/// and a [`super::Violation`] cannot get a field that says which.
+#[cfg(feature = "tui")]
+pub(crate) fn has_too_few_votes(event: &crate::sim::cluster::ClusterEvent) -> bool {
+    use crate::raft::log::config::majority_of;
+    use crate::raft::node::Event;
+    use crate::sim::cluster::Fact;
+
+    matches!(event.fact, Fact::Node(Event::Leader { votes, members, .. }) if votes.len() < majority_of(members))
+}

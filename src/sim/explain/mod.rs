@@ -120,6 +120,7 @@ impl Explanation {
             Fact::Answered { outcome: Outcome::Seen { proof: Some(proof), .. }, .. } => {
                 proof.answered.is_empty()
             }
+            // Only the singular says "needs".
             Fact::Node(Event::Compacted { .. }) => wording.plural.is_empty(),
             _ => false,
         }

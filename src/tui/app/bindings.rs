@@ -14,7 +14,7 @@ use crate::tui::screen::bars::footer::urgency;
 use crate::tui::state::{LoopRequest, StatusTopic};
 use crate::tui::toolkit::scroll::Motion;
 use crate::tui::view_model::keymap::Keymap;
-use crate::tui::view_model::keymap::conditions::{NO_MESSAGE, damaged, down, not_running};
+use crate::tui::view_model::keymap::conditions::{NO_MESSAGE, damaged, down, server_not_running};
 use crate::tui::view_model::keymap::row::prelude::*;
 use std::sync::LazyLock;
 
@@ -556,7 +556,7 @@ fn no_message(view: &View<'_>) -> Option<&'static str> {
 
 fn no_election_timer(view: &View<'_>) -> Option<&'static str> {
     let is_leader = view.selected().role() == Some(Role::Leader);
-    not_running(view)
+    server_not_running(view)
         .or(refuse_if(is_leader, "NODE is the leader, and a leader has no election timer"))
 }
 

@@ -44,7 +44,8 @@ impl App {
     /// Passes a key through these stages, until one of them consumes it.
     fn handle_key(&mut self, key: Key) -> KeyResult {
         // 1. A layer may take the key, as the log editor does.
-        if self.offer(|layer, app| (layer.capture_key)(app, key))? == Flow::Handled {
+        let flow = self.offer(|layer, app| (layer.capture_key)(app, key))?;
+        if flow == Flow::Handled {
             return Ok(());
         }
 

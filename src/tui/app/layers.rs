@@ -6,7 +6,7 @@ use crate::tui::screen::screen_reader;
 use crate::tui::state::{App, Pane};
 use crate::tui::view_model::{Flow, InputResult, LAYER_DEFAULTS, Layer};
 
-/// Every layer, topmost first. An overlay that needs only its rows of the keymap has no entry: [`READING_COLUMN`] serves it.
+/// Every layer, topmost first. Most overlays need no entry: [`READING_COLUMN`] and [`BOTTOM`] serve them.
 pub(crate) static LAYERS: &[&Layer] = &[
     &editor::LAYER,
     &prompt::LAYER,
@@ -20,7 +20,7 @@ pub(crate) static LAYERS: &[&Layer] = &[
     &answers::LAYER,
     &lesson::LAYER,
     &READING_COLUMN,
-    &PANES,
+    &BOTTOM,
 ];
 
 /// The keys that are shown in the footer and in the panes. A click on one presses it.
@@ -29,7 +29,7 @@ const KEY_HINTS: Layer = Layer {
     ..LAYER_DEFAULTS
 };
 
-/// A search for a state, or an analysis of logs. Esc stops it first, unless a key has opened an overlay.
+/// A search for a state, or an analysis of logs. Esc stops it once no opened overlay is left.
 const COMPUTATION: Layer = Layer {
     is_open: |ui| ui.opened_pane().is_none(),
     escape: |app| {
@@ -42,16 +42,15 @@ const COMPUTATION: Layer = Layer {
     ..LAYER_DEFAULTS
 };
 
-/// Whichever pane has the reading column. Esc closes it, and a screen reader reads it.
+/// Whichever pane has the reading column. A screen reader reads it.
 const READING_COLUMN: Layer = Layer {
     is_open: |ui| ui.top_pane().is_some(),
-    escape: |app| Flow::handled_if(app.ui.close()),
     spoken_text: |view| view.row(view.top_pane()?).spoken_text(view),
     ..LAYER_DEFAULTS
 };
 
-/// The panes that show the cluster. They get whatever no other layer wants.
-const PANES: Layer = Layer {
+/// Gets whatever no other layer wants. Clicks go to the panes, and Esc closes the overlay on top.
+const BOTTOM: Layer = Layer {
     unbound_key: |app, key| app.press_unbound(key).map(|()| Flow::Handled),
     paste: |_, _| Err("to paste, first press : for a command, c for a write, or I for logs".into()),
     click: |app, position| {
@@ -63,7 +62,7 @@ const PANES: Layer = Layer {
         Flow::Handled
     },
     escape: |app| {
-        app.escape_in_panes();
+        app.cancel_topmost();
         Flow::Handled
     },
     spoken_text: screen_reader::text_of_panes,
@@ -77,8 +76,9 @@ impl App {
         handle: impl Fn(&Layer, &mut Self) -> InputResult,
     ) -> InputResult {
         for layer in LAYERS {
-            if (layer.is_open)(&self.ui) && handle(layer, self)? == Flow::Handled {
-                return Ok(Flow::Handled);
+            let flow = if (layer.is_open)(&self.ui) { handle(layer, self)? } else { Flow::Passed };
+            if flow == Flow::Handled {
+                return Ok(flow);
             }
         }
         Ok(Flow::Passed)
@@ -94,9 +94,9 @@ impl App {
         self.dispatch(|layer, app| Ok((layer.escape)(app)));
     }
 
-    /// Does the first of these that has an effect: leave the zoom or a similar view, stop the work, return to the newest event, leave the
+    /// Does the first of these that has an effect: close an overlay or the zoom, stop the work, return to the newest event, leave the
     /// list of messages, close the RPC or end the role play.
-    fn escape_in_panes(&mut self) {
+    fn cancel_topmost(&mut self) {
         let has_closed = self.ui.close();
         if has_closed {
             return;

@@ -12,9 +12,9 @@ const EARLIER_RUNS_MAX: usize = 8;
 /// What becomes of the current run when another takes its place.
 #[derive(Clone, Copy)]
 pub(crate) enum OldRun {
-    /// It is the first that the user returns to.
+    /// It goes on top of the stack.
     SetAside,
-    /// It is the last that the user returns to.
+    /// It goes to the bottom of the stack.
     SetAsideAsOldest,
     Discard,
 }

@@ -95,7 +95,7 @@ impl App {
         }
     }
 
-    /// Runs the next step, even if a question of the role play is holding up the work.
+    /// Runs the next step, even while the role play holds up the work.
     pub(crate) fn run_one_step(&mut self) {
         if let Some(outcome) = self.simulation.work(1) {
             self.report(outcome);

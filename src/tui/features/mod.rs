@@ -1,6 +1,6 @@
 //! The features of the window. Each is a folder of plain functions that take the [`App`](crate::tui::state::App).
 //!
-//! A feature has `mod.rs` for what it does, `keys.rs` for its rows of the keymap, and `draw.rs` for its pane. Begin with
+//! Most have `mod.rs` for what they do, `keys.rs` for their rows of the keymap, and `draw.rs` for their pane. Begin with
 //! [`rules`], a short one. The manual's `inside.md` has the order in which features may import each other, and the steps
 //! for adding one. A handler that opens a play or runs a binding may have switched to another run, so it must read the
 //! state again afterwards.

@@ -40,22 +40,22 @@ pub(crate) struct Disclosure {
     pub(crate) answered_requests: bool,
     /// A word on routine heartbeats, instead of only a symbol.
     pub(crate) heartbeat_labels: bool,
-    /// Tags beside the logs. They can appear at any moment, so the table keeps room for them and a steady layout.
-    pub(crate) log_tags: bool,
+    /// A table that keeps its columns as entries change, with space for tags beside the logs.
+    pub(crate) steady_layout: bool,
     /// The presenter view's line of keys that lead to a log repair.
     pub(crate) repair_keys: bool,
     /// Hints that the zoom would show more of the logs.
     pub(crate) zoom_hints: bool,
     /// The lanes of the Why pane, while no diagram is open.
     pub(crate) lanes: bool,
-    /// Only later events are highlighted, or listed before the user looks for them.
+    /// Events up to this one are a play's setup. They are not highlighted, and are listed only on request.
     pub(crate) events_after: EventId,
-    /// See [`Self::verdict_of`].
+    /// See [`Self::may_show_verdict`].
     verdicts: bool,
 }
 
 impl Disclosure {
-    /// Nothing that this calls may ask [`View::shows`], or it would never return.
+    /// Must not call [`View::shows`], even indirectly, because that would recurse forever.
     fn of(view: &View<'_>) -> Self {
         let View { simulation, ui, .. } = *view;
         let narrator = simulation.narrator();
@@ -87,7 +87,7 @@ impl Disclosure {
             answered_requests: !matches!(simulation.page(), Some(Page::Question(_))),
             heartbeat_labels: !sees_all
                 || Prose::topic(view).is_some_and(Prose::mentions_heartbeats),
-            log_tags: has_texts,
+            steady_layout: has_texts,
             repair_keys: !has_texts,
             zoom_hints: !is_lecture,
             // A lesson shows no diagram unless the user opens one.
@@ -102,7 +102,7 @@ impl Disclosure {
 
     /// Whether a message may show its verdict: the yes or no of a vote reply, or the no of another reply. True for a
     /// message that has none.
-    pub(crate) fn verdict_of(self, flight: &InFlight) -> bool {
+    pub(crate) fn may_show_verdict(self, flight: &InFlight) -> bool {
         if self.verdicts {
             return true;
         }

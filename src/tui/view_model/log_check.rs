@@ -203,7 +203,7 @@ impl LogChecks {
             Message::AppendEntriesReply(reply) | Message::RoundReply { reply, .. } => {
                 let is_rejection = matches!(reply.outcome, AppendOutcome::Refused { .. });
                 let is_in_term = flight.envelope.term == leader.hard_state().term;
-                if !is_rejection || !is_in_term || !view.shows().verdict_of(flight) {
+                if !is_rejection || !is_in_term || !view.shows().may_show_verdict(flight) {
                     return None;
                 }
                 check_of_reply(view, leader, flight, reply)?

@@ -74,7 +74,7 @@ pub struct View<'a> {
 }
 
 impl<'a> View<'a> {
-    /// The tables of panes, keys and layers are arguments, because they are defined in higher layers that depend on `View`.
+    /// The tables are arguments, because the modules that define them depend on `View`.
     pub(crate) fn new(
         simulation: &'a Simulation,
         ui: &'a Ui,

@@ -1,7 +1,7 @@
 //! Window commands: the verbs at the prompt that are not statements of the play language.
 //!
 //! They share a namespace with [`crate::sim::play::verbs::GROUPS`], and a test checks that no word is in both. They are
-//! executed in `app/handlers/window_commands.rs`.
+//! executed in `app/handlers/plans.rs`.
 
 use super::play_titles;
 use crate::raft::ids::{Index, NODES_MAX, NodeId};

@@ -35,7 +35,7 @@ impl ReasonForm {
 }
 
 impl Fact {
-    /// The form of its reason if it was caused by hand. Otherwise, a copy of a message has a reason of its own.
+    /// The form of its reason. `Copied` has this form only if it was caused by hand.
     pub(crate) fn reason_form(&self) -> ReasonForm {
         let consequence = match *self {
             Self::Copied { .. }

@@ -1,4 +1,4 @@
-//! Navigation: cursors, focus, selection and the mouse.
+//! Navigation: cursors, focus and selection.
 
 use crate::raft::ids::{Index, NodeId};
 use crate::raft::transport::{InFlight, MessageKind};

@@ -249,7 +249,7 @@ impl LogNotes {
         outline: &Outline,
         style: &TableStyle,
     ) -> u16 {
-        let has_tags = view.shows().log_tags;
+        let has_tags = view.shows().steady_layout;
         let usual = if has_tags || outline.conflict.is_some() { TAG_OR_DELETION_WIDTH } else { 0 };
         let tags = tagged_pointers(view).filter(|it| style.lines == 1 || it.servers.len() > 1);
         let tags = tags.map(|pointer| columns(&pointer.label) + 1 + SIGN_WIDTH);

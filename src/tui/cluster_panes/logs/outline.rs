@@ -87,7 +87,7 @@ pub(super) fn of(view: &View<'_>, style: &TableStyle) -> Outline {
 fn mentioned(view: &View<'_>) -> Vec<RangeInclusive<Index>> {
     let mut ranges: Vec<_> = view.pointers().iter().filter_map(|it| it.indexes.clone()).collect();
     let leader = view.facts.leader.filter(|leader| view.sees(leader.id()));
-    if let Some(log) = leader.map(NodeView::log).filter(|_| view.shows().log_tags) {
+    if let Some(log) = leader.map(NodeView::log).filter(|_| view.shows().steady_layout) {
         let recent = (1..=log.last_index().0).rev().take(RECENT_ENTRIES);
         for entry in recent.filter_map(|index| log.entry(Index(index))) {
             let bytes = entry.payload.as_bytes();

@@ -98,7 +98,7 @@ impl TableStyle {
         let mut spare_width = width.saturating_sub(servers.width() + play_log_width);
         // Spare room goes to the tags of a play's texts, unless the store may have to show the keys of preset entries.
         let may_show_presets = play_space.breaks_rule && !view.cluster.setup().presets.is_empty();
-        if view.shows().log_tags && !may_show_presets {
+        if view.shows().steady_layout && !may_show_presets {
             spare_width = spare_width.min(STRIP_WIDTH_FOR_TITLE);
         }
         let has_store_pane = if kind == TableKind::Presenter {

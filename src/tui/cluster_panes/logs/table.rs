@@ -51,7 +51,7 @@ impl<'a> Table<'a> {
     /// The table of the cluster's servers.
     pub(super) fn new(view: &View<'a>, kind: TableKind, area: Rect) -> Self {
         let table = Self::with_style(view, TableStyle::new(view, kind, area), area);
-        let may_drop_store = kind == TableKind::Presenter && !view.shows().log_tags;
+        let may_drop_store = kind == TableKind::Presenter && !view.shows().steady_layout;
         let is_tight = || {
             table.grid.hides_main_command
                 || outline::abridges_conflict(view, &table.grid, &table.style)
@@ -81,7 +81,7 @@ impl<'a> Table<'a> {
         let reserved_width = notes.reserved_width(view, &outline, &style);
         let preferred_width = notes.preferred_width(view, &outline, &style);
         // Tags need their room, but notes on a conflict can go into the caption.
-        let conflict = outline.conflict.clone().filter(|_| !view.shows().log_tags);
+        let conflict = outline.conflict.clone().filter(|_| !view.shows().steady_layout);
         // Reserve room for the gaps in a conflict, even if that hides the word `no-op` in one entry.
         let gaps_width = match (&conflict, outline::spare_width(&outline, &style)) {
             (Some(it), Some(_)) => cells(it.end().above(*it.start()) + 2).min(columns("no-op")),

@@ -43,7 +43,7 @@ impl Kind {
     fn of(view: &View<'_>, flight: &InFlight) -> Self {
         let is_no = MessageSummary::of(&flight.envelope).is_yes() == Some(false);
         match flight.envelope.message.kind() {
-            _ if !view.shows().verdict_of(flight) => Self::Reply,
+            _ if !view.shows().may_show_verdict(flight) => Self::Reply,
             MessageKind::VoteReply | MessageKind::PreVoteReply if is_no => Self::Refusal,
             _ if is_no => Self::Rejection,
             MessageKind::Heartbeat if is_routine(view, flight) => Self::Heartbeat,

@@ -169,7 +169,7 @@ impl MessageSign {
             MessageKind::PreVote | MessageKind::PreVoteReply
         );
         let term = if is_pre_vote { Term::ZERO } else { flight.envelope.term };
-        let is_neutral = !view.shows().verdict_of(flight);
+        let is_neutral = !view.shows().may_show_verdict(flight);
         let sign = if is_neutral {
             Self::with(
                 Content::fixed("reply", "reply", view.theme.signs.free),

@@ -189,7 +189,7 @@ pub(super) fn describe(view: &View<'_>, flight: &InFlight) -> String {
         let last = append.prev.index.plus(append.entries.len() as u64);
         return format!("append {}", words::entries(first, last));
     }
-    match MessageSummary::of(envelope).is_yes().filter(|_| view.shows().verdict_of(flight)) {
+    match MessageSummary::of(envelope).is_yes().filter(|_| view.shows().may_show_verdict(flight)) {
         Some(true) => format!("{}: yes", kind.name()),
         Some(false) => format!("{}: no", kind.name()),
         None => kind.name(),

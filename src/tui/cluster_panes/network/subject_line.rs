@@ -43,7 +43,7 @@ impl SubjectLine {
         let widths: Vec<_> = wordings.iter().map(|wording| columns(wording)).collect();
         let route = CardLine::between(ring, &cards, ends, &widths)?;
         let is_refusal = MessageSummary::of(&flight.envelope).is_yes() == Some(false);
-        let word_style = if is_refusal && view.shows().verdict_of(flight) {
+        let word_style = if is_refusal && view.shows().may_show_verdict(flight) {
             view.theme.alarm()
         } else {
             view.theme.ask()
@@ -85,7 +85,7 @@ fn wordings(view: &View<'_>, flight: &InFlight) -> Vec<String> {
     let summary = MessageSummary::of(&flight.envelope);
     let reply = |request: &str, yes: &str| {
         let answer = match summary.is_yes() {
-            _ if !view.shows().verdict_of(flight) => "reply",
+            _ if !view.shows().may_show_verdict(flight) => "reply",
             Some(false) => "no",
             _ => yes,
         };

@@ -102,7 +102,7 @@ fn extent(view: &View<'_>, keys: Option<&Keys<'_>>, area: Rect) -> Extent {
 }
 
 /// The keys to show, or else the note that takes their place.
-fn page<'a>(view: &View<'a>, area: Rect) -> Result<VisibleKeys<'a>, &'static str> {
+fn visible_keys<'a>(view: &View<'a>, area: Rect) -> Result<VisibleKeys<'a>, &'static str> {
     let keys = Keys::of(view).ok_or("A server that is down has no store.")?;
     let extent = extent(view, Some(&keys), area);
     let count = extent.count;
@@ -134,16 +134,16 @@ fn page<'a>(view: &View<'a>, area: Rect) -> Result<VisibleKeys<'a>, &'static str
 }
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
-    let table = Table { view, page: &page(view, area).ok()?, area: split(view, area).0 };
+    let table = Table { view, visible: &visible_keys(view, area).ok()?, area: split(view, area).0 };
     table.rows().get(usize::from(position.y.checked_sub(area.y)?))?.position.map(Target::Row)
 }
 
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let (table, requests) = split(view, area);
     requests::draw(view, requests, buffer);
-    let note = match page(view, area) {
-        Ok(page) => {
-            Table { view, page: &page, area: table }.draw(buffer);
+    let note = match visible_keys(view, area) {
+        Ok(visible) => {
+            Table { view, visible: &visible, area: table }.draw(buffer);
             return;
         }
         Err(note) => note,
@@ -151,7 +151,7 @@ fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let has_applied = view.seen_nodes().any(|node| node.applied_index().0 > 0);
     let has_header = (has_applied || is_asked_for(view)) && table.height > HEADER_ROWS;
     let (header, rest) = split_top(table, if has_header { HEADER_ROWS } else { 0 });
-    Table { view, page: &VisibleKeys::default(), area: header }.draw(buffer);
+    Table { view, visible: &VisibleKeys::default(), area: header }.draw(buffer);
     for (row, line) in (0..rest.height).zip(wrap(note, rest.width.saturating_sub(1))) {
         Pen::on(buffer, rest, row, view.theme).skip(1).text(&line, view.theme.faint());
     }

@@ -44,7 +44,7 @@ struct Column {
 
 pub(super) struct Table<'t, 'a> {
     pub(super) view: &'t View<'a>,
-    pub(super) page: &'t VisibleKeys<'a>,
+    pub(super) visible: &'t VisibleKeys<'a>,
     pub(super) area: Rect,
 }
 
@@ -53,7 +53,7 @@ impl<'a> Table<'_, 'a> {
         let theme = self.view.theme;
         for (y, row) in (0..self.area.height).zip(self.rows()) {
             let mut pen = Pen::on(buffer, self.area, y, theme);
-            if row.position.is_some() && row.position == self.page.cursor {
+            if row.position.is_some() && row.position == self.visible.cursor {
                 pen.symbol(theme.signs.selected, theme.loud());
             }
             for (x, span) in row.cells {
@@ -91,11 +91,11 @@ impl<'a> Table<'_, 'a> {
     }
 
     fn values(&self, width: u16) -> Vec<KeyValues<'a>> {
-        self.page.keys.iter().map(|(_, key)| KeyValues::new(self.view, key, width)).collect()
+        self.visible.keys.iter().map(|(_, key)| KeyValues::new(self.view, key, width)).collect()
     }
 
     fn key_names(&self, width: u16) -> Vec<String> {
-        let keys: Vec<_> = self.page.keys.iter().map(|(_, key)| *key).collect();
+        let keys: Vec<_> = self.visible.keys.iter().map(|(_, key)| *key).collect();
         shorten::distinct(&keys, width, self.view.theme)
     }
 
@@ -173,7 +173,7 @@ impl<'a> Table<'_, 'a> {
             }
             row
         };
-        let hidden = hidden_keys(self.page.count - names.len(), left - 2);
+        let hidden = hidden_keys(self.visible.count - names.len(), left - 2);
         let heading = |column: &Column| Span::styled(self.names(column.servers), theme.label());
         let mut rows = vec![
             row(None, Span::styled(hidden, theme.loud()), &heading),
@@ -185,7 +185,7 @@ impl<'a> Table<'_, 'a> {
             |node: NodeView<'_>| values.iter().any(|it| it.text_of(node.id()).is_none());
         let lacking = groups.iter().filter(|column| self.live_nodes(column.servers).any(lacks_key));
         let not_set_width = lacking.map(|column| column.width).min().unwrap_or(0);
-        for (((position, _), name), values) in self.page.keys.iter().zip(names).zip(values) {
+        for (((position, _), name), values) in self.visible.keys.iter().zip(names).zip(values) {
             let value = |column: &Column| self.value(values, column.servers, not_set_width);
             rows.push(row(
                 Some(*position),
@@ -204,7 +204,7 @@ impl<'a> Table<'_, 'a> {
 
     /// The width of the longest label, with the gap after it.
     fn label_width(&self) -> u16 {
-        let labels = self.page.keys.iter().flat_map(|(_, key)| self.labels(key));
+        let labels = self.visible.keys.iter().flat_map(|(_, key)| self.labels(key));
         labels.map(|(label, _)| columns(&label)).max().unwrap_or(0) + GAP
     }
 
@@ -219,7 +219,7 @@ impl<'a> Table<'_, 'a> {
             key_width = key_width.max(columns(APPLIED));
         }
         let mut blocks = Vec::new();
-        for (&(position, key), name) in self.page.keys.iter().zip(names) {
+        for (&(position, key), name) in self.visible.keys.iter().zip(names) {
             let values = KeyValues::new(self.view, key, value_width);
             let is_beside = columns(&name) <= key_width
                 && key_width + values.width().max(columns(NOT_SET)) <= value_width;
@@ -266,15 +266,15 @@ impl<'a> Table<'_, 'a> {
     /// Keeps the rows of as many keys as fit, including the one at the cursor, and counts the rest in a last row.
     fn fit(&self, mut blocks: Vec<Vec<Row>>) -> Vec<Row> {
         let row_count = |blocks: &[Vec<Row>]| blocks.iter().map(Vec::len).sum::<usize>();
-        if blocks.len() == self.page.count && row_count(&blocks) <= self.area.height.into() {
+        if blocks.len() == self.visible.count && row_count(&blocks) <= self.area.height.into() {
             return blocks.into_iter().flatten().collect();
         }
         let height = usize::from(self.area.height.saturating_sub(1));
         while blocks.len() > 1 && row_count(&blocks) > height {
             let last = blocks.len() - 1;
-            blocks.remove(if blocks[last][0].position == self.page.cursor { 0 } else { last });
+            blocks.remove(if blocks[last][0].position == self.visible.cursor { 0 } else { last });
         }
-        let mut note = hidden_keys(self.page.count - blocks.len(), self.area.width);
+        let mut note = hidden_keys(self.visible.count - blocks.len(), self.area.width);
         let mut rows: Vec<_> = blocks.into_iter().flatten().collect();
         if rows.len() > height {
             let values = words::count((rows.len() - height) as u64, "value", "values");

@@ -47,10 +47,10 @@ pub(crate) const PANE: PaneRow = PaneRow {
 };
 
 fn hit(view: &View<'_>, area: Rect, position: Position) -> Option<Target> {
-    let page = VisibleRows::of(view, area);
+    let visible = VisibleRows::of(view, area);
     let line = usize::from(position.y.checked_sub(area.y)?);
     let mut row_end = 0;
-    for row in &page.rows {
+    for row in &visible.rows {
         row_end += row.height();
         if line < row_end {
             return row.index.map(Target::Row);
@@ -367,15 +367,15 @@ impl<'a> RowFitter<'a> {
 
 fn draw(view: &View<'_>, area: Rect, buffer: &mut Buffer) {
     let theme = view.theme;
-    let page = VisibleRows::of(view, area);
+    let visible = VisibleRows::of(view, area);
     let tick_column_width = tick_column_width(view, area.width);
     // In a theme that cannot highlight a row, only the mark shows which event belongs to the message.
     let marks_cursor =
         !view.ui.follows_newest || (theme.row().bg.is_none() && view.subject_message().is_some());
     let mut line = 0;
     let mut previous_tick = None;
-    for row in &page.rows {
-        let has_cursor = row.index == page.cursor;
+    for row in &visible.rows {
+        let has_cursor = row.index == visible.cursor;
         let style = text_style(view, row);
         let tick = row.step[0].tick;
         for line_in_row in 0..row.lines.len() {

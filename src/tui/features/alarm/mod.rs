@@ -17,7 +17,7 @@ use invariant_list::selected_invariant;
 /// Keys that users press repeatedly without looking.
 const STEP_KEYS: [BindingId; 2] = [BindingId::Tick, BindingId::Step];
 
-/// The layer stays open under an overlay, because a key that is pressed there also ends [`protect_unread`].
+/// It is open even under an overlay, so that [`protect_unread`] sees every key.
 pub(crate) const LAYER: Layer =
     Layer { is_open: |ui| ui.alarm.is_some(), check_key: protect_unread, ..LAYER_DEFAULTS };
 

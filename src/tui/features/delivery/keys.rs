@@ -2,7 +2,7 @@
 
 use crate::sim::cluster::event::MessageSummary;
 use crate::tui::view_model::keymap::conditions::{
-    FLIGHTS_SEARCHED_MAX, NO_MESSAGE, is_paused, not_running,
+    FLIGHTS_SEARCHED_MAX, NO_MESSAGE, is_clock_paused, server_not_running,
 };
 use crate::tui::view_model::keymap::row::prelude::*;
 
@@ -21,14 +21,14 @@ fn nothing_to_deliver(view: &View<'_>) -> Option<&'static str> {
         view.cluster.messages_in_flight().any(|flight| flight.envelope.to == receiver);
     let wrong_receiver = "no message is in flight to NODE: select the receiver first, by its digit";
     hidden_in_role_play(view)
-        .or(not_running(view))
+        .or(server_not_running(view))
         .or(refuse_if(view.cluster.flight_count() == 0, NO_MESSAGE))
         .or(refuse_if(!has_message, wrong_receiver))
 }
 
 /// Whether the cluster is paused, and a rejection or a message that is not routine is in flight to the selected server.
 pub(crate) fn is_urgent(view: &View<'_>) -> bool {
-    if !is_paused(view) {
+    if !is_clock_paused(view) {
         return false;
     }
     let receiver = view.selected().id();

@@ -21,7 +21,7 @@ const LOGS_COMMAND: &str = "logs ";
 const TYPE_AHEAD_SLICES: usize = 400;
 
 /// The editor covers all panes, and takes every key and click.
-pub(crate) const LAYER: Layer = Layer {
+pub(crate) static LAYER: Layer = Layer {
     is_open: |ui| ui.log_panes.is_editing(),
     modes: Some(modes![Mode::Editor, Mode::Everywhere]),
     capture_key: press,

@@ -2,7 +2,7 @@
 //! [`seats`] places the cards, [`flights`] places the messages, and [`arrows`] chooses their arrows. [`mod@line`]
 //! routes the one message that is drawn from card to card.
 //!
-//! It works in dots and cells, without colours. [`crate::tui::screen::network`] uses it for drawing and for clicks.
+//! It works in dots and cells, without colours. [`crate::tui::cluster_panes::network`] uses it for drawing and for clicks.
 
 // A screen is a few thousand dots across at most, so no cast here can overflow.
 #![allow(clippy::cast_precision_loss, clippy::cast_possible_truncation, clippy::cast_sign_loss)]

@@ -22,7 +22,7 @@ pub(crate) fn hidden_in_role_play(view: &View<'_>) -> Option<&'static str> {
     refuse_if(view.playing_as.is_some(), ONLY_OWN)
 }
 
-pub(crate) fn not_running(view: &View<'_>) -> Option<&'static str> {
+pub(crate) fn server_not_running(view: &View<'_>) -> Option<&'static str> {
     let node = view.selected();
     if node.is_up() {
         refuse_if(node.is_paused(), "NODE is paused: P resumes it")
@@ -43,6 +43,6 @@ pub(crate) fn damaged(view: &View<'_>) -> Option<&'static str> {
 }
 
 /// Whether the cluster waits for a key. Hints that depend on messages appear only then, so that they do not flicker.
-pub(crate) fn is_paused(view: &View<'_>) -> bool {
+pub(crate) fn is_clock_paused(view: &View<'_>) -> bool {
     !view.ui.is_running && !view.simulation.is_live()
 }

@@ -2,12 +2,16 @@
 
 use crate::session::Page;
 use crate::tui::state::played_server::RolePlayStage;
-use crate::tui::state::{Mode, Pane};
+use crate::tui::state::{Mode, Modes, Pane};
 use crate::tui::view_model::View;
 
 impl View<'_> {
     pub fn is_typing(&self) -> bool {
-        (self.ui.prompt.is_some() || self.ui.log_panes.is_editing()) && !self.ignores_overlays
+        self.text_field_modes().is_some()
+    }
+
+    fn text_field_modes(&self) -> Option<Modes> {
+        self.open_layers().find_map(|layer| layer.modes).filter(|_| !self.ignores_overlays)
     }
 
     /// Whether the help's search field holds text. Typed characters then extend the search instead of triggering
@@ -18,12 +22,11 @@ impl View<'_> {
 
     /// Returns the modes in which a key is looked up, highest priority first.
     ///
-    /// The prompt, the help and lists disable the keys of the fixed panes; a text, details or an alarm do not. The keys
+    /// Text fields, the help and lists disable the keys of the fixed panes; a text, details or an alarm do not. The keys
     /// of an open question or task stay active while the user looks at something else.
     pub(crate) fn key_modes(&self) -> &[Mode] {
         self.modes.get_or_init(|| {
-            let text_field = self.open_layers().find_map(|layer| layer.modes);
-            if let Some(modes) = text_field.filter(|_| !self.ignores_overlays) {
+            if let Some(modes) = self.text_field_modes() {
                 return modes.list.to_vec();
             }
             let page = self.simulation.page();

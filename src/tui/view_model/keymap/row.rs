@@ -11,8 +11,7 @@
 //! - `.refusal(..)` gives the reason why the key is unavailable, which the footer and the help also use.
 //! - `.keeps_walk()`: the key does not end a walk from event to cause (`[` and `]`), as other keys do.
 //!
-//! A handler that returns a `KeyResult` is bound as `fallible!(handler)`, which shows its refusal. In a refusal, `NODE`
-//! stands for the selected server.
+//! A handler that returns a `KeyResult` is bound as `fallible!(handler)`, which shows its refusal.
 
 use super::{BindingId, KeyBinding, KeyGroup, KeyHandler, KeyKind, Label};
 use crate::tui::state::{Mode, Modes, modes};

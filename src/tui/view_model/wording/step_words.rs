@@ -9,9 +9,8 @@ use crate::raft::node::Event;
 use crate::raft::node::event::words::{Actor, Wording, count, entries, nodes};
 use crate::raft::node::event::{AppendDenial, CampaignCause};
 use crate::raft::text::join_with;
-use crate::session::feed::message_name;
 use crate::session::feed::retries::is_lasting_loss;
-use crate::sim::check::Invariant;
+use crate::sim::check::{Invariant, has_too_few_votes};
 use crate::sim::cluster::ClusterEvent;
 use crate::sim::cluster::event::reason_form::ReasonForm;
 use crate::sim::cluster::event::{EventId, Fact, Outcome, UnknownReason};
@@ -57,7 +56,7 @@ pub(crate) struct CitedReason {
     section: Option<&'static str>,
     /// Whether it says what a server needs, such as a number of votes.
     pub(crate) states_requirement: bool,
-    /// Says whether the text begins with "because you asked for it", and what follows that.
+    /// Lets the Why pane leave out "because you asked for it".
     form: ReasonForm,
 }
 
@@ -273,7 +272,7 @@ impl<'a> StepWords<'a> {
                 .find(|violation| violation.event == first.id && violation.invariant == invariant);
             let text = violation.map(|violation| format!("because {violation}"));
             let states_requirement =
-                invariant == Invariant::ElectedByQuorum && wins_without_majority(first);
+                invariant == Invariant::ElectedByQuorum && has_too_few_votes(first);
             return CitedReason {
                 states_requirement,
                 ..CitedReason::plain(text.unwrap_or_default())
@@ -323,11 +322,6 @@ impl<'a> StepWords<'a> {
         };
         CitedReason { states_requirement, ..CitedReason::citing(text, section) }
     }
-}
-
-/// Whether a leader had too few votes, rather than a false one. A [`crate::sim::check::Violation`] cannot get a field for that.
-fn wins_without_majority(event: &ClusterEvent) -> bool {
-    matches!(event.fact, Fact::Node(Event::Leader { votes, members, .. }) if 2 * votes.len() <= members)
 }
 
 /// The row's servers, followed by a space: `s1 and s2 `, `s1 s2 s3 `. Empty if it has none.
@@ -491,11 +485,7 @@ fn describe_delays(view: &View<'_>, row: &FeedRow) -> Option<String> {
     let feed = view.simulation.feed();
     let newest = feed.get(row.newest)?;
     let Fact::Delayed { number, due } = newest.fact else { return None };
-    // The feed does not know a message that was sent long before the event.
-    let name = feed.message_of(newest.id).or_else(|| {
-        let envelope = &view.simulation.view().message_in_flight(number)?.envelope;
-        Some(message_name((envelope.from, envelope.to), envelope.message.kind()))
-    });
+    let name = feed.name_of_message(newest, number, view.simulation.view());
     let name = name.unwrap_or_else(|| number.to_string());
     Some(format!("{name} is delayed {} times, until tick {due}", row.count))
 }

@@ -8,7 +8,7 @@ use crate::tui::features::delivery;
 use crate::tui::state::Pane;
 use crate::tui::toolkit::input::KeyCode;
 use crate::tui::view_model::View;
-use crate::tui::view_model::keymap::conditions::is_paused;
+use crate::tui::view_model::keymap::conditions::is_clock_paused;
 use crate::tui::view_model::keymap::{self, BindingId, KeyBinding, KeyGroup};
 
 /// The rank of the most important hints.
@@ -110,7 +110,7 @@ fn rank_election_keys(view: &View<'_>, bindings: &mut Vec<&'static KeyBinding>) 
     }
     if delivery::keys::is_urgent(view) {
         put_after_tick(bindings, BindingId::Deliver);
-    } else if !is_paused(view) {
+    } else if !is_clock_paused(view) {
         bindings.retain(|binding| !binding.is(BindingId::Deliver));
     }
 }

@@ -5,7 +5,7 @@ use crate::raft::ids::NodeId;
 use crate::raft::transport::MessageKind;
 use crate::tui::state::Pane;
 use crate::tui::view_model::View;
-use crate::tui::view_model::keymap::conditions::{FLIGHTS_SEARCHED_MAX, is_paused};
+use crate::tui::view_model::keymap::conditions::{FLIGHTS_SEARCHED_MAX, is_clock_paused};
 
 /// Stepping is urgent during an election, and while the Now pane shows an RPC, because that pane then suggests no keys.
 pub(crate) fn is_step_urgent(view: &View<'_>) -> bool {
@@ -18,14 +18,14 @@ pub(crate) fn is_election_urgent(view: &View<'_>) -> bool {
 
 /// Whether the cluster is paused without a leader. The start screen does not count, because it suggests its own keys.
 pub(super) fn needs_leader(view: &View<'_>) -> bool {
-    is_paused(view) && view.facts.leader.is_none() && !view.is_start()
+    is_clock_paused(view) && view.facts.leader.is_none() && !view.is_start()
 }
 
 /// The server whose log repair the footer offers to follow. `None` on a page of a play, which has its own keys.
 pub(crate) fn server_to_follow(view: &View<'_>) -> Option<NodeId> {
     let is_reading = view.simulation.is_at_text() || view.simulation.narrator().is_playing();
     let has_no_overlay_but_text = matches!(view.top_pane(), None | Some(Pane::Text));
-    if is_paused(view) && has_no_overlay_but_text && !is_reading && !view.hides_answers {
+    if is_clock_paused(view) && has_no_overlay_but_text && !is_reading && !view.hides_answers {
         view.server_in_repair()
     } else {
         None
