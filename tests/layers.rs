@@ -1,4 +1,4 @@
-//! Modules and the window's folders use only those of lower layers, and only the quorum counts majorities.
+//! Modules use only those of lower layers, and only the quorum counts majorities.
 
 use std::fs;
 use std::path::Path;
@@ -10,13 +10,8 @@ fn layers() -> Vec<Vec<&'static str>> {
     layers
 }
 
-/// The folders of `src/tui` in each layer, from the highest to the lowest.
-fn window_layers() -> Vec<Vec<&'static str>> {
-    listed_layers("### The window")
-}
-
 /// The first list of layers after a heading of the manual.
-fn listed_layers(heading: &str) -> Vec<Vec<&'static str>> {
+pub fn listed_layers(heading: &str) -> Vec<Vec<&'static str>> {
     let page = include_str!("../assets/manual/inside.md");
     let (_, section) = page.split_once(heading).expect("the page has the heading");
     let (_, table) = section.split_once("```text\n").expect("the section has a table");
@@ -105,48 +100,6 @@ fn a_reference_upwards_is_found() {
     assert_eq!(references_upwards("log", "use crate::raft::{ids::Tick, node};"), ["node"]);
 }
 
-/// The scan goes by paths, so it misses a call of a method that a higher folder adds to a type, such as `Pane::row`.
-#[test]
-fn the_window_keeps_its_layers() {
-    let mut faults = Vec::new();
-    for (path, text) in sources_below("src/tui") {
-        faults.extend(window_faults(&path, &text).iter().map(|fault| format!("{path} {fault}")));
-    }
-    assert!(faults.is_empty(), "{}", faults.join("\n"));
-}
-
-#[test]
-fn each_fault_in_the_window_is_found() {
-    let cases = [
-        ("notes.rs", "", "is in no listed folder"),
-        ("panes/logs.rs", "", "is in no listed folder"),
-        ("state/ui.rs", "use crate::tui::screen::panes::PANES;", "uses `screen`"),
-        ("state/ui.rs", "use crate::{raft::ids, tui::{toolkit::pen, app}};", "uses `app`"),
-        ("feed/rows.rs", "use crate::tui::toolkit::pen;", "uses `toolkit`"),
-        ("app/keys.rs", "crate::tui::view::View::of(simulation, ui)", "uses `view`"),
-        ("app/keys.rs", "use crate::tui::old_names::view;", "uses `old_names`"),
-        ("state/mod.rs", "use super::app;", "leaves its folder by `super`"),
-        ("state/ui.rs", "use super::super::app;", "leaves its folder by `super`"),
-        ("screen/logs/mod.rs", "use super::super::app;", "leaves its folder by `super`"),
-        ("overlays/help.rs", "impl App {\n}", "has `impl App`"),
-        ("frontends/window.rs", "impl crate::tui::state::App {\n}", "has `impl App`"),
-    ];
-    for (path, text, fault) in cases {
-        assert_eq!(window_faults(path, text), [fault], "{path}: {text}");
-    }
-    let allowed = "//! See crate::tui::frontends.\nuse super::super::keys;\nuse crate::tui::{app::frame, state::App};\n\
-                   use ratatui::buffer::Buffer;\nimpl App {\n}";
-    assert!(window_faults("app/handlers/time.rs", allowed).is_empty());
-}
-
-#[test]
-fn the_window_introduces_the_listed_folders() {
-    let introduction = include_str!("../src/tui/mod.rs");
-    let rows = introduction.lines().filter(|line| line.starts_with("//! | ["));
-    let folders: Vec<_> = rows.map(|row| names_after("[`", row)).collect();
-    assert_eq!(folders, window_layers());
-}
-
 /// These files all call each other. New code belongs in one of them, or in a type of its own.
 #[test]
 fn no_further_file_adds_methods_to_the_simulation() {
@@ -182,7 +135,7 @@ fn root() -> &'static Path {
 }
 
 /// Each source file below a folder: its path from there, and its text.
-fn sources_below(folder: &str) -> Vec<(String, String)> {
+pub fn sources_below(folder: &str) -> Vec<(String, String)> {
     let mut sources = Vec::new();
     for path in crate::support::play_files::files_below(&[folder], "rs") {
         let text = fs::read_to_string(&path).expect("source is text");
@@ -192,43 +145,13 @@ fn sources_below(folder: &str) -> Vec<(String, String)> {
     sources
 }
 
-/// What is wrong with a file of the window. `path` is relative to `src/tui`.
-fn window_faults(path: &str, text: &str) -> Vec<String> {
-    if ["mod.rs", "interface.rs", "old_names.rs", "released.rs"].contains(&path) {
-        return Vec::new();
-    }
-    let layers = window_layers();
-    let layers_above = |folder: &str| layers.iter().position(|layer| layer.contains(&folder));
-    let (folder, _) = path.split_once('/').unwrap_or_default();
-    if layers_above(folder).is_none() {
-        return vec!["is in no listed folder".to_owned()];
-    }
-
-    let mut faults = Vec::new();
-    let code = without_comments(text).replace("ratatui::", "");
-    for name in names_after("tui::", &code) {
-        // An old name has no layer, and `None` is less than any.
-        if name != folder && layers_above(&name) <= layers_above(folder) {
-            faults.push(format!("uses `{name}`"));
-        }
-    }
-    let depth = path.trim_end_matches("/mod.rs").split('/').count();
-    if code.contains(&"super::".repeat(depth)) {
-        faults.push("leaves its folder by `super`".to_owned());
-    }
-    if folder != "app" && has_impl("App", text) {
-        faults.push("has `impl App`".to_owned());
-    }
-    faults
-}
-
 fn files_that_extend(type_name: &str, sources: &[(String, String)]) -> usize {
     let current = sources.iter().filter(|(path, _)| !path.ends_with("old_names.rs"));
     current.filter(|(_, text)| has_impl(type_name, text)).count()
 }
 
 /// Whether a text gives a type methods of its own, rather than those of a trait.
-fn has_impl(type_name: &str, text: &str) -> bool {
+pub fn has_impl(type_name: &str, text: &str) -> bool {
     let heads =
         text.lines().filter_map(|line| line.trim().strip_prefix("impl ")?.strip_suffix(" {"));
     heads.filter_map(|head| head.rsplit("::").next()).any(|name| name == type_name)
@@ -272,7 +195,7 @@ fn bare_majorities(text: &str) -> Vec<String> {
     uses
 }
 
-fn without_comments(text: &str) -> String {
+pub fn without_comments(text: &str) -> String {
     let code: Vec<_> = text.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
     code.join("\n")
 }
@@ -296,7 +219,7 @@ fn references_upwards(module: &str, text: &str) -> Vec<String> {
 }
 
 /// The next segment of each path that begins with `prefix`.
-fn names_after(prefix: &str, text: &str) -> Vec<String> {
+pub fn names_after(prefix: &str, text: &str) -> Vec<String> {
     let mut names = Vec::new();
     for rest in text.split(prefix).skip(1) {
         match rest.strip_prefix('{') {
@@ -330,6 +253,6 @@ fn group_heads(group: &str) -> Vec<String> {
     heads
 }
 
-fn first_word(path: &str) -> String {
+pub fn first_word(path: &str) -> String {
     path.chars().take_while(|character| character.is_alphanumeric() || *character == '_').collect()
 }

@@ -43,3 +43,4 @@ mod terminal;
 mod texts;
 mod tui;
 mod window_state_writers;
+mod window_structure;

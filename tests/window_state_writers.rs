@@ -28,10 +28,17 @@ fn one_file_asks_whether_the_status_line_is_empty() {
 
 #[test]
 fn drawing_runs_no_statements_on_a_copy_of_the_run() {
-    for path in files_below(&["src/tui/screen"], "rs") {
+    for path in files_below(&["src/tui/screen", "src/tui/cluster_panes"], "rs")
+        .into_iter()
+        .chain(drawing_of_features())
+    {
         let code = std::fs::read_to_string(&path).expect("source is text");
         assert!(!code.contains(".copy_after("), "{}", path.display());
     }
+}
+
+fn drawing_of_features() -> impl Iterator<Item = std::path::PathBuf> {
+    files_below(&["src/tui/features"], "rs").into_iter().filter(|path| path.ends_with("draw.rs"))
 }
 
 #[test]

@@ -11,6 +11,7 @@ mod elections;
 mod extreme_input;
 mod help;
 mod keys;
+mod layers;
 mod layout;
 mod lessons;
 pub mod logs;

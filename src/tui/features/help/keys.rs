@@ -25,36 +25,34 @@ pub(crate) const CLOSE: KeyBinding = row(
 .leaves()
 .within(modes![Mode::Of(Pane::Help)]);
 
-pub(crate) const TOGGLE_ALL_KEYS: KeyBinding = row(
-    KeyGroup::Help,
+pub(crate) const TOGGLE_ALL_KEYS: KeyBinding = help_row(
     &[char_key('*', super::toggle_all_keys)],
     Unless("all keys", |view| view.ui.help.page() == HelpPage::AllKeys, "fewer keys"),
 )
 .help("list all keys; press again for the essential ones")
-.within(modes![Mode::Of(Pane::Help)])
 .footer(1);
 
 pub(crate) const TOGGLE_LEGEND: KeyBinding =
-    row(KeyGroup::Help, &[named_key(Tab, super::toggle_legend)], Always("signs"))
+    help_row(&[named_key(Tab, super::toggle_legend)], Always("signs"))
         .help("explain the signs on the screen; press again for the keys")
-        .within(modes![Mode::Of(Pane::Help)])
         .footer(1);
 
 pub(crate) const NEW_SEARCH: KeyBinding =
-    row(KeyGroup::Help, &[char_key('/', fallible!(super::clear_search))], Always("search"))
+    help_row(&[char_key('/', fallible!(super::clear_search))], Always("search"))
         .help("begin a new search; you can also just start typing")
-        .within(modes![Mode::Of(Pane::Help)])
         .footer(2);
 
 pub(crate) const CLEAR_SEARCH: KeyBinding =
-    row(KeyGroup::Help, &[ctrl_key('u', fallible!(super::clear_search))], Always("clear"))
+    help_row(&[ctrl_key('u', fallible!(super::clear_search))], Always("clear"))
         .help("clear the search")
-        .within(modes![Mode::Of(Pane::Help)])
         .refusal(|view| refuse_if(!view.has_help_search(), "type to search"))
         .footer(2);
 
 pub(crate) const RUN_SELECTED: KeyBinding =
-    row(KeyGroup::Help, &[named_key(Enter, fallible!(super::run_selected_line))], Always("run"))
+    help_row(&[named_key(Enter, fallible!(super::run_selected_line))], Always("run"))
         .help("do what the chosen line says")
-        .within(modes![Mode::Of(Pane::Help)])
         .footer(1);
+
+const fn help_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {
+    row(KeyGroup::Help, keys, label).within(modes![Mode::Of(Pane::Help)])
+}

@@ -10,27 +10,27 @@ pub(crate) const OPEN: KeyBinding =
         .footer(3);
 
 pub(crate) const OPEN_SELECTED: KeyBinding =
-    row(KeyGroup::Lists, &[named_key(Enter, fallible!(super::open_selected))], Always("open"))
+    list_row(&[named_key(Enter, fallible!(super::open_selected))], Always("open"))
         .help("on a lesson, a challenge or a play: open it")
-        .within(modes![Mode::Of(Pane::Lessons)])
         .footer(1);
 
 pub(crate) const GO_BACK: KeyBinding =
-    row(KeyGroup::Lists, &[char_key('u', App::leave_play)], Always("go back"))
+    list_row(&[char_key('u', App::leave_play)], Always("go back"))
         .help("in the list of lessons: go back to what was open before")
-        .within(modes![Mode::Of(Pane::Lessons)])
         .refusal(|view| refuse_if(view.ui.earlier_runs == 0, "nothing was open before this"))
         .footer(2);
 
 pub(crate) const CHOOSE_BY_NUMBER: KeyBinding =
-    row(KeyGroup::Lists, digits!(super::type_digit), Always("choose"))
+    list_row(digits!(super::type_digit), Always("choose"))
         .spelled("0-9")
         .help("in the list of lessons: choose the lesson with this number")
-        .within(modes![Mode::Of(Pane::Lessons)])
         .footer(2);
 
 pub(crate) const GO_TO_FIGURES: KeyBinding =
-    row(KeyGroup::Lists, &[char_key('f', super::go_to_figures)], Always("figures"))
+    list_row(&[char_key('f', super::go_to_figures)], Always("figures"))
         .help("in the list of lessons: go to the figures of the Raft paper")
-        .within(modes![Mode::Of(Pane::Lessons)])
         .footer(2);
+
+const fn list_row(keys: &'static [(Key, KeyHandler)], label: Label) -> KeyBinding {
+    row(KeyGroup::Lists, keys, label).within(modes![Mode::Of(Pane::Lessons)])
+}

@@ -1,0 +1,306 @@
+//! The window's folders and features keep their order, and each keeps to its job. The manual's `inside.md` has the rules.
+//!
+//! The checks read the source as text, so they go by names.
+
+use crate::layers::{
+    first_word, has_impl, listed_layers, names_after, sources_below, without_comments,
+};
+use std::collections::BTreeSet;
+
+/// The methods of `App` that features call. Imports do not show these calls, although they lead to a higher folder. Before
+/// you add one, see whether the work can be a function of a feature or a method of `Ui`.
+const APP_METHODS_FOR_FEATURES: [&str; 29] = [
+    "act",
+    "cancel_work",
+    "check_idle",
+    "click_footer",
+    "close_or_cancel",
+    "deliver_with_report",
+    "finish_animation",
+    "go_back_to_earlier_run",
+    "leave_play",
+    "move_in_time",
+    "open_new_cluster",
+    "open_play",
+    "report_search_result",
+    "report_travel",
+    "run_binding",
+    "run_handler",
+    "run_menu_action",
+    "run_one_step",
+    "run_plan",
+    "save_as",
+    "screen_as_plain_text",
+    "select_event",
+    "select_server_by_number",
+    "select_what_event_mentions",
+    "send_loop_request",
+    "start_action",
+    "start_over",
+    "switch_to",
+    "view",
+];
+const _: () = assert!(APP_METHODS_FOR_FEATURES.len() <= 30);
+
+/// Code that asks about lessons, questions, tasks or role play.
+const QUESTIONS_ABOUT_TEACHING: [&str; 22] = [
+    "playing_as",
+    ".hides_answers",
+    ".played",
+    "role_play",
+    "Page::",
+    ".page()",
+    "page_ahead",
+    "narrator",
+    "quiz",
+    "attempt()",
+    "task_allows",
+    "lesson",
+    "lecture",
+    "has_answered",
+    "ui.text",
+    "Pane::Text",
+    "Pane::Be",
+    "open_choices",
+    "is_question_next",
+    "is_answer_pending",
+    "is_at_text",
+    "prose::",
+];
+
+#[test]
+fn folders_and_features_import_only_from_below() {
+    let mut faults = Vec::new();
+    for (path, text) in sources_below("src/tui") {
+        faults.extend(import_faults(&path, &text).iter().map(|fault| format!("{path} {fault}")));
+    }
+    assert!(faults.is_empty(), "see the lists in inside.md:\n{}", faults.join("\n"));
+}
+
+#[test]
+fn each_faulty_import_is_found() {
+    let cases = [
+        ("notes.rs", "", "is in no listed folder"),
+        ("panes/logs.rs", "", "is in no listed folder"),
+        ("features/notes/mod.rs", "", "is in no listed feature"),
+        ("state/ui.rs", "use crate::tui::screen::panes::PANES;", "uses `screen`"),
+        ("state/ui.rs", "use crate::{raft::ids, tui::{toolkit::pen, app}};", "uses `app`"),
+        ("feed/rows.rs", "use crate::tui::toolkit::pen;", "uses `toolkit`"),
+        ("cluster_panes/server.rs", "use crate::tui::features::lesson;", "uses `features`"),
+        (
+            "features/help/mod.rs",
+            "use crate::tui::features::{menu, lesson::tasks};",
+            "uses `lesson`",
+        ),
+        ("features/rules/mod.rs", "crate::tui::features::branches::open(app)", "uses `branches`"),
+        ("features/help/mod.rs", "use crate::tui::features;", "imports `features` as a whole"),
+        ("app/keys.rs", "crate::tui::view::View::of(simulation, ui)", "uses `view`"),
+        ("app/keys.rs", "use crate::tui::old_names::view;", "uses `old_names`"),
+        ("state/mod.rs", "use super::app;", "leaves its folder by `super`"),
+        ("state/ui.rs", "use super::super::app;", "leaves its folder by `super`"),
+        ("cluster_panes/logs/mod.rs", "use super::super::app;", "leaves its folder by `super`"),
+        ("features/help/mod.rs", "use super::lesson;", "leaves its folder by `super`"),
+        ("features/help/keys.rs", "use super::super::lesson;", "leaves its folder by `super`"),
+        ("features/help/mod.rs", "impl App {\n}", "has `impl App`"),
+        ("frontends/window.rs", "impl crate::tui::state::App {\n}", "has `impl App`"),
+    ];
+    for (path, text, fault) in cases {
+        assert_eq!(import_faults(path, text), [fault], "{path}: {text}");
+    }
+    let allowed = "//! See crate::tui::frontends.\nuse super::super::keys;\nuse crate::tui::{app::frame, state::App};\n\
+                   use ratatui::buffer::Buffer;\nimpl App {\n}";
+    assert!(import_faults("app/handlers/time.rs", allowed).is_empty());
+    let allowed = "use super::draw;\nuse crate::tui::features::{alarm, lesson::tasks};";
+    assert!(import_faults("features/rules/keys.rs", allowed).is_empty());
+}
+
+#[test]
+fn the_window_introduces_the_listed_folders() {
+    let introduction = include_str!("../src/tui/mod.rs");
+    let rows = introduction.lines().filter(|line| line.starts_with("//! | ["));
+    let folders: Vec<_> = rows.map(|row| names_after("[`", row)).collect();
+    assert_eq!(folders, folder_layers());
+}
+
+#[test]
+fn features_call_only_the_listed_methods_of_the_app() {
+    // The macros for rows expand in the features.
+    let mut called = app_methods_called(include_str!("../src/tui/view_model/keymap/row.rs"));
+    for (path, text) in sources_below("src/tui/features") {
+        let code = without_comments(&text);
+        let parameters = code.matches(": &App").count() + code.matches("mut App").count();
+        let named_app =
+            ["app: &App", "app: &mut App", "app: &'a mut App"].map(|it| code.matches(it).count());
+        assert_eq!(
+            parameters,
+            named_app.iter().sum::<usize>(),
+            "in {path}, every `App` must be called `app`"
+        );
+        called.extend(app_methods_called(&text));
+    }
+    assert_eq!(Vec::from_iter(called), APP_METHODS_FOR_FEATURES);
+}
+
+#[test]
+fn a_call_of_a_method_of_the_app_is_found() {
+    let text =
+        "app.ui.say(x); app\n    .work(1); let f = App::report; app.now + 1 // more\n// app.fork()";
+    assert_eq!(Vec::from_iter(app_methods_called(text)), ["report", "work"]);
+}
+
+/// The simulation returns each outcome only once. A feature that took one could lose an alarm.
+#[test]
+fn no_feature_takes_outcomes_from_the_simulation() {
+    let methods = methods_that_return_outcomes();
+    for expected in ["work", "run_until_idle", "take_new_violations", "work_off"] {
+        assert!(methods.contains(expected), "the scan misses `{expected}`");
+    }
+    for (path, text) in sources_below("src/tui/features") {
+        let code = without_comments(&text);
+        for method in &methods {
+            let is_called = code.contains(&format!(".{method}("))
+                || code.contains(&format!("Simulation::{method}"));
+            assert!(!is_called, "{path} calls `{method}`: use a method of app/work.rs");
+        }
+    }
+}
+
+#[test]
+fn the_table_of_bindings_only_names_the_rows_of_features() {
+    let code = without_comments(include_str!("../src/tui/app/bindings.rs"));
+    for group in ["Play", "Lesson", "Alarm", "Lists", "Help", "Typing"] {
+        assert!(
+            !code.contains(&format!("KeyGroup::{group}")),
+            "a row of {group} belongs in a `keys.rs`"
+        );
+    }
+    for line in code.lines().filter(|line| line.contains("_key(")) {
+        for feature in feature_layers().concat() {
+            assert!(
+                !line.contains(&format!("{feature}::")),
+                "this row belongs in {feature}/keys.rs: {line}"
+            );
+        }
+    }
+}
+
+#[test]
+fn the_cluster_panes_ask_nothing_about_teaching() {
+    let sources = sources_below("src/tui/cluster_panes");
+    assert!(sources.iter().any(|(_, text)| text.contains("view.shows()")));
+    for (path, text) in sources {
+        let code = without_comments(&text);
+        for question in QUESTIONS_ABOUT_TEACHING {
+            assert!(
+                !code.contains(question),
+                "{path} has `{question}`: ask `view.shows()` instead"
+            );
+        }
+    }
+}
+
+/// Features may show a play's texts, or pass them to `prose.rs`. All other code gets only that file's answers.
+#[test]
+fn one_file_reads_the_prose_of_a_play() {
+    let files_with = |calls: &[&str]| {
+        let mut sources = sources_below("src/tui");
+        sources.retain(|(_, text)| calls.iter().any(|call| text.contains(call)));
+        sources.into_iter().map(|(path, _)| path).collect::<BTreeSet<_>>()
+    };
+    let for_keywords = [
+        ".text_for_current_moment(",
+        ".text_before_question(",
+        ".text_around_question(",
+        ".past_notes(",
+    ];
+    assert_eq!(Vec::from_iter(files_with(&for_keywords)), ["view_model/prose.rs"]);
+    assert_eq!(
+        Vec::from_iter(files_with(&[".page_text(", ".text_at(", ".what.words("])),
+        [
+            "features/lesson/draw.rs",
+            "features/lesson/mod.rs",
+            "features/lesson_list/mod.rs",
+            "features/rules/mod.rs"
+        ]
+    );
+}
+
+/// The folders of `src/tui` in each layer, from the highest to the lowest.
+fn folder_layers() -> Vec<Vec<&'static str>> {
+    listed_layers("### The window")
+}
+
+fn feature_layers() -> Vec<Vec<&'static str>> {
+    listed_layers("### Features")
+}
+
+/// What is wrong with a file of the window. `path` is relative to `src/tui`.
+fn import_faults(path: &str, text: &str) -> Vec<String> {
+    if ["mod.rs", "interface.rs", "old_names.rs", "released.rs"].contains(&path) {
+        return Vec::new();
+    }
+    let code = without_comments(text).replace("ratatui::", "");
+    let (folder, mut inner_path) = path.split_once('/').unwrap_or_default();
+    let Some(mut faults) = uses_upwards(folder, &names_after("tui::", &code), &folder_layers())
+    else {
+        return vec!["is in no listed folder".to_owned()];
+    };
+    if folder == "features"
+        && let Some((feature, rest)) = inner_path.split_once('/')
+    {
+        let imports = names_after("features::", &code);
+        let unlisted = || vec!["is in no listed feature".to_owned()];
+        faults.extend(uses_upwards(feature, &imports, &feature_layers()).unwrap_or_else(unlisted));
+        if code.contains("::features;") {
+            faults.push("imports `features` as a whole".to_owned());
+        }
+        inner_path = rest;
+    }
+    let depth = inner_path.split('/').filter(|name| *name != "mod.rs").count() + 1;
+    if code.contains(&"super::".repeat(depth)) {
+        faults.push("leaves its folder by `super`".to_owned());
+    }
+    if folder != "app" && has_impl("App", text) {
+        faults.push("has `impl App`".to_owned());
+    }
+    faults
+}
+
+/// A fault for each import that is not from a lower layer. `None` if the user is in no layer.
+fn uses_upwards(user: &str, imports: &[String], layers: &[Vec<&str>]) -> Option<Vec<String>> {
+    let layers_above = |name: &str| layers.iter().position(|layer| layer.contains(&name));
+    let own_layer = layers_above(user)?;
+    // An old name has no layer, and `None` is less than any.
+    let upwards =
+        imports.iter().filter(|name| *name != user && layers_above(name) <= Some(own_layer));
+    Some(upwards.map(|name| format!("uses `{name}`")).collect())
+}
+
+fn app_methods_called(text: &str) -> BTreeSet<String> {
+    let code: String = without_comments(text).split_whitespace().collect();
+    let mut methods: BTreeSet<_> = names_after("App::", &code).into_iter().collect();
+    for rest in code.split("app.").skip(1) {
+        let name = first_word(rest);
+        if rest[name.len()..].starts_with('(') {
+            methods.insert(name);
+        }
+    }
+    methods
+}
+
+/// The functions of the session whose signatures return a `StatementOutcome`, including their old names.
+fn methods_that_return_outcomes() -> BTreeSet<String> {
+    let mut methods = BTreeSet::new();
+    for (_, text) in sources_below("src/session") {
+        for function in without_comments(&text).split("fn ").skip(1) {
+            let signature = function.split(['{', ';']).next().unwrap_or_default();
+            if signature
+                .split_once("->")
+                .is_some_and(|(_, output)| output.contains("StatementOutcome"))
+            {
+                methods.insert(first_word(signature));
+            }
+        }
+    }
+    methods
+}
