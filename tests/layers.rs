@@ -117,7 +117,11 @@ fn an_import_names_its_part() {
         let text = fs::read_to_string(&path).expect("source is text");
         for part in names_after("crate::", &text) {
             let is_a_folder = root().join("src").join(&part).is_dir();
-            assert!(is_a_folder, "{} has `crate::{part}`", path.display());
+            assert!(
+                is_a_folder,
+                "{} has `crate::{part}`: name its folder too, as in `crate::raft::ids`",
+                path.display()
+            );
         }
     }
 }

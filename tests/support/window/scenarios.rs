@@ -67,7 +67,7 @@ pub const LESSON: &str = "cluster 3\nask \"Who?\" | \"s1\" \"No.\" | *\"s2\"\nan
 /// Common sizes of a terminal.
 pub const SIZES: [(u16, u16); 4] = [(80, 24), (120, 30), (120, 40), (190, 50)];
 
-/// Keys that together show Now, Time, States, Store, Answers, a zoomed pane and the presenter view.
+/// Keys that each show another pane or arrangement of the window.
 pub const VIEWS: &[&str] = &["", "v", "v v", "K", "I Ctrl-O Enter", "z", "V", "V z"];
 
 /// Three servers, led by s1, whose stores have `x=5`.
