@@ -194,6 +194,16 @@ fn a_value_that_cannot_be_used_gets_a_note_that_names_it() {
     }
 }
 
+/// Its follower has committed nothing, so the leader lacks no committed entry, whatever the follower's log begins with.
+#[test]
+fn a_stale_leader_needs_no_entry_of_a_follower_that_has_committed_none() {
+    let text = "2 term=2 leader / 1 term=1 / 3 term=3 leader / - term=3 / 3 term=3 commit=1";
+    let run = run_text(&analyse(text).start_play());
+    let leaders =
+        run.view().nodes().filter(|node| node.role() == Some(granary::node::Role::Leader));
+    assert_eq!(leaders.map(|node| node.id().0).collect::<Vec<_>>(), [1, 3]);
+}
+
 #[test]
 fn a_named_leader_starts_in_its_term() {
     let cases = [

@@ -160,6 +160,9 @@ impl LogTree {
 
     /// The entry of a log at an index, which must not be beyond its end.
     pub(super) fn entry_at(&self, log: LogEnd, index: Index) -> LogEnd {
+        if index == Index::ZERO {
+            return LogEnd::EMPTY;
+        }
         let run = self.runs(log).take_while(|run| run.index >= index).last();
         LogEnd { term: run.map_or(Term::ZERO, |run| run.term), index }
     }
